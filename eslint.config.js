@@ -65,7 +65,9 @@ function imports(name, place) {
   return forbid(restrictedImports(name, place));
 }
 
-/** Forbids these files of the lab to import a package or an app by its path, except for `allowed`. */
+/**
+ * Forbids these files of the lab to import a package or an app by its path, except for `allowed`.
+ */
 function labImports(files, allowed) {
   const regex = `^(\\.\\./)+${allowed === undefined ? "" : `(?!${allowed})`}(packages|apps)/`;
   const message = "Import an entry point of the package: see scripts/lab-imports.ts.";
@@ -163,8 +165,8 @@ export default defineConfig(
   },
   { files: ["packages/*/src/**/*.ts"], rules: { "no-console": "error" } },
   {
-    // The types are those of the newest Node 20. This rule reports functions that are missing in the oldest supported
-    // release.
+    // The types are those of the newest Node 20. This rule reports functions that are missing in
+    // the oldest supported release.
     files: ["packages/*/src/**/*.ts", "apps/swarm-node/src/**/*.ts"],
     // Test code, which runs only on the repository's release of Node.
     ignores: ["packages/local-swarm/src/testing/*.ts"],
@@ -187,7 +189,8 @@ export default defineConfig(
   },
   {
     files: ["{packages,apps}/*/src/**/*.{ts,tsx}"],
-    // The first files translate the texts of earlier releases, and the last one those of the Docker Engine.
+    // The first files translate the texts of earlier releases, and the last one those of the Docker
+    // Engine.
     ignores: ["**/earlier-releases.ts", "packages/swarm-agent/src/docker/engine/errors.ts"],
     rules: { "waggle/codes": "error" },
   },

@@ -1,6 +1,6 @@
-// Runs the tests of the packages with their built files, on each supported release of Node. Tests import files of
-// `src`, because they also test internals. Here each such import is replaced by the built file in `dist`. Node loads
-// these files directly, without a compiler.
+// Runs the tests of the packages with their built files, on each supported release of Node. Tests
+// import files of `src`, because they also test internals. Here each such import is replaced by the
+// built file in `dist`. Node loads these files directly, without a compiler.
 import { dirname, resolve } from "node:path";
 import { defineConfig } from "vitest/config";
 import { common, packages } from "./vitest.config.ts";
@@ -29,7 +29,9 @@ const STARTING_TYPESCRIPT = [
   "test/long/bench.test.ts",
 ];
 
-/** Folders with long seeded runs of cores. The types of a core allow nothing that Node 20.8 lacks. */
+/**
+ * Folders with long seeded runs of cores. The types of a core allow nothing that Node 20.8 lacks.
+ */
 const SLOW_TESTS_OF_CORES: Readonly<Record<string, readonly string[]>> = {
   "gossip-swim": ["core"],
   "host-network": ["core"],
@@ -38,8 +40,8 @@ const SLOW_TESTS_OF_CORES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * The slow tests that this run leaves to the stages `unit` and `long`, which use the sources. The hosted jobs and
- * `.ci/run-before-release` name their release, and so run more.
+ * The slow tests that this run leaves to the stages `unit` and `long`, which use the sources. The
+ * hosted jobs and `.ci/run-before-release` name their release, and so run more.
  */
 function skippedFoldersOf(name: string): readonly string[] {
   const release = process.env["TEST_NODE"];
@@ -74,9 +76,11 @@ export default defineConfig({
           ...STARTING_TYPESCRIPT,
           "test/simulation/**",
           "**/*-simulation.test.ts",
-          // Its reference is the newest parser of Node. That of Node 20 expects a body after status 204.
+          // Its reference is the newest parser of Node. That of Node 20 expects a body after
+          // status 204.
           "test/http/reader-against-node.test.ts",
-          // It mostly runs Compose. `cases.test.ts` compares the loader with Compose's stored answers.
+          // It mostly runs Compose. `cases.test.ts` compares the loader with Compose's stored
+          // answers.
           "test/long/docker-compose.test.ts",
           ...skippedFoldersOf(name).map((folder) => `test/${folder}/**`),
         ],

@@ -13,7 +13,10 @@ const root = import.meta.dirname;
 /** turbo runs several tasks at once, and reads the report from the log of each. */
 const isTaskOfTurbo = process.env["TURBO_HASH"] !== undefined;
 
-/** In the folder of a package, only its own projects are prepared. Each project costs time at every start. */
+/**
+ * In the folder of a package, only its own projects are prepared. Each project costs time at every
+ * start.
+ */
 function isWanted(folder: string): boolean {
   return process.cwd() === root || `${process.cwd()}/`.startsWith(join(root, folder, "/"));
 }
@@ -42,10 +45,15 @@ export const common: TestUserConfig = {
   expect: { poll: { timeout: 20_000 } },
 };
 
-/** These tests mostly wait. Projects with different numbers of workers cannot run at the same time. */
+/**
+ * These tests mostly wait. Projects with different numbers of workers cannot run at the same time.
+ */
 const MANY_PROCESSES = { maxWorkers: isTaskOfTurbo ? 1 : 2, sequence: { groupOrder: 1 } };
 
-/** Long enough for real nodes and Docker Engines on a busy machine. A wait ends before its test, and says what it saw. */
+/**
+ * Long enough for real nodes and Docker Engines on a busy machine. A wait ends before its test, and
+ * says what it saw.
+ */
 const END_TO_END = {
   ...MANY_PROCESSES,
   // With the default, a short stall of the machine causes an election.
@@ -105,7 +113,8 @@ const appProjects = [
 export default defineConfig({
   test: {
     ...common,
-    // Node loads the files itself. Through Vite, each use of an import is a call, which slows the simulations down.
+    // Node loads the files itself. Through Vite, each use of an import is a call, which slows the
+    // simulations down.
     experimental: { viteModuleRunner: false, nodeLoader: false },
     setupFiles: [
       ...SETUP_FILES,

@@ -1,5 +1,5 @@
-// `npm run bench:raft`: compares three members of our Raft group with three of etcd, as processes on this machine and
-// disk.
+// `npm run bench:raft`: compares three members of our Raft group with three of etcd, as processes
+// on this machine and disk.
 //   npm run bench:raft [-- --quick] [--rounds 3] [--seconds 3] [--clients 1,16,64,256,1000] [--mib 1024]
 //                      [--only writes|reads|catch-up|store] [--etcd install|if-present|none] [--directory DIR] [--json]
 // packages/raft/docs/benchmarks.md describes the method.
@@ -36,8 +36,9 @@ function parse() {
   const { only, quick } = values;
   const wanted = only?.split(",");
   const chosen = parts.filter((part) => wanted?.includes(part) ?? !(quick && part === "store"));
-  if (chosen.length < (wanted?.length ?? 1))
+  if (chosen.length < (wanted?.length ?? 1)) {
     throw new RangeError(`--only takes one of ${parts.join(", ")}`);
+  }
   if (!["install", "if-present", "none"].includes(values.etcd)) throw new RangeError("--etcd");
   const kinds = (["write", "read"] as const).filter((kind) => chosen.includes(`${kind}s`));
   const levels = (values.clients ?? (quick ? "1,64" : "1,16,64,256,1000")).split(",").map(Number);

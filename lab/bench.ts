@@ -1,4 +1,5 @@
-// `npm run bench`: measures how fast swarms react, and how fast their containers communicate. See docs/BENCHMARKS.md.
+// `npm run bench`: measures how fast swarms react, and how fast their containers communicate. See
+// docs/BENCHMARKS.md.
 //   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,points,pauses,logs,locks,small,idle,workers,thousand,memory] [--rounds 5] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
@@ -41,7 +42,9 @@ interface Part {
   readonly measure: (options: PartOptions) => Promise<Report>;
   /** Returns why this machine cannot run the part, or undefined if it can. */
   readonly missing?: () => string | undefined;
-  /** It takes more than 20 minutes, or another part includes it. It runs only if `--only` names it. */
+  /**
+   * It takes more than 20 minutes, or another part includes it. It runs only if `--only` names it.
+   */
   readonly isLong?: boolean;
 }
 

@@ -1,6 +1,7 @@
-// `npm run compare`: runs the same scenarios on Waggle and on Docker Swarm, and the same projects with `swarm-node deploy` and
-// Docker Compose. It prints the differences that docs/reference/DIFFERENCES.md and COMPOSE-DIFFERENCES.md do not explain. It
-// uses the first `dockerd` and `docker-compose` in the PATH.
+// `npm run compare`: runs the same scenarios on Waggle and on Docker Swarm, and the same projects
+// with `swarm-node deploy` and Docker Compose. It prints the differences that
+// docs/reference/DIFFERENCES.md and COMPOSE-DIFFERENCES.md do not explain. It uses the first
+// `dockerd` and `docker-compose` in the PATH.
 //   npm run compare -- fields names    only these scenarios of Docker Swarm
 //   npm run compare -- compose         only the Compose projects
 //   npm run compare -- compose/ports   only this project

@@ -1,4 +1,5 @@
-// `npm run demo:locks [-- FIRST_PORT]`: installs examples/locks from the packed packages, and starts its three members.
+// `npm run demo:locks [-- FIRST_PORT]`: installs examples/locks from the packed packages, and
+// starts its three members.
 import { spawn } from "node:child_process";
 import { resolve } from "node:path";
 import { installLocks } from "./support/install-locks.ts";

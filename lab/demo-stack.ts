@@ -1,5 +1,5 @@
-// `npm run demo:stack`: deploys examples/shop on five hosts with Docker Engines, crashes a host, updates a service, and
-// removes everything.
+// `npm run demo:stack`: deploys examples/shop on five hosts with Docker Engines, crashes a host,
+// updates a service, and removes everything.
 //   npm run demo:stack [-- --keep]    with --keep, the swarm runs until Ctrl-C
 import { once } from "node:events";
 import { parseArgs } from "node:util";
@@ -29,7 +29,8 @@ async function run(keep: boolean, signal: AbortSignal): Promise<void> {
     await tour(swarm, keep, signal);
   } finally {
     await narrator.step("Removing the hosts and everything on them", () =>
-      // A second Ctrl-C ends the programs that remove the hosts, but not this process, which then tries again.
+      // A second Ctrl-C ends the programs that remove the hosts, but not this process, which then
+      // tries again.
       swarm.close().catch(() => swarm.close()),
     );
   }

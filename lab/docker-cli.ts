@@ -1,5 +1,5 @@
-// `npm run docker-cli`: tries every command and option of the docker command line that concerns swarms, and writes
-// docs/reference/DOCKER-CLI.md.
+// `npm run docker-cli`: tries every command and option of the docker command line that concerns
+// swarms, and writes docs/reference/DOCKER-CLI.md.
 //   npm run docker-cli -- --docker PATH --docker PATH   with several versions of the command line
 //   npm run docker-cli -- --only "service create"       prints the results of some commands, and writes nothing
 //   npm run docker-cli -- --check                       writes nothing, and fails if the page is out of date

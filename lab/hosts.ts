@@ -1,4 +1,5 @@
-// `npm run hosts up N`: creates N hosts with a Docker Engine each, for manual tests. `npm run hosts down` removes them.
+// `npm run hosts up N`: creates N hosts with a Docker Engine each, for manual tests.
+// `npm run hosts down` removes them.
 import { createHosts, type Host, loadTestImage, removeKeptHosts } from "@waggle/test-hosts";
 
 const USAGE = `usage: npm run hosts up N    N hosts with a Docker Engine each; they stay until you remove them

@@ -1,8 +1,9 @@
 // `npm run sim:gossip`: runs a cluster of any size in virtual time, with the production core.
 //   npm run sim:gossip -- --members 1000 [--profile lan] [--loss 1] [--slow 1] [--churn 0] [--seed 1] [--minutes 5] [--json]
-// `--loss`, `--slow` and `--churn` are percentages: of lost packets, of members that sometimes pause for 5 s, and of
-// members that restart per minute. The same seed always gives the same run. Lists of values run one after the other.
-// The output is a Markdown table; `--json` prints more figures:
+// `--loss`, `--slow` and `--churn` are percentages: of lost packets, of members that sometimes
+// pause for 5 s, and of members that restart per minute. The same seed always gives the same run.
+// Lists of values run one after the other. The output is a Markdown table; `--json` prints more
+// figures:
 //   npm run sim:gossip -- --members 10,100,1000 --loss 0,1,5,10 --profile lan,memberlist
 import { parseArgs } from "node:util";
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
@@ -97,7 +98,10 @@ function ends({ p50, max }: Distribution): string {
   return [p50, max].map((ms) => (ms / 1_000).toFixed(2)).join(" · ");
 }
 
-/** Members need several gigabytes. The large young generation keeps short-lived messages apart from them. */
+/**
+ * Members need several gigabytes. The large young generation keeps short-lived messages apart from
+ * them.
+ */
 const resourceLimits = { maxOldGenerationSizeMb: 8_192, maxYoungGenerationSizeMb: 256 };
 
 /** Runs one cluster in its own thread, so that its memory is freed at the end. */

@@ -1,4 +1,5 @@
-// `npm run soak -- --only copies` or `points`: real databases write all the time, and recover from their standby copies, or from points in time. See lab/README.md.
+// `npm run soak -- --only copies` or `points`: real databases write all the time, and recover from
+// their standby copies, or from points in time. See lab/README.md.
 import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";
 import { HostSwarm } from "@waggle/local-swarm/testing";

@@ -1,4 +1,5 @@
-// `npm run soak -- --only hosts`: faults on a real swarm of five hosts, while users change it. See lab/README.md.
+// `npm run soak -- --only hosts`: faults on a real swarm of five hosts, while users change it. See
+// lab/README.md.
 import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";
 import { findPostgres, missingForHosts } from "@waggle/test-hosts";

@@ -1,7 +1,8 @@
 // `npm run soak`: runs the simulations with many seeds, or repeats one of them.
 //   npm run soak -- --seeds 2000 [--first 1] [--only raft|replica|operator|store-operator|gossip|swarm|shortage|history] [--jobs 2] [--coverage]
 //   npm run soak -- --only raft --replay 4711
-// Without `--only`, all of these and the following run one after the other. These four run in separate processes:
+// Without `--only`, all of these and the following run one after the other. These four run in
+// separate processes:
 //   storage      random crashes of the durable store on a simulated disk, by seeds
 //   kill         real processes that are killed while they write, 200 rounds
 //   cluster      a group of real processes that are killed, frozen and disconnected
@@ -11,7 +12,8 @@
 //   npm run soak -- --only cluster [--seconds 60] [--first SEED]
 //   npm run soak -- --only gossip-fuzz [--seconds 600] [--first SEED]
 //
-// The campaign on five hosts, and the recovery of real databases from standby copies and points in time, run only by name and have their own options:
+// The campaign on five hosts, and the recovery of real databases from standby copies and points in
+// time, run only by name and have their own options:
 //   npm run soak -- --only hosts [--minutes 20] [--seed SEED] [--faults kill,reboot] [--without prune] [--once]
 //   npm run soak -- --only copies [--count 100] [--databases postgres,mariadb]
 //   npm run soak -- --only points [--count 50] [--databases postgres,sqlite-wal]
@@ -83,8 +85,9 @@ function parse(): Options {
   const own = ownNames.filter((name) => values.only === undefined || values.only === name);
   if (chosen.length + own.length === 0) throw new RangeError(`--only takes one of ${only}`);
   const isReplayable = chosen.length === 1 || values.only === "storage";
-  if (values.replay !== undefined && !isReplayable)
+  if (values.replay !== undefined && !isReplayable) {
     throw new RangeError(`--replay needs --only ${replayable}`);
+  }
   const seeds = wholeNumber(values.seeds ?? "1000", "--seeds");
   return {
     seeds,
@@ -137,7 +140,9 @@ async function runAll(
   await Promise.all(Array.from({ length: jobs }, work));
 }
 
-/** Runs one simulation with all seeds and prints the results. Returns the number of failed seeds. */
+/**
+ * Runs one simulation with all seeds and prints the results. Returns the number of failed seeds.
+ */
 async function soak(name: SimulationName, options: Options): Promise<number> {
   const startedAt = performance.now();
   let shownAt = startedAt;
@@ -156,9 +161,11 @@ async function soak(name: SimulationName, options: Options): Promise<number> {
     shownAt = performance.now();
     console.log(`${name}: ${done} of ${options.seeds} seeds, ${failed} failed`);
   });
-  if (options.coverage)
-    for (const [what, by] of [...coverage].sort(([a], [b]) => (a < b ? -1 : 1)))
+  if (options.coverage) {
+    for (const [what, by] of [...coverage].sort(([a], [b]) => (a < b ? -1 : 1))) {
       console.log(`${String(by).padStart(10)}  ${what}`);
+    }
+  }
   const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
   console.log(`${name}: ${done - failed} seeds passed, ${failed} failed, ${seconds} s`);
   return failed;
@@ -168,7 +175,8 @@ async function soak(name: SimulationName, options: Options): Promise<number> {
 async function runOwn(program: string, ...args: readonly (string | number)[]): Promise<number> {
   const given = ["--conditions=@waggle/source", program, ...args.map(String)];
   const child = spawn(process.execPath, given, { stdio: "inherit" });
-  // A terminal sends signals to the whole process group, a supervisor only to this process. The program then cleans up.
+  // A terminal sends signals to the whole process group, a supervisor only to this process. The
+  // program then cleans up.
   const onTerm = (): void => void child.kill("SIGTERM");
   const onInterrupt = (): void => undefined;
   process.on("SIGTERM", onTerm).on("SIGINT", onInterrupt);

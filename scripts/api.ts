@@ -1,7 +1,8 @@
 // Writes reports of what the packages export, and compares them with the promised exports.
 //   npm run api                        writes the reports into api/current, and the HTTP reference
 //   node scripts/api.ts --check        writes nothing, and fails if the reports are out of date
-// Both fail if something from api/promised was lost, or if a type has the tag @sealed wrongly or lacks it.
+// Both fail if something from api/promised was lost, or if a type has the tag @sealed wrongly or
+// lacks it.
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";

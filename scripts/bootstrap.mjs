@@ -1,6 +1,7 @@
-// Runs one of the commands for working on the project, on a machine that has Node 20 and npm and nothing of ours: fetches
-// the pinned pnpm, installs the locked dependencies (a current Node among them), then runs COMMAND.ts of scripts/ or lab/
-// on that Node. Plain JavaScript on purpose: the Node of the machine may be too old to run TypeScript.
+// Runs one of the commands for working on the project, on a machine that has Node 20 and npm and
+// nothing of ours: fetches the pinned pnpm, installs the locked dependencies (a current Node among
+// them), then runs COMMAND.ts of scripts/ or lab/ on that Node. Plain JavaScript on purpose: the
+// Node of the machine may be too old to run TypeScript.
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
@@ -38,7 +39,8 @@ function wantedInstallation() {
 function run(command, args, options = {}) {
   return new Promise((done, failed) => {
     const child = spawn(command, args, { cwd: root, stdio: "inherit", ...options });
-    // The terminal sends its signals to the whole group; a supervisor sends SIGTERM to this process alone.
+    // The terminal sends its signals to the whole group; a supervisor sends SIGTERM to this process
+    // alone.
     const pass = (signal) => child.kill(signal);
     process.on("SIGTERM", pass);
     process.on("SIGINT", () => undefined);

@@ -12,7 +12,10 @@ const HANDLER_POSITIONS = new Map([
 const ADVICE =
   "This discards every error. Name the expected codes, as with ignoreMissing, ignoreCodes or pathExists, or use logFailure.";
 
-/** A lint rule: a handler of errors reads its error. It does not follow a handler that is passed by name. */
+/**
+ * A lint rule: a handler of errors reads its error. It does not follow a handler that is passed by
+ * name.
+ */
 export const catchRule: Rule.RuleModule = {
   create(context) {
     function checkHandler(node: Parameters<typeof context.sourceCode.getScope>[0]): void {

@@ -4,7 +4,10 @@ import { execFileSync, spawnSync } from "node:child_process";
 /** A change is compared with the first of these that exists. */
 const BASES = ["@{upstream}", "main", "HEAD"];
 
-/** The files that are new, edited or deleted in the current change, whether committed or not. Paths start at `root`. */
+/**
+ * The files that are new, edited or deleted in the current change, whether committed or not. Paths
+ * start at `root`.
+ */
 export function findChangedFiles(root: string): string[] {
   const list = (...args: string[]): string[] =>
     execFileSync("git", args, { cwd: root, encoding: "utf8" })

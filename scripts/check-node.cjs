@@ -1,4 +1,5 @@
-// Preloaded by the npm scripts. Old syntax on purpose: an old Node has to read this file to say that it is too old.
+// Preloaded by the npm scripts. Old syntax on purpose: an old Node has to read this file to say
+// that it is too old.
 "use strict";
 
 var version = process.versions.node.split(".").map(Number);

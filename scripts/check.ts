@@ -1,5 +1,5 @@
-// `npm run check`: the quick checks of the current change. It does not look for what the change breaks in the tests and the
-// lint of other packages.
+// `npm run check`: the quick checks of the current change. It does not look for what the change
+// breaks in the tests and the lint of other packages.
 import { existsSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, resolve } from "node:path";
@@ -12,7 +12,10 @@ const CODE_FILE = /\.(ts|tsx|js|mjs|cjs)$/;
 
 const root = resolve(import.meta.dirname, "..");
 
-/** The task with the unit tests of the package that has this file. For other files, that with the tests of the repository. */
+/**
+ * The task with the unit tests of the package that has this file. For other files, that with the
+ * tests of the repository.
+ */
 function testTaskOf(file: string): string {
   const [folder] = PACKAGE_FOLDER.exec(file) ?? [];
   if (folder === undefined || !existsSync(join(root, folder, "package.json"))) return "test:root";

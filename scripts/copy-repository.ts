@@ -7,7 +7,10 @@ const root = resolve(import.meta.dirname, "..");
 /** Other checks write to these folders during the copy. `.gitignore` excludes the rest. */
 const LEFT_OUT = ["node_modules", ".git", "dist", "bundle", ".cache", ".pack", ".turbo"];
 
-/** Replaces the user's git settings: signatures would need a key, and hooks would run other programs. */
+/**
+ * Replaces the user's git settings: signatures would need a key, and hooks would run other
+ * programs.
+ */
 const SETTINGS = {
   "commit.gpgSign": "false",
   "tag.gpgSign": "false",
@@ -17,8 +20,9 @@ const SETTINGS = {
 };
 
 /**
- * Copies this repository with its uncommitted changes into a new git repository with one commit. The original may be a
- * plain folder, or a repository that git does not open because it belongs to another user.
+ * Copies this repository with its uncommitted changes into a new git repository with one commit.
+ * The original may be a plain folder, or a repository that git does not open because it belongs to
+ * another user.
  */
 export function copyRepository(folder: string): void {
   const git = (...args: string[]): Buffer => execFileSync("git", args, { cwd: folder });

@@ -4,9 +4,9 @@ import { join } from "node:path";
 const LEFT_OUT = /^(\..*|node_modules|dist)$/;
 
 /**
- * Returns the files in a folder whose path matches, relative to the folder and sorted. Returns none if the folder does
- * not exist. Skips hidden folders, installed packages and build results. Node 20, whose types are used here, has no
- * `fs.globSync`.
+ * Returns the files in a folder whose path matches, relative to the folder and sorted. Returns none
+ * if the folder does not exist. Skips hidden folders, installed packages and build results. Node
+ * 20, whose types are used here, has no `fs.globSync`.
  */
 export function findFiles(folder: string, pattern: RegExp): string[] {
   return existsSync(folder)

@@ -3,8 +3,8 @@ interface AllowedImports {
   readonly types: readonly string[];
 }
 
-// The allowed imports between packages, as in docs/ARCHITECTURE.md. From `types`, only `import type` is allowed. All
-// other imports are forbidden.
+// The allowed imports between packages, as in docs/ARCHITECTURE.md. From `types`, only
+// `import type` is allowed. All other imports are forbidden.
 export const allowedImports: Readonly<Record<string, AllowedImports>> = {
   "raft-core": { values: [], types: [] },
   "raft-storage": { values: ["raft-core"], types: [] },
@@ -52,7 +52,9 @@ export const testingImports: Readonly<Record<string, readonly string[]>> = {
   "local-swarm": ["test-hosts"],
 };
 
-/** The files in `nodeLayers` that use the real machine without a port. A simulation never runs them. */
+/**
+ * The files in `nodeLayers` that use the real machine without a port. A simulation never runs them.
+ */
 export const notSimulated: readonly string[] = [
   // The dashboard.
   "manager/dashboard/in-batches.ts",
@@ -72,7 +74,9 @@ export const USE_PLATFORM =
 
 const PLATFORM_MODULES = ["fs", "timers", "os", "dgram", "dns", "perf_hooks"];
 
-/** Folders that contain only computation: no platform modules, clocks, random numbers or processes. */
+/**
+ * Folders that contain only computation: no platform modules, clocks, random numbers or processes.
+ */
 export const coreFolders: readonly string[] = [
   "packages/raft-core/src/**/*.ts",
   "packages/raft-storage/src/*.ts",

@@ -1,6 +1,6 @@
 /**
- * The lab imports packages by their entry points. Each of these files of `lab/` may also import the paths that begin with
- * its regular expression.
+ * The lab imports packages by their entry points. Each of these files of `lab/` may also import the
+ * paths that begin with its regular expression.
  */
 export const labPathImports: Readonly<Record<string, string>> = {
   // A package's own benchmarks and simulations are not published, so they have no entry point.
@@ -13,14 +13,16 @@ export const labPathImports: Readonly<Record<string, string>> = {
   "sim-gossip.ts": "packages/gossip-swim/benchmarks/",
   "soak/simulations.ts": "packages/[^/]+/test/simulation/",
   "soak/store-application.ts": "packages/raft/test/simulation/",
-  // These play thousands of nodes with the private protocols and tasks of a node. `@waggle/node/internal` cannot export
-  // those, because the command line imports it and must not load a node.
+  // These play thousands of nodes with the private protocols and tasks of a node.
+  // `@waggle/node/internal` cannot export those, because the command line imports it and must not
+  // load a node.
   "bench/fleet-agent.ts": "packages/node/src/testing/",
   "bench/fleet-node.ts": "packages/node/src/",
   "bench/idle/crowd.ts": "packages/node/src/",
   // The app is published as a bundle, and exports nothing.
   "support/interrupt.ts": "apps/swarm-node/src/processes/abort-with-npm",
-  // This test watches the private tables of the API's fields, to find those that the comparison does not send.
+  // This test watches the private tables of the API's fields, to find those that the comparison
+  // does not send.
   "test/compare.test.ts": "packages/engine-api/src/",
   // This one reads the private table of Compose's keys, for the same purpose.
   "test/compare-compose.test.ts": "packages/compose/src/stack/keys",

@@ -9,7 +9,9 @@ interface Place {
   readonly height: number;
 }
 
-/** Returns the layer of a file, whose path is relative to the source folder. The longest name wins. */
+/**
+ * Returns the layer of a file, whose path is relative to the source folder. The longest name wins.
+ */
 function placeOf(file: string, order: Layers): Place | undefined {
   return order
     .flatMap((names, height) => [names].flat().map((name) => ({ name, height })))
@@ -38,7 +40,9 @@ export function problemsOfImport(path: string, source: string): string[] {
   });
 }
 
-/** The lists of layers of all folders around a file, each with the path of the file in that folder. */
+/**
+ * The lists of layers of all folders around a file, each with the path of the file in that folder.
+ */
 function listsFor(path: string): { readonly file: string; readonly order: Layers }[] {
   return Object.entries(layers)
     .filter(([folder]) => path.startsWith(join(root, folder) + sep))
@@ -51,8 +55,9 @@ export const layerRule: Rule.RuleModule = {
     const checkImport = (node: Rule.Node): void => {
       const source = "source" in node && node.source?.type === "Literal" ? node.source.value : "";
       if (typeof source !== "string") return;
-      for (const message of problemsOfImport(context.filename, source))
+      for (const message of problemsOfImport(context.filename, source)) {
         context.report({ node, message });
+      }
     };
     return {
       Program: (node) => {

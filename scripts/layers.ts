@@ -1,6 +1,7 @@
 /**
- * The layers of one source folder, from the lowest. A layer is a file or folder, or a list of them that do not import each
- * other. Each may import only the layers before it. docs/ARCHITECTURE.md and docs/development/INTERNALS.md describe their contents.
+ * The layers of one source folder, from the lowest. A layer is a file or folder, or a list of them
+ * that do not import each other. Each may import only the layers before it. docs/ARCHITECTURE.md
+ * and docs/development/INTERNALS.md describe their contents.
  */
 export type Layers = readonly (string | readonly string[])[];
 
@@ -204,8 +205,8 @@ const relayHttp: Layers = [
 ];
 
 /**
- * The source folders whose layers lint checks. Every file in them must belong to a layer. A layer may have layers of its
- * own, and its files then follow both lists.
+ * The source folders whose layers lint checks. Every file in them must belong to a layer. A layer
+ * may have layers of its own, and its files then follow both lists.
  */
 export const layers: Readonly<Record<string, Layers>> = {
   "packages/engine-api/src": engineApi,

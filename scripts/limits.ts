@@ -1,4 +1,5 @@
-// Checks that each limit in a `limits.ts` has a comment, and writes the pages docs/limits.md from these.
+// Checks that each limit in a `limits.ts` has a comment, and writes the pages docs/limits.md from
+// these.
 //   node scripts/limits.ts           writes the pages
 //   node scripts/limits.ts --check   fails if a page differs from the code
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
@@ -14,8 +15,8 @@ interface Limit {
 }
 
 /**
- * Returns every exported constant with the comment before it. If several constants directly follow each other, they
- * share the comment.
+ * Returns every exported constant with the comment before it. If several constants directly follow
+ * each other, they share the comment.
  */
 function limitsOf(source: string): Limit[] {
   const groups = /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\s*((?:export const [^;]+;\n?)+)/g;

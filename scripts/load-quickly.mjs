@@ -1,11 +1,13 @@
-// vitest loads this before each test file that turbo runs. A test of the node imports over a thousand files, and this
-// halves the time that takes. It is plain JavaScript, because the types of Node 20 lack these functions.
+// vitest loads this before each test file that turbo runs. A test of the node imports over a
+// thousand files, and this halves the time that takes. It is plain JavaScript, because the types of
+// Node 20 lack these functions.
 import { flushCompileCache, registerHooks } from "node:module";
 import { afterAll } from "vitest";
 
 const RELATIVE_SOURCE = /^\.\.?\/.*\.ts$/;
 
-// The hook of vitest sends a message for each import, which only its watch mode needs. This one comes before it.
+// The hook of vitest sends a message for each import, which only its watch mode needs. This one
+// comes before it.
 const hooks = registerHooks({
   resolve: (specifier, context, nextResolve) =>
     RELATIVE_SOURCE.test(specifier)

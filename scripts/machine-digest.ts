@@ -1,4 +1,5 @@
-// turbo compares the files of the repository. This digest tells it about all else that can change the result of a test.
+// turbo compares the files of the repository. This digest tells it about all else that can change
+// the result of a test.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
@@ -18,7 +19,8 @@ const CONFORMANCE_FOLDERS = [
 export function digestOfMachine(): string {
   const facts = {
     system: [process.platform, process.arch, release(), process.getuid?.()],
-    // npm names its own version and that of the machine's Node. The tests of the installation use both.
+    // npm names its own version and that of the machine's Node. The tests of the installation use
+    // both.
     npm: process.env["npm_config_user_agent"],
     missing: findMissing(NEEDS).map(({ name }) => name),
     programs: findInstalledPrograms().map(describeProgram),
@@ -26,13 +28,18 @@ export function digestOfMachine(): string {
     packages: spawnSync("dpkg-query", ["--show"], { encoding: "utf8" }).stdout,
   };
   const hash = createHash("sha256").update(JSON.stringify(facts));
-  for (const folder of CONFORMANCE_FOLDERS)
-    for (const file of findFiles(folder, /./))
+  for (const folder of CONFORMANCE_FOLDERS) {
+    for (const file of findFiles(folder, /./)) {
       hash.update(file).update(readFileSync(join(folder, file)));
+    }
+  }
   return hash.digest("hex");
 }
 
-/** Reading all programs would take seconds. Package managers give the same version the same time on each machine. */
+/**
+ * Reading all programs would take seconds. Package managers give the same version the same time on
+ * each machine.
+ */
 function describeProgram(file: string): string {
   const { size, mtimeMs } = statSync(file);
   return `${file} ${size} ${mtimeMs}`;

@@ -29,12 +29,16 @@ function isMessage(node: Node | { readonly type: "Super" | "PrivateIdentifier" }
 
 /** Codes have no spaces. */
 function isSentence(node: Node | { readonly type: "PrivateIdentifier" }): boolean {
-  if (node.type === "TemplateLiteral")
+  if (node.type === "TemplateLiteral") {
     return node.quasis.some(({ value }) => value.raw.includes(" "));
+  }
   return node.type === "Literal" && typeof node.value === "string" && node.value.includes(" ");
 }
 
-/** A lint rule: code does not search in a message, and does not compare one with a sentence. It knows messages by their names. */
+/**
+ * A lint rule: code does not search in a message, and does not compare one with a sentence. It
+ * knows messages by their names.
+ */
 export const messageRule: Rule.RuleModule = {
   create(context) {
     return {
@@ -47,8 +51,9 @@ export const messageRule: Rule.RuleModule = {
       },
       BinaryExpression(node) {
         const isComparison = node.operator === "===" || node.operator === "!==";
-        if (isComparison && isMessage(node.left) && isSentence(node.right))
+        if (isComparison && isMessage(node.left) && isSentence(node.right)) {
           context.report({ node, message: ADVICE });
+        }
       },
     };
   },

@@ -1,4 +1,5 @@
-// What tests and stages need of the machine. A test names its needs as tags: `test("…", { tags: ["serf"] }, …)`.
+// What tests and stages need of the machine. A test names its needs as tags:
+// `test("…", { tags: ["serf"] }, …)`.
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { findProgram } from "../packages/test-hosts/src/find-program.ts";
@@ -79,7 +80,10 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   zsh: "zsh",
 };
 
-/** Programs that Debian does not have, or has in too old a release. conda-forge has each under its name. */
+/**
+ * Programs that Debian does not have, or has in too old a release. conda-forge has each under its
+ * name.
+ */
 const CONDA_PROGRAMS: readonly string[] = ["docker-compose", "rclone", "traefik"];
 
 /** Where those are that the PATH does not have. */
@@ -161,22 +165,25 @@ function findRemedy(name: string): string | undefined {
     return isRoot ? undefined : "run the tests as root on Linux";
   }
   // Only root can find out, with these programs.
-  if (name === "namespaces")
+  if (name === "namespaces") {
     return findMissing(["root", "ip", "unshare"]).length === 0 ? missingInKernel() : undefined;
+  }
   if (name === "docker-27") {
     const { stdout } = spawnSync("docker", ["--version"], { encoding: "utf8" });
     const isNew = Number(/version (\d+)/.exec(stdout)?.[1]) >= 27;
     return isNew ? undefined : "micromamba install -c conda-forge docker-cli";
   }
-  if (name === "new-engine")
+  if (name === "new-engine") {
     return hasNewEngine()
       ? undefined
       : "run .ci/install as root, and then the tests with `npm test`";
+  }
   if (name === "postgres-18") return locate(name) === undefined ? "run .ci/install" : undefined;
-  if (CONDA_PROGRAMS.includes(name))
+  if (CONDA_PROGRAMS.includes(name)) {
     return findProgram(name) === undefined
       ? `micromamba install -c conda-forge ${name}`
       : undefined;
+  }
   const debianPackage = PROGRAMS[name];
   if (debianPackage === undefined) throw new RangeError(`no such need: ${name}`);
   return locate(name) === undefined ? `apt-get install ${debianPackage}` : undefined;

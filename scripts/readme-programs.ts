@@ -14,7 +14,10 @@ export interface ReadmeProgram {
   readonly needsSignal: boolean;
   /** The program mentions `unshare --net`, so it runs as root in a network namespace of its own. */
   readonly needsNamespace: boolean;
-  /** The program imports contexts, so it needs a swarm and a context for it. An end-to-end test of the app runs it. */
+  /**
+   * The program imports contexts, so it needs a swarm and a context for it. An end-to-end test of
+   * the app runs it.
+   */
   readonly needsContext: boolean;
 }
 
@@ -24,9 +27,10 @@ const CODE_BLOCK = /^```(?:ts|typescript|js|javascript|mjs)\n(?<code>[^]*?)^```/
 const CONTINUATION = "// Continues the program above";
 
 /**
- * Writes each JavaScript or TypeScript block of a page to a file of its own, in `.cache/readme` of the package, where
- * imports resolve as in the package. Line numbers stay the same: an error in line 30 of the file is in line 30 of the page.
- * Leaves out blocks that are marked as `ts excerpt`, because they need files or values that the page does not create.
+ * Writes each JavaScript or TypeScript block of a page to a file of its own, in `.cache/readme` of
+ * the package, where imports resolve as in the package. Line numbers stay the same: an error in
+ * line 30 of the file is in line 30 of the page. Leaves out blocks that are marked as `ts excerpt`,
+ * because they need files or values that the page does not create.
  */
 export function extractPrograms(page: string): ReadmeProgram[] {
   const text = readFileSync(page, "utf8");

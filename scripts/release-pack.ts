@@ -1,4 +1,5 @@
-// `npm run release:pack -- FOLDER [PACKAGE…]`: packs all libraries into a folder, or these and what they depend on.
+// `npm run release:pack -- FOLDER [PACKAGE…]`: packs all libraries into a folder, or these and what
+// they depend on.
 import { resolve } from "node:path";
 import { packLibraries } from "./release/pack.ts";
 

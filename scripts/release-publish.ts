@@ -1,5 +1,6 @@
-// `node scripts/bootstrap.mjs release-publish`: builds all packages, publishes those whose version the registry does not have,
-// and tags them in git. Registry and login are those of npm's configuration.
+// `node scripts/bootstrap.mjs release-publish`: builds all packages, publishes those whose version
+// the registry does not have, and tags them in git. Registry and login are those of npm's
+// configuration.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { runPnpm } from "./release/commands.ts";
@@ -8,7 +9,10 @@ import { readPublishedPackages } from "./release/manifests.ts";
 
 const root = resolve(import.meta.dirname, "..");
 
-/** Writes the address of the hosted repository into each package.json. Returns a function that restores the files. */
+/**
+ * Writes the address of the hosted repository into each package.json. Returns a function that
+ * restores the files.
+ */
 function fillRepositoryFields(): () => void {
   const originals = new Map<string, string>();
   for (const { folder, manifest } of readPublishedPackages(root)) {
@@ -23,7 +27,8 @@ function fillRepositoryFields(): () => void {
   };
 }
 
-// The app is bundled from the sources when it is packed. Types are checked before a release, by `npm test`.
+// The app is bundled from the sources when it is packed. Types are checked before a release, by
+// `npm test`.
 await runPnpm(root, ["--filter=./packages/*", "run", "build", "--noCheck"]);
 const restore = fillRepositoryFields();
 try {

@@ -1,5 +1,6 @@
-// `npm run release:rehearse`: releases a copy of this repository to a registry on this machine, installs from there, changes one
-// package, releases again, and prints what was published. Removes everything at its end.
+// `npm run release:rehearse`: releases a copy of this repository to a registry on this machine,
+// installs from there, changes one package, releases again, and prints what was published. Removes
+// everything at its end.
 import { appendFileSync, mkdtempSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -41,7 +42,9 @@ async function step<T>(title: string, work: () => Promise<T>): Promise<T> {
   return result;
 }
 
-/** Fails unless exactly the changed package and those that ship or need its code have new versions. */
+/**
+ * Fails unless exactly the changed package and those that ship or need its code have new versions.
+ */
 function checkVersions(
   first: readonly PublishedPackage[],
   second: readonly PublishedPackage[],

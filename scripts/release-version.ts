@@ -1,5 +1,6 @@
-// `node scripts/bootstrap.mjs release-version`: turns the changesets into new versions and changelogs. A package gets a new
-// version when it or a package that it depends on or includes was changed.
+// `node scripts/bootstrap.mjs release-version`: turns the changesets into new versions and
+// changelogs. A package gets a new version when it or a package that it depends on or includes was
+// changed.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

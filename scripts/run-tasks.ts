@@ -32,7 +32,10 @@ interface TurboTask {
 const root = resolve(import.meta.dirname, "..");
 const SUMMARIES = join(root, ".turbo", "runs");
 
-/** Returns the results of these tasks and of those that they depend on. A failed task does not stop the others. */
+/**
+ * Returns the results of these tasks and of those that they depend on. A failed task does not stop
+ * the others.
+ */
 export async function runTasks(
   tasks: readonly string[],
 ): Promise<{ hasPassed: boolean; results: TaskResult[] }> {

@@ -1,5 +1,6 @@
-// The stage `runtimes`: installs the packed packages in a project outside the repository, and runs programs with them on Bun,
-// on Deno and in Chromium. `node scripts/bootstrap.mjs runtimes TEXT` runs only the programs with this text in their path.
+// The stage `runtimes`: installs the packed packages in a project outside the repository, and runs
+// programs with them on Bun, on Deno and in Chromium. `node scripts/bootstrap.mjs runtimes TEXT`
+// runs only the programs with this text in their path.
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { extname, join, resolve } from "node:path";
@@ -20,8 +21,9 @@ async function check(runtime: Runtime, program: Program): Promise<void> {
   const { place, prints } = program;
   try {
     const output = await runtime.run(program);
-    if (prints.length > 0 && plain(output) !== plain(prints.join("\n")))
+    if (prints.length > 0 && plain(output) !== plain(prints.join("\n"))) {
       throw new Error(`It printed:\n${output}\nExpected:\n${prints.join("\n")}`);
+    }
     console.log(`ok      ${runtime.name}  ${place}`);
   } catch (error) {
     console.log(`FAILED  ${runtime.name}  ${place}\n${String(error)}`);
@@ -45,8 +47,9 @@ try {
     interrupted.signal.throwIfAborted();
     const file = join(folder, `program-${index}${extname(program.file)}`);
     cpSync(program.file, file);
-    for (const runtime of runtimes)
+    for (const runtime of runtimes) {
       if (runtime.accepts(program)) await check(runtime, { ...program, file });
+    }
   }
 } finally {
   await commands.stop();

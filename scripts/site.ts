@@ -1,4 +1,5 @@
-// `npm run site`: builds the manual and the reference of all packages into `dist/site`. Fails if a link is broken.
+// `npm run site`: builds the manual and the reference of all packages into `dist/site`. Fails if a
+// link is broken.
 import { join, resolve } from "node:path";
 import { Application, TSConfigReader } from "typedoc";
 import { findBrokenLinks } from "./site/broken-links.ts";

@@ -24,8 +24,8 @@ const ERROR_LENGTH_MAX = 300;
 const MARK = "test report: ";
 
 /**
- * Prints the report as one line, with paths relative to `root`. turbo caches the log of a task, and so its report too.
- * vitest's own JSON leaves out the errors of hooks in a `describe`.
+ * Prints the report as one line, with paths relative to `root`. turbo caches the log of a task, and
+ * so its report too. vitest's own JSON leaves out the errors of hooks in a `describe`.
  */
 export function createReporter(root: string): Reporter {
   return {
@@ -63,7 +63,10 @@ function failuresOf(module: TestModule, root: string): Failure[] {
   });
 }
 
-/** The line of the test in the stack of its error, as `:12`. The test is the outermost caller in its file. */
+/**
+ * The line of the test in the stack of its error, as `:12`. The test is the outermost caller in its
+ * file.
+ */
 function lineIn(file: string, stack: string): string {
   const [, ...frames] = stack.split(file);
   return /^:\d+/.exec(frames.at(-1) ?? "")?.[0] ?? "";

@@ -1,5 +1,5 @@
-// The stages of `npm test`. Each is a name for some tasks of turbo.json. None of them judges a duration: benchmarks run only
-// to show that they still work.
+// The stages of `npm test`. Each is a name for some tasks of turbo.json. None of them judges a
+// duration: benchmarks run only to show that they still work.
 
 export interface Stage {
   readonly name: string;

@@ -19,7 +19,10 @@ export interface Outcome {
   readonly cpuSeconds: number;
 }
 
-/** The end of the output of `npm test`. It repeats the failures, because a CI system may show only the end of a log. */
+/**
+ * The end of the output of `npm test`. It repeats the failures, because a CI system may show only
+ * the end of a log.
+ */
 export function summarize(
   outcomes: readonly Outcome[],
   { isCi }: { readonly isCi: boolean },

@@ -63,8 +63,9 @@ async function handle(routes: Routes, request: IncomingMessage, response: Server
   const { method = "", url = "" } = request;
   const [, first = "", name = "", search] = /^(\/\w+)(?:\/([^?]*))?(\?.*)?$/.exec(url) ?? [];
   const route = routes[`${method} ${first}${name && "/NAME"}`];
-  if (route === undefined)
+  if (route === undefined) {
     throw new StoreError("not-found", `the routes are ${Object.keys(routes).join(", ")}`);
+  }
   const query = search ? querySchema.parse(Object.fromEntries(new URLSearchParams(search))) : {};
   const body = method === "PUT" ? utf8.decode(await readBody(request)) : "";
   return await route({ name: decodeURIComponent(name), query, body, response });

@@ -60,10 +60,11 @@ gossip.driver.subscribe(({ type, member }) => {
   if (type !== "join" && type !== "update") return;
   addresses.set(Number(member.name), parseAddress(Buffer.from(member.meta).toString()));
 });
-if (flags.join !== undefined)
+if (flags.join !== undefined) {
   gossip.driver.join(flags.join.split(",")).catch((error: unknown) => {
     console.log(`member ${id} still looks for the others: ${String(error)}`);
   });
+}
 
 const server = serve(createRoutes(store, raft));
 server.listen(flags.http.includes("/") ? { path: flags.http } : parseAddress(flags.http));

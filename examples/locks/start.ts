@@ -14,5 +14,6 @@ const members = seeds.map((gossip, at) => {
     if (code !== 0) process.exitCode = 1;
   });
 });
-for (const name of ["SIGINT", "SIGTERM"])
+for (const name of ["SIGINT", "SIGTERM"]) {
   process.on(name, () => members.forEach((member) => member.kill()));
+}

@@ -21,7 +21,10 @@ export type Store = ObjectStore<typeof kinds>;
 type Transaction = ObjectTransaction<typeof kinds>;
 type Lock = ObjectOf<typeof kinds, "lock">;
 
-/** Takes or renews a lock for `ttl` seconds. Returns its fencing token, which is greater for each later holder. */
+/**
+ * Takes or renews a lock for `ttl` seconds. Returns its fencing token, which is greater for each
+ * later holder.
+ */
 export function acquire(tx: Transaction, name: string, owner: string, ttl: number): number {
   const token = ownLock(tx, name, owner)?.value.token ?? tx.index + 1;
   tx.put("lock", name, { owner, ttl, token });
@@ -40,8 +43,9 @@ function ownLock(tx: Transaction, name: string, owner: string): Lock | undefined
 }
 
 /**
- * The leader deletes a lock after it has seen the same version for the whole `ttl`. So the clocks of members need not agree.
- * A new leader starts to count again, and a deposed one cannot delete a lock that was renewed.
+ * The leader deletes a lock after it has seen the same version for the whole `ttl`. So the clocks
+ * of members need not agree. A new leader starts to count again, and a deposed one cannot delete a
+ * lock that was renewed.
  */
 export async function expireLocks(store: Store, { signal }: LeadershipTerm): Promise<void> {
   const timers = new Map<string, NodeJS.Timeout>();

@@ -92,5 +92,6 @@ const server = createServer((request, response) => {
 });
 server.listen(3000);
 
-// The first process of a container does not stop on this signal unless it handles it. Open requests are answered first.
+// The first process of a container does not stop on this signal unless it handles it. Open requests
+// are answered first.
 process.on("SIGTERM", () => server.close(() => process.exit()));

@@ -12,12 +12,14 @@ interface Pending {
   readonly reject: (reason: Error) => void;
 }
 
-/** Longer than any command takes. After this time the database has probably moved to another node. */
+/**
+ * Longer than any command takes. After this time the database has probably moved to another node.
+ */
 const SILENCE_MS = 5_000;
 
 /**
- * Runs commands on the database over one connection, and reconnects if necessary. If the connection fails during a
- * command, the command rejects, although it may have been executed.
+ * Runs commands on the database over one connection, and reconnects if necessary. If the connection
+ * fails during a command, the command rejects, although it may have been executed.
  */
 export function openDatabase(): Run {
   let connection: Connection | undefined;

@@ -1,4 +1,5 @@
-// Packs orders. An order stays in the list `packing` until it is packed, so a crash of the worker loses none.
+// Packs orders. An order stays in the list `packing` until it is packed, so a crash of the worker
+// loses none.
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { openDatabase } from "./database-client.ts";

@@ -5,7 +5,10 @@ import { installProgram } from "@waggle/local-swarm/testing";
 
 const app = resolve(import.meta.dirname, "../../apps/swarm-node");
 
-/** Builds `swarm-node` as users get it, and returns its file. The sources take ten times longer to start. */
+/**
+ * Builds `swarm-node` as users get it, and returns its file. The sources take ten times longer to
+ * start.
+ */
 export function buildNode(): string {
   // `npm test` has built it. Other checks use the app's own folder at the same time.
   const built = process.env["WAGGLE_BUILT_PROGRAM"];

@@ -1,9 +1,13 @@
-// Opens a connection every 5 ms. Prints its start in Unix milliseconds and whether it failed, one line for each.
+// Opens a connection every 5 ms. Prints its start in Unix milliseconds and whether it failed, one
+// line for each.
 //   connect.ts ADDRESS PORT
 import { connect } from "node:net";
 
 const INTERVAL_MS = 5;
-/** Less than a second: after that time TCP repeats a lost first packet. Such a connection counts as failed. */
+/**
+ * Less than a second: after that time TCP repeats a lost first packet. Such a connection counts as
+ * failed.
+ */
 const TIMEOUT_MS = 900;
 
 const [host, port] = process.argv.slice(2);

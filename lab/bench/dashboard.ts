@@ -1,5 +1,5 @@
-// How fast the dashboard opens and shows a change, in Chromium. With SCREENSHOTS=FOLDER it also takes the picture of the
-// large swarm.
+// How fast the dashboard opens and shows a change, in Chromium. With SCREENSHOTS=FOLDER it also
+// takes the picture of the large swarm.
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import {
@@ -81,7 +81,9 @@ async function createServices(swarm: TestSwarm): Promise<void> {
   }
 }
 
-/** Code for the page. Resolves with `result` after the first frame in which the condition is true. */
+/**
+ * Code for the page. Resolves with `result` after the first frame in which the condition is true.
+ */
 function whenDrawn(condition: string, result: string): string {
   return `new Promise(function check(resolve) {
     requestAnimationFrame(() => (${condition}) ? setTimeout(() => resolve(${result})) : check(resolve));

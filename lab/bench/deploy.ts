@@ -23,7 +23,10 @@ export function missingForDeploy(): string | undefined {
   return missingForHosts({ engines: true, programs });
 }
 
-/** Measures `swarm-node deploy` beside `docker build`, `push` and `stack deploy`, each from a laptop to three hosts. */
+/**
+ * Measures `swarm-node deploy` beside `docker build`, `push` and `stack deploy`, each from a laptop
+ * to three hosts.
+ */
 export async function measureDeploy(options: PartOptions): Promise<Report> {
   const { rounds, isQuick, say } = options;
   process.env["WAGGLE_BUILT_PROGRAM"] = buildNode();
@@ -89,7 +92,9 @@ async function timeLarge(side: Side, megabytes: number): Promise<number> {
   return timeChange(side, "large", 3).finally(() => rm(join(side.folder, "www/large")));
 }
 
-/** Returns a function for the node's elections and its greatest growth in memory since this call. */
+/**
+ * Returns a function for the node's elections and its greatest growth in memory since this call.
+ */
 async function watchNode({ directory }: Host) {
   const client = createClient({ socketPath: join(directory, "waggle/docker.sock") });
   const pid = await readFile(join(directory, "waggle/node.pid"), "utf8");

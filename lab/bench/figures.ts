@@ -45,15 +45,26 @@ export interface Report {
 
 export interface PartOptions {
   readonly rounds: number;
-  /** The size of the swarm in `fleet` and `idle` (default: 5,000), in `workers` (default: 200), and in `thousand` (default: 1,000). */
+  /**
+   * The size of the swarm in `fleet` and `idle` (default: 5,000), in `workers` (default: 200), and
+   * in `thousand` (default: 1,000).
+   */
   readonly agents?: number | undefined;
   /** The workers that `workers` and `thousand` lose. Default: a tenth. */
   readonly killed?: number | undefined;
-  /** For how long `workers` (default: 120) and `thousand` (default: 600) measure a swarm at rest. */
+  /**
+   * For how long `workers` (default: 120) and `thousand` (default: 600) measure a swarm at rest.
+   */
   readonly restSeconds?: number | undefined;
-  /** The size of the database in `volumes` and `points`, and of the logs in `logs`. Default: 1,000, or 100 with `isQuick`. */
+  /**
+   * The size of the database in `volumes` and `points`, and of the logs in `logs`. Default: 1,000,
+   * or 100 with `isQuick`.
+   */
   readonly megabytes?: number | undefined;
-  /** Only checks that the benchmark works: `orchestration`, `fleet` and `dials` then use small swarms. */
+  /**
+   * Only checks that the benchmark works: `orchestration`, `fleet` and `dials` then use small
+   * swarms.
+   */
   readonly isQuick: boolean;
   /** Reports progress. */
   readonly say: (text: string) => void;

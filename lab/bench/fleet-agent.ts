@@ -22,8 +22,8 @@ const NO_DISK: NonNullable<AgentOptions["recordFiles"]> = {
 type Overrides = (node: FleetNode) => Partial<AgentOptions>;
 
 /**
- * Joins a swarm with many agents in this process. Their connections and sessions are real; their tasks are simulated.
- * Resolves with them when all have a session.
+ * Joins a swarm with many agents in this process. Their connections and sessions are real; their
+ * tasks are simulated. Resolves with them when all have a session.
  * @param args The join token, a manager's address and the number of agents.
  */
 export async function startAgents(args: readonly string[], overrides: Overrides): Promise<Agent[]> {
@@ -41,7 +41,10 @@ export async function startAgents(args: readonly string[], overrides: Overrides)
   return Promise.all(sessions);
 }
 
-/** On a busy machine, this process may answer the manager's check too late, or the leader may change. */
+/**
+ * On a busy machine, this process may answer the manager's check too late, or the leader may
+ * change.
+ */
 async function retried<T>(join: () => Promise<T>): Promise<T> {
   for (let attempt = 1; ; attempt += 1) {
     try {

@@ -18,8 +18,8 @@ export interface FleetNode {
   readonly dial: (manager: string, signal: AbortSignal) => Promise<Connection>;
 }
 
-// A manager checks that something listens at the address of a joining node. Node accepts only one connection in each turn
-// of the event loop, so many may wait.
+// A manager checks that something listens at the address of a joining node. Node accepts only one
+// connection in each turn of the event loop, so many may wait.
 const listener = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1", 8_192);
 await once(listener, "listening");
 listener.unref();

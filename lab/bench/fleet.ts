@@ -15,7 +15,10 @@ export function missingForFleet(): string | undefined {
   return process.platform === "linux" ? undefined : "it needs Linux";
 }
 
-/** Measures three managers with many agents and tasks, and the joins and tasks of an earlier commit too. Ignores `rounds`. */
+/**
+ * Measures three managers with many agents and tasks, and the joins and tasks of an earlier commit
+ * too. Ignores `rounds`.
+ */
 export async function measureFleet({ say, isQuick, agents }: PartOptions): Promise<Report> {
   agents ??= isQuick ? 20 : AGENTS;
   const tasks = agents * TASKS_PER_AGENT;

@@ -15,7 +15,10 @@ export function missingForIdle(): string | undefined {
   return missingForHosts({ engines: false, programs: { curl: "curl", nft: "nftables" } });
 }
 
-/** Measures a real worker at rest among simulated nodes, in a small and a large swarm at the same time. */
+/**
+ * Measures a real worker at rest among simulated nodes, in a small and a large swarm at the same
+ * time.
+ */
 export async function measureIdle({ agents, isQuick, say }: PartOptions): Promise<Report> {
   const sizes = [50, agents ?? (isQuick ? 200 : 5_000)];
   const minutes = isQuick ? 1 : 20;
@@ -58,7 +61,8 @@ async function startSwarm(real: HostSwarm, size: number): Promise<number> {
 
   const IPAM = { Config: [{ Subnet: "10.99.0.0/16" }] };
   await networks.create({ Name: "ingress", Driver: "overlay", Ingress: true, IPAM });
-  // The worker's kernel gets two addresses for each simulated node: they stand for the node's own, and that of a task.
+  // The worker's kernel gets two addresses for each simulated node: they stand for the node's own,
+  // and that of a task.
   const specs = [
     specOf(8080, workerHost.name, 1),
     specOf(8081, "agent-1", size - 2),

@@ -1,4 +1,5 @@
-// Three members of examples/locks beside three of etcd, in turns. The example's README has the method.
+// Three members of examples/locks beside three of etcd, in turns. The example's README has the
+// method.
 import { execFile, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";

@@ -15,7 +15,10 @@ export function missingForLogs(): string | undefined {
   return missingForHosts({ engines: true });
 }
 
-/** Searches the logs of running containers on three nodes, and then the kept ones, beside `grep` on the same files. */
+/**
+ * Searches the logs of running containers on three nodes, and then the kept ones, beside `grep` on
+ * the same files.
+ */
 export async function measureLogs({
   rounds,
   megabytes,
@@ -88,12 +91,16 @@ export async function measureLogs({
 
 async function search({ machines }: HostSwarm, grep: string): Promise<number> {
   let lines = 0;
-  for await (const entry of machines[0]!.node.client.logs.search({ names: ["noisy"], grep }))
+  for await (const entry of machines[0]!.node.client.logs.search({ names: ["noisy"], grep })) {
     if ("text" in entry) lines += 1;
+  }
   return lines;
 }
 
-/** `grep` runs on all hosts at once. Its time is taken there, so it does not include entering the host. */
+/**
+ * `grep` runs on all hosts at once. Its time is taken there, so it does not include entering the
+ * host.
+ */
 async function compare(
   swarm: HostSwarm,
   kind: string,
@@ -138,7 +145,9 @@ async function compare(
   return { rows, json: { bytes, times, slowestMs } };
 }
 
-/** Asks each node again and again during `work`. A stall of its event loop shows as a slow answer. */
+/**
+ * Asks each node again and again during `work`. A stall of its event loop shows as a slow answer.
+ */
 async function withPings({ machines }: HostSwarm, work: () => Promise<unknown>) {
   // The first request is slow for other reasons than `work`.
   for (const { node } of machines) await node.client.tasks.listLocal();

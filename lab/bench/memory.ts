@@ -12,7 +12,10 @@ import { liveSizes, residentSizes, type Sizes, withLiveHeap } from "./memory/siz
 /** The work of an hour in a busy swarm. */
 const ROUNDS_PER_HOUR = 250;
 const SAMPLES_PER_HOUR = 25;
-/** Real nodes are slower. With little memory, their large buffers are full within the first third of these rounds. */
+/**
+ * Real nodes are slower. With little memory, their large buffers are full within the first third of
+ * these rounds.
+ */
 const REAL_ROUNDS = 240;
 const REAL_MEMORY_BYTES = 384_000_000;
 
@@ -21,7 +24,10 @@ export function missingForMemory(): string | undefined {
   return missingForHosts({ engines: false, programs });
 }
 
-/** Measures whether the live heap grows: for three hours of changes in virtual time, and meanwhile with real nodes. */
+/**
+ * Measures whether the live heap grows: for three hours of changes in virtual time, and meanwhile
+ * with real nodes.
+ */
 export async function measureMemory(options: PartOptions): Promise<Report> {
   const [simulated, real] = await Promise.all([measureSimulated(options), measureReal(options)]);
   return {
@@ -38,8 +44,9 @@ async function measureSimulated({ isQuick, say }: PartOptions): Promise<Report> 
     stdio: ["ignore", "pipe", "inherit"],
   });
   const sizes: number[] = [];
-  for await (const line of createInterface({ input: child.stdout }))
+  for await (const line of createInterface({ input: child.stdout })) {
     say(`simulated, after ${(sizes.push(Number(line)) * rounds) / samples} rounds: ${line} MB`);
+  }
   if (sizes.length < 3 * samples) throw new Error("the simulation has failed");
   const hours = [0, 1, 2].map((hour) => sizes.slice(hour * samples, (hour + 1) * samples));
   const title = `live heap of two simulated nodes, without buffers, in each third of ${3 * rounds} rounds:`;
@@ -88,7 +95,9 @@ async function measureReal({ isQuick, say }: PartOptions): Promise<Report> {
   return { rows: [title, ...rows], json: { ...counts, thirds } };
 }
 
-/** The live heap of a manager rises between two snapshots of its log. So each period has a range. */
+/**
+ * The live heap of a manager rises between two snapshots of its log. So each period has a range.
+ */
 function rangesOf(periods: readonly (readonly number[])[]): string {
   return periods
     .map((sizes) => `${Math.min(...sizes).toFixed(1)} to ${Math.max(...sizes).toFixed(1)}`)

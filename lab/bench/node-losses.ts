@@ -58,8 +58,9 @@ async function leaderKilled(swarm: TestSwarm, service: string, round: number): P
 }
 
 /**
- * Sends SIGTERM to the leader, and writes through another manager until the leader's process has ended. Returns the
- * duration of the slowest write, including its retries. The first write starts with the signal.
+ * Sends SIGTERM to the leader, and writes through another manager until the leader's process has
+ * ended. Returns the duration of the slowest write, including its retries. The first write starts
+ * with the signal.
  */
 async function leaderStopped(swarm: TestSwarm, service: string): Promise<number> {
   const leader = await swarm.leader();
@@ -118,8 +119,8 @@ async function bringBack(swarm: TestSwarm, node: LocalNode, service: string): Pr
       : undefined,
   );
   await swarm.running(service, REPLICAS);
-  // After a kill, the replicas are unevenly distributed. This distributes them again, so that each round starts the
-  // same.
+  // After a kill, the replicas are unevenly distributed. This distributes them again, so that each
+  // round starts the same.
   await swarm.updateService(service, (spec) => ({
     ...spec,
     TaskTemplate: { ...spec.TaskTemplate, ForceUpdate: (spec.TaskTemplate.ForceUpdate ?? 0) + 1 },

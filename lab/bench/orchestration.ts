@@ -18,7 +18,10 @@ const CLIENTS = 16;
 const SERVICE_COUNTS = [CLIENTS, 10_000];
 const REQUESTS_FOR_MS = 3_000;
 
-/** Measures how the cost of a change depends on the size of the swarm. Ignores `rounds`: each figure is a mean already. */
+/**
+ * Measures how the cost of a change depends on the size of the swarm. Ignores `rounds`: each figure
+ * is a mean already.
+ */
 export async function measureOrchestration({ say, isQuick }: PartOptions): Promise<Report> {
   const tasks = isQuick ? [1_000] : TASK_COUNTS;
   const services = isQuick ? [CLIENTS] : SERVICE_COUNTS;

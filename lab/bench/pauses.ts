@@ -20,7 +20,10 @@ until psql -c "create table orders as select repeat('x', 1000) from generate_ser
 touch /tmp/ready
 while sleep 0.1; do echo >/uploads/$((n += 1)); echo "insert into orders values ($n);"; done | psql -q`;
 
-/** Measures the pauses for the point of a deployment, with a database and uploads on two nodes. Two releases take turns. */
+/**
+ * Measures the pauses for the point of a deployment, with a database and uploads on two nodes. Two
+ * releases take turns.
+ */
 export async function measurePauses(options: PartOptions): Promise<Report> {
   const { rounds, isQuick, say, megabytes = isQuick ? 10 : 200 } = options;
   await using opened = new AsyncDisposableStack();

@@ -12,7 +12,9 @@ export function missingForRelay(): string | undefined {
   return "it needs nginx with its stream module, and wrk: apt-get install nginx libnginx-mod-stream wrk";
 }
 
-/** Compares the relay with nginx's stream proxy. They take turns in front of the same web server. */
+/**
+ * Compares the relay with nginx's stream proxy. They take turns in front of the same web server.
+ */
 export async function measureRelay({ rounds, isQuick, say }: PartOptions): Promise<Report> {
   await using opened = new AsyncDisposableStack();
   const directory = await temporaryFolder(opened);

@@ -35,8 +35,9 @@ const FILES = {
 };
 
 /**
- * Deploys the only replica of a service with a volume again and again, while clients use its route on three hosts. The exit
- * code is 1 if a request fails, or if the volume does not have each upload exactly once.
+ * Deploys the only replica of a service with a volume again and again, while clients use its route
+ * on three hosts. The exit code is 1 if a request fails, or if the volume does not have each upload
+ * exactly once.
  */
 export async function measureReplace({ isQuick, say }: PartOptions): Promise<Report> {
   process.env["WAGGLE_BUILT_PROGRAM"] = buildNode();
@@ -46,8 +47,9 @@ export async function measureReplace({ isQuick, say }: PartOptions): Promise<Rep
   await loadTestImage(laptop.host);
   const cwd = join(laptop.host.directory, "blog");
   await mkdir(join(cwd, "www/cgi-bin"), { recursive: true });
-  for (const [name, text] of Object.entries(FILES))
+  for (const [name, text] of Object.entries(FILES)) {
     await writeFile(join(cwd, name), text, { mode: 0o755 });
+  }
   const deploy = async (version: number): Promise<void> => {
     await writeFile(join(cwd, "www/index.html"), String(version));
     await laptop.run(["deploy", "--yes"], { cwd, timeoutMs: 600_000 });

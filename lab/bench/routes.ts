@@ -29,20 +29,24 @@ const CONNECTIONS_PER_ROUTE = 10;
 /** Addresses from which the idle connections come. */
 const CLIENTS = 20;
 /**
- * V8 needs about six seconds of load to compile each process of the relay. One long load would leave the second process
- * cold: it starts under load, and gets only new connections.
+ * V8 needs about six seconds of load to compile each process of the relay. One long load would
+ * leave the second process cold: it starts under load, and gets only new connections.
  */
 const WARM_UP_LOADS = 5;
 
 type Setup = Omit<ProxyOptions, "opened">;
 
 export function missingForRoutes(): string | undefined {
-  if (["caddy", "traefik", "h2load"].every((name) => findProgram(name) !== undefined))
+  if (["caddy", "traefik", "h2load"].every((name) => findProgram(name) !== undefined)) {
     return missingForRelay();
+  }
   return "it needs traefik from conda-forge, and: apt-get install caddy nghttp2-client";
 }
 
-/** Compares the relay's HTTPS proxy with Caddy and Traefik. They take turns in front of the same web server. */
+/**
+ * Compares the relay's HTTPS proxy with Caddy and Traefik. They take turns in front of the same web
+ * server.
+ */
 export async function measureRoutes(options: PartOptions): Promise<Report> {
   await using opened = new AsyncDisposableStack();
   const directory = await temporaryFolder(opened);
@@ -55,9 +59,11 @@ export async function measureRoutes(options: PartOptions): Promise<Report> {
   const setup = { directory, serverPort: server.port, command: await installRelay(directory) };
   const rivals = await compareRivals({ ...setup, routes: 1 }, options);
   const many: Report[] = [];
-  for (const version of VERSIONS)
-    for (const start of [startRelay, startCaddy])
+  for (const version of VERSIONS) {
+    for (const start of [startRelay, startCaddy]) {
       many.push(await measureCrowded(start, { ...setup, routes }, version, options));
+    }
+  }
   return {
     rows: [
       ...rivals.flatMap(({ rows }) => rows),
@@ -75,8 +81,9 @@ function jsonOf(reports: readonly Report[]): unknown {
 async function compareRivals(setup: Setup, options: PartOptions): Promise<Report[]> {
   await using opened = new AsyncDisposableStack();
   const proxies: Proxy[] = [];
-  for (const start of [startRelay, startCaddy, startTraefik])
+  for (const start of [startRelay, startCaddy, startTraefik]) {
     proxies.push(await start({ ...setup, opened }));
+  }
   const reports: Report[] = [];
   for (const version of VERSIONS) reports.push(await compare(proxies, version, options));
   return reports;
@@ -128,11 +135,14 @@ async function compare(
   const args = LOADS[version];
   say(`measuring ${version}`);
   const runs = new Map(proxies.map((proxy) => [proxy, [] as Figures[]]));
-  for (const proxy of proxies)
-    for (let load = 0; load < (isQuick ? 0 : WARM_UP_LOADS); load++)
+  for (const proxy of proxies) {
+    for (let load = 0; load < (isQuick ? 0 : WARM_UP_LOADS); load++) {
       await runLoad(proxy, [...args, size]);
-  for (let round = 0; round < (isQuick ? 1 : rounds); round++)
+    }
+  }
+  for (let round = 0; round < (isQuick ? 1 : rounds); round++) {
     for (const [proxy, all] of runs) all.push(await runLoad(proxy, [...args, size]));
+  }
   for (const [{ name }, all] of runs) {
     const middle = (key: keyof Figures): number => median(all.map((figures) => figures[key]));
     const whole = (key: keyof Figures): number => Math.round(middle(key));

@@ -9,15 +9,22 @@ const TIMEOUT_MS = 120_000;
 const NETWORK = "scale";
 
 interface ScaleTimes {
-  /** Time from the start of `docker service scale` until the task list shows all tasks as running. */
+  /**
+   * Time from the start of `docker service scale` until the task list shows all tasks as running.
+   */
   readonly totalMs: number;
   /** Time from the service's `UpdatedAt` until an Engine begins to create the first container. */
   readonly untilCreateMs: number;
-  /** Time from the last container's `start` event until the task list shows all tasks as running. */
+  /**
+   * Time from the last container's `start` event until the task list shows all tasks as running.
+   */
   readonly afterStartMs: number;
 }
 
-/** Measures `docker service scale` from 0 to 20, without and with an overlay network. The swarms take turns. */
+/**
+ * Measures `docker service scale` from 0 to 20, without and with an overlay network. The swarms
+ * take turns.
+ */
 export async function measureScale(
   swarms: readonly ContainerSwarm[],
   options: PartOptions,

@@ -10,7 +10,10 @@ export function missingForSmall(): string | undefined {
   return missingForHosts({ engines: false, programs }) ?? missingForShop();
 }
 
-/** Measures a manager with one route on a host with 1 GB, and then `examples/shop` on three hosts with 512 MB. */
+/**
+ * Measures a manager with one route on a host with 1 GB, and then `examples/shop` on three hosts
+ * with 512 MB.
+ */
 export async function measureSmall(options: PartOptions): Promise<Report> {
   process.env["WAGGLE_BUILT_PROGRAM"] ??= buildNode();
   const [route, shop] = [await measureOneRoute(options), await measureShop(options)];

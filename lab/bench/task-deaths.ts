@@ -29,8 +29,9 @@ export function missingForTaskDeaths(): string | undefined {
 }
 
 /**
- * Kills the first process of a container while a client connects to the published port of another worker. Measures the
- * time from the kill to the start of the last failed connection: with the only manager, and after it was killed.
+ * Kills the first process of a container while a client connects to the published port of another
+ * worker. Measures the time from the kill to the start of the last failed connection: with the only
+ * manager, and after it was killed.
  */
 export async function measureTaskDeaths(options: PartOptions): Promise<Report> {
   const size = { managers: 1, workers: 2, clients: ["client"] };

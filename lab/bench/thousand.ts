@@ -13,7 +13,10 @@ export function missingForThousand(): string | undefined {
   return missingForHosts({ engines: false, programs: { curl: "curl" } });
 }
 
-/** Whole nodes, many in each process, join, start all their tasks at once, rest, and lose some of their number. Then the managers fail. */
+/**
+ * Whole nodes, many in each process, join, start all their tasks at once, rest, and lose some of
+ * their number. Then the managers fail.
+ */
 export async function measureThousand(options: PartOptions): Promise<Report> {
   const { agents, isQuick, say, restSeconds = isQuick ? 60 : 600 } = options;
   const count = agents ?? (isQuick ? 20 : 1_000);

@@ -21,7 +21,8 @@ interface Path {
 }
 
 /**
- * Measures TCP throughput and round trip between containers on two hosts, and between the hosts themselves, in turn.
+ * Measures TCP throughput and round trip between containers on two hosts, and between the hosts
+ * themselves, in turn.
  */
 export async function measureTraffic(
   swarm: ContainerSwarm,

@@ -19,8 +19,8 @@ export function missingForTraffic(): string | undefined {
 }
 
 /**
- * Counts the requests to a published port that fail while the service or the swarm changes. The exit code is 1 if a
- * request fails without a kill, or if a connection hangs after one.
+ * Counts the requests to a published port that fail while the service or the swarm changes. The
+ * exit code is 1 if a request fails without a kill, or if a connection hangs after one.
  */
 export async function measureTraffic(options: PartOptions): Promise<Report> {
   const rows: string[] = [];

@@ -28,7 +28,10 @@ export function missingForPoints(): string | undefined {
   });
 }
 
-/** Measures standby copies, points in time and moves of PostgreSQL, beside rsync, restic and the moves of an earlier release. */
+/**
+ * Measures standby copies, points in time and moves of PostgreSQL, beside rsync, restic and the
+ * moves of an earlier release.
+ */
 export async function measureVolumes(options: PartOptions): Promise<Report> {
   const { isQuick, say, megabytes = isQuick ? 100 : 1_000 } = options;
   await using opened = new AsyncDisposableStack();
@@ -133,7 +136,10 @@ async function measurePauses(
   return { postgres, figures };
 }
 
-/** The first move finds no standby copy to build on. The second has a node of the earlier release as its target. */
+/**
+ * The first move finds no standby copy to build on. The second has a node of the earlier release as
+ * its target.
+ */
 async function measureMoves(site: Site, postgres: Postgres) {
   const { volumes } = site.api;
   const { name } = postgres;

@@ -21,7 +21,10 @@ export function missingForWorkers(): string | undefined {
   return missingForHosts({ engines: false, programs: { curl: "curl", serf: "serf" } });
 }
 
-/** Real workers join, run a service, rest, and lose a tenth of their number. Then as many Serf agents do that, without the service. */
+/**
+ * Real workers join, run a service, rest, and lose a tenth of their number. Then as many Serf
+ * agents do that, without the service.
+ */
 export async function measureWorkers(options: PartOptions): Promise<Report> {
   const { agents, isQuick, say, restSeconds = isQuick ? 30 : 120 } = options;
   const count = agents ?? (isQuick ? 10 : 200);

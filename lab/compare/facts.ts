@@ -1,4 +1,7 @@
-/** What was seen on one side: a value as JSON for each path, such as `fields/full/container.Config.User`. */
+/**
+ * What was seen on one side: a value as JSON for each path, such as
+ * `fields/full/container.Config.User`.
+ */
 export type Facts = Map<string, string>;
 
 /** Texts that differ from run to run, also within Docker Swarm. */
@@ -47,8 +50,8 @@ export interface Difference {
 }
 
 /**
- * An empty value that only Waggle sends is no difference. One that only Docker sends is, because clients may read it.
- * If the status of an answer differs, its content is not compared.
+ * An empty value that only Waggle sends is no difference. One that only Docker sends is, because
+ * clients may read it. If the status of an answer differs, its content is not compared.
  */
 export function compare(docker: Facts, waggle: Facts): Difference[] {
   const paths = [...new Set([...docker.keys(), ...waggle.keys()])].sort();

@@ -24,7 +24,10 @@ const INSIDE = {
   gateway: "ip route | grep -c default",
 };
 
-/** Creates objects with all fields, and looks at them through the API, in the Engine, and from inside. */
+/**
+ * Creates objects with all fields, and looks at them through the API, in the Engine, and from
+ * inside.
+ */
 export async function fields(side: Side): Promise<void> {
   const all = [
     ...NETWORKS.map((body) => ["network", body] as const),

@@ -12,14 +12,18 @@ export interface Comparison {
   readonly hasFailed: boolean;
 }
 
-/** Prints the unexplained differences, and after a complete run the unused patterns. Returns whether the run has passed. */
+/**
+ * Prints the unexplained differences, and after a complete run the unused patterns. Returns whether
+ * the run has passed.
+ */
 export function printVerdict(
   { page, engine, differences, hasFailed }: Comparison,
   { isComplete, printsAll }: { readonly isComplete: boolean; readonly printsAll: boolean },
 ): boolean {
   const { unexplained, unused } = judge(differences, readList(page, engine));
-  for (const { path, docker, waggle } of printsAll ? differences : unexplained)
+  for (const { path, docker, waggle } of printsAll ? differences : unexplained) {
     console.log(`${path}\n  Docker: ${docker}\n  Waggle: ${waggle}`);
+  }
   if (isComplete && !hasFailed) for (const pattern of unused) console.log(`Unused: ${pattern}`);
   console.log(`${differences.length} differences, ${unexplained.length} not explained`);
   return !hasFailed && unexplained.length === 0;
@@ -32,9 +36,10 @@ export function readList(page: string, engine: number): string[] {
 }
 
 /**
- * Reads the patterns in the comments of a list of differences that hold for a major version of the Engine. A pattern is
- * `PATH` or `PATH = DOCKER -> WAGGLE`, in which `*` is any text and `{a,b}` a choice. It can begin with versions, as in
- * `20-24:` or `28-:`. With ` # TEXT` at its end, it explains a difference only if `deploy` has printed that text.
+ * Reads the patterns in the comments of a list of differences that hold for a major version of the
+ * Engine. A pattern is `PATH` or `PATH = DOCKER -> WAGGLE`, in which `*` is any text and `{a,b}` a
+ * choice. It can begin with versions, as in `20-24:` or `28-:`. With ` # TEXT` at its end, it
+ * explains a difference only if `deploy` has printed that text.
  */
 export function parseList(page: string, engine: number): string[] {
   return [...page.matchAll(/<!-- seen\n([^]*?)-->/g)]

@@ -26,7 +26,10 @@ const fetch = (target: string): string => `timeout 20 wget -qO- http://${target}
 const each = (list: readonly string[], toScript: (one: string) => string): Record<string, string> =>
   Object.fromEntries(list.map((one) => [one, toScript(one)]));
 
-/** Names and connections between tasks on two hosts. Virtual addresses are not called: Docker needs IPVS for that. */
+/**
+ * Names and connections between tasks on two hosts. Virtual addresses are not called: Docker needs
+ * IPVS for that.
+ */
 export async function names(side: Side): Promise<void> {
   for (const [at, Name] of ["front", "back"].entries()) {
     const IPAM = { Config: [{ Subnet: `10.3${at}.0.0/24` }] };
@@ -116,7 +119,9 @@ export async function names(side: Side): Promise<void> {
   );
 }
 
-/** A container of `docker run` joins a network on the manager, and a task on the worker finds it. */
+/**
+ * A container of `docker run` joins a network on the manager, and a task on the worker finds it.
+ */
 async function attach(side: Side, task: Task): Promise<void> {
   const { Id } = await side.must<{ Id: string }>("POST /containers/create?name=guest", {
     Image: "<image:plain>",

@@ -27,7 +27,10 @@ interface Stored {
   readonly Endpoint?: { readonly VirtualIPs?: readonly { readonly Addr?: string }[] };
 }
 
-/** Creates an object, and labels its id. Records the answer if there is a `key`, and otherwise requires success. */
+/**
+ * Creates an object, and labels its id. Records the answer if there is a `key`, and otherwise
+ * requires success.
+ */
 export async function create(side: Side, kind: Kind, body: Body, key?: string): Promise<Answer> {
   const answer = await side.call(`POST /${kind}s/create`, body);
   const { ID, Id = ID } = answer.body as { ID?: string; Id?: string };
@@ -37,7 +40,10 @@ export async function create(side: Side, kind: Kind, body: Body, key?: string): 
   return answer;
 }
 
-/** Replaces fields in the spec at `path`, such as `/services/web`. Repeats that if the swarm changed the object meanwhile. */
+/**
+ * Replaces fields in the spec at `path`, such as `/services/web`. Repeats that if the swarm changed
+ * the object meanwhile.
+ */
 export function update(side: Side, path: string, change: Body, query = ""): Promise<Answer> {
   return waitUntil(`an update of ${path}`, async () => {
     const { Version, Spec } = await side.must<Stored>(`GET ${path}`);
@@ -47,7 +53,10 @@ export function update(side: Side, path: string, change: Body, query = ""): Prom
   });
 }
 
-/** A copy with other values. The keys of `change` are paths such as `Mode.Global`, with an optional `#remark`. */
+/**
+ * A copy with other values. The keys of `change` are paths such as `Mode.Global`, with an optional
+ * `#remark`.
+ */
 export function merge(body: Body, change: Body): Body {
   const merged: Record<string, unknown> = structuredClone(body);
   for (const [path, value] of Object.entries(change)) {
@@ -61,8 +70,9 @@ export function merge(body: Body, change: Body): Body {
 }
 
 /**
- * Waits until the tasks of a service have exactly these states, in any order. Labels their ids and addresses, and
- * resolves to them by name: `SERVICE.SLOT` or `SERVICE.HOST`, with a `+` for each predecessor.
+ * Waits until the tasks of a service have exactly these states, in any order. Labels their ids and
+ * addresses, and resolves to them by name: `SERVICE.SLOT` or `SERVICE.HOST`, with a `+` for each
+ * predecessor.
  */
 export async function tasksIn(
   side: Side,

@@ -5,7 +5,9 @@ import type { Comparison } from "./list.ts";
 import { scenarios } from "./scenarios.ts";
 import { openSide } from "./sides.ts";
 
-/** Runs the scenarios with these names on Docker Swarm and on Waggle, and prints a line for each. */
+/**
+ * Runs the scenarios with these names on Docker Swarm and on Waggle, and prints a line for each.
+ */
 export async function compareWithSwarm(names: readonly string[]): Promise<Comparison> {
   await using opened = new AsyncDisposableStack();
   // One after the other, so that a failure leaves no start in progress.

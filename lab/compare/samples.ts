@@ -1,7 +1,11 @@
-// A value for each field of the requests. A test compares this file with the tables of `engine-api`.
+// A value for each field of the requests. A test compares this file with the tables of
+// `engine-api`.
 import { type Body, merge, script, serviceWith } from "./objects.ts";
 
-/** Values by the path of their field. Request number N gets value number N of every field that has one. */
+/**
+ * Values by the path of their field. Request number N gets value number N of every field that has
+ * one.
+ */
 type Columns = Readonly<Record<string, readonly unknown[]>>;
 
 const _ = undefined;

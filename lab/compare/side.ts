@@ -14,8 +14,9 @@ export interface Answer {
 }
 
 /**
- * One of the two swarms, and what a scenario has seen there. Values that the swarms choose freely have labels such as
- * `<service:web>`. Requests may contain labels, and facts get them in place of the values.
+ * One of the two swarms, and what a scenario has seen there. Values that the swarms choose freely
+ * have labels such as `<service:web>`. Requests may contain labels, and facts get them in place of
+ * the values.
  */
 export class Side {
   readonly facts: Facts = new Map();

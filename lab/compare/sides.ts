@@ -24,7 +24,10 @@ const CONFIGURED = {
   WorkingDir: "/www",
 };
 
-/** Starts a swarm on two hosts, which are removed with `opened`. Both sides have the same names and addresses. */
+/**
+ * Starts a swarm on two hosts, which are removed with `opened`. Both sides have the same names and
+ * addresses.
+ */
 export async function openSide(
   orchestrator: Orchestrator<SwarmNode>,
   opened: AsyncDisposableStack,

@@ -59,7 +59,10 @@ export class Docker {
     return new Docker({ ...this.#options, socketPath });
   }
 
-  /** Resolves to the standard output. @throws Refusal, or another error if the command is used wrongly */
+  /**
+   * Resolves to the standard output.
+   * @throws Refusal, or another error if the command is used wrongly
+   */
   run(...words: readonly string[]): Promise<string> {
     return this.runWith({}, ...words);
   }

@@ -255,7 +255,10 @@ function swarmTrials(
   };
 }
 
-/** Replaces the root certificate of the swarm. `CERTIFICATE` and `KEY` stand for the files of an own one. */
+/**
+ * Replaces the root certificate of the swarm. `CERTIFICATE` and `KEY` stand for the files of an own
+ * one.
+ */
 function rotates(...words: readonly (string | readonly string[])[]): Trial {
   return async (docker) => {
     const own = createAuthority();

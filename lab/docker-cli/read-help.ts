@@ -3,7 +3,9 @@ import { execFileSync } from "node:child_process";
 /** The commands about a swarm. Each has subcommands. */
 export const GROUPS = ["swarm", "node", "service", "stack", "secret", "config", "network"] as const;
 
-/** The node's Docker Engine gets these commands unchanged, so their options depend on its version. */
+/**
+ * The node's Docker Engine gets these commands unchanged, so their options depend on its version.
+ */
 const OF_ENGINE: ReadonlySet<string> = new Set(["network connect", "network disconnect"]);
 
 /** Returns the long options of every subcommand, as the command line's own help lists them. */

@@ -93,7 +93,8 @@ export function withFileObject(kind: "secret" | "config", trial: (name: string) 
 
 const health = (option: string, value: string, expected: unknown): Trial =>
   inContainer(
-    // The task has its container after the first check, which is after 30 s by default. A later option replaces this one.
+    // The task has its container after the first check, which is after 30 s by default. A later
+    // option replaces this one.
     [
       "--health-cmd",
       "true",

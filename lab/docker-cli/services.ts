@@ -5,7 +5,9 @@ import { IMAGE, serviceCreate, withService } from "./service-create.ts";
 import { serviceUpdate } from "./service-update.ts";
 import { expectAt, prints, type Trial, type Trials } from "./trial.ts";
 
-/** Runs a command on a service with one running task, and expects a text. `SERVICE` stands for it. */
+/**
+ * Runs a command on a service with one running task, and expects a text. `SERVICE` stands for it.
+ */
 function shows(words: readonly string[], expected: RegExp): Trial {
   return (docker) =>
     withService(docker, ["--label", "trial=yes"], async (id) => {

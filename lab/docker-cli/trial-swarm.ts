@@ -24,7 +24,10 @@ const INDEPENDENT: ReadonlySet<string> = new Set([
 ]);
 const TRIALS_AT_ONCE = 4;
 
-/** Tries every option that the program's help lists, or only those of commands that begin with `only`. */
+/**
+ * Tries every option that the program's help lists, or only those of commands that begin with
+ * `only`.
+ */
 type TryAll = (program: string, only: string) => Promise<readonly Outcome[]>;
 
 /** Starts a swarm, and two nodes without a swarm. They end with `opened`. */

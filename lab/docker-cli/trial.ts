@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from "node:util";
 import type { Docker } from "./docker.ts";
 
 /**
- * Uses one option as a user would, and checks its effect. Throws a `Refusal` if the swarm refuses it, and another error if it
- * has no effect.
+ * Uses one option as a user would, and checks its effect. Throws a `Refusal` if the swarm refuses
+ * it, and another error if it has no effect.
  */
 export type Trial = (docker: Docker) => Promise<void>;
 
@@ -29,7 +29,10 @@ export function expectAt(object: unknown, path: string, expected: unknown): void
   if (!matches(found, expected)) throw new Error(`${path} is ${JSON.stringify(found)}`);
 }
 
-/** Objects can have more properties than expected. A regular expression is applied to the value as JSON. */
+/**
+ * Objects can have more properties than expected. A regular expression is applied to the value as
+ * JSON.
+ */
 function matches(found: unknown, expected: unknown): boolean {
   if (expected instanceof RegExp) return expected.test(JSON.stringify(found ?? null));
   if (typeof expected !== "object" || expected === null || Array.isArray(expected)) {

@@ -15,7 +15,10 @@ const SSH_CONFIG = `IdentityFile "${join(BUILT, "key")}"
 UserKnownHostsFile "${join(BUILT, "known_hosts")}"
 `;
 
-/** Gives a host with own files all that a user's laptop has. Resolves to the start of each command on it. */
+/**
+ * Gives a host with own files all that a user's laptop has. Resolves to the start of each command
+ * on it.
+ */
 export async function setUpLaptop(laptop: Host, machines: readonly Host[]): Promise<Argv> {
   const names = machines.map(({ name, address }) => `${address} ${name} ${name}.test\n`);
   await laptop.run(["tee", "/etc/hosts"], { input: `127.0.0.1 localhost\n${names.join("")}` });

@@ -24,7 +24,10 @@ link set eth0 master cable
 link set tap0 master cable up
 `;
 
-/** Without random addresses, QEMU can use the code again that it has translated for an earlier process. */
+/**
+ * Without random addresses, QEMU can use the code again that it has translated for an earlier
+ * process.
+ */
 const FAST =
   "norandmaps mitigations=off init_on_alloc=0 cryptomgr.notests nowatchdog no_timer_check tsc=reliable";
 
@@ -58,7 +61,8 @@ export async function createMachine(
   const powerOn = host.command([
     ...["qemu-system-x86_64", "-daemonize", "-nodefaults", "-display", "none"],
     ...["-accel", "tcg", "-cpu", "Nehalem", "-m", "2048", "-device", "virtio-rng-pci"],
-    // If there can be only one processor, QEMU 7 leaves out memory barriers, and a machine may wait for its disk for ever.
+    // If there can be only one processor, QEMU 7 leaves out memory barriers, and a machine may wait
+    // for its disk for ever.
     ...["-smp", "1,maxcpus=2"],
     ...["-kernel", join(BUILT, "kernel"), "-initrd", join(BUILT, "initrd")],
     ...["-append", kernelArguments.join(" ")],

@@ -11,7 +11,10 @@ export async function deploy(site: Site, version: string): Promise<void> {
   console.log(await output([...site.laptop, ...env, "swarm-node", "deploy", "--yes"]));
 }
 
-/** Waits for an answer over HTTPS. It passes the firewall of m1, and the network between the machines. */
+/**
+ * Waits for an answer over HTTPS. It passes the firewall of m1, and the network between the
+ * machines.
+ */
 export function untilServed({ laptop }: Site, version?: string): Promise<void> {
   return until("the answer of the shop", async () => {
     const page = await output([
@@ -33,7 +36,10 @@ export async function placesOf(site: Site): Promise<{ source: string; standby: s
   return isFirst ? { source: "m1", standby: "m2" } : { source: "m2", standby: "m1" };
 }
 
-/** Waits on a machine until a line of shell succeeds. A new login for each attempt would miss the moment. */
+/**
+ * Waits on a machine until a line of shell succeeds. A new login for each attempt would miss the
+ * moment.
+ */
 export async function untilOn(
   site: Site,
   name: string,

@@ -75,7 +75,10 @@ export async function boot(site: Site, { name, powerOn, log }: Machine): Promise
   );
 }
 
-/** Test hosts are in the temporary folder. In their own, ours stay apart from those of `npm run hosts`. */
+/**
+ * Test hosts are in the temporary folder. In their own, ours stay apart from those of
+ * `npm run hosts`.
+ */
 async function enterStateFolder(): Promise<void> {
   await mkdir(STATE, { recursive: true });
   process.env["TMPDIR"] = STATE;
@@ -87,12 +90,14 @@ async function provideDisk(): Promise<void> {
     process.getuid?.() !== 0 ||
     process.arch !== "x64" ||
     !programs.every((name) => findProgram(name))
-  )
+  ) {
     throw new Error(
       "this needs root on x86-64, and: apt-get install qemu-system-x86 qemu-utils mmdebstrap",
     );
+  }
   if (existsSync(join(BUILT, "disk"))) return;
   await mkdir(BUILT, { recursive: true, mode: 0o700 });
-  if ((await show(["bash", join(import.meta.dirname, "build-disk.sh")], BUILT)) !== 0)
+  if ((await show(["bash", join(import.meta.dirname, "build-disk.sh")], BUILT)) !== 0) {
     throw new Error("the disk was not built. The messages above say why");
+  }
 }

@@ -29,8 +29,9 @@ async function add(site: Site): Promise<void> {
     "--open-ports",
     `--node-archive=${NODE_ARCHIVE}`,
   ];
-  for (const name of ["m1", "m2"])
+  for (const name of ["m1", "m2"]) {
     console.log(await output([...site.laptop, ...command, `root@${name}`]));
+  }
   await deploy(site, "1");
   await untilServed(site, "1");
 }
@@ -98,11 +99,15 @@ async function cutDeploy(site: Site): Promise<void> {
   await untilServed(site, version);
 }
 
-/** The power fails when the unit names the new release. The node must return unasked, and a second update must succeed. */
+/**
+ * The power fails when the unit names the new release. The node must return unasked, and a second
+ * update must succeed.
+ */
 async function cutUpdate(site: Site): Promise<void> {
   const next = join(STATE, "next-release");
-  for (const name of ["package.json", "bin", "bundle"])
+  for (const name of ["package.json", "bin", "bundle"]) {
     await cp(join(PROGRAM, "../..", name), join(next, name), { recursive: true });
+  }
   await writeFile(join(next, "bin/change"), randomUUID());
   const program = join(next, "bin/swarm-node.cjs");
   const update: Argv = [

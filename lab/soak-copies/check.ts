@@ -10,7 +10,11 @@ export const CHECKER = "checker";
 
 const EVERY = "5s";
 
-/** Runs a database with a standby, and recovers `count` different copies of it. Resolves to a summary. @throws at the first wrong copy. */
+/**
+ * Runs a database with a standby, and recovers `count` different copies of it. Resolves to a
+ * summary.
+ * @throws at the first wrong copy.
+ */
 export async function checkCopies(
   swarm: HostSwarm,
   database: Database,
@@ -44,10 +48,12 @@ export async function checkCopies(
       takenMs = Date.now();
       const counter = await recover(swarm.hosts.get(CHECKER), database);
       const earlyMs = Date.parse(copy.Time) - (confirmedAt.get(counter + 1) ?? Infinity);
-      if (earlyMs > TRAVEL_MS)
+      if (earlyMs > TRAVEL_MS) {
         throw new Error(`it lacks a write that was confirmed ${earlyMs} ms before its time`);
-      if (counter <= counters.at(-1)!)
+      }
+      if (counter <= counters.at(-1)!) {
         throw new Error(`it has no more than the copy before: ${counter} writes`);
+      }
       counters.push(counter);
     } catch (cause) {
       throw new Error(`copy ${number} of ${name}: ${messageOf(cause)}`, { cause });

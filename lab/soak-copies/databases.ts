@@ -1,4 +1,5 @@
-// Databases that transfer amounts between accounts all the time. Each transaction also counts itself, and adds a row to a history.
+// Databases that transfer amounts between accounts all the time. Each transaction also counts
+// itself, and adds a row to a history.
 import { basename, join } from "node:path";
 import { findPostgres, type Host, loadTestImage } from "@waggle/test-hosts";
 
@@ -13,7 +14,10 @@ export interface Database {
   readonly programs: Readonly<Record<string, string>>;
   /** The folders that are volumes. */
   readonly folders: readonly string[];
-  /** A script that makes the database ready for `client`. It creates one if the folders are empty, and else recovers it. */
+  /**
+   * A script that makes the database ready for `client`. It creates one if the folders are empty,
+   * and else recovers it.
+   */
   readonly start: string;
   /** Runs the SQL of its input, prints bare values, and ends at the first error. */
   readonly client: string;
@@ -104,7 +108,11 @@ export function writerOf({ start, client, numbers }: Database): string {
   return `${start}\n{ echo "${schema}"; awk '${transfers}'; } | ${client}`;
 }
 
-/** Recovers the database in the volumes of the host, whose names begin with `prefix`, and resolves to its counter. @throws if a check fails. */
+/**
+ * Recovers the database in the volumes of the host, whose names begin with `prefix`, and resolves
+ * to its counter.
+ * @throws if a check fails.
+ */
 export async function recover(host: Host, database: Database, prefix = ""): Promise<number> {
   const { name, folders, start, client, check } = database;
   const mounts = folders.map((folder) => `--volume=${prefix}${name}-${folder}:/${folder}`);
@@ -124,8 +132,9 @@ export async function recover(host: Host, database: Database, prefix = ""): Prom
   ];
   const lines = (await host.docker(line, { input, timeoutMs: 120_000 })).trim().split("\n");
   const found = lines.splice(-5).map(Number);
-  if (!check.prints.test(lines.join("\n")))
+  if (!check.prints.test(lines.join("\n"))) {
     throw new Error(`its own check says: ${lines.join("; ")}`);
+  }
   const counter = found.at(-1)!;
   const wanted = [ACCOUNTS, 0, Math.min(counter, HISTORY_ROWS), counter, counter];
   if (found.join() === wanted.join()) return counter;

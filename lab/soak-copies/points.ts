@@ -17,7 +17,11 @@ interface PointOptions {
   readonly signal: AbortSignal;
 }
 
-/** Takes points of a database while it writes, and restores `count` of them in a random order. Resolves to a summary. @throws at the first wrong point. */
+/**
+ * Takes points of a database while it writes, and restores `count` of them in a random order.
+ * Resolves to a summary.
+ * @throws at the first wrong point.
+ */
 export async function checkPoints(
   swarm: HostSwarm,
   database: Database,
@@ -54,7 +58,10 @@ export async function checkPoints(
   return `${name}: ${found.length} of ${points.length} points recovered, with ${writes}`;
 }
 
-/** Resolves to at least `count` points. It ends the copies and the writer then, so that the points stay as they are. */
+/**
+ * Resolves to at least `count` points. It ends the copies and the writer then, so that the points
+ * stay as they are.
+ */
 async function takePoints(
   swarm: HostSwarm,
   database: Database,
@@ -102,14 +109,18 @@ async function restore(
   return counter;
 }
 
-/** The writer begins a write when the one before is confirmed. So only the last write of a point may be confirmed after its time. */
+/**
+ * The writer begins a write when the one before is confirmed. So only the last write of a point may
+ * be confirmed after its time.
+ */
 function requireWritesOfItsTime(
   { atMs, counter }: { readonly atMs: number; readonly counter: number },
   confirmedAt: ReadonlyMap<number, number>,
 ): void {
   const earlyMs = atMs - (confirmedAt.get(counter + 1) ?? Infinity);
-  if (earlyMs > TRAVEL_MS)
+  if (earlyMs > TRAVEL_MS) {
     throw new Error(`it lacks a write that was confirmed ${earlyMs} ms before its time`);
+  }
   const lateMs = counter > 1 ? (confirmedAt.get(counter - 1) ?? Infinity) - atMs : 0;
   if (lateMs > TRAVEL_MS) throw new Error(`it has a write that began ${lateMs} ms after its time`);
 }

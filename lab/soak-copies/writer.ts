@@ -3,10 +3,16 @@ import type { Host } from "@waggle/test-hosts";
 import { startOn } from "../bench/start-on.ts";
 import { type Database, IMAGE, volumesOf, writerOf } from "./databases.ts";
 
-/** The managers compute the time of a copy from its age, so they are late by the time that this number travels. */
+/**
+ * The managers compute the time of a copy from its age, so they are late by the time that this
+ * number travels.
+ */
 export const TRAVEL_MS = 500;
 
-/** Runs a database that writes all the time. Resolves after the first write, to a growing map of the times at which the writes were confirmed. */
+/**
+ * Runs a database that writes all the time. Resolves after the first write, to a growing map of the
+ * times at which the writes were confirmed.
+ */
 export async function startWriter(
   swarm: HostSwarm,
   database: Database,

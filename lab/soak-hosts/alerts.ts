@@ -40,8 +40,8 @@ export class Alerts {
   }
 
   /**
-   * Call it before the machine is lost. Returns a wait for a message with this text. That takes over a minute, so a campaign
-   * waits only once, and not for a machine that is still reported.
+   * Call it before the machine is lost. Returns a wait for a message with this text. That takes
+   * over a minute, so a campaign waits only once, and not for a machine that is still reported.
    */
   expect(text: string, { name }: Machine): () => Promise<void> {
     const isKnown = [...this.#open.values()].includes(`node ${name}`);

@@ -28,7 +28,10 @@ export interface CampaignOptions {
   readonly faults: readonly Fault[];
   /** A commit whose program runs as a worker on a sixth host. */
   readonly earlier: string | undefined;
-  /** A manager and a worker get the Engine that is installed on the machine, and the other hosts the first of the `PATH`. */
+  /**
+   * A manager and a worker get the Engine that is installed on the machine, and the other hosts the
+   * first of the `PATH`.
+   */
   readonly mixesEngines: boolean;
   /** Each fault gets one round, in their order, whatever time that takes. */
   readonly playsEachOnce: boolean;
@@ -79,8 +82,9 @@ async function reportEngines(run: Run, { hosts }: HostSwarm, mustDiffer: boolean
     run.say(`${host.name} has Engine ${engine.trim()}`);
     engines.add(engine);
   }
-  if (mustDiffer && engines.size === 1)
+  if (mustDiffer && engines.size === 1) {
     throw new Error("--mixed-engines needs the folder of another Engine first in the PATH");
+  }
 }
 
 async function playRounds(
@@ -172,7 +176,8 @@ async function playRound(cast: Cast, faults: readonly Fault[], random: Random): 
 
 async function removeHosts({ machines }: Swarm, { hosts }: HostSwarm): Promise<void> {
   await removeWireGuardSockets(hosts.all).catch(() => undefined);
-  // A second Ctrl-C ends the programs that remove the hosts, but not this process, which then tries again.
+  // A second Ctrl-C ends the programs that remove the hosts, but not this process, which then tries
+  // again.
   await hosts.close().catch(() => hosts.close());
   for (const machine of machines) await machine.clearMemory();
 }

@@ -65,15 +65,19 @@ async function checkNodes(swarm: Swarm): Promise<void> {
   );
 }
 
-/** Every manager must show every confirmed write at once. So a difference is a finding, and is not waited for. */
+/**
+ * Every manager must show every confirmed write at once. So a difference is a finding, and is not
+ * waited for.
+ */
 export async function checkWrites(swarm: Swarm, { ledger }: Users): Promise<void> {
   for (const kind of KINDS) {
     let found = new Map<string, number>();
     for (const manager of swarm.managers) {
       found = await swarm.run.limit(listRevisions(manager, kind));
       const lost = ledger.compare(kind, found);
-      if (lost.length > 0)
+      if (lost.length > 0) {
         swarm.run.fail(`${manager.name} has lost confirmed writes: ${lost.join("; ")}`);
+      }
     }
     ledger.settle(kind, found);
   }

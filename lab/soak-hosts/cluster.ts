@@ -1,4 +1,5 @@
-// A cluster of three is deployed again, while the leader or the node of a member fails. The kernel tells how many members run.
+// A cluster of three is deployed again, while the leader or the node of a member fails. The kernel
+// tells how many members run.
 import { writeFile } from "node:fs/promises";
 import { on } from "./data/laptop.ts";
 import { findProcesses } from "./replicas.ts";

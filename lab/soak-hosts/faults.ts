@@ -98,11 +98,13 @@ const PROCESS_FAULTS: readonly Fault[] = [
     play: async ({ machine, hold }) => {
       const docker = (...args: string[]) => machine.host.docker(args, { timeoutMs: 120_000 });
       await docker("system", "prune", "--force");
-      // With `--volumes`, the operator would delete the data of a database that is just being restarted.
+      // With `--volumes`, the operator would delete the data of a database that is just being
+      // restarted.
       const unused = await docker("volume", "ls", "--quiet", "--filter=dangling=true");
       const isData = (name: string): boolean => name === VOLUME || name.startsWith(JOURNAL);
-      for (const name of unused.split("\n").filter((each) => each !== "" && !isData(each)))
+      for (const name of unused.split("\n").filter((each) => each !== "" && !isData(each))) {
         await docker("volume", "rm", name).catch(() => undefined);
+      }
       await hold();
     },
   },

@@ -1,4 +1,5 @@
-// An administrator turns on a firewall under a running node, and only later opens the ports that the manual names.
+// An administrator turns on a firewall under a running node, and only later opens the ports that
+// the manual names.
 import { untilReachedAt } from "./reached.ts";
 import type { Fault, Scene } from "./scene.ts";
 

@@ -3,7 +3,10 @@ import type { Swarm } from "./swarm.ts";
 
 const NAME = "last-words";
 
-/** After all faults, each node keeps the output of a removed service, and a search finds each line once. */
+/**
+ * After all faults, each node keeps the output of a removed service, and a search finds each line
+ * once.
+ */
 export async function checkKeptLogs(swarm: Swarm): Promise<void> {
   const hosts = swarm.machines.filter(({ isEarlier }) => !isEarlier).map(({ name }) => name);
   const check = (): Promise<void> =>

@@ -8,13 +8,15 @@ import type { Machine } from "./machine.ts";
 const ENGINE_PROGRAMS = ["dockerd\n", "containerd\n"];
 
 /**
- * Records what is on a host before its node starts. Resolves to a function that lists what has been added since:
- * containers, networks, devices, rules, processes, and the files of tasks.
+ * Records what is on a host before its node starts. Resolves to a function that lists what has been
+ * added since: containers, networks, devices, rules, processes, and the files of tasks.
  */
 export async function recordHost(machine: Machine): Promise<() => Promise<string[]>> {
-  // iptables creates this chain at its first use and keeps it, so the fault `firewall` would leave it.
-  for (const program of ["iptables", "ip6tables"])
+  // iptables creates this chain at its first use and keeps it, so the fault `firewall` would leave
+  // it.
+  for (const program of ["iptables", "ip6tables"]) {
     await machine.host.run([program, "-w", "-P", "INPUT", "ACCEPT"]);
+  }
   const before = await readTraces(machine);
   return async () => {
     const { host, node } = machine;

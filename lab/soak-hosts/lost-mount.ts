@@ -39,8 +39,9 @@ async function loseMount(scene: Scene): Promise<void> {
   await host.startEngine();
   if (restartsNode) await machine.start();
   const requireNoStart = async (): Promise<void> => {
-    if ((await host.run(["ls", "-A", mountPoint])) !== "")
+    if ((await host.run(["ls", "-A", mountPoint])) !== "") {
       run.fail(`the ${SERVICE} has started empty, without its disk`);
+    }
   };
   await run.until("explain to name the disk", async () => {
     await requireNoStart();

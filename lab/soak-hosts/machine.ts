@@ -47,8 +47,8 @@ export class Machine {
   }
 
   /**
-   * What its nodes have in memory, which all hosts share: networks and secrets, and the file that names the owner
-   * of the overlay networks.
+   * What its nodes have in memory, which all hosts share: networks and secrets, and the file that
+   * names the owner of the overlay networks.
    */
   async filesInMemory(): Promise<string[]> {
     const found = (await Promise.all([...this.nodeIds].map(foldersInMemory))).flat();
@@ -123,8 +123,9 @@ export class Machine {
     const { dataDirectory } = this.node;
     const found = (await readdir(dataDirectory)).filter((name) => names.test(name));
     // Tasks may still write there.
-    for (const name of found)
+    for (const name of found) {
       await rm(join(dataDirectory, name), { recursive: true, maxRetries: 5 });
+    }
   }
 
   async clearMemory(): Promise<void> {

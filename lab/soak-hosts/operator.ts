@@ -1,4 +1,5 @@
-// The steps of docs/OPERATING.md. Other faults may be in progress, so each step is repeated until it is confirmed.
+// The steps of docs/OPERATING.md. Other faults may be in progress, so each step is repeated until
+// it is confirmed.
 import type { SwarmSpecJson } from "@waggle/client";
 import type { Machine } from "./machine.ts";
 import { refuse } from "./run.ts";
@@ -9,8 +10,9 @@ export async function setRole(swarm: Swarm, id: string, role: Machine["role"]): 
   await swarm.run.until(`node ${id} to be a ${role}`, () =>
     swarm.ask(async (client) => {
       const read = () => client.nodes.inspect(id);
-      if ((await read()).Spec.Role !== role)
+      if ((await read()).Spec.Role !== role) {
         await client.nodes.update(id, (spec) => ({ ...spec, Role: role }));
+      }
       const isManager = (await read()).ManagerStatus !== undefined;
       if (isManager !== (role === "manager")) throw new Error("it still has its former role");
     }),

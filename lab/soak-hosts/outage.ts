@@ -7,7 +7,10 @@ import type { Scene } from "./scene.ts";
 import type { Swarm } from "./swarm.ts";
 import { checkTraffic } from "./traffic.ts";
 
-/** The faults of workers begin within this time, so some come before the workers know that they are alone. */
+/**
+ * The faults of workers begin within this time, so some come before the workers know that they are
+ * alone.
+ */
 const SPREAD_MS = 20_000;
 const KILLS_MAX = 3;
 
@@ -36,15 +39,17 @@ export async function playOutage({ swarm, users, random, hold }: Scene): Promise
         process.kill(pid, "SIGKILL");
       }
       if ((await interrupt(swarm, machine, own)) !== "reboot") return;
-      for (const replica of before)
+      for (const replica of before) {
         if (replica.hostName === machine.name && isSingle(replica)) waiting.add(replica.taskId);
+      }
     }),
   );
   const wanted = before.filter(({ taskId }) => !waiting.has(taskId));
   const faultsEndedAt = run.minutes;
   await run.until("the workers to serve without managers", async () => {
-    for (const machine of current)
+    for (const machine of current) {
       if ((await machine.info()).AloneSince === undefined) refuse([`${machine.name} is not alone`]);
+    }
     refuse(compare(wanted, replicasOn(workers), ({ taskId }) => `task ${taskId}`));
     const services = new Set(wanted.map(({ service }) => service));
     await checkTraffic(swarm, users, { machines: workers, services });

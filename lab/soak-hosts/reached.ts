@@ -1,7 +1,10 @@
 import { refuse } from "./run.ts";
 import type { Scene } from "./scene.ts";
 
-/** The swarm has stored the address, and the probes of `doctor network` pass between this node and each other one. */
+/**
+ * The swarm has stored the address, and the probes of `doctor network` pass between this node and
+ * each other one.
+ */
 export function untilReachedAt({ swarm, machine, nodeId }: Scene, address: string): Promise<void> {
   return swarm.run.until(`${machine.name} to be reached at ${address}`, async () => {
     const { Status: status } = await swarm.ask(({ nodes }) => nodes.inspect(nodeId));

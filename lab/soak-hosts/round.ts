@@ -14,7 +14,10 @@ interface Drawn {
   readonly machine: Machine;
 }
 
-/** Causes up to three faults that overlap, each on another machine, while users work. Resolves when all are healed. */
+/**
+ * Causes up to three faults that overlap, each on another machine, while users work. Resolves when
+ * all are healed.
+ */
 export async function playFaults(
   cast: Cast,
   faults: readonly Fault[],
@@ -75,7 +78,10 @@ export async function playFaults(
   ]);
 }
 
-/** Each fault gets the first of the machines that fits it and is free. A fault without one is left out. */
+/**
+ * Each fault gets the first of the machines that fits it and is free. A fault without one is left
+ * out.
+ */
 function draw(faults: readonly Fault[], machines: readonly Machine[], random: Random): Drawn[] {
   const drawn: Drawn[] = [];
   const weighted = faults.flatMap((fault) => Array<Fault>(fault.weight ?? 1).fill(fault));

@@ -3,7 +3,9 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "@waggle/node/internal";
 
-/** Time for the swarm to reach a state. Generous, because several campaigns may share a few cores. */
+/**
+ * Time for the swarm to reach a state. Generous, because several campaigns may share a few cores.
+ */
 const DEADLINE_MS = 240_000;
 const POLL_MS = 2_000;
 const REQUEST_TIMEOUT_MS = 15_000;
@@ -49,7 +51,9 @@ export class Run {
     return sleep(ms, undefined, { signal: this.signal });
   }
 
-  /** Runs all at the same time. The first that rejects is a finding. Settles when all have ended. */
+  /**
+   * Runs all at the same time. The first that rejects is a finding. Settles when all have ended.
+   */
   async all(work: readonly Promise<unknown>[]): Promise<void> {
     await Promise.all(
       work.map((each) => each.catch((error: unknown) => this.fail(messageOf(error)))),

@@ -34,7 +34,10 @@ export type Fault = {
   readonly role?: Machine["role"];
   /** The names of the machines that it can concern. Default: all. */
   readonly hosts?: readonly string[];
-  /** It changes the members, or loses a manager's data. A round has one of these at most: two can end the quorum. */
+  /**
+   * It changes the members, or loses a manager's data. A round has one of these at most: two can
+   * end the quorum.
+   */
   readonly changesMembers?: true;
   /** It is over before the other faults of the round begin. */
   readonly isFirst?: true;
@@ -50,7 +53,10 @@ export type Fault = {
       readonly play: (scene: Scene) => Promise<void>;
     }
   | {
-      /** Runs before the faults of the round. Resolves to the function that causes the fault and heals it. */
+      /**
+       * Runs before the faults of the round. Resolves to the function that causes the fault and
+       * heals it.
+       */
       readonly prepare: (scene: Scene) => Promise<() => Promise<void>>;
     }
 );

@@ -4,7 +4,9 @@ import { RELAY_HOST } from "./machine.ts";
 /** In the command line of each replica. It tells them from those of other campaigns. */
 export const MARK = randomUUID();
 
-/** All services listen on it, and one publishes it. So a connection that goes astray gets an answer. */
+/**
+ * All services listen on it, and one publishes it. So a connection that goes astray gets an answer.
+ */
 export const TARGET_PORT = 8000;
 
 /** The networks that exist during the whole campaign, with their options. */
@@ -18,7 +20,9 @@ export interface Service {
   readonly networks: readonly string[];
   readonly port?: number | undefined;
   readonly order?: "start-first" | "stop-first";
-  /** It reaches this service through the relay, and runs only on the host without overlay networks. */
+  /**
+   * It reaches this service through the relay, and runs only on the host without overlay networks.
+   */
   readonly relaysTo?: string;
 }
 

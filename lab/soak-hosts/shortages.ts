@@ -39,7 +39,10 @@ async function starveMany(scene: Scene): Promise<void> {
   );
 }
 
-/** A container with the OOM score of a task takes all memory. The kernel may end any task, but not the node. */
+/**
+ * A container with the OOM score of a task takes all memory. The kernel may end any task, but not
+ * the node.
+ */
 async function exhaustMemory({ machine, hold }: Scene): Promise<void> {
   const options = ["--rm", "--network=none", "--oom-score-adj=500"];
   const eat = ["busybox", "sh", "-c", scriptThatTakesAllMemory(0)];

@@ -16,7 +16,10 @@ const LAPTOP = "laptop";
 const EARLIER_HOST = "h6";
 const SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** Creates five hosts with nodes, and a laptop. With `earlier`, a sixth node runs the program of that commit. */
+/**
+ * Creates five hosts with nodes, and a laptop. With `earlier`, a sixth node runs the program of
+ * that commit.
+ */
 export function createCampaignHosts(
   earlier: string | undefined,
   mixesEngines: boolean,
@@ -30,8 +33,9 @@ export function createCampaignHosts(
     program: async (folder) => [process.execPath, await installProgram(folder)],
     keepsTasks: true,
     nodeOptions: async ({ host }) => {
-      if (host.name === EARLIER_HOST)
+      if (host.name === EARLIER_HOST) {
         return { program: [process.execPath, await buildCommit(earlier!, host.directory)] };
+      }
       const network = host.name === RELAY_HOST ? ["--no-overlay"] : [];
       return {
         flags: [...network, "--resume-tasks=safe", "--store-secrets"],
@@ -41,7 +45,10 @@ export function createCampaignHosts(
   });
 }
 
-/** Their nodes start without `--listen-addr`, as those of `machine add` do, so they follow a new address. */
+/**
+ * Their nodes start without `--listen-addr`, as those of `machine add` do, so they follow a new
+ * address.
+ */
 export const MOVING_HOSTS: readonly string[] = ["h2", "h4", RELAY_HOST];
 
 /** The machines of a campaign, and the way to their managers. */
@@ -67,7 +74,10 @@ export class Swarm {
     return this.#laptop;
   }
 
-  /** Gives each host its images and a disk. Only the laptop has the image of the database, so the managers store it. */
+  /**
+   * Gives each host its images and a disk. Only the laptop has the image of the database, so the
+   * managers store it.
+   */
   async install({ hosts, machines, program }: HostSwarm): Promise<void> {
     const { run, unlockKeys } = this;
     await loadTestImage(hosts.all);
@@ -80,7 +90,10 @@ export class Swarm {
     }
   }
 
-  /** The next manager whose node has a process. That one may be frozen or cut off. Without one, any manager. */
+  /**
+   * The next manager whose node has a process. That one may be frozen or cut off. Without one, any
+   * manager.
+   */
   nextManager(): Machine {
     const running = this.managers.filter(({ node }) => node.pid !== undefined);
     return running[this.#requests++ % running.length] ?? this.managers[0]!;

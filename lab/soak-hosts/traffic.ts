@@ -6,7 +6,10 @@ import { addressVariable, NETWORKS, type Service, TARGET_PORT } from "./services
 import type { Swarm } from "./swarm.ts";
 import type { Users } from "./users.ts";
 
-/** Requests to each address in a check. All must be answered, so a dead task in the load balancing shows. */
+/**
+ * Requests to each address in a check. All must be answered, so a dead task in the load balancing
+ * shows.
+ */
 const REQUESTS = 4;
 const WATCH_PAUSE_MS = 1_000;
 
@@ -25,7 +28,10 @@ interface Source {
   readonly targets: ReadonlyMap<string, string>;
 }
 
-/** Until `isOver`, sends requests from changing sources. They may fail, but no wrong service may answer. */
+/**
+ * Until `isOver`, sends requests from changing sources. They may fail, but no wrong service may
+ * answer.
+ */
 export async function watchTraffic(
   swarm: Swarm,
   users: Users,
@@ -60,7 +66,10 @@ export async function checkTraffic(swarm: Swarm, users: Users, part: Part = swar
   refuse((await Promise.all(problems)).flat());
 }
 
-/** Each host asks for the ports at its own address and at the next host's. The tasks of global services ask for names. */
+/**
+ * Each host asks for the ports at its own address and at the next host's. The tasks of global
+ * services ask for names.
+ */
 function findSources({ machines, services: only }: Part, users: Users): Source[] {
   const isAsked = (name: string): boolean => only?.has(name) ?? true;
   const services = users.ledger
@@ -121,8 +130,9 @@ async function request(
     const others = answers.filter((answer) => answer !== service);
     const what = `${source.name} asked ${service} at ${address}`;
     const wrong = others.find((answer) => users.services.has(answer));
-    if (wrong !== undefined)
+    if (wrong !== undefined) {
       swarm.run.fail(`the wrong service answered: ${what}, and got ${wrong}`);
+    }
     return answers.length - others.length === times
       ? []
       : [`${what}: no answer ${others[0] ?? ""}`];

@@ -10,7 +10,9 @@ const SERVICES_MAX = 5;
 const CONFIGS_MAX = 30;
 const REPLICAS_MAX = 3;
 
-/** Creates, updates and removes objects, and records each write. Names and ports are used only once. */
+/**
+ * Creates, updates and removes objects, and records each write. Names and ports are used only once.
+ */
 export class Users {
   readonly ledger = new Ledger();
   /** All services that were ever asked for. */
@@ -24,14 +26,19 @@ export class Users {
 
   /** @throws if a write is not confirmed. */
   async deploy(random: Random): Promise<void> {
-    for (const [name, options] of Object.entries(NETWORKS))
+    for (const [name, options] of Object.entries(NETWORKS)) {
       await this.#createNetwork(name, options);
+    }
     for (const service of FIXED_SERVICES) await this.#createService(service);
-    for (let count = 0; count < SERVICES_MAX / 2; count++)
+    for (let count = 0; count < SERVICES_MAX / 2; count++) {
       await this.#createService(this.#drawService(random));
+    }
   }
 
-  /** Until `isOver`, one user changes a service every few seconds, and one writes configs more often. */
+  /**
+   * Until `isOver`, one user changes a service every few seconds, and one writes configs more
+   * often.
+   */
   async work(random: Random, isOver: () => boolean): Promise<void> {
     const { run } = this.#swarm;
     const repeat = async (
@@ -81,8 +88,9 @@ export class Users {
         .find((name) => isOwn(name) && !existing.includes(name));
       if (unused !== undefined && random.chance(0.7)) await this.#remove(kind, unused);
     }
-    if (existing.length <= random.integer(SERVICES_MAX))
+    if (existing.length <= random.integer(SERVICES_MAX)) {
       return this.#createService(this.#drawService(random));
+    }
     const name = random.pick(this.ledger.certain("services").filter(isOwn));
     if (random.chance(0.35)) return this.#remove("services", name);
     const scale = { Mode: { Replicated: { Replicas: 1 + random.integer(REPLICAS_MAX) } } };

@@ -7,7 +7,10 @@ import type { Swarm } from "./swarm.ts";
 const STACK = "settings";
 const PAUSE_MS = 3_000;
 
-/** Two colleagues store variables at the same time, until `isOver`. Then the swarm must have each confirmed one. */
+/**
+ * Two colleagues store variables at the same time, until `isOver`. Then the swarm must have each
+ * confirmed one.
+ */
 export async function storeVariables(swarm: Swarm, isOver: () => boolean): Promise<void> {
   const { run } = swarm;
   const confirmed: string[] = [];

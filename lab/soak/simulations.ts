@@ -50,7 +50,10 @@ export type SimulationName =
   | "shortage"
   | "history";
 
-/** The simulations of the protocol cores, of whole Raft members and of whole swarms, by their names in `npm run soak`. */
+/**
+ * The simulations of the protocol cores, of whole Raft members and of whole swarms, by their names
+ * in `npm run soak`.
+ */
 export const simulations: Readonly<Record<SimulationName, Simulation>> = {
   raft: { run: runRaftSeed, trace: traceRaftSeed },
   replica: { run: runReplicaSeed, trace: traceReplicaSeed },

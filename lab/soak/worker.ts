@@ -29,8 +29,9 @@ async function run({ name, first, count }: SoakOrder): Promise<SoakReport> {
     process.on("uncaughtException", onUncaught);
     try {
       const outcome = await simulations[name].run(seed);
-      for (const [what, by] of outcome.facts?.coverage ?? [])
+      for (const [what, by] of outcome.facts?.coverage ?? []) {
         coverage.set(what, (coverage.get(what) ?? 0) + by);
+      }
       if (!outcome.ok) failures.push({ seed, violation: outcome.violation });
     } catch (error) {
       fail("threw", error);

@@ -2,7 +2,10 @@ import { execFile } from "node:child_process";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 
-/** Builds the program of a commit below `parent`, and resolves to its file. Needs the history of this repository, and npm's registry. */
+/**
+ * Builds the program of a commit below `parent`, and resolves to its file. Needs the history of
+ * this repository, and npm's registry.
+ */
 export async function buildCommit(commit: string, parent: string): Promise<string> {
   const folder = join(parent, "earlier");
   const script =

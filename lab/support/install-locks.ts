@@ -8,14 +8,19 @@ const root = resolve(import.meta.dirname, "../..");
 const example = join(root, "examples/locks");
 const TIMEOUT_MS = 300_000;
 
-/** Copies `examples/locks` into a folder, and installs the packed packages there, as a user gets them. Keeps its data. */
+/**
+ * Copies `examples/locks` into a folder, and installs the packed packages there, as a user gets
+ * them. Keeps its data.
+ */
 export async function installLocks(folder: string): Promise<void> {
   const manifest = await readFile(join(example, "package.json"), "utf8");
   const { zod, ...ours } = (JSON.parse(manifest) as { dependencies: { zod: string } }).dependencies;
-  for (const name of ["packed", "node_modules"])
+  for (const name of ["packed", "node_modules"]) {
     await rm(join(folder, name), { recursive: true, force: true });
-  for (const file of await readdir(example))
+  }
+  for (const file of await readdir(example)) {
     if (file.endsWith(".ts")) await cp(join(example, file), join(folder, file));
+  }
   await writeFile(join(folder, "package.json"), '{ "private": true, "type": "module" }\n');
 
   const packed = join(folder, "packed");

@@ -16,7 +16,10 @@ export function readProc(pid: number, file: string): string {
   }
 }
 
-/** The parent of a process, its CPU time, and that of its ended children. `undefined` if the process has ended. */
+/**
+ * The parent of a process, its CPU time, and that of its ended children. `undefined` if the process
+ * has ended.
+ */
 export function statusOf(pid: number) {
   const text = readProc(pid, "stat");
   if (text === "") return undefined;

@@ -1,4 +1,5 @@
-// Reads the standby copy in a node's store, without a call to that node and without a change of the store.
+// Reads the standby copy in a node's store, without a call to that node and without a change of the
+// store.
 import { join } from "node:path";
 import { waitUntil } from "@waggle/local-swarm/testing";
 import { createDockerExecutor } from "@waggle/swarm-agent/docker";
@@ -8,7 +9,10 @@ import type { Host } from "@waggle/test-hosts";
 /** The names of the volumes that are stores begin with it. */
 export const STORE_PREFIX = "waggle-copy-";
 
-/** Fails if the store changes meanwhile. A repetition copies only what has changed. The folder `incoming` has the next copy while that is still incomplete. */
+/**
+ * Fails if the store changes meanwhile. A repetition copies only what has changed. The folder
+ * `incoming` has the next copy while that is still incomplete.
+ */
 const DUPLICATE = `set -e
 list() { find "$1" -name incoming -prune -o -type f -printf '%p %s %C@\\n'; }
 before=$(list "$1")
@@ -23,7 +27,8 @@ export function volumeFolder({ directory }: Host, name = ""): string {
 }
 
 /**
- * Duplicates a store on another host, and there makes volumes of it as a failover does. They replace those of the same names.
+ * Duplicates a store on another host, and there makes volumes of it as a failover does. They
+ * replace those of the same names.
  * @throws if the store has no whole copy.
  */
 export async function takeCopy(
@@ -45,8 +50,9 @@ export async function takeCopy(
   const { copies, files } = (await executor.volumes!({ signal: AbortSignal.timeout(120_000) }))!;
   const stages = names.map((name) => ({ name, moveId: newId(), attempt: 1 }));
   const { damage } = (await copies!.inspect(storeId)) ?? { damage: "it is empty" };
-  if (damage !== undefined)
+  if (damage !== undefined) {
     throw new Error(`the store on ${store.host.name} has no whole copy: ${damage}`);
+  }
   await copies!.unpack(storeId, stages, () => undefined, { check: "all" });
   for (const { moveId } of stages) await files!.swap(moveId, { replaces: true });
   await copies!.remove(storeId);

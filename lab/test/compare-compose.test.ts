@@ -27,8 +27,9 @@ function* pathsOf(table: KeyRules, prefix: string, part?: object): Generator<str
     const inner = `${prefix}${key}.${each === undefined ? "" : "*."}`;
     const children =
       each === undefined ? [value].flat() : Object.values(value ?? { all: undefined });
-    for (const child of children)
+    for (const child of children) {
       yield* pathsOf(keys ?? each ?? {}, inner, part && ((child ?? {}) as object));
+    }
   }
 }
 

@@ -24,7 +24,10 @@ interface Change {
   readonly name: string;
 }
 
-/** Compares the old exports of all entry points with the new ones. See `findDirections` for `acceptedInPart`. */
+/**
+ * Compares the old exports of all entry points with the new ones. See `findDirections` for
+ * `acceptedInPart`.
+ */
 export function compareApis(
   former: Reports,
   now: Reports,
@@ -49,7 +52,10 @@ export function compareApis(
   return { lost: [...removed, ...losses.flat()], added, changed };
 }
 
-/** Returns exports whose declaration changed, or a declaration that they use and that is not exported. */
+/**
+ * Returns exports whose declaration changed, or a declaration that they use and that is not
+ * exported.
+ */
 function findChanges(former: Reports, now: Reports): Change[] {
   return [...former].flatMap(([specifier, report]) => {
     const current = now.get(specifier);
@@ -93,7 +99,8 @@ function findLosses(
     const inside = former.get(specifier)!.exports.get(name)!;
     const id = `${packageOf(specifier)}#${inside}`;
     const ways = new Set(formerDirections.get(id) ?? BOTH);
-    // A type that was only returned must not gain required members in the release whose functions begin to accept it.
+    // A type that was only returned must not gain required members in the release whose functions
+    // begin to accept it.
     if (directionsNow.get(id)?.has("in") === true) ways.add("in");
     const breaks = compare(moduleOf(change), ways);
     return [...new Set(breaks.map(({ at, what }) => `${specifier}: ${name}${at} ${what}`))];

@@ -72,7 +72,10 @@ export function createObjectComparison(
     return new Map([...indexes, ...properties]);
   }
 
-  /** Each required signature must exist, in the package's function or in the function that users pass in. */
+  /**
+   * Each required signature must exist, in the package's function or in the function that users
+   * pass in.
+   */
   function compareSignatures(
     former: readonly ts.Signature[],
     now: readonly ts.Signature[],

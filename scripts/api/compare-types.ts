@@ -81,14 +81,16 @@ export function createTypeComparison(
   }
 
   /**
-   * A new member of a result's union is a loss, except for a new name such as an error code, kind or event: code must
-   * expect unknown names. But code may use properties that all old members had without checking their names.
+   * A new member of a result's union is a loss, except for a new name such as an error code, kind
+   * or event: code must expect unknown names. But code may use properties that all old members had
+   * without checking their names.
    */
   function findUnexpectedMember(part: ts.Type, former: readonly ts.Type[]): Break[] {
     const surprise = `may now be ${textOf(part)}`;
     if (part.flags & NAME && former.some(({ flags }) => flags & NAME)) return [];
-    if (![part, ...former].every((type) => namesOf(type).size > 0))
+    if (![part, ...former].every((type) => namesOf(type).size > 0)) {
       return [{ at: "", what: surprise }];
+    }
     const [first, ...others] = former.map(
       (type) => new Set(checker.getPropertiesOfType(type).map(({ name }) => name)),
     );
@@ -98,7 +100,9 @@ export function createTypeComparison(
     return [{ at: "", what: `${surprise}, which has no ${lacking.join(", ")}` }];
   }
 
-  /** Returns the member of `now` that is most similar to the old one, and the losses between them. */
+  /**
+   * Returns the member of `now` that is most similar to the old one, and the losses between them.
+   */
   function findMostSimilar(former: ts.Type, now: readonly ts.Type[], direction: Direction) {
     if (now.includes(former)) return { type: former, breaks: [] };
     const candidates = now.flatMap((type) => {
@@ -123,7 +127,10 @@ export function createTypeComparison(
     return isSame || checker.isTypeAssignableTo(given, wanted) ? [] : undefined;
   }
 
-  /** Whether a property shows that both are different members of a union, such as the `type` of an event. */
+  /**
+   * Whether a property shows that both are different members of a union, such as the `type` of an
+   * event.
+   */
   function hasOtherName(former: ts.Type, now: ts.Type): boolean {
     const namesNow = namesOf(now);
     return [...namesOf(former)].some(([property, names]) => {
@@ -132,7 +139,9 @@ export function createTypeComparison(
     });
   }
 
-  /** Returns the properties that have only certain names or numbers as values, with these values. */
+  /**
+   * Returns the properties that have only certain names or numbers as values, with these values.
+   */
   function namesOf(type: ts.Type): Map<string, readonly ts.Type[]> {
     const properties = isObject(type) ? checker.getPropertiesOfType(type) : [];
     return new Map(

@@ -17,7 +17,7 @@ export interface Place {
 }
 
 /**
- * Finds what code for the old type loses with the new one. TypeScript's own assignability test would miss removed
- * options, and methods that accept less.
+ * Finds what code for the old type loses with the new one. TypeScript's own assignability test
+ * would miss removed options, and methods that accept less.
  */
 export type TypeComparison = (former: Place, now: Place, direction: Direction) => readonly Break[];

@@ -10,9 +10,10 @@ import type { Report } from "./report.ts";
 export type Directions = ReadonlyMap<string, ReadonlySet<Direction>>;
 
 /**
- * Follows all exports. Results of functions have the direction `out`, arguments `in`, and callbacks the opposite. Two kinds
- * of types never get the direction `in`: classes, whose instances only the packages create, and the types in
- * `acceptedInPart`, of which functions accept only chosen members.
+ * Follows all exports. Results of functions have the direction `out`, arguments `in`, and callbacks
+ * the opposite. Two kinds of types never get the direction `in`: classes, whose instances only the
+ * packages create, and the types in `acceptedInPart`, of which functions accept only chosen
+ * members.
  */
 export function findDirections(
   reports: ReadonlyMap<string, Report>,

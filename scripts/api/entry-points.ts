@@ -23,7 +23,10 @@ interface Manifest {
   readonly exports?: Readonly<Record<string, string | Conditions>>;
 }
 
-/** Returns all entry points of all published packages, sorted by name. `/internal` promises nothing, and is left out. */
+/**
+ * Returns all entry points of all published packages, sorted by name. `/internal` promises nothing,
+ * and is left out.
+ */
 export function findEntryPoints(root: string): EntryPoint[] {
   const folders = readdirSync(join(root, "packages"))
     .map((name) => join(root, "packages", name))

@@ -22,7 +22,10 @@ const compiler = {
   },
 };
 
-/** Returns the exports of each entry point by specifier, as TypeScript declarations from API Extractor. */
+/**
+ * Returns the exports of each entry point by specifier, as TypeScript declarations from API
+ * Extractor.
+ */
 export function extractDeclarations(
   entryPoints: readonly EntryPoint[],
   root: string,

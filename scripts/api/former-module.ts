@@ -1,7 +1,10 @@
 import ts from "typescript";
 import { namesWithin, type Report } from "./report.ts";
 
-/** The exports of the written module: the old and the new export, and both as types without parameters. */
+/**
+ * The exports of the written module: the old and the new export, and both as types without
+ * parameters.
+ */
 export const EXPORTS = {
   former: "Former$",
   now: "Now$",
@@ -10,8 +13,8 @@ export const EXPORTS = {
 } as const;
 
 /**
- * Writes a module with one old declaration among the new exports. So a change is reported only for the declaration that
- * changed, and not for all that use it.
+ * Writes a module with one old declaration among the new exports. So a change is reported only for
+ * the declaration that changed, and not for all that use it.
  */
 export function writeFormerModule(
   specifier: string,
@@ -40,9 +43,15 @@ export function writeFormerModule(
   ].join("\n");
 }
 
-/** Returns the parameters of a generic type, each with a default, and the type with these parameters. */
+/**
+ * Returns the parameters of a generic type, each with a default, and the type with these
+ * parameters.
+ */
 function readParameters(declaration: string): {
-  /** Declarations of the defaults. The old and the new type share them, so that their results can be equal. */
+  /**
+   * Declarations of the defaults. The old and the new type share them, so that their results can be
+   * equal.
+   */
   readonly markers: readonly string[];
   readonly parameters: string;
   readonly use: string;

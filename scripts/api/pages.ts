@@ -8,7 +8,9 @@ export type Pages = ReadonlyMap<string, string>;
 const SCOPE = "@waggle/";
 const SUFFIX = ".api.md";
 
-/** Reads a folder of reports. The report of `@waggle/transport/node` is in `transport/node.api.md`. */
+/**
+ * Reads a folder of reports. The report of `@waggle/transport/node` is in `transport/node.api.md`.
+ */
 export function readPages(folder: string): Pages {
   const files = findFiles(folder, /\.api\.md$/);
   return new Map(

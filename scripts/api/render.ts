@@ -38,8 +38,9 @@ export function parsePage(page: string): Report {
 }
 
 /**
- * API Extractor copies declarations that an entry point uses but does not export. If another entry point of the package
- * exports one, this replaces the copy with an import. So each declaration is in only one report.
+ * API Extractor copies declarations that an entry point uses but does not export. If another entry
+ * point of the package exports one, this replaces the copy with an import. So each declaration is
+ * in only one report.
  */
 export function shareDeclarations(reports: ReadonlyMap<string, Report>): Map<string, Report> {
   return new Map(

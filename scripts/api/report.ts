@@ -4,7 +4,10 @@ import ts from "typescript";
 export interface Report {
   /** The names that users import, each with the name of its declaration. */
   readonly exports: ReadonlyMap<string, string>;
-  /** The text of each declaration. Overloads are combined, and so are a type and a value with the same name. */
+  /**
+   * The text of each declaration. Overloads are combined, and so are a type and a value with the
+   * same name.
+   */
   readonly declarations: ReadonlyMap<string, string>;
   readonly imports: ReadonlyMap<string, Import>;
   /** The names of the declarations that have the tag `@sealed`. */
@@ -20,7 +23,10 @@ export interface Import {
 
 const printer = ts.createPrinter({ removeComments: true });
 
-/** Parses TypeScript declarations. Removes comments, notes the tag `@sealed`, and normalises the format. */
+/**
+ * Parses TypeScript declarations. Removes comments, notes the tag `@sealed`, and normalises the
+ * format.
+ */
 export function parseReport(code: string): Report {
   const file = ts.createSourceFile("report.d.ts", code, ts.ScriptTarget.Latest);
   const exports = new Map<string, string>();
@@ -88,8 +94,8 @@ function isExported(statement: ts.Statement): boolean {
 }
 
 /**
- * Returns the name of a declaration and all names that it uses, recursively where `isOpen` returns true. A property
- * with the name of a declaration counts as a use.
+ * Returns the name of a declaration and all names that it uses, recursively where `isOpen` returns
+ * true. A property with the name of a declaration counts as a use.
  */
 export function namesWithin(
   { declarations, imports }: Report,

@@ -1,11 +1,15 @@
-// Users may implement or wrap a type that our functions accept, so it gains only optional members. A type that we only
-// return may gain any member, and warns its users of that with the tag `@sealed`.
+// Users may implement or wrap a type that our functions accept, so it gains only optional members.
+// A type that we only return may gain any member, and warns its users of that with the tag
+// `@sealed`.
 import ts from "typescript";
 import type { Reports } from "./compare-apis.ts";
 import { findDirections } from "./directions.ts";
 import { packageOf } from "./entry-points.ts";
 
-/** Returns a line for each exported type that lacks the tag `@sealed`, or must not have it. See `findDirections` for `acceptedInPart`. */
+/**
+ * Returns a line for each exported type that lacks the tag `@sealed`, or must not have it. See
+ * `findDirections` for `acceptedInPart`.
+ */
 export function findWrongSeals(
   reports: Reports,
   acceptedInPart: ReadonlySet<string> = new Set(),
@@ -17,15 +21,19 @@ export function findWrongSeals(
       // No function uses some types, which users may then implement for their own purposes.
       const isOnlyReturned = ways !== undefined && !ways.has("in");
       const type = `${specifier}: ${exportedName}`;
-      if (sealed.has(name))
+      if (sealed.has(name)) {
         return isOnlyReturned ? [] : [`${type} has the tag @sealed, but is not only returned`];
+      }
       const needsTag = isOnlyReturned && declaresMembers(declarations.get(name) ?? "");
       return needsTag ? [`${type} is only returned, but lacks the tag @sealed`] : [];
     }),
   );
 }
 
-/** Whether the declaration is an interface, or another name for types of objects. Only we create the instances of our classes. */
+/**
+ * Whether the declaration is an interface, or another name for types of objects. Only we create the
+ * instances of our classes.
+ */
 function declaresMembers(declaration: string): boolean {
   const file = ts.createSourceFile("declaration.d.ts", declaration, ts.ScriptTarget.Latest);
   return file.statements.some(

@@ -23,7 +23,9 @@ const options: ts.CompilerOptions = {
   noEmit: true,
 };
 
-/** `modules` contains declarations by specifier. They can import each other and the modules of Node. */
+/**
+ * `modules` contains declarations by specifier. They can import each other and the modules of Node.
+ */
 export function createTypeProgram(modules: ReadonlyMap<string, string>): TypeProgram {
   const fileOf = (specifier: string): string => `${root}/${specifier}.d.ts`;
   const files = new Map([...modules].map(([specifier, code]) => [fileOf(specifier), code]));

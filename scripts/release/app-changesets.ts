@@ -5,8 +5,9 @@ import type { PackageManifest } from "./manifests.ts";
 const APP = "@waggle/swarm-node";
 
 /**
- * Returns changesets for the app that repeat those of the packages in it. Users of the app read only its changelog, so a
- * release must say more there than the versions of these packages. Returns none if the app has a changeset of its own.
+ * Returns changesets for the app that repeat those of the packages in it. Users of the app read
+ * only its changelog, so a release must say more there than the versions of these packages. Returns
+ * none if the app has a changeset of its own.
  */
 export function repeatChangesetsForApp(
   changesets: readonly string[],

@@ -14,7 +14,10 @@ export function getReleaseLine({ summary }: { readonly summary: string }): strin
   return `- ${summary.trim().replaceAll(/\n(?=.)/g, "\n  ")}`;
 }
 
-/** Names the dependencies that have new versions. First releases are nothing new for a user of the package. */
+/**
+ * Names the dependencies that have new versions. First releases are nothing new for a user of the
+ * package.
+ */
 export function getDependencyReleaseLine(
   _changesets: unknown,
   dependencies: readonly ReleasedDependency[],

@@ -21,8 +21,8 @@ export function packagesOf(changeset: string): string[] {
 }
 
 /**
- * Returns a message for each changeset that names more than one package. The text of such a changeset would be copied
- * into the changelog of each of them.
+ * Returns a message for each changeset that names more than one package. The text of such a
+ * changeset would be copied into the changelog of each of them.
  */
 export function findSharedChangesets(root: string): string[] {
   return findChangesets(root).flatMap((file) => {

@@ -2,7 +2,10 @@ import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** Runs a command of this repository's pinned pnpm, which `npx` fetches and puts on the PATH of what it starts. */
+/**
+ * Runs a command of this repository's pinned pnpm, which `npx` fetches and puts on the PATH of what
+ * it starts.
+ */
 export async function runPnpm(root: string, args: readonly string[]): Promise<void> {
   const { packageManager } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
     packageManager: string;

@@ -1,7 +1,10 @@
 import { findIncludedPackages } from "./included-packages.ts";
 import type { PackageManifest } from "./manifests.ts";
 
-/** A package with all published packages whose users get its code: they depend on it or include it, directly or not. */
+/**
+ * A package with all published packages whose users get its code: they depend on it or include it,
+ * directly or not.
+ */
 export function findDependents(name: string, manifests: readonly PackageManifest[]): Set<string> {
   const published = new Set(manifests.map((manifest) => manifest.name));
   const found = new Set([name]);

@@ -6,8 +6,8 @@ export interface RepositoryField {
 }
 
 /**
- * Where the hosted repository has a package, from the environment of its pipeline: GitHub or GitLab. `undefined`
- * elsewhere. Registries compare this field with the provenance of the package.
+ * Where the hosted repository has a package, from the environment of its pipeline: GitHub or
+ * GitLab. `undefined` elsewhere. Registries compare this field with the provenance of the package.
  */
 export function findHostedRepository(
   env: Readonly<Record<string, string | undefined>>,

@@ -11,8 +11,9 @@ export interface PlannedRelease {
 }
 
 /**
- * Packages whose built code is in the files of this one: all in the app, which exports nothing, and those that a library
- * imports as `#name`. They are development dependencies, for which changesets plans no release.
+ * Packages whose built code is in the files of this one: all in the app, which exports nothing, and
+ * those that a library imports as `#name`. They are development dependencies, for which changesets
+ * plans no release.
  */
 export function findIncludedPackages(
   { devDependencies = {}, exports, imports = {} }: PackageManifest,
@@ -24,8 +25,8 @@ export function findIncludedPackages(
 }
 
 /**
- * The changeset that releases a package because packages that it includes are released. `undefined` if none is, or if this
- * is its first release.
+ * The changeset that releases a package because packages that it includes are released. `undefined`
+ * if none is, or if this is its first release.
  */
 export function writeIncludedChangeset(
   manifest: PackageManifest,

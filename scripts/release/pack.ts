@@ -3,8 +3,8 @@ import { runPnpm } from "./commands.ts";
 import { readPublishedPackages } from "./manifests.ts";
 
 /**
- * Builds and packs libraries as a release does, with those that they depend on. `names` are like `@waggle/raft`; none
- * means all. Returns the paths of the archives.
+ * Builds and packs libraries as a release does, with those that they depend on. `names` are like
+ * `@waggle/raft`; none means all. Returns the paths of the archives.
  */
 export async function packLibraries(
   root: string,
@@ -21,10 +21,12 @@ export async function packLibraries(
   // A set also visits what is added meanwhile.
   for (const name of wanted) {
     const manifest = libraries.get(name);
-    if (manifest === undefined)
+    if (manifest === undefined) {
       throw new Error(`There is no library ${name}, only ${[...libraries.keys()].join(", ")}.`);
-    for (const used of Object.keys(manifest.dependencies ?? {}))
+    }
+    for (const used of Object.keys(manifest.dependencies ?? {})) {
       if (libraries.has(used)) wanted.add(used);
+    }
     archives.push(join(destination, `${name.slice(1).replace("/", "-")}-${manifest.version}.tgz`));
   }
   const filters = [...wanted].map((name) => `--filter=${name}`);

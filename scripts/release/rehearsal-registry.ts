@@ -12,7 +12,10 @@ const POLL_INTERVAL_MS = 100;
 
 /** An npm registry on loopback that has the packages of this repository only. */
 export interface Registry {
-  /** Lines for an `.npmrc`: the scope of this repository comes from here, all else from where it came before. */
+  /**
+   * Lines for an `.npmrc`: the scope of this repository comes from here, all else from where it
+   * came before.
+   */
   readonly npmrc: string;
   /** The package.json of each published version of a package, oldest first. */
   readonly manifestsOf: (name: string) => Promise<PublishedManifest[]>;

@@ -6,7 +6,10 @@ import type { Commands } from "./rehearsal-commands.ts";
 /** A copy of this repository that can be changed and released. */
 export interface RehearsalRepository {
   readonly folder: string;
-  /** Raises the versions if there are changesets, and publishes, with the scripts that the hosted pipeline runs. */
+  /**
+   * Raises the versions if there are changesets, and publishes, with the scripts that the hosted
+   * pipeline runs.
+   */
   readonly release: () => Promise<void>;
   /** Changes a source file of a package, with a changeset. */
   readonly change: (name: string, packageFolder: string) => Promise<void>;

@@ -11,7 +11,10 @@ export interface UserProject {
   readonly npmrc: string;
 }
 
-/** Installs `@waggle/raft` in a plain project, compiles the programs of its README and docs there, and runs them. */
+/**
+ * Installs `@waggle/raft` in a plain project, compiles the programs of its README and docs there,
+ * and runs them.
+ */
 export async function useRaft(commands: Commands, project: UserProject): Promise<void> {
   const { folder } = project;
   await install(commands, project, ["@waggle/raft"]);
@@ -51,8 +54,9 @@ async function runPages(
   await commands.run(process.execPath, [compiler, ...options, ...files], { cwd: folder });
   for (const [index, { place, prints }] of programs.entries()) {
     const output = await commands.run("node", [`program-${index}.js`], { cwd: folder });
-    if (prints.length > 0 && output.trim() !== prints.join("\n"))
+    if (prints.length > 0 && output.trim() !== prints.join("\n")) {
       throw new Error(`${place} printed:\n${output}`);
+    }
   }
 }
 

@@ -17,7 +17,10 @@ const FOR_BROWSERS = new Set([
   "@waggle/transport/testing",
 ]);
 
-/** Runs the programs that import only such entry points. They are bundled without any stand-in for Node. */
+/**
+ * Runs the programs that import only such entry points. They are bundled without any stand-in for
+ * Node.
+ */
 export const chromium: Runtime = {
   name: "Chromium",
   accepts: ({ imports }) =>

@@ -25,7 +25,10 @@ export interface Runtime {
   readonly run: (program: Program) => Promise<string>;
 }
 
-/** Returns the programs, the names of our packages that they need, and other libraries, as in `zod@4.6.7`. */
+/**
+ * Returns the programs, the names of our packages that they need, and other libraries, as in
+ * `zod@4.6.7`.
+ */
 export function findPrograms(root: string): {
   programs: Program[];
   packages: string[];

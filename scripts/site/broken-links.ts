@@ -6,8 +6,9 @@ const LINK = /<(?:a|img|link|script)\s(?:[^>]*\s)?(?:href|src)="([^"]*)"/g;
 const ON_THE_WEB = /^(https?|mailto):/;
 
 /**
- * Returns the links of a built site that lead to no file or no anchor, each with its page. TypeDoc itself does not check
- * links within a page, or those that it generates. Links to the web are not checked.
+ * Returns the links of a built site that lead to no file or no anchor, each with its page. TypeDoc
+ * itself does not check links within a page, or those that it generates. Links to the web are not
+ * checked.
  */
 export function findBrokenLinks(site: string): string[] {
   const targets = new Set(findFiles(site, /./));

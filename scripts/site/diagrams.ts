@@ -8,7 +8,10 @@ const MERMAID = "assets/mermaid.js";
 const DRAW = `mermaid.initialize({ startOnLoad: false });
 new ResizeObserver(() => document.body.offsetWidth > 0 && mermaid.run()).observe(document.body);`;
 
-/** Lets the browser draw the blocks of Mermaid. Only pages with such a block load it, and from the site itself. */
+/**
+ * Lets the browser draw the blocks of Mermaid. Only pages with such a block load it, and from the
+ * site itself.
+ */
 export function drawDiagrams({ renderer }: Application): void {
   renderer.hooks.on("body.end", ({ page: { model }, relativeURL }) =>
     model.isDocument() && model.content.some(({ text }) => text.startsWith("```mermaid"))

@@ -28,7 +28,10 @@ export class SiteRouter extends StructureRouter {
   }
 }
 
-/** Adds the Markdown of the manual, the examples and the published packages, and a page for each file that they link to. */
+/**
+ * Adds the Markdown of the manual, the examples and the published packages, and a page for each
+ * file that they link to.
+ */
 export function addPages(app: Application, root: string): void {
   const folders = ["docs", "examples", ...readPublishedPackages(root).map(({ folder }) => folder)];
   const markdown = folders.flatMap((folder) =>
@@ -72,12 +75,16 @@ interface Parser {
   core: { ruler: { push: (name: string, rule: (state: { tokens: Token[] }) => void) => void } };
 }
 
-/** TypeDoc leaves the code of a heading out of its anchor and of the table of contents. GitHub does not. */
+/**
+ * TypeDoc leaves the code of a heading out of its anchor and of the table of contents. GitHub does
+ * not.
+ */
 export function keepCodeInAnchors(parser: Parser): void {
   parser.core.ruler.push("code-in-headings", ({ tokens }) => {
     const headings = tokens.filter((_, index) => tokens[index - 1]?.type === "heading_open");
-    for (const token of headings.flatMap(({ children }) => children ?? []))
+    for (const token of headings.flatMap(({ children }) => children ?? [])) {
       if (token.type === "code_inline") token.type = "text";
+    }
   });
 }
 
@@ -89,7 +96,10 @@ function titleOf(path: string, text: string): string {
   return owner === undefined ? title : `${owner}: ${title}`;
 }
 
-/** Markdown with the text of a file, or the names of the files in a folder. Those of an example are links. */
+/**
+ * Markdown with the text of a file, or the names of the files in a folder. Those of an example are
+ * links.
+ */
 function showSource(file: string, path: string): string {
   if (statSync(file).isDirectory()) {
     const items = findFiles(file, /./).map((name) =>

@@ -8,7 +8,8 @@ export function addReference(app: Application, root: string): void {
   const manifests = readPublishedPackages(root).map(({ manifest }) => manifest);
   const dependents = ({ specifier }: EntryPoint): number =>
     findDependents(packageOf(specifier), manifests).size;
-  // The first module that exports a type gets its page, so a package comes before those that use it.
+  // The first module that exports a type gets its page, so a package comes before those that use
+  // it.
   const entryPoints = findEntryPoints(root).toSorted((a, b) => dependents(b) - dependents(a));
   const specifiers = new Map(entryPoints.map(({ source, specifier }) => [source, specifier]));
   app.options.setValue("entryPoints", [...specifiers.keys()]);
@@ -23,7 +24,10 @@ export function addReference(app: Application, root: string): void {
   });
 }
 
-/** A comment may link to an export of another entry point of its package. TypeDoc finds only those that the file imports. */
+/**
+ * A comment may link to an export of another entry point of its package. TypeDoc finds only those
+ * that the file imports.
+ */
 function linkWithinPackage(reflection: Reflection): void {
   for (const part of reflection.comment?.summary ?? []) {
     if (part.kind !== "inline-tag" || part.target !== undefined) continue;

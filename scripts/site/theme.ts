@@ -62,8 +62,9 @@ function readSections(index: DocumentReflection): Map<string, DocumentReflection
     heading = /^## (.+)$/m.exec(part.text)?.[1] ?? heading;
     if (part.kind !== "relative-link" || part.target === undefined) continue;
     const page = index.project.files.resolve(part.target, index.project);
-    if (page instanceof DocumentReflection && MANUAL.test(pathOf(page)))
+    if (page instanceof DocumentReflection && MANUAL.test(pathOf(page))) {
       sections.set(heading, [...(sections.get(heading) ?? []), page]);
+    }
   }
   // Its pages are in other sections too.
   sections.delete("Quick answers");

@@ -15,7 +15,9 @@ function manifestOf(name: string): Manifest {
   return JSON.parse(readFileSync(join(PACKAGES, name, "package.json"), "utf8")) as Manifest;
 }
 
-/** Returns the packages of this repository that npm installs with a package, directly or indirectly. */
+/**
+ * Returns the packages of this repository that npm installs with a package, directly or indirectly.
+ */
 function installedWith(name: string): string[] {
   const { dependencies, optionalDependencies, peerDependencies } = manifestOf(name);
   return Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies })
@@ -40,9 +42,11 @@ test("a package that imports the internal entry point of another one depends on 
   for (const file of findFiles(PACKAGES, /^[^/]+\/src\/.*\.ts$/)) {
     const name = file.split("/")[0]!;
     const source = readFileSync(join(PACKAGES, file), "utf8");
-    for (const [, other] of source.matchAll(/"(@waggle\/[\w-]+)\/internal/g))
-      if (manifestOf(name).private !== true)
+    for (const [, other] of source.matchAll(/"(@waggle\/[\w-]+)\/internal/g)) {
+      if (manifestOf(name).private !== true) {
         ranges.set(`${name} uses ${other}`, manifestOf(name).dependencies?.[other!]);
+      }
+    }
   }
   expect(ranges.get("swarm-manager uses @waggle/swarm-state")).toBeDefined();
   expect([...ranges].filter(([, range]) => range !== "workspace:*")).toEqual([]);

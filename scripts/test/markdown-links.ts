@@ -6,7 +6,10 @@ export function readProse(page: string): string {
   return readFileSync(page, "utf8").replaceAll(/^ *```[^]*?^ *```/gm, "");
 }
 
-/** Returns the links of the pages that lead to no file or no heading. Links to the web are not checked. */
+/**
+ * Returns the links of the pages that lead to no file or no heading. Links to the web are not
+ * checked.
+ */
 export function findDeadLinks(
   pages: readonly string[],
   exists: (path: string) => boolean,

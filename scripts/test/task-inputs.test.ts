@@ -34,8 +34,9 @@ function planTasks(): Map<string, Task> {
 /** The files that a task knows, also through the tasks that it depends on. */
 function inputsOf(task: Task, tasks: ReadonlyMap<string, Task>): Set<string> {
   const reached = new Set([task]);
-  for (const { dependencies } of reached)
+  for (const { dependencies } of reached) {
     for (const id of dependencies) reached.add(tasks.get(id)!);
+  }
   return new Set(
     [...reached].flatMap(({ directory, inputs }) =>
       Object.keys(inputs).map((path) => join(directory, path)),

@@ -10,7 +10,9 @@ export const PROOF_TIMEOUT_MS = 3_000;
 export const FADE_MS = 1_600;
 /** Tasks whose moves are animated at the same time. Others just appear. */
 export const MOVES_ANIMATED_MAX = 120;
-/** Nodes and tasks up to which tasks are drawn with their names. Larger swarms get small squares. */
+/**
+ * Nodes and tasks up to which tasks are drawn with their names. Larger swarms get small squares.
+ */
 export const NAMED_NODES_MAX = 24;
 export const NAMED_TASKS_MAX = 240;
 /** Tasks drawn per node. Further tasks are shown as a count. */
@@ -32,7 +34,10 @@ export const TABLE_ROWS = 50;
 export const ENDED_TASKS_MAX = 200;
 /** Entries in the list of recent changes. The oldest is dropped. */
 export const ACTIVITY_MAX = 12;
-/** Task entries in the list of recent changes. The limit keeps a node failure visible while its tasks move. */
+/**
+ * Task entries in the list of recent changes. The limit keeps a node failure visible while its
+ * tasks move.
+ */
 export const TASK_ACTIVITY_MAX = 6;
 /** Lines of a log that are kept and searched. The oldest is dropped. */
 export const LOG_LINES_MAX = 10_000;

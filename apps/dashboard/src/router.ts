@@ -5,7 +5,10 @@ export const route = signal<readonly string[]>([]);
 
 const TOKEN_KEY = "token";
 
-/** Returns the access token from the link. It is stored for this tab only, never in a cookie, which other ports would receive too. */
+/**
+ * Returns the access token from the link. It is stored for this tab only, never in a cookie, which
+ * other ports would receive too.
+ */
 export function token(): string {
   return sessionStorage.getItem(TOKEN_KEY) ?? "";
 }
@@ -15,7 +18,9 @@ export function linkAt(origin: string): string {
   return `${origin}/#token=${token()}/${route.value.join("/")}`;
 }
 
-/** Returns the link to a stack's page. The name is escaped, because a label can contain any text. */
+/**
+ * Returns the link to a stack's page. The name is escaped, because a label can contain any text.
+ */
 export function pageOfStack(name: string): string {
   const escape = (character: string): string => `%${character.charCodeAt(0).toString(16)}`;
   return `#/stacks/${encodeURIComponent(name).replaceAll(/[.!~*'()]/g, escape)}`;
@@ -24,7 +29,10 @@ export function pageOfStack(name: string): string {
 /** Pages of earlier releases that are now tabs of the page Nodes. */
 const UNDER_NODES = ["managers", "gossip"];
 
-/** Updates the route from the URL fragment, and returns whether it contained a token. The token moves to session storage, so that screenshots and copied URLs do not reveal it. */
+/**
+ * Updates the route from the URL fragment, and returns whether it contained a token. The token
+ * moves to session storage, so that screenshots and copied URLs do not reveal it.
+ */
 function readAddress(): boolean {
   const [first = "", ...parts] = location.hash.slice(1).split("/");
   const given = /^token=(\w+)$/.exec(first)?.[1];

@@ -1,6 +1,7 @@
-// Builds what is installed as `swarm-node`: the command line, the packages and their libraries in a few files of plain
-// JavaScript for Node 20. So it starts fast, installs without dependencies, and runs the library versions that were tested.
-// It needs npm only, and is plain JavaScript: it also runs when somebody installs the repository by its URL.
+// Builds what is installed as `swarm-node`: the command line, the packages and their libraries in a
+// few files of plain JavaScript for Node 20. So it starts fast, installs without dependencies, and
+// runs the library versions that were tested. It needs npm only, and is plain JavaScript: it also
+// runs when somebody installs the repository by its URL.
 import { spawnSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
@@ -31,7 +32,8 @@ const { metafile } = await build({
   bundle: true,
   // Parts that a command does not need are files of their own, loaded on demand.
   splitting: true,
-  // Node keeps the text of each file in memory. Names stay and lines are short, so stack traces can still be read.
+  // Node keeps the text of each file in memory. Names stay and lines are short, so stack traces can
+  // still be read.
   minifyWhitespace: true,
   minifySyntax: true,
   lineLimit: 160,
@@ -39,7 +41,8 @@ const { metafile } = await build({
   platform: "node",
   target: "node20",
   nodePaths: [libraries],
-  // Its build for Node reads the environment for each token, and prints the token if `LOG_TOKENS` is set.
+  // Its build for Node reads the environment for each token, and prints the token if `LOG_TOKENS`
+  // is set.
   alias: { yaml: join(libraries, "yaml/browser/index.js") },
   plugins: [
     { name: "packages", setup: resolvePackages },
@@ -63,8 +66,9 @@ const page = await build({
 });
 await stop();
 mkdirSync(join(outdir, "counter"));
-for (const name of ["compose.yaml", "compose.route.yaml", "web.mjs", "counter.mjs"])
+for (const name of ["compose.yaml", "compose.route.yaml", "web.mjs", "counter.mjs"]) {
   copyFileSync(join(app, "../../examples/counter", name), join(outdir, "counter", name));
+}
 const pageInputs = Object.keys(page.metafile.inputs).map((input) =>
   resolve(pageOptions.absWorkingDir, input),
 );
@@ -74,8 +78,9 @@ writeFileSync(
 );
 
 /**
- * `npm install --global git+…` prepares the clone with a second `npm install`, which wrongly is global too and replaces the
- * package by a link to the clone; then npm deletes the clone. The variable tells that npm prepares a clone.
+ * `npm install --global git+…` prepares the clone with a second `npm install`, which wrongly
+ * is global too and replaces the package by a link to the clone; then npm deletes the clone. The
+ * variable tells that npm prepares a clone.
  */
 function refuseGlobalGitInstall() {
   const { _PACOTE_NO_PREPARE_: clone, npm_config_global: isGlobal } = process.env;
@@ -131,7 +136,10 @@ function resolvePackages({ onResolve }) {
   });
 }
 
-/** An `import` of `node:http` reads all its exports. Since Node 22, that loads the whole client behind `fetch`. */
+/**
+ * An `import` of `node:http` reads all its exports. Since Node 22, that loads the whole client
+ * behind `fetch`.
+ */
 function requireHttp({ onResolve, onLoad }) {
   onResolve({ filter: /^node:http$/, namespace: "file" }, ({ path, kind }) =>
     // A dynamic import of the replacement would have only a default export.

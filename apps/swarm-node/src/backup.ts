@@ -34,8 +34,8 @@ export interface SaveOptions extends Omit<BackUpAllOptions, "key" | "say"> {
 }
 
 /**
- * `swarm-node backup`. The file gets its name only when it is complete, on disk, and has the right checksum. A new key file
- * is written just before that, so a refused command leaves none.
+ * `swarm-node backup`. The file gets its name only when it is complete, on disk, and has the right
+ * checksum. A new key file is written just before that, so a refused command leaves none.
  */
 export async function saveBackup(
   client: Client,
@@ -45,10 +45,11 @@ export async function saveBackup(
   if (
     (file !== "-" && existsSync(file)) ||
     (keyFile !== undefined && resolve(keyFile) === resolve(file))
-  )
+  ) {
     throw refusal(
       `${file} exists already, or is the key file. Nothing was written. Choose another name.`,
     );
+  }
   const isNewKey = keyFile !== undefined && !existsSync(keyFile);
   const key = keyFile === undefined ? "" : isNewKey ? createKey() : await readKeyFile(keyFile, io);
   const { signal } = io;
@@ -136,11 +137,12 @@ export async function restoreFromBackupFile(
     ...how,
   }).catch(explainInterrupt(io, "interrupted. Run the command again to continue."));
   print(restored, () => useCliTerms(describeRestore(restored, { ...options, ago })), options, io);
-  if (restored.Volumes?.some(({ State }) => State === "waiting") === true)
+  if (restored.Volumes?.some(({ State }) => State === "waiting") === true) {
     throw unavailable(
       "some volumes are not restored, so their tasks wait. Choose their data, remove the cause, or add a machine for them. " +
         "With a backup that has volumes, run this command again to continue, if necessary with --node NODE.",
     );
+  }
   return restored;
 }
 
@@ -150,10 +152,11 @@ export async function openBackupFile(
   keyFile: string | undefined,
   io: CliIo,
 ): Promise<{ readonly content: Readable; readonly key: string }> {
-  if (file === "-" && (keyFile ?? "-") === "-")
+  if (file === "-" && (keyFile ?? "-") === "-") {
     throw refusal(
       "with the backup on standard input, --key-file must name a file. Nothing changed.",
     );
+  }
   const usesUnlockKey = file !== "-" && (await checkFile(file)).usesUnlockKey;
   const key =
     keyFile === undefined ? await askForKey(io, usesUnlockKey) : await readKeyFile(keyFile, io);

@@ -4,7 +4,10 @@ export const START_ABORT_TIMEOUT_MS = 5_000;
 /** How long a client command waits for a node that is starting. */
 export const START_WAIT_TIMEOUT_MS = 20_000;
 
-/** The maximum number of rows in `plan` for each of started, stopped and pending tasks. `--format json` lists more. */
+/**
+ * The maximum number of rows in `plan` for each of started, stopped and pending tasks.
+ * `--format json` lists more.
+ */
 export const PLAN_ROWS_MAX = 50;
 
 /** The maximum number of managers that `doctor` connects to. */
@@ -34,7 +37,9 @@ export const DOCTOR_DISK_FAULT_BYTES = 67_108_864;
 /** Time to resolve a name from which `doctor` warns. */
 export const DOCTOR_LOOKUP_WARNING_MS = 1_000;
 
-/** MTU below which `doctor` warns: a gossip packet of 1,400 bytes with the headers of UDP and IPv4. */
+/**
+ * MTU below which `doctor` warns: a gossip packet of 1,400 bytes with the headers of UDP and IPv4.
+ */
 export const DOCTOR_MTU_MIN = 1_428;
 
 /** Remaining validity of the root certificate from which `doctor` warns: 30 days. */
@@ -46,7 +51,10 @@ export const DOCTOR_PATH_CONCURRENCY = 4;
 /** The exclusive upper limit for durations in `swarm-node service` options: about 11 days. */
 export const OPTION_SECONDS_MAX = 1_000_000;
 
-/** Longest time for which a client command waits for a node that has not yet locked its data directory. */
+/**
+ * Longest time for which a client command waits for a node that has not yet locked its data
+ * directory.
+ */
 export const START_GRACE_MS_MAX = 2_000;
 
 /** Bytes of a file or of standard input that a command reads. A larger one is refused. */
@@ -58,7 +66,10 @@ export const COMPLETION_TIMEOUT_MS = 1_000;
 /** The completion timeout through a context, which may have to log in first. */
 export const COMPLETION_SSH_TIMEOUT_MS = 3_000;
 
-/** How often `dial-stdio` reports the state of its node. A context changes to another manager after 4 s without a report. */
+/**
+ * How often `dial-stdio` reports the state of its node. A context changes to another manager after
+ * 4 s without a report.
+ */
 export const DIAL_REPORT_INTERVAL_MS = 1_000;
 
 /** How long `dial-stdio` and `machine add` wait for a node's answer to a ping. */
@@ -74,7 +85,10 @@ export const MACHINE_RELEASES_KEPT = 3;
 export const CERTIFICATE_WAIT_MS = 30_000;
 export const CERTIFICATE_POLL_MS = 250;
 
-/** The width that tables fit, unless the terminal is wider; and the width of an author in `stack history`. */
+/**
+ * The width that tables fit, unless the terminal is wider; and the width of an author in
+ * `stack history`.
+ */
 export const TABLE_COLUMNS = 120;
 export const AUTHOR_COLUMNS_MAX = 16;
 
@@ -87,10 +101,16 @@ export const LOGS_POLL_INTERVAL_MS = 2_000;
 /** How long `cp` may take to copy to one task: a day. */
 export const COPY_TIMEOUT_MS = 86_400_000;
 
-/** `deploy` and `doctor` wait this long for a connection to a published address. It allows for two lost packets. */
+/**
+ * `deploy` and `doctor` wait this long for a connection to a published address. It allows for two
+ * lost packets.
+ */
 export const REACH_CONNECT_MS = 3_500;
 
-/** How long `deploy` and `doctor` wait for a DNS lookup, or for the response of a relay or an application. */
+/**
+ * How long `deploy` and `doctor` wait for a DNS lookup, or for the response of a relay or an
+ * application.
+ */
 export const REACH_RESPONSE_TIMEOUT_MS = 5_000;
 
 /** The retry delays after a probe is refused. */
@@ -108,19 +128,28 @@ export const PAGE_LOG_CHARS_MAX = 400;
 /** The number of log lines that `deploy` shows for a failing task. */
 export const PAGE_LOG_LINES = 15;
 
-/** The number of nodes on which `deploy` probes a port, and of addresses per host name that `deploy` and `doctor` probe. */
+/**
+ * The number of nodes on which `deploy` probes a port, and of addresses per host name that `deploy`
+ * and `doctor` probe.
+ */
 export const REACH_NODES_MAX = 5;
 
 /** The maximum number of ports probed per node, and of host names that `deploy` probes. */
 export const REACH_PORTS_MAX = 32;
 
-/** This many published ports in a row are a range, which gets one line. Only its first port is tried. */
+/**
+ * This many published ports in a row are a range, which gets one line. Only its first port is
+ * tried.
+ */
 export const RANGE_PORTS_MIN = 5;
 
 /** The number of nodes, and of host names, that `doctor` probes concurrently. */
 export const REACH_CONCURRENCY = 16;
 
-/** Items per node that `df` lists by size in a terminal. Smaller ones share one row, unless `--all` is given. */
+/**
+ * Items per node that `df` lists by size in a terminal. Smaller ones share one row, unless `--all`
+ * is given.
+ */
 export const DF_ITEMS_MAX = 4;
 
 /** Size below which `df` folds an item into that shared row. */

@@ -44,8 +44,9 @@ export async function loadDashboardPage(): Promise<ReadonlyMap<string, Uint8Arra
     return built.buildInMemory();
   }
   const files = new Map<string, Uint8Array>();
-  for (const name of await readdir(fileOf("./dashboard")))
+  for (const name of await readdir(fileOf("./dashboard"))) {
     files.set(name, await readFile(fileOf(`./dashboard/${name}`)));
+  }
   return files;
 }
 

@@ -1,9 +1,13 @@
-// A client command must start fast, and a worker must be small. One import of a value loads a whole package of the bundle.
+// A client command must start fast, and a worker must be small. One import of a value loads a whole
+// package of the bundle.
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { expect, it } from "vitest";
 
-/** The packages that a file loads at its start, also through other files. Without Node's own modules. */
+/**
+ * The packages that a file loads at its start, also through other files. Without Node's own
+ * modules.
+ */
 function packagesOf(entry: string): string[] {
   return modulesOf(entry).filter((name) => !name.startsWith("node:"));
 }

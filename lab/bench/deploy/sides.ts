@@ -28,8 +28,9 @@ export interface Side {
 export async function openWaggle(opened: AsyncDisposableStack): Promise<Side> {
   const laptop = opened.use(await createLaptop({ servers: 3, engines: true }));
   const archive = await packNode(laptop.host.directory);
-  for (const { name } of laptop.servers)
+  for (const { name } of laptop.servers) {
     await laptop.run(["machine", "add", `deploy@${name}`, "--node-archive", archive]);
+  }
   const side = await prepare(laptop, { build: "." }, `http://${laptop.servers[0]!.address}:8080/`);
   return {
     ...side,
@@ -38,7 +39,10 @@ export async function openWaggle(opened: AsyncDisposableStack): Promise<Side> {
   };
 }
 
-/** Docker's published ports answer only with IPVS, which not every kernel has. So the visitor sends no requests. */
+/**
+ * Docker's published ports answer only with IPVS, which not every kernel has. So the visitor sends
+ * no requests.
+ */
 export async function openDocker(opened: AsyncDisposableStack): Promise<Side> {
   const laptop = opened.use(await createLaptop({ servers: 3, engines: true }));
   const first = laptop.servers[0]!;
@@ -61,7 +65,10 @@ export async function openDocker(opened: AsyncDisposableStack): Promise<Side> {
   return { ...side, build, deploy };
 }
 
-/** Only builds the image on the laptop of `side`, and starts it there. No orchestrator can be faster. */
+/**
+ * Only builds the image on the laptop of `side`, and starts it there. No orchestrator can be
+ * faster.
+ */
 export async function openEngineAlone(side: Side): Promise<Side> {
   await docker(side.laptop, "network", "create", "alone");
   const deploy = async (): Promise<void> => {
@@ -86,7 +93,10 @@ export async function timeOf(work: () => Promise<unknown>): Promise<number> {
   return performance.now() - startMs;
 }
 
-/** The time until `times` tasks have started with the version; several are updated at once. Resolves when the deployment has ended. */
+/**
+ * The time until `times` tasks have started with the version; several are updated at once. Resolves
+ * when the deployment has ended.
+ */
 export async function timeChange(side: Side, version: string, times = 1): Promise<number> {
   await writeFile(join(side.folder, "www/index.html"), version);
   const file = join(side.folder, "compose.yaml");
@@ -96,7 +106,10 @@ export async function timeChange(side: Side, version: string, times = 1): Promis
   return (await Promise.all([seen, side.deploy()]))[0];
 }
 
-/** A script that starts the web server, and tells the visitor its version. It has no `$`, which Compose would read. */
+/**
+ * A script that starts the web server, and tells the visitor its version. It has no `$`, which
+ * Compose would read.
+ */
 function startOf({ host }: Laptop): string {
   return `httpd -h /www; wget -qO- http://${host.address}:9000/\`cat /www/index.html\``;
 }

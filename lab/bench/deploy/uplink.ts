@@ -50,15 +50,17 @@ export async function measureUplink(options: UplinkOptions) {
     }
   };
   await measure(`first deployment of ${megabytes} MB`, 3);
-  for (let round = 0; round < rounds; round += 1)
+  for (let round = 0; round < rounds; round += 1) {
     await measure(`one line in a layer of ${megabytes / 4} MB`, 1);
+  }
   for (const one of added) {
     dependencies.push(one);
     for (const side of sides) await install(side, dependencies);
     await measure("one new package", 1);
   }
-  for (const { laptop } of sides)
+  for (const { laptop } of sides) {
     await laptop.host.run(["tc", "qdisc", "del", "dev", "eth0", "root"]);
+  }
   const rows = [...samples].flatMap(([what, lists]) => rowsOf(what, lists));
   return { rows, json: Object.fromEntries(samples) };
 }
@@ -75,7 +77,10 @@ function rowsOf(what: string, lists: readonly Sample[][]): string[] {
 
 const run = promisify(execFile);
 
-/** The packages that this repository has installed, without those that are a large part of the application. */
+/**
+ * The packages that this repository has installed, without those that are a large part of the
+ * application.
+ */
 async function realPackages(megabytes: number) {
   const names = (await readdir(PACKAGES)).filter((name) => name.includes("@")).sort();
   const { stdout } = await run("du", ["-sbl", ...names], { cwd: PACKAGES });
@@ -100,7 +105,10 @@ async function realPackages(megabytes: number) {
   return { take, takeOne };
 }
 
-/** Stands for `RUN npm ci`, which gives each file a new time. It is not measured, since it needs a registry of packages. */
+/**
+ * Stands for `RUN npm ci`, which gives each file a new time. It is not measured, since it needs a
+ * registry of packages.
+ */
 async function install({ laptop }: Side, packages: readonly string[]): Promise<void> {
   const folder = join(laptop.host.directory, `dependencies-${packages.length}`);
   await mkdir(join(folder, "node_modules"), { recursive: true });

@@ -1,5 +1,6 @@
-// visitor.ts [URL]: prints `started VERSION` for each task that reports at port 9000. With a URL, it also sends requests there, and
-// prints `answers VERSION` or `failed` for each, until its input ends.
+// visitor.ts [URL]: prints `started VERSION` for each task that reports at port 9000. With a URL,
+// it also sends requests there, and prints `answers VERSION` or `failed` for each, until its input
+// ends.
 import { createServer, get } from "node:http";
 import { text } from "node:stream/consumers";
 

@@ -1,5 +1,6 @@
 /**
- * Runs one agent that offers overlay networks. Its tasks are simulated. Prints a line when it has a session.
+ * Runs one agent that offers overlay networks. Its tasks are simulated. Prints a line when it has a
+ * session.
  *
  *   agent.ts JOIN_TOKEN MANAGER_HOST
  */

@@ -27,7 +27,10 @@ export function describeCost({ cpuPercent, bytesPerSecond, megabytes }: IdleCost
   return `${cpuPercent.toFixed(2)} % of a core, ${bytesPerSecond.toFixed(0)} bytes/s, ${megabytes.toFixed(0)} MB`;
 }
 
-/** For each process, its CPU time with that of all programs that it has started, whether they still run or not. */
+/**
+ * For each process, its CPU time with that of all programs that it has started, whether they still
+ * run or not.
+ */
 function cpuMsWithChildren(pids: readonly number[]): number[] {
   const all = allPids().flatMap((pid) => statusOf(pid) ?? []);
   const msOf = (pid: number): number => {
@@ -41,7 +44,10 @@ function cpuMsWithChildren(pids: readonly number[]): number[] {
   return pids.map(msOf);
 }
 
-/** Bytes that the host of a process has sent and received on `eth0`, with all headers. @throws if it has ended. */
+/**
+ * Bytes that the host of a process has sent and received on `eth0`, with all headers.
+ * @throws if it has ended.
+ */
 function trafficBytes(pid: number): number {
   const counters = /eth0:\s*(.*)/.exec(readProc(pid, "net/dev"))?.[1];
   if (counters === undefined) throw new Error(`the node with the pid ${pid} has ended`);

@@ -1,8 +1,10 @@
 /**
- * Plays many members of the gossip network at one address. Prints a line when the manager knows them.
+ * Plays many members of the gossip network at one address. Prints a line when the manager knows
+ * them.
  *
- * In a swarm at rest, a node receives what it sends. So this is a mirror: it answers each ping and sends one back, and
- * passes each stream back to its dialer, which then compares its state with an equal one.
+ * In a swarm at rest, a node receives what it sends. So this is a mirror: it answers each ping and
+ * sends one back, and passes each stream back to its dialer, which then compares its state with an
+ * equal one.
  *
  *   crowd.ts MANAGER_HOST MANAGER_DIRECTORY MEMBERS
  */

@@ -1,5 +1,6 @@
 // The clients of one round, as a process of their own.
-// Usage: clients.ts SYSTEM PORTS MILLISECONDS. The leader's port is the first. Prints the figures as JSON.
+// Usage: clients.ts SYSTEM PORTS MILLISECONDS. The leader's port is the first. Prints the figures
+// as JSON.
 import { setTimeout as sleep } from "node:timers/promises";
 import { applyLoad } from "../../../packages/raft/benchmarks/load/apply-load.ts";
 import type { WatchingTarget } from "../../../packages/raft/benchmarks/load/target.ts";
@@ -36,13 +37,17 @@ async function perSecond(kind: "write" | "read", clients: number): Promise<numbe
   return report.perSecond;
 }
 
-/** From the start of a write on the leader until the last watcher has it. The first watcher is on a follower. */
+/**
+ * From the start of a write on the leader until the last watcher has it. The first watcher is on a
+ * follower.
+ */
 async function watchDelayMs(clients: number): Promise<number> {
   const key = Buffer.from(`watched-by-${clients}.`);
   const writer = await open(ports[0]!);
   let onChange = (): void => undefined;
-  for (const target of await connect(clients, ports.toReversed()))
+  for (const target of await connect(clients, ports.toReversed())) {
     await target.watch(key, () => onChange());
+  }
   const delays: number[] = [];
   for (const endMs = performance.now() + 2 * measureMs; performance.now() < endMs;) {
     const startMs = performance.now();
@@ -71,7 +76,8 @@ for (const clients of [64, 1]) {
   figures[`writes/s, clients: ${clients}`] = await perSecond("write", clients);
   figures[`linearizable reads/s, clients: ${clients}`] = await perSecond("read", clients);
 }
-for (const clients of [1, 64])
+for (const clients of [1, 64]) {
   figures[`delay of a watch in ms, clients: ${clients}`] = await watchDelayMs(clients);
+}
 console.log(JSON.stringify(figures));
 process.exit(0);

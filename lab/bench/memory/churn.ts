@@ -23,7 +23,10 @@ export class Churn {
     this.#users = users;
   }
 
-  /** Creates the services that stay: a site with a route and a published port, and one whose task crashes. */
+  /**
+   * Creates the services that stay: a site with a route and a published port, and one whose task
+   * crashes.
+   */
   async start(crashing: ServiceSpecJson): Promise<void> {
     const { networks, services } = this.#api;
     await networks.create({ Name: "back", Driver: "overlay" });
@@ -77,8 +80,9 @@ export class Churn {
 
   async #untilRemoved(name: string): Promise<void> {
     const signal = AbortSignal.timeout(ROUND_TIMEOUT_MS);
-    for await (const { Action, Actor } of this.#api.events({ signal }))
+    for await (const { Action, Actor } of this.#api.events({ signal })) {
       if (Action === "remove" && Actor.Attributes?.["name"] === name) return;
+    }
   }
 }
 

@@ -1,5 +1,5 @@
-// Loaded into the nodes and their relays. On SIGUSR2, it collects all garbage, and writes the bytes that remain into a
-// file with the pid as its name.
+// Loaded into the nodes and their relays. On SIGUSR2, it collects all garbage, and writes the bytes
+// that remain into a file with the pid as its name.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 

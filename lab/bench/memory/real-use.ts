@@ -5,7 +5,10 @@ import { PORT, SITE, type Users } from "./churn.ts";
 
 const WAIT = { stableMs: 0, timeoutMs: 60_000 };
 
-/** Clients that use `exec`, logs, routes and a published port. The `visitor` sends requests to the nodes at `addresses`. */
+/**
+ * Clients that use `exec`, logs, routes and a published port. The `visitor` sends requests to the
+ * nodes at `addresses`.
+ */
 export function realUsers(api: Client, visitor: Host, addresses: readonly string[]): Users {
   const { services } = api;
   const exec = async (taskId: string): Promise<void> => {

@@ -1,5 +1,6 @@
-// Runs the churn on a simulated manager and a simulated worker, in virtual time. Prints the megabytes of the live heap of
-// this process after each batch of rounds. Arguments: the number of batches, and of rounds in each.
+// Runs the churn on a simulated manager and a simulated worker, in virtual time. Prints the
+// megabytes of the live heap of this process after each batch of rounds. Arguments: the number of
+// batches, and of rounds in each.
 import { createSimulatedSwarm } from "@waggle/node/testing";
 import { Churn, specOf } from "./churn.ts";
 

@@ -24,8 +24,9 @@ export function withLiveHeap(program: readonly string[], host: Host): readonly s
 
 export async function residentSizes(machines: readonly Machine[]): Promise<Sizes> {
   const sizes: Sizes = {};
-  for (const { pid, name } of await processesOf(machines))
+  for (const { pid, name } of await processesOf(machines)) {
     sizes[name] = ((residentKib(pid) ?? 0) * 1024) / 1e6 + (sizes[name] ?? 0);
+  }
   return sizes;
 }
 

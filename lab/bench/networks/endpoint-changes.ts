@@ -15,7 +15,10 @@ const MONITOR = ["sh", "-c", "exec nft monitor 2>&1"];
 const PAUSE_MS = 200;
 const TIMEOUT_MS = 600_000;
 
-/** Resolves when all nodes balance the service `many` over this number of tasks. Call it before the change. */
+/**
+ * Resolves when all nodes balance the service `many` over this number of tasks. Call it before the
+ * change.
+ */
 type InForce = (tasks: number) => Promise<unknown>;
 
 /** A change is in force on a real node when its kernel reports the new rule of the balancer. */
@@ -69,7 +72,10 @@ function createService(manager: LocalNode): Promise<string> {
   );
 }
 
-/** Scales the service down, one task at a time. Measures from before the request until the last node follows it. */
+/**
+ * Scales the service down, one task at a time. Measures from before the request until the last node
+ * follows it.
+ */
 async function measureChanges(
   { client }: LocalNode,
   { nodes, inForce }: { readonly nodes: string; readonly inForce: InForce },

@@ -1,8 +1,10 @@
 /**
- * Runs many agents, until its input ends. After a line of input they offer overlay networks, and it prints `entered` when the
- * addresses of the nodes have arrived. Whenever all agents have received the same number of ready tasks, it prints that number.
+ * Runs many agents, until its input ends. After a line of input they offer overlay networks, and it
+ * prints `entered` when the addresses of the nodes have arrived. Whenever all agents have received
+ * the same number of ready tasks, it prints that number.
  *
- * The messages about networks are decoded here, and not passed on. One process cannot store them for thousands of agents.
+ * The messages about networks are decoded here, and not passed on. One process cannot store them
+ * for thousands of agents.
  *
  *   endpoint-fleet.ts JOIN_TOKEN MANAGER_ADDRESS AGENTS
  */
@@ -13,7 +15,10 @@ import type { Connection } from "@waggle/transport";
 import { startAgents } from "../fleet-agent.ts";
 
 const POLL_MS = 100;
-/** Agents that enter the network together. They share one event loop, and would answer too late with more. */
+/**
+ * Agents that enter the network together. They share one event loop, and would answer too late with
+ * more.
+ */
 const ENTERING = 100;
 const NODE_MEMBER = Buffer.from('"serviceId":""');
 
@@ -24,7 +29,10 @@ const agentsWith = new Map<number, number>([[0, agents]]);
 let addresses = 0;
 let entered = 0;
 
-/** Each agent gets the address of each node. These 25 million items are cut off without being decoded. */
+/**
+ * Each agent gets the address of each node. These 25 million items are cut off without being
+ * decoded.
+ */
 function withoutNodes(frame: Uint8Array): Uint8Array {
   const bytes = Buffer.from(frame.buffer, frame.byteOffset, frame.length);
   let at = bytes.indexOf(NODE_MEMBER);

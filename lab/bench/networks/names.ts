@@ -25,7 +25,10 @@ interface Figures {
 /** Runs dnsperf with these options, and returns its output. */
 type Ask = (server: Server, ...options: string[]) => Promise<string>;
 
-/** dnsperf runs in the network of a task. It asks the node's DNS server, and dnsmasq at the same address, in turns. */
+/**
+ * dnsperf runs in the network of a task. It asks the node's DNS server, and dnsmasq at the same
+ * address, in turns.
+ */
 export async function measureNames(
   { machines }: HostSwarm,
   task: WebServer,
@@ -52,8 +55,9 @@ export async function measureNames(
     ]);
   const all = { node: [] as Figures[], dnsmasq: [] as Figures[] };
   // This also warms them up.
-  for (const server of [ours, theirs])
+  for (const server of [ours, theirs]) {
     await waitUntil("DNS answers", async () => answersIn(await ask(server)));
+  }
   for (let round = 0; round < rounds; round++) {
     all.node.push(await measure(ask, ours));
     all.dnsmasq.push(await measure(ask, theirs));

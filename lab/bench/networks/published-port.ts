@@ -49,8 +49,8 @@ export async function startWebServer(swarm: HostSwarm): Promise<WebServer> {
 }
 
 /**
- * Clients take turns: the published port of h1 from a host outside of the swarm and from h1 itself, and the address of the
- * task from h1. All use the same tunnel.
+ * Clients take turns: the published port of h1 from a host outside of the swarm and from h1 itself,
+ * and the address of the task from h1. All use the same tunnel.
  */
 export async function measurePublishedPort(
   { hosts }: HostSwarm,

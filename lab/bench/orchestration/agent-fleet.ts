@@ -1,7 +1,8 @@
 /**
- * Joins a swarm with many agents in one process, and runs them until its input ends. Their connections and sessions are
- * real; their tasks are simulated. Prints a line when it is loaded. The first line of input starts the agents. For
- * each line, it prints the number of sessions that were opened so far, once all agents have one.
+ * Joins a swarm with many agents in one process, and runs them until its input ends. Their
+ * connections and sessions are real; their tasks are simulated. Prints a line when it is loaded.
+ * The first line of input starts the agents. For each line, it prints the number of sessions that
+ * were opened so far, once all agents have one.
  *
  *   agent-fleet.ts JOIN_TOKEN MANAGER_ADDRESS AGENTS
  */

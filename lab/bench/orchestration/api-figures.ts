@@ -38,8 +38,8 @@ const CREATING_CLIENTS = 32;
 const LABEL_ROUNDS = 5;
 
 /**
- * Measures small requests to a leader of three managers, beside the given numbers of services. There must be a service
- * for each client, because updates of the same service would conflict.
+ * Measures small requests to a leader of three managers, beside the given numbers of services.
+ * There must be a service for each client, because updates of the same service would conflict.
  */
 export async function measureApi(
   serviceCounts: readonly number[],
@@ -65,7 +65,10 @@ export interface LabelRates {
   readonly earlier: number;
 }
 
-/** Measures the present managers and those of an earlier commit in turns, so that both get the same machine. */
+/**
+ * Measures the present managers and those of an earlier commit in turns, so that both get the same
+ * machine.
+ */
 export async function compareLabels(services: number, load: ApiLoad): Promise<LabelRates> {
   await using opened = new AsyncDisposableStack();
   let count = 0;
@@ -83,8 +86,9 @@ export async function compareLabels(services: number, load: ApiLoad): Promise<La
   };
   const sides = [await prepare(buildNode()), await prepare(await buildEarlier(opened))];
   const rates: [number[], number[]] = [[], []];
-  for (let round = 0; round < LABEL_ROUNDS; round++)
+  for (let round = 0; round < LABEL_ROUNDS; round++) {
     for (const [at, measure] of sides.entries()) rates[at]!.push(await measure());
+  }
   return { services, present: median(rates[0]), earlier: median(rates[1]) };
 }
 

@@ -19,7 +19,10 @@ export interface FleetFigures {
   readonly nextWriteMs: number;
   /** Tasks that were created after the leader was killed. */
   readonly newTasks: number;
-  /** Sessions that agents opened in that time. About a third of the agents lost theirs with the leader. */
+  /**
+   * Sessions that agents opened in that time. About a third of the agents lost theirs with the
+   * leader.
+   */
   readonly newSessions: number;
   /** Elections before the leader was killed. */
   readonly elections: number;
@@ -48,7 +51,10 @@ export interface Fleet extends Disposable {
 }
 
 const TASKS_PER_SERVICE = 1_000;
-/** The agents share one event loop. With more work, they answer so late that the managers end their sessions. */
+/**
+ * The agents share one event loop. With more work, they answer so late that the managers end their
+ * sessions.
+ */
 const STARTING_TASKS_MAX = 10_000;
 const WRITERS = 16;
 const POLL_MS = 500;
@@ -131,8 +137,9 @@ async function prepareFleet(swarm: TestSwarm, agents: number): Promise<Fleet> {
   const { Swarm: info } = await client.info();
   const address = info.RemoteManagers?.[0]?.Addr ?? info.NodeAddr;
   const program = resolve(import.meta.dirname, "agent-fleet.ts");
-  // Thousands of agents share one heap. In a small young generation, their short-lived objects would be copied often.
-  // Without the last flag, V8 collects the whole heap after each 64 MB of buffers.
+  // Thousands of agents share one heap. In a small young generation, their short-lived objects
+  // would be copied often. Without the last flag, V8 collects the whole heap after each 64 MB of
+  // buffers.
   const flags = [
     "--conditions=@waggle/source",
     "--min-semi-space-size=128",
@@ -178,8 +185,9 @@ async function runTasks(socketPath: string, tasks: number): Promise<void> {
     const services = await connection.send<readonly ListedService[]>("GET", path);
     const count = services.reduce((sum, { ServiceStatus: status }) => sum + status.RunningTasks, 0);
     if (count > most.count) most = { count, sinceMs: performance.now() };
-    else if (performance.now() - most.sinceMs > STALL_MS)
+    else if (performance.now() - most.sinceMs > STALL_MS) {
       throw new Error(`only ${count} of ${tasks} tasks run; the machine may be overloaded`);
+    }
   }
   connection.close();
 }

@@ -7,7 +7,9 @@ import { buildNode } from "../built-node.ts";
 /** The commit whose managers the present ones are compared with. */
 export const EARLIER_COMMIT = "15d8c81";
 
-/** Builds the program of {@link EARLIER_COMMIT}, and returns its file. It is deleted with `opened`. */
+/**
+ * Builds the program of {@link EARLIER_COMMIT}, and returns its file. It is deleted with `opened`.
+ */
 export async function buildEarlier(opened: AsyncDisposableStack): Promise<string> {
   return buildCommit(EARLIER_COMMIT, await temporaryFolder(opened));
 }
@@ -23,7 +25,10 @@ export async function startManagers(file: string = buildNode()): Promise<TestSwa
   return startSwarm({ managers: 3, workers: 0, logLevel: "warn", launcher, program });
 }
 
-/** Returns the longest pause of the manager's event loop since the previous call, in milliseconds of CPU time. */
+/**
+ * Returns the longest pause of the manager's event loop since the previous call, in milliseconds of
+ * CPU time.
+ */
 export async function longestPause(manager: LocalNode): Promise<number> {
   const logged = async (): Promise<readonly number[]> => {
     const log = await readFile(manager.logFile, "utf8");

@@ -19,9 +19,9 @@ export function openConnection(socketPath: string): Connection {
       return new Promise<T>((resolve, reject) => {
         const sent = request({ agent, socketPath, method, path, headers }, (answer) => {
           text(answer).then((content) => {
-            if ((answer.statusCode ?? 500) >= 400)
+            if ((answer.statusCode ?? 500) >= 400) {
               reject(new Error(`${method} ${path}: ${content}`));
-            else resolve((content === "" ? undefined : JSON.parse(content)) as T);
+            } else resolve((content === "" ? undefined : JSON.parse(content)) as T);
           }, reject);
         });
         sent.on("error", reject).end(body === undefined ? undefined : JSON.stringify(body));
@@ -32,8 +32,8 @@ export function openConnection(socketPath: string): Connection {
 }
 
 /**
- * Lets `clients` clients work at the same time for `forMs`. Returns how many calls of `work` they completed per second.
- * Calls that an election interrupts do not count.
+ * Lets `clients` clients work at the same time for `forMs`. Returns how many calls of `work` they
+ * completed per second. Calls that an election interrupts do not count.
  */
 export async function perSecond(
   socketPath: string,

@@ -13,7 +13,9 @@ import { HOST, startNginx } from "./nginx.ts";
 /** Of each relay, and workers of each nginx. */
 export const PROCESSES = Math.min(availableParallelism(), 8);
 
-/** Ports that lead to the server: through one proxy, and through two with mutual TLS between them. */
+/**
+ * Ports that lead to the server: through one proxy, and through two with mutual TLS between them.
+ */
 export interface Paths {
   readonly plain: number;
   readonly tls: number;

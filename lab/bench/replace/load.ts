@@ -1,5 +1,6 @@
-// load.ts HOST…: sends requests for blog.test to all hosts at a steady rate, and repeats none. For each line on standard input, it
-// prints a `Tally` as JSON. After the line `end`, it first waits for all requests, and compares its uploads with the stored ones.
+// load.ts HOST…: sends requests for blog.test to all hosts at a steady rate, and repeats none. For
+// each line on standard input, it prints a `Tally` as JSON. After the line `end`, it first waits
+// for all requests, and compares its uploads with the stored ones.
 import { once } from "node:events";
 import { Agent, type IncomingMessage, request } from "node:http";
 import { createInterface } from "node:readline";
@@ -68,8 +69,9 @@ async function end(): Promise<void> {
   await Promise.all(underWay);
   const stored = (await ask(hosts[0]!, "/cgi-bin/names", false)).trim().split("\n");
   const distinct = new Set(stored).size;
-  if (stored.length !== uploads || distinct !== uploads)
+  if (stored.length !== uploads || distinct !== uploads) {
     tally.failures.push(`${uploads} uploads, ${stored.length} stored, ${distinct} distinct`);
+  }
 }
 
 async function keepSending(host: string, kind: Kind): Promise<void> {

@@ -50,8 +50,9 @@ export async function runLoad(
     .split("\n")
     .map((line) => line.split("\t"));
   await rm(log);
-  if (!stdout.includes(" 0 failed, 0 errored") || requests.some(([, status]) => status !== "200"))
+  if (!stdout.includes(" 0 failed, 0 errored") || requests.some(([, status]) => status !== "200")) {
     throw new Error(`requests failed:\n${stdout}`);
+  }
   return {
     perSecond: Number(/([\d.]+) req\/s/.exec(stdout)?.[1]),
     p99Ms: p99(requests.map(([, , microseconds]) => Number(microseconds))) / 1_000,
@@ -60,7 +61,10 @@ export async function runLoad(
   };
 }
 
-/** Processor time and proportional set size of the processes that run in the folder. `fileMegabytes` is the part for their programs. */
+/**
+ * Processor time and proportional set size of the processes that run in the folder. `fileMegabytes`
+ * is the part for their programs.
+ */
 export function usageOf(folder: string) {
   const usage = { cpuMs: 0, megabytes: 0, fileMegabytes: 0 };
   const path = realpathSync(folder);

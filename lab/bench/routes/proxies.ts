@@ -28,7 +28,9 @@ export interface ProxyOptions extends PathOptions {
   readonly command: readonly [string, ...string[]];
 }
 
-/** Writes `chain.pem` and `key.pem` for `localhost`, with the alternative name that a swarm demands. */
+/**
+ * Writes `chain.pem` and `key.pem` for `localhost`, with the alternative name that a swarm demands.
+ */
 export function writeCertificate(directory: string): void {
   const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2";
   const name = "-subj /CN=localhost -addext subjectAltName=DNS:localhost";
@@ -47,7 +49,10 @@ export async function writeCertificates(directory: string, routes: number): Prom
   }
 }
 
-/** The relay of the built program. It gets its own copy of Node, so that it shares no page with the benchmark. */
+/**
+ * The relay of the built program. It gets its own copy of Node, so that it shares no page with the
+ * benchmark.
+ */
 export async function installRelay(directory: string): Promise<ProxyOptions["command"]> {
   const [node, folder] = [join(directory, "node"), join(directory, "program")];
   await copyFile(process.execPath, node);
@@ -82,7 +87,9 @@ export function hostOf(route: number): string {
   return route === 0 ? "localhost" : `site${route}.test`;
 }
 
-/** Caddy and Traefik have their defaults, but keep as many connections with the server as the relay. */
+/**
+ * Caddy and Traefik have their defaults, but keep as many connections with the server as the relay.
+ */
 export async function startCaddy(options: ProxyOptions): Promise<Proxy> {
   const port = await freePort();
   const siteOf = (host: string): string => `${host}:${port} {

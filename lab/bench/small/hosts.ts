@@ -9,7 +9,10 @@ export type Sizes = Record<"node" | "relay" | "helpers" | "all", number>;
 /** The programs that a node keeps open. */
 const HELPERS = /^(?:\/\S*\/)?(?:nft|ip|sh|conntrack)\0/;
 
-/** Gives a host its own copy of Node. Its pages then count against the host's memory, and no other host shares them. */
+/**
+ * Gives a host its own copy of Node. Its pages then count against the host's memory, and no other
+ * host shares them.
+ */
 export async function withOwnNode(host: Host, program: readonly string[]): Promise<string[]> {
   await host.run(["cp", process.execPath, nodeOf(host)]);
   return [nodeOf(host), ...program.slice(1)];
@@ -24,7 +27,10 @@ export function proportionalMegabytes(pid: number): number {
   return (Number(/^Pss: +(\d+)/m.exec(readProc(pid, "smaps_rollup"))?.[1] ?? 0) * 1_024) / 1e6;
 }
 
-/** The proportional set sizes of the node and of all that it has started, except for the programs of tasks. */
+/**
+ * The proportional set sizes of the node and of all that it has started, except for the programs of
+ * tasks.
+ */
 export async function sizesOn(host: Host, nodePid: number | undefined): Promise<Sizes> {
   const sizes = { node: 0, relay: 0, helpers: 0, all: 0 };
   for (const pid of await host.processes()) {

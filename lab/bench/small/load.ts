@@ -1,5 +1,6 @@
-// load.ts HOST…: sends HTTPS requests for shop.test to all hosts, and repeats none. For each line on standard input, it prints a
-// `Tally` as JSON. After the line `end`, it first waits for all requests.
+// load.ts HOST…: sends HTTPS requests for shop.test to all hosts, and repeats none. For each line
+// on standard input, it prints a `Tally` as JSON. After the line `end`, it first waits for all
+// requests.
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { Agent, request } from "node:https";

@@ -28,7 +28,10 @@ const CADDYFILE = `{
   }
 }`;
 
-/** A manager with one HTTPS route on a host with 1 GB. It takes turns with Caddy, which has its nginx on loopback. */
+/**
+ * A manager with one HTTPS route on a host with 1 GB. It takes turns with Caddy, which has its
+ * nginx on loopback.
+ */
 export async function measureOneRoute({ rounds, isQuick, say }: PartOptions): Promise<Report> {
   say("starting a manager on a host with 1 GB");
   await using swarm = await HostSwarm.create({

@@ -13,8 +13,8 @@ const EXAMPLE = resolve(import.meta.dirname, "../../../examples/shop");
 const CAP_BYTES = 512_000_000;
 
 /**
- * Deploys `examples/shop` again and again to three managers with 512 MB each, while clients use its route. The exit code is 1
- * if a request fails, a node ends, or the kernel kills a process.
+ * Deploys `examples/shop` again and again to three managers with 512 MB each, while clients use its
+ * route. The exit code is 1 if a request fails, a node ends, or the kernel kills a process.
  */
 export async function measureShop({ isQuick, say }: PartOptions): Promise<Report> {
   say("starting three hosts with 512 MB");
@@ -49,7 +49,8 @@ export async function measureShop({ isQuick, say }: PartOptions): Promise<Report
   const deployments = isQuick ? 2 : 10;
   const tallies: Tally[] = [];
   for (let version = 1; version <= deployments; version += 1) {
-    // The first replaces the api and the worker, and runs the migration. The second replaces the only nginx.
+    // The first replaces the api and the worker, and runs the migration. The second replaces the
+    // only nginx.
     await appendFile(join(project, "api.ts"), `// ${version}\n`);
     if (version % 2 === 0) await appendFile(join(project, "nginx.conf"), `# ${version}\n`);
     await deploy();
@@ -85,7 +86,10 @@ function killsByKernel(): number {
   return Number(/^oom_kill (\d+)/m.exec(readFileSync("/proc/vmstat", "utf8"))?.[1]);
 }
 
-/** Samples the memory of each host four times a second, and that of its node, relay and helpers every 5 s. */
+/**
+ * Samples the memory of each host four times a second, and that of its node, relay and helpers
+ * every 5 s.
+ */
 function watchPeaks(machines: readonly Machine[]) {
   const none: Sizes = { node: 0, relay: 0, helpers: 0, all: 0 };
   const all = machines.map(({ host }) => ({ name: host.name, hostMegabytes: 0, own: none }));

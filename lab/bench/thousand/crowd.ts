@@ -30,8 +30,9 @@ export async function startCrowd(host: Host, count: number): Promise<Crowd> {
   ]);
   const child = spawn(command, args, { stdio: ["pipe", "pipe", "inherit"] });
   await Promise.race([once(child.stdout, "data"), once(child, "exit")]);
-  if (child.exitCode !== null || child.signalCode !== null)
+  if (child.exitCode !== null || child.signalCode !== null) {
     throw new Error(`the nodes of ${name} did not start`);
+  }
   const nodes = Array.from({ length: count }, (_, at) => ({
     hostname: `${name}-${at}`,
     client: createClient({ socketPath: join(directory, String(at), "docker.sock") }),

@@ -3,7 +3,10 @@ import type { Machine } from "@waggle/local-swarm/testing";
 import { seconds } from "../figures.ts";
 import type { WatchedSwarm } from "../workers/watched-swarm.ts";
 
-/** Kills the leader. When the swarm has recovered, it kills the other managers too, and starts all again. */
+/**
+ * Kills the leader. When the swarm has recovered, it kills the other managers too, and starts all
+ * again.
+ */
 export async function failManagers(
   swarm: WatchedSwarm,
   restSeconds: number,

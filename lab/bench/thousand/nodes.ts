@@ -1,6 +1,7 @@
 /**
- * Runs many whole nodes in this process, until its input ends. Prints a line when all have started, and their warnings to
- * stderr. Node number `n` has the folder `n`, the name `NAME-n`, and the ports `PORT + n` and `METRICS_PORT + n`.
+ * Runs many whole nodes in this process, until its input ends. Prints a line when all have started,
+ * and their warnings to stderr. Node number `n` has the folder `n`, the name `NAME-n`, and the
+ * ports `PORT + n` and `METRICS_PORT + n`.
  *
  *   nodes.ts FOLDER NAME ADDRESS PORT METRICS_PORT COUNT
  */

@@ -11,7 +11,10 @@ const CROWD_NODES_MAX = 300;
 /** Nodes that join at the same time. */
 const JOINING = 4;
 
-/** Three managers of the built program, and many workers in a few processes. Each process has its own host. */
+/**
+ * Three managers of the built program, and many workers in a few processes. Each process has its
+ * own host.
+ */
 export class CrowdedSwarm extends WatchedSwarm {
   /** The processes of workers that were not killed. */
   crowds: readonly Crowd[];
@@ -23,7 +26,10 @@ export class CrowdedSwarm extends WatchedSwarm {
     this.crowds = crowds;
   }
 
-  /** Starts all nodes. Only the managers are in the swarm afterwards. The hosts are removed with `opened`. */
+  /**
+   * Starts all nodes. Only the managers are in the swarm afterwards. The hosts are removed with
+   * `opened`.
+   */
   static async start(
     workers: number,
     killed: number,
@@ -40,8 +46,9 @@ export class CrowdedSwarm extends WatchedSwarm {
     const nodeIds = new Set<string>();
     // A killed node leaves its files in memory.
     opened.defer(async () => {
-      for (const id of nodeIds)
+      for (const id of nodeIds) {
         for (const path of await foldersInMemory(id)) await rm(path, { recursive: true });
+      }
     });
     opened.use(swarm);
     const starting = names.map((name, at) => {

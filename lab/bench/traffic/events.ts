@@ -84,8 +84,9 @@ async function killTask(site: Site): Promise<number> {
 
 async function killHost(site: Site): Promise<number> {
   const nodeId = await site.docker("node inspect --format {{.ID}} h4");
-  if (!(await site.settled(4)).some(({ NodeID }) => NodeID === nodeId))
+  if (!(await site.settled(4)).some(({ NodeID }) => NodeID === nodeId)) {
     throw new Error("the host that is killed has no task");
+  }
   const killedMs = Date.now();
   await site.hosts.get("h4").crash();
   const isDown = async () => (await site.docker("node ls")).includes("Down") || undefined;

@@ -1,5 +1,5 @@
-// load.ts HOST PORT: sends requests of all kinds. For each line on standard input, it waits for the requests under way, and prints
-// a `Tally` of those since the previous line as JSON.
+// load.ts HOST PORT: sends requests of all kinds. For each line on standard input, it waits for the
+// requests under way, and prints a `Tally` of those since the previous line as JSON.
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, CLIENTS, type Target } from "./clients.ts";
@@ -19,10 +19,16 @@ export interface Tally {
 }
 
 const CLIENTS_PER_KIND = 8;
-/** Between two requests of a client. New connections are rarer, because each one uses a port for a minute. */
+/**
+ * Between two requests of a client. New connections are rarer, because each one uses a port for a
+ * minute.
+ */
 const PAUSE_MS: Readonly<Record<string, number>> = { "new connection": 40 };
 const PAUSE_MS_DEFAULT = 6;
-/** A UDP client does not wait longer than this before its next datagram. A later answer still counts. */
+/**
+ * A UDP client does not wait longer than this before its next datagram. A later answer still
+ * counts.
+ */
 const UDP_WAIT_MS = 100;
 const TIMEOUT_MS = 10_000;
 

@@ -1,5 +1,5 @@
-// The service under test: HTTP, WebSocket and UDP on `PORT`. On SIGTERM, it finishes its requests and closes its
-// connections properly.
+// The service under test: HTTP, WebSocket and UDP on `PORT`. On SIGTERM, it finishes its requests
+// and closes its connections properly.
 import { createSocket } from "node:dgram";
 import { createServer } from "node:http";
 import { WebSocketServer } from "ws";

@@ -26,7 +26,10 @@ export interface SiteOptions {
   readonly path: (typeof PATHS)[number];
 }
 
-/** A service with a published port on some managers and a worker. Clients on a further host use the port of h2. */
+/**
+ * A service with a published port on some managers and a worker. Clients on a further host use the
+ * port of h2.
+ */
 export class Site implements AsyncDisposable {
   readonly hosts: Hosts;
   readonly #swarm: HostSwarm;
@@ -71,7 +74,10 @@ export class Site implements AsyncDisposable {
     return docker(this.#manager, words, ...more);
   }
 
-  /** Waits until exactly this number of tasks run, all of them are wanted, and all others have ended. */
+  /**
+   * Waits until exactly this number of tasks run, all of them are wanted, and all others have
+   * ended.
+   */
   settled(
     replicas: number,
     isWanted: (task: TaskJson) => boolean = () => true,
@@ -89,7 +95,10 @@ export class Site implements AsyncDisposable {
     return waitUntil(`${replicas} tasks`, look, { timeoutMs: 120_000, pollMs: 200, describe });
   }
 
-  /** Starts the clients, which end with the hosts. Returns a function for their results since its previous call. */
+  /**
+   * Starts the clients, which end with the hosts. Returns a function for their results since its
+   * previous call.
+   */
   startLoad(): () => Promise<Tally> {
     const load = [process.execPath, join(import.meta.dirname, "load.ts")];
     const target = [this.hosts.get("h2").address, String(PORT)];

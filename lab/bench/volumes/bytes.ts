@@ -10,7 +10,10 @@ import { type Site, WAIT } from "./site.ts";
 
 export const TRANSACTIONS = 3_000;
 
-/** What the source's network card sends and receives for one change: with a standby copy, with rsync, and with `rsync -z`. */
+/**
+ * What the source's network card sends and receives for one change: with a standby copy, with
+ * rsync, and with `rsync -z`.
+ */
 export async function measureBytes(site: Site, postgres: Postgres) {
   const [source, target] = [site.worker("plain").host, site.worker("standby").host];
   const folder = volumeFolder(source, postgres.name);
@@ -42,8 +45,9 @@ export async function measureBytes(site: Site, postgres: Postgres) {
   await postgres.rest();
   await site.copy(postgres.name);
   await target.run(["mkdir", mirrors]);
-  for (const name of ["plain", "compressed"])
+  for (const name of ["plain", "compressed"]) {
     await target.run(["cp", "-a", folder, join(mirrors, name)], WAIT);
+  }
   // By default, rsync compares times in whole seconds.
   await sleep(1_000);
   await postgres.transact(TRANSACTIONS);

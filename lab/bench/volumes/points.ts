@@ -9,7 +9,10 @@ const KEEP = "7d";
 /** Transactions run for this time between two copies. */
 const BETWEEN_COPIES_MS = 5_000;
 
-/** Measures what points in time cost: room beside restic, pauses beside copies without points, and a restore beside a move. */
+/**
+ * Measures what points in time cost: room beside restic, pauses beside copies without points, and a
+ * restore beside a move.
+ */
 export async function measurePoints(
   site: Site,
   { rounds, megabytes, isQuick, say }: PartOptions & { readonly megabytes: number },

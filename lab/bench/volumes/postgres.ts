@@ -19,7 +19,9 @@ while read now rest </proc/uptime; do
   read -t 0.01 <&3
 done`;
 
-/** PostgreSQL with the tables of pgbench. Its clients use the published port of the standby's node. */
+/**
+ * PostgreSQL with the tables of pgbench. Its clients use the published port of the standby's node.
+ */
 export class Postgres {
   readonly name: string;
   readonly #client: Host;
@@ -57,7 +59,10 @@ export class Postgres {
     return postgres;
   }
 
-  /** The longest time since the last call for which a process in the container has stood still, for any reason. */
+  /**
+   * The longest time since the last call for which a process in the container has stood still, for
+   * any reason.
+   */
   takeLongestGapMs(): number {
     return Math.max(0, ...this.#gaps.splice(0));
   }
@@ -92,7 +97,9 @@ export class Postgres {
     return repeatDuring(load, work);
   }
 
-  /** The longest time without an answer, from the start of `work` until the first answer after it. */
+  /**
+   * The longest time without an answer, from the start of `work` until the first answer after it.
+   */
   async timeAway(work: () => Promise<unknown>): Promise<number> {
     let [lastMs, longestMs] = [performance.now(), 0];
     const ask = async (): Promise<true> => {

@@ -13,7 +13,10 @@ interface RoomOptions {
   readonly say: (text: string) => void;
 }
 
-/** The room that the same states add to the whole store of a standby, and to a repository of restic, in bytes. */
+/**
+ * The room that the same states add to the whole store of a standby, and to a repository of restic,
+ * in bytes.
+ */
 export async function measureRoom(site: Site, postgres: Postgres, { states, say }: RoomOptions) {
   const { name } = postgres;
   const [source, standby] = [site.worker("plain").host, site.worker("standby").host];
@@ -45,7 +48,8 @@ export async function measureRoom(site: Site, postgres: Postgres, { states, say 
   await rm(repository, { recursive: true });
   // On a slow machine, the store may have thinned out some points.
   const earlier = (await site.api.volumes.history(name)).Entries.slice(1, 1 + states);
-  // The database's log may have shrunk meanwhile, and the store with it. So the points also count alone.
+  // The database's log may have shrunk meanwhile, and the store with it. So the points also count
+  // alone.
   const bytes = earlier.reduce((sum, { OwnBytes = 0 }) => sum + OwnBytes, 0);
   return { states, first, added, points: { count: earlier.length, bytes } };
 }

@@ -22,7 +22,10 @@ const WORKERS = { plain: "h4", standby: "h5", xfs: "h6", earlier: "h7" } as cons
 
 export const WAIT = { timeoutMs: 1_800_000, pollMs: 250 };
 
-/** Three managers without Engines, and a worker for each role. Each service has one volume, which has its name. */
+/**
+ * Three managers without Engines, and a worker for each role. Each service has one volume, which
+ * has its name.
+ */
 export class Site {
   readonly swarm: HostSwarm;
   readonly api: FullClient;
@@ -80,7 +83,10 @@ export class Site {
     return this.swarm.workers.find(({ host }) => host.name === WORKERS[role])!;
   }
 
-  /** Starts a service on `source`, and lets it also run on the standby's node. Resolves to its container. */
+  /**
+   * Starts a service on `source`, and lets it also run on the standby's node. Resolves to its
+   * container.
+   */
   async run(
     Name: string,
     source: Machine,
@@ -123,7 +129,10 @@ export class Site {
     }));
   }
 
-  /** Makes exactly one copy. It asks for frequent copies until the leader has begun one, and then for rare ones. */
+  /**
+   * Makes exactly one copy. It asks for frequent copies until the leader has begun one, and then
+   * for rare ones.
+   */
   async copy(name: string): Promise<StandbyCopyJson> {
     const standby = async () => (await this.api.volumes.inspect(name)).Standby;
     const wait = { ...WAIT, pollMs: 100, describe: async () => JSON.stringify(await standby()) };

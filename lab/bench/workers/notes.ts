@@ -18,7 +18,8 @@ export function countJoins(say: (text: string) => void): () => void {
   let count = 0;
   return () => {
     count += 1;
-    if (count % 25 === 0)
+    if (count % 25 === 0) {
       say(`${count} have joined after ${seconds(performance.now() - startedMs)}`);
+    }
   };
 }

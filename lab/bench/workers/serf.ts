@@ -6,7 +6,10 @@ import { startOn } from "../start-on.ts";
 
 const WAIT = { timeoutMs: 180_000, pollMs: 200 };
 
-/** A steady stream of joins keeps all agents gossiping. Hundreds of them then fill a slow machine, suspect each other, and do not recover. */
+/**
+ * A steady stream of joins keeps all agents gossiping. Hundreds of them then fill a slow machine,
+ * suspect each other, and do not recover.
+ */
 const JOIN_PAUSE_MS = 4_000;
 
 /** The size of a group of joins, times the agents that must learn of it. */

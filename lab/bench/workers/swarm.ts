@@ -17,7 +17,10 @@ export class LargeSwarm extends WatchedSwarm {
     this.workers = workers;
   }
 
-  /** Starts all nodes. Only the managers are in the swarm afterwards. The hosts are removed with `opened`. */
+  /**
+   * Starts all nodes. Only the managers are in the swarm afterwards. The hosts are removed with
+   * `opened`.
+   */
   static async start(workers: number, opened: AsyncDisposableStack): Promise<LargeSwarm> {
     const swarm = await HostSwarm.create({
       ...{ managers: MANAGERS, workers, engines: [], program: installNode, keepsTasks: true },

@@ -129,7 +129,9 @@ export abstract class WatchedSwarm {
     return waitUntil(`all nodes to know ${count} ${state} members`, look, { ...WAIT, pollMs: 200 });
   }
 
-  /** Reads the metrics of the living nodes. The function returns the value of one metric on each. */
+  /**
+   * Reads the metrics of the living nodes. The function returns the value of one metric on each.
+   */
   async metrics(nodes = this.#nodes()): Promise<(name: string) => number[]> {
     const urls = nodes.map(({ metricsUrl }) => metricsUrl);
     const script = 'curl -sS --fail-early "$@" | grep -E "^waggle_(swim|raft|dispatcher)_"';

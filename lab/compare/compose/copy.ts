@@ -110,7 +110,8 @@ export class Copy {
         .map(({ source }) => source),
       ...Object.values(volumes).map(({ driver_opts: options }) => options?.["device"]),
     ].find((path) => path?.startsWith("/") === true && !this.owns(path));
-    if (foreign !== undefined)
+    if (foreign !== undefined) {
       throw new Error(`the project would change ${foreign}. Use a path below \${HOST_FOLDER}`);
+    }
   }
 }

@@ -1,7 +1,10 @@
 import type { ContainerEvent } from "./engines.ts";
 import type { Model, Phase } from "./project.ts";
 
-/** For each service: how often it has started, how it has ended, and whether that was in the order of `depends_on`. */
+/**
+ * For each service: how often it has started, how it has ended, and whether that was in the order
+ * of `depends_on`.
+ */
 export function historyOf(
   phase: Phase,
   events: readonly ContainerEvent[],

@@ -44,8 +44,9 @@ export async function probe(scene: Scene, replica: Replica): Promise<Record<stri
     timeoutMs: 120_000,
   });
   const lines: Record<string, string[]> = {};
-  for (const [, key = "", value = ""] of output.matchAll(/^([^\t\n]+)\t(.*)$/gm))
+  for (const [, key = "", value = ""] of output.matchAll(/^([^\t\n]+)\t(.*)$/gm)) {
     (lines[key] ??= []).push(value.replace(/^=/, ""));
+  }
   const facts = Object.entries(lines).map(
     ([key, all]) => [key, key.startsWith("reaches.") ? bestOf(all) : all.join(" | ")] as const,
   );
@@ -142,7 +143,10 @@ function targetsOf({ copy, model, replicas }: Scene): string[] {
   ];
 }
 
-/** Connects to the published ports on the container's host: from another host, and from that host itself. */
+/**
+ * Connects to the published ports on the container's host: from another host, and from that host
+ * itself.
+ */
 async function visit({ copy, model }: Scene, { service, host }: Replica): Promise<object> {
   const call = (from: Host, address: string, port: number): Promise<string> =>
     from.run(["busybox", "timeout", "4", "busybox", "nc", address, String(port)]).then(

@@ -5,15 +5,18 @@ export const PHASES = ["start", "crash", "change", "removal"] as const;
 export type Phase = (typeof PHASES)[number];
 
 /**
- * A project to compare. Each side works in its own copy of the folder. All its images must be `${STAND_IN}`, or be built from
- * that. It may write to its own folder, and to `${HOST_FOLDER}`, which exists on the hosts. The folder can also have:
+ * A project to compare. Each side works in its own copy of the folder. All its images must be
+ * `${STAND_IN}`, or be built from that. It may write to its own folder, and to `${HOST_FOLDER}`,
+ * which exists on the hosts. The folder can also have:
  *
- * - `prepare.sh`, which runs first. Its `docker` talks to the Engine or to the manager, and `$SIDE` is `Compose` or `Waggle`.
- *   With exit code 77, it skips the project.
- * - `change.yaml`, an override file for the phase `change`. Without it, each service gets a new variable.
+ * - `prepare.sh`, which runs first. Its `docker` talks to the Engine or to the manager, and `$SIDE`
+ *   is `Compose` or `Waggle`. With exit code 77, it skips the project.
+ * - `change.yaml`, an override file for the phase `change`. Without it, each service gets a new
+ *   variable.
  *
- * The file can name phases to leave out in `x-without`. A service can have `x-probe`, a shell command whose output is compared,
- * `x-crash: false`, and `x-await: healthy` if it is unhealthy for a while.
+ * The file can name phases to leave out in `x-without`. A service can have `x-probe`, a shell
+ * command whose output is compared, `x-crash: false`, and `x-await: healthy` if it is unhealthy for
+ * a while.
  */
 export interface Project {
   /** The name of the project on both sides, and the start of the paths of its facts. */
@@ -27,7 +30,10 @@ export interface Project {
   readonly without?: readonly ("crash" | "change")[];
 }
 
-/** The project as `docker-compose config` prints it. Waggle's own reader takes no part in what the probe asks. */
+/**
+ * The project as `docker-compose config` prints it. Waggle's own reader takes no part in what the
+ * probe asks.
+ */
 export type Model = Pick<ComposeModel, "services" | "networks" | "volumes"> & {
   readonly "x-without"?: Project["without"];
 };

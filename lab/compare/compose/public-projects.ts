@@ -1,4 +1,5 @@
-// Compose files that other people wrote. They name public images and paths of the host, so only a rewritten copy runs.
+// Compose files that other people wrote. They name public images and paths of the host, so only a
+// rewritten copy runs.
 import { cp, lstat, mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { type FileSystem, isComposeError, loadProject, nodeFileSystem } from "@waggle/compose";
@@ -8,13 +9,19 @@ import { createMissingFiles, withStandIn } from "./with-stand-in.ts";
 
 const COMPOSE_FILE = /^(?:docker-)?compose\.ya?ml$/;
 
-/** Which of the projects to take: each `every`th, from the one with the number `from`. The first has the number 1. */
+/**
+ * Which of the projects to take: each `every`th, from the one with the number `from`. The first has
+ * the number 1.
+ */
 export interface Choice {
   readonly every: number;
   readonly from: number;
 }
 
-/** Rewrites the projects below a folder into `scratch`. Prints those that Waggle refuses, and returns the others. */
+/**
+ * Rewrites the projects below a folder into `scratch`. Prints those that Waggle refuses, and
+ * returns the others.
+ */
 export async function publicProjects(
   parent: string,
   scratch: string,
@@ -45,7 +52,9 @@ export async function publicProjects(
   return projects;
 }
 
-/** @throws ComposeError if Waggle refuses the project, although it has all its files and variables. */
+/**
+ * @throws ComposeError if Waggle refuses the project, although it has all its files and variables.
+ */
 async function rewrite(source: string, folder: string, name: string): Promise<void> {
   // Many projects mount `../files`.
   const original = join(folder, "original");

@@ -11,7 +11,10 @@ import { Trial } from "./trial.ts";
 export interface Outcome {
   /** How many facts Compose's side has. */
   readonly values: number;
-  /** Their paths look like `PROJECT/PHASE.SERVICE.sees.user`. One that stays the same in later phases is listed once. */
+  /**
+   * Their paths look like `PROJECT/PHASE.SERVICE.sees.user`. One that stays the same in later
+   * phases is listed once.
+   */
   readonly differences: readonly Difference[];
   /** The output of the commands on each side. */
   readonly printed: Readonly<Record<keyof Sides, string>>;
@@ -40,8 +43,9 @@ export async function compareWithCompose(
       const { unexplained } = judge(outcome.differences, patterns);
       const verdict = `${outcome.differences.length} differences, ${unexplained.length} not explained`;
       console.log(`compose/${project.name}: ${outcome.values} values in ${seconds} s; ${verdict}`);
-      if (outcome.differences.some(({ path }) => path.endsWith("/start.status")))
+      if (outcome.differences.some(({ path }) => path.endsWith("/start.status"))) {
         console.log(outcome.printed.waggle);
+      }
       return outcome;
     } catch (error) {
       if (error instanceof Skipped) {
@@ -61,8 +65,8 @@ export async function compareWithCompose(
 }
 
 /**
- * Takes a project through all phases on both sides, and removes it. Projects with different names can run at the same time:
- * one waits if another has its ports or names.
+ * Takes a project through all phases on both sides, and removes it. Projects with different names
+ * can run at the same time: one waits if another has its ports or names.
  * @throws if Compose cannot run the project, or if a side does not come to rest.
  */
 export async function compareProject(sides: Sides, project: Project): Promise<Outcome> {
@@ -82,8 +86,9 @@ export async function compareProject(sides: Sides, project: Project): Promise<Ou
     const [name, { printed }] = at === 0 ? ["Compose", compose] : ["Waggle", waggle];
     throw new Error(`the run with ${name} failed:\n${printed}`, { cause: result.reason });
   }
-  if (compose.facts.get("start.status") !== '"done"')
+  if (compose.facts.get("start.status") !== '"done"') {
     throw new Error(`Compose cannot start the project:\n${compose.printed}`);
+  }
   const differences = firstOfEach(compare(compose.facts, waggle.facts)).map((one) => ({
     ...one,
     path: `${project.name}/${one.path}`,
@@ -94,8 +99,9 @@ export async function compareProject(sides: Sides, project: Project): Promise<Ou
 }
 
 /**
- * Leaves out what follows from another difference: the same one in a later phase, all phases after a command that failed on
- * one side, the facts about a container that runs on one side only, and the marks in a folder that was read-only from the start.
+ * Leaves out what follows from another difference: the same one in a later phase, all phases after
+ * a command that failed on one side, the facts about a container that runs on one side only, and
+ * the marks in a folder that was read-only from the start.
  */
 export function firstOfEach(differences: readonly Difference[]): Difference[] {
   const found = new Map<string, Difference>();

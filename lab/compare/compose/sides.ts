@@ -13,7 +13,9 @@ import {
 import { installNode } from "../../bench/built-node.ts";
 import { type Labels, read, withLabel } from "./engines.ts";
 
-/** The image that stands in for all others: see stand-in/. Each side has a registry at this address. */
+/**
+ * The image that stands in for all others: see stand-in/. Each side has a registry at this address.
+ */
 export const STAND_IN = "10.88.0.1:5000/stand-in:1";
 /** The stand-in without its entry point. */
 export const BUSYBOX = "10.88.0.1:5000/busybox:1";
@@ -48,8 +50,9 @@ export interface Sides {
 
 /** Why this machine cannot run the comparison. */
 export function missingForCompose(): string | undefined {
-  if (findProgram("docker-compose") === undefined)
+  if (findProgram("docker-compose") === undefined) {
     return "the comparison needs docker-compose: micromamba install -c conda-forge docker-compose";
+  }
   const programs = { dnsmasq: "dnsmasq-base" };
   return missingForHosts({ engines: true, registry: true, programs });
 }
@@ -63,7 +66,8 @@ export async function openSides(opened: AsyncDisposableStack): Promise<Sides> {
 async function openCompose(opened: AsyncDisposableStack): Promise<ComposeSide> {
   // The idle host h2 gives the visitor the address that it has beside the swarm.
   const names = ["h1", "h2", "visitor"];
-  // From its usual pools, the Engine would give one project the subnet that the file of another names.
+  // From its usual pools, the Engine would give one project the subnet that the file of another
+  // names.
   const engineFlags = ["--default-address-pool=base=198.18.0.0/16,size=24", "--bip=172.17.0.1/16"];
   const options = { count: names.length, names, engines: false, engineFlags };
   const hosts = opened.use(await createHosts(options));
@@ -132,7 +136,9 @@ async function openWaggle(opened: AsyncDisposableStack): Promise<ComposeSide> {
   };
 }
 
-/** Starts the registry with the stand-in, and the servers of the visitor. They end with the hosts. */
+/**
+ * Starts the registry with the stand-in, and the servers of the visitor. They end with the hosts.
+ */
 async function furnish(hosts: Hosts): Promise<Host> {
   const [first, visitor] = [hosts.get("h1"), hosts.get("visitor")];
   await startRegistry(first);

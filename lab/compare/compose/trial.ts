@@ -22,7 +22,9 @@ export class Trial {
   readonly #label: string;
   #model: Model;
   #events: ContainerEvent[] = [];
-  /** The volumes that containers had: by service and target, the socket of the Engine and the name. */
+  /**
+   * The volumes that containers had: by service and target, the socket of the Engine and the name.
+   */
   readonly #volumes = new Map<string, readonly [string, string]>();
 
   constructor(copy: Copy, model: Model) {
@@ -53,7 +55,8 @@ export class Trial {
   async #act(phase: Phase): Promise<boolean> {
     const { side, project } = this.#copy;
     if (phase === "crash") {
-      // As the kernel does when memory runs out. After `docker kill`, the Engine would restart nothing.
+      // As the kernel does when memory runs out. After `docker kill`, the Engine would restart
+      // nothing.
       const victims = (await this.#replicas())
         .filter(({ service }) => this.#model.services[service]?.["x-crash"] !== false)
         .filter(({ State }) => State.Status === "running" && State.Pid > 1);
@@ -81,8 +84,9 @@ export class Trial {
       side.placeOf(Actor.Attributes, project.name).service;
     this.#note(phase, historyOf(phase, this.#events.splice(0), serviceOf, this.#model));
     for (const { key, host, Mounts } of scene.replicas) {
-      for (const { Name, Destination } of Mounts.filter(({ Type }) => Type === "volume"))
+      for (const { Name, Destination } of Mounts.filter(({ Type }) => Type === "volume")) {
         this.#volumes.set(`${key}:${Destination}`, [host.engineSocket, Name]);
+      }
     }
     if (phase === "start") this.#note("start", await probeObjects(scene));
     if (phase !== "removal") return;
@@ -100,7 +104,10 @@ export class Trial {
     return this.#events.filter(({ Action }) => Action !== "exec_die").length;
   }
 
-  /** On a busy machine, a project can seem to rest while a container is about to end. The probes then run again. */
+  /**
+   * On a busy machine, a project can seem to rest while a container is about to end. The probes
+   * then run again.
+   */
   async #probeAll(phase: Phase): Promise<Scene> {
     for (let attempt = 1; ; attempt++) {
       const replicas = await this.#rest(phase);

@@ -1,11 +1,14 @@
-// Rewrites a project so that it can run on this machine. Only the keys that this file names are kept.
+// Rewrites a project so that it can run on this machine. Only the keys that this file names are
+// kept.
 import { existsSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, posix, relative } from "node:path";
 import type { FileObject, Mount, Named, Project, Service } from "@waggle/compose";
 import { PROBE_PORT, STAND_IN } from "./sides.ts";
 
-/** They give a container no privilege, no device, no program and no address outside of its project. */
+/**
+ * They give a container no privilege, no device, no program and no address outside of its project.
+ */
 const KEPT_KEYS: readonly (keyof Service)[] = [
   ...(["cap_drop", "configs", "container_name", "cpus", "depends_on", "expose"] as const),
   ...(["hostname", "init", "labels", "links", "mem_limit", "mem_reservation"] as const),
@@ -14,13 +17,18 @@ const KEPT_KEYS: readonly (keyof Service)[] = [
   ...(["stop_signal", "tmpfs", "tty", "volumes_from", "working_dir"] as const),
 ];
 
-/** A guess for a path that does not exist, such as `nginx.conf`, `docker.sock` or `/etc/localtime`. */
+/**
+ * A guess for a path that does not exist, such as `nginx.conf`, `docker.sock` or `/etc/localtime`.
+ */
 const FILE_NAME = /(?:[^/.]\.(?!d$)\w+|\/\.env|file|localtime|timezone)$/;
 
 /** Stands for `${HOST_FOLDER}` until the dollar signs are doubled. */
 const HOST_FOLDER = "/<host folder>";
 
-/** Creates the files that the project names below `original`. Missing folders are left to the programs. */
+/**
+ * Creates the files that the project names below `original`. Missing folders are left to the
+ * programs.
+ */
 export async function createMissingFiles({ model }: Project, original: string): Promise<void> {
   const objects = [...Object.values(model.secrets ?? {}), ...Object.values(model.configs ?? {})];
   const mounted = bindsOf(model.services).filter((source) => FILE_NAME.test(source));
@@ -31,7 +39,10 @@ export async function createMissingFiles({ model }: Project, original: string): 
   }
 }
 
-/** The text of the new Compose file, for the parent of `original`, and a script that creates its files of the host. */
+/**
+ * The text of the new Compose file, for the parent of `original`, and a script that creates its
+ * files of the host.
+ */
 export function withStandIn(
   { model }: Project,
   original: string,

@@ -13,12 +13,16 @@ const FIRST_ENGINE_FOR_BUILDX = 23;
 /** Why this machine cannot run sequences. */
 export function missingForSequences(): string | undefined {
   const buildx = findProgram("docker-buildx");
-  if (buildx !== undefined && execFileSync(buildx, ["version"]).includes("v0.0.0"))
+  if (buildx !== undefined && execFileSync(buildx, ["version"]).includes("v0.0.0")) {
     return `Compose refuses ${buildx}, which reports no version. Put another docker-buildx first in the PATH, such as that of Debian unstable`;
+  }
   return missingForCompose();
 }
 
-/** Runs a sequence of `count` steps for each seed, and prints its verdict. Returns whether all have passed. */
+/**
+ * Runs a sequence of `count` steps for each seed, and prints its verdict. Returns whether all have
+ * passed.
+ */
 export async function compareSequences(seeds: readonly number[], count: number): Promise<boolean> {
   const interrupted = await watchInterrupts();
   await using opened = new AsyncDisposableStack();

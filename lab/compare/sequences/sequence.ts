@@ -8,7 +8,10 @@ import { assignmentsOf, filesOf, IMAGES, PROJECT, type State } from "./project.t
 import type { Step } from "./steps.ts";
 import { COMPOSE_LABEL, projectOn, WAGGLE_LABEL, type World } from "./world.ts";
 
-/** Without buildx, Compose enters an ignored folder only if an exception begins with its name. This one matches no file. */
+/**
+ * Without buildx, Compose enters an ignored folder only if an exception begins with its name. This
+ * one matches no file.
+ */
 const ENTER_FOLDER = "!src/absent";
 
 /** Takes steps with both programs, in a world that has been reset. */
@@ -38,9 +41,11 @@ export class Sequence {
 
   async #deploy({ state, prunes }: Step): Promise<[Facts, string]> {
     const before = this.#done.at(-1)?.state;
-    for (const image of IMAGES)
-      if (state.tags[image] !== before?.tags[image])
+    for (const image of IMAGES) {
+      if (state.tags[image] !== before?.tags[image]) {
         await this.#world.moveTag(image, state.tags[image]);
+      }
+    }
     await this.#world.setDownload(state.download);
     if (prunes) await this.#world.prune(state.laptop);
     const both = [this.#withCompose(state), this.#withWaggle(state, before)] as const;
@@ -62,8 +67,9 @@ export class Sequence {
     const ignored = state.builder === "buildx" ? state.ignored : [...state.ignored, ENTER_FOLDER];
     await writeProject(host, { ...state, ignored });
     // With buildx, Compose builds all images at once, whatever `depends_on` says.
-    if (state.base === "depends_on" && state.builder === "buildx")
+    if (state.base === "depends_on" && state.builder === "buildx") {
       await this.#world.compose(state, "build", "lib");
+    }
     await this.#world.compose(state, "up", "--detach", "--build");
     const facts = await factsOf(host, COMPOSE_LABEL);
     if (!facts.has("web /www/download")) throw new Error("web does not run with Compose");
@@ -76,8 +82,9 @@ export class Sequence {
     if (state.isImported) {
       if (!before?.isImported) await this.#world.waggle(state, "env", "import", ".env");
       await rm(join(projectOn(host), ".env"));
-      if (state.variables !== before?.variables)
+      if (state.variables !== before?.variables) {
         await this.#world.waggle(state, "env", "set", ...assignmentsOf(state.variables));
+      }
     }
     return this.#world.waggle(state, "deploy", "--yes");
   }
@@ -93,7 +100,10 @@ async function writeProject(host: Host, state: State): Promise<void> {
   }
 }
 
-/** The variables and the files below `/www` of the running containers. `/proc` is much cheaper than `docker exec`. */
+/**
+ * The variables and the files below `/www` of the running containers. `/proc` is much cheaper than
+ * `docker exec`.
+ */
 async function factsOf(host: Host, label: string): Promise<Facts> {
   const facts: Facts = new Map();
   for (const { Config, State } of await inspectAll(host, label)) {

@@ -60,7 +60,10 @@ const CHANGES: readonly Change[] = [
   },
 ];
 
-/** The first deployment, and `count` steps after it. A lower count gives the start of the same sequence. */
+/**
+ * The first deployment, and `count` steps after it. A lower count gives the start of the same
+ * sequence.
+ */
 export function drawSteps(seed: number, count: number, hasBuildx: boolean): Step[] {
   const random = createRandom(seed);
   const steps: Step[] = [];

@@ -26,8 +26,8 @@ type User = Pick<State, "laptop" | "role" | "builder" | "shell">;
 const ADMIN: User = { laptop: "ana", role: "admin", builder: "engine", shell: {} };
 
 /**
- * The hosts that all sequences share. Each Engine on which Waggle builds has a twin on which Compose builds and runs, so
- * both programs find the same build cache and the same stale images.
+ * The hosts that all sequences share. Each Engine on which Waggle builds has a twin on which
+ * Compose builds and runs, so both programs find the same build cache and the same stale images.
  */
 export class World {
   readonly #swarm: HostSwarm;
@@ -89,23 +89,29 @@ export class World {
     const twin = this.host(`${name}-twin`);
     const ids = (await inspectAll(twin, COMPOSE_LABEL)).map(({ Id }) => Id);
     if (ids.length > 0) await twin.docker(["rm", "--force", ...ids], SLOW);
-    for (const host of [this.host(name), twin])
+    for (const host of [this.host(name), twin]) {
       await host.docker(["system", "prune", "--all", "--force"], SLOW);
+    }
   }
 
-  /** Removes what a sequence has left. Then only the laptop `ben` has images: the first version of each. */
+  /**
+   * Removes what a sequence has left. Then only the laptop `ben` has images: the first version of
+   * each.
+   */
   async reset(): Promise<void> {
     const { host, node } = this.manager;
-    if ((await node.client.stacks.list()).length > 0)
+    if ((await node.client.stacks.list()).length > 0) {
       await this.waggle(ADMIN, "stack", "rm", PROJECT);
+    }
     await this.waggle(ADMIN, "env", "rm", "--all", "-p", PROJECT);
     await waitUntil(
       "no tasks",
       async () => (await inspectAll(host, WAGGLE_LABEL)).length === 0 || undefined,
     );
     await Promise.all(BUILD_HOSTS.map((name) => this.prune(name)));
-    for (const name of LAPTOPS)
+    for (const name of LAPTOPS) {
       await rm(join(this.host(name).directory, ".cache"), { recursive: true, force: true });
+    }
     for (const image of IMAGES) {
       await this.moveTag(image, VERSIONS[0]);
       const pull = ["pull", `${REGISTRY}/${image}`];
@@ -118,13 +124,14 @@ export class World {
     await startRegistry(host);
     await mkdir(projectOn(host));
     await host.run(["busybox", "httpd", "-h", projectOn(host)]);
-    for (const image of IMAGES)
+    for (const image of IMAGES) {
       for (const version of VERSIONS) {
         const config = { Env: ["PATH=/bin", `VERSION=${image}-${version}`] };
         // The folder gives each version its own layer, and so its own entries in the build cache.
         const folders = [`/www/${image}-${version}`];
         await loadTestImage(host, { reference: `${image}:${version}`, config, folders });
       }
+    }
   }
 
   async #addUsers(): Promise<void> {

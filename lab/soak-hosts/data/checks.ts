@@ -4,7 +4,10 @@ import type { Swarm } from "../swarm.ts";
 import { ROUTE, STACK, VOLUME } from "./project.ts";
 import type { Stack } from "./stack.ts";
 
-/** Waits until the stack is as it must be without faults. Does what the manual asks of an operator for that. */
+/**
+ * Waits until the stack is as it must be without faults. Does what the manual asks of an operator
+ * for that.
+ */
 export async function checkStack(swarm: Swarm, stack: Stack): Promise<void> {
   const { laptop, run } = swarm;
   await pinVolume(swarm, await findVolume(swarm));
@@ -14,9 +17,11 @@ export async function checkStack(swarm: Swarm, stack: Stack): Promise<void> {
     refuse(state === "deploying" ? ["it goes on"] : []);
     return state;
   });
-  // Faults can make a rollback fail. Without faults, a right project must be deployed at the first attempt.
-  if (state !== "deployed" && (await stack.deploy()) !== "deployed")
+  // Faults can make a rollback fail. Without faults, a right project must be deployed at the first
+  // attempt.
+  if (state !== "deployed" && (await stack.deploy()) !== "deployed") {
     throw new Error("a deployment without faults failed: see campaign.log");
+  }
   await run.until("the stack to serve", async () => {
     const late = (await inspect()).Services.filter(({ State }) => State !== "ready");
     refuse(late.map(({ Name, Message }) => `${Name}: ${Message}`));
@@ -36,7 +41,10 @@ export async function checkStack(swarm: Swarm, stack: Stack): Promise<void> {
   );
 }
 
-/** Waits for the end of a move. Resolves to the machine of the volume's node, which may have been removed. */
+/**
+ * Waits for the end of a move. Resolves to the machine of the volume's node, which may have been
+ * removed.
+ */
 export function findVolume(swarm: Swarm, name = VOLUME): Promise<Machine> {
   return swarm.run.until(`volume ${name} to be on a node`, async () => {
     const { Move: move, Node: node } = await swarm.ask(({ volumes }) => volumes.inspect(name));
@@ -47,7 +55,9 @@ export function findVolume(swarm: Swarm, name = VOLUME): Promise<Machine> {
   });
 }
 
-/** Makes the copy on this machine the volume, as after the machine has joined again as a new node. */
+/**
+ * Makes the copy on this machine the volume, as after the machine has joined again as a new node.
+ */
 export async function pinVolume(swarm: Swarm, machine: Machine, name = VOLUME): Promise<void> {
   await swarm.run.until(`volume ${name} to be pinned to ${machine.name}`, async () => {
     const { NodeID: id } = await machine.info();
@@ -60,7 +70,10 @@ export async function pinVolume(swarm: Swarm, machine: Machine, name = VOLUME): 
   });
 }
 
-/** The route must answer at each node, with the image of the last good deployment. The node must still trust the laptop, and pass its health check. */
+/**
+ * The route must answer at each node, with the image of the last good deployment. The node must
+ * still trust the laptop, and pass its health check.
+ */
 async function checkRoute({ laptop, machines }: Swarm, possible: readonly number[]): Promise<void> {
   for (const { host, name, isEarlier } of machines) {
     if (isEarlier) continue;
@@ -75,8 +88,9 @@ async function checkRoute({ laptop, machines }: Swarm, possible: readonly number
       `::${host.address}:`,
     ];
     const answer = await laptop.host.run(["curl", ...options, `https://${ROUTE}`]);
-    if (!possible.includes(Number(answer)))
+    if (!possible.includes(Number(answer))) {
       throw new Error(`the route at ${name} answers ${answer}, not ${possible.join(" or ")}`);
+    }
     await laptop.host.run([
       "curl",
       ...options,

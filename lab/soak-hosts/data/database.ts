@@ -14,7 +14,10 @@ const QUERY_TIMEOUT_MS = 15_000;
 /** The client of the stack's PostgreSQL, and the watch over its servers. */
 export class Database {
   readonly rows = new Rows();
-  /** While managers with an old state do not know it: the machine that has the newest data. No other may run a server. */
+  /**
+   * While managers with an old state do not know it: the machine that has the newest data. No other
+   * may run a server.
+   */
   newestOn: Machine | undefined;
   readonly #swarm: Swarm;
 
@@ -38,7 +41,10 @@ export class Database {
     });
   }
 
-  /** A database that answers must have each confirmed row. So a difference is a finding, and is not waited for. */
+  /**
+   * A database that answers must have each confirmed row. So a difference is a finding, and is not
+   * waited for.
+   */
   async checkRows(): Promise<void> {
     const { machines, run } = this.#swarm;
     const compare = this.rows.expect();
@@ -64,10 +70,11 @@ export class Database {
       const hosts = servers.map(({ hostName }) => hostName);
       if (hosts.length > 1) run.fail(`two writers: the database runs on ${hosts.join(" and on ")}`);
       const other = hosts.find((name) => name !== (this.newestOn?.name ?? name));
-      if (other !== undefined)
+      if (other !== undefined) {
         run.fail(
           `the database runs on older data on ${other}, although no command has chosen them`,
         );
+      }
       await run.sleep(WATCH_PAUSE_MS);
     }
   }

@@ -1,13 +1,19 @@
 import type { Version } from "./project.ts";
 
-/** What `swarm-node deploy` has said. If it lost its manager, or the rollback failed, the outcome is open. */
+/**
+ * What `swarm-node deploy` has said. If it lost its manager, or the rollback failed, the outcome is
+ * open.
+ */
 export type Outcome = "deployed" | "rolled back" | "open";
 
 interface Deployment extends Pick<Version, "flaw"> {
   readonly beganAtMs: number;
   endedAtMs: number;
   outcome: Outcome;
-  /** Its jobs on nodes that were away at its end. The managers could not tell those nodes to start nothing. */
+  /**
+   * Its jobs on nodes that were away at its end. The managers could not tell those nodes to start
+   * nothing.
+   */
   unreachableTasks: readonly string[];
 }
 
@@ -46,8 +52,9 @@ export class Deployments {
   /** Says why the job of a deployment must not have started after this time. */
   judgeStart(number: number, taskId: string, afterMs: number): string | undefined {
     const { outcome, endedAtMs, unreachableTasks } = this.#all[number - 1]!;
-    if (outcome === "open" || afterMs < endedAtMs || unreachableTasks.includes(taskId))
+    if (outcome === "open" || afterMs < endedAtMs || unreachableTasks.includes(taskId)) {
       return undefined;
+    }
     return `the migration of deployment ${number} started as task ${taskId} after that was ${outcome}`;
   }
 }

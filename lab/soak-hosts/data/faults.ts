@@ -54,8 +54,9 @@ async function prepareImport({ swarm, stack, random }: Scene): Promise<() => Pro
     );
     await truncate(cut, blocks * TAR_BLOCK_BYTES);
     return async () => {
-      if ((await laptop.try(importing(cut))).code === 0)
+      if ((await laptop.try(importing(cut))).code === 0) {
         run.fail("an archive that breaks off was imported");
+      }
     };
   }
   return () =>

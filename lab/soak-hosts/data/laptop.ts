@@ -7,7 +7,9 @@ import type { Run } from "../run.ts";
 /** Each wait of a command has a deadline, so one that takes longer is a finding. */
 const COMMAND_TIMEOUT_MS = 600_000;
 
-/** The host of the people who use the swarm. It has an Engine for builds, no node, and no faults. */
+/**
+ * The host of the people who use the swarm. It has an Engine for builds, no node, and no faults.
+ */
 export class Laptop {
   readonly host: Host;
   readonly #run: Run;
@@ -24,7 +26,10 @@ export class Laptop {
     return join(this.host.directory, name);
   }
 
-  /** Runs a command of `swarm-node` with the present context, and writes its output to the campaign's log. */
+  /**
+   * Runs a command of `swarm-node` with the present context, and writes its output to the
+   * campaign's log.
+   */
   async try(
     args: readonly string[],
     cwd = this.host.directory,

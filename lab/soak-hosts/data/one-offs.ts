@@ -6,7 +6,9 @@ import { DATABASE, STACK } from "./project.ts";
 const TABLE = "create table if not exists one_offs (number int)";
 const PSQL = ["psql", "-h", "db", "-tAq", "-c", TABLE];
 
-/** The one-off commands of the user. Each adds a row with its number, so a second run would show. */
+/**
+ * The one-off commands of the user. Each adds a row with its number, so a second run would show.
+ */
 export class OneOffs {
   readonly #swarm: Swarm;
   #count = 0;

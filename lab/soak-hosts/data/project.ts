@@ -1,4 +1,5 @@
-// The Compose project of the campaign: a database, its migration, a set-up service, a web server with a route, and a scheduled job.
+// The Compose project of the campaign: a database, its migration, a set-up service, a web server
+// with a route, and a scheduled job.
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { MARK } from "../services.ts";
@@ -9,7 +10,10 @@ export const VOLUME = `${STACK}_data`;
 export const ROUTE = "shop.test";
 export const DATABASE_PORT = 5432;
 
-/** How the command lines of the database and of a migration begin. They tell them from those of other campaigns. */
+/**
+ * How the command lines of the database and of a migration begin. They tell them from those of
+ * other campaigns.
+ */
 export const DATABASE_COMMAND = ["postgres", "-c", `cluster_name=${MARK}`];
 export const MIGRATION_COMMAND = ["sh", "-ec", `: ${MARK}; sleep 3; psql -h db -c "$SQL"`];
 
@@ -25,7 +29,10 @@ export const CREATE_TABLE = "create table if not exists orders (id int primary k
 export const FLAWS = ["database", "migration", "placement", "web"] as const;
 
 export interface Version {
-  /** Each deployment has its own. The web server answers with it, and the migration has it in `DEPLOYMENT`. */
+  /**
+   * Each deployment has its own. The web server answers with it, and the migration has it in
+   * `DEPLOYMENT`.
+   */
   readonly number: number;
   readonly flaw: (typeof FLAWS)[number] | undefined;
   /** Whether the database goes on writing for the whole of its grace period. */

@@ -1,5 +1,5 @@
-// The loss of most or all managers, and the steps of docs/OPERATING.md after it. The state that is left may be from the
-// middle of a move that has ended since.
+// The loss of most or all managers, and the steps of docs/OPERATING.md after it. The state that is
+// left may be from the middle of a move that has ended since.
 import type { Machine } from "../machine.ts";
 import { join, leave } from "../operator.ts";
 import type { Scene } from "../scene.ts";
@@ -25,9 +25,11 @@ export function playRestore(scene: Scene): Promise<void> {
       await machine.start();
       const { code, stderr } = await laptop.try(on(machine, "restore", ...files));
       scene.swarm.run.say(`    the restore ended with ${code}`);
-      if (code === 0 && database.findServers().length === 0)
+      if (code === 0 && database.findServers().length === 0) {
         throw new Error("the restore exited with 0, but the database does not run");
-      // The command fails while the volume waits for its node or for a choice, which the round makes later.
+      }
+      // The command fails while the volume waits for its node or for a choice, which the round
+      // makes later.
       const { Swarm: restored } = await machine.ask((client) => client.info());
       if (!restored.ControlAvailable) throw new Error(`the restore has failed: ${stderr}`);
     },

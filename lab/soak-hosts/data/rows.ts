@@ -1,4 +1,7 @@
-/** The rows that the database must have, after the answers that its client got. Rows are numbered from 1. */
+/**
+ * The rows that the database must have, after the answers that its client got. Rows are numbered
+ * from 1.
+ */
 export class Rows {
   confirmed = 0;
   #sent = 0;
@@ -21,8 +24,8 @@ export class Rows {
   }
 
   /**
-   * Records the import of an export that has the rows until `exported`. Later rows that are confirmed when it begins must
-   * be gone. Those that are sent while it runs may be gone.
+   * Records the import of an export that has the rows until `exported`. Later rows that are
+   * confirmed when it begins must be gone. Those that are sent while it runs may be gone.
    */
   async import(exported: number, carryOut: () => Promise<unknown>): Promise<void> {
     const later = [...this.#kept].filter((id) => id > exported);

@@ -33,7 +33,10 @@ export class Stack {
     this.oneOffs = new OneOffs(swarm);
   }
 
-  /** The machines that may run its tasks. Tasks in overlay networks do not reach a task behind a relay. */
+  /**
+   * The machines that may run its tasks. Tasks in overlay networks do not reach a task behind a
+   * relay.
+   */
   get machines(): Machine[] {
     return this.#swarm.machines.filter(({ name, isEarlier }) => name !== RELAY_HOST && !isEarlier);
   }
@@ -50,8 +53,9 @@ export class Stack {
     await laptop.run(
       on(managers[0]!, "route", "proxies", "set", laptop.host.address, "--proxy-protocol=required"),
     );
-    if ((await this.deploy()) !== "deployed")
+    if ((await this.deploy()) !== "deployed") {
       throw new Error("the first deployment failed: see campaign.log");
+    }
   }
 
   /** What the user does in a round. */
@@ -81,8 +85,9 @@ export class Stack {
     run.say(
       `  deployment ${number}${flaw === undefined ? "" : ` with a wrong ${flaw}`}: ${outcome}`,
     );
-    if (outcome === "deployed" && flaw !== undefined)
+    if (outcome === "deployed" && flaw !== undefined) {
       run.fail(`deployment ${number} exited with 0, although its ${flaw} is wrong`);
+    }
     const unreachableTasks = await this.#findUnreachableTasks();
     this.deployments.end(number, { outcome, endedAtMs, unreachableTasks });
     if (flaw === "placement" && outcome === "rolled back") await this.#offerNode(number);

@@ -1,4 +1,5 @@
-// Faults at chosen moments of standby copies and failovers. The journal has their victims, so each has a round of its own.
+// Faults at chosen moments of standby copies and failovers. The journal has their victims, so each
+// has a round of its own.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { waitUntil } from "@waggle/local-swarm/testing";
@@ -10,15 +11,23 @@ import type { Fault, Scene } from "../scene.ts";
 import { JOURNAL, JOURNAL_VOLUMES, readAllLogs, readLog } from "./journal.ts";
 
 const ROLES = ["source", "standby", "leader"] as const;
-/** The last two are folders of the store: it has one while it receives the changes, and the other while it applies them. */
+/**
+ * The last two are folders of the store: it has one while it receives the changes, and the other
+ * while it applies them.
+ */
 const MOMENTS = ["pause", "incoming", "complete"] as const;
 const [VOLUME] = JOURNAL_VOLUMES;
 /** Some are longer than the journal's `max_pause`. */
 export const DOWN_MS = [500, 5_000, 8_000];
-/** A node that is listed as ready has this time to stop the task of a volume that has failed over. */
+/**
+ * A node that is listed as ready has this time to stop the task of a volume that has failed over.
+ */
 const STOP_MS = 20_000;
 
-/** Resolves to the function that brings the machine back. The signals are sent before the first wait. */
+/**
+ * Resolves to the function that brings the machine back. The signals are sent before the first
+ * wait.
+ */
 export async function strike(
   { swarm, random }: Scene,
   machine: Machine,
@@ -32,7 +41,10 @@ export async function strike(
   return () => (how === "kill" ? machine.start() : machine.powerOn());
 }
 
-/** Strikes the source in a pause, and then each of the three nodes at another moment. The store must be whole while a node is away. */
+/**
+ * Strikes the source in a pause, and then each of the three nodes at another moment. The store must
+ * be whole while a node is away.
+ */
 async function interruptCopies(scene: Scene): Promise<void> {
   const { swarm, journal, random } = scene;
   const { run } = swarm;
@@ -58,7 +70,10 @@ async function interruptCopies(scene: Scene): Promise<void> {
   }
 }
 
-/** The source is lost, or only cut off and still writes. The operator starts the journal from its copy, while another node fails. */
+/**
+ * The source is lost, or only cut off and still writes. The operator starts the journal from its
+ * copy, while another node fails.
+ */
 async function failOver(scene: Scene): Promise<void> {
   const { swarm, journal, alerts, random } = scene;
   const { run } = swarm;
@@ -74,8 +89,9 @@ async function failOver(scene: Scene): Promise<void> {
   const begin = async (): Promise<void> => {
     const manager = random.pick(swarm.managers.filter((each) => each !== source));
     const { Node: node, Move: move } = await manager.ask(({ volumes }) => volumes.inspect(VOLUME));
-    if (move === undefined && node?.Hostname === source.name)
+    if (move === undefined && node?.Hostname === source.name) {
       await swarm.laptop.run(on(manager, "volume", "failover", VOLUME, "--yes", "--detach"));
+    }
   };
   await journal.whileGoingBack(async () => {
     await run.until("the failover to begin", begin);

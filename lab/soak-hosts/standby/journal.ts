@@ -27,10 +27,16 @@ const MAX_PAUSE_MS = 3_000;
 const WATCH_SLACK_MS = 1_000;
 const WATCH_PAUSE_MS = 100;
 const WATCH_DATA_MS = 500;
-/** The managers compute the time of a copy from its age. That travels to them, also over bad networks. */
+/**
+ * The managers compute the time of a copy from its age. That travels to them, also over bad
+ * networks.
+ */
 export const TRAVEL_MS = 10_000;
 
-/** Appends the time to a log in each volume, one after the other. Its changes of a larger file make a pause long enough to hit. */
+/**
+ * Appends the time to a log in each volume, one after the other. Its changes of a larger file make
+ * a pause long enough to hit.
+ */
 const COMMAND = [
   "sh",
   "-ec",
@@ -121,11 +127,15 @@ export class Journal {
   /** Call it when a command has exited with 0, and no fault can have ended the writer since. */
   requireWriterOn({ name }: Machine, command: string): void {
     const hosts = this.findWriters().map(({ hostName }) => hostName);
-    if (hosts.join() !== name)
+    if (hosts.join() !== name) {
       throw new Error(`${command} exited with 0, but the journal does not run on ${name}`);
+    }
   }
 
-  /** Until `isOver`, a writer that lacks the lines of an earlier one is a finding, unless the operator has asked for that. */
+  /**
+   * Until `isOver`, a writer that lacks the lines of an earlier one is a finding, unless the
+   * operator has asked for that.
+   */
   async watchData(isOver: () => boolean): Promise<void> {
     const { run, machines } = this.#swarm;
     while (!isOver()) {
@@ -137,10 +147,11 @@ export class Journal {
       // A new volume has no log at first.
       const log = await readLog(machine.host).catch(() => "");
       if (this.#newestLog !== before) continue;
-      if (!log.startsWith(before))
+      if (!log.startsWith(before)) {
         run.fail(
           `the journal runs on older data on ${machine.name}, although no command has chosen them`,
         );
+      }
       this.#newestLog = log;
     }
   }
@@ -168,12 +179,16 @@ export class Journal {
       const nowMs = performance.now();
       const frozen = writers.filter((writer) => writer.isFrozen());
       frozenSince = new Map(frozen.map(({ pid }) => [pid, frozenSince.get(pid) ?? nowMs]));
-      if (nowMs - Math.min(...frozenSince.values()) > MAX_PAUSE_MS + WATCH_SLACK_MS)
+      if (nowMs - Math.min(...frozenSince.values()) > MAX_PAUSE_MS + WATCH_SLACK_MS) {
         run.fail(`the journal is frozen for more than ${MAX_PAUSE_MS} ms`);
+      }
     }
   }
 
-  /** Waits until it runs, and has a new copy that is right. Does what the manual asks of an operator for that. */
+  /**
+   * Waits until it runs, and has a new copy that is right. Does what the manual asks of an operator
+   * for that.
+   */
   async check() {
     const swarm = this.#swarm;
     for (const name of JOURNAL_VOLUMES) await pinVolume(swarm, await findVolume(swarm, name), name);
@@ -183,15 +198,19 @@ export class Journal {
       const hosts = this.findWriters().map(({ hostName }) => hostName);
       refuse(hosts.join() === source.name ? [] : [`it runs on ${hosts.join() || "no host"}`]);
       const { Standby: standby } = await this.inspect();
-      if (standby?.State === "fresh" && Date.parse(standby.Copy!.Time) > startMs)
+      if (standby?.State === "fresh" && Date.parse(standby.Copy!.Time) > startMs) {
         return standby.Copy!;
+      }
       throw new Error(`its standby is ${standby?.State} ${standby?.Problem ?? ""}`);
     });
     await this.checkCopy(copy, source);
     return { source, copy, standby: this.#holderOf(copy) };
   }
 
-  /** The store must have both logs at one instant, which is no earlier than `copy` says. Resolves to the first log. */
+  /**
+   * The store must have both logs at one instant, which is no earlier than `copy` says. Resolves to
+   * the first log.
+   */
   async checkCopy(copy: StandbyCopyJson, source: Machine): Promise<string> {
     const { host } = this.#swarm.laptop;
     await takeCopy({ host: this.#holderOf(copy).host, id: copy.ID }, JOURNAL_VOLUMES, host);
@@ -213,21 +232,27 @@ export class Journal {
     return first;
   }
 
-  /** Also deletes its data. The operator deletes what failovers and restores have set aside, and the stores of nodes that have left the swarm. */
+  /**
+   * Also deletes its data. The operator deletes what failovers and restores have set aside, and the
+   * stores of nodes that have left the swarm.
+   */
   async remove(): Promise<void> {
     const { run, machines } = this.#swarm;
     await this.#swarm.ask(({ services }) => services.remove(JOURNAL));
-    for (const name of JOURNAL_VOLUMES)
+    for (const name of JOURNAL_VOLUMES) {
       await run.until(`volume ${name} to be removed`, () =>
         this.#swarm.ask(({ volumes }) => volumes.remove(name)),
       );
+    }
     // The node may be removing its present store at the same time.
-    for (const { host, nodeIds } of machines)
+    for (const { host, nodeIds } of machines) {
       await run.until(`the operator to clean up ${host.name}`, async () => {
         const stores = nodeIds.size > 1 ? await listVolumes(host, STORE_PREFIX) : [];
-        for (const name of [...stores, ...(await listVolumes(host, SET_ASIDE))])
+        for (const name of [...stores, ...(await listVolumes(host, SET_ASIDE))]) {
           await host.docker(["volume", "rm", name]);
+        }
       });
+    }
   }
 
   #holderOf({ Node: node }: StandbyCopyJson): Machine {
@@ -235,7 +260,10 @@ export class Journal {
   }
 }
 
-/** The first logs that the host has: in the volume, and in those that failovers and restores have set aside. */
+/**
+ * The first logs that the host has: in the volume, and in those that failovers and restores have
+ * set aside.
+ */
 export async function readAllLogs(host: Host): Promise<string[]> {
   const names = await listVolumes(host, JOURNAL_VOLUMES[0]);
   return Promise.all(names.map((name) => readLog(host, name)));

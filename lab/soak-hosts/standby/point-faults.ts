@@ -12,7 +12,10 @@ import { JOURNAL_VOLUMES, readAllLogs, readLog, TRAVEL_MS } from "./journal.ts";
 const [VOLUME] = JOURNAL_VOLUMES;
 const POLL_MS = 100;
 
-/** The operator goes back to a random point while a node fails, and then undoes that without a fault. */
+/**
+ * The operator goes back to a random point while a node fails, and then undoes that without a
+ * fault.
+ */
 async function goBack(scene: Scene): Promise<void> {
   const { swarm, journal, random } = scene;
   const { source, standby } = await journal.check();
@@ -76,7 +79,10 @@ function requireDataOfPoint(
   ]);
 }
 
-/** A job of cron prunes all unused volumes of the standby's node. The store must stay, also while the node is away. */
+/**
+ * A job of cron prunes all unused volumes of the standby's node. The store must stay, also while
+ * the node is away.
+ */
 async function pruneStandby({ swarm, journal, random }: Scene): Promise<void> {
   const { source, standby, copy } = await journal.check();
   const [latest] = await journal.listPoints();
@@ -85,8 +91,9 @@ async function pruneStandby({ swarm, journal, random }: Scene): Promise<void> {
   if (isAway) await standby.end("SIGTERM");
   await standby.host.docker(["system", "prune", "--force", "--volumes"], { timeoutMs: 120_000 });
   // Later Engines prune named volumes only on request.
-  if ((await standby.host.docker(["volume", "prune", "--help"])).includes("--all"))
+  if ((await standby.host.docker(["volume", "prune", "--help"])).includes("--all")) {
     await standby.host.docker(["volume", "prune", "--force", "--all"]);
+  }
   await journal.checkCopy(copy, source);
   if (isAway) await standby.start();
   await journal.check();
@@ -94,7 +101,10 @@ async function pruneStandby({ swarm, journal, random }: Scene): Promise<void> {
   refuse(isKept ? [] : [`the prune has deleted the point of ${latest!.Time}`]);
 }
 
-/** The source is lost, and one byte of its copy has changed. A failover must refuse that copy, and the source must mend it after its return. */
+/**
+ * The source is lost, and one byte of its copy has changed. A failover must refuse that copy, and
+ * the source must mend it after its return.
+ */
 async function damageCopy({ swarm, journal, random }: Scene): Promise<void> {
   const { run } = swarm;
   const { source, standby, copy } = await journal.check();
@@ -117,7 +127,10 @@ async function damageCopy({ swarm, journal, random }: Scene): Promise<void> {
   await journal.check();
 }
 
-/** Changes the largest content of a store as a failing disk does: its size and its time stay. `place` is between 0 and 1. */
+/**
+ * Changes the largest content of a store as a failing disk does: its size and its time stay.
+ * `place` is between 0 and 1.
+ */
 async function changeOneByte({ host }: Machine, storeId: string, place: number): Promise<void> {
   const folder = join(volumeFolder(host, STORE_PREFIX + storeId), "store-1/data");
   const contents = await Promise.all(

@@ -5,7 +5,10 @@ export interface Input {
   readonly method: "GET" | "PUT" | "DELETE";
   readonly path: string;
   readonly text: string;
-  /** For a compare-and-set: an earlier read. No value is written twice, so the value stands for its version. */
+  /**
+   * For a compare-and-set: an earlier read. No value is written twice, so the value stands for its
+   * version.
+   */
   readonly expected?: { readonly text: string; readonly version: number } | undefined;
 }
 
@@ -38,8 +41,9 @@ export const locksModel: SequentialModel<State, Input, Output> = {
       : (expected ?? state).text === state.text;
     if (output !== undefined && output.status !== (isAllowed ? 200 : 409)) return undefined;
     if (!isAllowed) return state;
-    if (method === "DELETE")
+    if (method === "DELETE") {
       return output?.deleted === (state.text === "") ? undefined : { ...state, text: "" };
+    }
     if (output?.token === undefined) return { ...state, text };
     const least = state.text === "" ? state.token + 1 : state.token;
     return output.token >= least ? { text, token: output.token } : undefined;

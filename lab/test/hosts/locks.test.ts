@@ -1,5 +1,5 @@
-// examples/locks, from the packed packages, on three hosts with their own disks. Clients use Unix sockets, so they also
-// reach a member that is cut off from the others.
+// examples/locks, from the packed packages, on three hosts with their own disks. Clients use Unix
+// sockets, so they also reach a member that is cut off from the others.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
@@ -70,14 +70,18 @@ async function ask({ socketPath }: Member, line: string, content?: string) {
 /** Waits until all members are up to date. */
 async function findLeader() {
   let leader: number | undefined;
-  for (const member of members)
+  for (const member of members) {
     await expect
       .poll(async () => (leader = (await ask(member, "GET /members")).leader), PATIENT)
       .toBeDefined();
+  }
   return members[leader! - 1]!;
 }
 
-/** Sends random requests to one member. A reader is never held up by a write that waits for a majority. */
+/**
+ * Sends random requests to one member. A reader is never held up by a write that waits for a
+ * majority.
+ */
 async function runClient(
   member: Member,
   role: string,
@@ -111,8 +115,9 @@ async function runClient(
     if (answer.status === 503 || (answer.status === 504 && method === "GET")) continue;
     const output = answer.status === 504 ? undefined : answer;
     history.push({ client, input, output, calledAt, returnedAt: performance.now() });
-    if (typeof answer.value === "string")
+    if (typeof answer.value === "string") {
       lastRead.set(path, { text: answer.value, version: answer.version! });
+    }
   }
 }
 

@@ -8,7 +8,9 @@ export interface Alerts {
   inspect(options?: CallOptions): Promise<AlertsJson>;
   /** Sets the URLs. An omitted URL is unchanged. */
   set(urls: AlertUrlsJson, options?: CallOptions): Promise<void>;
-  /** The leader calls each URL once. Resolves with the HTTP statuses, or rejects with the causes. */
+  /**
+   * The leader calls each URL once. Resolves with the HTTP statuses, or rejects with the causes.
+   */
   test(options?: CallOptions): Promise<AlertUrlsJson<number>>;
   /** Removes both URLs. */
   remove(options?: CallOptions): Promise<void>;

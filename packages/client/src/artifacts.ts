@@ -2,7 +2,10 @@ import type { Connection } from "./connection.ts";
 import { endpoints } from "./endpoints/table.ts";
 import type { CallOptions } from "./options.ts";
 
-/** The default timeout for an upload and its replication to other managers. Managers abort stalled transfers. */
+/**
+ * The default timeout for an upload and its replication to other managers. Managers abort stalled
+ * transfers.
+ */
 const TRANSFER_TIMEOUT_MS = 3_600_000;
 
 /** A manifest, the configuration of an image, or a layer. */
@@ -15,15 +18,23 @@ export interface BlobUpload {
 }
 
 /**
- * The managers' image and bundle store. An artifact is an OCI manifest with its blobs. Upload all blobs to one
- * manager, and create the artifact there. Unused artifacts are deleted a day after they were last requested.
+ * The managers' image and bundle store. An artifact is an OCI manifest with its blobs. Upload all
+ * blobs to one manager, and create the artifact there. Unused artifacts are deleted a day after
+ * they were last requested.
  */
 export interface Artifacts {
   /** Returns the digests of the blobs that this manager lacks. */
   missing(digests: readonly string[], options?: CallOptions): Promise<string[]>;
-  /** Uploads a blob. The manager refuses content that does not match the digest. The default timeout is an hour. */
+  /**
+   * Uploads a blob. The manager refuses content that does not match the digest. The default timeout
+   * is an hour.
+   */
   upload(blob: BlobUpload, options?: CallOptions): Promise<void>;
-  /** Registers a manifest so that specs can refer to it. Upload the manifest and its blobs first. Resolves when a majority of managers stores them all. Idempotent. The default timeout is one hour. */
+  /**
+   * Registers a manifest so that specs can refer to it. Upload the manifest and its blobs first.
+   * Resolves when a majority of managers stores them all. Idempotent. The default timeout is one
+   * hour.
+   */
   create(manifestDigest: string, options?: CallOptions): Promise<void>;
   /** Whether the artifact exists, and a majority of the managers has its blobs. */
   has(manifestDigest: string, options?: CallOptions): Promise<boolean>;

@@ -12,7 +12,9 @@ export interface Certificates {
   list(options?: CallOptions): Promise<CertificateJson[]>;
   /** Asks the leader to renew a certificate, without waiting for the result. */
   renew(host: string, options?: CallOptions): Promise<void>;
-  /** Waits for a renewal to finish, by default for 5 minutes. Rejects with `refused` if it fails. */
+  /**
+   * Waits for a renewal to finish, by default for 5 minutes. Rejects with `refused` if it fails.
+   */
   waitForRenewal(host: string, options?: CallOptions): Promise<CertificateJson>;
   /** Returns the root certificate of the swarm's own CA for routes, as PEM. */
   root(options?: CallOptions): Promise<string>;
@@ -53,8 +55,9 @@ async function waitForRenewal(
         if (!isTransient(error)) throw error;
       });
     const certificate = found?.[0];
-    if (found !== undefined && certificate?.InUse !== true)
+    if (found !== undefined && certificate?.InUse !== true) {
       throw new ClientError("refused", `no route uses an automatic certificate for ${host}`);
+    }
     if (certificate?.Renewing === false) {
       if (certificate.Problem === undefined) return certificate;
       throw new ClientError("refused", `the renewal failed. ${certificate.Summary}`);

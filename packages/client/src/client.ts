@@ -58,21 +58,29 @@ export interface Client {
   /** Starts a command in a task, without its streams. */
   execDetached(task: string, config: ExecConfigJson, options?: CallOptions): Promise<void>;
   /**
-   * Runs a command in a new task with the settings of a service, as `docker compose run --rm` does. It runs at most once.
-   * Resolves when the streams are connected.
+   * Runs a command in a new task with the settings of a service, as `docker compose run --rm` does.
+   * It runs at most once. Resolves when the streams are connected.
    */
   once(config: OneOffConfigJson, options?: OneOffOptions): Promise<OneOff>;
   /** Previews a change without applying it. */
   plan(change: PlanRequestJson, options?: CallOptions): Promise<PlanJson>;
-  /** Calls any endpoint. Resolves to the JSON of the response, or to `undefined` if it has no body. */
+  /**
+   * Calls any endpoint. Resolves to the JSON of the response, or to `undefined` if it has no body.
+   */
   request(method: Method, path: string, options?: RequestOptions): Promise<unknown>;
   /** Calls any endpoint, and returns the bytes of the response as they arrive. */
   stream(method: Method, path: string, options?: RequestOptions): AsyncIterable<Uint8Array>;
-  /** Closes the connections. Open requests fail; later calls connect again. Idle connections do not keep a process alive. */
+  /**
+   * Closes the connections. Open requests fail; later calls connect again. Idle connections do not
+   * keep a process alive.
+   */
   close(): void;
 }
 
-/** A {@link Client} with the methods added in later releases, which a wrapper need not implement. @sealed */
+/**
+ * A {@link Client} with the methods added in later releases, which a wrapper need not implement.
+ * @sealed
+ */
 export interface FullClient extends Client {
   readonly volumes: FullVolumes & VolumeRestores;
   /** Returns the disks of all nodes, or of one node, and what uses their space. */

@@ -14,7 +14,10 @@ import type { ClientErrorReason } from "./types/reasons.ts";
 
 const TIMEOUT_MS = 60_000;
 
-/** Stops Node from deriving a TLS server name from the host, which costs a tenth of a short command's run time. */
+/**
+ * Stops Node from deriving a TLS server name from the host, which costs a tenth of a short
+ * command's run time.
+ */
 const WITHOUT_SERVER_NAME = { servername: "" };
 
 /** A response whose body arrives in chunks. Its connection closes when the reader stops. */
@@ -25,7 +28,10 @@ export interface StreamedResponse {
   readonly startDeadline: () => () => void;
 }
 
-/** An HTTP client for one node. All methods reject with a ClientError, or with the reason of the signal. */
+/**
+ * An HTTP client for one node. All methods reject with a ClientError, or with the reason of the
+ * signal.
+ */
 export class Connection {
   readonly clock: Clock;
   /** The default timeout of a request. */
@@ -81,7 +87,9 @@ export class Connection {
     yield* (await this.open(method, path, options)).chunks;
   }
 
-  /** Like `stream`, but the timeout applies to each chunk. Use it for responses that never pause. */
+  /**
+   * Like `stream`, but the timeout applies to each chunk. Use it for responses that never pause.
+   */
   async *download(
     method: Method,
     path: string,
@@ -228,8 +236,9 @@ export class Connection {
 
 /** Adds the socket methods that an HTTP agent calls. */
 function asSocket(stream: Duplex): Duplex {
-  for (const name of ["setKeepAlive", "setTimeout", "ref", "unref"])
+  for (const name of ["setKeepAlive", "setTimeout", "ref", "unref"]) {
     if (!(name in stream)) Reflect.set(stream, name, () => stream);
+  }
   return stream;
 }
 
@@ -256,7 +265,10 @@ function upload(content: AsyncIterable<Uint8Array>, sent: Writable): void {
   source.pipe(sent).on("close", () => source.destroy());
 }
 
-/** Whether the node had closed a reused connection, and the request either did not arrive or changes nothing. */
+/**
+ * Whether the node had closed a reused connection, and the request either did not arrive or changes
+ * nothing.
+ */
 function canRetry({ reusedSocket, method }: ClientRequest, error: unknown): boolean {
   const { code } = error as NodeJS.ErrnoException;
   return reusedSocket && (code === "EPIPE" || (code === "ECONNRESET" && method === "GET"));

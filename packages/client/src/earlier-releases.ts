@@ -1,5 +1,6 @@
-// Earlier releases and Docker send no reasons, so this file finds them in the messages. No other file of a client may read
-// the messages of a node. The texts are those of releases that exist: do not change them when you reword a message.
+// Earlier releases and Docker send no reasons, so this file finds them in the messages. No other
+// file of a client may read the messages of a node. The texts are those of releases that exist: do
+// not change them when you reword a message.
 import type { ClientErrorReason } from "./types/reasons.ts";
 import type { StackServiceStatusJson } from "./types/stack.ts";
 import type { SwarmInfoJson } from "./types/swarm.ts";

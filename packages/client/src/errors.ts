@@ -35,7 +35,10 @@ export class ClientError extends Error {
   readonly code: ClientErrorCode;
   /** HTTP status of the node's response, such as 404. 0 without a response. */
   readonly status: number;
-  /** Absent for most errors. Decide by `code`, `status` and `reason`, because any release may reword the message. */
+  /**
+   * Absent for most errors. Decide by `code`, `status` and `reason`, because any release may reword
+   * the message.
+   */
   readonly reason?: ClientErrorReason | undefined;
 
   constructor(

@@ -17,7 +17,9 @@ export interface Exec {
   exitCode(): Promise<number>;
 }
 
-/** Returns a connection pinned to the node behind `socket`, for clients that switch between nodes. */
+/**
+ * Returns a connection pinned to the node behind `socket`, for clients that switch between nodes.
+ */
 export type PinConnection = (socket: Duplex) => Connection;
 
 export async function exec(
@@ -66,7 +68,10 @@ export async function exec(
   };
 }
 
-/** Reports the loss of the manager. The code `unreachable` would wrongly imply that nothing has changed. */
+/**
+ * Reports the loss of the manager. The code `unreachable` would wrongly imply that nothing has
+ * changed.
+ */
 function explainLostManager(cause: unknown): never {
   if (!isClientError(cause) || cause.code !== "unreachable") throw cause;
   const message =

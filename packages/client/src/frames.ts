@@ -12,7 +12,9 @@ export interface Output {
   readonly data: Buffer;
 }
 
-/** Parses Docker's stream format: a header of 8 bytes (stream, three zeros, length), then the data. */
+/**
+ * Parses Docker's stream format: a header of 8 bytes (stream, three zeros, length), then the data.
+ */
 export async function* readFrames(chunks: AsyncIterable<Buffer>): AsyncGenerator<Output> {
   let pieces: Buffer[] = [];
   let length = 0;

@@ -37,7 +37,10 @@ export function codeOf(error: unknown): string {
   return typeof code === "string" ? code : "internal";
 }
 
-/** Calls `listener` when the signal is aborted, or immediately if it already is. Returns a function that stops listening. */
+/**
+ * Calls `listener` when the signal is aborted, or immediately if it already is. Returns a function
+ * that stops listening.
+ */
 export function onAbort(signal: AbortSignal, listener: () => void): () => void {
   if (signal.aborted) listener();
   else signal.addEventListener("abort", listener, { once: true });

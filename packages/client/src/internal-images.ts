@@ -1,11 +1,12 @@
 /**
- * For `swarm-node` and its dashboard only. Any release may change it. It imports nothing, so it also runs in a browser.
+ * For `swarm-node` and its dashboard only. Any release may change it. It imports nothing, so it
+ * also runs in a browser.
  * @packageDocumentation
  */
 
 /**
- * Shortens the image names in a text. An uploaded image loses its placeholder registry, and a digest is cut
- * to 12 digits: `shop_api@3f2a9c41d07b`. The result is only for display.
+ * Shortens the image names in a text. An uploaded image loses its placeholder registry, and a
+ * digest is cut to 12 digits: `shop_api@3f2a9c41d07b`. The result is only for display.
  */
 export function shortenImages(text: string): string {
   // In a Docker Engine, and so in its errors, the digest of an uploaded image is a tag.
@@ -21,7 +22,12 @@ export function withoutImageHost(text: string): string {
   return text.replaceAll("waggle.invalid/", "");
 }
 
-/** Returns a service's image under the name from its Compose file, or else under the service's name. An uploaded image is stored without a tag, under the name of the first service that used it, because renaming it would restart tasks. Nodes find the image by digest, so the result is also valid in a spec. */
+/**
+ * Returns a service's image under the name from its Compose file, or else under the service's name.
+ * An uploaded image is stored without a tag, under the name of the first service that used it,
+ * because renaming it would restart tasks. Nodes find the image by digest, so the result is also
+ * valid in a spec.
+ */
 export function imageOfService(
   image: string,
   name: string,

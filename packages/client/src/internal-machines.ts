@@ -1,6 +1,6 @@
 /**
- * For `@waggle/machines` and `swarm-node` only. Any release may change it. It is apart from `/internal`, because local commands start faster
- * without SSH and TLS.
+ * For `@waggle/machines` and `swarm-node` only. Any release may change it. It is apart from
+ * `/internal`, because local commands start faster without SSH and TLS.
  * @packageDocumentation
  */
 export { SSH_LABEL, sshAddressOf } from "./contexts/sync-managers.ts";

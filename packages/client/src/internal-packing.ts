@@ -1,5 +1,6 @@
 /**
- * For `@waggle/deploy` and `@waggle/node` only: both ends of the transfer of a layer. Any release may change it.
+ * For `@waggle/deploy` and `@waggle/node` only: both ends of the transfer of a layer. Any release
+ * may change it.
  * @packageDocumentation
  */
 export {

@@ -13,7 +13,10 @@ export interface JobRunOptions extends CallOptions {
   readonly replace?: boolean | undefined;
 }
 
-/** Options for waiting for a run. The timeout applies to each request, and to how long the manager may be unavailable. */
+/**
+ * Options for waiting for a run. The timeout applies to each request, and to how long the manager
+ * may be unavailable.
+ */
 export interface JobWaitOptions extends CallOptions {
   /** Called with the run after each request, also the last. The next request waits for it. */
   readonly onProgress?: ((run: JobRunJson) => void | Promise<void>) | undefined;
@@ -52,8 +55,9 @@ export function createJobs(http: Connection): Jobs {
           const isLate = clock.now() - answeredAtMs > (options.timeoutMs ?? http.timeoutMs);
           if (!isTransient(error) || isLate || options.signal?.aborted === true) throw error;
         }
-        if (run === undefined)
+        if (run === undefined) {
           throw new ClientError("refused", `run ${begun.Number} of ${name} is no longer kept`);
+        }
         await onProgress?.(run);
       }
       return run;

@@ -10,7 +10,9 @@ import type { FoundLineJson, MissingLogsJson, PrunedLogsJson } from "./types/log
 /** A line of a log has up to 1 MiB, and JSON needs up to six characters for a byte. */
 const JSON_LINE_LENGTH_MAX = 8 * 1024 * 1024;
 
-/** Log search options. Either `stack` or `names` is required. `tail` counts lines across all tasks. */
+/**
+ * Log search options. Either `stack` or `names` is required. `tail` counts lines across all tasks.
+ */
 export interface LogSearchOptions extends LogOptions {
   readonly stack?: string | undefined;
   /** Names of services, or ids of services and tasks with at least 12 characters. */
@@ -22,7 +24,9 @@ export interface LogSearchOptions extends LogOptions {
 
 /** The logs of current tasks, and the retained logs of removed tasks. @sealed */
 export interface Logs {
-  /** Yields the lines in the order of time, and an entry for each node or task that cannot be read. */
+  /**
+   * Yields the lines in the order of time, and an entry for each node or task that cannot be read.
+   */
   search(options: LogSearchOptions): AsyncIterable<FoundLineJson | MissingLogsJson>;
   /** Deletes the logs of removed tasks, on all nodes or on one. Only for administrators. */
   prune(options?: CallOptions & { readonly node?: string | undefined }): Promise<PrunedLogsJson[]>;
@@ -38,8 +42,9 @@ export function createLogs(http: Connection): Logs {
         const { chunks } = await http.open(
           ...requestTo(endpoints.searchLogs, { ...options, query }),
         );
-        for await (const json of readLines(chunks, JSON_LINE_LENGTH_MAX))
+        for await (const json of readLines(chunks, JSON_LINE_LENGTH_MAX)) {
           yield parseJson(json) as FoundLineJson | MissingLogsJson;
+        }
       } catch (error) {
         if (options.signal?.aborted !== true) throw error;
       }

@@ -1,4 +1,7 @@
-/** Calls `work` for each item, for at most `limit` items at the same time. The results have the order of the items. */
+/**
+ * Calls `work` for each item, for at most `limit` items at the same time. The results have the
+ * order of the items.
+ */
 export async function mapLimited<Item, Result>(
   items: readonly Item[],
   limit: number,

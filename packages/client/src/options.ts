@@ -6,7 +6,9 @@ export type ClientOptions = (
   | { readonly socketPath: string }
   | {
       readonly connect: () => Duplex | Promise<Duplex>;
-      /** Reuses connections. An idle connection is `unref`ed, if it supports that. Default: false. */
+      /**
+       * Reuses connections. An idle connection is `unref`ed, if it supports that. Default: false.
+       */
       readonly keepAlive?: boolean | undefined;
     }
 ) & {
@@ -40,7 +42,9 @@ export interface RequestOptions extends CallOptions {
   readonly body?: unknown;
   /** Sent as it is, instead of `body`. */
   readonly content?: AsyncIterable<Uint8Array> | undefined;
-  /** For a request with the header `Upgrade`: sent after the other side has upgraded the connection. */
+  /**
+   * For a request with the header `Upgrade`: sent after the other side has upgraded the connection.
+   */
   readonly input?: AsyncIterable<Uint8Array> | undefined;
 }
 

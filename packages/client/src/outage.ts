@@ -17,7 +17,10 @@ export interface OutageOptions {
   readonly onOutage?: (error: ClientError) => void;
 }
 
-/** Retries a call during an election, or while the manager is unavailable. Throws the last error when it gives up. */
+/**
+ * Retries a call during an election, or while the manager is unavailable. Throws the last error
+ * when it gives up.
+ */
 export async function retryDuringOutage<T>(
   { isOutage, outageMsMax, retryMs }: OutageRetryPolicy,
   { signal, clock = systemClock, onOutage }: OutageOptions,

@@ -1,6 +1,9 @@
 import { BlockList, isIP } from "node:net";
 
-/** Unspecified, loopback, link-local, private (RFC 1918 and 4193), and shared by a provider (RFC 6598). */
+/**
+ * Unspecified, loopback, link-local, private (RFC 1918 and 4193), and shared by a provider (RFC
+ * 6598).
+ */
 const LOCAL_SUBNETS = [
   ["0.0.0.0", 8],
   ["10.0.0.0", 8],
@@ -14,7 +17,10 @@ const LOCAL_SUBNETS = [
   ["fe80::", 10],
 ] as const;
 
-/** Whether packets to this IP address may cross the internet. False for a text that is no IP address. */
+/**
+ * Whether packets to this IP address may cross the internet. False for a text that is no IP
+ * address.
+ */
 export function isPublicAddress(ip: string): boolean {
   const familyOf = (address: string): "ipv4" | "ipv6" => (isIP(address) === 6 ? "ipv6" : "ipv4");
   const local = new BlockList();

@@ -1,13 +1,13 @@
 import type { TaskJson } from "./types/objects.ts";
 
 /**
- * Longer than a node needs to restart or join. If a task still has no node after this time, an operator must change
- * something.
+ * Longer than a node needs to restart or join. If a task still has no node after this time, an
+ * operator must change something.
  */
 const PENDING_MS = 10_000;
 /**
- * If tasks still fail repeatedly after this time, the service itself has a fault. Before, they may wait for another
- * service.
+ * If tasks still fail repeatedly after this time, the service itself has a fault. Before, they may
+ * wait for another service.
  */
 const CRASHING_MS = 30_000;
 const SAME_FAILURES = 3;
@@ -23,7 +23,8 @@ export interface ServiceProblem {
 }
 
 /**
- * Finds out why a service does not run. Prefers the reason of a replica that cannot run without a change.
+ * Finds out why a service does not run. Prefers the reason of a replica that cannot run without a
+ * change.
  * @param tasks - All tasks of the current spec, including ended ones.
  * @param waitedMs - Time since the service was changed.
  */

@@ -22,7 +22,10 @@ export interface SpecOptions extends CallOptions {
   readonly registryAuth?: string | undefined;
 }
 
-/** The services of the swarm. A change resolves when it is stored; `wait` resolves when the tasks follow it. */
+/**
+ * The services of the swarm. A change resolves when it is stored; `wait` resolves when the tasks
+ * follow it.
+ */
 export interface Services extends Collection<ServiceJson> {
   /** With `status`, each service has `ServiceStatus`. */
   list(options?: ListOptions & { readonly status?: boolean | undefined }): Promise<ServiceJson[]>;
@@ -38,7 +41,8 @@ export interface Services extends Collection<ServiceJson> {
   rollback(name: string, options?: CallOptions): Promise<ServiceResult>;
   remove(name: string, options?: CallOptions): Promise<void>;
   /**
-   * Waits until all tasks run and no update is in progress, or until the tasks have completed. Resolves to those tasks.
+   * Waits until all tasks run and no update is in progress, or until the tasks have completed.
+   * Resolves to those tasks.
    * @throws ClientError `stuck`, `paused`, `rolled-back` or `timeout`, with the reason.
    */
   wait(name: string, options?: WaitOptions): Promise<TaskJson[]>;
@@ -112,12 +116,16 @@ function scaled(
   replicas: number,
 ): ServiceModeJson {
   if (mode.Replicated) return { Replicated: { Replicas: replicas } };
-  if (mode.ReplicatedJob)
+  if (mode.ReplicatedJob) {
     return { ReplicatedJob: { ...mode.ReplicatedJob, TotalCompletions: replicas } };
+  }
   throw new ClientError("refused", `${name} has one task on each node, so it cannot be scaled`);
 }
 
-/** Returns a change that fails if the spec differs between attempts, so that a retried rollback cannot undo someone else's update. */
+/**
+ * Returns a change that fails if the spec differs between attempts, so that a retried rollback
+ * cannot undo someone else's update.
+ */
 function sameSpec(): Change<ServiceJson> {
   let first: string | undefined;
   return (spec) => {

@@ -9,7 +9,10 @@ const REMOVAL_TIMEOUT_MS = 660_000;
 
 /** Applications that the managers deploy as a whole. `name` is the complete name of a stack. */
 export interface Stacks {
-  /** Lists the stacks that have revisions. Stacks deployed only with `docker stack deploy` have none. */
+  /**
+   * Lists the stacks that have revisions. Stacks deployed only with `docker stack deploy` have
+   * none.
+   */
   list(options?: CallOptions): Promise<StackJson[]>;
   inspect(name: string, options?: CallOptions): Promise<StackJson>;
   /** The revisions that are kept, oldest first. */
@@ -17,13 +20,15 @@ export interface Stacks {
   /** Explains what `deploy` would do, and fails where it would fail. */
   plan(name: string, request: DeployRequestJson, options?: CallOptions): Promise<StackPlanJson>;
   /**
-   * Deploys a spec, or rolls back. Resolves when the revision is stored; `inspect` shows its progress. Without any
-   * change it returns the current revision. So a request with a spec or a revision can be repeated.
+   * Deploys a spec, or rolls back. Resolves when the revision is stored; `inspect` shows its
+   * progress. Without any change it returns the current revision. So a request with a spec or a
+   * revision can be repeated.
    */
   deploy(name: string, request: DeployRequestJson, options?: CallOptions): Promise<RevisionJson>;
   /**
-   * Removes the services, networks, secrets and configs, including those of `docker stack deploy`. Volumes stay. A service is
-   * removed when those that depend on it have stopped, so the default timeout is 11 minutes.
+   * Removes the services, networks, secrets and configs, including those of `docker stack deploy`.
+   * Volumes stay. A service is removed when those that depend on it have stopped, so the default
+   * timeout is 11 minutes.
    */
   remove(name: string, options?: CallOptions): Promise<void>;
   /** Explains what a deployment waits for, or why it failed. */

@@ -11,7 +11,10 @@ export type Time = Date | string;
 export interface LogOptions extends CallOptions {
   /** Whether to wait for new lines. */
   readonly follow?: boolean | undefined;
-  /** The number of most recent lines, across all tasks. With nodes of earlier releases, it may apply to each task. Default: all. */
+  /**
+   * The number of most recent lines, across all tasks. With nodes of earlier releases, it may apply
+   * to each task. Default: all.
+   */
   readonly tail?: number | undefined;
   readonly since?: Time | undefined;
 }
@@ -65,11 +68,13 @@ export async function* readLogs(
   try {
     const { response, chunks } = await http.open("GET", path, { ...options, query });
     // Tasks with a terminal have one stream, without frames.
-    if (response.headers["content-type"] === "application/vnd.docker.raw-stream")
+    if (response.headers["content-type"] === "application/vnd.docker.raw-stream") {
       for await (const line of readLines(chunks)) yield logLineOf("stdout", line);
-    else
-      for await (const { stream, data } of readFrames(chunks))
+    } else {
+      for await (const { stream, data } of readFrames(chunks)) {
         yield logLineOf(stream, data.toString());
+      }
+    }
   } catch (error) {
     if (options.signal?.aborted !== true) throw error;
   }

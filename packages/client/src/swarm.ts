@@ -64,15 +64,24 @@ export interface Swarm {
   recover(request?: RecoveryRequestJson, options?: CallOptions): Promise<RecoveryJson>;
   /** Downloads an encrypted backup. The timeout applies to each chunk. */
   backup(options?: BackupOptions): AsyncIterable<Uint8Array>;
-  /** Records that a backup was written completely. Managers on an older release respond with status 404. Optional for wrappers. */
+  /**
+   * Records that a backup was written completely. Managers on an older release respond with
+   * status 404. Optional for wrappers.
+   */
   recordBackup?(
     options?: CallOptions & { readonly withVolumes?: boolean | undefined },
   ): Promise<void>;
   /** Makes this node, which is in no swarm, the only manager of the swarm in a backup. */
   restore(backup: AsyncIterable<Uint8Array>, options: RestoreOptions): Promise<RestoreJson>;
-  /** Completes the migration to node certificates in a swarm created without them. `force` completes it even if some nodes have none yet. */
+  /**
+   * Completes the migration to node certificates in a swarm created without them. `force` completes
+   * it even if some nodes have none yet.
+   */
   finishUpgrade(options?: CallOptions & { readonly force?: boolean | undefined }): Promise<void>;
-  /** Returns a link to this manager's dashboard. Its token grants full control, unless the caller is a user: then the token expires and has the user's role. */
+  /**
+   * Returns a link to this manager's dashboard. Its token grants full control, unless the caller is
+   * a user: then the token expires and has the user's role.
+   */
   dashboardLink(options?: CallOptions): Promise<string>;
   /** The Raft state of each manager. */
   managers(options?: CallOptions): Promise<ManagersJson>;

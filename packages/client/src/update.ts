@@ -9,15 +9,18 @@ const ATTEMPTS = 10;
 const RETRY_DELAY_MS = 20;
 
 /**
- * Returns the whole new spec of an object. If others change the object before the spec is written, the function is called
- * again with their result.
+ * Returns the whole new spec of an object. If others change the object before the spec is written,
+ * the function is called again with their result.
  */
 export type Change<T extends { readonly Spec: unknown }, Spec = T["Spec"]> = (
   spec: T["Spec"],
   object: T,
 ) => Spec | Promise<Spec>;
 
-/** Reads an object, changes its spec and writes it. Resolves to the object's id and the node's response. */
+/**
+ * Reads an object, changes its spec and writes it. Resolves to the object's id and the node's
+ * response.
+ */
 export async function update<T extends MetaJson & { readonly Spec: unknown }>(
   http: Connection,
   pathTo: (id?: string) => string,
@@ -38,8 +41,9 @@ export async function update<T extends MetaJson & { readonly Spec: unknown }>(
         answer: await http.request("POST", `${pathTo(id)}/update`, { ...options, query, body }),
       };
     } catch (error) {
-      if (!(error instanceof ClientError) || error.code !== "conflict" || attempt === ATTEMPTS)
+      if (!(error instanceof ClientError) || error.code !== "conflict" || attempt === ATTEMPTS) {
         throw error;
+      }
     }
     await sleep(http.clock, attempt * RETRY_DELAY_MS, signal);
   }

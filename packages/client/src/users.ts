@@ -15,7 +15,10 @@ export interface Users {
   list(options?: CallOptions): Promise<UserJson[]>;
   /** Creates a user with a first invitation. */
   create(user: UserRequestJson, options?: CallOptions): Promise<InvitationJson>;
-  /** Changes a user's rights. Omitted fields are unchanged. If the user loses a right, the user's connections close. */
+  /**
+   * Changes a user's rights. Omitted fields are unchanged. If the user loses a right, the user's
+   * connections close.
+   */
   update(name: string, rights: Partial<UserRightsJson>, options?: CallOptions): Promise<UserJson>;
   /** Creates an invitation for one more key. It replaces an unused one. */
   invite(name: string, request?: InviteRequestJson, options?: CallOptions): Promise<InvitationJson>;

@@ -3,13 +3,20 @@ import { endpoints } from "./endpoints/table.ts";
 import type { CallOptions } from "./options.ts";
 import type { VariableJson, VariableUpdateJson } from "./types/variable.ts";
 
-/** The values that the managers store for the Compose files of a stack, which need not exist. Only for users who may deploy it. @sealed */
+/**
+ * The values that the managers store for the Compose files of a stack, which need not exist. Only
+ * for users who may deploy it.
+ * @sealed
+ */
 export interface Variables {
   /** Sorted by name. */
   list(stack: string, options?: CallOptions): Promise<VariableJson[]>;
   /** The values by name, for the option `storedEnv` of `loadProject`. */
   values(stack: string, options?: CallOptions): Promise<Record<string, string>>;
-  /** Applies the changes atomically and idempotently. Services are unaffected until the next deployment. */
+  /**
+   * Applies the changes atomically and idempotently. Services are unaffected until the next
+   * deployment.
+   */
   update(stack: string, changes: VariableUpdateJson, options?: CallOptions): Promise<void>;
 }
 

@@ -26,11 +26,16 @@ export interface VolumeRemoveOptions extends CallOptions {
 
 /** Options for moving a volume. */
 export interface VolumeMoveOptions extends CallOptions {
-  /** Deletes a volume of the same name on the target. By default, the move fails if there is one. */
+  /**
+   * Deletes a volume of the same name on the target. By default, the move fails if there is one.
+   */
   readonly replace?: boolean | undefined;
   /** Uses the volume that the target has, as it is. */
   readonly noCopy?: boolean | undefined;
-  /** Allows changing the data of one member of a clustered service while the other members keep theirs. By default, that is refused. */
+  /**
+   * Allows changing the data of one member of a clustered service while the other members keep
+   * theirs. By default, that is refused.
+   */
   readonly alone?: boolean | undefined;
 }
 
@@ -48,7 +53,9 @@ export interface VolumeExportOptions extends CallOptions {
 
 /** Options for exporting a consistent snapshot of volumes. */
 export interface VolumeSnapshotOptions extends CallOptions {
-  /** How long their containers may be paused. Default: as for their standby copies, or 5 seconds. */
+  /**
+   * How long their containers may be paused. Default: as for their standby copies, or 5 seconds.
+   */
   readonly maxPauseMs?: number | undefined;
   /** Makes no copy and no pause, and reads the files while containers write. */
   readonly asIs?: boolean | undefined;
@@ -62,11 +69,17 @@ export interface VolumeSnapshotOptions extends CallOptions {
 
 /** Options for a failover to a standby copy. */
 export interface VolumeFailoverOptions extends CallOptions {
-  /** The `Store` of an entry of the volume's history. Default: the standby's own copy, or else the newest. */
+  /**
+   * The `Store` of an entry of the volume's history. Default: the standby's own copy, or else the
+   * newest.
+   */
   readonly store?: string | undefined;
   /** Uses the copy even if some of its files are damaged. */
   readonly allowDamage?: boolean | undefined;
-  /** Allows changing the data of one member of a clustered service while the other members keep theirs. By default, that is refused. */
+  /**
+   * Allows changing the data of one member of a clustered service while the other members keep
+   * theirs. By default, that is refused.
+   */
   readonly alone?: boolean | undefined;
 }
 
@@ -76,25 +89,43 @@ export interface VolumeRestoreOptions extends CallOptions {
   readonly into?: string | undefined;
   /** For a volume that is new, or whose node is lost. Default: the node that has the data. */
   readonly node?: string | undefined;
-  /** Leaves the recovery point's `Others` unchanged. By default they are restored too, unless `into` is set. */
+  /**
+   * Leaves the recovery point's `Others` unchanged. By default they are restored too, unless `into`
+   * is set.
+   */
   readonly only?: boolean | undefined;
-  /** Allows changing the data of one member of a clustered service while the other members keep theirs. By default, that is refused. */
+  /**
+   * Allows changing the data of one member of a clustered service while the other members keep
+   * theirs. By default, that is refused.
+   */
   readonly alone?: boolean | undefined;
-  /** A volume and a history entry for each other cluster member. All are restored together. Default: none. */
+  /**
+   * A volume and a history entry for each other cluster member. All are restored together. Default:
+   * none.
+   */
   readonly members?: readonly { readonly name: string; readonly point: string }[] | undefined;
 }
 
-/** Options for waiting for a move. The timeout applies to each request, and to how long the manager may be unavailable. */
+/**
+ * Options for waiting for a move. The timeout applies to each request, and to how long the manager
+ * may be unavailable.
+ */
 export interface VolumeWaitOptions extends CallOptions {
   /** Called with each state of the volume while it moves. */
   readonly onProgress?: ((volume: PinnedVolumeJson) => void) | undefined;
 }
 
-/** The methods for pinned volumes that a wrapper must implement. Methods added in later releases are optional. */
+/**
+ * The methods for pinned volumes that a wrapper must implement. Methods added in later releases are
+ * optional.
+ */
 export interface Volumes extends Partial<LaterVolumeMethods> {
   list(options?: VolumeListOptions): Promise<PinnedVolumeJson[]>;
   inspect(name: string, options?: CallOptions): Promise<PinnedVolumeJson>;
-  /** Starts a move, without waiting for it. A move to the node that already holds the volume cancels the move in progress. */
+  /**
+   * Starts a move, without waiting for it. A move to the node that already holds the volume cancels
+   * the move in progress.
+   */
   move(name: string, node: string, options?: VolumeMoveOptions): Promise<PinnedVolumeJson>;
   /** Downloads the live files as a tar archive. The timeout applies to each chunk. */
   export(name: string, options?: VolumeExportOptions): AsyncIterable<Uint8Array>;
@@ -104,29 +135,48 @@ export interface Volumes extends Partial<LaterVolumeMethods> {
     archive: AsyncIterable<Uint8Array>,
     options?: VolumeImportOptions,
   ): Promise<PinnedVolumeJson>;
-  /** Waits for the end of the move in a result of `move`, `import`, `restore` or `failover`. Rejects with `refused` if it has failed or was cancelled. */
+  /**
+   * Waits for the end of the move in a result of `move`, `import`, `restore` or `failover`. Rejects
+   * with `refused` if it has failed or was cancelled.
+   */
   waitForMove(begun: PinnedVolumeJson, options?: VolumeWaitOptions): Promise<PinnedVolumeJson>;
   /** Removes the pin, so that the next task chooses a node. Deletes no data. */
   release(name: string, options?: CallOptions): Promise<void>;
 }
 
 interface LaterVolumeMethods {
-  /** Starts a move to the standby copy of the volume, and of those that were copied with it. Their tasks lose all later writes. */
+  /**
+   * Starts a move to the standby copy of the volume, and of those that were copied with it. Their
+   * tasks lose all later writes.
+   */
   failover(name: string, options?: VolumeFailoverOptions): Promise<PinnedVolumeJson>;
-  /** Exports a consistent snapshot of volumes on one node. For each volume, it yields a record with the name and then a tar archive. Volumes that no task has created yet are omitted. The timeout applies to each chunk. Managers on an older release respond with status 404. */
+  /**
+   * Exports a consistent snapshot of volumes on one node. For each volume, it yields a record with
+   * the name and then a tar archive. Volumes that no task has created yet are omitted. The timeout
+   * applies to each chunk. Managers on an older release respond with status 404.
+   */
   exportTogether(
     names: readonly string[],
     options?: VolumeSnapshotOptions,
   ): AsyncIterable<ExportNoteJson | Uint8Array>;
-  /** Deletes all copies of a volume that no service mounts, and its pin. Fails with status 503 while its tasks still stop. */
+  /**
+   * Deletes all copies of a volume that no service mounts, and its pin. Fails with status 503 while
+   * its tasks still stop.
+   */
   remove(name: string, options?: VolumeRemoveOptions): Promise<void>;
 }
 
 /** Methods for listing and restoring earlier states of a volume. @sealed */
 export interface VolumeRestores {
-  /** Queries the nodes for the recovery points of a volume, and for its other copies. Managers of earlier releases respond with status 404. */
+  /**
+   * Queries the nodes for the recovery points of a volume, and for its other copies. Managers of
+   * earlier releases respond with status 404.
+   */
   history(name: string, options?: CallOptions): Promise<VolumeHistoryJson>;
-  /** Starts restoring a volume from an entry in its history. With `into`, `point` can also be `now`. The replaced data becomes a new history entry. Resolves to the target volume. */
+  /**
+   * Starts restoring a volume from an entry in its history. With `into`, `point` can also be `now`.
+   * The replaced data becomes a new history entry. Resolves to the target volume.
+   */
   restore(name: string, point: string, options?: VolumeRestoreOptions): Promise<PinnedVolumeJson>;
   /** As `import`, but the data that the archive replaces are set aside, as by `restore`. */
   restoreArchive(
@@ -189,8 +239,9 @@ export function createVolumes(http: Connection): FullVolumes & VolumeRestores {
     async *exportTogether(names, { signal, timeoutMs, ...options } = {}) {
       const request = { signal, timeoutMs, query: { ...options, names: names.join() } };
       const frames = readFrames(http.download(...requestTo(endpoints.exportVolumes, request)));
-      for await (const { stream, data } of frames)
+      for await (const { stream, data } of frames) {
         yield stream === "stdout" ? data : (parseJson(data.toString()) as ExportNoteJson);
+      }
     },
     import: (name, content, { signal, timeoutMs = IMPORT_TIMEOUT_MS, ...query } = {}) =>
       http.call(endpoints.importVolume, { params: { name }, signal, timeoutMs, query, content }),
@@ -219,12 +270,17 @@ async function waitForMove(
       answeredAtMs = clock.now();
     } catch (error) {
       // The move survives an election, and a restart of this manager.
-      if (!isTransient(error) || clock.now() - answeredAtMs > (options.timeoutMs ?? http.timeoutMs))
+      if (
+        !isTransient(error) ||
+        clock.now() - answeredAtMs > (options.timeoutMs ?? http.timeoutMs)
+      ) {
         throw error;
+      }
     }
   }
   const isElsewhere = move !== undefined && volume.Node?.ID !== move.To.ID;
-  // A restore may target the volume's current node, so the node does not reveal a cancellation. An unchanged `Since` does.
+  // A restore may target the volume's current node, so the node does not reveal a cancellation. An
+  // unchanged `Since` does.
   const isUnchanged = move?.Restore === true && volume.Since === begun.Since;
   if (volume.Failure === undefined && !isElsewhere && !isUnchanged) return volume;
   const stays =

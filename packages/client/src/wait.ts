@@ -12,7 +12,10 @@ const STABLE_MS = 2_000;
 const TIMEOUT_MS = 300_000;
 /** The minimum timeout of a request, even if the overall deadline is closer. */
 const REQUEST_MS_MIN = 1_000;
-/** States of tasks that a node works on. Those in state `ready` wait, for example for their restart delay. */
+/**
+ * States of tasks that a node works on. Those in state `ready` wait, for example for their restart
+ * delay.
+ */
 const ACTIVE = ["assigned", "accepted", "preparing", "starting", "running"];
 
 /** Options for waiting for a service. The end of the wait does not affect the service. */
@@ -21,8 +24,8 @@ export interface WaitOptions {
   /** The timeout for the whole wait; may be `Infinity`. Default: 300,000. */
   readonly timeoutMs?: number | undefined;
   /**
-   * How long a result must last. This notices tasks that crash immediately, and gives the managers time to begin an update.
-   * Default: 2,000.
+   * How long a result must last. This notices tasks that crash immediately, and gives the managers
+   * time to begin an update. Default: 2,000.
    */
   readonly stableMs?: number | undefined;
   /** Whether a completed rollback is the expected result. */
@@ -69,8 +72,9 @@ export async function waitForService(
     last = seen;
     const status = seen.service.UpdateStatus;
     if (status?.State.endsWith("paused") === true) throw new ClientError("paused", status.Message);
-    if (seen.outcome !== "waiting" && now - outcomeSince >= stableMs)
+    if (seen.outcome !== "waiting" && now - outcomeSince >= stableMs) {
       return resultOf(seen, options);
+    }
     if (now - begin >= timeoutMs) {
       const message = `${name} is not ready after ${timeoutMs / 1_000} s: ${seen.line}. The swarm keeps trying.`;
       throw new ClientError("timeout", message);
@@ -87,11 +91,12 @@ function resultOf(
     const message = `tasks of the service do not run, and will not without a change: ${problem?.reason ?? ""}. The service exists.`;
     throw new ClientError("stuck", message);
   }
-  if (service.UpdateStatus?.State === "rollback_completed" && isRollback !== true)
+  if (service.UpdateStatus?.State === "rollback_completed" && isRollback !== true) {
     throw new ClientError(
       "rolled-back",
       "the new tasks failed, so the service was rolled back to its previous spec.",
     );
+  }
   return tasks;
 }
 
@@ -109,8 +114,9 @@ async function observe(
     });
   const isJob = service.JobStatus !== undefined;
   // Only a scheduled job has this state. It has no tasks to wait for.
-  if (isJob && service.UpdateStatus?.State === "completed")
+  if (isJob && service.UpdateStatus?.State === "completed") {
     return { service, line: service.UpdateStatus.Message, outcome: "converged", tasks: [] };
+  }
   const { line, done, isConverged, isBusy } = (isJob ? jobProgress : serviceProgress)(
     service,
     await tasksOf(),
@@ -124,7 +130,8 @@ async function observe(
     service,
     problem,
     line: problem === undefined ? line : `${line}: ${problem.reason}`,
-    // Never report `stuck` while busy: an update's own settings decide when it has failed, and a job's tasks may wait for each other.
+    // Never report `stuck` while busy: an update's own settings decide when it has failed, and a
+    // job's tasks may wait for each other.
     outcome: isBusy ? "waiting" : outcomeOf(problem),
     tasks: current.filter(({ Status }) => ["running", "complete"].includes(Status.State)),
   };

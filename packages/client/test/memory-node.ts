@@ -13,7 +13,10 @@ export interface Request {
 /** Returns the JSON to send, or `undefined` after it has taken over `response`. */
 export type Answer = (request: Request, response: ServerResponse) => unknown;
 
-/** Short timers fire immediately and advance the time. Those from `LONG_MS` on are deadlines, which the test fires. */
+/**
+ * Short timers fire immediately and advance the time. Those from `LONG_MS` on are deadlines, which
+ * the test fires.
+ */
 export interface TestClock extends Clock {
   readonly deadlines: Set<() => void>;
 }

@@ -14,12 +14,13 @@ interface Look {
 
 function serviceOf({ states, update, isJob }: Look): object {
   const count = Math.max(states.length, 1);
-  if (isJob === true)
+  if (isJob === true) {
     return {
       ID: "s",
       Spec: { Mode: { ReplicatedJob: { TotalCompletions: count } } },
       JobStatus: { JobIteration: { Index: 1 } },
     };
+  }
   return {
     ID: "s",
     Spec: { Mode: { Replicated: { Replicas: count } } },

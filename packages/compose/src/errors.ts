@@ -13,7 +13,8 @@ export interface Notice {
 }
 
 /**
- * Why a project was refused. Reading changes nothing, so it is safe to try again after fixing the cause.
+ * Why a project was refused. Reading changes nothing, so it is safe to try again after fixing the
+ * cause.
  *
  * | code | meaning |
  * | --- | --- |
@@ -36,7 +37,10 @@ export type ComposeErrorCode =
 
 const brand = Symbol.for("@waggle/compose.ComposeError");
 
-/** The error of all functions of this package. Its message starts with `FILE:LINE: ` if the place is known. */
+/**
+ * The error of all functions of this package. Its message starts with `FILE:LINE: ` if the place is
+ * known.
+ */
 export class ComposeError extends Error {
   override readonly name = "ComposeError";
   readonly code: ComposeErrorCode;

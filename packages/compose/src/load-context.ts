@@ -10,7 +10,10 @@ import {
 } from "./limits.ts";
 import { isScalar, type Node } from "./tree.ts";
 
-/** The state of one `loadProject` call: reads files, collects notices, and enforces the limits across all files. */
+/**
+ * The state of one `loadProject` call: reads files, collects notices, and enforces the limits
+ * across all files.
+ */
 export class LoadContext {
   readonly #fileSystem: FileSystem;
   readonly #contents = new Map<string, Uint8Array>();
@@ -36,11 +39,15 @@ export class LoadContext {
     place?: SourceLocation,
     key: string = formatNotice({ message, place }),
   ): void {
-    if (this.#notices.size < NOTICES_MAX && !this.#notices.has(key))
+    if (this.#notices.size < NOTICES_MAX && !this.#notices.has(key)) {
       this.#notices.set(key, { message, place });
+    }
   }
 
-  /** The text of a file that must exist. `place` is where it is named. Lines that match `ignored` may have any encoding. */
+  /**
+   * The text of a file that must exist. `place` is where it is named. Lines that match `ignored`
+   * may have any encoding.
+   */
   async read(file: string, place?: SourceLocation, ignored?: RegExp): Promise<string> {
     const bytes = await this.#read(file, place);
     if (typeof bytes === "object") return decode(bytes, file, ignored);
@@ -48,7 +55,9 @@ export class LoadContext {
     throw new ComposeError("not-found", `${file} ${reason}.`, place);
   }
 
-  /** Whether the file exists. A folder does not count: `.env` is often a Python virtual environment. */
+  /**
+   * Whether the file exists. A folder does not count: `.env` is often a Python virtual environment.
+   */
   async has(file: string, place?: SourceLocation): Promise<boolean> {
     return typeof (await this.#read(file, place)) === "object";
   }
@@ -56,8 +65,9 @@ export class LoadContext {
   /** Counts the use of a file. */
   countFile(place: SourceLocation | undefined): void {
     this.#files += 1;
-    if (this.#files > FILES_MAX)
+    if (this.#files > FILES_MAX) {
       throw new ComposeError("limit", `the project uses more than ${FILES_MAX} files.`, place);
+    }
   }
 
   /** Counts values that are about to be created. */
@@ -100,12 +110,13 @@ export class LoadContext {
       throw new ComposeError("unreadable", `cannot read ${file}: ${message}.`, place, { cause });
     }
     if (bytes === undefined) return undefined;
-    if (bytes.length > FILE_BYTES_MAX)
+    if (bytes.length > FILE_BYTES_MAX) {
       throw new ComposeError(
         "limit",
         `${file} has more than ${FILE_BYTES_MAX / 2 ** 20} MiB.`,
         place,
       );
+    }
     this.countFile(place);
     this.#contents.set(file, bytes);
     return bytes;
@@ -114,8 +125,9 @@ export class LoadContext {
 
 /** Refuses nesting that could overflow the stack. */
 export function checkDepth(depth: number, place: SourceLocation): void {
-  if (depth > DEPTH_MAX)
+  if (depth > DEPTH_MAX) {
     throw new ComposeError("limit", `this is nested more than ${DEPTH_MAX} levels deep.`, place);
+  }
 }
 
 /**
@@ -133,13 +145,17 @@ function decode(bytes: Uint8Array, file: string, ignored?: RegExp): string {
       .split("\n")
       .findIndex((line) => line.includes("\uFFFD") && ignored?.test(line) !== true);
     const message = "this is not text in UTF-8 or UTF-16. Save the file as UTF-8.";
-    if (index >= 0)
+    if (index >= 0) {
       throw new ComposeError("unreadable", message, { file, line: index + 1 }, { cause });
+    }
   }
   return text;
 }
 
-/** Detects the encoding. Without a byte order mark, UTF-16 is recognized by the zero byte in its first character. */
+/**
+ * Detects the encoding. Without a byte order mark, UTF-16 is recognized by the zero byte in its
+ * first character.
+ */
 function encodingOf([first, second]: Uint8Array): string {
   if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
   return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : "utf-8";

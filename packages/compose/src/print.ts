@@ -4,8 +4,8 @@ import { project } from "./shapes/project.ts";
 import { readPlain } from "./yaml/scalars.ts";
 
 /**
- * Prints a model as `docker compose config` does, with `$$` for `$`. The YAML is a Compose file that gives the same model. The JSON
- * has `x-` keys only at the top, and no top-level `models`.
+ * Prints a model as `docker compose config` does, with `$$` for `$`. The YAML is a Compose file
+ * that gives the same model. The JSON has `x-` keys only at the top, and no top-level `models`.
  */
 export function printModel(model: ComposeModel, format: "json" | "yaml"): string {
   const printed = project.print?.(model, format) as object;
@@ -19,12 +19,17 @@ export function printModel(model: ComposeModel, format: "json" | "yaml"): string
   return document.toString({ lineWidth: 0, directives: false });
 }
 
-/** Converts a value to a YAML node. The library's own conversion takes three times as long. Equal values share a node in `scalars`. */
+/**
+ * Converts a value to a YAML node. The library's own conversion takes three times as long. Equal
+ * values share a node in `scalars`.
+ */
 function toNode(value: unknown, scalars: Map<unknown, Scalar>): Node {
-  if (Array.isArray(value))
+  if (Array.isArray(value)) {
     return Object.assign(new YAMLSeq(), { items: value.map((item) => toNode(item, scalars)) });
-  if (typeof value !== "object" || value === null)
+  }
+  if (typeof value !== "object" || value === null) {
     return toScalar(typeof value === "string" ? escape(value) : value, scalars);
+  }
   const items = Object.entries(value)
     .filter(([, item]) => item !== undefined)
     .map(([key, item]) => new Pair(toScalar(key, scalars), toNode(item, scalars)));

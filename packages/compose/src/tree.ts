@@ -1,4 +1,5 @@
-// The parsed tree of a YAML file. Nodes are immutable, so aliases and services that extend others can share them.
+// The parsed tree of a YAML file. Nodes are immutable, so aliases and services that extend others
+// can share them.
 import type { SourceLocation } from "./errors.ts";
 
 interface Located {
@@ -64,8 +65,9 @@ export function fieldsOf(
 ): Mapping {
   const entries = new Map<string, Node>();
   for (const [key, value] of Object.entries(fields)) {
-    if (value !== undefined)
+    if (value !== undefined) {
       entries.set(key, typeof value === "string" ? scalarOf(value, place) : value);
+    }
   }
   return { kind: "mapping", entries, place };
 }
@@ -95,7 +97,10 @@ export function withChild(node: Mapping, key: string, child: Node | undefined): 
   return { ...node, entries };
 }
 
-/** A mapping with changed values, or `node` itself if none changes. Keys that are reset stay as they are. */
+/**
+ * A mapping with changed values, or `node` itself if none changes. Keys that are reset stay as they
+ * are.
+ */
 export function mapValues(node: Mapping, change: (child: Node, key: string) => Node): Mapping {
   let entries: Map<string, Node> | undefined;
   node.entries.forEach((child, key) => {

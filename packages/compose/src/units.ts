@@ -41,7 +41,10 @@ export function formatDuration(time: number): string {
   return `${minutes >= 60 ? `${Math.floor(minutes / 60)}h` : ""}${minutes % 60}m${seconds}`;
 }
 
-/** Returns the bytes of a size such as `512m` or `1.5GiB`, or undefined if it is not one. A kilobyte has 1024 bytes. */
+/**
+ * Returns the bytes of a size such as `512m` or `1.5GiB`, or undefined if it is not one. A kilobyte
+ * has 1024 bytes.
+ */
 export function parseBytes(text: string): number | undefined {
   if (/^-\d+$/.test(text)) return Number(text);
   const match = /^\+?((?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?) ?(?:([kmgtp])(?:i?b)?|b)?$/i.exec(

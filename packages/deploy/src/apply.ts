@@ -24,7 +24,8 @@ export interface DeployResult {
 }
 
 /**
- * Returns a stack to an earlier revision, and waits until all services are ready. Data in volumes stay as they are, except with `withData`.
+ * Returns a stack to an earlier revision, and waits until all services are ready. Data in volumes
+ * stay as they are, except with `withData`.
  * @throws DeployError; ClientError if a request fails.
  */
 export function rollBackStack(
@@ -41,7 +42,10 @@ export function rollBackStack(
   return applyToStack(createDeployment(client, stack, options), request, options);
 }
 
-/** Plans a request, asks for confirmation, submits it, and waits until the stack is healthy. @throws DeployError */
+/**
+ * Plans a request, asks for confirmation, submits it, and waits until the stack is healthy.
+ * @throws DeployError
+ */
 export async function applyToStack(
   deployment: Deployment,
   given: DeployRequestJson,
@@ -72,8 +76,9 @@ export async function applyToStack(
   if (dryRun) return { stack, plan };
   const needsConfirmation =
     force || request.WithData === true || plan.Changes.length + folders.fills.length > 0;
-  if (needsConfirmation && confirm !== undefined && !(await confirm(plan)))
+  if (needsConfirmation && confirm !== undefined && !(await confirm(plan))) {
     throw new DeployError("declined", "the plan was not applied. Nothing changed.");
+  }
   await execute();
   if (signal.aborted) throw aborted();
   // With the version, the request is safe to repeat.
@@ -96,7 +101,10 @@ export async function applyToStack(
   return { stack, plan, revision };
 }
 
-/** Warns if the commit may lack deployed work. This is not an error, because scripts deploy earlier commits on purpose. */
+/**
+ * Warns if the commit may lack deployed work. This is not an error, because scripts deploy earlier
+ * commits on purpose.
+ */
 async function warnOfCommitOrder(
   deployment: Deployment,
   { Present: current, Changes: changes }: StackPlanJson,
@@ -108,7 +116,10 @@ async function warnOfCommitOrder(
   if (warning !== undefined) deployment.emit({ type: "warning", message: `Warning: ${warning}` });
 }
 
-/** Throws if the stack needs standby copies and the manager lacks them. An earlier release would accept the labels, but never copy. */
+/**
+ * Throws if the stack needs standby copies and the manager lacks them. An earlier release would
+ * accept the labels, but never copy.
+ */
 export function requireStandbys(
   { Spec: spec }: DeployRequestJson,
   plan: Pick<StackPlanJson, "KeepsStandbys" | "KeepsPoints">,
@@ -125,7 +136,10 @@ export function requireStandbys(
   }
 }
 
-/** Waits until no other deployment of the stack is in progress, and reports how far that is. Then resolves to the plan. */
+/**
+ * Waits until no other deployment of the stack is in progress, and reports how far that is. Then
+ * resolves to the plan.
+ */
 async function planWhenIdle(
   deployment: Deployment,
   request: DeployRequestJson,
@@ -156,7 +170,10 @@ async function planFolders(
   }
 }
 
-/** Submits the request. Resolves to `undefined` if another deployment has started since the plan; the spec then needs a new plan. */
+/**
+ * Submits the request. Resolves to `undefined` if another deployment has started since the plan;
+ * the spec then needs a new plan.
+ */
 async function submitUnlessSuperseded(
   deployment: Deployment,
   request: DeployRequestJson,

@@ -19,7 +19,10 @@ const BUNDLE_MEDIA_TYPE = "application/vnd.waggle.bundle.v1+json";
 
 const DEPENDENCY = /(?:^|\/)node_modules(?:\/|$)/;
 
-/** Some file systems have a timestamp granularity of 2 s. A file modified more recently may change again without a new timestamp. */
+/**
+ * Some file systems have a timestamp granularity of 2 s. A file modified more recently may change
+ * again without a new timestamp.
+ */
 const TIME_STEP_MS = 2_000;
 
 /** A part of a bundle. */
@@ -35,21 +38,24 @@ export async function shipFolder(shipment: ShipContext, source: FolderSource): P
   const { entries, notices } = await listBundle(source, shipment.leaveOut ?? []);
   for (const notice of notices) shipment.notify(source.name, notice);
   const layers = [];
-  for (const layer of layersOf(entries, listedAtMs))
+  for (const layer of layersOf(entries, listedAtMs)) {
     layers.push({ ...layer, ...(await hashLayer(shipment, layer)), mediaType: LAYER_TYPE });
+  }
   const digests = layers.map(({ digest }) => digest);
   const { name } = source;
   const running = shipment.running?.get(name)?.bundles ?? [];
   const upload = new ArtifactUpload(shipment, { kind: "bundle", name, layers: digests, running });
   const missing = await upload.missing(digests);
-  for (const { digest, size, entries } of layers)
+  for (const { digest, size, entries } of layers) {
     if (missing.has(digest)) await upload.sendLayer({ digest, size }, streamArchive(entries));
+  }
   const config = { mediaType: BUNDLE_MEDIA_TYPE, content: Buffer.from("{}") };
   return (await upload.finish(config, layers)).digest;
 }
 
 /**
- * Divides a bundle into its dependencies, which rarely change, and the rest. Two copies of a folder give the same archives.
+ * Divides a bundle into its dependencies, which rarely change, and the rest. Two copies of a folder
+ * give the same archives.
  * @param listedAtMs - When the listing of the folder began.
  */
 function layersOf(entries: readonly BundleEntry[], listedAtMs: number): BundleLayer[] {
@@ -73,7 +79,10 @@ function fingerprintOf(entries: readonly BundleEntry[], settledMs: number): stri
   return hash.digest("hex");
 }
 
-/** Returns the layer's digest and size. Reads the files only if one of them has changed since an earlier run. */
+/**
+ * Returns the layer's digest and size. Reads the files only if one of them has changed since an
+ * earlier run.
+ */
 async function hashLayer(
   { cache, signal }: ShipContext,
   { entries, fingerprint }: BundleLayer,
@@ -85,7 +94,10 @@ async function hashLayer(
   return blob;
 }
 
-/** Names that are excluded from bundles. Nodes and managers do not encrypt bundles, and these often hold passwords. */
+/**
+ * Names that are excluded from bundles. Nodes and managers do not encrypt bundles, and these often
+ * hold passwords.
+ */
 const NEVER_PACKED = /^\.(?:git|env(?:\..*)?)$/;
 
 /** A folder that becomes a bundle. */
@@ -96,7 +108,10 @@ interface BundleEntry extends ArchiveEntry {
   readonly local?: FolderEntry;
 }
 
-/** Lists a bundle's entries. For a mounted folder, `notices` describe how the bundle differs from the folder. */
+/**
+ * Lists a bundle's entries. For a mounted folder, `notices` describe how the bundle differs from
+ * the folder.
+ */
 async function listBundle(
   { path: folder, mounted }: FolderSource,
   leaveOut: readonly string[],
@@ -122,13 +137,15 @@ async function listBundle(
     const entry = toPortableEntry(root, local, mounted?.keepsOwners === true);
     if (entry !== undefined) entries.push(entry);
     else if (mounted !== undefined) outside.push(local.name);
-    else
+    else {
       throw new Error(
         `the link ${local.path} leads out of the folder. Replace it by a copy, or name it in ${join(root, ".dockerignore")}`,
       );
+    }
   }
-  for (const name of volumes)
+  for (const name of volumes) {
     entries.push({ header: { name, type: "directory", mode: 0o755, mtime: new Date(0) } });
+  }
   if (mounted === undefined) return { entries, notices: [] };
   const closed = listed.filter(isPrivate).map(({ name }) => name);
   const fate = mounted.keepsOwners
@@ -171,8 +188,9 @@ function isPrivate({ stats }: FolderEntry): boolean {
 }
 
 /**
- * Keeps only what is the same on every machine: name, content, and whether a file is a program. A private file may keep its
- * owner and mode too. `undefined` for a link that leads out of the folder.
+ * Keeps only what is the same on every machine: name, content, and whether a file is a program. A
+ * private file may keep its owner and mode too. `undefined` for a link that leads out of the
+ * folder.
  */
 function toPortableEntry(
   root: string,

@@ -13,7 +13,10 @@ interface Replacement {
 
 type GitRunner = (command: string) => Promise<string>;
 
-/** A warning if the commit may lack work that is deployed. `undefined` for a step forward. Never rejects. */
+/**
+ * A warning if the commit may lack work that is deployed. `undefined` for a step forward. Never
+ * rejects.
+ */
 export async function commitOrderWarning(
   context: Pick<Deployment, "env" | "signal">,
   replacement: Replacement,
@@ -29,18 +32,23 @@ export async function commitOrderWarning(
 
   const [own, deployed] = [commit.slice(0, 7), `the deployed commit ${running.slice(0, 7)}`];
   const undoes = `This undoes ${lost} ${lost === "1" ? "commit" : "commits"}`;
-  if (gained === "0")
+  if (gained === "0") {
     return `${own} is older than ${deployed}. ${undoes}. If that is not intended, deploy the latest commit.`;
-  if ((await git("rev-parse --is-shallow-repository")) === "true")
+  }
+  if ((await git("rev-parse --is-shallow-repository")) === "true") {
     return (await isKnownToBeLater(git, replacement))
       ? undefined
       : `${own} may be older than ${deployed}: this shallow clone cannot compare them. \`git fetch --unshallow\` gets the history.`;
+  }
   return lost === undefined
     ? `Git does not find ${deployed} in this clone, so ${own} may be older, and undo its changes. \`git pull\` gets it, if it was pushed.`
     : `${own} and ${deployed} have diverged. ${undoes}, unless that work was rebased or squashed. Otherwise, merge it first.`;
 }
 
-/** Whether the commit is known to be newer than the deployed one. In a shallow clone, a commit still names its parents and its time. So most deployments from CI need no warning. */
+/**
+ * Whether the commit is known to be newer than the deployed one. In a shallow clone, a commit still
+ * names its parents and its time. So most deployments from CI need no warning.
+ */
 async function isKnownToBeLater(
   git: GitRunner,
   { commit, current }: Replacement,

@@ -27,11 +27,12 @@ import { shipSources } from "./ship.ts";
 import { VolumeSeeder, type TranslatedProject } from "./volumes/volume-seeder.ts";
 
 /**
- * Deploys a Compose project as the stack of its name: builds its images, uploads them and its folders, applies the plan of
- * the managers, and waits until all services are ready.
+ * Deploys a Compose project as the stack of its name: builds its images, uploads them and its
+ * folders, applies the plan of the managers, and waits until all services are ready.
  * @param client - A client of a manager.
  * @param project - The result of `loadProject` of `@waggle/compose`.
- * @throws DeployError; ComposeError if a stack cannot run the project; ClientError if a request fails.
+ * @throws DeployError; ComposeError if a stack cannot run the project; ClientError if a request
+ *   fails.
  */
 export async function deployProject(
   client: DeployClient,
@@ -117,7 +118,10 @@ export async function shipProject(
   return { ...spec, Services: spec.Services.map((service) => withImageDetails(service, images)) };
 }
 
-/** The variables that supply build secrets. No other project variable is passed to `docker`, because one such as `DOCKER_HOST` would change its behaviour. */
+/**
+ * The variables that supply build secrets. No other project variable is passed to `docker`, because
+ * one such as `DOCKER_HOST` would change its behaviour.
+ */
 function buildSecretVariables({ model: { services, secrets } }: Project): string[] {
   return Object.values(services)
     .flatMap(({ build }) => build?.secrets ?? [])
@@ -133,7 +137,10 @@ function runningFilesOf({ Spec: { Labels, TaskTemplate } }: ServiceJson) {
   };
 }
 
-/** The project's own files and the files of its secrets. They can hold secrets, and a change of them must not restart other services. */
+/**
+ * The project's own files and the files of its secrets. They can hold secrets, and a change of them
+ * must not restart other services.
+ */
 function filesToLeaveOut({ model, files }: Project): string[] {
   const secretFiles = Object.values(model.secrets ?? {}).flatMap(({ file }) => file ?? []);
   return [...files, ...secretFiles];
@@ -141,7 +148,10 @@ function filesToLeaveOut({ model, files }: Project): string[] {
 
 type StackService = StackSpecJson["Services"][number];
 
-/** Adds what the shipping has learned of the service's images: their platforms, and the login to their registry. */
+/**
+ * Adds what the shipping has learned of the service's images: their platforms, and the login to
+ * their registry.
+ */
 function withImageDetails(
   { Spec, PreStart, ...service }: StackService,
   images: ImageDetails,
@@ -160,7 +170,10 @@ function bundlesOf({ Bundle, Mounts = [] }: ContainerSpecJson): string[] {
   return [Bundle, ...mounted].flatMap((digest) => digest ?? []).filter(isDigest);
 }
 
-/** Throws if the stack has schedules and the manager does not support them. An earlier release would ignore them, and run the jobs immediately. */
+/**
+ * Throws if the stack has schedules and the manager does not support them. An earlier release would
+ * ignore them, and run the jobs immediately.
+ */
 export async function requireSchedules(
   { jobs }: { readonly jobs: Pick<DeployClient["jobs"], "list"> },
   { Services: services }: Pick<StackSpecJson, "Services">,

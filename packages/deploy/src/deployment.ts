@@ -33,14 +33,20 @@ export function createDeployment(
   return { client, stack, dryRun, env, signal, emit: (event) => options.onEvent?.(event) };
 }
 
-/** The retry policy of deployments. Every call is idempotent, so even status 500, after which the swarm may have changed, is retried. */
+/**
+ * The retry policy of deployments. Every call is idempotent, so even status 500, after which the
+ * swarm may have changed, is retried.
+ */
 const DEPLOY_OUTAGE: OutageRetryPolicy = {
   isOutage: (error) => isUnanswered(error) || error.status >= 500,
   outageMsMax: DEPLOY_OUTAGE_MS_MAX,
   retryMs: DEPLOY_RETRY_MS,
 };
 
-/** Retries a call while the swarm has no leader or its manager is unreachable. The call must be idempotent. */
+/**
+ * Retries a call while the swarm has no leader or its manager is unreachable. The call must be
+ * idempotent.
+ */
 export function repeatWhileDown<T>(
   { signal, emit }: Pick<Deployment, "signal" | "emit">,
   call: () => Promise<T>,
@@ -57,7 +63,10 @@ export async function listDeployedServices(
   return (await listStackServices(client, stack)).filter((service) => !isOneOff(service));
 }
 
-/** Fetches the stack's deployed services and volumes. Volumes are included even if the stack was removed. */
+/**
+ * Fetches the stack's deployed services and volumes. Volumes are included even if the stack was
+ * removed.
+ */
 export async function readDeployed({ client, stack }: Deployment): Promise<DeployedResources> {
   const services = await listDeployedServices(client, stack);
   const volumes = await client.volumes.list({ all: true }).catch((error: unknown) => {

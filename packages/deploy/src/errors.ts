@@ -30,7 +30,10 @@ export type DeployErrorCode =
 
 const brand = Symbol.for("@waggle/deploy.DeployError");
 
-/** A deployment did not succeed. A failed request is a `ClientError` instead, and an invalid project a `ComposeError`. */
+/**
+ * A deployment did not succeed. A failed request is a `ClientError` instead, and an invalid project
+ * a `ComposeError`.
+ */
 export class DeployError extends Error {
   override readonly name = "DeployError";
   readonly code: DeployErrorCode;

@@ -25,8 +25,9 @@ export interface FolderPlan {
 }
 
 /**
- * The progress of a deployment, roughly in this order. A `source` is an image or a folder, named after the first service
- * that uses it. Texts can come from other machines, and can contain control characters. Later releases may add types.
+ * The progress of a deployment, roughly in this order. A `source` is an image or a folder, named
+ * after the first service that uses it. Texts can come from other machines, and can contain control
+ * characters. Later releases may add types.
  * @sealed
  */
 export type DeployEvent =
@@ -40,7 +41,10 @@ export type DeployEvent =
   | { readonly type: "build-failed"; readonly source: string; readonly output: string }
   /** The upload of a layer has begun. */
   | { readonly type: "uploading"; readonly source: string; readonly bytes: number }
-  /** Upload progress of a layer, at most every 2 s. Bytes are counted before compression and deduplication. */
+  /**
+   * Upload progress of a layer, at most every 2 s. Bytes are counted before compression and
+   * deduplication.
+   */
   | {
       readonly type: "upload-progress";
       readonly source: string;
@@ -49,17 +53,27 @@ export type DeployEvent =
     }
   /** The managers have begun to copy an image that needs a login from its registry. */
   | { readonly type: "copying"; readonly image: string }
-  /** A fact about a source or a folder that the user should know, such as files that are left out. */
+  /**
+   * A fact about a source or a folder that the user should know, such as files that are left out.
+   */
   | { readonly type: "notice"; readonly subject: string; readonly message: string }
-  /** Another deployment of the stack is in progress. The next `service` events are about that one. */
+  /**
+   * Another deployment of the stack is in progress. The next `service` events are about that one.
+   */
   | { readonly type: "waiting"; readonly revision: number }
-  /** The managers have computed what will change. `revisionSource` has the commit and message that a new revision gets. */
+  /**
+   * The managers have computed what will change. `revisionSource` has the commit and message that a
+   * new revision gets.
+   */
   | {
       readonly type: "planned";
       readonly plan: StackPlanJson;
       readonly revisionSource?: RevisionSourceJson | undefined;
     }
-  /** A folder has files that its volume did not get. They are not sent. `needsRoot`: this user cannot read all of them. */
+  /**
+   * A folder has files that its volume did not get. They are not sent. `needsRoot`: this user
+   * cannot read all of them.
+   */
   | { readonly type: "folder-changed"; readonly folder: FolderVolume; readonly needsRoot: boolean }
   /** The folders are checked against the plan. */
   | { readonly type: "data-planned"; readonly plan: StackPlanJson; readonly folders: FolderPlan }
@@ -69,23 +83,33 @@ export type DeployEvent =
   | { readonly type: "filling"; readonly fill: VolumeFill }
   /** How much of that folder is sent, at most every 2 s. */
   | { readonly type: "fill-progress"; readonly fill: VolumeFill; readonly sentBytes: number }
-  /** The managers are completing the import of a volume. Its `Move` has the phase, which can repeat. */
+  /**
+   * The managers are completing the import of a volume. Its `Move` has the phase, which can repeat.
+   */
   | { readonly type: "importing"; readonly volume: PinnedVolumeJson }
   /** Another revision was submitted after the plan was made. A new plan follows. */
   | { readonly type: "overtaken"; readonly revision: number }
   /** The managers have stored the revision. They complete it even if this program exits. */
   | { readonly type: "submitted"; readonly revision: number }
-  /** The state or the message of a service has changed. A service that is ready all the time has no event, and a crash loop does not repeat its events. */
+  /**
+   * The state or the message of a service has changed. A service that is ready all the time has no
+   * event, and a crash loop does not repeat its events.
+   */
   | { readonly type: "service"; readonly service: StackServiceStatusJson }
-  /** No service has changed for 10 s, and the managers know these problems. Each is reported once. */
+  /**
+   * No service has changed for 10 s, and the managers know these problems. Each is reported once.
+   */
   | { readonly type: "stalled"; readonly findings: readonly FindingJson[] }
-  /** The first new task of a service has failed. The deployment continues, and may still succeed. */
+  /**
+   * The first new task of a service has failed. The deployment continues, and may still succeed.
+   */
   | { readonly type: "task-failed"; readonly service: string; readonly message: string }
   /** A service has failed, and with it the revision. */
   | { readonly type: "service-failed"; readonly service: string; readonly message: string }
   /**
-   * The last log lines of the task, after `task-failed` or `service-failed`. Left out if the service has had this event with the
-   * same lines. `problem` is the reason if they could not all be read.
+   * The last log lines of the task, after `task-failed` or `service-failed`. Left out if the
+   * service has had this event with the same lines. `problem` is the reason if they could not all
+   * be read.
    */
   | {
       readonly type: "task-output";
@@ -94,5 +118,8 @@ export type DeployEvent =
     }
   /** The managers are returning the stack to this earlier revision. */
   | { readonly type: "rolling-back"; readonly revision: number }
-  /** The swarm has no leader, or the manager does not respond. The request is retried for up to 60 s. */
+  /**
+   * The swarm has no leader, or the manager does not respond. The request is retried for up to
+   * 60 s.
+   */
   | { readonly type: "retrying"; readonly error: ClientError };

@@ -48,36 +48,41 @@ export async function followRevision(
     emit({ type: "warning", message });
   }
   if (own?.State === "deployed") return watch.untilReady(number);
-  if (own?.Failure === undefined)
+  if (own?.Failure === undefined) {
     throw new DeployError(
       "replaced",
       `revision ${latest.Number} replaced this deployment before it was complete.`,
     );
+  }
   await reportFailure(own.Failure);
   const failed = `revision ${number} of ${name} failed`;
   let rollback = await find(number + 1, latest);
-  if (rollback?.RollbackTo === undefined)
+  if (rollback?.RollbackTo === undefined) {
     throw new DeployError(
       "failed",
       `${failed}, and was not rolled back. Deploy a corrected version, or see \`swarm-node stack logs ${name}\`.`,
     );
+  }
   const { RollbackTo: restored } = rollback;
-  // If a service with data fails during the rollback, the managers start another rollback with a different image for it. Follow each one.
+  // If a service with data fails during the rollback, the managers start another rollback with a
+  // different image for it. Follow each one.
   for (let next: RevisionJson | undefined = rollback; next?.RollbackTo === restored;) {
     emit({ type: "rolling-back", revision: restored });
-    for (const { Service: subject, Message: message } of next.KeptImages ?? [])
+    for (const { Service: subject, Message: message } of next.KeptImages ?? []) {
       emit({ type: "notice", subject, message });
+    }
     const newest = await watch.untilEnded(next.Number);
     rollback = await find(next.Number, newest);
     if (rollback?.Failure === undefined) break;
     await reportFailure(rollback.Failure);
     next = await find(next.Number + 1, newest);
   }
-  if (rollback?.State !== "deployed")
+  if (rollback?.State !== "deployed") {
     throw new DeployError(
       "failed",
       `${failed}, and its rollback did not complete. See \`swarm-node explain stack ${name}\`.`,
     );
+  }
   throw new DeployError(
     "rolled-back",
     `${failed}. The stack is back at revision ${restored}${exceptionsOf(rollback)}; data in volumes were not rolled back.${own.PointVolumes ? ` To bring them back too: \`swarm-node stack rollback ${name} --with-data\`.` : ""}`,
@@ -98,11 +103,17 @@ interface WatchOptions {
 interface Watch {
   /** Waits until this revision has finished, and resolves to the latest revision. */
   untilEnded(number: number): Promise<RevisionJson>;
-  /** Waits until all services are ready. A revision that was deployed earlier may have lost tasks since. */
+  /**
+   * Waits until all services are ready. A revision that was deployed earlier may have lost tasks
+   * since.
+   */
   untilReady(number: number): Promise<void>;
 }
 
-/** Polls the stack, and reports each service whose state has changed. If progress stalls, reports why. */
+/**
+ * Polls the stack, and reports each service whose state has changed. If progress stalls, reports
+ * why.
+ */
 export function createWatch(deployment: Deployment, { isOwn, onRead }: WatchOptions): Watch {
   const { client, stack: name, signal, emit } = deployment;
   const hasChanged = createChangeFilter();
@@ -168,7 +179,10 @@ export function createWatch(deployment: Deployment, { isOwn, onRead }: WatchOpti
   };
 }
 
-/** Creates a filter for repeated statuses. A service in a crash loop cycles through the same messages with a growing count. */
+/**
+ * Creates a filter for repeated statuses. A service in a crash loop cycles through the same
+ * messages with a growing count.
+ */
 function createChangeFilter(): (revision: number, service: StackServiceStatusJson) => boolean {
   const latest = new Map<string, string>();
   const steps = new Set<string>();
@@ -176,15 +190,19 @@ function createChangeFilter(): (revision: number, service: StackServiceStatusJso
     const text = State === "ready" ? "ready" : Message;
     const step = `${revision} ${Name} ${text.replace(/\d+ failed/, "failed")}`;
     // A service that is ready from the start is not reported.
-    if (text === (latest.get(Name) ?? "ready") || (State === "updating" && steps.has(step)))
+    if (text === (latest.get(Name) ?? "ready") || (State === "updating" && steps.has(step))) {
       return false;
+    }
     latest.set(Name, text);
     steps.add(step);
     return true;
   };
 }
 
-/** Reports the first failed task of each service in a revision. The managers may restart it for minutes. */
+/**
+ * Reports the first failed task of each service in a revision. The managers may restart it for
+ * minutes.
+ */
 function createCrashReporter({ emit }: Deployment, reportOutput: ReportOutput) {
   const reported = new Set<string>();
   return async ({ Revision: revision, Services: services }: StackJson): Promise<void> => {

@@ -1,13 +1,22 @@
 /** How long a deployment waits for a registry to name the digest of an image. */
 export const REGISTRY_TIMEOUT_MS = 5_000;
 
-/** How long a deployment waits for the local Engine's first response, and for a plugin or credential helper of `docker`. */
+/**
+ * How long a deployment waits for the local Engine's first response, and for a plugin or credential
+ * helper of `docker`.
+ */
 export const DOCKER_RESPONSE_TIMEOUT_MS = 10_000;
 
-/** Timeout for the first byte of an Engine's response to a build or an image export. It first stores the context, or packs the image. */
+/**
+ * Timeout for the first byte of an Engine's response to a build or an image export. It first stores
+ * the context, or packs the image.
+ */
 export const ENGINE_WORK_TIMEOUT_MS = 3_600_000;
 
-/** How long a deployment waits for `git`. Then the revision lacks its commit, or whether the tree was clean. */
+/**
+ * How long a deployment waits for `git`. Then the revision lacks its commit, or whether the tree
+ * was clean.
+ */
 export const GIT_TIMEOUT_MS = 5_000;
 
 /** The maximum length of a revision message, in characters. A longer one is truncated. */
@@ -19,7 +28,10 @@ export const CONCURRENT_SOURCES_MAX = 4;
 /** The most files that one notice about a folder names. */
 export const NOTICE_PATHS_MAX = 20;
 
-/** How many entries of a folder are compared, to notice that it has changed since it filled its volume. */
+/**
+ * How many entries of a folder are compared, to notice that it has changed since it filled its
+ * volume.
+ */
 export const FOLDER_COMPARED_ENTRIES_MAX = 20_000;
 
 /** How often the upload of a layer or of a volume reports its progress. */
@@ -28,16 +40,28 @@ export const UPLOAD_PROGRESS_MS = 2_000;
 /** Timeout for a layer upload. Managers abort one that stalls. */
 export const UPLOAD_TIMEOUT_MS = 3_600_000;
 
-/** The minimum size at which a layer is compressed and deduplicated. A link of 20 Mbit/s takes 26 ms for these, which is less than one more request. */
+/**
+ * The minimum size at which a layer is compressed and deduplicated. A link of 20 Mbit/s takes 26 ms
+ * for these, which is less than one more request.
+ */
 export const PACK_FROM_BYTES: number = 64 * 1024;
 
-/** Bytes of an exported layer after which the manager's chunk index is prefetched. An image's reported size may count compressed layers, and so hide a large change. */
+/**
+ * Bytes of an exported layer after which the manager's chunk index is prefetched. An image's
+ * reported size may count compressed layers, and so hide a large change.
+ */
 export const LARGE_LAYER_BYTES: number = 4 * 1024 * 1024;
 
-/** The maximum number of images and bundles from which one upload reuses unchanged chunks. Managers refuse more. */
+/**
+ * The maximum number of images and bundles from which one upload reuses unchanged chunks. Managers
+ * refuse more.
+ */
 export const UPLOAD_BASES_MAX = 16;
 
-/** Timeout for a manager to list the chunks of earlier layers. The upload then uses those that have arrived. */
+/**
+ * Timeout for a manager to list the chunks of earlier layers. The upload then uses those that have
+ * arrived.
+ */
 export const INDEX_TIMEOUT_MS = 60_000;
 
 /** Characters at the end of a build's output that are reported if it fails. */
@@ -46,10 +70,16 @@ export const BUILD_OUTPUT_CHARS_MAX = 16_384;
 /** Time between two reports of the progress of a build. */
 export const BUILD_PROGRESS_INTERVAL_MS = 2_000;
 
-/** Minimum unchanged bytes of an image for which a deployment has the Engine push only the new layers, instead of exporting all with `docker save`. */
+/**
+ * Minimum unchanged bytes of an image for which a deployment has the Engine push only the new
+ * layers, instead of exporting all with `docker save`.
+ */
 export const PUSH_FROM_BYTES = 8_000_000;
 
-/** Timeout for the Engine's push of new layers. Afterwards, the deployment falls back to `docker save`. */
+/**
+ * Timeout for the Engine's push of new layers. Afterwards, the deployment falls back to
+ * `docker save`.
+ */
 export const PUSH_TIMEOUT_MS = 60_000;
 
 /** The maximum number of digests cached between runs. The least recently used are evicted. */

@@ -3,31 +3,51 @@ import type { DeployEvent } from "./events.ts";
 
 /** The options that a deployment and a rollback share. */
 export interface ApplyOptions {
-  /** Receives progress events. It must not throw, except for `translated`, where an error ends the deployment before any build. */
+  /**
+   * Receives progress events. It must not throw, except for `translated`, where an error ends the
+   * deployment before any build.
+   */
   readonly onEvent?: ((event: DeployEvent) => void) | undefined;
-  /** Called for confirmation before a plan with changes is applied, and always with `force`. Default: every plan is applied. */
+  /**
+   * Called for confirmation before a plan with changes is applied, and always with `force`.
+   * Default: every plan is applied.
+   */
   readonly confirm?: ((plan: StackPlanJson) => boolean | Promise<boolean>) | undefined;
   /** Aborts builds, uploads and waiting. The managers complete a revision that was submitted. */
   readonly signal?: AbortSignal | undefined;
-  /** The variables for `docker`, its credentials, and the cache of digests. Default: `process.env`. */
+  /**
+   * The variables for `docker`, its credentials, and the cache of digests. Default: `process.env`.
+   */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   /** Builds and plans, but uploads and changes nothing. Default: false. */
   readonly dryRun?: boolean | undefined;
-  /** Resolves when the revision is submitted, instead of when all services are ready. Default: false. */
+  /**
+   * Resolves when the revision is submitted, instead of when all services are ready. Default:
+   * false.
+   */
   readonly detach?: boolean | undefined;
-  /** Replaces a deployment in progress and stops its running jobs, instead of waiting for it. Default: false. */
+  /**
+   * Replaces a deployment in progress and stops its running jobs, instead of waiting for it.
+   * Default: false.
+   */
   readonly force?: boolean | undefined;
 }
 
 /** The options of {@link deployProject}. */
 export interface DeployOptions extends ApplyOptions {
-  /** Describes the revision in its history. It is cut to one line of 200 characters. Default: the subject of the Git commit. */
+  /**
+   * Describes the revision in its history. It is cut to one line of 200 characters. Default: the
+   * subject of the Git commit.
+   */
   readonly message?: string | undefined;
   /** What the managers do when a service fails. Default: `rollback`. */
   readonly onFailure?: "rollback" | "stop" | undefined;
   /** How long each service may take to become ready. Default: that of the managers. */
   readonly timeoutMs?: number | undefined;
-  /** Skips the recovery point before the deployment. By default, one is taken of each volume that keeps recovery points. */
+  /**
+   * Skips the recovery point before the deployment. By default, one is taken of each volume that
+   * keeps recovery points.
+   */
   readonly withoutPoint?: boolean | undefined;
 }
 
@@ -35,8 +55,14 @@ export interface DeployOptions extends ApplyOptions {
 export interface RollbackOptions extends ApplyOptions {
   /** The revision to return to. Default: the last good one before the current one. */
   readonly revision?: number | undefined;
-  /** Also restores the volumes to their latest state under that revision. `confirm` is then always called. Default: false. */
+  /**
+   * Also restores the volumes to their latest state under that revision. `confirm` is then always
+   * called. Default: false.
+   */
   readonly withData?: boolean | undefined;
-  /** With `withData`: the ids or names of recovery points from `volume history` to restore, instead of the latest state under that revision. */
+  /**
+   * With `withData`: the ids or names of recovery points from `volume history` to restore, instead
+   * of the latest state under that revision.
+   */
   readonly points?: readonly string[] | undefined;
 }

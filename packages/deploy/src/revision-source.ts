@@ -12,12 +12,15 @@ interface SourceOptions {
   readonly timeoutMs?: number;
 }
 
-/** Matches the Git errors which mean that a project has no commit. They are normal, so they get no notice. */
+/**
+ * Matches the Git errors which mean that a project has no commit. They are normal, so they get no
+ * notice.
+ */
 const NO_COMMIT = /ENOENT|not a git repository|does not have any commits/i;
 
 /**
- * Reads the commit of the repository that contains the folder, and whether its whole working tree is clean. What Git
- * does not report in time is left out. Never rejects.
+ * Reads the commit of the repository that contains the folder, and whether its whole working tree
+ * is clean. What Git does not report in time is left out. Never rejects.
  */
 export async function readRevisionSource(
   context: Context,

@@ -8,12 +8,13 @@ import type { ApplyOptions } from "./options.ts";
 import { VolumeSeeder, type TranslatedProject } from "./volumes/volume-seeder.ts";
 
 /**
- * Prepares a service that is not deployed for a one-off command: builds and uploads its image and folders, and fills its
- * new volumes. Changes no service.
+ * Prepares a service that is not deployed for a one-off command: builds and uploads its image and
+ * folders, and fills its new volumes. Changes no service.
  * @param project - The result of `loadProject` with the option `service`.
  * @param name - The complete name of the service, such as `shop_tools`.
  * @returns the value of `Stack` for `client.once`.
- * @throws DeployError; ComposeError if a stack cannot run the project; ClientError if a request fails.
+ * @throws DeployError; ComposeError if a stack cannot run the project; ClientError if a request
+ *   fails.
  */
 export async function shipService(
   client: DeployClient,
@@ -24,7 +25,8 @@ export async function shipService(
   const deployment = createDeployment(client, project.model.name, options);
   const translated = await translate(deployment, project);
   const { translation } = translated;
-  // Give each source a placeholder that no real image or path can equal. The placeholders left in the spec show which sources the service needs.
+  // Give each source a placeholder that no real image or path can equal. The placeholders left in
+  // the spec show which sources the service needs.
   const placeholders = new Map(translation.sources.map((source, at) => [source, `\0${at}`]));
   const toSpec = (references: ReadonlyMap<Source, string>): StackSpecJson =>
     withOnly(name, translation.toSpec(new Map([...placeholders, ...references])));
@@ -66,7 +68,10 @@ function namesIn({ Services: services }: StackSpecJson): (string | undefined)[] 
   return services.flatMap(({ Spec }) => namesOf(Spec.TaskTemplate.ContainerSpec));
 }
 
-/** Seeds the service's new volumes. The one-off command would otherwise create such a volume empty, and no later deployment would fill it. */
+/**
+ * Seeds the service's new volumes. The one-off command would otherwise create such a volume empty,
+ * and no later deployment would fill it.
+ */
 async function fillNewVolumes(
   deployment: Deployment,
   project: TranslatedProject,

@@ -10,8 +10,9 @@ import { resolveImage } from "./images/resolve-image.ts";
 import { CONCURRENT_SOURCES_MAX } from "./limits.ts";
 
 /**
- * Makes the images and folders of a stack available to the nodes, and returns the reference of each for the specs. The same
- * content gives the same reference. The first failure ends all work; it changes no service.
+ * Makes the images and folders of a stack available to the nodes, and returns the reference of each
+ * for the specs. The same content gives the same reference. The first failure ends all work; it
+ * changes no service.
  */
 export async function shipSources(
   sources: readonly Source[],
@@ -45,24 +46,32 @@ export async function shipSources(
     ...Array.from({ length: 4 * CONCURRENT_SOURCES_MAX }, () => work(images)),
     ...Array.from({ length: CONCURRENT_SOURCES_MAX }, () => work(others)),
   ]);
-  if (!stop.signal.aborted)
+  if (!stop.signal.aborted) {
     await details?.copyPrivateImages(shipment).catch((cause: unknown) => stop.abort(cause));
+  }
   stopListening();
   await Promise.all([shipment.builders.close(), shipment.cache.save()]);
   stop.signal.throwIfAborted();
   return references;
 }
 
-/** Wraps the error of a source. A lost connection or leader keeps its code, so that the caller can try again. */
+/**
+ * Wraps the error of a source. A lost connection or leader keeps its code, so that the caller can
+ * try again.
+ */
 function failureOf({ name }: Source, cause: unknown): Error {
   const message = `${name}: ${messageOf(cause).replace(/[.\s]+$/, "")}. No service was changed.`;
-  if (!isClientError(cause) || !(isUnanswered(cause) || lacksLeader(cause)))
+  if (!isClientError(cause) || !(isUnanswered(cause) || lacksLeader(cause))) {
     return new DeployError("source-failed", message, { cause });
+  }
   const { code, status, reason } = cause;
   return new ClientError(code, message, { status, reason, cause: cause.cause });
 }
 
-/** Whether the error means that there is no leader. A full disk has the same HTTP status, but retrying does not help there. */
+/**
+ * Whether the error means that there is no leader. A full disk has the same HTTP status, but
+ * retrying does not help there.
+ */
 function lacksLeader({ reason }: ClientError): boolean {
   return reason === "leader-unavailable" || reason === "unknown-outcome";
 }

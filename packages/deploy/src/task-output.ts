@@ -8,7 +8,11 @@ const STAMPS = /\d{4}[-/]\d\d[-/]\d\d|\d+:\d\d:\d\d(?:[.,]\d+)?|\d{10,}|\[\d+]/g
 /** Reports the last lines of a failed task. */
 export type ReportOutput = (service: string, taskId: string) => Promise<void>;
 
-/** Creates a reporter for the logs of failed tasks. It skips a task whose output, apart from timestamps, equals the last one reported for its service. Other output is reported in full, because a later crash can have another cause. */
+/**
+ * Creates a reporter for the logs of failed tasks. It skips a task whose output, apart from
+ * timestamps, equals the last one reported for its service. Other output is reported in full,
+ * because a later crash can have another cause.
+ */
 export function createOutputReporter({ client, emit, signal }: Deployment): ReportOutput {
   const reported = new Map<string, string>();
   return async (service, taskId) => {

@@ -32,8 +32,9 @@ async function list(archive: Buffer): Promise<string[]> {
   for await (const entry of parser) {
     const { name, type, mode, linkname } = entry.header;
     if (type === "symlink") lines.push(`${name} -> ${linkname}`);
-    else if (type === "file")
+    else if (type === "file") {
       lines.push(name + ({ [0o755]: "*", [0o644]: "" }[mode] ?? ` ${mode.toString(8)}`));
+    }
     entry.resume();
   }
   return lines;

@@ -77,8 +77,9 @@ export function createManager(request?: Client["request"]) {
     },
     create: (digest) => {
       const { config, layers } = manifestOf(digest);
-      if (![config, ...layers].every((blob) => blobs.has(blob.digest)))
+      if (![config, ...layers].every((blob) => blobs.has(blob.digest))) {
         throw new Error("incomplete");
+      }
       created.add(digest);
       return Promise.resolve();
     },

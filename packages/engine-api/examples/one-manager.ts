@@ -1,5 +1,5 @@
-// A swarm in this process with Docker's API. Creates a service and lists it. With a path as its argument, it listens on
-// that socket until it is stopped, for `docker -H unix://PATH service ls`.
+// A swarm in this process with Docker's API. Creates a service and lists it. With a path as its
+// argument, it listens on that socket until it is stopped, for `docker -H unix://PATH service ls`.
 import { randomBytes } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
 import { request } from "node:http";

@@ -20,22 +20,26 @@ export interface EngineApi {
   /** Handles requests on an HTTP server of your own. */
   readonly listener: RequestListener;
   /**
-   * Handles the server's event `upgrade`, which `docker attach`, `exec` and builds use. Needed only with a Docker
-   * Engine.
+   * Handles the server's event `upgrade`, which `docker attach`, `exec` and builds use. Needed only
+   * with a Docker Engine.
    */
   readonly upgradeListener: UpgradeListener;
-  /** The listeners for requests of an authenticated user. They refuse what the user's role does not allow, with status 403. */
+  /**
+   * The listeners for requests of an authenticated user. They refuse what the user's role does not
+   * allow, with status 403.
+   */
   listenersFor(caller: Caller): HttpListeners;
   /**
-   * Serves HTTP on an authenticated connection, such as a TLS socket, with the same limits as on the Unix socket. `callerOf`
-   * is called for each request. To refuse a request, it throws an `EngineApiError`.
+   * Serves HTTP on an authenticated connection, such as a TLS socket, with the same limits as on
+   * the Unix socket. `callerOf` is called for each request. To refuse a request, it throws an
+   * `EngineApiError`.
    */
   serveConnection(connection: Socket, callerOf: () => Caller | Promise<Caller>): void;
   /**
-   * Serves on a Unix socket, accessible to its owner and group. Replaces an existing socket, so check first that no
-   * process uses it. Never replaces other files.
-   * @throws the system's error, e.g. if the path is longer than 107 bytes or is another file. EngineApiError if this API already
-   * listens. In both cases nothing changed.
+   * Serves on a Unix socket, accessible to its owner and group. Replaces an existing socket, so
+   * check first that no process uses it. Never replaces other files.
+   * @throws the system's error, e.g. if the path is longer than 107 bytes or is another file.
+   *   EngineApiError if this API already listens. In both cases nothing changed.
    */
   listen(socketPath: string): Promise<void>;
   /** Closes all connections, including log streams, and removes the socket. */
@@ -55,8 +59,9 @@ export function createEngineApi(ports: EnginePorts): EngineApi {
     listenersFor: (caller) => listenersOf(() => caller),
     serveConnection: users.serve,
     listen: async (socketPath) => {
-      if (server !== undefined)
+      if (server !== undefined) {
         throw new EngineApiError(500, "this API already listens on a socket");
+      }
       const bound = createBoundedServer(listeners);
       bound.on("connection", (connection) => {
         connections.add(connection);

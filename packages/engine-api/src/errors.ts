@@ -18,7 +18,10 @@ export class EngineApiError extends Error {
   readonly code = "engine-api-error";
   /** HTTP status of the response. */
   readonly status: number;
-  /** A machine-readable cause. It is sent in the `Waggle-Reason` header, so that the body matches Docker's. */
+  /**
+   * A machine-readable cause. It is sent in the `Waggle-Reason` header, so that the body matches
+   * Docker's.
+   */
   readonly reason?: ClientErrorReason | undefined;
 
   constructor(
@@ -44,7 +47,8 @@ export function unimplemented(message: string): EngineApiError {
 }
 
 /**
- * For each `ControlError` code: SwarmKit's name of the error, and Docker's HTTP status. Clients compare these texts.
+ * For each `ControlError` code: SwarmKit's name of the error, and Docker's HTTP status. Clients
+ * compare these texts.
  */
 const controlStatuses: ReadonlyMap<string, { readonly rpc: string; readonly status: number }> =
   new Map([
@@ -110,7 +114,10 @@ export function toApiError(error: unknown): EngineApiError {
   return new EngineApiError(status, message, { cause: error, reason });
 }
 
-/** The error may come from another copy of `@waggle/swarm-state`, so `instanceof` would not recognize it. */
+/**
+ * The error may come from another copy of `@waggle/swarm-state`, so `instanceof` would not
+ * recognize it.
+ */
 function isTaskAccessError(error: unknown): error is TaskAccessError {
   return error instanceof Error && error.name === "TaskAccessError";
 }

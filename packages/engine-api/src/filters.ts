@@ -1,12 +1,16 @@
 import type { ObjectSelection } from "@waggle/swarm-manager";
 import { EngineApiError } from "./errors.ts";
 
-/** Parsed `filters`: values by key. An object must match every key, and for each key one of the values. */
+/**
+ * Parsed `filters`: values by key. An object must match every key, and for each key one of the
+ * values.
+ */
 export type Filters = ReadonlyMap<string, readonly string[]>;
 
 /**
  * Parses Docker's `filters` parameter: `{"key":{"value":true}}`, or the older `{"key":["value"]}`.
- * @throws EngineApiError 400 for any other format, or for a key that is not in `known`. Default: every key is known.
+ * @throws EngineApiError 400 for any other format, or for a key that is not in `known`. Default:
+ *   every key is known.
  */
 export function parseFilters(query: URLSearchParams, known?: readonly string[]): Filters {
   const text = query.get("filters") ?? "";
@@ -66,7 +70,10 @@ export function filterWords<T extends string>(
   return words && known.filter((word) => words.includes(word));
 }
 
-/** The values of a label filter, for the control API. In Docker's filters, `NAME=` matches every value. */
+/**
+ * The values of a label filter, for the control API. In Docker's filters, `NAME=` matches every
+ * value.
+ */
 export function labelFilters(filters: Filters, key: string): readonly string[] | undefined {
   return filterValues(filters, key)?.map((label) => label.replace(/^([^=]*)=$/, "$1"));
 }
@@ -97,7 +104,8 @@ export function matchesLabels(
 }
 
 /**
- * The same filters, with the values of `key` in lower case: the case of words such as `running` does not matter.
+ * The same filters, with the values of `key` in lower case: the case of words such as `running`
+ * does not matter.
  * @throws EngineApiError 500 with Docker's text for a value that is not in `known`.
  */
 export function withKnownWords(filters: Filters, key: string, known: readonly string[]): Filters {

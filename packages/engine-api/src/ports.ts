@@ -23,7 +23,9 @@ export interface LocalRaftStatus {
   readonly voters: number;
   /** Managers that receive the log but do not count in the quorum yet. */
   readonly learners: number;
-  /** Whether pre-vote is enabled: a candidate checks that it could win before it increases the term. */
+  /**
+   * Whether pre-vote is enabled: a candidate checks that it could win before it increases the term.
+   */
   readonly preVote: boolean;
   /** Whether a leader without contact to a quorum steps down. */
   readonly checkQuorum: boolean;
@@ -40,11 +42,16 @@ export interface LocalSwarmStatus {
   readonly nodeAddress: string;
   /** Whether this node is a manager and knows the leader. */
   readonly controlAvailable: boolean;
-  /** What is wrong, for users. Empty if nothing is. While locked, it is the response to all requests for the swarm. */
+  /**
+   * What is wrong, for users. Empty if nothing is. While locked, it is the response to all requests
+   * for the swarm.
+   */
   readonly error: string;
   /** `removed`: the managers have said that this node is not a member any more. */
   readonly errorReason?: "removed" | undefined;
-  /** Present while no manager with a quorum can be reached: the last contact, in Unix milliseconds. */
+  /**
+   * Present while no manager with a quorum can be reached: the last contact, in Unix milliseconds.
+   */
   readonly aloneSinceMs?: number | undefined;
   /** Only on managers. */
   readonly raft?: LocalRaftStatus | undefined;
@@ -55,7 +62,8 @@ export interface LocalSwarmStatus {
 /** The request of `docker swarm init`. */
 export interface SwarmInitRequest {
   /**
-   * As the user typed it. Empty, or `0.0.0.0:2377`, which the docker command line sends by default: the node's default.
+   * As the user typed it. Empty, or `0.0.0.0:2377`, which the docker command line sends by default:
+   * the node's default.
    */
   readonly listenAddress: string;
   readonly advertiseAddress: string;
@@ -64,11 +72,17 @@ export interface SwarmInitRequest {
   readonly availability: Availability;
   /** Settings that differ from those of every new swarm. `undefined` if there are none. */
   readonly newCluster?: NewClusterSettings | undefined;
-  /** Whether to recover from a lost quorum: removes the other managers and continues with this node's state. */
+  /**
+   * Whether to recover from a lost quorum: removes the other managers and continues with this
+   * node's state.
+   */
   readonly forceNewCluster: boolean;
 }
 
-/** The request of `docker swarm join`. Addresses are as the user typed them, as in {@link SwarmInitRequest}. */
+/**
+ * The request of `docker swarm join`. Addresses are as the user typed them, as in
+ * {@link SwarmInitRequest}.
+ */
 export interface SwarmJoinRequest {
   readonly listenAddress: string;
   readonly advertiseAddress: string;
@@ -90,9 +104,15 @@ export interface SwarmRecoveryRequest extends Pick<
 /** What a recovery from a lost quorum changed, or would change. */
 export interface SwarmRecovery {
   readonly nodeId: string;
-  /** The last entry of this manager's log. Of several managers that are left, the one with the latest entry knows most. */
+  /**
+   * The last entry of this manager's log. Of several managers that are left, the one with the
+   * latest entry knows most.
+   */
   readonly lastEntry: { readonly term: number; readonly index: number };
-  /** Entries of the log that are kept although this manager does not know whether they were committed. */
+  /**
+   * Entries of the log that are kept although this manager does not know whether they were
+   * committed.
+   */
   readonly unconfirmedEntries: number;
   /** Managers whose nodes are removed from the swarm. */
   readonly removedManagers: readonly {
@@ -108,35 +128,45 @@ export interface SwarmRecovery {
 }
 
 /**
- * Manages this node's membership in a swarm. Errors must have a message for users and one of these codes:
- * `already-member`, `not-member`, `not-manager`, `invalid-argument`, `bad-token`, `timeout`, `last-manager`,
- * `unavailable`, `unimplemented`, `locked`, `wrong-key`.
+ * Manages this node's membership in a swarm. Errors must have a message for users and one of these
+ * codes: `already-member`, `not-member`, `not-manager`, `invalid-argument`, `bad-token`, `timeout`,
+ * `last-manager`, `unavailable`, `unimplemented`, `locked`, `wrong-key`.
  */
 export interface SwarmPort {
   status(): LocalSwarmStatus;
   /** Creates a swarm with this node as its first manager. Returns the node id. */
   init(request: SwarmInitRequest): Promise<string>;
-  /** Does the same as `init` with `forceNewCluster`, and reports what changed. Default: not supported. */
+  /**
+   * Does the same as `init` with `forceNewCluster`, and reports what changed. Default: not
+   * supported.
+   */
   recover?(request: SwarmRecoveryRequest): Promise<SwarmRecovery>;
   join(request: SwarmJoinRequest): Promise<void>;
   leave(request: { readonly force: boolean }): Promise<void>;
   /** Returns the join tokens. Works only on managers. */
   joinTokens(): Promise<{ readonly worker: string; readonly manager: string }>;
-  /** Returns the unlock key, or "" while autolock is off. Works only on managers. Default: there is none. */
+  /**
+   * Returns the unlock key, or "" while autolock is off. Works only on managers. Default: there is
+   * none.
+   */
   unlockKey?(): Promise<string>;
-  /** Returns the link to this manager's dashboard, with its token. Default: there is no dashboard. */
+  /**
+   * Returns the link to this manager's dashboard, with its token. Default: there is no dashboard.
+   */
   dashboardLink?(): string;
   /** Starts a manager in the state `locked`. */
   unlock?(unlockKey: string): Promise<void>;
   /**
-   * Returns the bytes of a backup that `key` encrypts. Empty: the unlock key. `withLayers` adds the stored images and
-   * bundles. Default: not supported.
+   * Returns the bytes of a backup that `key` encrypts. Empty: the unlock key. `withLayers` adds the
+   * stored images and bundles. Default: not supported.
    */
   backup?(
     key: string,
     options?: { readonly withLayers: boolean },
   ): Promise<AsyncIterable<Uint8Array>>;
-  /** Makes a node without a swarm the only manager of the swarm in a backup. Default: not supported. */
+  /**
+   * Makes a node without a swarm the only manager of the swarm in a backup. Default: not supported.
+   */
   restore?(request: SwarmRestoreRequest): Promise<SwarmRestore>;
 }
 
@@ -144,11 +174,16 @@ export interface SwarmPort {
 export interface UsersPort {
   /** The addresses at which the managers accept users' TLS connections, as `host:port`. */
   addresses(): readonly string[];
-  /** Creates a secret, and lets `store` write its hash. Resolves to the text of the invitation, and the addresses in it. */
+  /**
+   * Creates a secret, and lets `store` write its hash. Resolves to the text of the invitation, and
+   * the addresses in it.
+   */
   invite(
     store: (secretHash: string) => Promise<User>,
   ): Promise<{ readonly user: User; readonly text: string; readonly addresses: readonly string[] }>;
-  /** Returns the link to this manager's dashboard over HTTPS, with an expiring token of the user. */
+  /**
+   * Returns the link to this manager's dashboard over HTTPS, with an expiring token of the user.
+   */
   dashboardLink(caller: Caller): string;
 }
 
@@ -163,7 +198,10 @@ export interface SwarmRestoreRequest {
   readonly availability: "active" | "pause" | "drain" | undefined;
   /** Whether to remove the workers too. */
   readonly withoutNodes: boolean;
-  /** Whether to block the volumes of lost machines, until each gets its data by an import. Default: no. */
+  /**
+   * Whether to block the volumes of lost machines, until each gets its data by an import. Default:
+   * no.
+   */
   readonly awaitVolumes?: boolean | undefined;
   /** Whether to check only, and change nothing. */
   readonly dryRun: boolean;
@@ -181,7 +219,9 @@ export interface SwarmRestore {
   readonly workers: number;
   readonly services: number;
   readonly secrets: number;
-  /** The images and bundles of the state, and how many of them the backup contains. Default: none. */
+  /**
+   * The images and bundles of the state, and how many of them the backup contains. Default: none.
+   */
   readonly artifacts?: { readonly named: number; readonly saved: number } | undefined;
   readonly autolock: boolean;
 }
@@ -198,11 +238,14 @@ export interface LogOptions {
   readonly sinceMs: number | undefined;
   /** A text filter. Applying it is optional: the API drops lines that do not contain the text. */
   readonly text?: string | undefined;
-  /** Approximate number of bytes that may be read ahead of the client. Default: as few as possible. */
+  /**
+   * Approximate number of bytes that may be read ahead of the client. Default: as few as possible.
+   */
   readonly readAheadBytes?: number | undefined;
   /**
-   * Call it before the first line with the number of lines that exist and will be read. It is needed to show the last lines of
-   * several tasks in order. Do not call it if the number is unknown.
+   * Call it before the first line with the number of lines that exist and will be read. It is
+   * needed to show the last lines of several tasks in order. Do not call it if the number is
+   * unknown.
    */
   readonly onBacklog?: ((lines: number) => void) | undefined;
   readonly signal: AbortSignal;
@@ -211,11 +254,14 @@ export interface LogOptions {
 /** Reads the output of tasks on any node. */
 export interface LogsPort {
   /**
-   * Returns single lines, or several at a time, which is faster. Throws an error with a message for users if the task's node
-   * cannot be reached.
+   * Returns single lines, or several at a time, which is faster. Throws an error with a message for
+   * users if the task's node cannot be reached.
    */
   taskLogs(task: Task, options: LogOptions): AsyncIterable<LogLine | readonly LogLine[]>;
-  /** Connects to all logs of a node, including those of removed tasks. Default: a search reports each node as missing. */
+  /**
+   * Connects to all logs of a node, including those of removed tasks. Default: a search reports
+   * each node as missing.
+   */
   ofNode?(node: Node): Promise<NodeLogs>;
 }
 
@@ -227,7 +273,8 @@ export interface LocalTasksPort extends LogsPort {
 /** Runs commands in tasks on any node, and copies their files. */
 export interface TasksPort {
   /**
-   * Opens exec and file access to a task. Aborting `signal` cancels file transfers and closes the streams of commands.
+   * Opens exec and file access to a task. Aborting `signal` cancels file transfers and closes the
+   * streams of commands.
    *
    * @throws TaskAccessError
    */
@@ -287,21 +334,35 @@ export interface PreparedEndpoint {
   readonly dnsSearch?: readonly string[] | undefined;
   /** Further labels for a new container. */
   readonly labels?: Readonly<Record<string, string>> | undefined;
-  /** Called when the Engine has responded. Must free the address if no container has it, and must not reject. */
+  /**
+   * Called when the Engine has responded. Must free the address if no container has it, and must
+   * not reject.
+   */
   finish(): Promise<void>;
 }
 
-/** Connects containers of the node's Docker Engine to swarm networks. Works on managers and workers. */
+/**
+ * Connects containers of the node's Docker Engine to swarm networks. Works on managers and workers.
+ */
 export interface AttachmentsPort {
-  /** Returns `undefined` if the swarm has no such network. Throws errors as {@link SwarmPort} or the control API does. */
+  /**
+   * Returns `undefined` if the swarm has no such network. Throws errors as {@link SwarmPort} or the
+   * control API does.
+   */
   prepare(wanted: WantedEndpoint): Promise<PreparedEndpoint | undefined>;
   /** Reports the current containers to the managers. Must not reject. */
   synchronise(): Promise<void>;
-  /** Called before a container is started: restores networks that were removed from the Engine. Must not reject. */
+  /**
+   * Called before a container is started: restores networks that were removed from the Engine. Must
+   * not reject.
+   */
   repair?(): Promise<void>;
   /** The swarm networks that this node is connected to now. */
   networks(): readonly Network[];
-  /** Names by id, also of networks that the node has left: stopped containers and events still refer to them. Default: those of `networks`. */
+  /**
+   * Names by id, also of networks that the node has left: stopped containers and events still refer
+   * to them. Default: those of `networks`.
+   */
   networkNames?(): ReadonlyMap<string, string>;
 }
 
@@ -309,7 +370,10 @@ export interface AttachmentsPort {
 export interface EventsPort {
   /** From `createEventHistory`. */
   readonly history: EventHistory;
-  /** Resolves when this manager has applied all changes that were committed before the call. Rejects without a leader. */
+  /**
+   * Resolves when this manager has applied all changes that were committed before the call. Rejects
+   * without a leader.
+   */
   readonly catchUp: () => Promise<unknown>;
 }
 
@@ -322,7 +386,9 @@ export interface MonitoringPort {
 
 /** A manager's image and bundle store. Digests are `sha256:` and 64 hexadecimal digits. */
 export interface ArtifactsPort {
-  /** Returns the digests of the blobs that this manager lacks, and keeps the others for another day. */
+  /**
+   * Returns the digests of the blobs that this manager lacks, and keeps the others for another day.
+   */
   missing(digests: readonly string[]): Promise<readonly string[]>;
   /**
    * Stores a blob.
@@ -334,49 +400,78 @@ export interface ArtifactsPort {
     content: AsyncIterable<Uint8Array>,
     bases?: UploadBases,
   ): Promise<void>;
-  /** Resolves when a majority of the managers has the uploaded manifest and its blobs, and specs may name it. */
+  /**
+   * Resolves when a majority of the managers has the uploaded manifest and its blobs, and specs may
+   * name it.
+   */
   create(digest: string): Promise<void>;
   /** Whether a majority has the artifact. It is kept for another day. */
   has(digest: string): Promise<boolean>;
-  /** The artifacts with these digests, for an upload of what differs from them. Default: clients send whole blobs. */
+  /**
+   * The artifacts with these digests, for an upload of what differs from them. Default: clients
+   * send whole blobs.
+   */
   basesOf?(digests: readonly string[]): UploadBases;
 }
 
-/** The base artifacts of a delta upload. Its formats are opaque to the API, which only forwards the bytes. */
+/**
+ * The base artifacts of a delta upload. Its formats are opaque to the API, which only forwards the
+ * bytes.
+ */
 export interface UploadBases {
-  /** Streams the index of the pieces (content-defined chunks) in the base blobs. Skips the blobs whose digests are in `except`. */
+  /**
+   * Streams the index of the pieces (content-defined chunks) in the base blobs. Skips the blobs
+   * whose digests are in `except`.
+   */
   index(except: readonly string[]): AsyncIterable<Uint8Array>;
   /** Reconstructs a blob from a compressed delta. Its digest is not verified yet. */
   unpack(packed: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>;
 }
 
-/** The dependencies that the node provides to the API. "Port" means an interface here, not a TCP port. `control` returns `undefined` on workers. */
+/**
+ * The dependencies that the node provides to the API. "Port" means an interface here, not a TCP
+ * port. `control` returns `undefined` on workers.
+ */
 export interface EnginePorts {
   control(): ControlApi | undefined;
   readonly swarm: SwarmPort;
   readonly logs: LogsPort;
-  /** Default: `docker exec` and `docker cp` reach only the containers of the node's Docker Engine. */
+  /**
+   * Default: `docker exec` and `docker cp` reach only the containers of the node's Docker Engine.
+   */
   readonly tasks?: TasksPort | undefined;
   /** `undefined` outside of a swarm. Default: only managers show tasks. */
   localTasks?(): LocalTasksPort | undefined;
-  /** Connects to the volumes of a node, until `signal` is aborted. Default: volumes cannot be exported or imported. */
+  /**
+   * Connects to the volumes of a node, until `signal` is aborted. Default: volumes cannot be
+   * exported or imported.
+   */
   volumes?(node: Node, signal: AbortSignal): Promise<VolumeAccess>;
-  /** Queries a node for the CPU and memory of its tasks. Rejects with the reason. Default: its request gets status 501. */
+  /**
+   * Queries a node for the CPU and memory of its tasks. Rejects with the reason. Default: its
+   * request gets status 501.
+   */
   usage?(
     node: Node,
     request: { readonly taskIds: readonly string[]; readonly withHistory: boolean },
   ): Promise<readonly TaskUsage[]>;
-  /** Queries a node for its disks, and for what uses their space. Rejects with the reason. Default: its request gets status 501. */
+  /**
+   * Queries a node for its disks, and for what uses their space. Rejects with the reason. Default:
+   * its request gets status 501.
+   */
   disks?(node: Node): Promise<DiskReport>;
-  /** Asks a node how many requests it has answered for these routes. Rejects with the reason. Default: its request gets status 501. */
+  /**
+   * Asks a node how many requests it has answered for these routes. Rejects with the reason.
+   * Default: its request gets status 501.
+   */
   routeTraffic?(
     node: Node,
     routes: readonly Pick<RouteCountsJson, "Host" | "Path">[],
   ): Promise<readonly RouteCountsJson[]>;
   readonly system: SystemPort;
   /**
-   * Returns the node's Docker Engine while it is available. Requests that do not concern the swarm are forwarded to it.
-   * Default: none.
+   * Returns the node's Docker Engine while it is available. Requests that do not concern the swarm
+   * are forwarded to it. Default: none.
    */
   engine?(): LocalEngine | undefined;
   /** `undefined` outside of a swarm. Default: containers cannot join swarm networks. */
@@ -389,9 +484,15 @@ export interface EnginePorts {
   artifacts?(): ArtifactsPort | undefined;
   /** Returns `undefined` on workers. Default: users cannot be invited. */
   users?(): UsersPort | undefined;
-  /** Probes the network between two nodes, given by id. Resolves to JSON. Default: its request gets status 501. */
+  /**
+   * Probes the network between two nodes, given by id. Resolves to JSON. Default: its request gets
+   * status 501.
+   */
   checkPath?(from: string, to: string): Promise<readonly object[]>;
-  /** Writes a user's request to the node's log, without its body. Called for changes, refusals, and reads that need more than the role `read`. Default: no logging. */
+  /**
+   * Writes a user's request to the node's log, without its body. Called for changes, refusals, and
+   * reads that need more than the role `read`. Default: no logging.
+   */
   logRequest?(entry: {
     readonly user: string;
     readonly request: string;

@@ -1,4 +1,5 @@
-// Requests of the tools in docs/SERVICES.md, and the fields that they read. `engine/network-names.test.ts` has those for containers.
+// Requests of the tools in docs/SERVICES.md, and the fields that they read.
+// `engine/network-names.test.ts` has those for containers.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Answer, type Engine, filters, openEngine } from "./support/engine.ts";
 import { addTasks, taskDraft } from "./support/samples.ts";

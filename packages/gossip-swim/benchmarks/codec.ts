@@ -1,6 +1,7 @@
 /**
- * How fast the wire format of memberlist is written and read: `node --conditions=@waggle/source benchmarks/codec.ts
- * [FILTER]`. Counts the processor time of this process, so that a busy machine does not matter much.
+ * How fast the wire format of memberlist is written and read:
+ * `node --conditions=@waggle/source benchmarks/codec.ts [FILTER]`. Counts the processor time of
+ * this process, so that a busy machine does not matter much.
  */
 import { encodeMessage } from "../src/codec/message/encode-message.ts";
 import { decodePacket } from "../src/codec/packet/decode-packet.ts";
@@ -69,8 +70,9 @@ const rows: Row[] = Object.entries(messages).flatMap(([type, message]) => {
   ];
 });
 const parts = [encodeMessage(messages["ack"]!)];
-for (let member = 0; member < 12; member += 1)
+for (let member = 0; member < 12; member += 1) {
   parts.push(encodeMessage({ type: "alive", announcement: announcementOf(member) }));
+}
 const packet = packParts(parts);
 const withChecksum = finishPacket(packet, { crc: true, compress: false });
 const compressed = finishPacket(packet, { crc: true, compress: true });

@@ -1,7 +1,8 @@
 /**
- * What a member of this package costs per packet, beside a bare socket that sends every packet back: by turns the bare one, the
- * sockets alone, a whole member that answers pings, and one that is encrypted. Processor time tells more than packets per second on a
- * machine that is busy; so does whether the memory of the process grows.
+ * What a member of this package costs per packet, beside a bare socket that sends every packet
+ * back: by turns the bare one, the sockets alone, a whole member that answers pings, and one that
+ * is encrypted. Processor time tells more than packets per second on a machine that is busy; so
+ * does whether the memory of the process grows.
  *
  *   pnpm --filter @waggle/gossip-swim bench:packets [ROUNDS]
  */

@@ -8,7 +8,10 @@ export interface Address {
 
 /** An address to join through. */
 export interface Seed extends Address {
-  /** Current IP addresses of the host name; empty if the lookup failed. Absent if the host is an IP address. */
+  /**
+   * Current IP addresses of the host name; empty if the lookup failed. Absent if the host is an IP
+   * address.
+   */
   readonly ips?: readonly string[] | undefined;
 }
 

@@ -1,6 +1,9 @@
 import { SwimError } from "./errors.ts";
 
-/** Creates the error for an invalid value from the application. `rule` states the requirement, such as "meta must be a Uint8Array". */
+/**
+ * Creates the error for an invalid value from the application. `rule` states the requirement, such
+ * as "meta must be a Uint8Array".
+ */
 export function invalidValueError(rule: string, value: unknown): SwimError {
   return new SwimError("invalid-argument", `${rule}, not ${describe(value)}`);
 }
@@ -28,7 +31,10 @@ export function requireBytes(value: unknown, what: string): asserts value is Uin
   throw invalidValueError(`${what} must be a Uint8Array`, value);
 }
 
-/** Copies bytes that are used later, because the application may reuse its buffer. @throws SwimError `invalid-argument` */
+/**
+ * Copies bytes that are used later, because the application may reuse its buffer.
+ * @throws SwimError `invalid-argument`
+ */
 export function copyBytesArgument(value: unknown, what: string, bytesMax: number): Uint8Array {
   requireBytes(value, what);
   if (value.length <= bytesMax) return new Uint8Array(value);
@@ -46,7 +52,10 @@ export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === "function";
 }
 
-/** Describes a value for an error message. Omits the contents of strings and objects, which may be secret. */
+/**
+ * Describes a value for an error message. Omits the contents of strings and objects, which may be
+ * secret.
+ */
 function describe(value: unknown): string {
   if (isThenable(value)) return "a promise";
   if (Array.isArray(value)) return "an array";

@@ -1,6 +1,9 @@
 import { isThenable, invalidValueError, copyBytesArgument } from "./argument-checks.ts";
 
-/** Invokes application callbacks and reports their errors and invalid results. `what` names the callback. */
+/**
+ * Invokes application callbacks and reports their errors and invalid results. `what` names the
+ * callback.
+ */
 export class CallbackGuard {
   readonly report: (error: unknown, what: string) => void;
 
@@ -8,7 +11,10 @@ export class CallbackGuard {
     this.report = report;
   }
 
-  /** Invokes a callback, and returns undefined if it throws. A returned promise is not awaited, but its rejection is reported. */
+  /**
+   * Invokes a callback, and returns undefined if it throws. A returned promise is not awaited, but
+   * its rejection is reported.
+   */
   call<T>(what: string, call: () => T): T | undefined {
     try {
       return this.#watch(what, call());
@@ -18,7 +24,10 @@ export class CallbackGuard {
     }
   }
 
-  /** Invokes a callback that allows or denies something. Throwing, or returning a promise or an error, counts as a denial. */
+  /**
+   * Invokes a callback that allows or denies something. Throwing, or returning a promise or an
+   * error, counts as a denial.
+   */
   verdict(what: string, call: () => unknown): boolean {
     const [result] = this.call(what, () => [this.#watch(what, call())]) ?? [false];
     if (typeof result === "boolean") return result;
@@ -26,14 +35,19 @@ export class CallbackGuard {
     return Boolean(result) && !isThenable(result) && !(result instanceof Error);
   }
 
-  /** Invokes a callback that returns bytes. Returns a copy, or undefined if the result is missing or invalid. */
+  /**
+   * Invokes a callback that returns bytes. Returns a copy, or undefined if the result is missing or
+   * invalid.
+   */
   bytes(what: string, bytesMax: number, call: () => unknown): Uint8Array | undefined {
     const result = this.call(what, call);
     if (result === undefined || result === null) return undefined;
     return this.call(what, () => copyBytesArgument(result, `the result of ${what}`, bytesMax));
   }
 
-  /** Invokes a callback that returns member names. Returns an empty list if the result is invalid. */
+  /**
+   * Invokes a callback that returns member names. Returns an empty list if the result is invalid.
+   */
   names(what: string, call: () => unknown): readonly string[] {
     const result = this.call(what, call) ?? [];
     if (Array.isArray(result) && result.every((name) => typeof name === "string")) return result;

@@ -30,11 +30,11 @@ export function isSwimError(value: unknown): value is SwimError {
 }
 
 /**
- * Why bytes could not be decoded: the sender's fault, or damage in transit. State is unchanged. A retry with the same
- * bytes fails again.
+ * Why bytes could not be decoded: the sender's fault, or damage in transit. State is unchanged. A
+ * retry with the same bytes fails again.
  *
- * `truncated`: the bytes end too early · `malformed`: a field is out of range, or there are extra bytes ·
- * `unsupported`: unknown version or message type · `too-large`: a limit is exceeded.
+ * `truncated`: the bytes end too early · `malformed`: a field is out of range, or there are extra
+ * bytes · `unsupported`: unknown version or message type · `too-large`: a limit is exceeded.
  */
 export type CodecErrorCode = "truncated" | "malformed" | "unsupported" | "too-large";
 

@@ -1,8 +1,9 @@
 import type { Member } from "./member.ts";
 
 /**
- * Why a member is suspected. `no-answer`: this node's probe failed · `reported`: the application called `suspectNow` ·
- * `accused`: another member suspects it · `exchanged`: a state exchange listed it as suspect or dead.
+ * Why a member is suspected. `no-answer`: this node's probe failed · `reported`: the application
+ * called `suspectNow` · `accused`: another member suspects it · `exchanged`: a state exchange
+ * listed it as suspect or dead.
  */
 export type SuspicionReason = "no-answer" | "reported" | "accused" | "exchanged";
 

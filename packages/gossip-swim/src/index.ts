@@ -1,6 +1,6 @@
 /**
- * SWIM membership as a pure core: which nodes are alive, suspect, dead or left, without a central registry. The driver
- * for real networks is in `@waggle/gossip-swim/driver`.
+ * SWIM membership as a pure core: which nodes are alive, suspect, dead or left, without a central
+ * registry. The driver for real networks is in `@waggle/gossip-swim/driver`.
  * @packageDocumentation
  */
 export { createSwim } from "./core/swim.ts";

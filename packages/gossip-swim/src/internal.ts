@@ -1,5 +1,6 @@
 /**
- * The wire format, for a benchmark that simulates thousands of members. It can change in any release.
+ * The wire format, for a benchmark that simulates thousands of members. It can change in any
+ * release.
  * @packageDocumentation
  */
 export { encodeMessage } from "./codec/message/encode-message.ts";

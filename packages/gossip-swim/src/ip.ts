@@ -9,8 +9,9 @@ const V6_BYTES = 16;
 const TEXT_LENGTH_MAX = 45;
 
 /**
- * Parses an IP address into network byte order: 4 bytes for IPv4, 16 for IPv6 and IPv4-mapped IPv6. Returns undefined
- * for anything else, such as a host name or an address with a zone (`fe80::1%eth0`).
+ * Parses an IP address into network byte order: 4 bytes for IPv4, 16 for IPv6 and IPv4-mapped IPv6.
+ * Returns undefined for anything else, such as a host name or an address with a zone
+ * (`fe80::1%eth0`).
  */
 export function ipBytes(text: string): Uint8Array | undefined {
   if (text.length > TEXT_LENGTH_MAX) return undefined;
@@ -19,8 +20,8 @@ export function ipBytes(text: string): Uint8Array | undefined {
 }
 
 /**
- * Formats an address of 4 or 16 bytes as in RFC 5952. IPv4-mapped IPv6 becomes plain IPv4, because IPv4 sockets accept
- * no other form.
+ * Formats an address of 4 or 16 bytes as in RFC 5952. IPv4-mapped IPv6 becomes plain IPv4, because
+ * IPv4 sockets accept no other form.
  */
 export function ipText(ip: Uint8Array): string {
   assert(ip.length === V4_BYTES || ip.length === V6_BYTES, `an IP address of ${ip.length} bytes`);

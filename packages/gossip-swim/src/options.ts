@@ -22,7 +22,10 @@ import { checkRandom, requireBytes, requireMethods, requireType } from "./argume
 import { checkAddress } from "./parse-address.ts";
 import { lanProfile, localProfile, memberlistProfile, wanProfile } from "./profiles.ts";
 
-/** A preset of {@link SwimConfig}. `memberlist` has HashiCorp memberlist's algorithm and its LAN defaults. */
+/**
+ * A preset of {@link SwimConfig}. `memberlist` has HashiCorp memberlist's algorithm and its LAN
+ * defaults.
+ */
 export type SwimProfile = "local" | "lan" | "wan" | "memberlist";
 
 /** Random numbers in [0, 1). With a seeded generator, a run is repeatable. */
@@ -31,16 +34,25 @@ export interface RandomSource {
 }
 
 export interface SwimOptions {
-  /** The identity of the node: unique in the cluster and stable across restarts. 1 to 128 bytes of UTF-8. */
+  /**
+   * The identity of the node: unique in the cluster and stable across restarts. 1 to 128 bytes of
+   * UTF-8.
+   */
   readonly name: string;
-  /** The address at which other members reach this node. An IP address, because the wire format has no host names. */
+  /**
+   * The address at which other members reach this node. An IP address, because the wire format has
+   * no host names.
+   */
   readonly address: Address;
   /**
-   * Application bytes for other members. Up to 512 are sent with every announcement. Only nodes of this package fetch
-   * larger ones.
+   * Application bytes for other members. Up to 512 are sent with every announcement. Only nodes of
+   * this package fetch larger ones.
    */
   readonly meta?: Uint8Array | undefined;
-  /** The initial incarnation number. If it increases with each restart, delayed messages saying that the node left or failed are ignored. Otherwise the node must refute them first. Default 1. */
+  /**
+   * The initial incarnation number. If it increases with each restart, delayed messages saying that
+   * the node left or failed are ignored. Otherwise the node must refute them first. Default 1.
+   */
   readonly incarnation?: number | undefined;
   readonly random: RandomSource;
   /** Default `lan`. */
@@ -48,16 +60,19 @@ export interface SwimOptions {
   /** Overrides single values of the profile. */
   readonly config?: Partial<SwimConfig> | undefined;
   /**
-   * Minimum, maximum and current version of the application's protocol. All members need a common version. Default 0,
-   * 0, 0.
+   * Minimum, maximum and current version of the application's protocol. All members need a common
+   * version. Default 0, 0, 0.
    */
   readonly applicationVersions?: readonly [number, number, number] | undefined;
   readonly hooks?: SwimHooks | undefined;
-  /** Called when a hook throws or returns something wrong; the core continues. Default: the call into the core throws. */
+  /**
+   * Called when a hook throws or returns something wrong; the core continues. Default: the call
+   * into the core throws.
+   */
   readonly onHookError?: ((error: unknown, hook: string) => void) | undefined;
   /**
-   * Members that are alive at the start, without announcement. For simulations that start with a complete cluster.
-   * Default: none.
+   * Members that are alive at the start, without announcement. For simulations that start with a
+   * complete cluster. Default: none.
    * @internal
    */
   readonly known?: readonly Announcement[] | undefined;
@@ -94,7 +109,10 @@ export function profileConfig(profile: SwimProfile): SwimConfig {
   return profiles[profile];
 }
 
-/** Returns the parameters of a profile (default `lan`) with the overrides applied. Does not validate them. */
+/**
+ * Returns the parameters of a profile (default `lan`) with the overrides applied. Does not validate
+ * them.
+ */
 export function resolveConfig({
   profile = "lan",
   config,
@@ -121,8 +139,9 @@ export function resolveSwimOptions(options: SwimOptions): ResolvedSwimOptions {
   // The upper half is left for refutations.
   requireInteger(incarnation, "incarnation", [1, 2 ** 31]);
   const applicationVersions = options.applicationVersions ?? [0, 0, 0];
-  for (const version of applicationVersions)
+  for (const version of applicationVersions) {
     requireInteger(version, "applicationVersions", [0, 255]);
+  }
   const versions = Uint8Array.of(...defaultVersions.subarray(0, 3), ...applicationVersions);
   require(versions.length === versionsBytes, "applicationVersions must be three numbers");
   return {
@@ -173,8 +192,9 @@ const finite = ["probeIntervalMs", "lateNacksMs", "streamTimeoutMs", "leaveTimeo
 function validateConfig(config: SwimConfig): void {
   for (const key of positives) require(config[key] > 0, `${key} must be positive`);
   for (const key of finite) require(config[key] < 2 ** 31, `${key} must be less than 2147483648`);
-  for (const key of ["gossipToTheDeadMs", "nameReclaimMs", "lateNacksMs"] as const)
+  for (const key of ["gossipToTheDeadMs", "nameReclaimMs", "lateNacksMs"] as const) {
     require(config[key] >= 0, `${key} must not be negative`);
+  }
   require(config.probeTimeoutMs <
     config.probeIntervalMs, "probeTimeoutMs must be less than probeIntervalMs");
   require(config.gossipIntervalMs <=
@@ -182,8 +202,9 @@ function validateConfig(config: SwimConfig): void {
   requireInteger(config.indirectProbes, "indirectProbes", [0, 16]);
   requireInteger(config.restingProbeRounds ?? 1, "restingProbeRounds", [1, 64]);
   requireInteger(config.joinGossipRounds ?? 1, "joinGossipRounds", [1, 64]);
-  for (const name of ["rareProbesFrom", "patientProbesFrom"] as const)
+  for (const name of ["rareProbesFrom", "patientProbesFrom"] as const) {
     require((config[name] ?? Infinity) >= 2, `${name} must be at least 2`);
+  }
   requireInteger(config.gossipFanout, "gossipFanout", [1, 16]);
   requireInteger(config.retransmitMultiplier, "retransmitMultiplier", [1, 16]);
   requireInteger(config.suspicionConfirmations, "suspicionConfirmations", [0, 16]);

@@ -36,7 +36,8 @@ export function checkAddress(address: Address, what: string): Address {
 /** @throws SwimError `invalid-argument` */
 export function requireHost(address: Partial<Address> | undefined, what: string): void {
   if (typeof address?.host === "string") return;
-  if (typeof address !== "object")
+  if (typeof address !== "object") {
     throw invalidValueError(`${what} must be { host, port }`, address);
+  }
   throw new SwimError("invalid-argument", `${what} needs a host`);
 }

@@ -2,9 +2,9 @@ import type { SwimConfig } from "./config.ts";
 import { membersMaxDefault, packetBytesMax, streamBytesMaxDefault } from "./limits.ts";
 
 /**
- * For a local network or a data centre; the default. With up to 1 000 members, all members know of a crash within 8 s,
- * and a node survives a pause of 5 s: the time to refute ends 0.3 s later. In a small cluster, a `suspicionScaleMin` of
- * 2 makes both 1.8 s shorter.
+ * For a local network or a data centre; the default. With up to 1 000 members, all members know of
+ * a crash within 8 s, and a node survives a pause of 5 s: the time to refute ends 0.3 s later. In a
+ * small cluster, a `suspicionScaleMin` of 2 makes both 1.8 s shorter.
  */
 export const lanProfile: SwimConfig = Object.freeze({
   probeIntervalMs: 1000,
@@ -86,7 +86,10 @@ export const wanProfile: SwimConfig = Object.freeze({
   stallMs: 1500,
 });
 
-/** memberlist 0.6 with its LAN defaults and without the improvements of this package; for comparisons. */
+/**
+ * memberlist 0.6 with its LAN defaults and without the improvements of this package; for
+ * comparisons.
+ */
 export const memberlistProfile: SwimConfig = Object.freeze({
   ...lanProfile,
   neighbourProbe: false,

@@ -15,7 +15,9 @@ export interface SwimCounts {
   readonly queued: number;
   /** Suspicions in progress. */
   readonly suspects: number;
-  /** Local health: 0 is healthy. The higher, the longer this node waits before it suspects others. */
+  /**
+   * Local health: 0 is healthy. The higher, the longer this node waits before it suspects others.
+   */
   readonly health: number;
   /** Multiplier applied to intervals and timeouts because of CPU starvation. 1 is normal. */
   readonly slowdown?: number;
@@ -34,9 +36,9 @@ export interface BroadcastOptions {
 }
 
 /**
- * SWIM membership without I/O. Each input carries the current time of a monotonic clock in milliseconds. After each
- * input, the driver calls {@link SwimCore.drain} and executes the effects. Inputs never throw because of data from
- * other nodes.
+ * SWIM membership without I/O. Each input carries the current time of a monotonic clock in
+ * milliseconds. After each input, the driver calls {@link SwimCore.drain} and executes the effects.
+ * Inputs never throw because of data from other nodes.
  * @sealed
  */
 export interface SwimCore {
@@ -47,25 +49,36 @@ export interface SwimCore {
   /** Starts probing and gossip. Call it once. */
   start(nowMs: number): void;
   handlePacket(from: Address, bytes: Uint8Array, nowMs: number): void;
-  /** Handles a message on a stream that a peer opened. Returns the response, or undefined to drop the stream. */
+  /**
+   * Handles a message on a stream that a peer opened. Returns the response, or undefined to drop
+   * the stream.
+   */
   handleStream(request: StreamMessage, nowMs: number): StreamMessage | undefined;
-  /** Handles the response on a stream that the core requested. Returns whether the response was useful. */
+  /**
+   * Handles the response on a stream that the core requested. Returns whether the response was
+   * useful.
+   */
   handleStreamAnswer(streamId: StreamId, answer: StreamMessage, nowMs: number): boolean;
   /** Reports that a stream that the core requested failed. */
   handleStreamFailure(streamId: StreamId, nowMs: number): void;
   /** Handles a scheduled timer. Outdated timers are ignored. */
   handleTimer(timer: Timer, nowMs: number): void;
-  /** Whether this is the timeout of a probe that has ended. A driver may cancel it, and saves a wake-up. */
+  /**
+   * Whether this is the timeout of a probe that has ended. A driver may cancel it, and saves a
+   * wake-up.
+   */
   isAnswered(timer: Timer): boolean;
   /**
-   * Requests a state exchange with each address except the local one. Returns the streams. The core remembers the
-   * seeds, and retries those where no member is known, each time with their current IP addresses.
+   * Requests a state exchange with each address except the local one. Returns the streams. The core
+   * remembers the seeds, and retries those where no member is known, each time with their current
+   * IP addresses.
    * @throws SwimError `invalid-argument`
    */
   join(seeds: readonly Seed[], nowMs: number): StreamId[];
   /**
-   * Leaves the cluster. The event `leave-spread` follows when the message was broadcast often enough. The node still
-   * answers pings but stops probing. This is final: to come back, create a new core. Further calls do nothing.
+   * Leaves the cluster. The event `leave-spread` follows when the message was broadcast often
+   * enough. The node still answers pings but stops probing. This is final: to come back, create a
+   * new core. Further calls do nothing.
    */
   leave(nowMs: number): void;
   /**
@@ -74,25 +87,26 @@ export interface SwimCore {
    */
   update(changes: { readonly meta?: Uint8Array; readonly address?: Address }, nowMs: number): void;
   /**
-   * Probes a member immediately, for example because a connection to it broke. Returns true if a probe is in flight;
-   * false if the member is unknown, local, dead or left, or too many probes are in flight.
+   * Probes a member immediately, for example because a connection to it broke. Returns true if a
+   * probe is in flight; false if the member is unknown, local, dead or left, or too many probes are
+   * in flight.
    */
   probeNow(name: string, nowMs: number): boolean;
   /**
-   * Suspects a member immediately, because its process or host is known to be down. The member can refute as usual.
-   * Returns false if it is not alive in this node's view.
+   * Suspects a member immediately, because its process or host is known to be down. The member can
+   * refute as usual. Returns false if it is not alive in this node's view.
    */
   suspectNow(name: string, nowMs: number): boolean;
   /**
-   * Broadcasts application bytes to all members by gossip, best effort. A message replaces a queued one with the same
-   * key. If the queue is full, the message that was sent most often is dropped. Forwarded messages (`isPassedOn`) are
-   * sent after this node's own, and dropped first.
+   * Broadcasts application bytes to all members by gossip, best effort. A message replaces a queued
+   * one with the same key. If the queue is full, the message that was sent most often is dropped.
+   * Forwarded messages (`isPassedOn`) are sent after this node's own, and dropped first.
    * @throws SwimError `invalid-argument` if a packet cannot carry the message beside others
    */
   broadcast(payload: Uint8Array, options: BroadcastOptions, nowMs: number): void;
   /**
-   * Sends application bytes to one member: in a packet, or over a stream if `reliable`. Returns false, and sends
-   * nothing, if the member is unknown or too many streams are open.
+   * Sends application bytes to one member: in a packet, or over a stream if `reliable`. Returns
+   * false, and sends nothing, if the member is unknown or too many streams are open.
    * @throws SwimError `invalid-argument`
    */
   sendTo(
@@ -101,8 +115,9 @@ export interface SwimCore {
     options: { readonly reliable: boolean; readonly nowMs: number },
   ): boolean;
   /**
-   * Sends a request to another node of this package, whose `onExtension` answers it. Returns the stream for the response,
-   * or undefined if the member is unknown, does not run this package, or too many streams are open.
+   * Sends a request to another node of this package, whose `onExtension` answers it. Returns the
+   * stream for the response, or undefined if the member is unknown, does not run this package, or
+   * too many streams are open.
    */
   requestExtension(
     name: string,
@@ -110,11 +125,15 @@ export interface SwimCore {
     nowMs: number,
   ): StreamId | undefined;
   /**
-   * Returns snapshots of all known members, the local one first. Includes dead and left ones until they are forgotten.
+   * Returns snapshots of all known members, the local one first. Includes dead and left ones until
+   * they are forgotten.
    */
   members(): Member[];
   member(name: string): Member | undefined;
-  /** Describes the current or last suspicion of a member: who suspected it, who confirmed, and how it ended. */
+  /**
+   * Describes the current or last suspicion of a member: who suspected it, who confirmed, and how
+   * it ended.
+   */
   explain(name: string): SuspicionRecord | undefined;
   counts(): SwimCounts;
   /** Returns the effects since the last call, in order. */

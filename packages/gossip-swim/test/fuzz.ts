@@ -39,9 +39,9 @@ const streams = streamCaptures.flatMap(({ bytes, message }) => [
 ]);
 
 /**
- * Damages what memberlist has sent, again and again, and gives it to both decoders. They may refuse it with a
- * `CodecError`; what they understand must be within its limits, the same in any chunks, and the same again when it is
- * written and read once more.
+ * Damages what memberlist has sent, again and again, and gives it to both decoders. They may refuse
+ * it with a `CodecError`; what they understand must be within its limits, the same in any chunks,
+ * and the same again when it is written and read once more.
  * @throws Error with the input, at the first one for which that is not so
  */
 export function fuzz(durationMs: number, seed: number): FuzzSummary {
@@ -52,8 +52,9 @@ export function fuzz(durationMs: number, seed: number): FuzzSummary {
     const isPacket = random.chance(0.6);
     const input = damaged(random, isPacket ? packets : streams);
     try {
-      if (isPacket ? checkPacket(input, random) : checkStream(input, random))
+      if (isPacket ? checkPacket(input, random) : checkStream(input, random)) {
         summary.understood += 1;
+      }
     } catch (error) {
       const digits = Buffer.from(input).toString("hex");
       const what = `${isPacket ? "packet" : "stream"} ${digits} of seed ${seed}`;
@@ -119,8 +120,9 @@ function checkPacket(input: Uint8Array, random: Random): boolean {
 function checkStream(input: Uint8Array, random: Random): boolean {
   const whole = orRefusal(() => read([input]));
   const chunks: Uint8Array[] = [];
-  for (let at = 0; at < input.length; at += chunks.at(-1)!.length)
+  for (let at = 0; at < input.length; at += chunks.at(-1)!.length) {
     chunks.push(input.subarray(at, at + 1 + random.integer(random.chance(0.1) ? 3 : 300)));
+  }
   const inChunks = orRefusal(() => read(chunks));
   if (!isDeepStrictEqual(whole, inChunks)) throw new Error("another message in chunks");
   if (whole === undefined) return false;

@@ -1,4 +1,5 @@
-// Measures how fast changes are applied and packets are sent, between two hosts in network namespaces. Run as root:
+// Measures how fast changes are applied and packets are sent, between two hosts in network
+// namespaces. Run as root:
 //   node --conditions=@waggle/source benchmarks/measure.ts
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -44,7 +45,10 @@ function summary(times: readonly number[]): string {
   return `median ${at(0.5)} ms, 95 % ${at(0.95)} ms, least ${at(0)} ms`;
 }
 
-/** Removes a member from a service and adds it again. Each time includes the call to the other process. */
+/**
+ * Removes a member from a service and adds it again. Each time includes the call to the other
+ * process.
+ */
 async function measureChanges(agent: RemoteProcess, member: Member): Promise<string> {
   const times: number[] = [];
   for (let round = 0; round < 200; round += 1) {

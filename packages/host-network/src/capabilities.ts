@@ -3,7 +3,10 @@ import { HostNetworkError } from "./errors.ts";
 import type { HostSystem } from "./system.ts";
 import type { OverlayNetwork } from "./types.ts";
 
-/** A missing prerequisite, for programs that suggest a command to install it. Package names are Debian's. */
+/**
+ * A missing prerequisite, for programs that suggest a command to install it. Package names are
+ * Debian's.
+ */
 export type MissingPart =
   | { readonly kind: "package" | "kernel-module"; readonly name: string }
   | { readonly kind: "root" };
@@ -16,7 +19,10 @@ interface UnsupportedReason {
 
 /** What this host supports. */
 export interface HostCapabilities {
-  /** Largest MTU of a plain overlay network that this host can carry. Absent without overlay networks. */
+  /**
+   * Largest MTU of a plain overlay network that this host can carry. Absent without overlay
+   * networks.
+   */
   readonly mtu?: number;
   /** Whether it supports overlay networks. */
   readonly overlay: boolean;
@@ -27,8 +33,9 @@ export interface HostCapabilities {
   /** Whether networks can have IPv6. Absent without `overlay`. */
   readonly ipv6?: boolean;
   /**
-   * If this host supports encrypted networks, its public key: other hosts need it as `hostKey` of this host's members. It can
-   * change with each process. Otherwise the reason. Absent without `overlay`.
+   * If this host supports encrypted networks, its public key: other hosts need it as `hostKey` of
+   * this host's members. It can change with each process. Otherwise the reason. Absent without
+   * `overlay`.
    */
   readonly encryption?: {
     readonly publicKey?: string;
@@ -55,7 +62,10 @@ export async function probeCapabilities(
   return lack === undefined ? { overlay: true } : { overlay: false, ...lack };
 }
 
-/** @throws HostNetworkError `unsupported` if the network needs something that this host does not have. */
+/**
+ * @throws HostNetworkError `unsupported` if the network needs something that this host does not
+ *   have.
+ */
 export function mustBeSupported(
   { id, encrypted = false, ipv6Subnet }: OverlayNetwork,
   { encryption, ipv6 = false }: HostCapabilities,
@@ -73,7 +83,10 @@ export async function hasIpv6(system: HostSystem): Promise<boolean> {
   return (await system.readSetting("net/ipv6/conf/all/forwarding")) !== undefined;
 }
 
-/** Why this host does not support encrypted networks, and what to do. `undefined` if it does. Leaves no changes. */
+/**
+ * Why this host does not support encrypted networks, and what to do. `undefined` if it does. Leaves
+ * no changes.
+ */
 export async function missingWireGuard(
   system: HostSystem,
   devicePrefix: string,
@@ -92,7 +105,8 @@ export async function missingWireGuard(
   const script = "test -c /dev/net/tun && command -v setsid && command -v wireguard-go";
   if (await works("sh", "-c", script)) return undefined;
   const device = `${devicePrefix}e0probe`;
-  // If adding fails, the device may already exist: another process is probing, or an earlier one left it behind.
+  // If adding fails, the device may already exist: another process is probing, or an earlier one
+  // left it behind.
   const wasAdded = await works("ip", "link", "add", device, "type", "wireguard");
   if ((await works("ip", "link", "del", device)) || wasAdded) return undefined;
   const reason =

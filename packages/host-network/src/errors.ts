@@ -1,12 +1,14 @@
 /**
  * Codes of {@link HostNetworkError}:
  *
- * - `invalid-argument`: a value is invalid, or the resulting state would be inconsistent. Nothing changed. Do not retry.
- * - `unsupported`: this host does not support overlay networks, or not this one; the message says why. Nothing changed. Retry after fixing the host and
- *   restarting this process.
- * - `in-use`: another process, or this one, already manages the networks of this host. Nothing changed. Retry when it has ended.
- * - `incomplete`: some changes failed; the message names them. The others are in effect. The failed ones are tried again every five seconds, and with
- *   every further call.
+ * - `invalid-argument`: a value is invalid, or the resulting state would be inconsistent. Nothing
+ *   changed. Do not retry.
+ * - `unsupported`: this host does not support overlay networks, or not this one; the message says
+ *   why. Nothing changed. Retry after fixing the host and restarting this process.
+ * - `in-use`: another process, or this one, already manages the networks of this host. Nothing
+ *   changed. Retry when it has ended.
+ * - `incomplete`: some changes failed; the message names them. The others are in effect. The failed
+ *   ones are tried again every five seconds, and with every further call.
  * - `closed`: `close` was called. Nothing changed.
  */
 export type HostNetworkErrorCode =
@@ -22,7 +24,9 @@ const brand = Symbol.for("@waggle/host-network/HostNetworkError");
 export class HostNetworkError extends Error {
   override readonly name = "HostNetworkError";
   readonly code: HostNetworkErrorCode;
-  /** With `invalid-argument`. `conflict`: another item has the subnet, address, VXLAN id or port. */
+  /**
+   * With `invalid-argument`. `conflict`: another item has the subnet, address, VXLAN id or port.
+   */
   readonly reason?: "conflict" | undefined;
 
   constructor(

@@ -9,7 +9,10 @@ export interface NetworkBridge {
   readonly gateway: string;
   readonly mtu: number;
   readonly internal: boolean;
-  /** This host's DNS server, and that of another host in the network as a fallback, if there is one. With `standIn`, use only the first. */
+  /**
+   * This host's DNS server, and that of another host in the network as a fallback, if there is one.
+   * With `standIn`, use only the first.
+   */
   readonly dnsServers: readonly string[];
   /** Absent if the network has no IPv6. */
   readonly ipv6?: { readonly subnet: string; readonly gateway: string };
@@ -29,41 +32,49 @@ export interface HostNetworkProblem {
 /** The overlay networks of this host. Declare the desired state; it is applied and maintained. */
 export interface HostNetwork {
   readonly capabilities: HostCapabilities;
-  /** Published ports that other programs occupy. Retried every five seconds. A program that listens only on loopback addresses is no problem. */
+  /**
+   * Published ports that other programs occupy. Retried every five seconds. A program that listens
+   * only on loopback addresses is no problem.
+   */
   readonly problems: readonly HostNetworkProblem[];
   /** What the kernel has refused, and with the option `partial` the items that wait. */
   readonly obstacles: readonly HostNetworkObstacle[];
-  /** Calls `listener` when `problems` or `obstacles` have changed. Returns an unsubscribe function. */
+  /**
+   * Calls `listener` when `problems` or `obstacles` have changed. Returns an unsubscribe function.
+   */
   subscribe(listener: () => void): () => void;
   /**
-   * Applies changes. Resolves when they are in effect. The cost depends on the size of the change, not of the state.
+   * Applies changes. Resolves when they are in effect. The cost depends on the size of the change,
+   * not of the state.
    *
-   * The first call in a process, of this method or of {@link replaceAll}, also removes resources of an earlier process
-   * that are not wanted. So call `replaceAll` first after a restart.
+   * The first call in a process, of this method or of {@link replaceAll}, also removes resources of
+   * an earlier process that are not wanted. So call `replaceAll` first after a restart.
    * @throws HostNetworkError `invalid-argument`, `unsupported`, `incomplete`, `closed`.
    */
   apply(change: NetworkChange): Promise<void>;
   /**
-   * Replaces the whole state. Compares it with the kernel and changes only the differences. Throws the same errors as
-   * {@link apply}.
+   * Replaces the whole state. Compares it with the kernel and changes only the differences. Throws
+   * the same errors as {@link apply}.
    */
   replaceAll(state: NetworkState): Promise<void>;
   /** `undefined` if this host does not have the network. */
   bridgeOf(networkId: string): NetworkBridge | undefined;
   /**
-   * Configures new bridge ports. Call it after connecting a container or process to the bridge of a network. Otherwise a member may not be able to
-   * reach itself through its own service, or may keep another MTU than the network has, until the next regular comparison with the kernel.
+   * Configures new bridge ports. Call it after connecting a container or process to the bridge of a
+   * network. Otherwise a member may not be able to reach itself through its own service, or may
+   * keep another MTU than the network has, until the next regular comparison with the kernel.
    */
   containerStarted(networkId: string): Promise<void>;
   /**
-   * Prepares a member of this host for `Member.directNetworkId`. Adds nftables rules to its namespace, and moves its default
-   * route to this network. Idempotent.
+   * Prepares a member of this host for `Member.directNetworkId`. Adds nftables rules to its
+   * namespace, and moves its default route to this network. Idempotent.
    * @throws HostNetworkError `unsupported`, `invalid-argument`, `closed`.
    */
   keepClientAddresses(member: MemberNamespace): Promise<void>;
   /**
-   * Redirects TCP connections from this address of a member to `target`, another of its IPv4 addresses. Published ports then reach a
-   * server that listens only there. Adds an nftables rule to the member's namespace. Idempotent.
+   * Redirects TCP connections from this address of a member to `target`, another of its IPv4
+   * addresses. Published ports then reach a server that listens only there. Adds an nftables rule
+   * to the member's namespace. Idempotent.
    * @throws HostNetworkError `unsupported`, `invalid-argument`, `closed`.
    */
   redirectInside?(member: MemberNamespace, target: string): Promise<void>;
@@ -75,8 +86,8 @@ export interface HostNetwork {
   /** Reverts {@link hostLost}. */
   hostReturned(host: string): Promise<void>;
   /**
-   * Stops managing the networks. With `keep`, traffic continues and the next process takes over. Otherwise removes all
-   * devices, addresses, rules and tables. Idempotent.
+   * Stops managing the networks. With `keep`, traffic continues and the next process takes over.
+   * Otherwise removes all devices, addresses, rules and tables. Idempotent.
    */
   close(options: { readonly keep: boolean }): Promise<void>;
 }

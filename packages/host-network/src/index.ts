@@ -1,5 +1,6 @@
 /**
- * Overlay networks for containers and processes on Linux hosts: VXLAN bridges, virtual IPs, published ports and DNS.
+ * Overlay networks for containers and processes on Linux hosts: VXLAN bridges, virtual IPs,
+ * published ports and DNS.
  * @packageDocumentation
  */
 export type {

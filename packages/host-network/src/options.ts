@@ -27,24 +27,32 @@ export interface HostNetworkOptions {
   readonly vxlanPort?: number;
   /** UDP port of WireGuard, for encrypted networks, the same on all hosts. Default: 4788. */
   readonly wireGuardPort?: number;
-  /** The WireGuard private key, in base64. The key of a device that an earlier process left takes precedence. Default: a new key, which therefore changes with each reboot. */
+  /**
+   * The WireGuard private key, in base64. The key of a device that an earlier process left takes
+   * precedence. Default: a new key, which therefore changes with each reboot.
+   */
   readonly wireGuardKey?: string | undefined;
   /** Called at the start with the private key in use, if this host supports encrypted networks. */
   readonly onWireGuardKey?: (privateKey: string) => void;
   /**
-   * Name of the nftables table: lower-case letters, digits and `_`, up to 24 characters. Two processes that use this
-   * package on one host need different names. Default: `waggle`.
+   * Name of the nftables table: lower-case letters, digits and `_`, up to 24 characters. Two
+   * processes that use this package on one host need different names. Default: `waggle`.
    */
   readonly table?: string;
   /** Prefix of network device names: 1 to 4 lower-case letters or digits. Default: `wgl`. */
   readonly devicePrefix?: string;
-  /** DNS servers for external names, as `ADDRESS` or `ADDRESS:PORT`. Default: those of this host. */
+  /**
+   * DNS servers for external names, as `ADDRESS` or `ADDRESS:PORT`. Default: those of this host.
+   */
   readonly resolvers?: readonly string[];
-  /** A fallback DNS server that starts when this process is killed, or closes with `keep`. Default: none. */
+  /**
+   * A fallback DNS server that starts when this process is killed, or closes with `keep`. Default:
+   * none.
+   */
   readonly standIn?: FallbackDnsOptions;
   /**
-   * Whether the rest of a change is applied if an item is invalid, unsupported, or in conflict with another one. That item
-   * then waits in `obstacles`. Default: no, the whole change is refused.
+   * Whether the rest of a change is applied if an item is invalid, unsupported, or in conflict with
+   * another one. That item then waits in `obstacles`. Default: no, the whole change is refused.
    */
   readonly partial?: boolean;
   /** Default: the system clock. */
@@ -74,8 +82,9 @@ export function checkOptions(options: HostNetworkOptions): CheckedOptions {
   if (!isIpAddress(underlayAddress)) {
     throw invalid(`underlayAddress must be an IP address, not ${underlayAddress}`);
   }
-  if (options.wireGuardKey !== undefined && !isKey(options.wireGuardKey))
+  if (options.wireGuardKey !== undefined && !isKey(options.wireGuardKey)) {
     throw invalid("wireGuardKey must be 32 bytes in base64");
+  }
   checkInteger("vxlanPort", vxlanPort, [1, 65_535]);
   checkInteger("wireGuardPort", wireGuardPort, [1, 65_535]);
   if (!/^[a-z][a-z0-9_]{0,23}$/.test(table)) {

@@ -20,8 +20,8 @@ export interface RunningProgram {
 }
 
 /**
- * What this package uses of the host: the programs of `iproute2`, `nftables`, `iptables` and `conntrack`, and
- * `/proc/sys`.
+ * What this package uses of the host: the programs of `iproute2`, `nftables`, `iptables` and
+ * `conntrack`, and `/proc/sys`.
  */
 export interface HostSystem {
   /** Runs a program and waits for its end. Never rejects. */

@@ -8,27 +8,38 @@ export interface OverlayNetwork {
   /** Whether members have no access to other networks. */
   readonly internal: boolean;
   /**
-   * This host's address in the network, different on each host. It is the members' gateway and DNS server, and the
-   * source address of connections through virtual IPs and published ports.
+   * This host's address in the network, different on each host. It is the members' gateway and DNS
+   * server, and the source address of connections through virtual IPs and published ports.
    */
   readonly address: string;
-  /** MTU in bytes, the same on all hosts. Default: that of the network between the hosts minus 50. */
+  /**
+   * MTU in bytes, the same on all hosts. Default: that of the network between the hosts minus 50.
+   */
   readonly mtu?: number;
-  /** The smallest `HostCapabilities.mtu` of the network's hosts. It limits `mtu`. Default: no limit. */
+  /**
+   * The smallest `HostCapabilities.mtu` of the network's hosts. It limits `mtu`. Default: no limit.
+   */
   readonly hostsMtu?: number;
   /**
-   * Whether frames between hosts go through WireGuard, which takes 80 more bytes of the MTU. Members on other hosts then need
-   * a `hostKey`. Default: no.
+   * Whether frames between hosts go through WireGuard, which takes 80 more bytes of the MTU.
+   * Members on other hosts then need a `hostKey`. Default: no.
    */
   readonly encrypted?: boolean;
   /**
-   * IPv6 subnet, e.g. `fd00:20::/64`, at least as large as `subnet`. Each IPv4 address of the network then has an IPv6 address
-   * at the same position: `10.20.0.11` has `fd00:20::b`. Default: no IPv6.
+   * IPv6 subnet, e.g. `fd00:20::/64`, at least as large as `subnet`. Each IPv4 address of the
+   * network then has an IPv6 address at the same position: `10.20.0.11` has `fd00:20::b`. Default:
+   * no IPv6.
    */
   readonly ipv6Subnet?: string;
-  /** Each name of the network also resolves as `NAME.DOMAIN`. Reverse lookups use the first. Default: none. */
+  /**
+   * Each name of the network also resolves as `NAME.DOMAIN`. Reverse lookups use the first.
+   * Default: none.
+   */
   readonly domains?: readonly string[];
-  /** Whether the network only carries published ports, so that its members do not see each other's names. Default: no. */
+  /**
+   * Whether the network only carries published ports, so that its members do not see each other's
+   * names. Default: no.
+   */
   readonly routingOnly?: boolean;
 }
 
@@ -45,7 +56,10 @@ export interface Member {
   readonly id: string;
   /** Address of the host that the member is on. `undefined`: this host. */
   readonly host: string | undefined;
-  /** Public key of that host, from its `capabilities`. Without it, the member cannot be reached in encrypted networks. */
+  /**
+   * Public key of that host, from its `capabilities`. Without it, the member cannot be reached in
+   * encrypted networks.
+   */
   readonly hostKey?: string;
   readonly addresses: readonly MemberAddress[];
   /** DNS names of this member alone, e.g. `web.2.TASKID`. */
@@ -55,23 +69,30 @@ export interface Member {
   /** The service that the member belongs to. */
   readonly serviceId?: string;
   /**
-   * The network in which it gets connections to published ports with the client's IPv4 address. Its host must have called
-   * `keepClientAddresses` before it is ready.
+   * The network in which it gets connections to published ports with the client's IPv4 address. Its
+   * host must have called `keepClientAddresses` before it is ready.
    */
   readonly directNetworkId?: string;
-  /** Members with the same value are one container. Each sees the names in the networks of all of them. */
+  /**
+   * Members with the same value are one container. Each sees the names in the networks of all of
+   * them.
+   */
   readonly groupId?: string;
-  /** Whether it gets new connections of its service. Existing connections continue when this becomes false. */
+  /**
+   * Whether it gets new connections of its service. Existing connections continue when this becomes
+   * false.
+   */
   readonly ready: boolean;
   /**
-   * Whether the member serves as a fallback while its service has no ready member: for the service's names and virtual IPs, but never for published
-   * ports. Default: no.
+   * Whether the member serves as a fallback while its service has no ready member: for the
+   * service's names and virtual IPs, but never for published ports. Default: no.
    */
   readonly standby?: boolean;
   /**
-   * Which replica of its service it is. A member and its replacement have the same value. With it, the member's own names and
-   * those of its service resolve for itself to its own address, followed by those of the other replicas. If the host
-   * has br_netfilter, members with this field see each other's IPv4 addresses through virtual IPs too.
+   * Which replica of its service it is. A member and its replacement have the same value. With it,
+   * the member's own names and those of its service resolve for itself to its own address, followed
+   * by those of the other replicas. If the host has br_netfilter, members with this field see each
+   * other's IPv4 addresses through virtual IPs too.
    */
   readonly replica?: string;
   /** Whether the member is another host, whose DNS server can be used as a fallback. */
@@ -82,8 +103,8 @@ export interface Member {
 export interface ServiceAddress {
   readonly networkId: string;
   /**
-   * Virtual IP that distributes connections over the ready members. Without it, the names resolve to the members'
-   * addresses.
+   * Virtual IP that distributes connections over the ready members. Without it, the names resolve
+   * to the members' addresses.
    */
   readonly virtualIp?: string;
   /** DNS names: the service's name and aliases. */
@@ -107,9 +128,9 @@ export interface NetworkService {
   /** Services with the same number, from 1 to 2³¹, are siblings. Default: it has none. */
   readonly siblingGroup?: number;
   /**
-   * Whether members of its siblings see its virtual IP as the source of its TCP connections over IPv4. That needs
-   * `Member.replica`, and br_netfilter on both hosts, unless the connection goes to a virtual IP and stays on one host.
-   * Default: no.
+   * Whether members of its siblings see its virtual IP as the source of its TCP connections over
+   * IPv4. That needs `Member.replica`, and br_netfilter on both hosts, unless the connection goes
+   * to a virtual IP and stays on one host. Default: no.
    */
   readonly callsFromVirtualIp?: boolean;
 }
@@ -121,8 +142,8 @@ export interface Changes<T> {
 }
 
 /**
- * Changes that are applied together, in any order. Members and services can refer to networks that this host does not
- * have; they have no effect until it does.
+ * Changes that are applied together, in any order. Members and services can refer to networks that
+ * this host does not have; they have no effect until it does.
  */
 export interface NetworkChange {
   readonly networks?: Changes<OverlayNetwork>;
@@ -140,15 +161,18 @@ export interface NetworkState {
 /** A part of the desired state that could not be applied. It is retried automatically. */
 export interface HostNetworkObstacle {
   /**
-   * `host`: no change takes effect, e.g. because `nft` fails. `program`: some traffic fails, because the program `id` is
-   * missing. Otherwise the kind of the item that waits.
+   * `host`: no change takes effect, e.g. because `nft` fails. `program`: some traffic fails,
+   * because the program `id` is missing. Otherwise the kind of the item that waits.
    */
   readonly kind: "host" | "program" | "network" | "member" | "service";
   /** Id of the item. */
   readonly id?: string;
   /** The cause, for users. */
   readonly message: string;
-  /** `conflict`: another item has its subnet, address, VXLAN id or port. It waits until that one is removed. */
+  /**
+   * `conflict`: another item has its subnet, address, VXLAN id or port. It waits until that one is
+   * removed.
+   */
   readonly reason?: "conflict";
 }
 

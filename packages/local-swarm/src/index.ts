@@ -24,7 +24,9 @@ export interface LocalNodeOptions {
   readonly program: readonly string[];
   /** Further options of `swarm-node run`. */
   readonly flags?: readonly string[];
-  /** Socket of the Docker Engine, or `none`. Default: the Engine of this machine, if there is one. */
+  /**
+   * Socket of the Docker Engine, or `none`. Default: the Engine of this machine, if there is one.
+   */
   readonly engine?: string;
   /** Whether its tasks and its relay continue when it stops, as on a server. Default: no. */
   readonly keepsTasks?: boolean;
@@ -58,12 +60,16 @@ export class LocalNode {
     return this.#process !== undefined;
   }
 
-  /** Starts or restarts the process. Resolves when its API responds. @throws NodeError with the end of its log. */
+  /**
+   * Starts or restarts the process. Resolves when its API responds.
+   * @throws NodeError with the end of its log.
+   */
   async start(): Promise<void> {
     await mkdir(this.dataDirectory, { recursive: true, mode: 0o700 });
     const log = openSync(this.logFile, "a");
     const [command, ...args] = this.#commandLine();
-    // In its own process group, so that Ctrl-C reaches only the parent, which then stops the nodes properly.
+    // In its own process group, so that Ctrl-C reaches only the parent, which then stops the nodes
+    // properly.
     const child = spawn(command, args, { detached: true, stdio: ["pipe", log, log] });
     closeSync(log);
     // A process that did not start will not emit `exit` either.
@@ -140,7 +146,10 @@ export class LocalNode {
   }
 }
 
-/** Creates a swarm of running nodes. Resolves when all of them are ready. Managers join one after the other. */
+/**
+ * Creates a swarm of running nodes. Resolves when all of them are ready. Managers join one after
+ * the other.
+ */
 export async function formSwarm(
   managers: readonly LocalNode[],
   workers: readonly LocalNode[],

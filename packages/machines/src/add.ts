@@ -29,7 +29,10 @@ export interface AddOptions extends NewNodeOptions, InstallOptions {
   readonly install?: boolean | undefined;
   /** Whether to add rules to ufw and firewalld, on this machine and the others. Default: ask. */
   readonly openPorts?: boolean | undefined;
-  /** Whether a new swarm encrypts the traffic of tasks. Default: at a public address, if the machine can. */
+  /**
+   * Whether a new swarm encrypts the traffic of tasks. Default: at a public address, if the machine
+   * can.
+   */
   readonly encrypt?: boolean | undefined;
   /** Whether the node should belong to root, if the user may use sudo. Default: true. */
   readonly sudo?: boolean | undefined;
@@ -54,7 +57,10 @@ interface InstalledMachine extends AddContext {
   readonly client: Client;
 }
 
-/** Installs a node on a machine, and adds it to the swarm. Each step is idempotent, so a second run completes an interrupted one. */
+/**
+ * Installs a node on a machine, and adds it to the swarm. Each step is idempotent, so a second run
+ * completes an interrupted one.
+ */
 export async function addMachine(
   address: SshAddress,
   options: AddOptions,
@@ -65,16 +71,18 @@ export async function addMachine(
   const ssh = new Ssh(address, env, "now");
   const facts = await gatherFacts(ssh, signal);
   const swarm = await findSwarm(managers, address, signal);
-  if (swarm.type === "none" && options.role === "worker")
+  if (swarm.type === "none" && options.role === "worker") {
     throw new MachineError(
       "invalid-argument",
       "the first machine of a swarm must be a manager. Add one, then this machine again.",
     );
-  if (swarm.type === "serving" && swarm.encrypts !== (options.encrypt ?? swarm.encrypts))
+  }
+  if (swarm.type === "serving" && swarm.encrypts !== (options.encrypt ?? swarm.encrypts)) {
     throw new MachineError(
       "invalid-argument",
       "--encrypt and --no-encrypt apply only to a new swarm. Nothing was changed. See `swarm-node update --help` for this one.",
     );
+  }
   const context: AddContext = {
     session,
     options,
@@ -87,8 +95,9 @@ export async function addMachine(
   if (swarm.type === "unknown") await reconnectManagers(ssh, managers, session, options.openPorts);
   await withMachines([ssh], signal, async (client) => {
     const machine = { ...context, ...installed, client };
-    if (swarm.type === "serving")
+    if (swarm.type === "serving") {
       return withMachines(managers, signal, (manager) => enrollMachine(machine, manager));
+    }
     await bootstrapSwarm(machine);
     return enrollMachine(machine, client);
   });
@@ -103,11 +112,12 @@ async function install(context: AddContext): Promise<Pick<InstalledMachine, "set
   const setup = await context.installer.install(login, async () => {
     const mustRestart = await offerPrograms(login, { encrypts, install: options.install }, session);
     if (!mustRestart && missingForEncryption(facts).length > 0) encrypts = false;
-    if (demanded === true && !encrypts && (isRoot || swarm.type !== "serving"))
+    if (demanded === true && !encrypts && (isRoot || swarm.type !== "serving")) {
       throw new MachineFailure(
         ssh.address,
         "encrypted networks need a node running as root, and WireGuard. The node was not changed. Run this command again with --install.",
       );
+    }
     return {
       mustRestart,
       members: swarm.type === "serving" ? swarm.nodes.map(({ ID }) => ID) : undefined,
@@ -126,7 +136,10 @@ function describeUserNode({ facts: { user, rights }, ssh: { address } }: RemoteS
     : `${lacks} To run the node as root, ${steps}.`;
 }
 
-/** Handles the case that no swarm is available: the machine creates one, unless it is already a manager. */
+/**
+ * Handles the case that no swarm is available: the machine creates one, unless it is already a
+ * manager.
+ */
 async function bootstrapSwarm(machine: InstalledMachine): Promise<void> {
   const { swarm, client, login, options, setup, addresses } = machine;
   const {
@@ -136,11 +149,12 @@ async function bootstrapSwarm(machine: InstalledMachine): Promise<void> {
   } = (await client.info()).Swarm;
   if (isManager || state === "locked") return;
   if (swarm.type === "unknown") throw swarm.error;
-  if (id !== "")
+  if (id !== "") {
     throw new MachineFailure(
       login.ssh.address,
       "it is a worker of a swarm. Add a manager of that swarm first.",
     );
+  }
   const newcomer = { ...options, client, addresses, besideDocker: setup.besideDocker };
   await createSwarm(newcomer, machine.encrypts, machine.session);
 }
@@ -151,7 +165,8 @@ async function enrollMachine(machine: InstalledMachine, manager: Client): Promis
   const deps = { installer, manager, session };
   const { Name: hostname, Swarm: own } = await client.info();
   if (own.LocalNodeState === "locked") await awaitReady(ssh, manager, session);
-  // Rejoin only if the swarm is serving: otherwise a removed manager's Raft log may be the last copy of the state.
+  // Rejoin only if the swarm is serving: otherwise a removed manager's Raft log may be the last
+  // copy of the state.
   const isRemoved = machine.swarm.type === "serving" && wasRemoved(own);
   if (isRemoved) {
     session.say("Its node was removed from the swarm. It leaves, and joins as a new node.");
@@ -174,7 +189,8 @@ async function enrollMachine(machine: InstalledMachine, manager: Client): Promis
     addresses,
     listenAddr,
   };
-  // Check ports only against nodes that are already members: one that joins concurrently may not have opened its firewall for this machine yet.
+  // Check ports only against nodes that are already members: one that joins concurrently may not
+  // have opened its firewall for this machine yet.
   const earlier = new Set((await manager.nodes.list()).map(({ ID }) => ID));
   const node = await admit(admission, deps, async (reopen) => {
     if (id === "") await join(machine, deps, reopen);
@@ -193,7 +209,10 @@ async function enrollMachine(machine: InstalledMachine, manager: Client): Promis
   if (lost.length > 0) throw describeLost(lost, node);
 }
 
-/** Joins the machine to the swarm. @param reopen - Updates the firewalls, because the swarm's only node may move. */
+/**
+ * Joins the machine to the swarm.
+ * @param reopen - Updates the firewalls, because the swarm's only node may move.
+ */
 async function join(
   machine: InstalledMachine,
   deps: AddressChangeDependencies,
@@ -216,8 +235,9 @@ async function warnOfClearText(
   { Status: { Addr: address = "" } }: NodeJson,
   { say }: Session,
 ): Promise<void> {
-  if (!isPublicAddress(address) || (await manager.swarm.inspect()).Spec.EncryptNetworks === true)
+  if (!isPublicAddress(address) || (await manager.swarm.inspect()).Spec.EncryptNetworks === true) {
     return;
+  }
   say(
     `Warning: ${address} is a public address, and the traffic of tasks between machines is not encrypted.` +
       " Install wireguard-tools on each machine, add it again, and run `swarm-node update --encrypt-networks`.",
@@ -228,8 +248,9 @@ function report(node: NodeJson, { session: { say }, options, setup }: InstalledM
   const { Role: role } = node.Spec;
   if (setup.besideDocker !== undefined) say("Docker Swarm runs there too, with other ports.");
   say(`${nameOf(node)} is a ${role} of the swarm, at ${node.Status.Addr}.`);
-  if (role !== (options.role ?? role))
+  if (role !== (options.role ?? role)) {
     say(`To change that: swarm-node node update --role ${options.role} ${node.ID}`);
+  }
 }
 
 function describeLost(volumes: readonly PinnedVolumeJson[], { ID: id }: NodeJson): Error {

@@ -32,7 +32,10 @@ export type MachineErrorCode =
   | "volumes-lost"
   | "update-incomplete";
 
-/** An error of this package. A failed call to a node is a `ClientError`, and a failed command of ssh a `MachineFailure`. */
+/**
+ * An error of this package. A failed call to a node is a `ClientError`, and a failed command of ssh
+ * a `MachineFailure`.
+ */
 export class MachineError extends Error {
   override readonly name = "MachineError";
   readonly code: MachineErrorCode;

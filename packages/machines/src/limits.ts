@@ -1,10 +1,16 @@
 /** `machine add` adds managers until the swarm has this many. */
 export const MANAGERS_WANTED = 3;
 
-/** How long a command waits for a node to become ready, to be noticed as down, or to change its role. */
+/**
+ * How long a command waits for a node to become ready, to be noticed as down, or to change its
+ * role.
+ */
 export const NODE_WAIT_MS = 60_000;
 
-/** How long `machine rm` waits for tasks to move, and for a demotion, which can wait ten minutes for copies of images. */
+/**
+ * How long `machine rm` waits for tasks to move, and for a demotion, which can wait ten minutes for
+ * copies of images.
+ */
 export const DRAIN_WAIT_MS = 900_000;
 
 /** `machine add` checks the ports between the machine and this many other nodes. */
@@ -31,7 +37,9 @@ export const PROGRESS_INTERVAL_MS = 10_000;
 /** Time for ufw or firewalld to list its rules, or to change them. */
 export const FIREWALL_TIMEOUT_MS = 300_000;
 
-/** How long each step of an installation waits for another program that uses the package manager. */
+/**
+ * How long each step of an installation waits for another program that uses the package manager.
+ */
 export const PACKAGE_LOCK_WAIT_MS = 600_000;
 
 /** Managers abort a join after this time. */

@@ -29,9 +29,15 @@ import { demote, isManager, isReady, warnOfManagerCount } from "./swarm/roles.ts
 
 /** The options of `swarm-node machine rm`. */
 export interface RemoveOptions extends InstallOptions {
-  /** Continues even if services would lose data or their only eligible node, if SSH cannot reach the machine, or if the swarm would cease to exist. */
+  /**
+   * Continues even if services would lose data or their only eligible node, if SSH cannot reach the
+   * machine, or if the swarm would cease to exist.
+   */
   readonly force?: boolean | undefined;
-  /** With `force`, it is called before the node is taken out of a swarm that continues to exist. If it rejects, nothing changes. */
+  /**
+   * With `force`, it is called before the node is taken out of a swarm that continues to exist. If
+   * it rejects, nothing changes.
+   */
   readonly beforeForcedRemoval?: ((client: Client, nodeId: string) => Promise<void>) | undefined;
 }
 
@@ -41,11 +47,16 @@ interface Target {
   readonly node?: NodeJson | undefined;
   /** Absent if the machine cannot be reached. */
   readonly ssh?: Ssh | undefined;
-  /** Whether to run `leave` on the machine. True only if its node is `node`, or was removed from its swarm. */
+  /**
+   * Whether to run `leave` on the machine. True only if its node is `node`, or was removed from its
+   * swarm.
+   */
   readonly mustLeave: boolean;
 }
 
-/** Takes a machine out of its swarm, and uninstalls Waggle there. A second run completes the first. */
+/**
+ * Takes a machine out of its swarm, and uninstalls Waggle there. A second run completes the first.
+ */
 export async function removeMachine(
   name: string,
   options: RemoveOptions,
@@ -64,25 +75,28 @@ export async function removeMachine(
   const { node, ssh, mustLeave } = await findTarget({ name, given, own }, nodes, force, session);
   const facts = ssh && (await gatherFacts(ssh, signal));
   const login = ssh && facts?.installed && (await RemoteShell.open(ssh, facts, session));
-  if (login && facts.installed === "root" && !login.isRoot)
+  if (login && facts.installed === "root" && !login.isRoot) {
     throw new MachineFailure(
       ssh.address,
       "its node belongs to root, and this user may not use sudo. Nothing was changed. Name the machine as root@HOST.",
     );
+  }
   const leave = async (): Promise<void> => {
-    if (ssh && mustLeave)
+    if (ssh && mustLeave) {
       await withMachines([ssh], signal, ({ swarm }) => swarm.leave({ force: true }));
+    }
   };
   const urls = [ssh?.address.url, node && sshAddressOf(node)?.url];
   const withoutMachine = (all: string[]): string[] => all.filter((url) => !urls.includes(url));
   if (node === undefined || nodes.length === 1) await leave();
   else {
     const managers = withoutMachine(urlsOf(contextOfSession(session).machines));
-    if (managers.length === 0)
+    if (managers.length === 0) {
       throw new MachineError(
         "unreachable",
         `the context has no other manager. Nothing was changed. Add one: swarm-node context add ${session.context} ssh://USER@HOST`,
       );
+    }
     const machines = managers.map((url) => new Ssh(readSshAddress(url), env));
     await withMachines(machines, signal, async (client) => {
       if (force) await options.beforeForcedRemoval?.(client, node.ID);
@@ -91,10 +105,11 @@ export async function removeMachine(
   }
   if (node !== undefined) await updateContextMachines(session.context, withoutMachine, env);
   // Also without a node, because an interrupted run may have removed it.
-  if (nodes.some((other) => other !== node))
+  if (nodes.some((other) => other !== node)) {
     await withManagers(contextOfSession(session), session, (client) =>
       removeStaleRules(client, session),
     );
+  }
   if (login) {
     await removeRules(login, session);
     const notes = await new Installer(session, options).uninstall(login);
@@ -124,7 +139,9 @@ function isMember(own: SwarmInfoJson | undefined): boolean {
   return own !== undefined && own.LocalNodeState !== "inactive" && !wasRemoved(own);
 }
 
-/** The user's argument. One with `@` is an address for ssh, and `own` is what the node there says. */
+/**
+ * The user's argument. One with `@` is an address for ssh, and `own` is what the node there says.
+ */
 interface MachineArgument {
   readonly name: string;
   readonly given: Ssh | undefined;
@@ -141,17 +158,19 @@ async function findTarget(
   const [node, twin] = nodes.filter((each) =>
     isMember(own) ? each.ID === own?.NodeID : isNamed(each, name),
   );
-  if (twin !== undefined)
+  if (twin !== undefined) {
     throw new MachineError(
       "invalid-argument",
       `several nodes have the name ${name}. Name one by its id.`,
     );
+  }
   if (node === undefined) {
-    if (given === undefined)
+    if (given === undefined) {
       throw new MachineError(
         "not-found",
         `the swarm has no machine ${name}. See \`swarm-node machine ls\`, or name it as USER@HOST.`,
       );
+    }
     if (!isMember(own)) return { ssh: given, mustLeave: own !== undefined && wasRemoved(own) };
     throw new MachineFailure(
       given.address,
@@ -176,16 +195,18 @@ async function findTarget(
 
 /** @throws if no swarm would remain without the node. */
 function requireRemainingSwarm(node: NodeJson, nodes: readonly NodeJson[], force: boolean): void {
-  if (nodes.length > 1 && isManager(node) && nodes.filter(isManager).length === 1)
+  if (nodes.length > 1 && isManager(node) && nodes.filter(isManager).length === 1) {
     throw new MachineError(
       "needed",
       `${nameOf(node)} is the only manager. Nothing was changed. Remove the workers first, or promote one: swarm-node node update --role manager NODE`,
     );
-  if (nodes.length === 1 && !force)
+  }
+  if (nodes.length === 1 && !force) {
     throw new MachineError(
       "needed",
       `${nameOf(node)} is the last machine, so the swarm would end with all its services and secrets. Nothing was changed. To end it, add --force.`,
     );
+  }
 }
 
 interface DecommissionOptions {
@@ -205,11 +226,12 @@ async function decommissionNode(
   const report = (state: string, lines: readonly string[]): void => {
     const losses = lines.map((loss) => `\n  ${loss}`).join("");
     if (losses === "") return;
-    if (!force)
+    if (!force) {
       throw new MachineError(
         "needed",
         `services need ${name}. ${state}${losses}\nTo remove it all the same, add --force.`,
       );
+    }
     session.say(`Warning: services need ${name}.${losses}`);
   };
   const checkLosses = async (state: string): Promise<void> => {

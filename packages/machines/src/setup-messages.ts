@@ -1,5 +1,5 @@
-// The messages that this package exchanges with `swarm-node machine setup` and `machine uninstall`, which run on the machine. Both sides
-// always have the same release.
+// The messages that this package exchanges with `swarm-node machine setup` and `machine uninstall`,
+// which run on the machine. Both sides always have the same release.
 import type { InitRequestJson, SwarmInfoJson } from "@waggle/client";
 import { inferLegacySwarmErrorReason } from "@waggle/client/internal";
 
@@ -45,10 +45,16 @@ export interface DockerSwarmCoexistence {
   readonly init: InitRequestJson;
 }
 
-/** Begins each line that is meant for this package. The start files of a shell may print other lines. */
+/**
+ * Begins each line that is meant for this package. The start files of a shell may print other
+ * lines.
+ */
 export const LINE_MARK = "waggle:";
 
-/** Whether the managers have told the node that it is not a member any more. Then it has nothing to lose by leaving. */
+/**
+ * Whether the managers have told the node that it is not a member any more. Then it has nothing to
+ * lose by leaving.
+ */
 export function wasRemoved(swarm: Pick<SwarmInfoJson, "Error" | "ErrorReason">): boolean {
   return (swarm.ErrorReason ?? inferLegacySwarmErrorReason(swarm.Error)) === "removed";
 }

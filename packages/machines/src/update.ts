@@ -21,11 +21,16 @@ import { awaitReady, isManager, isReady } from "./swarm/roles.ts";
 
 /** The options of `swarm-node machine update`. */
 export interface UpdateOptions extends InstallOptions {
-  /** Updates a machine even if it runs a member of a cluster that is already missing another member. */
+  /**
+   * Updates a machine even if it runs a member of a cluster that is already missing another member.
+   */
   readonly force?: boolean | undefined;
 }
 
-/** Sorts nodes for an update. Workers come first, so that a bad release shows before it can cost the quorum. The leader is last, so that only one election is needed. */
+/**
+ * Sorts nodes for an update. Workers come first, so that a bad release shows before it can cost the
+ * quorum. The leader is last, so that only one election is needed.
+ */
 export function inUpdateOrder(nodes: readonly NodeJson[]): NodeJson[] {
   const rank = (node: NodeJson): number => {
     if (!isManager(node)) return 0;
@@ -46,7 +51,10 @@ export function missingForQuorum(nodes: readonly NodeJson[], id: string): NodeJs
   return isNeeded && !keepsQuorum ? unavailable : [];
 }
 
-/** The messages of the conditions that the node did not have before. Low disk space is not the fault of a release. */
+/**
+ * The messages of the conditions that the node did not have before. Low disk space is not the fault
+ * of a release.
+ */
 export function newProblems(
   before: NodeJson,
   { Status: { Conditions: now = [] } }: NodeJson,
@@ -60,7 +68,10 @@ export function newProblems(
     .map(({ Message }) => Message);
 }
 
-/** Installs the release on the named machines, or on all, one after the other. It stops at the first failure. */
+/**
+ * Installs the release on the named machines, or on all, one after the other. It stops at the first
+ * failure.
+ */
 export async function updateMachines(
   names: readonly string[],
   options: UpdateOptions,
@@ -84,11 +95,12 @@ export async function updateMachines(
         },
       );
     }
-    if (skipped.length > 0)
+    if (skipped.length > 0) {
       throw new MachineError(
         "update-incomplete",
         `these workers are down, and were not updated: ${skipped.map(nameOf).join(", ")}. Run this command again when they are back.`,
       );
+    }
     session.say(
       `${names.length === 0 ? "All" : "These"} machines run swarm-node ${options.release.name}.`,
     );
@@ -111,11 +123,12 @@ async function choose(
     const own =
       address && (await fetchNodeInfo(new Ssh(address, session.env, "now"), session)).Swarm;
     const found = nodes.filter((node) => (own ? node.ID === own.NodeID : isNamed(node, name)));
-    if (found.length === 0)
+    if (found.length === 0) {
       throw new MachineError(
         "not-found",
         `the swarm has no machine ${name}. Nothing was changed. See \`swarm-node machine ls\`.`,
       );
+    }
     for (const node of found) chosen.add(node);
   }
   return [...chosen];
@@ -135,12 +148,13 @@ async function logIn(
   const problems = members.flatMap(({ node, problem }) =>
     problem ? `  ${nameOf(node)}: ${problem}` : [],
   );
-  if (problems.length > 0)
+  if (problems.length > 0) {
     throw new MachineError(
       "unreachable",
       `ssh does not reach the nodes of these machines. Nothing was changed.\n${problems.join("\n")}\n` +
         "Name the machines to update, with their addresses: swarm-node machine update USER@HOST…",
     );
+  }
   const open = async (ssh: Ssh): Promise<RemoteShell> =>
     RemoteShell.open(ssh, await gatherFacts(ssh, session.signal), session);
   const logins: [NodeJson, RemoteShell][] = [];
@@ -163,31 +177,38 @@ async function updateOne(
   const unavailable = await untilNone(session, async () =>
     isManager(node) ? missingForQuorum(await client.nodes.list(), node.ID) : [],
   );
-  if (unavailable.length > 0)
+  if (unavailable.length > 0) {
     throw new MachineError(
       "needed",
       `its restart would cost the quorum, because these managers are away: ${unavailable.map(nameOf).join(", ")}. It was not changed.`,
     );
+  }
   if (options.force !== true) await awaitHealthyClusters(client, node, session);
   // With autolock, a manager needs this key after its restart.
   const key = isManager(node) ? await client.swarm.unlockKey() : "";
   const { isForeign } = await installer.install(login, () => ({ members: [node.ID] }));
-  if (isForeign)
+  if (isForeign) {
     throw new MachineError(
       "foreign-node",
       "its node was not started by `machine add`, and still has its release. Restart it yourself.",
     );
-  if (key !== "" && (await fetchNodeInfo(login.ssh, session)).Swarm.LocalNodeState === "locked")
+  }
+  if (key !== "" && (await fetchNodeInfo(login.ssh, session)).Swarm.LocalNodeState === "locked") {
     await withMachines([login.ssh], session.signal, ({ swarm }) => swarm.unlock(key));
+  }
   await recordAddress(client, await awaitReady(login.ssh, client, session), login.ssh.address);
   const problems = await untilNone(session, async () =>
     newProblems(node, await client.nodes.inspect(node.ID)),
   );
-  if (problems.length > 0)
+  if (problems.length > 0) {
     throw new MachineError("not-ready", `its node has new problems: ${problems.join("; ")}.`);
+  }
 }
 
-/** Waits until the clusters with a member on the node are complete. Tasks outlive the restart of their node, but not a release that fails to start. */
+/**
+ * Waits until the clusters with a member on the node are complete. Tasks outlive the restart of
+ * their node, but not a release that fails to start.
+ */
 async function awaitHealthyClusters(
   client: Client,
   node: NodeJson,
@@ -195,11 +216,12 @@ async function awaitHealthyClusters(
 ): Promise<void> {
   const whenWhole = untilNone(session, () => findDegradedClusters(client, node));
   const degraded = await withProgress(session, () => "a cluster lacks a member", whenWhole);
-  if (degraded.length > 0)
+  if (degraded.length > 0) {
     throw new MachineError(
       "needed",
       `it was not changed. ${degraded.join(" ")} To update it all the same, add --force.`,
     );
+  }
 }
 
 /** Waits until a list is empty. Resolves to the last one. */

@@ -29,7 +29,10 @@ export async function folderWith(files: Readonly<Record<string, string>> = {}): 
   return folder;
 }
 
-/** `files` in `bin/` take the place of the system's programs. The download leads to a closed port, unless `env` changes that. */
+/**
+ * `files` in `bin/` take the place of the system's programs. The download leads to a closed port,
+ * unless `env` changes that.
+ */
 export async function createMachine(
   files: Readonly<Record<string, string>> = {},
   { env: more, ...questions }: Partial<Session> = {},

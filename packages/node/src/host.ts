@@ -1,4 +1,5 @@
-// Entry point for programs that start or locate a node on this machine. It does not load the node's implementation.
+// Entry point for programs that start or locate a node on this machine. It does not load the node's
+// implementation.
 export { NodeError } from "./base/errors.ts";
 export {
   DASHBOARD_HOST,

@@ -1,6 +1,6 @@
 /**
- * The client's side of `swarm-node backup`, `restore` and `volume export`. This entry point promises nothing: any release
- * may change it.
+ * The client's side of `swarm-node backup`, `restore` and `volume export`. This entry point
+ * promises nothing: any release may change it.
  * @packageDocumentation
  */
 export { describeRestore } from "./backups/describe.ts";

@@ -1,6 +1,6 @@
 /**
- * What only the other packages and the app of Waggle need. This entry point promises nothing: any release may change it.
- * It loads none of the code of a node.
+ * What only the other packages and the app of Waggle need. This entry point promises nothing: any
+ * release may change it. It loads none of the code of a node.
  * @packageDocumentation
  */
 export {

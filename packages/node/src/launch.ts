@@ -35,9 +35,11 @@ export interface LaunchedNode<Api> {
 }
 
 /**
- * Connects all parts of a node on any platform, and resumes the membership that is in its data directory.
+ * Connects all parts of a node on any platform, and resumes the membership that is in its data
+ * directory.
  * @param serve Makes the API reachable.
- * @throws NodeError if the port is in use or the directory is damaged. Nothing is running then, and nothing changed.
+ * @throws NodeError if the port is in use or the directory is damaged. Nothing is running then, and
+ *   nothing changed.
  */
 export async function launchNode<Api extends { close(): Promise<void> }>(
   options: LaunchOptions,
@@ -66,8 +68,9 @@ export async function launchNode<Api extends { close(): Promise<void> }>(
     metrics?.close();
     state.copy?.stop();
     await state.member?.stop({ tasks, announcesRestart });
-    if (state.locked !== undefined && tasks === "stop")
+    if (state.locked !== undefined && tasks === "stop") {
       await stopLockedTasks(context, state.locked);
+    }
     await context.tenancy?.close();
   };
   try {
@@ -82,8 +85,9 @@ export async function launchNode<Api extends { close(): Promise<void> }>(
       await state.inTurn(() => resumeUnlessDuplicate(context, state, identity));
     }
     // A join waits for this clean-up, but the API does not.
-    if (state.member === undefined && state.locked === undefined)
+    if (state.member === undefined && state.locked === undefined) {
       void state.inTurn(async () => context.tenancy?.endPredecessors());
+    }
     const api = await serve(context.enginePorts());
     return {
       api,
@@ -91,7 +95,8 @@ export async function launchNode<Api extends { close(): Promise<void> }>(
       stop: async ({ stopTasks }) => {
         logger.info("stopping the node", { stopTasks });
         const tasksSurvive = !stopTasks && !(await platform.machine.isStopping());
-        // Transfer leadership first, so that the swarm has a leader during the slow remainder of the shutdown.
+        // Transfer leadership first, so that the swarm has a leader during the slow remainder of
+        // the shutdown.
         await state.member?.manager?.transferLeadership();
         if (!tasksSurvive) await state.member?.withdraw();
         await api.close();

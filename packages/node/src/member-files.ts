@@ -14,13 +14,18 @@ import { stopLeftoverRelay } from "./task-networks/relay/start-node-relay.ts";
 const FIRST_LOG_FOLDER = "raft";
 const LOG_FOLDER = /^raft(?:-[0-9]{1,16})?$/;
 
-/** Matches witness files, which record how far a Raft log has advanced, so that a lost log is detected. The name contains the log's folder and the Raft id. */
+/**
+ * Matches witness files, which record how far a Raft log has advanced, so that a lost log is
+ * detected. The name contains the log's folder and the Raft id.
+ */
 const WITNESS = /^witness-(raft(?:-[0-9]+)?)\.[0-9]+$/;
 
 /** The folder of a manager's images and bundles. */
 export const BLOB_FOLDER = "blobs";
 
-/** What belongs to a membership in the data directory, in addition to its identity and Raft logs. */
+/**
+ * What belongs to a membership in the data directory, in addition to its identity and Raft logs.
+ */
 const MEMBER_FILES = [
   "agent",
   "processes",
@@ -44,8 +49,9 @@ export function witnessFilePath(dataDirectory: string, manager: ManagerKeys): st
 }
 
 /**
- * Whether the identity shows that this manager has had a log. Earlier releases wrote no witness. A manager learns of its
- * own membership only from its log, except the first one, which has no keys before its log exists.
+ * Whether the identity shows that this manager has had a log. Earlier releases wrote no witness. A
+ * manager learns of its own membership only from its log, except the first one, which has no keys
+ * before its log exists.
  */
 export function hadLog({ manager, managers, credentials, nodeKey }: Identity): boolean {
   if (credentials === undefined && nodeKey === undefined) return false;
@@ -80,8 +86,8 @@ async function listDirectory(disk: Disk, directory: string): Promise<readonly st
 }
 
 /**
- * Deletes all data of a membership. Also called before a node becomes a member, because a crash while leaving can leave
- * an old log behind.
+ * Deletes all data of a membership. Also called before a node becomes a member, because a crash
+ * while leaving can leave an old log behind.
  */
 export async function deleteMemberData(
   disk: Disk,

@@ -20,13 +20,17 @@ export interface NodeOptions
 export interface RunningNode {
   /** For `docker -H unix://…` and `@waggle/client`. */
   readonly socketPath: string;
-  /** Stops the node. `stopTasks` is by default the option `stopsTasks`. Later calls wait for the first one. */
+  /**
+   * Stops the node. `stopTasks` is by default the option `stopsTasks`. Later calls wait for the
+   * first one.
+   */
   stop(options?: { readonly stopTasks?: boolean }): Promise<void>;
 }
 
 /**
  * Starts a node and serves its API.
- * @throws NodeError if the directory or the port is in use, or the directory is damaged. Nothing is running then.
+ * @throws NodeError if the directory or the port is in use, or the directory is damaged. Nothing is
+ *   running then.
  */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { dataDirectory, logger = silentLogger, program = installedProgram() } = options;
@@ -63,7 +67,10 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   }
 }
 
-/** The API sockets that containers may mount. Only on Linux: elsewhere the Engine runs in a virtual machine, which cannot reach them. */
+/**
+ * The API sockets that containers may mount. Only on Linux: elsewhere the Engine runs in a virtual
+ * machine, which cannot reach them.
+ */
 function socketsForTasks({ socketPath, sharedSocketPath }: ApiSockets): readonly string[] {
   if (process.platform !== "linux") return [];
   return [resolve(socketPath), ...(sharedSocketPath === undefined ? [] : [sharedSocketPath])];

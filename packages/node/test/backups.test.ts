@@ -19,8 +19,9 @@ async function partsOf(data: Buffer, chunkBytes: number): Promise<string[]> {
     data.subarray(at * chunkBytes, (at + 1) * chunkBytes),
   );
   const parts: string[] = [];
-  for await (const { plain } of plainParts(Readable.from(chunks)))
+  for await (const { plain } of plainParts(Readable.from(chunks))) {
     parts.push(plain.toString("latin1"));
+  }
   expect(parts.join("") === data.toString("latin1")).toBe(true);
   return parts;
 }

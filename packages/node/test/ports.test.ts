@@ -33,12 +33,15 @@ import { createMemoryPair } from "./support/memory-pair.ts";
 import { task } from "./task-networks/relay/samples.ts";
 
 /*
- * The packages do not import each other. Each declares the interfaces that it needs. The compiler checks here that they
- * still fit together.
+ * The packages do not import each other. Each declares the interfaces that it needs. The compiler
+ * checks here that they still fit together.
  */
 type Fits<Port, Given extends Port> = Given;
 
-/** Assigns the objects of one package to the interfaces of another. If they no longer fit, this does not compile. */
+/**
+ * Assigns the objects of one package to the interfaces of another. If they no longer fit, this does
+ * not compile.
+ */
 export interface Fitting {
   readonly raftPeer: Fits<PeerConnection, Connection>;
   readonly gossipStream: Fits<StreamConnection, Connection>;

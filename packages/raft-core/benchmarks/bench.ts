@@ -1,4 +1,7 @@
-/** How fast raft-core is and what it allocates: `pnpm --filter @waggle/raft-core bench [-- OPTIONS]`. */
+/**
+ * How fast raft-core is and what it allocates:
+ * `pnpm --filter @waggle/raft-core bench [-- OPTIONS]`.
+ */
 import { parseArgs } from "node:util";
 import { codecCases } from "./codec-cases.ts";
 import { groupCases } from "./group-cases.ts";

@@ -48,7 +48,9 @@ function plainOf({ entries, from, to, index, logTerm, commit, ...rest }: AppendM
   };
 }
 
-/** One row; often in one call, since reading the clock takes as long as encoding a small message. */
+/**
+ * One row; often in one call, since reading the clock takes as long as encoding a small message.
+ */
 function row(name: string, operation: () => number, comparedWith?: string): BenchCase {
   return {
     name,
@@ -68,8 +70,9 @@ function casesOf(count: number): readonly BenchCase[] {
   const bytes = encodeMessage(message);
   const encoder = createMessageEncoder();
   const scratch = new Uint8Array(encodedMessageSize(message));
-  if (Buffer.compare(bytes, Message.encode(plain).finish()) !== 0)
+  if (Buffer.compare(bytes, Message.encode(plain).finish()) !== 0) {
     throw new Error("not the same bytes");
+  }
   const what = `append of ${count} × ${PAYLOAD_BYTES} B`;
   const encode = `encode ${what}, protobufjs`;
   const decode = `decode ${what}, protobufjs`;

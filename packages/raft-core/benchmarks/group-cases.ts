@@ -17,8 +17,8 @@ interface GroupSettings {
 }
 
 /**
- * Entries that all three members have applied. The next proposals are made when the last are applied everywhere, so that
- * nothing of the work is left out.
+ * Entries that all three members have applied. The next proposals are made when the last are
+ * applied everywhere, so that nothing of the work is left out.
  */
 function groupCase({ name, batch: size, atOnce, batchAppends }: GroupSettings): BenchCase {
   const batch = Array.from({ length: size }, () => new Uint8Array(PAYLOAD_BYTES).fill(size));

@@ -99,8 +99,9 @@ class Driver {
 }
 
 /**
- * Three members in one process. Every message between them is encoded by its sender and decoded by its receiver; entries
- * are stored before anything is sent that promises them. Nothing is lost or late.
+ * Three members in one process. Every message between them is encoded by its sender and decoded by
+ * its receiver; entries are stored before anything is sent that promises them. Nothing is lost or
+ * late.
  */
 export class BenchGroup {
   readonly #drivers: readonly Driver[];
@@ -119,14 +120,18 @@ export class BenchGroup {
     if (this.#leader.core.status().role !== "leader") throw new Error("nobody leads");
   }
 
-  /** `count` proposals of `batch` before the next Ready; back when all members applied them. The Readys that took. */
+  /**
+   * `count` proposals of `batch` before the next Ready; back when all members applied them. The
+   * Readys that took.
+   */
   propose(batch: readonly Uint8Array[], count: number): number {
     const before = this.#leader.appliedIndex;
     const readies = this.#readies();
     for (let done = 0; done < count; done += 1) this.#leader.core.propose(batch);
     this.#settle();
-    for (const { appliedIndex } of this.#drivers)
+    for (const { appliedIndex } of this.#drivers) {
       if (appliedIndex !== before + batch.length * count) throw new Error("not applied everywhere");
+    }
     return this.#readies() - readies;
   }
 

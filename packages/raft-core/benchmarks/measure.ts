@@ -27,7 +27,10 @@ function cpuMs(): number {
   return (user + system) / 1_000;
 }
 
-/** Runs a case for `timeMs`, after a quarter of that to warm up, and then looks at what it allocates. */
+/**
+ * Runs a case for `timeMs`, after a quarter of that to warm up, and then looks at what it
+ * allocates.
+ */
 export function measure(of: BenchCase, timeMs: number, clock: Clock): Measurement {
   const bench = new Bench({
     time: timeMs,
@@ -52,9 +55,10 @@ export function measure(of: BenchCase, timeMs: number, clock: Clock): Measuremen
 }
 
 /**
- * How much the heap and the buffers outside of it grow in a burst of calls after a full collection: the median of several
- * bursts, each too short for a collection of its own, less what measuring itself allocates. One call that allocates more
- * than a burst may have something collected in it, and then shows too little.
+ * How much the heap and the buffers outside of it grow in a burst of calls after a full collection:
+ * the median of several bursts, each too short for a collection of its own, less what measuring
+ * itself allocates. One call that allocates more than a burst may have something collected in it,
+ * and then shows too little.
  */
 function allocatedPerCall(of: BenchCase): number {
   const idle = median(Array.from({ length: BURSTS }, () => growth(of, 0)));

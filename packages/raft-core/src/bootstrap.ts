@@ -5,8 +5,9 @@ import { confStateFault } from "./membership/restore.ts";
 import type { InitialState } from "./raft.ts";
 
 /**
- * Initial state for each of the first members of a new group: an empty state machine as a snapshot at index 1, term 1.
- * Write it to the store of every one of them. Members that are added later start with an empty store instead.
+ * Initial state for each of the first members of a new group: an empty state machine as a snapshot
+ * at index 1, term 1. Write it to the store of every one of them. Members that are added later
+ * start with an empty store instead.
  * @throws RaftOptionsError when `voters` is empty or names a node twice.
  */
 export function bootstrapState(voters: readonly NodeId[]): InitialState {

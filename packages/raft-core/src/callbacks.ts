@@ -5,11 +5,17 @@ import type { RaftTracer } from "./trace.ts";
 export interface Callbacks {
   readonly random: () => number;
   readonly trace: RaftTracer | undefined;
-  /** Throws if a callback has failed. The interrupted step is incomplete, so its effects must never leave the core. */
+  /**
+   * Throws if a callback has failed. The interrupted step is incomplete, so its effects must never
+   * leave the core.
+   */
   readonly checkIntact: () => void;
 }
 
-/** Wraps the callbacks so that a failure throws a {@link RaftOptionsError} naming the callback, and records the first failure. */
+/**
+ * Wraps the callbacks so that a failure throws a {@link RaftOptionsError} naming the callback, and
+ * records the first failure.
+ */
 export function guardCallbacks(random: () => number, trace: RaftTracer | undefined): Callbacks {
   let failure: RaftOptionsError | undefined;
   const fail = (option: string, what: string, details?: ErrorOptions): never => {
@@ -24,7 +30,8 @@ export function guardCallbacks(random: () => number, trace: RaftTracer | undefin
     }
   };
   return {
-    // Check the range: with large values a member would never campaign, and with NaN it would campaign at every tick.
+    // Check the range: with large values a member would never campaign, and with NaN it would
+    // campaign at every tick.
     random: () => {
       const value = call("random", random);
       if (Number.isFinite(value) && value >= 0 && value < 1) return value;

@@ -1,8 +1,9 @@
 import type { NodeId } from "./ids.ts";
 
 /**
- * Change of one node. `add-voter` also promotes a learner; `add-learner` also demotes a voter. `update` changes no
- * member: it is for the application. Node 0 marks a change that the application cancelled; it has no effect.
+ * Change of one node. `add-voter` also promotes a learner; `add-learner` also demotes a voter.
+ * `update` changes no member: it is for the application. Node 0 marks a change that the application
+ * cancelled; it has no effect.
  */
 export interface ConfChangeSingle {
   readonly type: "add-voter" | "add-learner" | "remove" | "update";
@@ -10,14 +11,16 @@ export interface ConfChangeSingle {
 }
 
 /**
- * A membership change (raftpb ConfChangeV2). A single change takes effect in one step; several need joint consensus
- * (thesis, 4.3).
+ * A membership change (raftpb ConfChangeV2). A single change takes effect in one step; several need
+ * joint consensus (thesis, 4.3).
  */
 export interface ConfChange {
   /**
-   * - `auto`: one step for a single change, otherwise joint consensus, which the leader leaves automatically.
+   * - `auto`: one step for a single change, otherwise joint consensus, which the leader leaves
+   *   automatically.
    * - `joint-implicit`: always joint consensus, left automatically.
-   * - `joint-explicit`: always joint consensus, left only by another change: `auto` with empty `changes`.
+   * - `joint-explicit`: always joint consensus, left only by another change: `auto` with empty
+   *   `changes`.
    */
   readonly transition: "auto" | "joint-implicit" | "joint-explicit";
   /** At most `CHANGES_MAX`, applied in order. */

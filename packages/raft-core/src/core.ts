@@ -102,8 +102,9 @@ class Core implements RaftCore {
   }
 
   #propose(entries: readonly EntryDraft[]): void {
-    if (!entries.every(({ data }) => isBytes(data)))
+    if (!entries.every(({ data }) => isBytes(data))) {
       throw invalidArgument("the data of each entry must be a Uint8Array");
+    }
     const state = this.#state;
     if (state.role === "leader") {
       throwRefusal(proposeLocal(state, entries));
@@ -124,7 +125,8 @@ class Core implements RaftCore {
     const state = this.#state;
     const superseded = state.supersededConfiguration;
     const next = applyChange(superseded ?? state.configuration, change);
-    // This entry is older than a snapshot that was received meanwhile, which already contains the change.
+    // This entry is older than a snapshot that was received meanwhile, which already contains the
+    // change.
     if (superseded === undefined) switchConfiguration(state, next);
     else state.supersededConfiguration = next;
     return confStateOf(next);
@@ -133,8 +135,9 @@ class Core implements RaftCore {
   readIndex(context: Uint8Array): void {
     const state = this.#state;
     if (state.role !== "leader") {
-      if (!forwardRead(state, { ...this.#toLeader(), type: "read-index", context }))
+      if (!forwardRead(state, { ...this.#toLeader(), type: "read-index", context })) {
         throw noLeader(state);
+      }
     } else if (state.reads.full) throw readLimit(state);
     else serveRead(state, { from: state.id, context });
   }
@@ -142,15 +145,16 @@ class Core implements RaftCore {
   transferLeadership(to?: NodeId): void {
     const state = this.#state;
     if (state.role === "leader") transferOrThrow(state, to ?? bestTransferee(state));
-    else if (to === undefined && state.leader !== NO_NODE)
+    else if (to === undefined && state.leader !== NO_NODE) {
       throw notLeader(state, "only the leader knows who holds most of the log");
-    else if (to !== undefined && !isMemberId(to)) throw invalidArgument(`not a node id: ${to}`);
+    } else if (to !== undefined && !isMemberId(to)) throw invalidArgument(`not a node id: ${to}`);
     else if (!forwardTransfer(state, to ?? NO_NODE)) throw noLeader(state);
   }
 
   setPriority(priority: number): void {
-    if (!isPriority(priority))
+    if (!isPriority(priority)) {
       throw invalidArgument(`not a whole number from 0 to ${PRIORITY_MAX}: ${priority}`);
+    }
     this.#state.priority = priority;
   }
 
@@ -196,17 +200,19 @@ class Core implements RaftCore {
 
   compact(metadata: SnapshotMetadata, through: LogIndex): void {
     const { log } = this.#state;
-    if (!(through <= metadata.index && metadata.index <= log.applied))
+    if (!(through <= metadata.index && metadata.index <= log.applied)) {
       throw invalidArgument(
         `must not fall: through ${through}, snapshot ${metadata.index}, applied ${log.applied}`,
       );
+    }
     const fault = confStateFault(metadata.confState);
     if (fault !== undefined) throw invalidArgument(`members: ${fault}`);
     const known = log.termAt(metadata.index);
-    if (known !== undefined && known !== metadata.term)
+    if (known !== undefined && known !== metadata.term) {
       throw invalidArgument(
         `snapshot at ${metadata.index} has term ${metadata.term}, its entry ${known}`,
       );
+    }
     log.compact(metadata, through);
   }
 
@@ -238,14 +244,16 @@ function throwRefusal(refusal: ProposalRejection | undefined): void {
 }
 
 function transferOrThrow(state: CoreState, to: NodeId | undefined): void {
-  if (to === undefined)
+  if (to === undefined) {
     throw new RaftError({ code: "no-transferee" }, "no other voter to hand over to");
+  }
   const reason = startTransfer(state, to);
-  if (reason !== undefined)
+  if (reason !== undefined) {
     throw new RaftError(
       { code: "unsupported-transfer", reason, to },
       `to ${to}: ${TRANSFER_REFUSALS[reason]}`,
     );
+  }
 }
 
 const TRANSFER_REFUSALS: Readonly<Record<UnsupportedTransfer, string>> = {

@@ -3,7 +3,10 @@ import type { LogIndex, NodeId, Term } from "./ids.ts";
 /** The type of an entry's data: application bytes, or a membership change (V1 or V2 encoding). */
 export type EntryKind = "normal" | "conf-change" | "conf-change-v2";
 
-/** One entry of the replicated log. Neither the core nor the caller may change it once it was passed on. */
+/**
+ * One entry of the replicated log. Neither the core nor the caller may change it once it was passed
+ * on.
+ */
 export interface Entry {
   readonly kind: EntryKind;
   readonly term: Term;
@@ -15,7 +18,10 @@ export interface Entry {
 /** An entry without its position in the log. */
 export type EntryDraft = Pick<Entry, "kind" | "data">;
 
-/** The part of the state that must be durable before messages that depend on it are sent (Raft paper, figure 2). */
+/**
+ * The part of the state that must be durable before messages that depend on it are sent (Raft
+ * paper, figure 2).
+ */
 export interface HardState {
   readonly term: Term;
   /** The node that this member voted for in `term`; 0 when it has not voted. */
@@ -43,8 +49,8 @@ export interface SnapshotMetadata {
 }
 
 /**
- * A snapshot. The core does not read `data`: a driver that sends the state separately puts a reference there, or
- * nothing.
+ * A snapshot. The core does not read `data`: a driver that sends the state separately puts a
+ * reference there, or nothing.
  */
 export interface Snapshot {
   readonly metadata: SnapshotMetadata;

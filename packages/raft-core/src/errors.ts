@@ -68,7 +68,10 @@ export type UnsupportedChange =
   | "unknown-type"
   | "contradiction";
 
-/** Why leadership cannot be transferred to a node: it already leads, is a learner, or is not a member. */
+/**
+ * Why leadership cannot be transferred to a node: it already leads, is a learner, or is not a
+ * member.
+ */
 export type UnsupportedTransfer = "already-leader" | "learner" | "not-a-member";
 
 /** The `code` of {@link RaftErrorDetails}. */
@@ -102,7 +105,9 @@ const RETRY: Readonly<Record<RaftErrorCode, RaftRetry>> = {
   "out-of-turn": "never",
 };
 
-/** A refused call or message; see {@link RaftErrorDetails} for the reason. The state is unchanged. */
+/**
+ * A refused call or message; see {@link RaftErrorDetails} for the reason. The state is unchanged.
+ */
 export class RaftError extends Error {
   override readonly name = "RaftError";
   readonly code: RaftErrorCode;
@@ -127,12 +132,15 @@ export function isRaftError(value: unknown): value is RaftError {
 
 /**
  * - `invalid-option`: a value is out of range or contradicts another option. Caused by the caller.
- * - `invalid-initial-state`: the stored state contradicts itself. Caused by damaged data in the store: do not start
- *   this member; remove it from the group and add it again.
+ * - `invalid-initial-state`: the stored state contradicts itself. Caused by damaged data in the
+ *   store: do not start this member; remove it from the group and add it again.
  */
 export type RaftOptionsErrorCode = "invalid-option" | "invalid-initial-state";
 
-/** Invalid options. Either the core was not created, or its `random` or `trace` callback failed later and it produces no further effects. Retrying with the same options does not help. */
+/**
+ * Invalid options. Either the core was not created, or its `random` or `trace` callback failed
+ * later and it produces no further effects. Retrying with the same options does not help.
+ */
 export class RaftOptionsError extends Error {
   override readonly name = "RaftOptionsError";
   readonly code: RaftOptionsErrorCode;

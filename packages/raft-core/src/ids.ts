@@ -1,10 +1,15 @@
 declare const brand: unique symbol;
 
-/** Id of one Raft member: a positive safe integer that is never reused. 0 means "none" ({@link NO_NODE}). */
+/**
+ * Id of one Raft member: a positive safe integer that is never reused. 0 means "none"
+ * ({@link NO_NODE}).
+ */
 export type NodeId = number & { readonly [brand]: "NodeId" };
 /** An election term: a safe integer that starts at 0 and only grows. */
 export type Term = number & { readonly [brand]: "Term" };
-/** A position in the log: a safe integer. The first entry has index 1; 0 is the position before it. */
+/**
+ * A position in the log: a safe integer. The first entry has index 1; 0 is the position before it.
+ */
 export type LogIndex = number & { readonly [brand]: "LogIndex" };
 
 /** No node: an unknown leader, or no vote. */
@@ -26,14 +31,21 @@ export function nodeId(value: number): NodeId {
   return value as NodeId;
 }
 
-/** Brands a number as a {@link Term}. @throws RangeError unless it is a safe integer of at least 0. */
+/**
+ * Brands a number as a {@link Term}.
+ * @throws RangeError unless it is a safe integer of at least 0.
+ */
 export function term(value: number): Term {
-  if (!Number.isSafeInteger(value) || value < 0)
+  if (!Number.isSafeInteger(value) || value < 0) {
     throw new RangeError(`not a term: ${String(value)}`);
+  }
   return value as Term;
 }
 
-/** Brands a number as a {@link LogIndex}. @throws RangeError unless it is a safe integer of at least 0. */
+/**
+ * Brands a number as a {@link LogIndex}.
+ * @throws RangeError unless it is a safe integer of at least 0.
+ */
 export function logIndex(value: number): LogIndex {
   if (!Number.isSafeInteger(value) || value < 0) {
     throw new RangeError(`not a log index: ${String(value)}`);

@@ -5,13 +5,15 @@ interface Envelope {
   readonly from: NodeId;
   readonly to: NodeId;
   /**
-   * The sender's term. In vote requests: the term of the election. 0 in proposals and read requests, which have no
-   * term.
+   * The sender's term. In vote requests: the term of the election. 0 in proposals and read
+   * requests, which have no term.
    */
   readonly term: Term;
 }
 
-/** Leader → peer: entries after the position (`index`, `logTerm`), and the leader's commit index. */
+/**
+ * Leader → peer: entries after the position (`index`, `logTerm`), and the leader's commit index.
+ */
 export interface AppendMessage extends Envelope {
   readonly type: "append";
   readonly index: LogIndex;
@@ -21,8 +23,8 @@ export interface AppendMessage extends Envelope {
 }
 
 /**
- * Peer → leader: `index` is the last matching index. With `reject`, it is the refused index, and `rejectHint` is where
- * to try next.
+ * Peer → leader: `index` is the last matching index. With `reject`, it is the refused index, and
+ * `rejectHint` is where to try next.
  */
 export interface AppendResponse extends Envelope {
   readonly type: "append-response";
@@ -33,23 +35,35 @@ export interface AppendResponse extends Envelope {
   readonly logTerm: Term;
 }
 
-/** Candidate → peer. `transfer` marks an election that the old leader requested; it overrides leases. */
+/**
+ * Candidate → peer. `transfer` marks an election that the old leader requested; it overrides
+ * leases.
+ */
 export interface VoteMessage extends Envelope {
   readonly type: "vote" | "pre-vote";
   readonly index: LogIndex;
   readonly logTerm: Term;
   readonly transfer: boolean;
-  /** Election priority of the sender, as in raft-rs: a whole number from 0 (neutral) to `PRIORITY_MAX`. */
+  /**
+   * Election priority of the sender, as in raft-rs: a whole number from 0 (neutral) to
+   * `PRIORITY_MAX`.
+   */
   readonly priority: number;
 }
 
-/** Peer → candidate. The term of a granted pre-vote is the requested one; otherwise it is the sender's own. */
+/**
+ * Peer → candidate. The term of a granted pre-vote is the requested one; otherwise it is the
+ * sender's own.
+ */
 export interface VoteResponse extends Envelope {
   readonly type: "vote-response" | "pre-vote-response";
   readonly reject: boolean;
 }
 
-/** Leader → peer. `context` identifies the read round that the response confirms; empty when there is none. */
+/**
+ * Leader → peer. `context` identifies the read round that the response confirms; empty when there
+ * is none.
+ */
 export interface HeartbeatMessage extends Envelope {
   readonly type: "heartbeat";
   readonly commit: LogIndex;
@@ -62,7 +76,10 @@ export interface HeartbeatResponse extends Envelope {
   readonly context: Uint8Array;
 }
 
-/** Leader → a peer that needs compacted entries. The driver delivers the state that `snapshot` identifies. */
+/**
+ * Leader → a peer that needs compacted entries. The driver delivers the state that `snapshot`
+ * identifies.
+ */
 export interface SnapshotMessage extends Envelope {
   readonly type: "snapshot";
   readonly snapshot: Snapshot;

@@ -63,7 +63,10 @@ function traceStart({ options, confState, configuration, log, term, role }: Core
   options.trace?.({ type: "started", voters, term, commit, applied, lastIndex, lastTerm });
 }
 
-/** Replays the membership changes between the snapshot and the applied index, because the snapshot lists only the members as of its own index. */
+/**
+ * Replays the membership changes between the snapshot and the applied index, because the snapshot
+ * lists only the members as of its own index.
+ */
 function replayAppliedChanges(state: CoreState, base: number): void {
   const from = (base + 1) as LogIndex;
   const entries =
@@ -75,7 +78,8 @@ function replayAppliedChanges(state: CoreState, base: number): void {
     try {
       installConfiguration(state, applyChange(state.configuration, change));
     } catch (error) {
-      // This change was also refused when it was first applied, because the result depends only on the members.
+      // This change was also refused when it was first applied, because the result depends only on
+      // the members.
       if (!isRaftError(error)) throw error;
     }
   }

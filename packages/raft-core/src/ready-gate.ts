@@ -36,8 +36,8 @@ export class ReadyGate {
   #applying = 0;
 
   /**
-   * `stored` is the hard state from the store. If the log starts with a higher commit index, the first Ready contains
-   * it.
+   * `stored` is the hard state from the store. If the log starts with a higher commit index, the
+   * first Ready contains it.
    */
   constructor(state: CoreState, stored: HardState | undefined) {
     this.#state = state;
@@ -60,8 +60,9 @@ export class ReadyGate {
   }
 
   ready(): Ready {
-    if (this.#inFlight !== undefined)
+    if (this.#inFlight !== undefined) {
       throw new RaftError({ code: "out-of-turn" }, "ready() before advance() for the last one");
+    }
     const { leader, role, term, vote, log, options, outbox, readStates } = this.#state;
     const { asyncStorageWrites } = options;
     const committed = this.#mayApply() ? log.nextCommitted() : EMPTY_PAGE;
@@ -87,7 +88,10 @@ export class ReadyGate {
     return ready;
   }
 
-  /** Whether committed entries can be returned for applying. False while a snapshot is being installed, so that entries from before and after it do not mix. */
+  /**
+   * Whether committed entries can be returned for applying. False while a snapshot is being
+   * installed, so that entries from before and after it do not mix.
+   */
   #mayApply(): boolean {
     return this.#state.supersededConfiguration === undefined && this.#state.log.hasNextCommitted;
   }
@@ -101,13 +105,14 @@ export class ReadyGate {
     if (lastCommitted !== undefined) log.applyingTo(lastCommitted.index, committed.bytes);
     if (state.options.asyncStorageWrites) {
       if (lastCommitted !== undefined) this.#applying += 1;
-    } else
+    } else {
       this.#inFlight = {
         toSelf,
         written: ready.entries.at(-1),
         snapshot: ready.snapshot,
         committed,
       };
+    }
     outbox.messages = [];
     outbox.afterPersist = [];
     outbox.waitingAppends.clear();
@@ -119,11 +124,12 @@ export class ReadyGate {
     const done = this.#inFlight;
     if (done === undefined) throw new RaftError({ code: "out-of-turn" }, this.#whyNoAdvance());
     this.#inFlight = undefined;
-    // Handle this node's own acknowledgement before its entries are marked durable, so that it counts like that of any
-    // peer.
+    // Handle this node's own acknowledgement before its entries are marked durable, so that it
+    // counts like that of any peer.
     for (const message of done.toSelf) stepMessage(this.#state, message);
-    if (done.written !== undefined)
+    if (done.written !== undefined) {
       this.#state.log.durableTo(done.written.index, done.written.term);
+    }
     this.#installed(done.snapshot);
     this.#applied(done.committed);
   }
@@ -136,11 +142,12 @@ export class ReadyGate {
 
   stepLocal(message: LocalMessage): void {
     const { id, options } = this.#state;
-    if (!options.asyncStorageWrites || message.to !== id)
+    if (!options.asyncStorageWrites || message.to !== id) {
       throw new RaftError(
         { code: "invalid-argument" },
         `no ${message.type} is due on ${id}: it names ${message.to}, asyncStorageWrites is ${options.asyncStorageWrites}`,
       );
+    }
     switch (message.type) {
       case "storage-append-response":
         this.#written(message);
@@ -151,11 +158,12 @@ export class ReadyGate {
         this.#endSuperseded();
         return;
       default:
-        if (message.from !== id)
+        if (message.from !== id) {
           throw new RaftError(
             { code: "invalid-argument" },
             `a ${message.type} of ${message.from}, which is another node: use step()`,
           );
+        }
         stepMessage(this.#state, message);
     }
   }
@@ -163,8 +171,8 @@ export class ReadyGate {
   #written({ term: messageTerm, index, logTerm, snapshot }: StorageAppendResponse): void {
     const { log, options, term } = this.#state;
     if (index !== 0) {
-      // A write requested since then may replace these entries. Even the same entries may have been replaced and
-      // written again, so a response to an earlier term's request proves nothing.
+      // A write requested since then may replace these entries. Even the same entries may have been
+      // replaced and written again, so a response to an earlier term's request proves nothing.
       if (messageTerm < term) options.trace?.({ type: "earlier-write", term, messageTerm });
       else log.durableTo(index, logTerm);
     }
@@ -177,8 +185,9 @@ export class ReadyGate {
   }
 
   #endSuperseded(): void {
-    if (this.#state.log.unstable.snapshot === undefined && this.#applying === 0)
+    if (this.#state.log.unstable.snapshot === undefined && this.#applying === 0) {
       this.#state.supersededConfiguration = undefined;
+    }
   }
 
   #applied({ entries, bytes }: EntryPage): void {
@@ -186,8 +195,9 @@ export class ReadyGate {
     const last = entries.at(-1);
     if (last === undefined) return;
     state.log.appliedTo(last.index, bytes);
-    if (state.uncommittedBytes > 0)
+    if (state.uncommittedBytes > 0) {
       state.uncommittedBytes = Math.max(0, state.uncommittedBytes - entriesBytes(entries));
+    }
     proposeAutoLeave(state);
   }
 
@@ -217,7 +227,8 @@ const NOTHING_AFTER: AfterPersist = { toSelf: [], toPeers: [] };
 function splitAfterPersist({ id, outbox }: CoreState): AfterPersist {
   const { afterPersist } = outbox;
   const toSelf = afterPersist.filter(({ to }) => to === id);
-  // A leader answers only itself and a follower only its leader, so the list rarely needs splitting.
+  // A leader answers only itself and a follower only its leader, so the list rarely needs
+  // splitting.
   if (toSelf.length === 0) return { toSelf, toPeers: afterPersist };
   return { toSelf, toPeers: afterPersist.filter(({ to }) => to !== id) };
 }
@@ -231,9 +242,11 @@ function storageRequests(state: CoreState, ready: Ready): readonly StorageReques
   const writes = hardState !== undefined || entries.length > 0 || snapshot !== undefined;
   if (writes || afterPersist.length > 0) {
     const responses: (Message | StorageAppendResponse)[] = [...afterPersist];
-    // While anything is not durable, every request asks for this response: earlier ones may arrive too late to count.
-    if (state.log.unstableCount > 0 || snapshot !== undefined)
+    // While anything is not durable, every request asks for this response: earlier ones may arrive
+    // too late to count.
+    if (state.log.unstableCount > 0 || snapshot !== undefined) {
       responses.push(appendResponse(state, snapshot));
+    }
     const to = APPEND_THREAD;
     requests.push({ type: "storage-append", from, to, hardState, entries, snapshot, responses });
   }

@@ -3,8 +3,9 @@ import type { LogIndex, NodeId, Term } from "./ids.ts";
 import type { AppendResponse, Message, VoteResponse } from "./messages.ts";
 
 /**
- * This node → {@link APPEND_THREAD}: make everything durable, in one write where possible, then deliver `responses` in
- * order. Handle requests one after the other and lose none. A request without responses needs no sync.
+ * This node → {@link APPEND_THREAD}: make everything durable, in one write where possible, then
+ * deliver `responses` in order. Handle requests one after the other and lose none. A request
+ * without responses needs no sync.
  * @sealed
  */
 export interface StorageAppend {
@@ -14,9 +15,14 @@ export interface StorageAppend {
   /** Undefined when unchanged. */
   readonly hardState: HardState | undefined;
   readonly entries: readonly Entry[];
-  /** A snapshot to write, and to apply after all earlier apply requests. Respond only after both. */
+  /**
+   * A snapshot to write, and to apply after all earlier apply requests. Respond only after both.
+   */
   readonly snapshot: Snapshot | undefined;
-  /** Responses to deliver after the write: over the network if addressed to a peer, through `stepLocal` if addressed to this node. */
+  /**
+   * Responses to deliver after the write: over the network if addressed to a peer, through
+   * `stepLocal` if addressed to this node.
+   */
   readonly responses: readonly (Message | StorageAppendResponse)[];
 }
 
@@ -26,8 +32,8 @@ export interface StorageAppendResponse {
   readonly from: NodeId;
   readonly to: NodeId;
   /**
-   * The node's term at the time of the request. A response to a request from an earlier term does not apply to the
-   * current log.
+   * The node's term at the time of the request. A response to a request from an earlier term does
+   * not apply to the current log.
    */
   readonly term: Term;
   /** The last index at the time of the request; 0 when the whole log was durable. */
@@ -36,7 +42,11 @@ export interface StorageAppendResponse {
   readonly snapshot: Snapshot | undefined;
 }
 
-/** This node → {@link APPLY_THREAD}: apply the entries in order, then deliver `responses`. No sync needed. @sealed */
+/**
+ * This node → {@link APPLY_THREAD}: apply the entries in order, then deliver `responses`. No sync
+ * needed.
+ * @sealed
+ */
 export interface StorageApply {
   readonly type: "storage-apply";
   readonly from: NodeId;

@@ -95,8 +95,8 @@ export type ElectionTrace =
       readonly rejected: number;
     }
   /**
-   * `vote` is the one before the response. `lastIndex` and `lastTerm` are this node's; `index` and `logTerm` are the
-   * candidate's.
+   * `vote` is the one before the response. `lastIndex` and `lastTerm` are this node's; `index` and
+   * `logTerm` are the candidate's.
    */
   | ({
       readonly type: "vote-answered";
@@ -218,11 +218,13 @@ export type LogTrace =
       readonly existingTerm: Term;
       readonly conflictingTerm: Term;
     }
-  /** Entries from `index` on are replaced. `all`: these include every entry that is not durable yet. */
+  /**
+   * Entries from `index` on are replaced. `all`: these include every entry that is not durable yet.
+   */
   | { readonly type: "tail-replaced"; readonly index: LogIndex; readonly all: boolean }
   /**
-   * A finished write was ignored, because the log has changed since. `ownTerm` is the term at `index`; 0 when there is
-   * none.
+   * A finished write was ignored, because the log has changed since. `ownTerm` is the term at
+   * `index`; 0 when there is none.
    */
   | {
       readonly type: "write-ignored";
@@ -243,7 +245,9 @@ export type LogTrace =
       readonly index: LogIndex;
       readonly term: Term;
     }
-  /** `snapshot-known`: the log already has all entries of the snapshot; only the commit index moves. */
+  /**
+   * `snapshot-known`: the log already has all entries of the snapshot; only the commit index moves.
+   */
   | ({ readonly type: "snapshot-restored" } & SnapshotTaken)
   | ({ readonly type: "snapshot-known" } & SnapshotTaken)
   | {
@@ -278,7 +282,10 @@ export type LeadershipTrace =
   | { readonly type: "forget-refused" }
   /** No leader is known that the read could be forwarded to. */
   | { readonly type: "read-dropped"; readonly role: Role; readonly term: Term }
-  /** The leader does not answer a peer's read: too many reads wait, or the peer was removed meanwhile. */
+  /**
+   * The leader does not answer a peer's read: too many reads wait, or the peer was removed
+   * meanwhile.
+   */
   | {
       readonly type: "read-refused";
       readonly from: NodeId;

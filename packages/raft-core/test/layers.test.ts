@@ -4,7 +4,10 @@ import { expect, test } from "vitest";
 
 const SOURCE = join(import.meta.dirname, "../src");
 
-/** The folders of `src`, lowest first. A folder imports only those before it, and the contract in `src` itself. */
+/**
+ * The folders of `src`, lowest first. A folder imports only those before it, and the contract in
+ * `src` itself.
+ */
 const FOLDERS = ["internal", "quorum", "progress", "membership", "codec", "log", "consensus"];
 
 /** The paths that each file imports, relative to `src`. */

@@ -7,7 +7,10 @@ import { benchAppends } from "../src/testing/index.ts";
 import { buildAppendLoop, startAppendLoop } from "./append-loop.ts";
 
 const ENTRY_BYTES = 256;
-/** In which `auto` finds its way, and the code becomes as fast as it is in a process that runs for days. */
+/**
+ * In which `auto` finds its way, and the code becomes as fast as it is in a process that runs for
+ * days.
+ */
 const WARM_UP_MS = 300;
 /** Written over and over. The page cache must hold it, or the loop would wait for reads. */
 const LOOP_FILE_BYTES = 67_108_864;
@@ -27,7 +30,10 @@ export interface AppendsRow {
   readonly name: string;
   readonly barePerSecond: number;
   readonly appendsPerSecond: number;
-  /** Of what the loop reached right before and after: a disk is not the same from one second to the next. */
+  /**
+   * Of what the loop reached right before and after: a disk is not the same from one second to the
+   * next.
+   */
   readonly share: number;
   readonly p99Ms: number;
 }
@@ -94,7 +100,10 @@ async function measureWay(
   };
 }
 
-/** Bytes of one record: its header, a hard state, and the entries, of which the first says 17 bytes more than the others. */
+/**
+ * Bytes of one record: its header, a hard state, and the entries, of which the first says 17 bytes
+ * more than the others.
+ */
 function recordBytes(entriesPerAppend: number): number {
   return Math.ceil((24 + 25 + 17 + entriesPerAppend * (5 + ENTRY_BYTES)) / 8) * 8;
 }

@@ -1,7 +1,8 @@
-// Durable appends per second as a share of what a loop in C reaches on the same disk at the same time, and the speed of
-// recovery. The loop writes as many bytes per commit as the store does, into a file that was filled with zeros before. So
-// was the store's segment, except for `sustained`: there segments have the default size and are filled with zeros in the
-// background meanwhile, so that every byte is written twice. Recovery is what opening takes a fresh process.
+// Durable appends per second as a share of what a loop in C reaches on the same disk at the same
+// time, and the speed of recovery. The loop writes as many bytes per commit as the store does, into
+// a file that was filled with zeros before. So was the store's segment, except for `sustained`:
+// there segments have the default size and are filled with zeros in the background meanwhile, so
+// that every byte is written twice. Recovery is what opening takes a fresh process.
 //   pnpm --filter @waggle/raft-storage bench [--rounds 20] [--ms 50] [--recover-mib 1024] [--directory DIR] [--json]
 import { execFile } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";

@@ -1,6 +1,6 @@
 /**
- * Storage for the log, hard state and snapshots of a Raft member. This entry point has the interface; implementations
- * are in `/memory` and `/file`, compliance tests in `/testing`.
+ * Storage for the log, hard state and snapshots of a Raft member. This entry point has the
+ * interface; implementations are in `/memory` and `/file`, compliance tests in `/testing`.
  * @packageDocumentation
  */
 export type {

@@ -26,7 +26,10 @@ function bug(): never {
   throw new Error("bug");
 }
 
-/** A store with nine confirmed entries. Methods that a test puts in `files` replace those of its files. */
+/**
+ * A store with nine confirmed entries. Methods that a test puts in `files` replace those of its
+ * files.
+ */
 async function filled(options: Partial<FileStoreOptions> = {}) {
   const disk = createFaultVfs({ random: randomOf(1) });
   const files: Record<string | symbol, unknown> = {};

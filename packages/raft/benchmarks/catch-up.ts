@@ -28,7 +28,10 @@ export interface CatchUp {
   readonly after: LoadReport;
 }
 
-/** Lets a member with an empty disk join a group of three that holds so much, while 64 writers go on. */
+/**
+ * Lets a member with an empty disk join a group of three that holds so much, while 64 writers go
+ * on.
+ */
 export async function measureCatchUp(options: {
   readonly directory: string;
   readonly mib: number;
@@ -99,7 +102,10 @@ function load({ name, onLeader }: WaggleCluster, windowMs: number): Promise<Load
   );
 }
 
-/** Writes the state, and waits until a snapshot of it was taken: the log is short then, and a fresh member needs that. */
+/**
+ * Writes the state, and waits until a snapshot of it was taken: the log is short then, and a fresh
+ * member needs that.
+ */
 async function fill(
   port: number,
   values: number,

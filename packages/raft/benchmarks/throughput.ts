@@ -41,7 +41,10 @@ export function connectionsFor(clients: number): number {
 
 const start = { waggle: (directory: string) => startWaggle({ directory }), etcd: startEtcd };
 
-/** Rounds take turns between the systems; each is alone on the machine, with a fresh cluster on an empty directory. */
+/**
+ * Rounds take turns between the systems; each is alone on the machine, with a fresh cluster on an
+ * empty directory.
+ */
 export async function measureThroughput(
   options: ThroughputOptions,
 ): Promise<readonly Throughput[]> {
@@ -85,7 +88,8 @@ function measureOnce(
   const { kind, clients, options } = about;
   return runLoad({
     system: cluster.name,
-    // Writes go to the leader, since there they end anyway; reads to all members, which all can serve them.
+    // Writes go to the leader, since there they end anyway; reads to all members, which all can
+    // serve them.
     ports: kind === "write" ? cluster.clientPorts.slice(0, 1) : cluster.clientPorts,
     kind,
     clients,
@@ -108,7 +112,10 @@ function medianOf(reports: readonly LoadReport[]): LoadReport {
   };
 }
 
-/** What etcd's own load tool says of the same cluster: it sends at most a fixed rate, so its verdict is a lower bound. */
+/**
+ * What etcd's own load tool says of the same cluster: it sends at most a fixed rate, so its verdict
+ * is a lower bound.
+ */
 export async function checkPerf(directory: string): Promise<string> {
   const place = await mkdtemp(join(directory, "etcd-"));
   const cluster = await startEtcd(place);

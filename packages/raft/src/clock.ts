@@ -6,11 +6,14 @@ import { withResolvers } from "./internal/with-resolvers.ts";
 export interface Clock {
   /** Monotonic time in milliseconds. Only differences are meaningful. */
   now(): number;
-  /** Runs `run` once after `delayMs` milliseconds, never inside this call. Returns a cancel function. */
+  /**
+   * Runs `run` once after `delayMs` milliseconds, never inside this call. Returns a cancel
+   * function.
+   */
   setTimer(delayMs: number, run: () => void): () => void;
   /**
-   * Runs `run` once, after the process has handled all input that has already arrived. This allows larger batches.
-   * If a clock omits it, the node uses a microtask.
+   * Runs `run` once, after the process has handled all input that has already arrived. This allows
+   * larger batches. If a clock omits it, the node uses a microtask.
    */
   soon?(run: () => void): void;
 }
@@ -49,15 +52,18 @@ export const systemClock: Clock = {
 /** Validates a clock by calling it once. @throws RaftNodeError `invalid-argument`. */
 export function checkClock(clock: Clock): void {
   checkMethods("clock", clock, ["now", "setTimer"]);
-  if (!Number.isFinite(clock.now()))
+  if (!Number.isFinite(clock.now())) {
     throw invalidArgument("clock.now must return a number of milliseconds");
+  }
   const timer = { hasRun: false };
   const cancel = clock.setTimer(1, () => {
     timer.hasRun = true;
   });
-  if (timer.hasRun)
+  if (timer.hasRun) {
     throw invalidArgument("clock.setTimer must not run its function inside the call");
-  if (typeof cancel !== "function")
+  }
+  if (typeof cancel !== "function") {
     throw invalidArgument("clock.setTimer must return a function that cancels the timer");
+  }
   cancel();
 }

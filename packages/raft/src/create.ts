@@ -18,9 +18,11 @@ import { RaftNodeImpl } from "./raft-node-impl.ts";
 import { registerGauges } from "./telemetry/gauges.ts";
 
 /**
- * Starts a member: restores the state machine from the snapshot, replays committed entries, and joins the group.
- * @throws RaftNodeError `invalid-argument`, `log-lost`, `wrong-store`, `state-machine`, `storage`; RaftOptionsError if
- * the stored data is inconsistent; any error from the store or the transport's `listen`. In each case, the store is closed.
+ * Starts a member: restores the state machine from the snapshot, replays committed entries, and
+ * joins the group.
+ * @throws RaftNodeError `invalid-argument`, `log-lost`, `wrong-store`, `state-machine`, `storage`;
+ *   RaftOptionsError if the stored data is inconsistent; any error from the store or the
+ *   transport's `listen`. In each case, the store is closed.
  */
 export function createRaftNode<R>(options: RaftNodeOptions<R>): Promise<RaftNode<R>>;
 export function createRaftNode(options: RaftNodeOptions): Promise<RaftNode>;
@@ -44,7 +46,8 @@ export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode
     const core = createRaftCore({
       id: resolved.id,
       initial,
-      // Unguarded on purpose: the core validates the results itself, and the guard's constant fallback could make every election a split vote.
+      // Unguarded on purpose: the core validates the results itself, and the guard's constant
+      // fallback could make every election a split vote.
       random: options.core?.random ?? Math.random,
       electionTicks: resolved.electionTicks,
       heartbeatTicks: resolved.heartbeatTicks,
@@ -70,7 +73,8 @@ export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode
 }
 
 /**
- * Returns the content of the store. For a new group, first stores the initial state, which is the same on all members.
+ * Returns the content of the store. For a new group, first stores the initial state, which is the
+ * same on all members.
  */
 async function prepareStore(
   store: RaftStore,
@@ -99,7 +103,8 @@ async function prepareStore(
   return { initial: completed, identity };
 }
 
-// Fills in the hard state if a crash happened after a snapshot was saved but before its hard state was.
+// Fills in the hard state if a crash happened after a snapshot was saved but before its hard state
+// was.
 function completeHardState(state: InitialState): InitialState {
   const { snapshot, hardState } = state;
   if (snapshot === undefined) return state;

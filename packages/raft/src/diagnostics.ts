@@ -41,9 +41,10 @@ export type SnapshotDiagnostics =
     };
 
 /**
- * Messages on `node:diagnostics_channel`, by channel name, for tracing without access to the node. `node` identifies
- * the sender. Messages are created only while a channel has subscribers. Subscribers run synchronously; an error in one
- * becomes an uncaught exception, as with all diagnostics channels.
+ * Messages on `node:diagnostics_channel`, by channel name, for tracing without access to the node.
+ * `node` identifies the sender. Messages are created only while a channel has subscribers.
+ * Subscribers run synchronously; an error in one becomes an uncaught exception, as with all
+ * diagnostics channels.
  */
 export interface RaftDiagnostics {
   /** All events of `subscribe`. */

@@ -1,9 +1,9 @@
 import type { NodeId } from "@waggle/raft-core";
 
 /**
- * Codes of {@link RaftNodeError}. `outcome` tells what happened to the call. `refused`: the state is unchanged and will
- * stay so. `unknown`: the change may or may not take effect; `outcomeOf` finds out, and client sessions make retries
- * safe.
+ * Codes of {@link RaftNodeError}. `outcome` tells what happened to the call. `refused`: the state
+ * is unchanged and will stay so. `unknown`: the change may or may not take effect; `outcomeOf`
+ * finds out, and client sessions make retries safe.
  *
  * | code | cause | outcome | retry |
  * |---|---|---|---|
@@ -51,7 +51,10 @@ export type RaftNodeErrorCode =
 /** Whether a rejected call may still have taken effect. */
 export type RaftNodeOutcome = "refused" | "unknown";
 
-/** The position of a proposal in the log. `outcomeOf` needs it to find out what happened to the proposal. */
+/**
+ * The position of a proposal in the log. `outcomeOf` needs it to find out what happened to the
+ * proposal.
+ */
 export interface ProposalPlace {
   readonly index: number;
   readonly term: number;

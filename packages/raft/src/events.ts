@@ -11,11 +11,14 @@ export type RaftNodeEvent =
       readonly leader: NodeId | undefined;
       readonly term: Term;
     }
-  /** This node is the leader and has applied all entries of earlier terms. `whileLeader` starts its work then. */
+  /**
+   * This node is the leader and has applied all entries of earlier terms. `whileLeader` starts its
+   * work then.
+   */
   | { readonly type: "leading"; readonly term: Term }
   /**
-   * The membership changed. Reported before the entry is applied. `change` is undefined if the members came with a
-   * snapshot.
+   * The membership changed. Reported before the entry is applied. `change` is undefined if the
+   * members came with a snapshot.
    */
   | {
       readonly type: "members";
@@ -24,8 +27,8 @@ export type RaftNodeEvent =
       readonly change: ConfChange | undefined;
     }
   /**
-   * On the leader: a round of replication to a learner that will become a voter starts. `status` has its current
-   * `match`.
+   * On the leader: a round of replication to a learner that will become a voter starts. `status`
+   * has its current `match`.
    */
   | {
       readonly type: "member-catching-up";
@@ -37,25 +40,30 @@ export type RaftNodeEvent =
   /** A snapshot from the leader replaced the state. */
   | { readonly type: "restored"; readonly index: LogIndex }
   /**
-   * A write has waited for its sync longer than `diskStallMs`: `waitingMs`, with `pendingBytes` queued. A leader
-   * transfers leadership.
+   * A write has waited for its sync longer than `diskStallMs`: `waitingMs`, with `pendingBytes`
+   * queued. A leader transfers leadership.
    */
   | { readonly type: "disk-stalled"; readonly waitingMs: number; readonly pendingBytes: number }
   /** The disk completed the pending writes. */
   | { readonly type: "disk-recovered"; readonly stalledMs: number }
-  /** The state hashes of members differ. Every member reports it, and again if the set of differing members changes. */
+  /**
+   * The state hashes of members differ. Every member reports it, and again if the set of differing
+   * members changes.
+   */
   | ({ readonly type: "state-differs" } & StateDifference)
   /** The state divergence is resolved: the affected members agree again, or were removed. */
   | { readonly type: "state-agrees" }
   /**
-   * This node was removed from the group, at `index` or before: it found this in its own log, or other members reported
-   * it. It rejects calls with `not-a-member` and stops by itself once the others know of the removal; `stop` waits for
-   * that. After a restart, this can happen before you subscribe, so check `status` too.
+   * This node was removed from the group, at `index` or before: it found this in its own log, or
+   * other members reported it. It rejects calls with `not-a-member` and stops by itself once the
+   * others know of the removal; `stop` waits for that. After a restart, this can happen before you
+   * subscribe, so check `status` too.
    */
   | { readonly type: "removed"; readonly index: LogIndex }
   /**
-   * The store or the state machine failed, and the node stopped. If `error` has the code `log-lost`, the store has lost
-   * acknowledged entries, and the member must be replaced. With `wrong-store`, the store belongs to another group.
+   * The store or the state machine failed, and the node stopped. If `error` has the code
+   * `log-lost`, the store has lost acknowledged entries, and the member must be replaced. With
+   * `wrong-store`, the store belongs to another group.
    */
   | { readonly type: "failed"; readonly error: unknown };
 

@@ -1,5 +1,6 @@
 /**
- * A Raft member: connects the state machine of `@waggle/raft-core` to a store, a network and your application.
+ * A Raft member: connects the state machine of `@waggle/raft-core` to a store, a network and your
+ * application.
  * @packageDocumentation
  */
 export { createRaftNode } from "./create.ts";

@@ -1,7 +1,8 @@
 /**
- * A registry for metrics. An adapter for any metrics library takes a few lines. A node registers each name once, when
- * it is created, and never unregisters it. So each node of a process needs its own registry, or a label that tells the
- * nodes apart. Instruments are called synchronously. If one throws, the error is logged once and otherwise ignored.
+ * A registry for metrics. An adapter for any metrics library takes a few lines. A node registers
+ * each name once, when it is created, and never unregisters it. So each node of a process needs its
+ * own registry, or a label that tells the nodes apart. Instruments are called synchronously. If one
+ * throws, the error is logged once and otherwise ignored.
  */
 export interface Metrics {
   /** A number that only increases. */

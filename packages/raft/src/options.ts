@@ -43,39 +43,44 @@ export interface RaftNodeLimits {
 
 /** Consensus settings of a member. Use the same times and modes on all members. */
 export interface RaftCoreSettings {
-  /** The first members of a new group, the same list on each of them. Ignored if the store has data. */
+  /**
+   * The first members of a new group, the same list on each of them. Ignored if the store has data.
+   */
   readonly bootstrap?: { readonly voters: readonly NodeId[] } | undefined;
   /**
-   * Random numbers in [0, 1), for election timeouts and reconnects. Default `Math.random`. Tests use a seeded source.
+   * Random numbers in [0, 1), for election timeouts and reconnects. Default `Math.random`. Tests
+   * use a seeded source.
    */
   readonly random?: (() => number) | undefined;
   /** Duration of a tick in milliseconds. Default 50. */
   readonly tickMs?: number | undefined;
   /**
-   * Number of ticks without a leader until a member starts an election. A random time up to the same length is added.
-   * Default 10.
+   * Number of ticks without a leader until a member starts an election. A random time up to the
+   * same length is added. Default 10.
    */
   readonly electionTicks?: number | undefined;
   /** Ticks between heartbeats. Default 2. */
   readonly heartbeatTicks?: number | undefined;
   /**
-   * Whether a candidate asks the others before it increases the term, so that a member that was cut off does not
-   * disrupt the group. Default true.
+   * Whether a candidate asks the others before it increases the term, so that a member that was cut
+   * off does not disrupt the group. Default true.
    */
   readonly preVote?: boolean | undefined;
   /**
-   * Whether a leader without contact to a quorum steps down, and members that hear a leader refuse votes. Default true.
+   * Whether a leader without contact to a quorum steps down, and members that hear a leader refuse
+   * votes. Default true.
    */
   readonly checkQuorum?: boolean | undefined;
   /**
-   * How linearizable reads are confirmed. Default `quorum`: a heartbeat round confirms each batch of reads. `lease`: one round confirms the reads of almost
-   * half an election timeout. That is linearizable only if all members have this mode and the same times, and no clock
-   * stands still or runs twice as fast as another. Needs `checkQuorum`.
+   * How linearizable reads are confirmed. Default `quorum`: a heartbeat round confirms each batch
+   * of reads. `lease`: one round confirms the reads of almost half an election timeout. That is
+   * linearizable only if all members have this mode and the same times, and no clock stands still
+   * or runs twice as fast as another. Needs `checkQuorum`.
    */
   readonly readMode?: "quorum" | "lease" | undefined;
   /**
-   * Election priority. This member does not vote for one with a lower priority and an equal log, except in a transfer. It does not depose a
-   * leader. 0 to 2^31 − 1; default 0.
+   * Election priority. This member does not vote for one with a lower priority and an equal log,
+   * except in a transfer. It does not depose a leader. 0 to 2^31 − 1; default 0.
    */
   readonly priority?: number | undefined;
   /** Called for trace events of the core. Default: ignored. */
@@ -85,26 +90,27 @@ export interface RaftCoreSettings {
 /** When a member takes snapshots, and how much of the log it keeps. */
 export interface SnapshotSettings {
   /**
-   * Number of entries between snapshots, at least 1. A function is called whenever a snapshot may be due. Default 10
-   * 000.
+   * Number of entries between snapshots, at least 1. A function is called whenever a snapshot may
+   * be due. Default 10 000.
    */
   readonly intervalEntries?: number | (() => number) | undefined;
   /**
-   * Number of entries before the snapshot that are kept, so that a peer that is slightly behind needs no snapshot; at
-   * least 0. A function is called at every snapshot. Default 500.
+   * Number of entries before the snapshot that are kept, so that a peer that is slightly behind
+   * needs no snapshot; at least 0. A function is called at every snapshot. Default 500.
    */
   readonly trailingEntries?: number | (() => number) | undefined;
   /**
-   * A snapshot is also taken when the entries since the last one have this many bytes, and at least as many as that
-   * snapshot. At least 1. Default 64 MiB.
+   * A snapshot is also taken when the entries since the last one have this many bytes, and at least
+   * as many as that snapshot. At least 1. Default 64 MiB.
    */
   readonly intervalBytes?: number | undefined;
   /** Maximum size of the trailing entries in bytes, at least 0. Default 16 MiB. */
   readonly trailingBytes?: number | undefined;
   /**
-   * Enables snapshot verification. Creates a state machine that shares no state with any other. Each snapshot is first restored into one, and replaces
-   * the log only if that works and gives the same `fingerprint`. Needs memory for the snapshot and a second state.
-   * Default: none, so a snapshot that omits a part of the state is not noticed.
+   * Enables snapshot verification. Creates a state machine that shares no state with any other.
+   * Each snapshot is first restored into one, and replaces the log only if that works and gives the
+   * same `fingerprint`. Needs memory for the snapshot and a second state. Default: none, so a
+   * snapshot that omits a part of the state is not noticed.
    */
   readonly trialMachine?: (() => StateMachine) | undefined;
 }
@@ -114,8 +120,9 @@ export interface RaftNodeOptions<R = unknown> {
   /** The member's id. Must never have been used by another member of the group. */
   readonly id: NodeId;
   /**
-   * Ids that this node had in earlier groups whose state it took over, such as one that lost its quorum. Members of such a
-   * group that connect are told that they were removed from it, so that they stop. Default: none.
+   * Ids that this node had in earlier groups whose state it took over, such as one that lost its
+   * quorum. Members of such a group that connect are told that they were removed from it, so that
+   * they stop. Default: none.
    */
   readonly formerIds?: readonly NodeId[] | undefined;
   /** Consensus settings. Default: join an existing group, with default timeouts. */
@@ -123,24 +130,28 @@ export interface RaftNodeOptions<R = unknown> {
   /** The log store. The node owns it and closes it when it stops. */
   readonly storage: RaftStore;
   readonly transport: RaftTransport;
-  /** The application's state machine, in its initial state. The node restores it from the snapshot and the log. */
+  /**
+   * The application's state machine, in its initial state. The node restores it from the snapshot
+   * and the log.
+   */
   readonly stateMachine: StateMachine<R>;
   /** Default: the system clock. */
   readonly clock?: Clock | undefined;
   readonly snapshots?: SnapshotSettings | undefined;
   /**
-   * How long a write may wait for its sync until the disk counts as stalled and a leader transfers leadership, in
-   * milliseconds. Default 5 000, which no healthy disk needs.
+   * How long a write may wait for its sync until the disk counts as stalled and a leader transfers
+   * leadership, in milliseconds. Default 5 000, which no healthy disk needs.
    */
   readonly diskStallMs?: number | undefined;
   /**
-   * How long one `apply` or `restore` of a running node may take until the node fails, in milliseconds; checked once a
-   * second. Default: the node logs an error after 30 s, and waits.
+   * How long one `apply` or `restore` of a running node may take until the node fails, in
+   * milliseconds; checked once a second. Default: the node logs an error after 30 s, and waits.
    */
   readonly applyTimeoutMs?: number | undefined;
   /**
-   * Whether a follower passes membership changes to the leader. If false, it refuses them with `not-leader`. Default: true
-   * if the transport has `listen`. Otherwise, route `MEMBERS_PROTOCOL` to `accept` before you turn it on.
+   * Whether a follower passes membership changes to the leader. If false, it refuses them with
+   * `not-leader`. Default: true if the transport has `listen`. Otherwise, route `MEMBERS_PROTOCOL`
+   * to `accept` before you turn it on.
    */
   readonly forwardMemberChanges?: boolean | undefined;
   readonly limits?: Partial<RaftNodeLimits> | undefined;
@@ -315,8 +326,9 @@ function trialMachineOf(options: RaftNodeOptions): ResolvedOptions["trialMachine
   checkType("snapshots.trialMachine", create, "function");
   return () => {
     const machine = create();
-    if (machine !== options.stateMachine)
+    if (machine !== options.stateMachine) {
       return new GuardedMachine(machine, { name: "trialMachine()" });
+    }
     throw invalidArgument("snapshots.trialMachine must create a new state machine");
   };
 }

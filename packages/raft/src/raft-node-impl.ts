@@ -289,8 +289,8 @@ export class RaftNodeImpl implements RaftNode {
   }
 
   /**
-   * Stops a removed node. First waits, for a limited time, until the other voters know of the removal and the committed entries
-   * are applied.
+   * Stops a removed node. First waits, for a limited time, until the other voters know of the
+   * removal and the committed entries are applied.
    */
   async #leave(): Promise<void> {
     this.#leaderWatch.end(removedError());
@@ -307,7 +307,10 @@ export class RaftNodeImpl implements RaftNode {
     await this.#close("removed");
   }
 
-  /** Resolves when the condition holds or the replica has stopped. Checks at the end of each main-loop iteration. */
+  /**
+   * Resolves when the condition holds or the replica has stopped. Checks at the end of each
+   * main-loop iteration.
+   */
   async #until(condition: () => boolean): Promise<void> {
     do await this.#replica.turn();
     while (this.#replica.state === "running" && !condition());

@@ -39,16 +39,18 @@ export interface NewGroupOptions<R = unknown> {
   /** Does everything but open and write the new store. Default false. */
   readonly dryRun?: boolean | undefined;
   /**
-   * Changes the state before it is saved, for example to delete what belongs to the lost members. `apply` passes a
-   * command to the state machine as the next entry; await each call. Default: no changes.
+   * Changes the state before it is saved, for example to delete what belongs to the lost members.
+   * `apply` passes a command to the state machine as the next entry; await each call. Default: no
+   * changes.
    */
   readonly amend?:
     | ((apply: (data: Uint8Array) => Promise<ProposalResult<R>>) => Promise<unknown>)
     | undefined;
   /**
-   * Number of indexes and terms to skip, at least 1: the lost members may have used them, for example as versions or
-   * fencing tokens. Default: 1 000 000 000, or as many more as it takes to reach the number of
-   * microseconds since 2026. So a second restore of a backup does not repeat the first one's versions.
+   * Number of indexes and terms to skip, at least 1: the lost members may have used them, for
+   * example as versions or fencing tokens. Default: 1 000 000 000, or as many more as it takes to
+   * reach the number of microseconds since 2026. So a second restore of a backup does not repeat
+   * the first one's versions.
    */
   readonly gap?: number | undefined;
   /** The time for the default of `gap`, in milliseconds since 1970. Default: `Date.now()`. */
@@ -57,9 +59,15 @@ export interface NewGroupOptions<R = unknown> {
 
 /** Options of {@link recoverGroup}. */
 export interface RecoverGroupOptions<R = unknown> extends NewGroupOptions<R> {
-  /** The store of a surviving member that is stopped. Nothing is appended to it. It is closed at the end. */
+  /**
+   * The store of a surviving member that is stopped. Nothing is appended to it. It is closed at the
+   * end.
+   */
   readonly from: RaftStore;
-  /** The state machine, in its initial state. Afterwards it has the recovered state, also in a dry run. */
+  /**
+   * The state machine, in its initial state. Afterwards it has the recovered state, also in a dry
+   * run.
+   */
   readonly stateMachine: StateMachine<R>;
   /** Used to yield to the event loop every 10 ms. Default: the system clock. */
   readonly clock?: Clock | undefined;
@@ -67,7 +75,10 @@ export interface RecoverGroupOptions<R = unknown> extends NewGroupOptions<R> {
 
 /** Options of {@link restoreGroup} for a backup that `node.backup()` made. */
 export interface RestoreBackupOptions<R = unknown> extends NewGroupOptions<R> {
-  /** The state machine, in its initial state. Afterwards it has the restored state, also in a dry run. Discard it after an error. */
+  /**
+   * The state machine, in its initial state. Afterwards it has the restored state, also in a dry
+   * run. Discard it after an error.
+   */
   readonly stateMachine: StateMachine<R>;
   /** The bytes, or a stream of them such as `createReadStream(path)`. */
   readonly backup: AsyncIterable<Uint8Array> | Uint8Array;
@@ -83,9 +94,14 @@ export interface RestoreGroupOptions<R = unknown> extends NewGroupOptions<R> {
 
 /** What {@link recoverGroup} found and wrote. @sealed */
 export interface RecoveryReport {
-  /** The last entry of the old log. Recover from the survivor with the highest term here, then the highest index. */
+  /**
+   * The last entry of the old log. Recover from the survivor with the highest term here, then the
+   * highest index.
+   */
   readonly last: LogPosition;
-  /** Entries at the end that were applied although this member did not know them to be committed. */
+  /**
+   * Entries at the end that were applied although this member did not know them to be committed.
+   */
   readonly uncommittedEntries: number;
   /** Committed entries that the store is known to have lost. Later ones may be missing too. */
   readonly missingEntries: number;
@@ -96,11 +112,12 @@ export interface RecoveryReport {
 }
 
 /**
- * Creates the store of a new group with one member from the log of a group that has lost its majority. Applies all entries,
- * including those that are not known to be committed: the lost members may have committed them. Commands that only the lost
- * members had are gone. Start the new member with the survivor's old id in `formerIds`.
- * @throws RaftNodeError `invalid-argument`, `state-machine`; errors of the stores and of `amend`. The old log is unchanged;
- * delete the new one before you try again.
+ * Creates the store of a new group with one member from the log of a group that has lost its
+ * majority. Applies all entries, including those that are not known to be committed: the lost
+ * members may have committed them. Commands that only the lost members had are gone. Start the new
+ * member with the survivor's old id in `formerIds`.
+ * @throws RaftNodeError `invalid-argument`, `state-machine`; errors of the stores and of `amend`.
+ *   The old log is unchanged; delete the new one before you try again.
  */
 export async function recoverGroup<R>(options: RecoverGroupOptions<R>): Promise<RecoveryReport> {
   checkType("options", options, "object");
@@ -119,8 +136,10 @@ export async function recoverGroup<R>(options: RecoverGroupOptions<R>): Promise<
 }
 
 /**
- * Creates the store of a new group with one member from a backup. Resolves to the position of the group's first snapshot.
- * @throws like {@link recoverGroup}. A backup that is incomplete or damaged gives `invalid-argument`, before `to` is called.
+ * Creates the store of a new group with one member from a backup. Resolves to the position of the
+ * group's first snapshot.
+ * @throws like {@link recoverGroup}. A backup that is incomplete or damaged gives
+ *   `invalid-argument`, before `to` is called.
  */
 export async function restoreGroup<R>(
   options: RestoreBackupOptions<R> | RestoreGroupOptions<R>,
@@ -131,7 +150,8 @@ export async function restoreGroup<R>(
   const last = "last" in options ? checkLast(options) : await loadBackup(options);
   // A snapshot at the index of the empty state would never be restored.
   let index = logIndex(skipAhead(Math.max(last.index, EMPTY_STATE_INDEX), options));
-  // Commands are chained, so the snapshot includes those that `amend` did not await, and is never taken after a failed one.
+  // Commands are chained, so the snapshot includes those that `amend` did not await, and is never
+  // taken after a failed one.
   let amended: Promise<unknown> = Promise.resolve();
   await options.amend?.(async (data) => {
     const entry = {

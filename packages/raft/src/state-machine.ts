@@ -3,22 +3,30 @@ import type { NodeId } from "@waggle/raft-core";
 /** A committed proposal. */
 export interface AppliedEntry {
   readonly index: number;
-  /** The proposed bytes, which you may keep or modify. They may be a view of a larger buffer, so respect `byteOffset`. */
+  /**
+   * The proposed bytes, which you may keep or modify. They may be a view of a larger buffer, so
+   * respect `byteOffset`.
+   */
   readonly data: Uint8Array;
 }
 
-/** The replicated application state. All members apply the same entries in the same order. `R` is the result of one. */
+/**
+ * The replicated application state. All members apply the same entries in the same order. `R` is
+ * the result of one.
+ */
 export interface StateMachine<R = unknown> {
   /**
-   * Applies entries in order and returns one result per entry. Only the proposer on this node gets the result. Must be
-   * deterministic. If it throws, the node stops, because its state would differ from the other members.
+   * Applies entries in order and returns one result per entry. Only the proposer on this node gets
+   * the result. Must be deterministic. If it throws, the node stops, because its state would differ
+   * from the other members.
    */
   apply(entries: readonly AppliedEntry[]): readonly R[] | Promise<readonly R[]>;
   /**
-   * Returns the current state as bytes. Called between two `apply` calls, but read while later entries are being
-   * applied, which it must not include. So capture the state in the call itself. If this method is a generator
-   * function, which cannot do that, later entries wait until it has ended. A chunk that is not a `Uint8Array`, such as a
-   * string, stops the node with `state-machine`; the log stays. No chunk means an empty state.
+   * Returns the current state as bytes. Called between two `apply` calls, but read while later
+   * entries are being applied, which it must not include. So capture the state in the call itself.
+   * If this method is a generator function, which cannot do that, later entries wait until it has
+   * ended. A chunk that is not a `Uint8Array`, such as a string, stops the node with
+   * `state-machine`; the log stays. No chunk means an empty state.
    */
   snapshot(): AsyncIterable<Uint8Array>;
   /**
@@ -27,14 +35,16 @@ export interface StateMachine<R = unknown> {
    */
   restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /**
-   * Estimates by how many bytes all entries so far have made the state smaller. With it, small entries that delete much
-   * data lead to a snapshot, which frees the disk. A negative number means that the state has grown. That postpones the
-   * snapshot, which would be as large as the entries that it replaces. Default: 0.
+   * Estimates by how many bytes all entries so far have made the state smaller. With it, small
+   * entries that delete much data lead to a snapshot, which frees the disk. A negative number means
+   * that the state has grown. That postpones the snapshot, which would be as large as the entries
+   * that it replaces. Default: 0.
    */
   releasedBytes?(): number;
   /**
-   * Returns plain data that is equal for equal states, such as a count, a hash or a small state itself. Compute it without
-   * `snapshot`. Only used with `snapshots.trialMachine`, which must have the same after its `restore`.
+   * Returns plain data that is equal for equal states, such as a count, a hash or a small state
+   * itself. Compute it without `snapshot`. Only used with `snapshots.trialMachine`, which must have
+   * the same after its `restore`.
    */
   fingerprint?(): unknown;
   /**

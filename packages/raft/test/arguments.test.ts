@@ -98,8 +98,9 @@ it("the proposer's apply gets a Buffer as a Buffer, and a whole array as a whole
   await using cluster = await Cluster.start([1]);
   const { node, register } = await cluster.elect();
   const apply = vi.spyOn(register, "apply");
-  for (const data of [Buffer.alloc(100), new Uint8Array(100)])
+  for (const data of [Buffer.alloc(100), new Uint8Array(100)]) {
     await cluster.finish(node.propose(data));
+  }
   const [first, second] = apply.mock.calls.map(([entries]) => entries[0]!.data);
   expect([Buffer.isBuffer(first), second!.buffer.byteLength]).toEqual([true, 100]);
 });

@@ -82,7 +82,10 @@ export class Cluster implements AsyncDisposable {
     this.members.delete(id);
   }
 
-  /** Copies what a member has stored now. The result puts the copy back, for the member's next start. */
+  /**
+   * Copies what a member has stored now. The result puts the copy back, for the member's next
+   * start.
+   */
   copyStore(id: number): () => void {
     const copy = { ...this.#kept.get(id)! };
     return () => this.#kept.set(id, copy);

@@ -95,7 +95,10 @@ class RealCluster {
     }
   }
 
-  /** Proposes until it is applied, wherever the leader may be; a line whose fate is unknown may come twice. */
+  /**
+   * Proposes until it is applied, wherever the leader may be; a line whose fate is unknown may come
+   * twice.
+   */
   async write(line: string): Promise<void> {
     for (;;) {
       const { node } = await this.leader();

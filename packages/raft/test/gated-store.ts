@@ -1,7 +1,10 @@
 import type { RaftStore } from "@waggle/raft-storage";
 import { createMemoryStore } from "@waggle/raft-storage/memory";
 
-/** What is awaited before each write: of the log, of a snapshot on its way in, and of its taking force. */
+/**
+ * What is awaited before each write: of the log, of a snapshot on its way in, and of its taking
+ * force.
+ */
 export interface Gates {
   append?: Promise<unknown> | undefined;
   stage?: Promise<unknown> | undefined;

@@ -1,4 +1,5 @@
-// Five members of a group as processes, killed, frozen and cut off from one another, for `npm run soak -- --only cluster`:
+// Five members of a group as processes, killed, frozen and cut off from one another, for
+// `npm run soak -- --only cluster`:
 //   node --conditions=@waggle/source packages/raft/test/soak.ts SECONDS SEED
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";

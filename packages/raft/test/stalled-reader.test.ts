@@ -45,8 +45,9 @@ describe("a member that stops reading because its disk is stalled", () => {
     const gate = withResolvers<undefined>();
     gates.stage = gate.promise;
     cluster.network.partition([[hostOf(3)]]);
-    for (let at = 0; at < 50; at += 1)
+    for (let at = 0; at < 50; at += 1) {
       await cluster.finish(leader.node.propose(text(`line ${at}`)));
+    }
     await cluster.until(() => leader.node.status().core.firstIndex > 20);
     cluster.network.heal();
     await cluster.until(() => leader.node.status().snapshotsSending === 1);

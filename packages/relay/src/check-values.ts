@@ -13,8 +13,9 @@ export function checkListener(listener: Listener): void {
   checkInteger(`listener ${id}: port`, port, [0, 65_535]);
   if (serves !== undefined) {
     checkOneOf(`listener ${id}: serves`, serves, ["http", "https"]);
-    if (protocol === "udp" || proxyProtocol !== undefined)
+    if (protocol === "udp" || proxyProtocol !== undefined) {
       throw invalid(`listener ${id}: HTTP needs TCP without the PROXY protocol`);
+    }
     return;
   }
   checkId(`listener ${id}: pool`, pool);
@@ -27,8 +28,9 @@ export function checkTarget({ id, protocol, pool, address, peer, pid }: Target):
   checkId("the id of a target", id);
   checkOneOf(`target ${id}: protocol`, protocol, ["tcp", "udp"]);
   checkId(`target ${id}: pool`, pool);
-  if ((address === undefined) === (peer === undefined))
+  if ((address === undefined) === (peer === undefined)) {
     throw invalid(`target ${id} needs either an address or a peer`);
+  }
   if (address !== undefined) checkAddress(`target ${id}`, address);
   if (pid !== undefined) checkInteger(`target ${id}: pid`, pid, [1, 2 ** 31 - 1]);
 }
@@ -42,10 +44,12 @@ export function checkRoute(route: Route): void {
   const { id, host, path = "/", pool, redirect, htpasswd = "", bodyBytesMax = 0 } = route;
   checkId("the id of a route", id);
   checkHostPattern(`route ${id}: host`, host);
-  if (typeof path !== "string" || !path.startsWith("/"))
+  if (typeof path !== "string" || !path.startsWith("/")) {
     throw invalid(`route ${id}: path must start with /`);
-  if ((pool === undefined) === (redirect === undefined))
+  }
+  if ((pool === undefined) === (redirect === undefined)) {
     throw invalid(`route ${id} needs either a pool or a redirect`);
+  }
   if (pool !== undefined) checkId(`route ${id}: pool`, pool);
   if (redirect !== undefined) checkHostName(`route ${id}: redirect`, redirect);
   if (typeof htpasswd !== "string") throw invalid(`route ${id}: htpasswd must be a text`);
@@ -56,8 +60,9 @@ export function checkRoute(route: Route): void {
 
 export function checkCertificate({ id }: HostCertificate, isUsable: boolean): void {
   checkHostPattern("the id of a certificate", id);
-  if (!isUsable)
+  if (!isUsable) {
     throw invalid(`the certificate of ${id} or its key cannot be read, or they do not match`);
+  }
 }
 
 /** Returns why the list cannot be used, or `undefined`. */
@@ -79,8 +84,9 @@ function checkHostPattern(name: string, host: string): void {
 
 function checkHostName(name: string, host: string): void {
   checkId(name, host);
-  if (!/^[a-z\d_-]+(?:\.[a-z\d_-]+)*$/.test(host))
+  if (!/^[a-z\d_-]+(?:\.[a-z\d_-]+)*$/.test(host)) {
     throw invalid(`${name} must be a host name in lower case and punycode, not "${host}"`);
+  }
 }
 
 function checkAddress(name: string, { host, port }: Address): void {
@@ -89,13 +95,15 @@ function checkAddress(name: string, { host, port }: Address): void {
 }
 
 function checkId(name: string, id: unknown): void {
-  if (typeof id !== "string" || id === "" || id.length > ID_LENGTH_MAX)
+  if (typeof id !== "string" || id === "" || id.length > ID_LENGTH_MAX) {
     throw invalid(`${name} must have 1 to ${ID_LENGTH_MAX} characters`);
+  }
 }
 
 function checkOneOf<T>(name: string, value: T, allowed: readonly T[]): void {
-  if (!allowed.includes(value))
+  if (!allowed.includes(value)) {
     throw invalid(`${name} must be ${allowed.join(" or ")}, not ${String(value)}`);
+  }
 }
 
 function checkHost(name: string, host: string): void {
@@ -104,8 +112,9 @@ function checkHost(name: string, host: string): void {
 
 export function checkInteger(name: string, value: number, range: readonly [number, number]): void {
   const [min, max] = range;
-  if (!Number.isInteger(value) || value < min || value > max)
+  if (!Number.isInteger(value) || value < min || value > max) {
     throw invalid(`${name} must be an integer from ${min} to ${max}, not ${value}`);
+  }
 }
 
 export function invalid(message: string, cause?: unknown): RelayError {

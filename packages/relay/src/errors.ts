@@ -1,10 +1,10 @@
 /**
  * Codes of {@link RelayError}:
  *
- * - `invalid-argument`: a value is invalid, or a limit would be exceeded. Nothing changed, or with the option `partial`
- *   only the other items. Do not retry.
- * - `unavailable`: the relay's process did not start, or has ended. The change is kept, and applied when the process
- *   runs again. That is tried twice a second.
+ * - `invalid-argument`: a value is invalid, or a limit would be exceeded. Nothing changed, or with
+ *   the option `partial` only the other items. Do not retry.
+ * - `unavailable`: the relay's process did not start, or has ended. The change is kept, and applied
+ *   when the process runs again. That is tried twice a second.
  * - `closed`: `close` was called. Nothing changed.
  */
 export type RelayErrorCode = "invalid-argument" | "unavailable" | "closed";

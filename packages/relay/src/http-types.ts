@@ -1,12 +1,18 @@
 /**
- * Says what happens to the HTTP requests for a host name and a path. It has either `pool` or `redirect`. Of several
- * routes with the same host and path, the one with the lowest id is used.
+ * Says what happens to the HTTP requests for a host name and a path. It has either `pool` or
+ * `redirect`. Of several routes with the same host and path, the one with the lowest id is used.
  */
 export interface Route {
   readonly id: string;
-  /** In lower case and punycode, without a port or a final dot. `*.example.com` stands for each name with one more label that has no route of its own. */
+  /**
+   * In lower case and punycode, without a port or a final dot. `*.example.com` stands for each name
+   * with one more label that has no route of its own.
+   */
   readonly host: string;
-  /** A prefix of whole segments: `/api` matches `/api/a`, but not `/apis`. The longest wins. Default: `/`. */
+  /**
+   * A prefix of whole segments: `/api` matches `/api/a`, but not `/apis`. The longest wins.
+   * Default: `/`.
+   */
   readonly path?: string | undefined;
   /** Requests go to the ready TCP targets of this pool round-robin, with their whole path. */
   readonly pool?: string | undefined;
@@ -15,25 +21,33 @@ export interface Route {
   /** Whether requests without TLS are redirected to HTTPS. Default: true. */
   readonly tls?: boolean | undefined;
   /**
-   * Demands a password (basic authentication). The text has lines `NAME:HASH` with bcrypt hashes, as `htpasswd -B`
-   * writes them. Other lines, and hashes with a cost above 14, are ignored. So an empty text refuses every request.
+   * Demands a password (basic authentication). The text has lines `NAME:HASH` with bcrypt hashes,
+   * as `htpasswd -B` writes them. Other lines, and hashes with a cost above 14, are ignored. So an
+   * empty text refuses every request.
    */
   readonly htpasswd?: string | undefined;
   /** A request with a larger body gets status 413. Default: no limit. */
   readonly bodyBytesMax?: number | undefined;
   /**
-   * How long to hold (queue) requests while a target is expected. While the pool has no ready target, requests wait for up to this time. It counts from
-   * when the pool lost its last target, or from when the route began to expect one. 0 holds no request, and answers the held
-   * ones. Default: 15 s, and only after the pool has lost a target.
+   * How long to hold (queue) requests while a target is expected. While the pool has no ready
+   * target, requests wait for up to this time. It counts from when the pool lost its last target,
+   * or from when the route began to expect one. 0 holds no request, and answers the held ones.
+   * Default: 15 s, and only after the pool has lost a target.
    */
   readonly holdMs?: number | undefined;
   /** What the targets speak: HTTP/1.1, or HTTP/2 without TLS, which gRPC needs. Default: `http`. */
   readonly protocol?: "http" | "h2c" | undefined;
-  /** If all routes of a host name set this, ACME `http-01` challenge requests are routed like any other request, not answered by the relay. Default: false. */
+  /**
+   * If all routes of a host name set this, ACME `http-01` challenge requests are routed like any
+   * other request, not answered by the relay. Default: false.
+   */
   readonly passesChallenges?: boolean | undefined;
 }
 
-/** The certificate that HTTPS listeners present for one host name. The relay keeps it only in memory. */
+/**
+ * The certificate that HTTPS listeners present for one host name. The relay keeps it only in
+ * memory.
+ */
 export interface HostCertificate {
   /** The host name, as in {@link Route.host}. */
   readonly id: string;
@@ -45,9 +59,15 @@ export interface HostCertificate {
 
 /** The load balancers and proxies in front of the HTTP listeners. */
 export interface TrustedProxies {
-  /** Addresses or subnets, such as `10.0.0.0/24` or `2001:db8::1`. Only their `X-Forwarded-For` and `X-Forwarded-Proto` count. */
+  /**
+   * Addresses or subnets, such as `10.0.0.0/24` or `2001:db8::1`. Only their `X-Forwarded-For` and
+   * `X-Forwarded-Proto` count.
+   */
   readonly subnets: readonly string[];
-  /** Whether their connections may or must start with a header of the PROXY protocol, version 1 or 2. Default: they must not. */
+  /**
+   * Whether their connections may or must start with a header of the PROXY protocol, version 1
+   * or 2. Default: they must not.
+   */
   readonly proxyProtocol?: "optional" | "required" | undefined;
 }
 
@@ -63,8 +83,9 @@ export interface RouteStats {
   /** Answered requests by class of status: five numbers, for 1xx (WebSockets) to 5xx. */
   readonly statusCounts: readonly number[];
   /**
-   * Answered requests by the time until the head of the response. One number for each of {@link LATENCY_BOUNDS_MS}, and
-   * a last one for slower requests. Each request counts in one of them.
+   * Answered requests by the time until the head of the response. One number for each of
+   * {@link LATENCY_BOUNDS_MS}, and a last one for slower requests. Each request counts in one of
+   * them.
    */
   readonly latencyCounts: readonly number[];
   readonly latencySumMs: number;

@@ -1,6 +1,6 @@
 /**
- * A TCP and UDP load balancer for several hosts. It needs no root, and keeps running while the program that controls it
- * restarts.
+ * A TCP and UDP load balancer for several hosts. It needs no root, and keeps running while the
+ * program that controls it restarts.
  * @packageDocumentation
  */
 export { isRelayError, RelayError, type RelayErrorCode } from "./errors.ts";

@@ -3,8 +3,8 @@ import { totalmem } from "node:os";
 import { join } from "node:path";
 
 /**
- * The memory of the machine, or the lowest limit of this process's control group and the groups above it. Node reads only
- * the group itself. `root` is the root of the file system.
+ * The memory of the machine, or the lowest limit of this process's control group and the groups
+ * above it. Node reads only the group itself. `root` is the root of the file system.
  */
 export function memoryBytes(root = "/"): number {
   // Without a limit, Node returns 0, `undefined` or a huge number, depending on its release.
@@ -29,7 +29,10 @@ export function memoryBytes(root = "/"): number {
   return Math.min(...limits.filter((bytes) => bytes > 0));
 }
 
-/** The resident memory of this process. On Linux, that is without its program, which the kernel can drop and read again. */
+/**
+ * The resident memory of this process. On Linux, that is without its program, which the kernel can
+ * drop and read again.
+ */
 export function usedBytes(): number {
   const kibibytes = /^RssAnon:\s+(\d+)/m.exec(readKernelFile("/proc/self", "status"))?.[1];
   if (kibibytes !== undefined) return Number(kibibytes) * 1024;

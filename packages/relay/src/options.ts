@@ -16,28 +16,44 @@ export interface RelayLogger {
 /** Options of {@link createRelay}. */
 export interface RelayOptions {
   /**
-   * A folder only for this relay. It is created if needed. The next process finds the relay there. The relay ends when
-   * the folder is deleted.
+   * A folder only for this relay. It is created if needed. The next process finds the relay there.
+   * The relay ends when the folder is deleted.
    */
   readonly directory: string;
-  /** Where the relay listens for peers. If the port is taken, it uses a free one. Default: it does not listen for peers. */
+  /**
+   * Where the relay listens for peers. If the port is taken, it uses a free one. Default: it does
+   * not listen for peers.
+   */
   readonly peerAddress?: Address | undefined;
   /** Processes from the start. Default: 1. */
   readonly processesMin?: number | undefined;
-  /** The relay adds processes when it is busy, up to this number. Default: one for each core and each GiB of memory, at most 8. */
+  /**
+   * The relay adds processes when it is busy, up to this number. Default: one for each core and
+   * each GiB of memory, at most 8.
+   */
   readonly processesMax?: number | undefined;
   /** Whether the relay ends with this process, even if that is killed. Default: false. */
   readonly endsWithController?: boolean | undefined;
-  /** Any text. A running relay with another version is replaced; its connections continue. Default: empty. */
+  /**
+   * Any text. A running relay with another version is replaced; its connections continue. Default:
+   * empty.
+   */
   readonly version?: string | undefined;
-  /** For bundled programs: a command that calls `runRelay` of `@waggle/relay/server`. Default: this package's own. */
+  /**
+   * For bundled programs: a command that calls `runRelay` of `@waggle/relay/server`. Default: this
+   * package's own.
+   */
   readonly command?: readonly [string, ...string[]] | undefined;
   /**
-   * Whether the rest of a change is applied if items are invalid or exceed a limit. The call still rejects. Default: no,
-   * nothing is applied.
+   * Whether the rest of a change is applied if items are invalid or exceed a limit. The call still
+   * rejects. Default: no, nothing is applied.
    */
   readonly partial?: boolean | undefined;
-  /** Called before a relay is replaced. It should delay new connections to these TCP ports, for example with a firewall rule that drops SYN packets, and resolve to a function that ends the pause. Default: clients are refused for a few milliseconds. */
+  /**
+   * Called before a relay is replaced. It should delay new connections to these TCP ports, for
+   * example with a firewall rule that drops SYN packets, and resolve to a function that ends the
+   * pause. Default: clients are refused for a few milliseconds.
+   */
   readonly pauseConnections?:
     | ((ports: readonly number[]) => Promise<() => Promise<unknown>>)
     | undefined;

@@ -9,12 +9,18 @@ import {
 import { memoryBytes } from "./memory.ts";
 import type { RelaySettings } from "./options.ts";
 
-/** Whether the relay is limited to one process, which implies a small machine. It then trades some speed for memory. */
+/**
+ * Whether the relay is limited to one process, which implies a small machine. It then trades some
+ * speed for memory.
+ */
 function isSmall({ processesMax }: Pick<RelaySettings, "processesMax">): boolean {
   return processesMax === 1;
 }
 
-/** The environment of the relay's processes. Flags cannot be used, because `command` may be any program. The user's settings take precedence. */
+/**
+ * The environment of the relay's processes. Flags cannot be used, because `command` may be any
+ * program. The user's settings take precedence.
+ */
 export function environmentOf(
   settings: Pick<RelaySettings, "processesMax">,
   inherited: NodeJS.ProcessEnv = process.env,
@@ -28,15 +34,20 @@ export function environmentOf(
     inherited["NODE_OPTIONS"] ?? "",
   ];
   return {
-    // V8's compilers need 12 MB for a moment, in blocks of this size. Below the threshold, glibc would keep them.
+    // V8's compilers need 12 MB for a moment, in blocks of this size. Below the threshold, glibc
+    // would keep them.
     ...(isSmall(settings) && { MALLOC_MMAP_THRESHOLD_: String(32 * 1024) }),
     ...inherited,
     NODE_OPTIONS: flags.join(" "),
   };
 }
 
-/** Applies the tuning that cannot be set through environment variables. Call it in the relay's own process. */
+/**
+ * Applies the tuning that cannot be set through environment variables. Call it in the relay's own
+ * process.
+ */
 export function tuneProcess(settings: RelaySettings): void {
-  // A buffer pool below glibc's mmap threshold (see `environmentOf`) is allocated without a system call.
+  // A buffer pool below glibc's mmap threshold (see `environmentOf`) is allocated without a system
+  // call.
   if (isSmall(settings)) Buffer.poolSize = 8 * 1024;
 }

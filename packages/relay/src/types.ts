@@ -9,13 +9,16 @@ export interface Address {
 /** The transport protocol of a listener or target. */
 export type Protocol = "tcp" | "udp";
 
-/** A port of this host. Its connections, or UDP flows, go to the ready targets of a pool round-robin. */
+/**
+ * A port of this host. Its connections, or UDP flows, go to the ready targets of a pool
+ * round-robin.
+ */
 export interface Listener {
   readonly id: string;
   readonly protocol: Protocol;
   /**
-   * An IP address of this host. `0.0.0.0` means all IPv4 addresses; `::` means all addresses, IPv4 too. On
-   * Linux, addresses at which another program has the port are left out.
+   * An IP address of this host. `0.0.0.0` means all IPv4 addresses; `::` means all addresses, IPv4
+   * too. On Linux, addresses at which another program has the port are left out.
    */
   readonly host: string;
   /** Makes `::` mean only the IPv6 addresses. Default: false. */
@@ -26,7 +29,10 @@ export interface Listener {
   readonly pool: string;
   /** Makes this a port for the relay's routes: HTTP without or with TLS. Only for TCP. */
   readonly serves?: "http" | "https" | undefined;
-  /** Sends the client's address before its data, in this version of the PROXY protocol. Only for TCP. */
+  /**
+   * Sends the client's address before its data, in this version of the PROXY protocol. Only for
+   * TCP.
+   */
   readonly proxyProtocol?: 1 | 2 | undefined;
 }
 
@@ -37,15 +43,19 @@ export interface Target {
   readonly protocol: Protocol;
   readonly pool: string;
   /**
-   * Whether the listeners of this relay give it new connections. Existing TCP connections continue when this becomes
-   * false, or when the target is removed. UDP flows move to another target, and still get the replies of this one.
+   * Whether the listeners of this relay give it new connections. Existing TCP connections continue
+   * when this becomes false, or when the target is removed. UDP flows move to another target, and
+   * still get the replies of this one.
    */
   readonly ready: boolean;
-  /** Where this relay connects to it. Peers can use such a target too, even if it is not ready here. */
+  /**
+   * Where this relay connects to it. Peers can use such a target too, even if it is not ready here.
+   */
   readonly address?: Address | undefined;
   /**
-   * The process that serves `address`, in the relay's pid namespace. When it has ended, the target gets no connections, also while the
-   * relay has no controller: another program may have the port by then.
+   * The process that serves `address`, in the relay's pid namespace. When it has ended, the target
+   * gets no connections, also while the relay has no controller: another program may have the port
+   * by then.
    */
   readonly pid?: number | undefined;
   /** Id of the peer whose relay has this target with an `address`. */
@@ -58,11 +68,16 @@ export interface Peer {
   readonly id: string;
   /** Its host and `peerPort`. Without it, its targets get no connections. */
   readonly address?: Address | undefined;
-  /** Whether its host has failed. Its targets then get no connections, and existing ones are reset. */
+  /**
+   * Whether its host has failed. Its targets then get no connections, and existing ones are reset.
+   */
   readonly lost?: boolean | undefined;
 }
 
-/** Added or changed items, and ids of removed ones. Removals come first. Removing an unknown id does nothing. */
+/**
+ * Added or changed items, and ids of removed ones. Removals come first. Removing an unknown id does
+ * nothing.
+ */
 export interface Changes<T> {
   readonly put?: readonly T[];
   readonly remove?: readonly string[];
@@ -90,11 +105,17 @@ export interface RelayState {
   readonly peers: readonly Peer[];
   readonly routes?: readonly Route[] | undefined;
   readonly certificates?: readonly HostCertificate[] | undefined;
-  /** The thumbprint of an ACME account's key, in base64url. With it, the relay answers `http-01` for its routes' names. */
+  /**
+   * The thumbprint of an ACME account's key, in base64url. With it, the relay answers `http-01` for
+   * its routes' names.
+   */
   readonly acmeThumbprint?: string | undefined;
   /** The load balancers in front of the routes. Default: none. */
   readonly proxies?: TrustedProxies | undefined;
-  /** Makes the health check fail, so that load balancers use other hosts. Routes are still served. Default: false. */
+  /**
+   * Makes the health check fail, so that load balancers use other hosts. Routes are still served.
+   * Default: false.
+   */
   readonly isDraining?: boolean | undefined;
 }
 
@@ -107,7 +128,10 @@ export interface RelayCredentials {
   readonly roots: readonly string[];
 }
 
-/** A listener whose port could not be opened, at all or at one address that is not loopback. It is tried again twice a second. */
+/**
+ * A listener whose port could not be opened, at all or at one address that is not loopback. It is
+ * tried again twice a second.
+ */
 export interface RelayProblem {
   readonly listenerId: string;
   /** The system's error code, e.g. `EADDRINUSE` or `EACCES`. */
@@ -125,7 +149,10 @@ export interface RelayStats {
   readonly connectionsFailedTotal: number;
   /** Accepted connections that are currently open. */
   readonly connectionsOpen: number;
-  /** Connections that were reset at a limit of the relay, or of their client. They do not count as accepted. */
+  /**
+   * Connections that were reset at a limit of the relay, or of their client. They do not count as
+   * accepted.
+   */
   readonly connectionsRefusedTotal?: number | undefined;
   /** Idle HTTP connections that were closed early, because the relay was near a limit. */
   readonly idleClosedTotal?: number | undefined;

@@ -11,8 +11,8 @@ export interface WatchedProcess {
 /**
  * Detects that a process is stopped or in an endless loop. Returns a function that ends the checks.
  *
- * It counts checks instead of time, and only those that are on time. A late check means that this process could not run
- * either, because the host was paused or is overloaded.
+ * It counts checks instead of time, and only those that are on time. A late check means that this
+ * process could not run either, because the host was paused or is overloaded.
  */
 export function watchProcess({ ping, onFrozen }: WatchedProcess): () => void {
   let isWaiting = false;

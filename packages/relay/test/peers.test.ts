@@ -39,8 +39,9 @@ test("clients use an encrypted tunnel one after the other", async () => {
   const route = await openRoute(2);
   await route.put(await echoing());
   const { bytes, sockets } = await wiretap(route);
-  for (let count = 0; count < 10; count++)
+  for (let count = 0; count < 10; count++) {
     expect(String(await exchange(route.port, "a secret"))).toBe("a secret");
+  }
   expect(sockets).toHaveLength(1);
   expect(Buffer.concat(bytes).includes("a secret")).toBe(false);
 });

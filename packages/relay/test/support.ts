@@ -181,8 +181,9 @@ export function pidsOf(mark: string): number[] {
 
 /** The id and the arguments of each process. Linux may have no `ps`. */
 function listProcesses(): string[] {
-  if (process.platform !== "linux")
+  if (process.platform !== "linux") {
     return execFileSync("ps", ["-Aww", "-o", "pid=,args="], { encoding: "utf8" }).split("\n");
+  }
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
   return pids.flatMap((pid) => {
     try {

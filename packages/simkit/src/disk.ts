@@ -4,10 +4,10 @@ import { fileBytesMax } from "./limits.ts";
 import type { Random } from "./prng.ts";
 
 /**
- * A simulated disk with named files. Each file has durable bytes (as of its last sync) and live bytes (what readers
- * see). After a crash, the live bytes are the durable ones and, depending on the fault plan, a part of the unsynced
- * data. Synced bytes are never lost, unless they were overwritten or truncated. Creations, deletions and renames are
- * durable immediately.
+ * A simulated disk with named files. Each file has durable bytes (as of its last sync) and live
+ * bytes (what readers see). After a crash, the live bytes are the durable ones and, depending on
+ * the fault plan, a part of the unsynced data. Synced bytes are never lost, unless they were
+ * overwritten or truncated. Creations, deletions and renames are durable immediately.
  * @sealed
  */
 export interface SimulatedDisk {
@@ -16,7 +16,10 @@ export interface SimulatedDisk {
   exists(name: string): boolean;
   /** Returns a copy of the live bytes; undefined if the file does not exist. */
   read(name: string): Uint8Array | undefined;
-  /** Writes at an offset of at most the file's length. Creates the file if necessary. The data is unsynced. */
+  /**
+   * Writes at an offset of at most the file's length. Creates the file if necessary. The data is
+   * unsynced.
+   */
   write(name: string, offset: number, bytes: Uint8Array): void;
   /** Writes at the end of the file. */
   append(name: string, bytes: Uint8Array): void;
@@ -133,8 +136,9 @@ class Disk implements SimulatedDisk {
   }
 
   /**
-   * The content after a crash: the durable bytes, and a random leading part of the changes, possibly with damage at its
-   * end. If the file was shortened, the new length survives or not, independent of the data.
+   * The content after a crash: the durable bytes, and a random leading part of the changes,
+   * possibly with damage at its end. If the file was shortened, the new length survives or not,
+   * independent of the data.
    */
   #survivor(file: DiskFile): Uint8Array {
     const { durable, live } = file;
@@ -158,8 +162,9 @@ class Disk implements SimulatedDisk {
   /** Damages up to the last 512 unsynced bytes; never synced ones. */
   #tear(bytes: Uint8Array, start: number, end: number): void {
     const length = 1 + this.#random.integer(Math.min(512, end - start));
-    for (let index = end - length; index < end; index += 1)
+    for (let index = end - length; index < end; index += 1) {
       bytes[index] = this.#random.integer(256);
+    }
   }
 
   #create(name: string): DiskFile {

@@ -1,8 +1,8 @@
 import type { Random } from "./prng.ts";
 
 /**
- * The faults of one run as a plain object. It is derived from a seed, printed with a failure, and can be written by
- * hand.
+ * The faults of one run as a plain object. It is derived from a seed, printed with a failure, and
+ * can be written by hand.
  * @sealed
  */
 export interface FaultPlan {
@@ -15,17 +15,22 @@ export interface FaultPlan {
 export interface NetworkFaults {
   /** Minimum delay of a packet in milliseconds. */
   readonly delayMsMin: number;
-  /** Mean delay in milliseconds, at least `delayMsMin`. The part above the minimum is exponentially distributed. */
+  /**
+   * Mean delay in milliseconds, at least `delayMsMin`. The part above the minimum is exponentially
+   * distributed.
+   */
   readonly delayMsMean: number;
   /** Probability that a packet is lost. */
   readonly loss: number;
   /** Probability that a packet arrives twice. */
   readonly duplication: number;
-  /** Probability that a packet may overtake earlier ones of its link. The others keep their order. */
+  /**
+   * Probability that a packet may overtake earlier ones of its link. The others keep their order.
+   */
   readonly reordering: number;
   /**
-   * Probability that a packet is delayed by another `lateMsMean`, without delaying others of its link. A cut does not
-   * affect it meanwhile.
+   * Probability that a packet is delayed by another `lateMsMean`, without delaying others of its
+   * link. A cut does not affect it meanwhile.
    */
   readonly late: number;
   /** Mean additional delay of a late packet in milliseconds; exponentially distributed. */
@@ -40,7 +45,10 @@ export interface NetworkFaults {
 
 /** Disk faults at a crash. */
 export interface DiskFaults {
-  /** Probability that a crash loses all unsynced data at the end of a file. Otherwise, a part survives. */
+  /**
+   * Probability that a crash loses all unsynced data at the end of a file. Otherwise, a part
+   * survives.
+   */
   readonly loseUnsynced: number;
   /** Probability that the surviving part ends with damaged bytes. */
   readonly tear: number;
@@ -85,13 +93,16 @@ export interface FaultPlanBounds {
   readonly delayMsMeanMax?: number;
   /** Default 0.2. */
   readonly lossMax?: number;
-  /** Typical time between two events of one kind (partition, crash, pause) in milliseconds. Default 10 000. */
+  /**
+   * Typical time between two events of one kind (partition, crash, pause) in milliseconds. Default
+   * 10 000.
+   */
   readonly periodMs?: number;
 }
 
 /**
- * Creates a random plan by swarm testing: half of the plans omit a given kind of fault. So some runs combine few faults
- * strongly, instead of all runs having a little of each.
+ * Creates a random plan by swarm testing: half of the plans omit a given kind of fault. So some
+ * runs combine few faults strongly, instead of all runs having a little of each.
  */
 export function drawFaultPlan(random: Random, bounds: FaultPlanBounds = {}): FaultPlan {
   const periodMs = bounds.periodMs ?? 10_000;

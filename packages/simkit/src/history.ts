@@ -1,7 +1,10 @@
 import { assert } from "./internal/assert.ts";
 import { historyLinesMaxDefault } from "./limits.ts";
 
-/** The events of a run as lines of text. Two runs with the same seed must give the same lines. @sealed */
+/**
+ * The events of a run as lines of text. Two runs with the same seed must give the same lines.
+ * @sealed
+ */
 export interface History {
   /** Adds a line with time, source and event. Times have three decimals. */
   record(timeMs: number, who: string, what: string): void;
@@ -9,7 +12,10 @@ export interface History {
   lines(): string[];
   /** Number of all recorded lines, including dropped ones. */
   readonly recorded: number;
-  /** A 32-bit hash of all recorded lines as 8 hexadecimal digits. Equal histories have equal digests. */
+  /**
+   * A 32-bit hash of all recorded lines as 8 hexadecimal digits. Equal histories have equal
+   * digests.
+   */
   digest(): string;
 }
 
@@ -43,7 +49,8 @@ export function createHistory(options: { readonly linesMax?: number } = {}): His
 
 function hashLine(start: number, line: string): number {
   let hash = start;
-  for (let index = 0; index < line.length; index += 1)
+  for (let index = 0; index < line.length; index += 1) {
     hash = Math.imul(hash ^ line.charCodeAt(index), 0x01000193);
+  }
   return Math.imul(hash ^ 0x0a, 0x01000193) >>> 0;
 }

@@ -1,6 +1,7 @@
 /**
- * Building blocks for deterministic simulations: seeded random numbers, virtual clock, simulated network and disk,
- * histories. No platform and no imports. The same seed gives exactly the same history.
+ * Building blocks for deterministic simulations: seeded random numbers, virtual clock, simulated
+ * network and disk, histories. No platform and no imports. The same seed gives exactly the same
+ * history.
  * @packageDocumentation
  */
 export { createSimulatedDisk, type SimulatedDisk, type SimulatedDiskOptions } from "./disk.ts";

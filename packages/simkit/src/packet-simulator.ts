@@ -18,7 +18,9 @@ export interface PacketCounts {
 
 /** A network of named nodes. It does not interpret packets. @sealed */
 export interface PacketSimulator<P> {
-  /** Registers the receiver of a node; replaces an earlier one. Returns a function that detaches it. */
+  /**
+   * Registers the receiver of a node; replaces an earlier one. Returns a function that detaches it.
+   */
   attach(node: string, receive: (packet: P, from: string) => void): () => void;
   /** Sends a packet, which arrives later or never. Do not modify it afterwards. */
   send(from: string, to: string, packet: P): void;
@@ -30,7 +32,9 @@ export interface PacketSimulator<P> {
   cut(from: string, to: string): void;
   /** Restores one direction of a link. */
   mend(from: string, to: string): void;
-  /** Cuts all links between two groups: in both directions, or only from the first to the second. */
+  /**
+   * Cuts all links between two groups: in both directions, or only from the first to the second.
+   */
   partition(first: readonly string[], second: readonly string[], way?: "one-way" | "two-way"): void;
   /** Restores all links. */
   heal(): void;
@@ -104,7 +108,8 @@ class Network<P> implements PacketSimulator<P> {
     this.#counts.sent += 1;
     const link = this.#link(from, to);
     const faults = link.faults ?? this.#defaults;
-    // Draws all numbers for every packet, so that changing one fault does not change the numbers of others.
+    // Draws all numbers for every packet, so that changing one fault does not change the numbers of
+    // others.
     const lost = this.#random.chance(faults.loss);
     const twice = this.#random.chance(faults.duplication);
     const overtakes = this.#random.chance(faults.reordering);
@@ -146,11 +151,12 @@ class Network<P> implements PacketSimulator<P> {
     second: readonly string[],
     way: "one-way" | "two-way" = "two-way",
   ): void {
-    for (const one of first)
+    for (const one of first) {
       for (const other of second) {
         this.cut(one, other);
         if (way === "two-way") this.cut(other, one);
       }
+    }
   }
 
   heal(): void {
@@ -204,8 +210,9 @@ class Network<P> implements PacketSimulator<P> {
 }
 
 function validFaults(faults: NetworkFaults): NetworkFaults {
-  for (const share of [faults.loss, faults.duplication, faults.reordering, faults.late])
+  for (const share of [faults.loss, faults.duplication, faults.reordering, faults.late]) {
     assert(share >= 0 && share <= 1, `not a probability: ${share}`);
+  }
   assert(faults.delayMsMin >= 0, `bad delay: ${faults.delayMsMin}`);
   assert(faults.delayMsMean >= faults.delayMsMin, "the mean delay is below the least delay");
   assert(faults.lateMsMean >= 0, `bad lateness: ${faults.lateMsMean}`);

@@ -1,6 +1,9 @@
 import { assert } from "./internal/assert.ts";
 
-/** A seeded source of random numbers. The same seed and calls give exactly the same numbers on every platform. */
+/**
+ * A seeded source of random numbers. The same seed and calls give exactly the same numbers on every
+ * platform.
+ */
 export interface Random {
   /** A number in [0, 1) with 32 random bits. */
   next(): number;
@@ -15,8 +18,8 @@ export interface Random {
   /** A shuffled copy; the argument stays as it is. */
   shuffle<T>(list: readonly T[]): T[];
   /**
-   * Returns an independent source. It depends only on the seed and the label, not on the numbers drawn before. So an
-   * additional consumer does not change the numbers of others.
+   * Returns an independent source. It depends only on the seed and the label, not on the numbers
+   * drawn before. So an additional consumer does not change the numbers of others.
    */
   fork(label: string): Random;
 }
@@ -32,8 +35,9 @@ function mix(word: number): number {
 /** FNV-1a hash over UTF-16 code units, from a 32-bit start value. */
 function hashLabel(label: string, start: number): number {
   let hash = (start ^ 0x811c9dc5) >>> 0;
-  for (let index = 0; index < label.length; index += 1)
+  for (let index = 0; index < label.length; index += 1) {
     hash = Math.imul(hash ^ label.charCodeAt(index), 0x01000193) >>> 0;
+  }
   return mix(hash);
 }
 

@@ -40,7 +40,9 @@ export interface RunSeedsOptions {
     readonly done: number;
     readonly failed: number;
   }) => void;
-  /** Called after each seed. Return true to end the series early, for example after a time limit. */
+  /**
+   * Called after each seed. Return true to end the series early, for example after a time limit.
+   */
   readonly shouldStop?: () => boolean;
 }
 

@@ -8,13 +8,19 @@ export interface Scheduler {
   /** Current virtual time in milliseconds. */
   now(): number;
   /**
-   * Calls `run` after `delayMs` (negative values count as 0). Returns a cancel function, which can be called at any
-   * time.
+   * Calls `run` after `delayMs` (negative values count as 0). Returns a cancel function, which can
+   * be called at any time.
    */
   schedule(delayMs: number, run: () => void): () => void;
-  /** Advances to the next event and runs it. Returns false if there is none. Rethrows errors of the callback. */
+  /**
+   * Advances to the next event and runs it. Returns false if there is none. Rethrows errors of the
+   * callback.
+   */
   step(): boolean;
-  /** Runs all events due up to and including `timeMs`, then advances to `timeMs`. Returns the number of events. */
+  /**
+   * Runs all events due up to and including `timeMs`, then advances to `timeMs`. Returns the number
+   * of events.
+   */
   runUntil(timeMs: number): number;
   /** Runs until there are no events left, or `eventsMax` were run. */
   runUntilIdle(options?: { readonly eventsMax?: number }): {

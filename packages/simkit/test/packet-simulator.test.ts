@@ -107,11 +107,12 @@ test("late packets are overtaken, and delay no others", () => {
     received.push(packet);
     delays.push(scheduler.now() - sentAt[packet]!);
   });
-  for (let n = 0; n < 1000; n += 1)
+  for (let n = 0; n < 1000; n += 1) {
     scheduler.schedule(n, () => {
       sentAt[n] = scheduler.now();
       network.send("a", "b", n);
     });
+  }
   scheduler.runUntilIdle();
   expect(received).toHaveLength(1000);
   const late = delays.filter((delayMs) => delayMs > 1.001);

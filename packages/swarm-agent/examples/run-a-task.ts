@@ -40,7 +40,9 @@ const task: Task = {
   startAfterMs: undefined,
 };
 
-/** The manager's side of a session: accepts the agent, assigns the task and acknowledges reports. */
+/**
+ * The manager's side of a session: accepts the agent, assigns the task and acknowledges reports.
+ */
 function connectToManager(): SessionConnection {
   const answers = new TransformStream<Uint8Array, Uint8Array>();
   const writer = answers.writable.getWriter();
@@ -91,8 +93,9 @@ const alive = setInterval(() => undefined, 1_000);
 await agent.start();
 await finished;
 const logs = { stdout: true, stderr: true, follow: false, signal: AbortSignal.timeout(5_000) };
-for await (const line of agent.taskLogs(task.id, logs))
+for await (const line of agent.taskLogs(task.id, logs)) {
   console.log(Buffer.from(line.text).toString());
+}
 await agent.stop({ tasks: "stop" });
 await rm(directory, { recursive: true });
 clearInterval(alive);

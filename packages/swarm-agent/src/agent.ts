@@ -134,8 +134,9 @@ class NodeAgent implements Agent {
   }
 
   async start(): Promise<void> {
-    if (this.#isStarted || this.#isStopping())
+    if (this.#isStarted || this.#isStopping()) {
       throw new AgentError("not-running", "the agent cannot be started again: create a new one");
+    }
     this.#isStarted = true;
     const { directory, recordFiles = nodeRecordFiles, executors } = this.#options;
     const clock = this.#clock;
@@ -259,7 +260,10 @@ class NodeAgent implements Agent {
     await this.#forExecutors((executor) => executor.close?.());
   }
 
-  /** Notifies the managers that the node is restarting. The announcement is a field of the description, which managers of earlier releases accept. They do not confirm it. */
+  /**
+   * Notifies the managers that the node is restarting. The announcement is a field of the
+   * description, which managers of earlier releases accept. They do not confirm it.
+   */
   async #announceRestart(): Promise<void> {
     const recorded = new AbortController();
     const unsubscribe = this.subscribe(({ type }) => {
@@ -271,11 +275,12 @@ class NodeAgent implements Agent {
     this.retrySession();
     await sleep(this.#clock, RESTART_ANNOUNCEMENT_MS_MAX, recorded.signal);
     unsubscribe();
-    if (!recorded.signal.aborted)
+    if (!recorded.signal.aborted) {
       this.#logger.warn(
         "no manager confirmed the restart; the tasks of this node may be replaced",
         {},
       );
+    }
   }
 
   subscribe(listener: AgentListener): () => void {
@@ -312,8 +317,9 @@ class NodeAgent implements Agent {
   }
 
   attachTask(taskId: string, client: AttachedClient): CommandStreams {
-    if (this.#worker === undefined)
+    if (this.#worker === undefined) {
       throw new TaskAccessError("unavailable", "the node is starting");
+    }
     return this.#worker.oneOff(taskId).attach(client);
   }
 
@@ -359,7 +365,11 @@ class NodeAgent implements Agent {
     }
   }
 
-  /** Stops all tasks after the managers have removed this node, since other nodes run their replacements. Task logs are kept. Then removes the swarm's networks and secrets, for which this node gets no more updates. */
+  /**
+   * Stops all tasks after the managers have removed this node, since other nodes run their
+   * replacements. Task logs are kept. Then removes the swarm's networks and secrets, for which this
+   * node gets no more updates.
+   */
   async #leaveRemovedSwarm(reason: string): Promise<void> {
     this.#dependencies.deleteStored();
     if (this.#options.tasksWhenRemoved === "keep") return;
@@ -372,8 +382,9 @@ class NodeAgent implements Agent {
     this.#worker?.expectNoOthers();
     this.#worker?.giveUpAll();
     await this.#worker?.stopAll();
-    if (this.#isRemoved && !this.#isStopping())
+    if (this.#isRemoved && !this.#isStopping()) {
       this.#dependencies.apply({ type: "assignments", mode: "complete", tasks: [] });
+    }
   }
 
   #runIsolated(): void {

@@ -1,11 +1,13 @@
 /** Reads the images and bundles that the managers store. */
 export interface ArtifactSource {
   /**
-   * The bytes of a blob. `artifact` is the digest of a manifest that a task of this node names. `digest` is that of the
-   * manifest itself, or of a blob that it lists. Nothing is read ahead of the reader, who must read to the end or abort.
+   * The bytes of a blob. `artifact` is the digest of a manifest that a task of this node names.
+   * `digest` is that of the manifest itself, or of a blob that it lists. Nothing is read ahead of
+   * the reader, who must read to the end or abort.
    *
-   * The call and the stream fail with a readable error message if no manager delivers the blob. The stream also fails before its last
-   * bytes if they do not match the digest. With `readerChecks`, the reader verifies the digest, and the source may skip that.
+   * The call and the stream fail with a readable error message if no manager delivers the blob. The
+   * stream also fails before its last bytes if they do not match the digest. With `readerChecks`,
+   * the reader verifies the digest, and the source may skip that.
    */
   openBlob(
     artifact: string,

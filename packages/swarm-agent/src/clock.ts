@@ -12,7 +12,10 @@ export interface AgentClock {
   monotonic?(): number;
   /** Calls `run` once after `delayMs`. */
   setTimer(delayMs: number, run: () => void): AgentTimer;
-  /** Like `setTimer`, for a periodic check. It may run some seconds early or late, so that checks share a wake-up. Default: `setTimer`. */
+  /**
+   * Like `setTimer`, for a periodic check. It may run some seconds early or late, so that checks
+   * share a wake-up. Default: `setTimer`.
+   */
   setCheckTimer?(delayMs: number, run: () => void): AgentTimer;
 }
 

@@ -6,9 +6,9 @@ import type { Executor, ExecutorDescription } from "./executor.ts";
 type LastDescriptions = Map<string, ExecutorDescription>;
 
 /**
- * Adds to a node's description what its executors report. Executors that cannot run tasks now are left out, except for
- * their last labels, platform and volumes: without these, the managers would stop running tasks whose constraints need
- * them, and start a task without its data.
+ * Adds to a node's description what its executors report. Executors that cannot run tasks now are
+ * left out, except for their last labels, platform and volumes: without these, the managers would
+ * stop running tasks whose constraints need them, and start a task without its data.
  * @param last The last descriptions, by the name of the executor. It is updated.
  */
 export function describeNode(

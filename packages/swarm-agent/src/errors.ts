@@ -6,11 +6,13 @@ import { HEALTH_OUTPUT_CHARS_MAX } from "./limits.ts";
  * Codes of {@link AgentError}:
  *
  * - `options-invalid`: an option is invalid. Nothing was started.
- * - `task-unknown`: the node does not have this task. Nothing changed. Retry only if the task is about to be assigned.
+ * - `task-unknown`: the node does not have this task. Nothing changed. Retry only if the task is
+ *   about to be assigned.
  * - `not-running`: the agent was not started, or has stopped. Nothing changed.
- * - `directory-unusable`: the agent's directory cannot be read or written. Nothing was started. Retry after repairing it.
- * - `session-protocol`: a manager sent a message that the protocol does not allow. The session was closed; the tasks continue, and the
- *   agent connects to another manager by itself.
+ * - `directory-unusable`: the agent's directory cannot be read or written. Nothing was started.
+ *   Retry after repairing it.
+ * - `session-protocol`: a manager sent a message that the protocol does not allow. The session was
+ *   closed; the tasks continue, and the agent connects to another manager by itself.
  */
 export type AgentErrorCode =
   | "options-invalid"
@@ -44,8 +46,10 @@ export function isAgentError(value: unknown): value is AgentError {
  *
  * - `temporary`: the environment does not allow the step now. The agent retries it after a delay.
  * - `platform-unsupported`: the executor does not work on this machine. Nothing changed.
- * - `spec-unsupported`: the executor does not support something in the task's spec. Nothing was started. Do not retry.
- * - `start-failed`: the command could not be started. Nothing runs. The managers decide whether to create a new task.
+ * - `spec-unsupported`: the executor does not support something in the task's spec. Nothing was
+ *   started. Do not retry.
+ * - `start-failed`: the command could not be started. Nothing runs. The managers decide whether to
+ *   create a new task.
  * - `image-unavailable`: the image is not on this node and cannot be pulled. Nothing was started.
  * - `unhealthy`: the task's health check failed, and the task was stopped.
  * - `interrupted`: the task ended because its Docker Engine or the machine stopped. Nothing runs.
@@ -110,7 +114,10 @@ export function isSystemError(error: unknown): boolean {
   );
 }
 
-/** Whether a full disk has caused the error. `tar` and the Docker Engine return no code for that, only a text. */
+/**
+ * Whether a full disk has caused the error. `tar` and the Docker Engine return no code for that,
+ * only a text.
+ */
 export function lacksSpace(error: unknown): boolean {
   if (error instanceof TaskAccessError && error.reason === "disk-full") return true;
   // eslint-disable-next-line waggle/codes -- This is a text of the C library.
@@ -140,7 +147,9 @@ export function exitedInStart(exit: TaskExit): ExecutorError {
   return new ExecutorError("start-failed", textOfExit(exit), { reason: "non-zero-exit" });
 }
 
-/** The error of a task that ended because the Engine or the machine stopped, whatever its exit code. */
+/**
+ * The error of a task that ended because the Engine or the machine stopped, whatever its exit code.
+ */
 export function interrupted(by: "the Docker Engine" | "this machine"): ExecutorError {
   const message = `${by} was stopped, and the task with it`;
   return new ExecutorError("interrupted", message, { reason: "interrupted" });
@@ -154,7 +163,10 @@ export function startFailed(why: string, cause?: unknown): ExecutorError {
   return new ExecutorError("start-failed", NOT_STARTED + why, { cause, reason: "not-started" });
 }
 
-/** The error of a task that was stopped because of its health check, with the output of the last run. */
+/**
+ * The error of a task that was stopped because of its health check, with the output of the last
+ * run.
+ */
 export function unhealthy(healthOutput: string): ExecutorError {
   const output = healthOutput.slice(0, HEALTH_OUTPUT_CHARS_MAX);
   return new ExecutorError("unhealthy", `unhealthy container${output === "" ? "" : `: ${output}`}`);

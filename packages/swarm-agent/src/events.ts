@@ -7,7 +7,10 @@ export interface SessionOpenedEvent {
   readonly sessionId: string;
 }
 
-/** A session ended, or could not be opened. The agent connects to another manager by itself. @sealed */
+/**
+ * A session ended, or could not be opened. The agent connects to another manager by itself.
+ * @sealed
+ */
 export interface SessionLostEvent {
   readonly type: "session:lost";
   readonly manager: ManagerPeer;
@@ -17,8 +20,8 @@ export interface SessionLostEvent {
 }
 
 /**
- * A manager refused the session. `fatal`: the node is unknown or was removed. The agent then stops its tasks,
- * and retries only at the longest interval.
+ * A manager refused the session. `fatal`: the node is unknown or was removed. The agent then stops
+ * its tasks, and retries only at the longest interval.
  * @sealed
  */
 export interface SessionRefusedEvent {
@@ -60,7 +63,11 @@ export interface TaskStatusEvent {
   readonly status: TaskStatus;
 }
 
-/** A task whose state is still `running` must get no traffic, because it is ending. `isServing`: it continues after all. @sealed */
+/**
+ * A task whose state is still `running` must get no traffic, because it is ending. `isServing`: it
+ * continues after all.
+ * @sealed
+ */
 export interface TaskServingEvent {
   readonly type: "task:serving";
   readonly taskId: string;

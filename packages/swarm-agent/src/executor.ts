@@ -34,8 +34,8 @@ export interface LogOptions {
   /** Only lines before this time. */
   readonly untilMs?: number | undefined;
   /**
-   * Called at most once, before the first line, with the number of lines that exist now and will be read. Lines after
-   * these are new. Not called if the number is unknown.
+   * Called at most once, before the first line, with the number of lines that exist now and will be
+   * read. Lines after these are new. Not called if the number is unknown.
    */
   readonly onBacklog?: ((lines: number) => void) | undefined;
   /** Ends the iteration without an error. */
@@ -46,20 +46,26 @@ export interface LogOptions {
 export interface StepOptions {
   readonly signal: AbortSignal;
   /**
-   * Shows the progress of the step in the task's status, e.g. `pulling nginx:1.27: 12 of 57 MB`. Each call is
-   * replicated to all managers, so leave a few seconds between two calls. A step that makes no call for 6 minutes, besides
-   * the waits of its spec, is abandoned. To prevent that, repeat the last message, which is not replicated again.
-   * `reason` becomes that of the status.
+   * Shows the progress of the step in the task's status, e.g. `pulling nginx:1.27: 12 of 57 MB`.
+   * Each call is replicated to all managers, so leave a few seconds between two calls. A step that
+   * makes no call for 6 minutes, besides the waits of its spec, is abandoned. To prevent that,
+   * repeat the last message, which is not replicated again. `reason` becomes that of the status.
    */
   readonly onProgress?: ((message: string, reason?: TaskReason) => void) | undefined;
   /**
-   * Reports whether the task can serve traffic; passed only to `wait`. Call it with `false` as soon as the task must get no more traffic, if the step takes longer than that:
-   * its program has ended, or is unhealthy. `true` takes that back.
+   * Reports whether the task can serve traffic; passed only to `wait`. Call it with `false` as soon
+   * as the task must get no more traffic, if the step takes longer than that: its program has
+   * ended, or is unhealthy. `true` takes that back.
    */
   readonly onServing?: ((isServing: boolean) => void) | undefined;
-  /** Reports pauses; passed only to `wait`. Call it when the task was paused from outside, as by `docker pause`, and when it continues. */
+  /**
+   * Reports pauses; passed only to `wait`. Call it when the task was paused from outside, as by
+   * `docker pause`, and when it continues.
+   */
   readonly onPaused?: ((isPaused: boolean) => void) | undefined;
-  /** Call it with the volumes of the task that its spec does not name, as soon as they are known. */
+  /**
+   * Call it with the volumes of the task that its spec does not name, as soon as they are known.
+   */
   readonly onVolumes?: ((volumes: readonly KeptVolume[]) => void) | undefined;
 }
 
@@ -80,7 +86,8 @@ export interface UsageReading {
 /** The contents of secrets and configs. */
 export interface FileContents {
   /**
-   * Returns a secret or config. Waits a few seconds if the content has not arrived yet: after a restart, tasks are available before their secrets.
+   * Returns a secret or config. Waits a few seconds if the content has not arrived yet: after a
+   * restart, tasks are available before their secrets.
    * @throws ExecutorError `temporary` if it does not arrive.
    */
   get(kind: "secret" | "config", id: string, options: StepOptions): Promise<FileContent>;
@@ -92,8 +99,9 @@ export interface TaskContext {
 }
 
 /**
- * Runs one task on this node. The agent calls prepare, start and wait in this order, and shutdown at any time. All
- * steps are idempotent: after a restart of the agent, a step may be repeated and must continue where it stopped.
+ * Runs one task on this node. The agent calls prepare, start and wait in this order, and shutdown
+ * at any time. All steps are idempotent: after a restart of the agent, a step may be repeated and
+ * must continue where it stopped.
  */
 export interface Controller {
   /** Downloads and creates what the task needs. Any error except `temporary` rejects the task. */
@@ -103,15 +111,21 @@ export interface Controller {
   /** Resolves when the task has ended. Rejects with `exit-unknown` if the exit code is unknown. */
   wait(options: StepOptions): Promise<TaskExit>;
   /**
-   * Sends the stop signal, and SIGKILL after the grace period. Resolves when no process of the task runs any more. If
-   * it is cancelled, the task may continue to run.
+   * Sends the stop signal, and SIGKILL after the grace period. Resolves when no process of the task
+   * runs any more. If it is cancelled, the task may continue to run.
    */
   shutdown(options: StepOptions & Pick<Task, "stopCause">): Promise<void>;
   /** Sends SIGKILL immediately. */
   terminate(): Promise<void>;
-  /** Kills the task if it still runs, and deletes all of its data on the node, including its logs. Anonymous volumes stay with `keepsVolumes`. */
+  /**
+   * Kills the task if it still runs, and deletes all of its data on the node, including its logs.
+   * Anonymous volumes stay with `keepsVolumes`.
+   */
   remove(options?: { readonly keepsVolumes?: boolean | undefined }): Promise<void>;
-  /** Closes timers, files and watchers. The task continues, and another controller can take it over. Idempotent. */
+  /**
+   * Closes timers, files and watchers. The task continues, and another controller can take it over.
+   * Idempotent.
+   */
   release(): Promise<void>;
   /** The last known state of the process or container. `undefined` before it was started. */
   status(): ContainerStatus | undefined;
@@ -120,13 +134,17 @@ export interface Controller {
   /** The task's output, in the order in which it was read. */
   logs(options: LogOptions): AsyncIterable<LogLine>;
   /**
-   * Opens the files with the same output, oldest first, in the format of Docker's `json-file` or of the executor for
-   * processes. The caller closes them. Optional: without files, the agent searches and keeps the output through `logs`.
+   * Opens the files with the same output, oldest first, in the format of Docker's `json-file` or of
+   * the executor for processes. The caller closes them. Optional: without files, the agent searches
+   * and keeps the output through `logs`.
    */
   logFiles?(options: StepOptions): Promise<readonly FileHandle[] | undefined>;
   /** The part of the output that the next `reset` of the executor deletes. Optional. */
   previousLogs?(options: LogOptions): AsyncIterable<LogLine>;
-  /** For `docker exec` and `docker cp`. Aborting `signal` ends all copies and closes the streams of commands. Optional. */
+  /**
+   * For `docker exec` and `docker cp`. Aborting `signal` ends all copies and closes the streams of
+   * commands. Optional.
+   */
   access?(options: StepOptions): Promise<TaskAccess>;
   /** Measures the task. `undefined` if it does not run. Optional. */
   usage?(options: StepOptions): Promise<UsageReading | undefined>;
@@ -139,9 +157,15 @@ export interface ExecutorDescription {
   /** Labels of the Docker Engine. Constraints can use them (`engine.labels.…`). */
   readonly labels?: Labels | undefined;
   readonly plugins?: readonly EnginePlugin[] | undefined;
-  /** Generic resources of the Docker Engine (`node-generic-resources`). Those of the node have priority. */
+  /**
+   * Generic resources of the Docker Engine (`node-generic-resources`). Those of the node have
+   * priority.
+   */
   readonly genericResources?: readonly GenericResource[] | undefined;
-  /** What the executor for processes can limit: `memory`, `cpu`, `pids`. Containers always have limits. */
+  /**
+   * What the executor for processes can limit: `memory`, `cpu`, `pids`. Containers always have
+   * limits.
+   */
   readonly processLimits?: readonly string[] | undefined;
   /** Added to `engine.features` of the node. */
   readonly features?: readonly string[] | undefined;
@@ -162,7 +186,10 @@ export interface RunningContainer {
 export interface AttachOptions {
   /** Read only if the spec has `openStdin`. */
   readonly input: AsyncIterable<Uint8Array>;
-  /** Resolves when the task has a final state. The output must then end, even if the task has never started. */
+  /**
+   * Resolves when the task has a final state. The output must then end, even if the task has never
+   * started.
+   */
   readonly ended: Promise<unknown>;
   /** Closes the streams. */
   readonly signal: AbortSignal;
@@ -170,58 +197,70 @@ export interface AttachOptions {
 
 /** Runs tasks on this node. */
 export interface Executor {
-  /** Listed in the node's description, so that the scheduler knows which tasks fit: `process` or `docker`. */
+  /**
+   * Listed in the node's description, so that the scheduler knows which tasks fit: `process` or
+   * `docker`.
+   */
   readonly name: string;
   /** Whether this executor can run the task. The first one that can is used. */
   supports(task: Task): boolean;
-  /** Creates a controller for a new task, or for one that an earlier agent started. Its status is the last one observed. */
+  /**
+   * Creates a controller for a new task, or for one that an earlier agent started. Its status is
+   * the last one observed.
+   */
   controller(task: Task, context?: TaskContext): Promise<Controller>;
   /**
-   * Ids of tasks that have processes, containers or files on this node. Optional. With it, the agent removes tasks that
-   * are not assigned any more, even if its own record of them was lost.
+   * Ids of tasks that have processes, containers or files on this node. Optional. With it, the
+   * agent removes tasks that are not assigned any more, even if its own record of them was lost.
    */
   heldTaskIds?(): Promise<readonly string[]>;
   /**
-   * Lists the running containers. Called before a task with data starts, to find an earlier writer. Optional. Without it, such a task waits until all
-   * `heldTaskIds` that the agent does not know are discarded.
+   * Lists the running containers. Called before a task with data starts, to find an earlier writer.
+   * Optional. Without it, such a task waits until all `heldTaskIds` that the agent does not know
+   * are discarded.
    */
   runningContainers?(options: StepOptions): Promise<readonly RunningContainer[]>;
   /**
-   * Says which disk with data of the task is not mounted, or returns `undefined`. The task is neither prepared nor started
-   * until then. The agent also asks about tasks that run, so that the executor can remember their disks. Optional.
+   * Says which disk with data of the task is not mounted, or returns `undefined`. The task is
+   * neither prepared nor started until then. The agent also asks about tasks that run, so that the
+   * executor can remember their disks. Optional.
    */
   missingDiskOf?(task: Task, options: StepOptions): Promise<string | undefined>;
   /**
-   * Makes a task that has ended startable again: the next controller finds it as if it had never run, except for its output.
-   * Idempotent. Optional. Without it, the agent restarts no task of this executor while it is isolated.
+   * Makes a task that has ended startable again: the next controller finds it as if it had never
+   * run, except for its output. Idempotent. Optional. Without it, the agent restarts no task of
+   * this executor while it is isolated.
    */
   reset?(task: Task): Promise<void>;
   /**
-   * Connects the standard streams of a one-off command. Called between `prepare` and `start`. The output fails if a part of
-   * it is lost. Optional. Without it, such tasks are rejected.
+   * Connects the standard streams of a one-off command. Called between `prepare` and `start`. The
+   * output fails if a part of it is lost. Optional. Without it, such tasks are rejected.
    */
   attach?(task: Task, options: AttachOptions): Promise<CommandStreams>;
   /** Stops and removes a task by its id. */
   discard?(taskId: string): Promise<void>;
   /**
-   * Removes shared resources, such as networks, that no task uses. They remain if an agent is killed while it removes
-   * their last task. Optional.
+   * Removes shared resources, such as networks, that no task uses. They remain if an agent is
+   * killed while it removes their last task. Optional.
    */
   removeUnused?(): Promise<void>;
   /**
-   * Called when the agent starts. Must resolve when `describe` is up to date, or after a few seconds. Call `onChange`
-   * whenever `describe` or `conditions` changes, until `close`. Optional.
+   * Called when the agent starts. Must resolve when `describe` is up to date, or after a few
+   * seconds. Call `onChange` whenever `describe` or `conditions` changes, until `close`. Optional.
    */
   open?(options: {
     readonly onChange: () => void;
     /** Whether the task has reached a final state, so that nothing of it may run. */
     readonly hasEnded?: ((taskId: string) => boolean) | undefined;
-    /** Retains a task's log. Call it before the output of an ended task is deleted outside of `remove`. It never rejects, and has a deadline. */
+    /**
+     * Retains a task's log. Call it before the output of an ended task is deleted outside of
+     * `remove`. It never rejects, and has a deadline.
+     */
     readonly keepLog?: ((taskId: string) => Promise<void>) | undefined;
   }): Promise<void>;
   /**
-   * `undefined` while the executor cannot run tasks, e.g. because the Docker Engine is down. Without this method it
-   * always can.
+   * `undefined` while the executor cannot run tasks, e.g. because the Docker Engine is down.
+   * Without this method it always can.
    */
   describe?(): ExecutorDescription | undefined;
   /** The problems that the executor has now. They become conditions of the node. Optional. */

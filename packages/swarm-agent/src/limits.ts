@@ -1,43 +1,49 @@
 /**
- * Tasks on one node, including ended ones that are kept as history. Each needs a folder, two small files and, while it
- * runs, a file watcher. More tasks are rejected with an error.
+ * Tasks on one node, including ended ones that are kept as history. Each needs a folder, two small
+ * files and, while it runs, a file watcher. More tasks are rejected with an error.
  */
 export const TASKS_MAX = 10_000;
 
 /**
- * Tasks in one complete set of assignments, which is collected in memory. Greater than `TASKS_MAX`, so that surplus
- * tasks can be rejected one by one. If a manager sends more, the session is closed.
+ * Tasks in one complete set of assignments, which is collected in memory. Greater than `TASKS_MAX`,
+ * so that surplus tasks can be rejected one by one. If a manager sends more, the session is closed.
  */
 export const ASSIGNED_TASKS_MAX = 50_000;
 
 /**
- * Secrets, configs, networks and network members in one complete set of assignments, which is collected in memory. The
- * members are all tasks in the node's networks. If a manager sends more, the session is closed.
+ * Secrets, configs, networks and network members in one complete set of assignments, which is
+ * collected in memory. The members are all tasks in the node's networks. If a manager sends more,
+ * the session is closed.
  */
 export const ASSIGNED_DEPENDENCIES_MAX = 200_000;
 
 /**
- * How long a step waits for a secret or config before it fails and is retried. After a restart of the agent, tasks are
- * available immediately, but their secrets arrive only with the first session.
+ * How long a step waits for a secret or config before it fails and is retried. After a restart of
+ * the agent, tasks are available immediately, but their secrets arrive only with the first session.
  */
 export const FILE_CONTENT_WAIT_MS = 5_000;
 
 /**
- * Statuses in one report. A status has less than 1 KiB, so a frame stays far below the limit of any transport. The
- * others follow in the next report.
+ * Statuses in one report. A status has less than 1 KiB, so a frame stays far below the limit of any
+ * transport. The others follow in the next report.
  */
 export const STATUSES_PER_REPORT_MAX = 500;
 
-/** Unacknowledged reports. With more, new statuses wait, and replace older ones of the same task. */
+/**
+ * Unacknowledged reports. With more, new statuses wait, and replace older ones of the same task.
+ */
 export const REPORTS_IN_FLIGHT_MAX = 4;
 
 /**
- * Time for which statuses are collected into one report. The end of a task is reported immediately, because other nodes
- * still send connections to it.
+ * Time for which statuses are collected into one report. The end of a task is reported immediately,
+ * because other nodes still send connections to it.
  */
 export const STATUS_BATCH_DELAY_MS = 50;
 
-/** Time for a manager to acknowledge a report, which normally takes milliseconds. After it the session is closed. */
+/**
+ * Time for a manager to acknowledge a report, which normally takes milliseconds. After it the
+ * session is closed.
+ */
 export const STATUS_ACKNOWLEDGE_TIMEOUT_MS = 30_000;
 
 /** Time to connect, and again for the reply to `hello`. After it the next manager is tried. */
@@ -46,21 +52,26 @@ export const SESSION_OPEN_TIMEOUT_MS = 5_000;
 /** Delay after the second failure in a row. It doubles with each further one. */
 export const SESSION_BACKOFF_MS_MIN = 100;
 
-/** Longest delay between attempts, except in a swarm of hundreds: see `OUTAGE_SPREAD_MS_PER_NODE`. */
+/**
+ * Longest delay between attempts, except in a swarm of hundreds: see `OUTAGE_SPREAD_MS_PER_NODE`.
+ */
 export const SESSION_BACKOFF_MS_MAX = 8_000;
 
-/** Maximum delay before trying a manager that has not failed in this round, so that dead managers do not delay reaching the last live one. */
+/**
+ * Maximum delay before trying a manager that has not failed in this round, so that dead managers do
+ * not delay reaching the last live one.
+ */
 export const SESSION_NEXT_MANAGER_MS_MAX = 1_000;
 
 /**
- * A session that ends sooner counts as a failed attempt, so that a manager that accepts and then disconnects does not
- * cause a busy loop.
+ * A session that ends sooner counts as a failed attempt, so that a manager that accepts and then
+ * disconnects does not cause a busy loop.
  */
 export const SESSION_STABLE_MS = 1_000;
 
 /**
- * Time without a heartbeat of its manager, after which an agent asks another one for a session. It waits up to a third
- * longer, at random. Managers send a heartbeat every 5 s.
+ * Time without a heartbeat of its manager, after which an agent asks another one for a session. It
+ * waits up to a third longer, at random. Managers send a heartbeat every 5 s.
  */
 export const MANAGER_SILENCE_MS = 15_000;
 
@@ -70,16 +81,25 @@ export const DEAD_MANAGER_SILENCE_MS = 6_000;
 /** How often an agent checks whether its silent manager seems dead by now. */
 export const SILENCE_CHECK_MS = 1_000;
 
-/** Maximum interval between an agent's heartbeats. The agent replies to its manager's heartbeats, so this timer does not fire on an idle node. */
+/**
+ * Maximum interval between an agent's heartbeats. The agent replies to its manager's heartbeats, so
+ * this timer does not fire on an idle node.
+ */
 export const HEARTBEAT_GAP_MS = 6_000;
 
-/** The maximum heartbeat interval in a small swarm, which can afford more heartbeats. Its nodes may then freeze for longer before they count as silent. */
+/**
+ * The maximum heartbeat interval in a small swarm, which can afford more heartbeats. Its nodes may
+ * then freeze for longer before they count as silent.
+ */
 export const SMALL_SWARM_HEARTBEAT_GAP_MS = 2_600;
 
 /** The largest number of nodes that counts as a small swarm. */
 export const SMALL_SWARM_NODES_MAX = 32;
 
-/** Time without a manager that has a quorum after which the agent is isolated, and restarts its tasks itself. */
+/**
+ * Time without a manager that has a quorum after which the agent is isolated, and restarts its
+ * tasks itself.
+ */
 export const ISOLATED_AFTER_MS = 10_000;
 
 /** Shortest delay before an agent that is isolated restarts a task, whatever its policy says. */
@@ -91,13 +111,19 @@ export const RESTART_DELAY_MS_MAX = 2_147_483_647;
 /** Time until the next try, if a task could not be prepared for its restart. */
 export const RESTART_RETRY_MS = 5_000;
 
-/** Time from a contact until the agent first checks whether it is isolated. Usually the next heartbeat comes earlier. */
+/**
+ * Time from a contact until the agent first checks whether it is isolated. Usually the next
+ * heartbeat comes earlier.
+ */
 export const FIRST_CONTACT_CHECK_MS = 7_000;
 
 /** Interval between subsequent isolation checks. */
 export const CONTACT_CHECK_MS = 2_000;
 
-/** Extra heartbeat timeout per swarm node, in milliseconds. Without a quorum, all agents try other managers. */
+/**
+ * Extra heartbeat timeout per swarm node, in milliseconds. Without a quorum, all agents try other
+ * managers.
+ */
 export const MANAGER_SILENCE_MS_PER_NODE = 10;
 
 /** How often the node's description is checked for changes. */
@@ -106,23 +132,34 @@ export const DESCRIPTION_REFRESH_MS = 20_000;
 /** Known managers. A swarm has only a few; more are ignored. */
 export const MANAGERS_MAX = 64;
 
-/** First and longest delay before a step with a temporary error is retried. It doubles each time. */
+/**
+ * First and longest delay before a step with a temporary error is retried. It doubles each time.
+ */
 export const STEP_RETRY_MS_MIN = 1_000;
 export const STEP_RETRY_MS_MAX = 16_000;
 
-/** Time for which a step with temporary errors is retried. After it the task ends, so that it can run on another node. */
+/**
+ * Time for which a step with temporary errors is retried. After it the task ends, so that it can
+ * run on another node.
+ */
 export const STEP_FAILING_MS_MAX = 60_000;
 
 /**
- * Time for which a step may show no progress, besides the health check and grace period of its spec. After it the task
- * ends. It is longer than the silence that ends a pull.
+ * Time for which a step may show no progress, besides the health check and grace period of its
+ * spec. After it the task ends. It is longer than the silence that ends a pull.
  */
 export const STEP_SILENCE_MS_MAX = 360_000;
 
-/** Time after its start and its first passed health check in which a task must become ready. Otherwise it fails. */
+/**
+ * Time after its start and its first passed health check in which a task must become ready.
+ * Otherwise it fails.
+ */
 export const READY_WAIT_MS_MAX = 300_000;
 
-/** The readiness timeout for a task of a Compose service. Also how long it may be unhealthy before its first successful check. */
+/**
+ * The readiness timeout for a task of a Compose service. Also how long it may be unhealthy before
+ * its first successful check.
+ */
 export const SLOW_START_MS_MAX = 1_800_000;
 
 /** Interval at which a task reports that it still waits for its health check. */
@@ -131,23 +168,37 @@ export const HEALTH_PROGRESS_INTERVAL_MS = 8_000;
 /** Interval at which `whyNotReady` is polled while a task starts. */
 export const READY_CHECK_MS = 100;
 
-/** The readiness poll interval after a `failure`. It is longer because each such probe sends the task a request. */
+/**
+ * The readiness poll interval after a `failure`. It is longer because each such probe sends the
+ * task a request.
+ */
 export const FAILED_READY_CHECK_MS = 1_000;
 
 /** How many distinct failures of one start are shown as the task's message. */
 export const SHOWN_FAILURES_MAX = 3;
 
-/** A task fails this long after its first `failure` that counts, unless it belongs to a Compose service. */
+/**
+ * A task fails this long after its first `failure` that counts, unless it belongs to a Compose
+ * service.
+ */
 export const FAILING_START_MS_MAX = 60_000;
 
-/** Replaces `STEP_FAILING_MS_MAX` and `STEP_SILENCE_MS_MAX` while a node condition affects the task. */
+/**
+ * Replaces `STEP_FAILING_MS_MAX` and `STEP_SILENCE_MS_MAX` while a node condition affects the task.
+ */
 export const STEP_WITH_CONDITION_MS_MAX = 15_000;
 
-/** Shortest and longest pause between the additional health checks of a starting task of a Compose service. It is a tenth of the time since the start. */
+/**
+ * Shortest and longest pause between the additional health checks of a starting task of a Compose
+ * service. It is a tenth of the time since the start.
+ */
 export const EARLY_CHECK_PAUSE_MS_MIN = 250;
 export const EARLY_CHECK_PAUSE_MS_MAX = 30_000;
 
-/** Poll interval of a task that waits for an earlier writer of its data to stop. The exit of a known task is noticed immediately. */
+/**
+ * Poll interval of a task that waits for an earlier writer of its data to stop. The exit of a known
+ * task is noticed immediately.
+ */
 export const WRITERS_CHECK_MS = 1_000;
 
 /** Interval at which a step is checked for progress. */
@@ -156,22 +207,33 @@ export const STEP_CHECK_INTERVAL_MS = 5_000;
 /** Time to kill what a failed step has left. After it the failure is reported anyway. */
 export const TERMINATE_TIMEOUT_MS = 15_000;
 
-/** Interval at which tasks that are not assigned, and unused networks, are looked for and removed. */
+/**
+ * Interval at which tasks that are not assigned, and unused networks, are looked for and removed.
+ */
 export const LEFTOVERS_INTERVAL_MS = 30_000;
 
 /** Interval at which the disks of the agent and of a local Docker Engine are checked. */
 export const DISK_CHECK_INTERVAL_MS = 5_000;
 
-/** While the disk is healthy, only one in this many checks writes a file. Writing every time would dominate an idle node's load. */
+/**
+ * While the disk is healthy, only one in this many checks writes a file. Writing every time would
+ * dominate an idle node's load.
+ */
 export const DISK_CHECKS_PER_WRITE = 6;
 
 /** A disk with less free space is full. It counts as full until it has twice as much. */
 export const DISK_FREE_BYTES_MIN: number = 1024 * 1024;
 
-/** Timeout of a small write. After it, a status is reported without being persisted, and a disk check reports a hung disk. */
+/**
+ * Timeout of a small write. After it, a status is reported without being persisted, and a disk
+ * check reports a hung disk.
+ */
 export const DISK_TIMEOUT_MS = 15_000;
 
-/** Characters of an error in a status. More are cut off, since statuses are replicated to all managers. */
+/**
+ * Characters of an error in a status. More are cut off, since statuses are replicated to all
+ * managers.
+ */
 export const ERROR_TEXT_CHARS_MAX = 1_024;
 
 /** Characters of a failed health check's output in the task's error. More is cut off. */
@@ -180,16 +242,28 @@ export const HEALTH_OUTPUT_CHARS_MAX = 200;
 /** Size of a task's record on disk. Larger files count as damaged. */
 export const TASK_RECORD_BYTES_MAX: number = 4 * 1024 * 1024;
 
-/** How long a restarted agent waits for the managers before it uses the stored networks. The kernel and the relay keep forwarding meanwhile. */
+/**
+ * How long a restarted agent waits for the managers before it uses the stored networks. The kernel
+ * and the relay keep forwarding meanwhile.
+ */
 export const RESTORE_AFTER_MS = 2_000;
 
-/** Changes of networks and secrets during this time are written to memory together. `kill -9` loses them. */
+/**
+ * Changes of networks and secrets during this time are written to memory together. `kill -9` loses
+ * them.
+ */
 export const STORE_IN_MEMORY_DELAY_MS = 20;
 
-/** Changes of networks and secrets during this time are written to disk together. A power loss loses them. */
+/**
+ * Changes of networks and secrets during this time are written to disk together. A power loss loses
+ * them.
+ */
 export const STORE_ON_DISK_DELAY_MS = 1_000;
 
-/** Pause after networks and secrets could not be stored. Each attempt may fill a nearly full disk for a moment. */
+/**
+ * Pause after networks and secrets could not be stored. Each attempt may fill a nearly full disk
+ * for a moment.
+ */
 export const STORE_RETRY_MS = 30_000;
 
 /** Networks and secrets of a complete set that are indexed in one event-loop iteration. */
@@ -198,7 +272,10 @@ export const STORE_ITEMS_PER_SLICE = 5_000;
 /** How long a stop waits until networks and secrets are on the disk. */
 export const STORE_CLOSE_MS_MAX = 2_000;
 
-/** Stored networks and secrets are split into files of about this size, so that encoding one is a short pause. */
+/**
+ * Stored networks and secrets are split into files of about this size, so that encoding one is a
+ * short pause.
+ */
 export const JOURNAL_FILE_CHARS: number = 256 * 1024;
 
 /** A journal is rewritten when its changes exceed both this size and that of its items. */
@@ -208,12 +285,15 @@ export const JOURNAL_CHANGES_CHARS_MIN: number = 1024 * 1024;
 export const JOURNAL_FILE_COST: number = 16 * 1024;
 
 /**
- * Task records that are written at the same time. Thousands of tasks can arrive in one message, but a process may have
- * a thousand open files.
+ * Task records that are written at the same time. Thousands of tasks can arrive in one message, but
+ * a process may have a thousand open files.
  */
 export const RECORDS_AT_ONCE_MAX = 32;
 
-/** Bytes of one line of output. Longer lines are split, so that readers need no more memory than this per line. */
+/**
+ * Bytes of one line of output. Longer lines are split, so that readers need no more memory than
+ * this per line.
+ */
 export const LOG_LINE_BYTES_MAX: number = 1024 * 1024;
 
 /** Time for which logs are read before yielding to the event loop. */
@@ -223,21 +303,33 @@ export const TIME_SLICE_MS = 5;
 export const GRACE_PERIOD_MS_MAX: number = 24 * 60 * 60 * 1000;
 
 /**
- * Time per node of the swarm over which agents spread their connections after the loss of a manager, in milliseconds. In
- * total at most `SESSION_BACKOFF_MS_MAX`. Otherwise their handshakes would delay the election of the next leader.
+ * Time per node of the swarm over which agents spread their connections after the loss of a
+ * manager, in milliseconds. In total at most `SESSION_BACKOFF_MS_MAX`. Otherwise their handshakes
+ * would delay the election of the next leader.
  */
 export const RECONNECT_SPREAD_MS_PER_NODE = 1;
 
-/** Time without a session after which the managers are probably down or overloaded. If they are not, they have marked this node as down by now. */
+/**
+ * Time without a session after which the managers are probably down or overloaded. If they are not,
+ * they have marked this node as down by now.
+ */
 export const OUTAGE_AFTER_MS = 15_000;
 
-/** Time per node of the swarm over which agents spread their attempts from then on. The leader waits longer than that for them. */
+/**
+ * Time per node of the swarm over which agents spread their attempts from then on. The leader waits
+ * longer than that for them.
+ */
 export const OUTAGE_SPREAD_MS_PER_NODE = 20;
 
-/** Upper bound of the reconnect spread during an outage. A new leader waits 60 s for a single node. */
+/**
+ * Upper bound of the reconnect spread during an outage. A new leader waits 60 s for a single node.
+ */
 export const OUTAGE_SPREAD_MS_MAX = 48_000;
 
-/** Additional time to connect per node of the swarm, in milliseconds: all others may wait for a handshake too. */
+/**
+ * Additional time to connect per node of the swarm, in milliseconds: all others may wait for a
+ * handshake too.
+ */
 export const DIAL_TIMEOUT_MS_PER_NODE = 5;
 
 /** Time after its last use for which a node keeps a bundle. */
@@ -249,7 +341,9 @@ export const BUNDLE_SWEEP_INTERVAL_MS: number = 60 * 60 * 1000;
 /** Time between two reports of the progress of a bundle. */
 export const BUNDLE_PROGRESS_INTERVAL_MS = 3_000;
 
-/** Delay before a new bundle is synced to disk. A power failure before that means fetching it again. */
+/**
+ * Delay before a new bundle is synced to disk. A power failure before that means fetching it again.
+ */
 export const BUNDLE_SYNC_DELAY_MS = 30_000;
 
 /** Bytes of the manifest of a bundle. */
@@ -258,7 +352,10 @@ export const BUNDLE_MANIFEST_BYTES_MAX: number = 16 * 1024;
 /** Free disk space that unpacking a bundle must leave, for the node's own data. */
 export const BUNDLE_DISK_RESERVE_BYTES: number = 256 * 1024 * 1024;
 
-/** Time for which a measurement of CPU and memory is used again. Also the shortest time over which CPU use is averaged. */
+/**
+ * Time for which a measurement of CPU and memory is used again. Also the shortest time over which
+ * CPU use is averaged.
+ */
 export const USAGE_FRESH_MS = 250;
 
 /** Time that an executor has to measure a task. Engine 20.10 takes up to a second. */
@@ -267,31 +364,46 @@ export const USAGE_READ_MS_MAX = 2_000;
 /** How long a stop waits until the leader has stored the restart. */
 export const RESTART_ANNOUNCEMENT_MS_MAX = 3_000;
 
-/** Time for a program that normally exits quickly, such as `ps`, `ip` or `getent`. It is killed then, and its step fails. */
+/**
+ * Time for a program that normally exits quickly, such as `ps`, `ip` or `getent`. It is killed
+ * then, and its step fails.
+ */
 export const PROGRAM_TIMEOUT_MS = 120_000;
 
 /**
- * Timeout for `sync`, `cp` and `rm`, whose time depends on the amount of data. It is long enough for a very large volume on a
- * slow disk, and only ends the wait for a disk that hangs.
+ * Timeout for `sync`, `cp` and `rm`, whose time depends on the amount of data. It is long enough
+ * for a very large volume on a slow disk, and only ends the wait for a disk that hangs.
  */
 export const DISK_PROGRAM_TIMEOUT_MS: number = 6 * 60 * 60 * 1000;
 
-/** If a killed process still exists after this time, it hangs in the kernel. The step is then retried later. */
+/**
+ * If a killed process still exists after this time, it hangs in the kernel. The step is then
+ * retried later.
+ */
 export const KILL_TIMEOUT_MS = 10_000;
 
 /** How long a stop waits for the end of tasks that have no record. */
 export const DISCARD_MS_MAX = 10_000;
 
-/** How much of the latest output of a one-off command is kept, for a client that has lost its connection. */
+/**
+ * How much of the latest output of a one-off command is kept, for a client that has lost its
+ * connection.
+ */
 export const ONE_OFF_KEPT_BYTES: number = 8 * 1024 * 1024;
 
 /** The limit of that replay buffer in chunks. */
 export const ONE_OFF_KEPT_PARTS = 10_000;
 
-/** Bytes streamed between forced garbage collections. Each byte passes through several buffers, and a small heap has only 8 MB to spare. */
+/**
+ * Bytes streamed between forced garbage collections. Each byte passes through several buffers, and
+ * a small heap has only 8 MB to spare.
+ */
 export const GC_INTERVAL_BYTES: number = 1024 * 1024;
 
-/** Bytes between forced garbage collections in a thread that copies a volume. The size of its heap is added, because a full collection takes longer in a large one. */
+/**
+ * Bytes between forced garbage collections in a thread that copies a volume. The size of its heap
+ * is added, because a full collection takes longer in a large one.
+ */
 export const THREAD_GC_INTERVAL_BYTES: number = 4 * 1024 * 1024;
 
 /** Poll interval of a task that waits for a missing disk. */
@@ -312,7 +424,10 @@ export const DISK_SPACE_TIMEOUT_MS = 3_000;
 /** After this time, the node asks its Docker Engine again where it keeps its data. */
 export const ENGINE_FOLDERS_AGE_MS = 300_000;
 
-/** How long a report waits for folder sizes. The scan continues, and the next report includes its result. */
+/**
+ * How long a report waits for folder sizes. The scan continues, and the next report includes its
+ * result.
+ */
 export const COUNT_WAIT_MS = 10_000;
 
 /** Folders whose sizes are counted at the same time. */

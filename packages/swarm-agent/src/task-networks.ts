@@ -26,19 +26,20 @@ export interface TaskNetwork {
 export interface TaskNetworks {
   /**
    * Resolves when all networks of the task exist on this host. Idempotent.
-   * @throws ExecutorError `temporary` if that takes more than a few seconds. Any other error rejects the task.
+   * @throws ExecutorError `temporary` if that takes more than a few seconds. Any other error
+   *   rejects the task.
    */
   join(task: Task, options: StepOptions): Promise<readonly TaskNetwork[]>;
   /**
-   * Called before the task counts as running, with the file of its network namespace. An error fails the task. Idempotent.
-   * Default: nothing.
+   * Called before the task counts as running, with the file of its network namespace. An error
+   * fails the task. Idempotent. Default: nothing.
    */
   configure?(task: Task, namespace: string): Promise<void>;
   /** Called when the task is connected to the bridges. */
   started(task: Task): Promise<void>;
   /**
-   * Called before the task is stopped. Removes it from load balancing, and resolves when the other nodes have had time
-   * to learn this.
+   * Called before the task is stopped. Removes it from load balancing, and resolves when the other
+   * nodes have had time to learn this.
    */
   leave(task: Task, options: StepOptions): Promise<void>;
 }
@@ -56,17 +57,22 @@ export interface LocalPort {
 }
 
 /**
- * Connects tasks on a node without overlay networks, e.g. with `@waggle/relay`. Such tasks have `relayNetworkIds`. The
- * methods are idempotent. They throw ExecutorError `temporary` to be called again; any other error rejects the task.
+ * Connects tasks on a node without overlay networks, e.g. with `@waggle/relay`. Such tasks have
+ * `relayNetworkIds`. The methods are idempotent. They throw ExecutorError `temporary` to be called
+ * again; any other error rejects the task.
  */
 export interface TaskRelay {
   /** Reserves ports for a container until its task has ended. */
   localPorts(task: Task, options: StepOptions): Promise<readonly LocalPort[]>;
   /**
-   * The variables that give a process its ports and the addresses of other services, as `NAME=value`. They replace
-   * those of the spec. Also called for processes with addresses, so that a program works in both cases.
+   * The variables that give a process its ports and the addresses of other services, as
+   * `NAME=value`. They replace those of the spec. Also called for processes with addresses, so that
+   * a program works in both cases.
    */
   variables(task: Task, options: StepOptions): Promise<readonly string[]>;
-  /** Called before the task is stopped. Resolves when all relays have had time to remove it from load balancing. */
+  /**
+   * Called before the task is stopped. Resolves when all relays have had time to remove it from
+   * load balancing.
+   */
   leave(task: Task, options: StepOptions): Promise<void>;
 }

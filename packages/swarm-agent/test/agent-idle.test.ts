@@ -1,4 +1,5 @@
-// The part of an idle minute that the node's simulation replaces: the real executors, and the real files.
+// The part of an idle minute that the node's simulation replaces: the real executors, and the real
+// files.
 import { createHook } from "node:async_hooks";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { ClientRequest } from "node:http";
@@ -44,7 +45,10 @@ function watchSystem() {
   return { counts, quiet };
 }
 
-/** Counts the timers that wake the process, which those of checks do not: the node runs them together. */
+/**
+ * Counts the timers that wake the process, which those of checks do not: the node runs them
+ * together.
+ */
 function watchTimers(manual: ManualClock) {
   const counts = { timers: 0, checks: 0 };
   const counted = (kind: keyof typeof counts) => (delayMs: number, run: () => void) =>
@@ -86,8 +90,9 @@ test.runIf(process.platform === "linux")(
     };
     const [before, after] = [await passMinute(), await passMinute()];
     const budget = { timers: 34, checks: 58, files: 90, programs: 0, engine: 53 };
-    for (const kind of Object.keys(budget) as (keyof typeof budget)[])
+    for (const kind of Object.keys(budget) as (keyof typeof budget)[]) {
       expect.soft(after[kind] - before[kind], kind).toBeLessThanOrEqual(budget[kind]);
+    }
     expect(agent.taskStatuses().map(({ status }) => status.state)).toEqual(["running", "running"]);
   },
 );

@@ -12,7 +12,10 @@ import { collectAll, testFolder } from "./support/folder.ts";
 import { describeLine, isAlive, testExecutor } from "./support/processes.ts";
 import { id, testTask } from "./support/tasks.ts";
 
-/** Starts an agent in its own process, waits until its task runs, kills it, and returns the task's pid. */
+/**
+ * Starts an agent in its own process, waits until its task runs, kills it, and returns the task's
+ * pid.
+ */
 async function runAndKill(directory: string, task: Task): Promise<number> {
   // Kills the task too, whatever happens to the test.
   await testExecutor({ directory: join(directory, "processes") });

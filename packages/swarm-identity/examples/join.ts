@@ -15,7 +15,8 @@ const joinSecret = createJoinSecret();
 const token = formatJoinToken({ fingerprint: swarmFingerprint(swarmSecret), secret: joinSecret });
 console.log(`join with ${token.slice(0, 20)}…`);
 
-// The new node and the manager now have the same key, but the new node does not know the swarm's secret.
+// The new node and the manager now have the same key, but the new node does not know the swarm's
+// secret.
 const { secret } = parseJoinToken(token);
 console.log(`same join key: ${equalSecrets(joinKey(secret), joinKey(joinSecret))}`);
 

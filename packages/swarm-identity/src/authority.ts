@@ -58,8 +58,9 @@ export function createAuthority(
 }
 
 /**
- * Checks an authority that was created elsewhere, for example with `openssl`, and returns it in canonical form. Its key is
- * RSA with at least 2048 bits, or ECDSA on P-256, P-384 or P-521; in PEM as PKCS#8, SEC 1 or PKCS#1.
+ * Checks an authority that was created elsewhere, for example with `openssl`, and returns it in
+ * canonical form. Its key is RSA with at least 2048 bits, or ECDSA on P-256, P-384 or P-521; in PEM
+ * as PKCS#8, SEC 1 or PKCS#1.
  *
  * Use an authority that signs nothing else: everything that it signs is trusted.
  * @param nowMs milliseconds since 1970; the default is the system's clock
@@ -78,8 +79,8 @@ export function importAuthority(authority: Authority, nowMs: number = Date.now()
 }
 
 /**
- * The identifier of an authority for join tokens, 50 digits in base 36: the SHA-256 of its certificate as canonical PEM.
- * So it is the same number as the output of `sha256sum` for the file.
+ * The identifier of an authority for join tokens, 50 digits in base 36: the SHA-256 of its
+ * certificate as canonical PEM. So it is the same number as the output of `sha256sum` for the file.
  * @throws IdentityError `bad-authority`.
  */
 export function authorityFingerprint(certificate: string): string {
@@ -97,10 +98,13 @@ export function readAuthority(certificate: string): AuthorityDetails {
 }
 
 /**
- * Cross-signs the certificate of a new CA with the key of the current CA. Members that send the result after their own certificate are also trusted by members that know only the current CA. So the CA can be replaced while some members are down.
+ * Cross-signs the certificate of a new CA with the key of the current CA. Members that send the
+ * result after their own certificate are also trusted by members that know only the current CA. So
+ * the CA can be replaced while some members are down.
  *
  * @returns the cross-signed certificate as PEM, valid as long as the new CA
- * @throws IdentityError `bad-authority`, also if both have the same key: chains with such certificates fail.
+ * @throws IdentityError `bad-authority`, also if both have the same key: chains with such
+ *   certificates fail.
  */
 export function crossSignAuthority(
   present: Authority,

@@ -42,7 +42,8 @@ const publicKeyStart = Buffer.from("3059301306072a8648ce3d020106082a8648ce3d0301
 const PUBLIC_KEY_BYTES = 91;
 
 /**
- * Creates a request for a certificate. It contains only the public key and the names, and proves that its sender has the private one.
+ * Creates a request for a certificate. It contains only the public key and the names, and proves
+ * that its sender has the private one.
  * @param key the P-256 key as PEM; the default is a new one, which is right for every renewal
  * @param hosts the alternative names, which an ACME authority requires; the default is none
  * @throws IdentityError `bad-request` if `key` is no P-256 key.
@@ -56,8 +57,9 @@ export function createCertificateRequest(
   if (typeof privateKey === "string") throw badRequest(privateKey);
   const publicKey = createPublicKey(privateKey).export({ type: "spki", format: "der" });
   const algorithm = algorithmOf(privateKey);
-  if (!algorithm || !isAcceptedKey(publicKey))
+  if (!algorithm || !isAcceptedKey(publicKey)) {
     throw badRequest("its key is not on the curve P-256");
+  }
   const names = sequence(extensionRequest, encode(Tag.set, sequence(hostsExtension(hosts))));
   // Version 1, an empty name, the key, and the attributes.
   const content = sequence(
@@ -73,8 +75,8 @@ export function createCertificateRequest(
 }
 
 /**
- * Reads a request and verifies that its sender has the private key. Everything else in it is ignored: the authority decides
- * who the node is.
+ * Reads a request and verifies that its sender has the private key. Everything else in it is
+ * ignored: the authority decides who the node is.
  * @throws IdentityError `bad-request`.
  */
 export function readCertificateRequest(request: string): RequestedKey {
@@ -109,7 +111,10 @@ function verifyRequest(der: Buffer): RequestedKey {
   return { publicKey: publicKey.raw, keyHash: sha256(publicKey.raw) };
 }
 
-/** Whether the key is a P-256 key in the expected encoding. Only one encoding is accepted, so that the same key always has the same hash. */
+/**
+ * Whether the key is a P-256 key in the expected encoding. Only one encoding is accepted, so that
+ * the same key always has the same hash.
+ */
 function isAcceptedKey(publicKey: Buffer): boolean {
   return (
     publicKey.length === PUBLIC_KEY_BYTES &&

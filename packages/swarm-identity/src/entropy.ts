@@ -3,8 +3,8 @@ import type { RandomBytes } from "./ids.ts";
 import { createKey } from "./x509/private-key.ts";
 
 /**
- * The source of randomness for keys and certificates. Replace it only in a simulation that must repeat exactly:
- * whoever can predict it learns the private keys.
+ * The source of randomness for keys and certificates. Replace it only in a simulation that must
+ * repeat exactly: whoever can predict it learns the private keys.
  */
 export interface Entropy {
   readonly bytes: RandomBytes;

@@ -31,7 +31,8 @@ export interface HostOptions {
 const NO_EXPIRY_MS = Date.UTC(9999, 11, 31, 23, 59, 59);
 
 /**
- * Creates a CA for web server certificates. It does not expire, because users install it manually. Its dates do not depend on a clock.
+ * Creates a CA for web server certificates. It does not expire, because users install it manually.
+ * Its dates do not depend on a clock.
  * @param name its common name: at most 64 letters, digits and spaces
  */
 export function createHostAuthority(name: string, entropy: Entropy = systemEntropy): Authority {
@@ -45,7 +46,8 @@ export function createHostAuthority(name: string, entropy: Entropy = systemEntro
 }
 
 /**
- * Creates a key, and a web server's certificate for one or more DNS names and IP addresses. Both are PEM.
+ * Creates a key, and a web server's certificate for one or more DNS names and IP addresses. Both
+ * are PEM.
  * @throws IdentityError `bad-authority`.
  */
 export function issueHostCertificate(

@@ -3,7 +3,10 @@ import { assert } from "./internal/assert.ts";
 import { toBase36 } from "./internal/base36.ts";
 import { OBJECT_ID_DIGITS } from "./limits.ts";
 
-/** Returns `count` random bytes. The default is the system's generator; a simulation can use its own. */
+/**
+ * Returns `count` random bytes. The default is the system's generator; a simulation can use its
+ * own.
+ */
 export type RandomBytes = (count: number) => Uint8Array;
 
 const OBJECT_ID_BYTES = 16;
@@ -11,7 +14,10 @@ const POOL_BYTES = 128 * OBJECT_ID_BYTES;
 
 let pool: Uint8Array = new Uint8Array(0);
 
-/** Fetches the system's random bytes for many ids in one call, as `crypto.randomUUID` does, because the overhead per call dominates. */
+/**
+ * Fetches the system's random bytes for many ids in one call, as `crypto.randomUUID` does, because
+ * the overhead per call dominates.
+ */
 function pooledRandomBytes(count: number): Uint8Array {
   if (pool.length < count) pool = systemRandomBytes(POOL_BYTES);
   const bytes = pool.subarray(0, count);
@@ -25,8 +31,8 @@ export function createObjectId(randomBytes: RandomBytes = pooledRandomBytes): st
 }
 
 /**
- * Creates the Raft id of a new manager: a random integer from 1 to 2^53 - 1. Raft ids must never be reused; a collision
- * is practically impossible.
+ * Creates the Raft id of a new manager: a random integer from 1 to 2^53 - 1. Raft ids must never be
+ * reused; a collision is practically impossible.
  */
 export function createRaftId(randomBytes: RandomBytes = systemRandomBytes): number {
   for (;;) {

@@ -1,6 +1,7 @@
 /**
- * Identities for the processes of a project: a certificate authority, certificate requests, certificates and their renewal. Also the
- * secrets of a swarm: the swarm secret, keys derived from it, join tokens and ids.
+ * Identities for the processes of a project: a certificate authority, certificate requests,
+ * certificates and their renewal. Also the secrets of a swarm: the swarm secret, keys derived from
+ * it, join tokens and ids.
  * @packageDocumentation
  */
 export type { Authority, AuthorityDetails } from "./authority.ts";

@@ -23,7 +23,10 @@ export function formatInvitation({ addresses, fingerprint, secret }: Invitation)
   return `${PREFIX}${Buffer.from(addresses.join()).toString("base64url")}-${fingerprint}-${secret}`;
 }
 
-/** Parses an invitation. Ignores white space, which mail programs insert. @throws IdentityError `bad-token` */
+/**
+ * Parses an invitation. Ignores white space, which mail programs insert.
+ * @throws IdentityError `bad-token`
+ */
 export function parseInvitation(text: string): Invitation {
   const [, encoded = "", fingerprint, secret] = FORMAT.exec(text.replace(/\s/g, "")) ?? [];
   if (fingerprint === undefined || secret === undefined) {

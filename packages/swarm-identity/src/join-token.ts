@@ -10,7 +10,10 @@ export interface JoinToken {
   readonly fingerprint: string;
   /** Authorises the machine; see `createJoinSecret`. */
   readonly secret: string;
-  /** Whether `fingerprint` is an `authorityFingerprint`. Such tokens begin with `SWMTKN`, as in Docker. Default: no. */
+  /**
+   * Whether `fingerprint` is an `authorityFingerprint`. Such tokens begin with `SWMTKN`, as in
+   * Docker. Default: no.
+   */
   readonly pinsAuthority?: boolean;
 }
 
@@ -25,7 +28,8 @@ export function createJoinSecret(): string {
 }
 
 /**
- * Formats a join token: `SWMTKN-1-<fingerprint, 50 digits>-<secret, 25 digits>`, or `WGTKN-1-…` without `pinsAuthority`.
+ * Formats a join token: `SWMTKN-1-<fingerprint, 50 digits>-<secret, 25 digits>`, or `WGTKN-1-…`
+ * without `pinsAuthority`.
  * @throws IdentityError `bad-token` if a part has the wrong format.
  */
 export function formatJoinToken({ fingerprint, secret, pinsAuthority = false }: JoinToken): string {
@@ -45,8 +49,9 @@ export function parseJoinToken(text: string): JoinToken {
   const trimmed = withoutQuotes(text.trim()).trim();
   if (trimmed === "") throw badToken("it is empty");
   const [prefix, version, fingerprint, secret, ...more] = trimmed.split("-");
-  if (prefix !== PREFIX && prefix !== SHARED_SECRET_PREFIX)
+  if (prefix !== PREFIX && prefix !== SHARED_SECRET_PREFIX) {
     throw badToken(`it does not begin with ${PREFIX}-`);
+  }
   if (version !== VERSION) {
     throw badToken("it is of another version; this program reads version 1");
   }
@@ -60,8 +65,8 @@ export function parseJoinToken(text: string): JoinToken {
 }
 
 /**
- * Derives the pre-shared key with which a joining machine and a manager authenticate each other: HKDF-SHA-256 of the
- * join secret as ASCII, without salt, info `waggle swarm/1 join`.
+ * Derives the pre-shared key with which a joining machine and a manager authenticate each other:
+ * HKDF-SHA-256 of the join secret as ASCII, without salt, info `waggle swarm/1 join`.
  * @throws IdentityError `bad-secret`.
  */
 export function joinKey(secret: string): Uint8Array {

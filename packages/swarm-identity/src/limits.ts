@@ -16,13 +16,18 @@ export const TOKEN_LENGTH_MAX = 256;
 /** Characters of a derived key's purpose. */
 export const PURPOSE_LENGTH_MAX = 64;
 
-/** Characters of a PEM text with certificates or a key. Longer texts are refused without parsing. */
+/**
+ * Characters of a PEM text with certificates or a key. Longer texts are refused without parsing.
+ */
 export const CERTIFICATE_LENGTH_MAX = 65_536;
 
 /** Characters of a certificate request in PEM. Longer ones are refused without parsing. */
 export const REQUEST_LENGTH_MAX = 4_096;
 
-/** Maximum length of a certificate chain: the node certificate, and one for each of the last four replaced CAs. */
+/**
+ * Maximum length of a certificate chain: the node certificate, and one for each of the last four
+ * replaced CAs.
+ */
 export const CHAIN_LENGTH_MAX = 5;
 
 /** Characters of an organization, role or node id in a certificate: a DNS label has no more. */
@@ -34,7 +39,9 @@ export const AUTHORITY_VALIDITY_MS: number = 20 * 365 * 24 * 3_600_000;
 /** Milliseconds for which an imported authority must still be valid: one year. */
 export const AUTHORITY_VALIDITY_LEFT_MIN_MS: number = 365 * 24 * 3_600_000;
 
-/** Milliseconds by which a new CA certificate is backdated, for machines whose clocks are behind. */
+/**
+ * Milliseconds by which a new CA certificate is backdated, for machines whose clocks are behind.
+ */
 export const AUTHORITY_BACKDATING_MS: number = 24 * 3_600_000;
 
 /** Milliseconds for which the certificate of a node is valid by default: 90 days. */
@@ -58,7 +65,10 @@ export const ACME_ANSWER_BYTES_MAX = 65_536;
 /** Characters of a URL from an ACME authority. */
 export const ACME_URL_LENGTH_MAX = 1_024;
 
-/** Maximum characters of an ACME server's text in an error; the rest is truncated. Let's Encrypt's link to unpause an account needs up to 1,100. */
+/**
+ * Maximum characters of an ACME server's text in an error; the rest is truncated. Let's Encrypt's
+ * link to unpause an account needs up to 1,100.
+ */
 export const ACME_DETAIL_LENGTH_MAX = 1_500;
 
 /** How long an ACME authority's directory is used before it is fetched again. */

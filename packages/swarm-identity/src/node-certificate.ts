@@ -26,7 +26,8 @@ import { formatTime } from "./x509/time.ts";
 export type NodeRole = "swarm-manager" | "swarm-worker" | (string & {});
 
 /**
- * The identity of a node. Each field has 1 to 63 lower-case letters, digits, dots or dashes, and begins and ends with a letter or digit.
+ * The identity of a node. Each field has 1 to 63 lower-case letters, digits, dots or dashes, and
+ * begins and ends with a letter or digit.
  */
 export interface NodeIdentity {
   /** The swarm or project that the node belongs to. */
@@ -38,7 +39,10 @@ export interface NodeIdentity {
 
 /** Options of a new certificate. */
 export interface IssueOptions extends NodeIdentity {
-  /** Milliseconds from now on, at least one hour; the default is 90 days. The certificate never outlives its authority. */
+  /**
+   * Milliseconds from now on, at least one hour; the default is 90 days. The certificate never
+   * outlives its authority.
+   */
   readonly validityMs?: number;
   /** The current time in Unix milliseconds. Default: the system clock. */
   readonly nowMs?: number;
@@ -62,14 +66,19 @@ const namePattern = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/;
 const AUTHORITY_NAME = "swarm-ca";
 const MANAGER_ROLE = "swarm-manager";
 
-/** Names that tools look for in certificates of certain roles. A node with such an id could pose as one of them. */
+/**
+ * Names that tools look for in certificates of certain roles. A node with such an id could pose as
+ * one of them.
+ */
 const reservedIds: readonly string[] = [AUTHORITY_NAME, MANAGER_ROLE, "swarm-worker"];
 
 /**
- * Signs a certificate for the key in a request. Role, organization and node id come from the caller, never from the request.
- * The certificate is for clients and servers, and its DNS names are the node's role and id.
+ * Signs a certificate for the key in a request. Role, organization and node id come from the
+ * caller, never from the request. The certificate is for clients and servers, and its DNS names are
+ * the node's role and id.
  * @returns the certificate as PEM
- * @throws IdentityError `bad-request`, `bad-authority` or `invalid-option`; `expired` or `not-yet-valid` if the authority is.
+ * @throws IdentityError `bad-request`, `bad-authority` or `invalid-option`; `expired` or
+ *   `not-yet-valid` if the authority is.
  */
 export function issueCertificate(
   authority: Authority,
@@ -79,7 +88,10 @@ export function issueCertificate(
   return signRequest(authority, request, options).certificate;
 }
 
-/** As {@link issueCertificate}, and also returns the key and the dates. To read them from the certificate costs as much as to sign it. */
+/**
+ * As {@link issueCertificate}, and also returns the key and the dates. To read them from the
+ * certificate costs as much as to sign it.
+ */
 export function signRequest(
   authority: Authority,
   request: string,
@@ -114,8 +126,8 @@ export function signRequest(
 }
 
 /**
- * Reads the certificate of a node; from a PEM text with several certificates, the first. Does not check who signed it: use
- * `verifyPeer` for certificates of others.
+ * Reads the certificate of a node; from a PEM text with several certificates, the first. Does not
+ * check who signed it: use `verifyPeer` for certificates of others.
  * @throws IdentityError `bad-certificate`.
  */
 export function readCertificate(certificate: string | X509Certificate): NodeCertificate {

@@ -4,8 +4,9 @@ import { toBase36 } from "./internal/base36.ts";
 import { FINGERPRINT_DIGITS, PURPOSE_LENGTH_MAX, SECRET_BYTES } from "./limits.ts";
 
 /**
- * What a derived key is used for. Waggle itself uses `manager` (between managers), `node` (from any node to a manager)
- * and `gossip`. Other purposes consist of lower-case letters, digits and dashes, at most 64.
+ * What a derived key is used for. Waggle itself uses `manager` (between managers), `node` (from any
+ * node to a manager) and `gossip`. Other purposes consist of lower-case letters, digits and dashes,
+ * at most 64.
  */
 export type KeyPurpose = "manager" | "node" | "gossip" | (string & {});
 
@@ -17,8 +18,8 @@ export function createSwarmSecret(): Uint8Array {
 }
 
 /**
- * Derives the key for one purpose: HKDF-SHA-256 of the secret, without salt, info `waggle swarm/1 key <purpose>`. A
- * derived key reveals nothing about the secret or other keys.
+ * Derives the key for one purpose: HKDF-SHA-256 of the secret, without salt, info
+ * `waggle swarm/1 key <purpose>`. A derived key reveals nothing about the secret or other keys.
  * @throws IdentityError `bad-secret`.
  */
 export function deriveKey(secret: Uint8Array, purpose: KeyPurpose): Uint8Array {
@@ -32,8 +33,8 @@ export function deriveKey(secret: Uint8Array, purpose: KeyPurpose): Uint8Array {
 }
 
 /**
- * The public identifier of a swarm, 50 digits in base 36: HKDF-SHA-256 of its secret, without salt, info `waggle
- * swarm/1 fingerprint`. It is not confidential.
+ * The public identifier of a swarm, 50 digits in base 36: HKDF-SHA-256 of its secret, without salt,
+ * info `waggle swarm/1 fingerprint`. It is not confidential.
  * @throws IdentityError `bad-secret`.
  */
 export function swarmFingerprint(secret: Uint8Array): string {

@@ -12,10 +12,12 @@ export interface TlsCredentials {
 }
 
 /**
- * Returns the options for mutual TLS 1.3, for `tls.createServer`, `tls.connect`, `https` and `server.setSecureContext`.
+ * Returns the options for mutual TLS 1.3, for `tls.createServer`, `tls.connect`, `https` and
+ * `server.setSecureContext`.
  *
- * After a renewal, pass all of them to `setSecureContext` again: it resets those that are missing. Session tickets are off,
- * because Node does not check certificates again when it resumes a session.
+ * After a renewal, pass all of them to `setSecureContext` again: it resets those that are missing.
+ * Session tickets are off, because Node does not check certificates again when it resumes a
+ * session.
  */
 export function tlsOptions(
   credentials: TlsCredentials,

@@ -13,7 +13,10 @@ export interface CertifiedKey {
 
 const NAME = "swarm-user";
 
-/** Creates a key for a user, with a self-signed certificate for TLS clients. Servers know the user by {@link keyHashOf}. */
+/**
+ * Creates a key for a user, with a self-signed certificate for TLS clients. Servers know the user
+ * by {@link keyHashOf}.
+ */
 export function createUserKey(nowMs: number = Date.now()): CertifiedKey {
   const draft = {
     subject: encodeName([["commonName", NAME]]),

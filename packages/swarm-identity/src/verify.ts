@@ -27,8 +27,8 @@ export interface VerifyOptions {
   /** The required node; by default any. */
   readonly nodeId?: string;
   /**
-   * Ignores all dates. Use it only for nodes that want to renew their certificate, and only if you know their key: compare
-   * `keyHash`.
+   * Ignores all dates. Use it only for nodes that want to renew their certificate, and only if you
+   * know their key: compare `keyHash`.
    */
   readonly allowExpired?: boolean;
   /** The current time in Unix milliseconds. Default: the system clock. */
@@ -36,13 +36,15 @@ export interface VerifyOptions {
 }
 
 /**
- * Verifies the certificate of a node. Returns its content, or the reason why the node is refused: an error `bad-certificate`,
- * `untrusted`, `wrong-peer`, `expired` or `not-yet-valid`; or `bad-authority` if `authorities` are wrong. It does not throw,
- * because an exception in a listener for connections would end the process.
+ * Verifies the certificate of a node. Returns its content, or the reason why the node is refused:
+ * an error `bad-certificate`, `untrusted`, `wrong-peer`, `expired` or `not-yet-valid`; or
+ * `bad-authority` if `authorities` are wrong. It does not throw, because an exception in a listener
+ * for connections would end the process.
  *
- * TLS itself cannot tell an expired certificate of a trusted CA from a forged one: OpenSSL reports both as
- * expired. This function checks signatures first, and dates last.
- * @param chain the certificate of the node, then cross-signed ones; as PEM, or from {@link peerChain}
+ * TLS itself cannot tell an expired certificate of a trusted CA from a forged one: OpenSSL reports
+ * both as expired. This function checks signatures first, and dates last.
+ * @param chain the certificate of the node, then cross-signed ones; as PEM, or from
+ *   {@link peerChain}
  */
 export function verifyPeer(
   chain: string | readonly X509Certificate[],
@@ -57,12 +59,13 @@ export function verifyPeer(
 }
 
 /**
- * Returns the certificates that the peer of a TLS connection sent, for {@link verifyPeer}: first its own. Empty if it sent
- * none.
+ * Returns the certificates that the peer of a TLS connection sent, for {@link verifyPeer}: first
+ * its own. Empty if it sent none.
  */
 export function peerChain(socket: Pick<TLSSocket, "getPeerCertificate">): X509Certificate[] {
   const chain: X509Certificate[] = [];
-  // `getPeerX509Certificate` lacks the issuers on servers before Node 24. Without a certificate, the object is empty.
+  // `getPeerX509Certificate` lacks the issuers on servers before Node 24. Without a certificate,
+  // the object is empty.
   let next: Partial<DetailedPeerCertificate> | undefined = socket.getPeerCertificate(true);
   while (next?.raw && chain.length < CHAIN_LENGTH_MAX) {
     chain.push(new X509Certificate(next.raw));
@@ -100,7 +103,10 @@ function verifyOrThrow(
   return content;
 }
 
-/** Returns the certificates from the leaf to a trusted authority; `undefined` if there is no such path. */
+/**
+ * Returns the certificates from the leaf to a trusted authority; `undefined` if there is no such
+ * path.
+ */
 function pathToAuthority(
   chain: readonly ParsedCertificate[],
   authorities: readonly ParsedCertificate[],

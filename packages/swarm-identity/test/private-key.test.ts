@@ -12,8 +12,9 @@ test.each([
   (_, create) => {
     const pair = crypto.generateKeyPairSync("ec", { namedCurve: "prime256v1" });
     const details = vi.fn((): KeyObject["asymmetricKeyDetails"] => ({ namedCurve: "prime256v1" }));
-    for (const key of [pair.privateKey, pair.publicKey])
+    for (const key of [pair.privateKey, pair.publicKey]) {
       Object.defineProperty(key, "asymmetricKeyDetails", { get: details });
+    }
     const generate = vi.spyOn(crypto, "generateKeyPairSync").mockReturnValue(pair);
     syncBuiltinESMExports();
     onTestFinished(() => {

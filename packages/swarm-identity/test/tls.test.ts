@@ -58,7 +58,8 @@ async function startServer(options: TlsCredentials = credentials("server")) {
 async function ask(port: number, options: ConnectionOptions): Promise<string> {
   const socket = connect({ host: "127.0.0.1", servername: "server", port, ...options });
   closers.push(() => socket.destroy());
-  // A client is connected before the server has judged its certificate. Only an answer shows that it was accepted.
+  // A client is connected before the server has judged its certificate. Only an answer shows that
+  // it was accepted.
   socket.write("?");
   return await new Promise((resolve, reject) => {
     socket.once("data", (data: Buffer) => resolve(data.toString()));
@@ -151,7 +152,8 @@ test("while the authority is replaced, members of both trust each other", async 
     await expect(ask(port, tlsOptions(credentials("old")))).resolves.toBe("old");
     await expect(ask(port, tlsOptions(renewed("new")))).resolves.toBe("new");
   }
-  // After the end, members trust only the new authority. They also send the cross-signed certificate to late ones.
+  // After the end, members trust only the new authority. They also send the cross-signed
+  // certificate to late ones.
   const last = await startServer({ ...renewed("server"), authorities: [next.certificate] });
   await expect(ask(last.port, tlsOptions(renewed("new")))).resolves.toBe("new");
   await expect(ask(last.port, tlsOptions(credentials("old")))).rejects.toThrow();

@@ -26,8 +26,9 @@ export function createCountingAgent(): CountingAgent {
     bytes += frame.length;
     if (frame.includes('"mode":"complete"')) {
       if (!frame.includes('"more":true')) complete.resolve(performance.now());
-    } else if (expected !== undefined && frame.includes(expected.text))
+    } else if (expected !== undefined && frame.includes(expected.text)) {
       expected.resolve(performance.now());
+    }
   };
   return {
     complete: complete.promise,

@@ -62,8 +62,9 @@ const changes: Record<string, ProposedChange> = {
 
 console.log(`${NODES} nodes, one service with ${TASKS} tasks; CPU time`);
 await measure("explain service", () => api.explain({ kind: "service", id: serviceId }));
-for (const [name, change] of Object.entries(changes))
+for (const [name, change] of Object.entries(changes)) {
   await measure(`plan ${name}`, () => api.previewChange(change));
+}
 
 swarm.start();
 const large = await swarm.createPending(PENDING_TASKS);

@@ -5,7 +5,10 @@ import type { SwarmStore } from "@waggle/swarm-state";
 import { clock, newId } from "./planning-swarm.ts";
 import { processorMs, watchEventLoop } from "./processor-time.ts";
 
-/** CPU time of the control API in milliseconds. The Engine API then sends the list in short time slices. */
+/**
+ * CPU time of the control API in milliseconds. The Engine API then sends the list in short time
+ * slices.
+ */
 export interface ListFigures {
   /** 100 tasks from the middle of the list. */
   readonly pageMs: number;

@@ -114,13 +114,14 @@ function scale({ store }: PlanningSwarm, serviceId: string, change: number): Pro
 async function failTask(swarm: PlanningSwarm, round: number): Promise<void> {
   const { store } = swarm;
   let at = 0;
-  for (const task of store.view().list("task"))
+  for (const task of store.view().list("task")) {
     if (at++ === round) {
       await store.update((tx) =>
         tx.update({ ...task, status: { ...task.status, state: "failed" } }),
       );
       return;
     }
+  }
 }
 
 /** Afterwards the node is active again, so that the next one is replaced as easily. */

@@ -4,7 +4,10 @@ import type { SwarmStore } from "@waggle/swarm-state";
 import { clock } from "./planning-swarm.ts";
 import { watchEventLoop } from "./processor-time.ts";
 
-/** Restores a snapshot of the store into a new one. Returns the longest pause of the event loop, in CPU time. */
+/**
+ * Restores a snapshot of the store into a new one. Returns the longest pause of the event loop, in
+ * CPU time.
+ */
 export async function measureRestore(store: SwarmStore): Promise<number> {
   const chunks: Uint8Array[] = [];
   for await (const chunk of store.snapshot()) chunks.push(chunk);

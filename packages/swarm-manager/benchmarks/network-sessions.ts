@@ -1,7 +1,7 @@
 /**
- * Measures 500 agents that connect at the same time, with 5,000 tasks in their networks: the time until all have
- * received the network, the longest delay of the event loop, and the time until all know that one of the tasks has
- * died.
+ * Measures 500 agents that connect at the same time, with 5,000 tasks in their networks: the time
+ * until all have received the network, the longest delay of the event loop, and the time until all
+ * know that one of the tasks has died.
  *
  *   pnpm --filter @waggle/swarm-manager bench:sessions [SESSIONS] [TASKS]
  */
@@ -56,20 +56,23 @@ async function openSwarm(): Promise<SwarmStore> {
   proposer.bind((index, data) => store.apply(index, data));
   store.startLeading();
   const objects: ObjectDraft<SwarmObject>[] = [network("ingress"), network("front")];
-  for (let at = 0; at < sessions; at++)
+  for (let at = 0; at < sessions; at++) {
     objects.push({
       ...node(nodeName(at), { description: descriptionOf(at) }),
       addresses: addressesOf(at),
     });
+  }
   for (let at = 0; at < tasks; at++) {
     const task = networkTask(taskName(at), nodeName(at % sessions), { last: 1, networks: [] });
     objects.push({ ...task, addresses: addressesOf(sessions + at) });
   }
-  for (let at = 0; at < objects.length; at += OBJECTS_PER_TRANSACTION)
+  for (let at = 0; at < objects.length; at += OBJECTS_PER_TRANSACTION) {
     await store.update((tx) => {
-      for (const object of objects.slice(at, at + OBJECTS_PER_TRANSACTION))
+      for (const object of objects.slice(at, at + OBJECTS_PER_TRANSACTION)) {
         tx.create<SwarmObject>(object);
+      }
     });
+  }
   return store;
 }
 

@@ -33,7 +33,10 @@ export interface PlanningTime {
   readonly longest: number;
 }
 
-/** The planners of a leader with a store of their own. Agents are simulated: their tasks start immediately. */
+/**
+ * The planners of a leader with a store of their own. Agents are simulated: their tasks start
+ * immediately.
+ */
 export class PlanningSwarm {
   readonly store: SwarmStore;
   readonly #loop: PlannerLoop;
@@ -75,8 +78,9 @@ export class PlanningSwarm {
   async createServices(count: number, replicas: number): Promise<readonly string[]> {
     const ids = Array.from({ length: count }, newId);
     const assigned = this.#untilTasks("assigned", count * replicas);
-    for (const id of ids)
+    for (const id of ids) {
       await this.store.update((tx) => tx.create<Service>(makeService(id, replicas)));
+    }
     await assigned;
     return ids;
   }
@@ -162,13 +166,15 @@ export class PlanningSwarm {
     const reached = new Set<string>();
     return new Promise((resolve) => {
       const unsubscribe = this.store.subscribe(({ changes }) => {
-        for (const { object: task } of changes)
+        for (const { object: task } of changes) {
           if (
             task.kind === "task" &&
             task.status.state === state &&
             task.desiredState === "running"
-          )
+          ) {
             reached.add(task.id);
+          }
+        }
         if (reached.size < count) return;
         unsubscribe();
         resolve();

@@ -7,7 +7,7 @@ import { measurePlanning } from "./measure-planning.ts";
 
 const given = process.argv.slice(2).map(Number);
 const rows: Record<string, string>[] = [];
-for (const tasks of given.length > 0 ? given : [1_000, 10_000, 100_000])
+for (const tasks of given.length > 0 ? given : [1_000, 10_000, 100_000]) {
   for (const tasksPerService of [Math.min(tasks, 100), tasks]) {
     const figures = await measurePlanning(tasks, { tasksPerService });
     const { oneReplicaMore, oneReplicaLess, oneTaskFailed, oneNodeDrained, lists } = figures;
@@ -27,4 +27,5 @@ for (const tasks of given.length > 0 ? given : [1_000, 10_000, 100_000])
       "longest hold, ms": figures.longestHoldMs.toFixed(0),
     });
   }
+}
 console.table(rows);

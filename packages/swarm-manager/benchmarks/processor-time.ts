@@ -2,19 +2,26 @@ declare global {
   // eslint-disable-next-line @typescript-eslint/no-namespace -- how @types/node declares it
   namespace NodeJS {
     interface Process {
-      /** Since Node 23.9. Benchmarks run on a newer Node than the oldest supported one, which the types describe. */
+      /**
+       * Since Node 23.9. Benchmarks run on a newer Node than the oldest supported one, which the
+       * types describe.
+       */
       threadCpuUsage(): CpuUsage;
     }
   }
 }
 
-/** CPU time of this thread in milliseconds. Unlike elapsed time, it does not depend on other load. */
+/**
+ * CPU time of this thread in milliseconds. Unlike elapsed time, it does not depend on other load.
+ */
 export function processorMs(): number {
   const { user, system } = process.threadCpuUsage();
   return (user + system) / 1_000;
 }
 
-/** Returns a function that returns the longest time between two event-loop iterations, in CPU time. */
+/**
+ * Returns a function that returns the longest time between two event-loop iterations, in CPU time.
+ */
 export function watchEventLoop(): () => number {
   let longestMs = 0;
   let lastMs = processorMs();

@@ -1,5 +1,5 @@
-// A manager without a network: creates a service, plans its tasks, and assigns them to an agent that reports them as running.
-// Run: node --conditions=@waggle/source examples/one-manager.ts
+// A manager without a network: creates a service, plans its tasks, and assigns them to an agent
+// that reports them as running. Run: node --conditions=@waggle/source examples/one-manager.ts
 import {
   createLocalProposer,
   createSwarmStore,
@@ -27,7 +27,10 @@ const hum = defaultServiceSpec({
 });
 
 let serial = 0;
-/** Only for this example. Real ids must be random, because join secrets are made with this function too. */
+/**
+ * Only for this example. Real ids must be random, because join secrets are made with this function
+ * too.
+ */
 const newId = (): string => String(++serial).padStart(25, "0");
 
 /** A gossip network in which every node is alive. */
@@ -59,7 +62,10 @@ function startManager(store: SwarmStore): Manager {
   });
 }
 
-/** Connects a dispatcher and an agent in this process. The agent receives with `onMessage` and sends with `send`. */
+/**
+ * Connects a dispatcher and an agent in this process. The agent receives with `onMessage` and sends
+ * with `send`.
+ */
 function createChannel(onMessage: (message: DispatcherMessage) => void) {
   const frames: Uint8Array[] = [];
   let resolveClosed = (): void => undefined;

@@ -5,12 +5,17 @@ import { TIME_SLICE_MS } from "./limits.ts";
 export interface Clock {
   /** Unix milliseconds. May jump when the system clock is set. */
   now(): number;
-  /** Milliseconds since an arbitrary origin. Never jumps, and measures all durations. Default: `now`. */
+  /**
+   * Milliseconds since an arbitrary origin. Never jumps, and measures all durations. Default:
+   * `now`.
+   */
   monotonic?(): number;
   /** Calls `call` once after the delay. Returns a cancel function. */
   setTimer(delayMs: number, call: () => void): () => void;
   /**
-   * Calls `call` once, after the process has handled the input that has arrived, as `setImmediate` does. Long computations use it to yield. Default: a timer without a delay, which may run before that input.
+   * Calls `call` once, after the process has handled the input that has arrived, as `setImmediate`
+   * does. Long computations use it to yield. Default: a timer without a delay, which may run before
+   * that input.
    */
   soon?(call: () => void): void;
 }

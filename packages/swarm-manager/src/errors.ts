@@ -53,8 +53,8 @@ export interface ControlErrorData {
 const brand = Symbol.for("@waggle/swarm-manager.ControlError");
 
 /**
- * The error of the control API. `message` is for users. Where Docker has the same error, it uses Docker's text, without
- * the prefix `rpc error: code = … desc = `, which the Engine API adds.
+ * The error of the control API. `message` is for users. Where Docker has the same error, it uses
+ * Docker's text, without the prefix `rpc error: code = … desc = `, which the Engine API adds.
  */
 export class ControlError extends Error {
   override readonly name = "ControlError";
@@ -71,8 +71,8 @@ export class ControlError extends Error {
   }
 
   /**
-   * Converts received data back to an error. Accepts anything with a known `code` and a `message`. Everything else
-   * becomes `unknown-outcome`, since the call may have run.
+   * Converts received data back to an error. Accepts anything with a known `code` and a `message`.
+   * Everything else becomes `unknown-outcome`, since the call may have run.
    */
   static fromJSON(data: unknown): ControlError {
     const fields = typeof data === "object" && data !== null ? data : {};
@@ -109,7 +109,10 @@ export function isControlError(value: unknown): value is ControlError {
   return typeof value === "object" && value !== null && Reflect.get(value, brand) === true;
 }
 
-/** Converts an error of the store to a {@link ControlError}. Other errors are bugs and are returned unchanged. */
+/**
+ * Converts an error of the store to a {@link ControlError}. Other errors are bugs and are returned
+ * unchanged.
+ */
 export function controlErrorOf(error: unknown): unknown {
   if (!isStoreError(error)) return error;
   const reworded = error.code === "invalid-object" ? describeShapeError(error.cause) : undefined;

@@ -1,8 +1,8 @@
 // The names that users know for the kinds and fields of the state, for error messages.
 
 /**
- * Features by object kind, in the plural. For a write that a leader on an older release does not know, the kind is the end of the
- * method's name in lower case.
+ * Features by object kind, in the plural. For a write that a leader on an older release does not
+ * know, the kind is the end of the method's name in lower case.
  */
 const KINDS: Readonly<Record<string, string>> = {
   acmeauthority: "ACME certificates",
@@ -107,7 +107,10 @@ const SETTINGS: Readonly<Record<string, string>> = {
   wildcards: "wildcards",
 };
 
-/** Looks up the innermost known field of a path such as `spec.mounts[0].type`. Label keys are not fields. */
+/**
+ * Looks up the innermost known field of a path such as `spec.mounts[0].type`. Label keys are not
+ * fields.
+ */
 function lookUp(names: Readonly<Record<string, string>>, path: string): string | undefined {
   const fields = path.replace(/\blabels\..*/s, "labels").split(/[.[]/);
   return names[fields.findLast((field) => Object.hasOwn(names, field)) ?? ""];
@@ -118,7 +121,9 @@ export function settingName(path: string): string | undefined {
   return lookUp(SETTINGS, path);
 }
 
-/** The plural name of a feature, such as `services with health checks`. It never shows a field name. */
+/**
+ * The plural name of a feature, such as `services with health checks`. It never shows a field name.
+ */
 export function featureName(kind: string, path: string): string {
   if (path === "") return KINDS[kind] ?? "operations of this kind";
   const feature = lookUp(FEATURES, path);

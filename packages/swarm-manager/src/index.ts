@@ -1,6 +1,6 @@
 /**
- * The manager of a swarm: the control API, the planners that turn services into tasks, the dispatcher that serves
- * agents, and the detection of failed nodes.
+ * The manager of a swarm: the control API, the planners that turn services into tasks, the
+ * dispatcher that serves agents, and the detection of failed nodes.
  * @packageDocumentation
  */
 import type { ChangedIds } from "./planner/planner.ts";

@@ -1,5 +1,6 @@
 /**
- * What only the other packages of Waggle need. This entry point promises nothing: any release may change it.
+ * What only the other packages of Waggle need. This entry point promises nothing: any release may
+ * change it.
  * @packageDocumentation
  */
 export { isKeyOfNode } from "./authority/node-key.ts";

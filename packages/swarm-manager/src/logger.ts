@@ -1,4 +1,7 @@
-/** Receives problems that the manager handled itself: structured data first, then the message. Must not throw. */
+/**
+ * Receives problems that the manager handled itself: structured data first, then the message. Must
+ * not throw.
+ */
 export interface Logger {
   warn(facts: object, text: string): void;
 }

@@ -9,12 +9,18 @@ export const requestId: Schema<string> = text(ID_LENGTH_MAX);
 /** Text of any length. If a limit applies, the method checks it. */
 export const anyText: Schema<string> = text(Infinity);
 
-/** Checks and normalises a request or a part of it. @throws ControlError `invalid-argument` that names the field. */
+/**
+ * Checks and normalises a request or a part of it.
+ * @throws ControlError `invalid-argument` that names the field.
+ */
 export function readParameters<T>(schema: Schema<T>, name: string, value: unknown): T {
   return checked(() => schema.read(value, name));
 }
 
-/** Checks a request without changing it. @throws ControlError `invalid-argument` that names the field. */
+/**
+ * Checks a request without changing it.
+ * @throws ControlError `invalid-argument` that names the field.
+ */
 export function checkParameters(schema: Schema<unknown>, name: string, value: unknown): void {
   checked(() => schema.check(value, name));
 }

@@ -1,7 +1,10 @@
 import type { ObjectKind, ObjectMeta, ObjectOf, View } from "@waggle/swarm-state";
 import { ControlError, invalid } from "./errors.ts";
 
-/** Returns an object by id. @throws ControlError `not-found`; `invalid-argument` if the id is empty. */
+/**
+ * Returns an object by id.
+ * @throws ControlError `not-found`; `invalid-argument` if the id is empty.
+ */
 export function requireObject<K extends ObjectKind>(view: View, kind: K, id: string): ObjectOf<K> {
   if (id === "") throw invalid(`a ${kind} id is required`);
   const object = view.get(kind, id);
@@ -10,8 +13,8 @@ export function requireObject<K extends ObjectKind>(view: View, kind: K, id: str
 }
 
 /**
- * Checks that the caller, who read `version`, knows the current spec. Changes by managers to other fields are no
- * conflict.
+ * Checks that the caller, who read `version`, knows the current spec. Changes by managers to other
+ * fields are no conflict.
  * @throws ControlError `out-of-sequence`
  */
 export function requireSpecSeen(object: ObjectMeta, version: number): void {

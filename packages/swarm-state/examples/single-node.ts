@@ -19,7 +19,9 @@ const web: ObjectDraft<Service> = {
   updateStatus: undefined,
 };
 
-/** Creates a service and scales it before the first write is committed. Returns a log of the events. */
+/**
+ * Creates a service and scales it before the first write is committed. Returns a log of the events.
+ */
 export async function main(): Promise<string[]> {
   const lines: string[] = [];
   const proposer = createLocalProposer();

@@ -1,15 +1,22 @@
 /**
- * RPC between nodes. One table of method names, requests and responses yields a typed client and a typed server. Both check what
- * they receive.
+ * RPC between nodes. One table of method names, requests and responses yields a typed client and a
+ * typed server. Both check what they receive.
  * @packageDocumentation
  */
 import { dropPromise, messageOf } from "./base/values.ts";
 import type { Schema } from "./schema/schema.ts";
 
-/** Checks a received value. A `Schema` keeps unknown fields, so they can be passed on. Parsers such as Zod's also fit. */
+/**
+ * Checks a received value. A `Schema` keeps unknown fields, so they can be passed on. Parsers such
+ * as Zod's also fit.
+ */
 export type Check<T> = Schema<T> | { parse(value: unknown): T };
 
-/** The schemas of one RPC method. Without `request`, it has no parameters. Without `answer`, its response is not validated and has the type `unknown`. @sealed */
+/**
+ * The schemas of one RPC method. Without `request`, it has no parameters. Without `answer`, its
+ * response is not validated and has the type `unknown`.
+ * @sealed
+ */
 export interface Call {
   readonly request?: Check<unknown>;
   readonly answer?: Check<unknown>;
@@ -34,14 +41,20 @@ export type Handlers<T> = {
 /** Handles a call as it arrives. */
 export type Server = (method: string, params: unknown) => Promise<unknown>;
 
-/** The class of the errors for unknown calls (`unimplemented`) and invalid requests (`invalid-argument`). */
+/**
+ * The class of the errors for unknown calls (`unimplemented`) and invalid requests
+ * (`invalid-argument`).
+ */
 export type Refusal = new (
   code: "unimplemented" | "invalid-argument",
   message: string,
   options?: { readonly cause?: unknown },
 ) => Error;
 
-/** Creates a client. A method calls `send` immediately, so calls keep their order. It rejects with `invalid(…)` for an invalid response. */
+/**
+ * Creates a client. A method calls `send` immediately, so calls keep their order. It rejects with
+ * `invalid(…)` for an invalid response.
+ */
 export function createClient<T extends CallTable<T>, O = never>(
   table: T,
   send: (method: keyof T & string, params: unknown, options?: O) => Promise<unknown>,
@@ -61,7 +74,10 @@ export function createClient<T extends CallTable<T>, O = never>(
   return client as Client<T, O>;
 }
 
-/** Creates a server. It checks name and request, and calls the handler immediately, so calls keep their order. */
+/**
+ * Creates a server. It checks name and request, and calls the handler immediately, so calls keep
+ * their order.
+ */
 export function createServer<T extends CallTable<T>>(
   table: T,
   handlers: Handlers<T>,
@@ -69,8 +85,9 @@ export function createServer<T extends CallTable<T>>(
 ): Server {
   const known = handlers as Partial<Record<string, (request: unknown) => unknown>>;
   return async (method, params) => {
-    if (!Object.hasOwn(table, method) || known[method] === undefined)
+    if (!Object.hasOwn(table, method) || known[method] === undefined) {
       throw new Refused("unimplemented", `no such call: ${method.slice(0, 64)}`);
+    }
     const check = table[method as keyof T].request;
     let request: unknown = null;
     try {

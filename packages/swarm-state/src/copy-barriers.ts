@@ -1,11 +1,15 @@
 import { orAborted, type PromiseWithResolvers, withResolvers } from "./base/promises.ts";
 import { TaskAccessError } from "./task-access.ts";
 
-/** Feature flag in `engine.features`: the node can copy several volumes as of one instant (`CopyRequest.moment`, `VolumeCopies.advance`). */
+/**
+ * Feature flag in `engine.features`: the node can copy several volumes as of one instant
+ * (`CopyRequest.moment`, `VolumeCopies.advance`).
+ */
 export const VOLUME_MOMENTS_FEATURE = "volume-moments";
 
 /**
- * The barriers that synchronize volume copies so that all capture the same instant. A copy reaches them in this order:
+ * The barriers that synchronize volume copies so that all capture the same instant. A copy reaches
+ * them in this order:
  *
  * - `sent`: it has sent what it can while the containers run.
  * - `ready`: it has sent what changed while it waited, and can pause them immediately.

@@ -3,13 +3,15 @@ import type { VolumeCopies } from "./volume-copies.ts";
 import type { VolumeFiles } from "./volume-files.ts";
 
 /**
- * The best volume copy method that a node supports, with the calls for it. The node also supports every method listed below that one.
+ * The best volume copy method that a node supports, with the calls for it. The node also supports
+ * every method listed below that one.
  *
  * - `changes`: the node sends changed blocks to a copy store while the tasks run.
  * - `archive`: the node archives all files with GNU tar.
  * - `engine`: the Docker Engine archives all files, losing some of their attributes.
  *
- * `reason` explains why no better method is available. It is worded to follow "because" in a message about the node.
+ * `reason` explains why no better method is available. It is worded to follow "because" in a
+ * message about the node.
  */
 export type CopyMethod =
   | { readonly name: "changes"; readonly files: VolumeFiles; readonly copies: VolumeCopies }
@@ -27,8 +29,9 @@ export async function chooseCopyMethod(
   { files, copies }: VolumeAccess,
   volumes: readonly Pick<VolumeFacts, "isLocal">[] = [],
 ): Promise<CopyMethod> {
-  if (volumes.some(({ isLocal }) => !isLocal))
+  if (volumes.some(({ isLocal }) => !isLocal)) {
     return { name: "engine", reason: "a driver or a mount has the data" };
+  }
   if (files === undefined) return { name: "engine", reason: EARLIER_RELEASE };
   const obstacle = await files.obstacle();
   if (obstacle !== undefined) return { name: "engine", reason: obstacle };

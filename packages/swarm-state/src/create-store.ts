@@ -16,18 +16,20 @@ import { TablesView } from "./view.ts";
 /**
  * Creates an empty store. It is a follower until `startLeading()` is called.
  *
- * **Versions.** An object's version is the log index of the entry that last changed it. That index is unknown when the
- * entry is proposed, so `apply` sets it, the same on every manager. Objects of a transaction in flight have a
- * *provisional* version: a negative number, one per transaction. A later transaction that reads such an object can
- * update it. Objects from `view()` have committed versions; updating one while a newer version is in flight fails with
- * `out-of-sequence`. Do not use a provisional version outside the transaction that read it.
+ * **Versions.** An object's version is the log index of the entry that last changed it. That index
+ * is unknown when the entry is proposed, so `apply` sets it, the same on every manager. Objects of
+ * a transaction in flight have a *provisional* version: a negative number, one per transaction. A
+ * later transaction that reads such an object can update it. Objects from `view()` have committed
+ * versions; updating one while a newer version is in flight fails with `out-of-sequence`. Do not
+ * use a provisional version outside the transaction that read it.
  *
- * **Order.** Each entry names the entry that it was built on, and takes effect only directly after that one. Otherwise
- * every manager ignores it, and its `update` rejects with `superseded`, or with `not-leader` if the log refused an
- * earlier entry. So a transaction never overwrites a change that it has not seen.
+ * **Order.** Each entry names the entry that it was built on, and takes effect only directly after
+ * that one. Otherwise every manager ignores it, and its `update` rejects with `superseded`, or with
+ * `not-leader` if the log refused an earlier entry. So a transaction never overwrites a change that
+ * it has not seen.
  *
- * **Times.** `createdAtMs` and `updatedAtMs` never decrease from one entry to the next, even if a new leader's clock is
- * behind: it then uses the latest time in the state.
+ * **Times.** `createdAtMs` and `updatedAtMs` never decrease from one entry to the next, even if a
+ * new leader's clock is behind: it then uses the latest time in the state.
  *
  * **Objects** are deeply frozen, including those passed to `create` and `update`.
  */
@@ -77,8 +79,9 @@ class ReplicatedStore implements FullSwarmStore {
   }
 
   fork({ now }: { readonly now: () => number }): StateFork {
-    if (this.#forks.size >= FORKS_MAX)
+    if (this.#forks.size >= FORKS_MAX) {
       throw new StoreError("busy", `${FORKS_MAX} forks of the state are open`);
+    }
     const onClose = (): void => void this.#forks.delete(fork);
     const { tables, index } = this.#state;
     const fork: Fork = new Fork({ tables, index, now, onClose });
@@ -108,8 +111,9 @@ class ReplicatedStore implements FullSwarmStore {
     const effective = entry.after === this.#state.lineage;
     const context = { tables: this.#state.tables, index, isOwn: own !== undefined };
     const changes = effective ? changesOf(entry, context) : [];
-    for (const fork of this.#forks)
+    for (const fork of this.#forks) {
       for (const { object } of changes) fork.keep(object.kind, object.id);
+    }
     this.#state.commit(index, changes);
     if (effective) {
       this.#state.lineage = entry.token;

@@ -1,9 +1,15 @@
-/** Size and modification time of a volume or host path. A field is absent if the node cannot determine it in time. */
+/**
+ * Size and modification time of a volume or host path. A field is absent if the node cannot
+ * determine it in time.
+ */
 export interface DataFacts {
   readonly isEmpty?: boolean | undefined;
   /** Size on disk. */
   readonly bytes?: number | undefined;
-  /** The latest modification time of its files and folders, in Unix milliseconds by the clock of the node. */
+  /**
+   * The latest modification time of its files and folders, in Unix milliseconds by the clock of the
+   * node.
+   */
   readonly changedAtMs?: number | undefined;
 }
 
@@ -15,6 +21,9 @@ export interface NodeDataAccess {
    * @returns `undefined` if it does not exist on the node.
    */
   measure(place: string): Promise<DataFacts | undefined>;
-  /** Deletes a volume, if it exists. Fails with `unavailable` while a task that has not ended mounts it. */
+  /**
+   * Deletes a volume, if it exists. Fails with `unavailable` while a task that has not ended mounts
+   * it.
+   */
   remove(name: string): Promise<void>;
 }

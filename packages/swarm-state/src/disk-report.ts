@@ -1,4 +1,7 @@
-/** The capacity and free space of a file system, as available to non-root programs. A total of 0 means no limit. */
+/**
+ * The capacity and free space of a file system, as available to non-root programs. A total of 0
+ * means no limit.
+ */
 export interface DiskSpace {
   readonly totalBytes: number;
   readonly freeBytes: number;

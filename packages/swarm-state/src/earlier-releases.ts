@@ -1,4 +1,6 @@
-// Derives reason codes from the error messages of earlier releases, which send and store none. No other node code may parse Waggle's own messages. The patterns match released versions: do not change them when you reword a message.
+// Derives reason codes from the error messages of earlier releases, which send and store none. No
+// other node code may parse Waggle's own messages. The patterns match released versions: do not
+// change them when you reword a message.
 import type { TaskReason, TaskStatus } from "./objects/task.ts";
 import type { TaskAccessErrorReason } from "./task-access.ts";
 

@@ -17,7 +17,10 @@ export interface EntryContext {
   readonly isOwn: boolean;
 }
 
-/** Returns the changes of an entry with whole objects and their versions. Throws StoreError `damaged`. */
+/**
+ * Returns the changes of an entry with whole objects and their versions. Throws StoreError
+ * `damaged`.
+ */
 export function changesOf(entry: LogEntry, context: EntryContext): readonly Change[] {
   const { tables, index, isOwn } = context;
   const seen = new Set<string>();
@@ -42,8 +45,9 @@ export function changesOf(entry: LogEntry, context: EntryContext): readonly Chan
       else checkLogged(object);
       const type = change.type === "create" ? "create" : "update";
       const stored = storedBefore(object.kind, object.id);
-      if ((stored === undefined) !== (type === "create"))
+      if ((stored === undefined) !== (type === "create")) {
         throw new ShapeError(`${object.kind}/${object.id}: cannot ${type} it in this state`);
+      }
       return Object.freeze({ type, object: withSpecIndex(object, stored), previous: stored });
     });
   } catch (cause) {
@@ -53,13 +57,15 @@ export function changesOf(entry: LogEntry, context: EntryContext): readonly Chan
 
 function checkLogged(object: unknown): void {
   validateObject(object);
-  if (!Number.isFinite(object.createdAtMs) || !Number.isFinite(object.updatedAtMs))
+  if (!Number.isFinite(object.createdAtMs) || !Number.isFinite(object.updatedAtMs)) {
     throw new ShapeError("change: the object has no createdAtMs or updatedAtMs");
+  }
 }
 
 /** Sets an object's `specIndex`. A shallow copy is enough, since all nested values are frozen. */
 function withSpecIndex(object: SwarmObject, before?: SwarmObject): SwarmObject {
   if (object.specIndex === undefined || before === undefined) return object;
-  // An entry carries a specIndex only if it left the spec unchanged. That value may be provisional, so take the stored one.
+  // An entry carries a specIndex only if it left the spec unchanged. That value may be provisional,
+  // so take the stored one.
   return Object.freeze({ ...object, specIndex: before.specIndex ?? before.version });
 }

@@ -46,12 +46,16 @@ const STORE_ERROR = Symbol.for("@waggle/swarm-state.StoreError");
 /** Details of a {@link StoreError}. */
 export interface StoreErrorOptions {
   readonly cause?: unknown;
-  /** With `managers-too-old`: the kind of object, and the part of it that some managers do not understand. */
+  /**
+   * With `managers-too-old`: the kind of object, and the part of it that some managers do not
+   * understand.
+   */
   readonly newContent?: NewContent & { readonly kind: ObjectKind };
 }
 
 /**
- * Every error of the store. {@link StoreErrorCode} says for each `code` whether the state changed and whether to retry.
+ * Every error of the store. {@link StoreErrorCode} says for each `code` whether the state changed
+ * and whether to retry.
  */
 export class StoreError extends Error {
   override readonly name = "StoreError";
@@ -72,8 +76,9 @@ export function isStoreError(error: unknown): error is StoreError {
 }
 
 /**
- * Why a session message could not be encoded or decoded: longer than `SESSION_MESSAGE_BYTES_MAX`, of an unknown format
- * version, or not a valid message. The sender caused it. Nothing changed; sending the same message again fails again.
+ * Why a session message could not be encoded or decoded: longer than `SESSION_MESSAGE_BYTES_MAX`,
+ * of an unknown format version, or not a valid message. The sender caused it. Nothing changed;
+ * sending the same message again fails again.
  */
 export type SessionCodecErrorCode = "too-large" | "unsupported-version" | "malformed";
 

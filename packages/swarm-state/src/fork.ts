@@ -17,7 +17,10 @@ export interface ForkSetup {
   readonly onClose: () => void;
 }
 
-/** A copy-on-write fork of the store. It holds only its own writes and the old version of each object that the store changes. */
+/**
+ * A copy-on-write fork of the store. It holds only its own writes and the old version of each
+ * object that the store changes.
+ */
 export class Fork implements StateFork {
   readonly #setup: ForkSetup;
   readonly #tables: PerKind<Overlay<SwarmObject>>;

@@ -4,12 +4,17 @@ import type { View } from "./store.ts";
 import { swarmIndexing } from "./tables/tables.ts";
 import { TablesView } from "./view.ts";
 
-/** Returns `view` itself if it supports index queries. A custom view that implements only the first release's interface does not: the result is then an indexed copy, which takes time proportional to the size of the state. */
+/**
+ * Returns `view` itself if it supports index queries. A custom view that implements only the first
+ * release's interface does not: the result is then an indexed copy, which takes time proportional
+ * to the size of the state.
+ */
 export function indexedView(view: Pick<View, "index" | "list">): View {
   if ("listBy" in view) return view as View;
   const tables = createTables(swarmIndexing);
-  for (const kind of OBJECT_KINDS)
+  for (const kind of OBJECT_KINDS) {
     for (const object of listOf(view, kind)) tables.of(kind).put(object);
+  }
   return new TablesView(tables, () => view.index);
 }
 

@@ -1,5 +1,6 @@
 /**
- * Internal exports for Waggle's other packages. This entry point has no compatibility guarantee: any release may change it.
+ * Internal exports for Waggle's other packages. This entry point has no compatibility guarantee:
+ * any release may change it.
  * @packageDocumentation
  */
 export { assert } from "./base/assert.ts";

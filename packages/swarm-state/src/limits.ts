@@ -1,43 +1,54 @@
 /**
- * Bytes of one encoded transaction: 1.5 MiB, so that one log entry does not delay heartbeats. Beyond it `update`
- * rejects with `too-large`, and nothing is proposed.
+ * Bytes of one encoded transaction: 1.5 MiB, so that one log entry does not delay heartbeats.
+ * Beyond it `update` rejects with `too-large`, and nothing is proposed.
  */
 export const TRANSACTION_BYTES_MAX = 1_572_864;
 
 /**
- * Changed objects in one transaction. Applying an entry blocks the event loop for a few milliseconds at most. Beyond it
- * `update` rejects with `too-large`.
+ * Changed objects in one transaction. Applying an entry blocks the event loop for a few
+ * milliseconds at most. Beyond it `update` rejects with `too-large`.
  */
 export const TRANSACTION_CHANGES_MAX = 4_096;
 
 /**
- * Bytes of one encoded object: 1.4 MiB. The largest config fits into an object, and the largest object into a
- * transaction. Beyond it `update` rejects with `too-large`.
+ * Bytes of one encoded object: 1.4 MiB. The largest config fits into an object, and the largest
+ * object into a transaction. Beyond it `update` rejects with `too-large`.
  */
 export const OBJECT_BYTES_MAX = 1_468_006;
 
 /**
- * Transactions in flight: proposed and not yet applied. A healthy swarm has a tenth of this; more means that the log is
- * stuck. Beyond it `update` rejects with `busy`.
+ * Transactions in flight: proposed and not yet applied. A healthy swarm has a tenth of this; more
+ * means that the log is stuck. Beyond it `update` rejects with `busy`.
  */
 export const TRANSACTIONS_IN_FLIGHT_MAX = 10_000;
 
 /** Bytes of all transactions in flight: 64 MiB. Beyond it `update` rejects with `busy`. */
 export const IN_FLIGHT_BYTES_MAX = 67_108_864;
 
-/** Events queued for one reader of `watch()`. Beyond it they are replaced by a single `restored` event. */
+/**
+ * Events queued for one reader of `watch()`. Beyond it they are replaced by a single `restored`
+ * event.
+ */
 export const WATCH_EVENTS_MAX = 1_024;
 
-/** Bytes of one chunk of a snapshot: 64 KiB, which can be written and sent between two heartbeats. */
+/**
+ * Bytes of one chunk of a snapshot: 64 KiB, which can be written and sent between two heartbeats.
+ */
 export const SNAPSHOT_CHUNK_BYTES_MAX = 65_536;
 
-/** Objects that the store collects for a new snapshot with each applied entry. Reading the snapshot collects the others. */
+/**
+ * Objects that the store collects for a new snapshot with each applied entry. Reading the snapshot
+ * collects the others.
+ */
 export const CAPTURED_OBJECTS_PER_ENTRY = 100;
 
 /** Objects in a snapshot. Beyond it `restore` rejects the snapshot as damaged. */
 export const SNAPSHOT_OBJECTS_MAX = 5_000_000;
 
-/** Bytes of one session message: 4 MiB, enough for the assignments of a node with more than a thousand tasks. */
+/**
+ * Bytes of one session message: 4 MiB, enough for the assignments of a node with more than a
+ * thousand tasks.
+ */
 export const SESSION_MESSAGE_BYTES_MAX = 4_194_304;
 
 /** Tasks, statuses or dependencies in one session message. */
@@ -47,12 +58,15 @@ export const SESSION_ITEMS_MAX = 10_000;
 export const SESSION_VALUES_MAX = 1_000_000;
 
 /**
- * Bytes of an encoded dependency that is cached, because many nodes get the same one. Networks, their members and
- * services are far smaller; larger secrets and configs are encoded again for each node.
+ * Bytes of an encoded dependency that is cached, because many nodes get the same one. Networks,
+ * their members and services are far smaller; larger secrets and configs are encoded again for each
+ * node.
  */
 export const KEPT_ENCODING_BYTES_MAX = 16_384;
 
-/** Nesting depth of a stored object. Today's deepest has six levels; the rest is for later releases. */
+/**
+ * Nesting depth of a stored object. Today's deepest has six levels; the rest is for later releases.
+ */
 export const PLAIN_DEPTH_MAX = 32;
 
 /** Objects and arrays within one stored object. */
@@ -70,13 +84,18 @@ export const LONG_TEXT_MAX = 131_072;
 /** Items of a list, or labels, in one object. */
 export const LIST_ITEMS_MAX = 4_096;
 
-/** UTF-16 code units of the base64 text of a secret or config: slightly more than 1 MB of content. */
+/**
+ * UTF-16 code units of the base64 text of a secret or config: slightly more than 1 MB of content.
+ */
 export const DATA_TEXT_MAX = 1_400_000;
 
 /** Nodes that are stored as having confirmed the suspicion of a node. */
 export const ACCUSERS_MAX = 5;
 
-/** Open forks of one store. Each one holds its writes, and the old version of each object that changes meanwhile. */
+/**
+ * Open forks of one store. Each one holds its writes, and the old version of each object that
+ * changes meanwhile.
+ */
 export const FORKS_MAX = 4;
 
 /** Subnets and routes of its machine that a node reports. It leaves out further ones. */
@@ -88,27 +107,39 @@ export const NODE_VOLUMES_MAX = 1_000;
 export const NODE_CONDITIONS_MAX = 100;
 
 /**
- * Steps to read and evaluate the templates of a task's spec, or of one secret or config. An action such as
- * `{{.Task.Slot}}` takes about ten. Beyond it the write or the task is refused.
+ * Steps to read and evaluate the templates of a task's spec, or of one secret or config. An action
+ * such as `{{.Task.Slot}}` takes about ten. Beyond it the write or the task is refused.
  */
 export const TEMPLATE_STEPS_MAX = 25_000;
 
-/** Steps for the template of a host name. It has fewer, because managers evaluate it for all tasks of a network. */
+/**
+ * Steps for the template of a host name. It has fewer, because managers evaluate it for all tasks
+ * of a network.
+ */
 export const HOSTNAME_STEPS_MAX = 500;
 
 /** Bytes that a template reads or writes in one step. So it produces at most 6.4 MB. */
 export const TEMPLATE_STEP_BYTES = 256;
 
-/** Levels of actions, parentheses and calls of `template` in a template. A running `if`, `with` or `range` counts twice. */
+/**
+ * Levels of actions, parentheses and calls of `template` in a template. A running `if`, `with` or
+ * `range` counts twice.
+ */
 export const TEMPLATE_DEPTH_MAX = 200;
 
 /** Variables of a template that are in scope at the same time. */
 export const TEMPLATE_VARIABLES_MAX = 200;
 
-/** Runs that a scheduled job keeps, with their tasks. It keeps as many records of skipped times. Older ones are deleted. */
+/**
+ * Runs that a scheduled job keeps, with their tasks. It keeps as many records of skipped times.
+ * Older ones are deleted.
+ */
 export const KEPT_RUNS_MAX = 10;
 
-/** Time spans that a schedule remembers as handled, so that it never repeats a run. An outage or a clock jump starts a new span, and the oldest is forgotten. */
+/**
+ * Time spans that a schedule remembers as handled, so that it never repeats a run. An outage or a
+ * clock jump starts a new span, and the oldest is forgotten.
+ */
 export const HANDLED_SPANS_MAX = 16;
 
 /** Files, folders and links in one bundle. */
@@ -117,14 +148,24 @@ export const BUNDLE_FILES_MAX = 500_000;
 /** Bytes of all layers of one bundle. */
 export const BUNDLE_BYTES_MAX: number = 4 * 1024 ** 3;
 
-/** The extended headers of one entry of a tar archive. They hold long names and extended attributes. */
+/**
+ * The extended headers of one entry of a tar archive. They hold long names and extended attributes.
+ */
 export const TAR_HEADER_BYTES_MAX: number = 2 * 1024 * 1024;
 
-/** Longest time for which a route holds requests while its service has no ready task. A longer one is refused. */
+/**
+ * Longest time for which a route holds requests while its service has no ready task. A longer one
+ * is refused.
+ */
 export const ROUTE_HOLD_MS_MAX = 600_000;
 
-/** Unresolved problems that were posted to the webhook. Further problems wait until one is resolved. */
+/**
+ * Unresolved problems that were posted to the webhook. Further problems wait until one is resolved.
+ */
 export const OPEN_ALERTS_MAX = 1_000;
 
-/** Messages queued for a failing webhook. Beyond it, all further changes are combined into one later message. */
+/**
+ * Messages queued for a failing webhook. Beyond it, all further changes are combined into one later
+ * message.
+ */
 export const WAITING_MESSAGES_MAX = 20;

@@ -10,17 +10,20 @@ export interface LocalProposerOptions {
 export interface LocalProposer extends Proposer {
   /** Index of the newest entry. */
   readonly index: number;
-  /** Sets the function that applies entries, usually the store's `apply`. Call it once, before the first proposal. */
+  /**
+   * Sets the function that applies entries, usually the store's `apply`. Call it once, before the
+   * first proposal.
+   */
   bind(apply: (index: number, data: Uint8Array) => void): void;
 }
 
 /**
- * A proposer without Raft, for a single process that keeps its state in memory: tests, planners, or the store used
- * alone. It applies each entry in order, in a microtask. Proposals before `bind` are refused.
+ * A proposer without Raft, for a single process that keeps its state in memory: tests, planners, or
+ * the store used alone. It applies each entry in order, in a microtask. Proposals before `bind` are
+ * refused.
  *
- * @example
- * const proposer = createLocalProposer(); const store = createSwarmStore({ proposer, now: Date.now });
- * proposer.bind((index, data) => store.apply(index, data)); store.startLeading();
+ * @example const proposer = createLocalProposer(); const store = createSwarmStore({ proposer, now:
+ *   Date.now }); proposer.bind((index, data) => store.apply(index, data)); store.startLeading();
  */
 export function createLocalProposer(options: LocalProposerOptions = {}): LocalProposer {
   let index = options.index ?? 0;

@@ -15,7 +15,10 @@ export interface LogOrigin {
 
 /** The logs that a user with the role `deploy` may read. */
 export interface LogRights {
-  /** The user's stacks, each with the time at which access was granted. Logs of services removed before that time are hidden. */
+  /**
+   * The user's stacks, each with the time at which access was granted. Logs of services removed
+   * before that time are hidden.
+   */
   readonly stacks: readonly { readonly name: string; readonly sinceMs: number }[];
   /** The services that these stacks have now. */
   readonly serviceIds: readonly string[];
@@ -31,9 +34,14 @@ export interface LogSearch {
   readonly sinceMs?: number | undefined;
   /** Only lines before this time. */
   readonly untilMs?: number | undefined;
-  /** The number of last lines that are needed. The node may find more, and first reports how many. */
+  /**
+   * The number of last lines that are needed. The node may find more, and first reports how many.
+   */
   readonly tail?: number | undefined;
-  /** Tasks to skip because the caller reads their logs itself: those in `taskIds`, and those created after `createdAfterMs`. */
+  /**
+   * Tasks to skip because the caller reads their logs itself: those in `taskIds`, and those created
+   * after `createdAfterMs`.
+   */
   readonly except?:
     | { readonly taskIds: readonly string[]; readonly createdAfterMs: number }
     | undefined;
@@ -41,7 +49,10 @@ export interface LogSearch {
   readonly rights?: LogRights | undefined;
 }
 
-/** A part of the result of a {@link LogSearch}: lines in the order of time, their number, or why a log cannot be read. */
+/**
+ * A part of the result of a {@link LogSearch}: lines in the order of time, their number, or why a
+ * log cannot be read.
+ */
 export type LogFinding =
   | { readonly origin: LogOrigin; readonly lines: readonly LogLine[] }
   | { readonly backlog: number }
@@ -50,11 +61,16 @@ export type LogFinding =
 /** The logs of one node. */
 export interface NodeLogs {
   search(search: LogSearch, signal: AbortSignal): AsyncIterable<LogFinding>;
-  /** Deletes the logs of tasks that the node no longer has. Resolves to the number of bytes freed. */
+  /**
+   * Deletes the logs of tasks that the node no longer has. Resolves to the number of bytes freed.
+   */
   prune(): Promise<number>;
 }
 
-/** Maximum length of the search text in bytes. Up to this length, V8's string search takes linear time for any input. */
+/**
+ * Maximum length of the search text in bytes. Up to this length, V8's string search takes linear
+ * time for any input.
+ */
 export const LOG_SEARCH_TEXT_BYTES_MAX = 250;
 
 /** The length of an id as tables print it. A shorter name never counts as the start of an id. */

@@ -14,7 +14,10 @@ export function findArtifact(view: Pick<View, "get">, digest: string): Artifact 
   return artifact?.digest === digest ? artifact : undefined;
 }
 
-/** The IDs of the managers that store all blobs of the artifact. If there are none, the artifact is lost until it is uploaded again. */
+/**
+ * The IDs of the managers that store all blobs of the artifact. If there are none, the artifact is
+ * lost until it is uploaded again.
+ */
 export function holdersOf(view: Pick<View, "get">, { holders }: Artifact): readonly string[] {
   return holders.filter((id) => view.get("node", id)?.manager !== undefined);
 }
@@ -51,7 +54,10 @@ export function volumeNamed(view: Pick<View, "get">, name: string): Volume | und
   return view.get("volume", volumeId(name));
 }
 
-/** The state version that all managers of the swarm understand. Without a cluster object, that of this release. */
+/**
+ * The state version that all managers of the swarm understand. Without a cluster object, that of
+ * this release.
+ */
 export function understoodVersion(view: Pick<View, "list">): number {
   const cluster = clusterOf(view);
   return cluster === undefined ? STATE_VERSION : (cluster.stateVersion ?? 1);

@@ -12,7 +12,10 @@ import type { Proposer } from "./store.ts";
 export interface SwarmStoreOptions {
   /** Appends entries to the replicated log. */
   readonly proposer: Proposer;
-  /** Returns the time in Unix milliseconds, for `createdAtMs` and `updatedAtMs`. Called only on the leader. */
+  /**
+   * Returns the time in Unix milliseconds, for `createdAtMs` and `updatedAtMs`. Called only on the
+   * leader.
+   */
   readonly now: () => number;
   /** @default TRANSACTION_BYTES_MAX (1.5 MiB), which is also the maximum. */
   readonly transactionBytesMax?: number;
@@ -25,8 +28,8 @@ export interface SwarmStoreOptions {
   /** Events queued for one reader of `watch()`. @default WATCH_EVENTS_MAX (1 024) */
   readonly watchEventsMax?: number;
   /**
-   * Called when a listener of `subscribe` throws. The store and other listeners continue. By default the error becomes
-   * an unhandled rejection.
+   * Called when a listener of `subscribe` throws. The store and other listeners continue. By
+   * default the error becomes an unhandled rejection.
    */
   readonly onListenerError?: (error: unknown) => void;
 }
@@ -34,7 +37,10 @@ export interface SwarmStoreOptions {
 /** The options with defaults filled in. */
 export type ResolvedOptions = Required<SwarmStoreOptions>;
 
-/** Fills in defaults. Throws StoreError `misuse` if a limit is not a positive integer or exceeds its maximum. */
+/**
+ * Fills in defaults. Throws StoreError `misuse` if a limit is not a positive integer or exceeds its
+ * maximum.
+ */
 export function resolveOptions(options: SwarmStoreOptions): ResolvedOptions {
   const resolved: ResolvedOptions = {
     proposer: options.proposer,

@@ -30,18 +30,24 @@ interface InFlightTransaction {
   readonly entry: LogEntry;
   readonly data: Uint8Array;
   readonly changes: readonly Change[];
-  /** The transaction's own caller, and callers that read its changes without writing. Emptied when they are settled. */
+  /**
+   * The transaction's own caller, and callers that read its changes without writing. Emptied when
+   * they are settled.
+   */
   readonly waiters: Waiter[];
-  /** The proposer does not know whether the entry is in the log. Its changes stay in the speculative state, since it may be. */
+  /**
+   * The proposer does not know whether the entry is in the log. Its changes stay in the speculative
+   * state, since it may be.
+   */
   unknown: boolean;
 }
 
 /**
  * Tracks transactions from their start until their entries are applied.
  *
- * Each entry names the entry that it was built on (`after`), and takes effect only directly after it. So if one entry
- * is lost, every manager also ignores the entries built on it, even those already in the log. The pipeline only has to
- * detect this and reject the callers' promises.
+ * Each entry names the entry that it was built on (`after`), and takes effect only directly after
+ * it. So if one entry is lost, every manager also ignores the entries built on it, even those
+ * already in the log. The pipeline only has to detect this and reject the callers' promises.
  */
 export class Pipeline {
   readonly #options: ResolvedOptions;
@@ -80,8 +86,8 @@ export class Pipeline {
   }
 
   /**
-   * Runs a transaction on the speculative state and proposes it. If `write` throws, rethrows the error; nothing
-   * changed.
+   * Runs a transaction on the speculative state and proposes it. If `write` throws, rethrows the
+   * error; nothing changed.
    */
   run<T>(write: (tx: Transaction) => T): Promise<T> {
     this.#admit();
@@ -94,11 +100,12 @@ export class Pipeline {
     const events = eventCount({ changes, ...attribution });
     const last = this.#newest;
     if (events === 0) return this.#waitFor(last, result);
-    if (changes.length > this.#options.transactionChangesMax)
+    if (changes.length > this.#options.transactionChangesMax) {
       throw new StoreError(
         "too-large",
         `the transaction has ${changes.length} changes, more than ${this.#options.transactionChangesMax}`,
       );
+    }
     const after = last?.token ?? this.#committed.lineage;
     const beforeUs = last?.entry.timeUs ?? this.#committed.timeUs;
     const timeUs = Math.max(Math.floor(this.#nowMs * 1_000), beforeUs) + events;
@@ -123,12 +130,13 @@ export class Pipeline {
   }
 
   /**
-   * Returns the entry in `data` if it is the oldest one in flight. It need not be decoded and checked again, and the new
-   * objects share their unchanged parts with earlier versions.
+   * Returns the entry in `data` if it is the oldest one in flight. It need not be decoded and
+   * checked again, and the new objects share their unchanged parts with earlier versions.
    */
   ownEntry(data: Uint8Array): LogEntry | undefined {
-    for (const oldest of this.#inFlight.values())
+    for (const oldest of this.#inFlight.values()) {
       return equalBytes(oldest.data, data) ? oldest.entry : undefined;
+    }
     return undefined;
   }
 
@@ -144,12 +152,14 @@ export class Pipeline {
   }
 
   #admit(): void {
-    if (this.#writing)
+    if (this.#writing) {
       throw new StoreError("misuse", "update() cannot be called inside a transaction");
+    }
     if (!this.#leading) throw new StoreError("not-leader", "this node is not the leader");
     const { transactionsInFlightMax, inFlightBytesMax } = this.#options;
-    if (this.#inFlight.size >= transactionsInFlightMax || this.#inFlightBytes >= inFlightBytesMax)
+    if (this.#inFlight.size >= transactionsInFlightMax || this.#inFlightBytes >= inFlightBytesMax) {
       throw new StoreError("busy", `${this.#inFlight.size} transactions are in flight already`);
+    }
   }
 
   #write<T>(
@@ -160,8 +170,8 @@ export class Pipeline {
     readonly changes: readonly Change[];
     readonly attribution: Attribution;
   } {
-    // Clocks of managers differ. A later write must not have an earlier time, or planners would mix up old and new
-    // tasks.
+    // Clocks of managers differ. A later write must not have an earlier time, or planners would mix
+    // up old and new tasks.
     const nowMs = Math.max(
       checkedTime(this.#options.now()),
       this.#nowMs,
@@ -195,11 +205,12 @@ export class Pipeline {
 
   #waitFor<T>(entry: InFlightTransaction | undefined, result: T): Promise<T> {
     if (entry === undefined) return Promise.resolve(result);
-    if (entry.unknown)
+    if (entry.unknown) {
       throw new StoreError(
         "unknown-outcome",
         "the transaction read changes that may not be in the log",
       );
+    }
     return new Promise<T>((resolve, reject) => {
       entry.waiters.push({ resolve: () => resolve(result), reject });
     });
@@ -208,22 +219,26 @@ export class Pipeline {
   async #propose(entry: InFlightTransaction): Promise<void> {
     try {
       const index = await this.#options.proposer.propose(entry.data);
-      if (typeof index !== "number")
+      if (typeof index !== "number") {
         this.#markUnknown(entry, `propose() must resolve to an index, not ${describeValue(index)}`);
-      // An applied entry has left the pipeline already. If this one has not, a snapshot that includes it was restored.
-      if (index <= this.#committed.index)
+      }
+      // An applied entry has left the pipeline already. If this one has not, a snapshot that
+      // includes it was restored.
+      if (index <= this.#committed.index) {
         this.#markUnknown(
           entry,
           "a snapshot replaced the state while the transaction was in flight",
         );
+      }
     } catch (cause) {
       if (isRefusal(cause)) this.#refused(entry, cause);
-      else
+      else {
         this.#markUnknown(
           entry,
           "the log could not say whether the transaction was committed",
           cause,
         );
+      }
     }
   }
 
@@ -241,7 +256,10 @@ export class Pipeline {
     this.#reject(entry, () => new StoreError("unknown-outcome", message, { cause }));
   }
 
-  /** The entry was committed but ignored. Earlier entries with unknown outcome are therefore known to be lost. */
+  /**
+   * The entry was committed but ignored. Earlier entries with unknown outcome are therefore known
+   * to be lost.
+   */
   #void(entry: InFlightTransaction): void {
     const later = this.#from(entry);
     const lost = [...this.#inFlight.values()].filter(
@@ -259,7 +277,8 @@ export class Pipeline {
   }
 
   /**
-   * Removes transactions from the pipeline, rebuilds the speculative state from the others, and rejects their promises.
+   * Removes transactions from the pipeline, rebuilds the speculative state from the others, and
+   * rejects their promises.
    */
   #discard(entries: readonly InFlightTransaction[], error: () => StoreError): void {
     for (const entry of entries) {

@@ -5,14 +5,18 @@ import { TASK_ACCESS_REASONS, TaskAccessError, type TaskAccessErrorCode } from "
 export interface SerializedError {
   readonly code: TaskAccessErrorCode;
   readonly message: string;
-  /** Earlier releases send none, and ignore it. Later releases may send one that this release does not know. */
+  /**
+   * Earlier releases send none, and ignore it. Later releases may send one that this release does
+   * not know.
+   */
   readonly reason?: string | undefined;
 }
 
 /** Converts anything that was thrown. */
 export function serializeError(error: unknown): SerializedError {
-  if (error instanceof TaskAccessError)
+  if (error instanceof TaskAccessError) {
     return { code: error.code, message: error.message, reason: error.reason };
+  }
   if (!(error instanceof Error)) return { code: "failed", message: String(error) };
   const isDiskFull = "code" in error && error.code === "ENOSPC";
   return { code: "failed", message: error.message, reason: isDiskFull ? "disk-full" : undefined };

@@ -26,7 +26,9 @@ export class SpeculativeState {
     }
   }
 
-  /** Removes the changes of an applied transaction, except where a later one wrote the object again. */
+  /**
+   * Removes the changes of an applied transaction, except where a later one wrote the object again.
+   */
   release(token: number, changes: readonly Change[]): void {
     for (const change of changes) {
       if (this.#writers.get(keyOf(change))?.token === token) {
@@ -38,7 +40,10 @@ export class SpeculativeState {
     }
   }
 
-  /** Resolves the provisional `specIndex` of a later change that kept this transaction's spec, now that the log index is known. */
+  /**
+   * Resolves the provisional `specIndex` of a later change that kept this transaction's spec, now
+   * that the log index is known.
+   */
   #resolveSpecIndex({ object: { kind, id } }: Change, token: number): void {
     const later = this.tables.of(kind).get(id);
     if (later?.specIndex !== -token) return;
@@ -48,8 +53,9 @@ export class SpeculativeState {
 
   /** Removes all changes. */
   clear(): void {
-    for (const { change } of this.#writers.values())
+    for (const { change } of this.#writers.values()) {
       this.tables.of(change.object.kind).clear(change.object.id);
+    }
     this.#writers.clear();
   }
 }

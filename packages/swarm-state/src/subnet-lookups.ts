@@ -20,7 +20,10 @@ export interface HostRouteSearch {
   /** A subnet with a prefix length from 8 to 28, or to 124 for IPv6. */
   readonly subnet: string;
   readonly isDirect: boolean;
-  /** `true`: routes that contain the subnet and more. `false`: routes that are the subnet or a part of it. */
+  /**
+   * `true`: routes that contain the subnet and more. `false`: routes that are the subnet or a part
+   * of it.
+   */
   readonly isWider: boolean;
 }
 
@@ -37,26 +40,31 @@ export function findHostRoute(
       ? bits.length < range.bits.length && range.bits.startsWith(bits)
       : bits.startsWith(range.bits);
   };
-  for (const key of isWider ? widerKeys(range) : narrowerKeys(range))
+  for (const key of isWider ? widerKeys(range) : narrowerKeys(range)) {
     for (const node of view.listBy("node", "subnet", key)) {
       const route = routesOf(node).find(matches);
       if (route !== undefined) return { node, route };
     }
-  return undefined;
-}
-
-/** Finds one network that overlaps a subnet. Its prefix length is from 8 to 28, or to 124 for IPv6. */
-export function findNetworkIn(view: View, subnet: string): Network | undefined {
-  const range = rangeOf("network", subnet);
-  for (const keys of [narrowerKeys(range), widerKeys(range)])
-    for (const key of keys)
-      for (const network of view.listBy("network", "subnet", key)) return network;
+  }
   return undefined;
 }
 
 /**
- * The prefix length of a block around an IPv4 subnet that is filled with networks of the subnet's size. A search for a free
- * subnet can skip it. `undefined` if there is none.
+ * Finds one network that overlaps a subnet. Its prefix length is from 8 to 28, or to 124 for IPv6.
+ */
+export function findNetworkIn(view: View, subnet: string): Network | undefined {
+  const range = rangeOf("network", subnet);
+  for (const keys of [narrowerKeys(range), widerKeys(range)]) {
+    for (const key of keys) {
+      for (const network of view.listBy("network", "subnet", key)) return network;
+    }
+  }
+  return undefined;
+}
+
+/**
+ * The prefix length of a block around an IPv4 subnet that is filled with networks of the subnet's
+ * size. A search for a free subnet can skip it. `undefined` if there is none.
  */
 export function findFullBlock(view: View, subnet: string): number | undefined {
   const range = rangeOf("network", subnet);
@@ -66,7 +74,10 @@ export function findFullBlock(view: View, subnet: string): number | undefined {
   return blocksAround(range).find(isFull)?.length;
 }
 
-/** Whether any node has its address in an overlay network within this subnet, whose prefix length is from 8 to 28. */
+/**
+ * Whether any node has its address in an overlay network within this subnet, whose prefix length is
+ * from 8 to 28.
+ */
 export function hasNodeAddressIn(view: View, subnet: string): boolean {
   const bits = bitsOf(subnet);
   const level = ADDRESS_LEVELS.find((each) => each >= bits.length) ?? bits.length;
@@ -81,7 +92,9 @@ function* widerKeys({ space, bits }: Range): Generator<string> {
 
 function* narrowerKeys({ space, bits }: Range): Generator<string> {
   const level = Math.max(LEVEL_MIN, Math.ceil(bits.length / LEVEL_STEP) * LEVEL_STEP);
-  for (let length = bits.length; length <= level; length++)
-    for (const block of blocksOf(bits, length))
+  for (let length = bits.length; length <= level; length++) {
+    for (const block of blocksOf(bits, length)) {
       yield `${space}-${length === level ? "in" : "is"}/${block}`;
+    }
+  }
 }

@@ -4,7 +4,10 @@ export interface TerminalSize {
   readonly columns: number;
 }
 
-/** A command to run in a task, as with `docker exec`. Placeholders are not replaced in its arguments and variables. */
+/**
+ * A command to run in a task, as with `docker exec`. Placeholders are not replaced in its arguments
+ * and variables.
+ */
 export interface ExecCommand {
   /** The program and its arguments. */
   readonly argv: readonly string[];
@@ -64,30 +67,45 @@ export interface PathStat {
 
 /** Options of {@link TaskAccess.writeArchive}. */
 export interface ArchiveOptions {
-  /** Whether the files belong to the container's user instead of root. Those of a process always belong to its user. */
+  /**
+   * Whether the files belong to the container's user instead of root. Those of a process always
+   * belong to its user.
+   */
   readonly copyOwner: boolean;
-  /** Whether to refuse to replace a folder by a file, or a file by a folder. For a process, this is always refused. */
+  /**
+   * Whether to refuse to replace a folder by a file, or a file by a folder. For a process, this is
+   * always refused.
+   */
   readonly keepTypes: boolean;
 }
 
-/** Runs commands in a running task, and copies its files. All methods throw {@link TaskAccessError}. */
+/**
+ * Runs commands in a running task, and copies its files. All methods throw {@link TaskAccessError}.
+ */
 export interface TaskAccess {
   /** Resolves when the command was started. `input` is read only if the command has `stdin`. */
   exec(command: ExecCommand, input: AsyncIterable<Uint8Array>): Promise<Exec>;
   /**
-   * Connects to the task of a one-off command, in place of an earlier client. Without `position`, the call lets the task
-   * start. The command gets the end of its input only if `input` ends without an error. Optional.
-   * @throws TaskAccessError `invalid-argument` if bytes were lost; `not-running` if the node has closed the streams.
+   * Connects to the task of a one-off command, in place of an earlier client. Without `position`,
+   * the call lets the task start. The command gets the end of its input only if `input` ends
+   * without an error. Optional.
+   * @throws TaskAccessError `invalid-argument` if bytes were lost; `not-running` if the node has
+   *   closed the streams.
    */
   attach?(
     position: StreamPosition | undefined,
     input: AsyncIterable<Uint8Array>,
   ): Promise<CommandStreams>;
-  /** Paths are relative to the task's root. A last symbolic link is followed only if the path ends with `/` or `/.`. */
+  /**
+   * Paths are relative to the task's root. A last symbolic link is followed only if the path ends
+   * with `/` or `/.`.
+   */
   stat(path: string): Promise<PathStat>;
   /** The file or folder as a tar archive. */
   readArchive(path: string): AsyncIterable<Uint8Array>;
-  /** Unpacks a tar archive into an existing folder. After an error, a part of it may be unpacked. */
+  /**
+   * Unpacks a tar archive into an existing folder. After an error, a part of it may be unpacked.
+   */
   writeArchive(
     path: string,
     archive: AsyncIterable<Uint8Array>,
@@ -102,7 +120,8 @@ export interface TaskAccess {
  * - `not-found`: the path does not exist. Nothing changed.
  * - `invalid-argument`: the command, user, path or archive cannot be used. Do not retry.
  * - `unimplemented`: the task's node cannot do this. Nothing changed.
- * - `unavailable`: the node or its Docker Engine is busy or does not respond. A command may have started and may still run.
+ * - `unavailable`: the node or its Docker Engine is busy or does not respond. A command may have
+ *   started and may still run.
  * - `failed`: see the message.
  */
 export type TaskAccessErrorCode =
@@ -124,10 +143,12 @@ export const TASK_ACCESS_REASONS = [
 ] as const;
 
 /**
- * What caused a {@link TaskAccessError}, where callers treat the causes of one code differently. Later releases may add values.
+ * What caused a {@link TaskAccessError}, where callers treat the causes of one code differently.
+ * Later releases may add values.
  *
  * - `disk-full`: the node's disk has no space for the copy.
- * - `cannot-copy-changes`: the node lacks root, a program or an executor that copies the changes of volumes.
+ * - `cannot-copy-changes`: the node lacks root, a program or an executor that copies the changes of
+ *   volumes.
  * - `pause-too-short`: the changed files could not be read while the tasks were paused.
  * - `not-a-directory`: an archive should be unpacked into something that is not a folder.
  * - `damaged`: a file of a copy differs from its original.
@@ -139,7 +160,10 @@ export type TaskAccessErrorReason = (typeof TASK_ACCESS_REASONS)[number];
 export class TaskAccessError extends Error {
   override readonly name = "TaskAccessError";
   readonly code: TaskAccessErrorCode;
-  /** Absent for most errors. Decide by the code and the reason, because any release may reword the message. */
+  /**
+   * Absent for most errors. Decide by the code and the reason, because any release may reword the
+   * message.
+   */
   readonly reason?: TaskAccessErrorReason | undefined;
   /** The node that has answered with this error. Absent if the error arose on this node. */
   readonly nodeId?: string | undefined;
@@ -166,6 +190,9 @@ export interface LogLine {
   /** When the executor read the line, by the node's clock. */
   readonly timestampMs: number;
   readonly text: Uint8Array;
-  /** What log options such as `labels` add, in Docker's format: `key=value,…`, escaped as in a query. */
+  /**
+   * What log options such as `labels` add, in Docker's format: `key=value,…`, escaped as in a
+   * query.
+   */
   readonly attributes?: string | undefined;
 }

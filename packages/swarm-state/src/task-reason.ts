@@ -12,8 +12,8 @@ const REASONS_OF_STATES: Partial<Record<TaskState, readonly TaskReason[]>> = {
 };
 
 /**
- * Returns the reason code of a task status written by any release. A manager that ends a task keeps the other fields of its status, so
- * a reason counts only in its own state.
+ * Returns the reason code of a task status written by any release. A manager that ends a task keeps
+ * the other fields of its status, so a reason counts only in its own state.
  */
 export function taskReasonOf(status: TaskStatus): TaskReason | undefined {
   const reason = status.reason ?? inferLegacyStatusReason(status);
@@ -26,8 +26,8 @@ export function isPaused(status: TaskStatus): boolean {
 }
 
 /**
- * Whether the task is unhealthy before its first passed check, and gets more time. The last change of its status is then
- * the time at which it became unhealthy.
+ * Whether the task is unhealthy before its first passed check, and gets more time. The last change
+ * of its status is then the time at which it became unhealthy.
  */
 export function startsUnhealthy({ status }: Pick<Task, "status">): boolean {
   return taskReasonOf(status) === "unhealthy-start";

@@ -23,7 +23,10 @@ export interface TransactionSetup {
   readonly below: SwarmTables;
   readonly index: number;
   readonly nowMs: number;
-  /** Version of all objects that it writes until the entry has a log index. Negative, so it never equals one. */
+  /**
+   * Version of all objects that it writes until the entry has a log index. Negative, so it never
+   * equals one.
+   */
   readonly provisionalVersion: number;
 }
 
@@ -76,14 +79,18 @@ export class OpenTransaction extends TablesView implements Transaction {
     this.#write("update", Object.freeze(updated));
   }
 
-  /** Undefined if this transaction changes the spec. To keep the spec, pass the same `spec` object that was read. */
+  /**
+   * Undefined if this transaction changes the spec. To keep the spec, pass the same `spec` object
+   * that was read.
+   */
   #specIndexOf(object: SwarmObject, stored: SwarmObject): number | undefined {
     const isWrittenByManagers =
       object.kind === "node" ||
       object.kind === "service" ||
       (object.kind === "cluster" && object.authority !== undefined);
-    if (!isWrittenByManagers || !("spec" in stored) || object.spec !== stored.spec)
+    if (!isWrittenByManagers || !("spec" in stored) || object.spec !== stored.spec) {
       return undefined;
+    }
     const index = stored.specIndex ?? stored.version;
     return index === this.#setup.provisionalVersion ? undefined : index;
   }
@@ -98,8 +105,9 @@ export class OpenTransaction extends TablesView implements Transaction {
 
   attribute(user: string, action?: UserAction): void {
     this.#writes.assertOpen();
-    if (action !== undefined && understoodVersion(this) < ACTIONS_SINCE)
+    if (action !== undefined && understoodVersion(this) < ACTIONS_SINCE) {
       throw new StoreError("managers-too-old", "some managers do not understand actions of users");
+    }
     this.attribution = { user, action: action && actionSchema.read(action, "action") };
   }
 
@@ -120,8 +128,9 @@ export class OpenTransaction extends TablesView implements Transaction {
       const reason = cause instanceof Error ? cause.message : String(cause);
       throw new StoreError("invalid-object", `invalid object: ${reason}`, { cause });
     }
-    if (size.bytesMax > OBJECT_BYTES_MAX && jsonBytes(object as SwarmObject) > OBJECT_BYTES_MAX)
+    if (size.bytesMax > OBJECT_BYTES_MAX && jsonBytes(object as SwarmObject) > OBJECT_BYTES_MAX) {
       throw new StoreError("too-large", `the object is larger than ${OBJECT_BYTES_MAX} bytes`);
+    }
   }
 
   #write(type: "create" | "update", object: SwarmObject): void {
@@ -136,9 +145,11 @@ export class OpenTransaction extends TablesView implements Transaction {
     const name = nameOf(object);
     if (name === undefined || !KINDS[object.kind].uniqueName) return;
     const named = this.#writes.tables.of(object.kind).named(name);
-    for (let id = named.after(""); id !== undefined; id = named.after(id))
-      if (id !== object.id)
+    for (let id = named.after(""); id !== undefined; id = named.after(id)) {
+      if (id !== object.id) {
         throw new StoreError("name-conflict", `${object.kind} ${id} already has the name ${name}`);
+      }
+    }
   }
 
   #checkAddresses(object: SwarmObject): void {
@@ -146,14 +157,18 @@ export class OpenTransaction extends TablesView implements Transaction {
     if (addresses.length === 0) return;
     const before = this.#writes.tables.of(object.kind).get(object.id);
     if (before !== undefined && addressesOf(before) === addresses) return;
-    for (const address of addresses)
-      for (const kind of ADDRESS_HOLDERS)
-        for (const other of this.listBy(kind, "address", addressKey(address)))
-          if (other.id !== object.id && holdsAddresses(other))
+    for (const address of addresses) {
+      for (const kind of ADDRESS_HOLDERS) {
+        for (const other of this.listBy(kind, "address", addressKey(address))) {
+          if (other.id !== object.id && holdsAddresses(other)) {
             throw new StoreError(
               "address-conflict",
               `${kind} ${other.id} already has the address ${address.address} in network ${address.networkId}`,
             );
+          }
+        }
+      }
+    }
   }
 
   /** Refuses content that some managers do not understand: they would stop at the log entry. */
@@ -163,12 +178,13 @@ export class OpenTransaction extends TablesView implements Transaction {
     const content = newContentOf(object);
     if (content === undefined) return;
     const { stateVersion: needed, path } = content;
-    if (needed > understood)
+    if (needed > understood) {
       throw new StoreError(
         "managers-too-old",
         `${object.kind} ${object.id}${path && `, ${path},`} needs state version ${needed}; the managers share version ${understood}`,
         { newContent: { kind: object.kind, ...content } },
       );
+    }
   }
 }
 

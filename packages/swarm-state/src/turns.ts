@@ -1,5 +1,6 @@
 /**
- * Divides long work into short time slices, so that the event loop can also run other work, such as Raft's heartbeats.
+ * Divides long work into short time slices, so that the event loop can also run other work, such as
+ * Raft's heartbeats.
  * @packageDocumentation
  */
 

@@ -2,7 +2,10 @@ import type { VolumeCopies } from "./volume-copies.ts";
 import type { MoveAttempt, VolumeFiles } from "./volume-files.ts";
 import type { VolumePoints } from "./volume-points.ts";
 
-/** Feature flag in `engine.features`: the node offers {@link VolumeAccess} and checks `Task.requiredVolumes`. */
+/**
+ * Feature flag in `engine.features`: the node offers {@link VolumeAccess} and checks
+ * `Task.requiredVolumes`.
+ */
 export const VOLUMES_FEATURE = "volumes";
 
 /** A volume in the Docker Engine of a node. */
@@ -20,14 +23,23 @@ export interface VolumeFacts {
 
 /** Options of {@link VolumeAccess.write}. */
 export interface VolumeWriteOptions extends MoveAttempt {
-  /** Whether to delete an existing volume. That of an earlier attempt of the move is deleted only if no task has used it. */
+  /**
+   * Whether to delete an existing volume. That of an earlier attempt of the move is deleted only if
+   * no task has used it.
+   */
   readonly replaces: boolean;
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** The volumes of one node. All methods throw `TaskAccessError`; only `unavailable` is worth a retry. */
+/**
+ * The volumes of one node. All methods throw `TaskAccessError`; only `unavailable` is worth a
+ * retry.
+ */
 export interface VolumeAccess {
-  /** Direct file access, the preferred copy method. `read`, `write` and `checksums` go through the Engine, which loses attributes and refuses some links. */
+  /**
+   * Direct file access, the preferred copy method. `read`, `write` and `checksums` go through the
+   * Engine, which loses attributes and refuses some links.
+   */
   readonly files?: VolumeFiles | undefined;
   /** Absent on nodes of earlier releases. */
   readonly copies?: VolumeCopies | undefined;
@@ -37,19 +49,28 @@ export interface VolumeAccess {
   inspect(name: string): Promise<VolumeFacts | undefined>;
   /** The content as a tar archive whose first entry is `./`. */
   read(name: string): AsyncIterable<Uint8Array>;
-  /** Creates the volume from a tar archive. After an error it is deleted, if the node is still able to. */
+  /**
+   * Creates the volume from a tar archive. After an error it is deleted, if the node is still able
+   * to.
+   */
   write(
     name: string,
     archive: AsyncIterable<Uint8Array>,
     options: VolumeWriteOptions,
   ): Promise<void>;
-  /** Yields running checksums of the files, including their owners and modes. The last one covers all files. */
+  /**
+   * Yields running checksums of the files, including their owners and modes. The last one covers
+   * all files.
+   */
   checksums(name: string): AsyncIterable<string>;
   /** Deletes the volume if this move wrote it, and no task has used it. */
   discard(name: string, moveId: string): Promise<void>;
 }
 
-/** Returns the name of a staging volume, which holds the new data of a move or import until it replaces the old data. */
+/**
+ * Returns the name of a staging volume, which holds the new data of a move or import until it
+ * replaces the old data.
+ */
 export function stagingVolumeName(moveId: string): string {
   return `waggle-import-${moveId}`;
 }

@@ -7,7 +7,10 @@ import { idOf, serviceDraft } from "./objects.ts";
 
 const SLOTS = 4;
 
-/** One transaction: reads slot `from`, writes what it read plus one to slot `to`; or deletes slot `to` if there. */
+/**
+ * One transaction: reads slot `from`, writes what it read plus one to slot `to`; or deletes slot
+ * `to` if there.
+ */
 interface Plan {
   readonly from: number;
   readonly to: number;

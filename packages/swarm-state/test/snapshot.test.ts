@@ -74,7 +74,8 @@ test("changes do not reach a snapshot, before, while and after its objects are c
   const before = all(store);
   const expected = await bytesOf(store.snapshot());
   const snapshot = store.snapshot();
-  // From the last task, so that the first changes are ahead of the collection and the later ones behind it.
+  // From the last task, so that the first changes are ahead of the collection and the later ones
+  // behind it.
   const tasks = [...store.view().list("task")].reverse();
   for (let at = 0; at < tasks.length; at += 50) {
     const [changed, deleted] = [tasks[at]!, tasks[at + 1]!];

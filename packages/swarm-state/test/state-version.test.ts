@@ -81,8 +81,9 @@ test("new kinds, values and fields are refused until all managers understand the
   for (const write of writes) expect(await outcome(store, write)).toBe("managers-too-old");
   expect(await outcome(store, (tx) => tx.create(serviceDraft("s3", "old")))).toBe("written");
   await store.update((tx) => {
-    for (const cluster of tx.list("cluster"))
+    for (const cluster of tx.list("cluster")) {
       tx.update({ ...cluster, stateVersion: STATE_VERSION });
+    }
   });
   for (const write of writes) expect(await outcome(store, write)).toBe("written");
 });

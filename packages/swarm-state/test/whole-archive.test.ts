@@ -15,8 +15,9 @@ function entry(name: string, content = "", type = "0"): string {
 /** The archive arrives in parts that are no whole blocks. */
 async function pass(archive: string, failure?: Error) {
   async function* parts(): AsyncGenerator<Uint8Array> {
-    for (let at = 0; at < archive.length; at += 700)
+    for (let at = 0; at < archive.length; at += 700) {
       yield await Promise.resolve(Buffer.from(archive.slice(at, at + 700), "latin1"));
+    }
     if (failure !== undefined) throw failure;
   }
   const entries: TarEntry[] = [];
@@ -24,8 +25,9 @@ async function pass(archive: string, failure?: Error) {
   try {
     for await (const data of validateArchiveStream(parts(), {
       entry: (each) => entries.push(each),
-    }))
+    })) {
       passed += Buffer.from(data).toString("latin1");
+    }
     return { passed, entries };
   } catch (error) {
     return { passed, entries, error: (error as Error).message };
@@ -43,8 +45,9 @@ test("a whole archive passes, and long names keep their bytes", async () => {
 });
 
 test("an archive that is cut anywhere is refused, also after zeros of a file", async () => {
-  for (let length = 512; length < FILES.length + END.length; length += 256)
+  for (let length = 512; length < FILES.length + END.length; length += 256) {
     expect((await pass((FILES + END).slice(0, length))).error).toContain("no end mark");
+  }
 });
 
 test.each([

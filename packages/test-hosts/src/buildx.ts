@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { findProgram } from "./find-program.ts";
 
 /**
- * Gives `docker buildx` to the commands that use this new configuration folder, if the PATH has `docker-buildx`. The
- * Docker command line does not look for its plugins in the PATH.
+ * Gives `docker buildx` to the commands that use this new configuration folder, if the PATH has
+ * `docker-buildx`. The Docker command line does not look for its plugins in the PATH.
  */
 export async function provideBuildx(dockerConfig: string): Promise<void> {
   const program = findProgram("docker-buildx");

@@ -8,13 +8,22 @@ export interface Disk {
   /** Takes all free space, until `free()`. */
   fill(): Promise<void>;
   free(): Promise<void>;
-  /** Makes it read-only, as the kernel does after an error of the device. Also open files cannot be written. */
+  /**
+   * Makes it read-only, as the kernel does after an error of the device. Also open files cannot be
+   * written.
+   */
   fail(): Promise<void>;
-  /** Mounts it again, as after a power failure: it is writable, and may have lost what was not synced. */
+  /**
+   * Mounts it again, as after a power failure: it is writable, and may have lost what was not
+   * synced.
+   */
   remount(): Promise<void>;
 }
 
-/** Mounts an empty disk at the folder `name` in the host's directory. Needs `mkfs.ext4` and loop devices. */
+/**
+ * Mounts an empty disk at the folder `name` in the host's directory. Needs `mkfs.ext4` and loop
+ * devices.
+ */
 export async function mountDisk(
   host: Host,
   name: string,
@@ -55,7 +64,8 @@ export async function mountDisk(
     remount: async () => {
       await fail();
       await runCommand(["umount", "--lazy", path]);
-      // Mount a copy of the image. Other mount namespaces may still hold the failed file system, and mounting the same file would reuse it.
+      // Mount a copy of the image. Other mount namespaces may still hold the failed file system,
+      // and mounting the same file would reuse it.
       await runCommand(["cp", "--sparse=always", image, `${image}.copy`]);
       await rename(`${image}.copy`, image);
       await mount();

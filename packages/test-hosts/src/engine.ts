@@ -8,7 +8,10 @@ import { hasVersion1 } from "./memory.ts";
 import { enter, type HostNamespaces, SUBNET } from "./network.ts";
 import { isAlive, poll } from "./processes.ts";
 
-/** From this release on, test hosts keep their images in containerd, as new installations of Docker do. */
+/**
+ * From this release on, test hosts keep their images in containerd, as new installations of Docker
+ * do.
+ */
 const FIRST_RELEASE_WITH_CONTAINERD_STORE = 28;
 
 export interface EngineOptions {
@@ -44,7 +47,10 @@ export class Engine {
     await starting;
   }
 
-  /** Stops the Engine gracefully. That stops its containers too, unless it was started with `--live-restore`. */
+  /**
+   * Stops the Engine gracefully. That stops its containers too, unless it was started with
+   * `--live-restore`.
+   */
   async stop(): Promise<void> {
     await (await this.#daemon)?.end("SIGTERM");
   }
@@ -62,7 +68,8 @@ export class Engine {
     const { directory, host, path, socketPath } = this.#options;
     await mkdir(directory, { recursive: true });
     const config = {
-      // Engines before 23 derive their id from this key, and would all share the machine's. Newer ones ignore it.
+      // Engines before 23 derive their id from this key, and would all share the machine's. Newer
+      // ones ignore it.
       "deprecated-key-path": join(directory, "key.json"),
     };
     await writeFile(join(directory, "daemon.json"), JSON.stringify(config));
@@ -80,7 +87,11 @@ export class Engine {
     });
   }
 
-  /** Removes the pid files of a killed Engine and its containerd, because the next Engine would mistake a zombie with that pid for a running process. First waits for containerd, which dies a moment after its Engine and holds its database until then. */
+  /**
+   * Removes the pid files of a killed Engine and its containerd, because the next Engine would
+   * mistake a zombie with that pid for a running process. First waits for containerd, which dies a
+   * moment after its Engine and holds its database until then.
+   */
   async #clearAfterKill(): Promise<void> {
     const { directory, host, runDirectory } = this.#options;
     const containerdFile = join(runDirectory, "containerd", "containerd.pid");
@@ -95,7 +106,8 @@ export class Engine {
 
   #flags(): string[] {
     const { controlGroup, directory, flags, host, runDirectory, socketPath } = this.#options;
-    // A relative parent is below the groups of the Engine, so the containers share the memory of the host.
+    // A relative parent is below the groups of the Engine, so the containers share the memory of
+    // the host.
     const root = host.memory !== undefined && hasVersion1() ? "" : "/";
     return [
       `--config-file=${join(directory, "daemon.json")}`,
@@ -131,7 +143,10 @@ function answersPing(socketPath: string): Promise<boolean> {
   });
 }
 
-/** Whether the pid still belongs to this Engine's containerd; it may have been reused. An exiting process has a name, but no arguments. */
+/**
+ * Whether the pid still belongs to this Engine's containerd; it may have been reused. An exiting
+ * process has a name, but no arguments.
+ */
 async function isContainerdIn(runDirectory: string, pid: number): Promise<boolean> {
   const read = (file: string) => readFile(`/proc/${pid}/${file}`, "utf8").catch(() => "");
   const [name, args] = await Promise.all([read("comm"), read("cmdline")]);

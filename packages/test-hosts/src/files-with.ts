@@ -4,7 +4,9 @@ import { join } from "node:path";
 /** A shorter text could occur in encrypted data by chance. */
 const TEXT_LENGTH_MIN = 5;
 
-/** Returns the files in a directory that contain the text unencrypted. A node may be running in it. */
+/**
+ * Returns the files in a directory that contain the text unencrypted. A node may be running in it.
+ */
 export async function filesWith(directory: string, text: string): Promise<readonly string[]> {
   if (text.length < TEXT_LENGTH_MIN) throw new Error(`"${text}" is too short to search for`);
   for (;;) {

@@ -7,8 +7,8 @@ import { dropPackets, enter, type HostNamespaces, plug, resetNetwork } from "./n
 import { findProcesses, killProcesses } from "./processes.ts";
 
 /**
- * A host with its own network and host name, and, if wanted, its own Docker Engine. Files and pids are the machine's: all
- * hosts see the same, so any folder serves as a shared one.
+ * A host with its own network and host name, and, if wanted, its own Docker Engine. Files and pids
+ * are the machine's: all hosts see the same, so any folder serves as a shared one.
  */
 export interface Host {
   /** The host's name, which `hostname` also prints on it. */
@@ -21,32 +21,45 @@ export interface Host {
   readonly engineSocket: string;
 
   /**
-   * The argv that runs a program on this host, for `spawn` and its like. The child's pid is the program's, so signals
-   * reach it. What still runs when the hosts are closed is killed.
+   * The argv that runs a program on this host, for `spawn` and its like. The child's pid is the
+   * program's, so signals reach it. What still runs when the hosts are closed is killed.
    */
   command(argv: readonly string[]): [string, ...string[]];
-  /** Runs a program on this host to completion, and resolves to its output. @throws {CommandError} if it fails. */
+  /**
+   * Runs a program on this host to completion, and resolves to its output.
+   * @throws {CommandError} if it fails.
+   */
   run(argv: readonly string[], options?: CommandOptions): Promise<string>;
   /** Runs the Docker command line against this host's Engine, and resolves to its output. */
   docker(args: readonly string[], options?: CommandOptions): Promise<string>;
 
-  /** Pulls the host's network cable: packets are lost in both directions, and connections stay open. */
+  /**
+   * Pulls the host's network cable: packets are lost in both directions, and connections stay open.
+   */
   cutOff(): Promise<void>;
-  /** Plugs the network cable back in. Hosts that tried to reach each other meanwhile may need another second. */
+  /**
+   * Plugs the network cable back in. Hosts that tried to reach each other meanwhile may need
+   * another second.
+   */
   reconnect(): Promise<void>;
   /**
-   * Lets the switch drop this share of the host's IP packets to those hosts. The other direction is not changed. Resolves
-   * to a function that ends the loss. Needs `nft`.
+   * Lets the switch drop this share of the host's IP packets to those hosts. The other direction is
+   * not changed. Resolves to a function that ends the loss. Needs `nft`.
    */
   dropPackets(to: readonly Host[], percent: number): Promise<() => Promise<void>>;
 
   /** Starts the Engine unless it is running, and resolves when it responds. */
   startEngine(): Promise<void>;
-  /** Stops the Engine gracefully, and its containers too unless it has the flag `--live-restore`. */
+  /**
+   * Stops the Engine gracefully, and its containers too unless it has the flag `--live-restore`.
+   */
   stopEngine(): Promise<void>;
   /** Kills the Engine with `SIGKILL`. Its containers keep running. */
   killEngine(): Promise<void>;
-  /** Freezes the Engine until `thawEngine()`: it accepts connections but does not respond. Its containers keep running. */
+  /**
+   * Freezes the Engine until `thawEngine()`: it accepts connections but does not respond. Its
+   * containers keep running.
+   */
   freezeEngine(): Promise<void>;
   thawEngine(): Promise<void>;
 
@@ -58,7 +71,10 @@ export interface Host {
    */
   usedMemory(): Promise<number>;
 
-  /** Simulates a power failure: disconnects the host, then kills all its processes and containers. Its network is reset, and its files stay. `reconnect()` and `startEngine()` bring it back. */
+  /**
+   * Simulates a power failure: disconnects the host, then kills all its processes and containers.
+   * Its network is reset, and its files stay. `reconnect()` and `startEngine()` bring it back.
+   */
   crash(): Promise<void>;
 }
 
@@ -120,14 +136,16 @@ export function createHost(parts: HostParts): Host {
     thawEngine: () => engine.signal("SIGCONT"),
     processes: () => findProcesses(belongings),
     usedMemory: async () => {
-      if (namespaces.memory === undefined)
+      if (namespaces.memory === undefined) {
         throw new Error(`${namespaces.name} has no memory limit`);
+      }
       return usedMemoryOf(namespaces.memory.group);
     },
     crash: async () => {
       await cutOff();
       await killProcesses(belongings, REMOVAL_TIMEOUT_MS);
-      // Wait for the Engine's exit event, which comes only after its last thread has finished any disk I/O. Until then it counts as running.
+      // Wait for the Engine's exit event, which comes only after its last thread has finished any
+      // disk I/O. Until then it counts as running.
       await engine.kill();
       await resetNetwork(switchFile, namespaces);
     },

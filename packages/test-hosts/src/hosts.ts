@@ -13,20 +13,29 @@ import { claimSetDirectories, createSetDirectory, type SetDirectory } from "./se
 export interface HostsOptions {
   /** How many hosts, from 1 to 250. */
   readonly count: number;
-  /** Whether to start a Docker Engine on each host immediately. Otherwise `startEngine()` starts one later. */
+  /**
+   * Whether to start a Docker Engine on each host immediately. Otherwise `startEngine()` starts one
+   * later.
+   */
   readonly engines: boolean;
-  /** One name for each host: lower-case letters, digits and dashes, up to 15. Default: `h1`, `h2`, … */
+  /**
+   * One name for each host: lower-case letters, digits and dashes, up to 15. Default: `h1`, `h2`, …
+   */
   readonly names?: readonly string[];
   /** Flags of `dockerd`, such as `--live-restore`. */
   readonly engineFlags?: readonly string[];
   /** The `PATH` of the Engines of hosts, by their names. Default: that of this process. */
   readonly enginePaths?: Readonly<Record<string, string>> | undefined;
   /**
-   * Names of hosts with their own `/etc`, `/run`, `/usr/local`, `/var/lib` and `/var/log`, on which programs can be
-   * installed. Their Engine is at the usual socket too, and their commands start in `/`. Default: none.
+   * Names of hosts with their own `/etc`, `/run`, `/usr/local`, `/var/lib` and `/var/log`, on which
+   * programs can be installed. Their Engine is at the usual socket too, and their commands start in
+   * `/`. Default: none.
    */
   readonly ownFiles?: readonly string[];
-  /** The memory of hosts, by their names. Engine, containers and all other programs of a host share it. Default: no limits. */
+  /**
+   * The memory of hosts, by their names. Engine, containers and all other programs of a host share
+   * it. Default: no limits.
+   */
   readonly memoryBytes?: Readonly<Record<string, number>> | undefined;
   /** Keeps the hosts after this process exits, until `removeKeptHosts()`. Default: false. */
   readonly keep?: boolean;
@@ -42,8 +51,10 @@ export interface Hosts extends AsyncDisposable {
 }
 
 /**
- * Creates hosts and starts their Engines concurrently. Sets of hosts are isolated from each other, also across processes. First removes the hosts that killed processes left behind.
- * @throws if this machine cannot run such hosts, or one does not start. Nothing is left behind then.
+ * Creates hosts and starts their Engines concurrently. Sets of hosts are isolated from each other,
+ * also across processes. First removes the hosts that killed processes left behind.
+ * @throws if this machine cannot run such hosts, or one does not start. Nothing is left behind
+ *   then.
  */
 export async function createHosts(options: HostsOptions): Promise<Hosts> {
   const names = checkNames(options);
@@ -101,15 +112,18 @@ async function createAll(
   });
   await Promise.all(parts.map(({ root }) => mkdir(join(root, "files"), { recursive: true })));
   await Promise.all(parts.map(({ root }) => provideBuildx(dockerConfigOf(root))));
-  // Create mount namespaces before network namespaces. Otherwise they would inherit the network namespaces' bind mounts, and keep a crashed host's network alive.
+  // Create mount namespaces before network namespaces. Otherwise they would inherit the network
+  // namespaces' bind mounts, and keep a crashed host's network alive.
   const mounts: (string | undefined)[] = [];
-  for (const { namespaces, root } of parts)
+  for (const { namespaces, root } of parts) {
     mounts.push(ownFiles.includes(namespaces.name) ? await createOwnFiles(root) : undefined);
+  }
   await createNetwork(
     switchFile,
     parts.map(({ namespaces }) => namespaces),
   );
-  // Record the memory control group's path, because the process that removes the hosts may be in another control group.
+  // Record the memory control group's path, because the process that removes the hosts may be in
+  // another control group.
   await writeFile(join(path, MEMORY_GROUP_FILE), memoryGroupOf(controlGroup));
   return Promise.all(
     parts.map(async (part, index) => {

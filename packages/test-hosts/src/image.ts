@@ -37,19 +37,24 @@ export interface TestImageOptions {
   /** Another configuration makes another image id. Default: the command `sh`. */
   readonly config?: ImageConfig;
   /**
-   * Programs of this machine, by name or path, that the image has too: in its `/bin`, with the libraries that they load.
-   * Default: none besides busybox.
+   * Programs of this machine, by name or path, that the image has too: in its `/bin`, with the
+   * libraries that they load. Default: none besides busybox.
    */
   readonly programs?: readonly string[];
-  /** Files and folders of this machine that the image has at the same path. Programs come with their libraries. */
+  /**
+   * Files and folders of this machine that the image has at the same path. Programs come with their
+   * libraries.
+   */
   readonly copies?: readonly string[];
   /** Folders of the image that all its users may write to, besides `/tmp`. */
   readonly folders?: readonly string[];
 }
 
 /**
- * Loads an image of busybox onto hosts with Engines and resolves to its id, which is the same in all runs, and on all hosts with the same kind of image store. It has every program of busybox (`sh`, `httpd`, `wget`, `nc`, …), the users `root`, `app` (1000) and `nobody`, and
- * the empty folder `/www`. Nothing is pulled: busybox is the machine's (Debian: busybox-static).
+ * Loads an image of busybox onto hosts with Engines and resolves to its id, which is the same in
+ * all runs, and on all hosts with the same kind of image store. It has every program of busybox
+ * (`sh`, `httpd`, `wget`, `nc`, …), the users `root`, `app` (1000) and `nobody`, and the empty
+ * folder `/www`. Nothing is pulled: busybox is the machine's (Debian: busybox-static).
  */
 export async function loadTestImage(
   hosts: Host | readonly Host[],
@@ -69,7 +74,10 @@ export async function loadTestImage(
   }
 }
 
-/** An archive as `docker save` writes it. All times and owners are fixed, so that equal content has an equal id. */
+/**
+ * An archive as `docker save` writes it. All times and owners are fixed, so that equal content has
+ * an equal id.
+ */
 async function buildImage(
   folder: string,
   options: TestImageOptions,

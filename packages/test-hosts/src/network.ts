@@ -3,7 +3,10 @@ import { writeFile } from "node:fs/promises";
 import { runCommand } from "./command.ts";
 import { HOSTS_WITH_ARP_MAX } from "./limits.ts";
 
-/** The first three octets of every host address. Sets of hosts are isolated from each other and from the machine, so all use the same subnet. */
+/**
+ * The first three octets of every host address. Sets of hosts are isolated from each other and from
+ * the machine, so all use the same subnet.
+ */
 export const SUBNET = "10.88.0";
 
 /** A host as its network knows it. */
@@ -17,7 +20,10 @@ export interface HostNamespaces {
   readonly uts: string;
   /** Only of a host with own system folders. */
   readonly mounts?: string | undefined;
-  /** Only of a host with limited memory: its control group, and the file through which a process enters it. */
+  /**
+   * Only of a host with limited memory: its control group, and the file through which a process
+   * enters it.
+   */
   readonly memory?: { readonly group: string; readonly entry: string } | undefined;
 }
 
@@ -25,7 +31,10 @@ export function addressOf(index: number): string {
   return `${SUBNET}.${index + 1}`;
 }
 
-/** Argv that runs a program on a host. `nsenter` execs the program, so pid and signals are the program's own. */
+/**
+ * Argv that runs a program on a host. `nsenter` execs the program, so pid and signals are the
+ * program's own.
+ */
 export function enter(
   { net, uts, mounts, memory }: Pick<HostNamespaces, "net" | "uts" | "mounts" | "memory">,
   argv: readonly string[],
@@ -37,8 +46,9 @@ export function enter(
 }
 
 /**
- * Creates the hosts' namespaces and the switch that joins them: a bridge in a namespace of its own. The machine's own
- * network gets no interface, address or firewall rule, and its firewall does not see the hosts' packets.
+ * Creates the hosts' namespaces and the switch that joins them: a bridge in a namespace of its own.
+ * The machine's own network gets no interface, address or firewall rule, and its firewall does not
+ * see the hosts' packets.
  */
 export async function createNetwork(
   switchFile: string,
@@ -66,8 +76,8 @@ export async function createNetwork(
 }
 
 /**
- * Gives a host on which nothing runs a new network, as a machine has it after a reboot: without devices, rules and
- * connections of before. It stays cut off.
+ * Gives a host on which nothing runs a new network, as a machine has it after a reboot: without
+ * devices, rules and connections of before. It stays cut off.
  */
 export async function resetNetwork(switchFile: string, host: HostNamespaces): Promise<void> {
   await configure(switchFile, [`link del ${host.port}`]);
@@ -77,7 +87,10 @@ export async function resetNetwork(switchFile: string, host: HostNamespaces): Pr
   await setUp(host);
 }
 
-/** The `ip` commands that connect a host to the switch with a veth pair. The host's end has a fixed MAC address, which stays the same when the pair is recreated. */
+/**
+ * The `ip` commands that connect a host to the switch with a veth pair. The host's end has a fixed
+ * MAC address, which stays the same when the pair is recreated.
+ */
 function cable({ port, net, address }: HostNamespaces): string[] {
   const card = `name eth0 address ${macOf(address)}`;
   return [
@@ -97,7 +110,10 @@ async function setUp({ net, address }: HostNamespaces): Promise<void> {
   await configure(net, ["link set lo up", `addr add ${address}/24 dev eth0`, "link set eth0 up"]);
 }
 
-/** Pulls a host's cable out of the switch, or puts it back. The host keeps its address, routes and neighbours. */
+/**
+ * Pulls a host's cable out of the switch, or puts it back. The host keeps its address, routes and
+ * neighbours.
+ */
 export async function plug(switchFile: string, port: string, state: "up" | "down"): Promise<void> {
   await configure(switchFile, [`link set ${port} ${state}`]);
 }
@@ -108,7 +124,10 @@ interface Loss {
   readonly percent: number;
 }
 
-/** Drops a share of packets in the switch, and resolves to a function that ends the loss. Each call has its own nftables table, so losses can overlap and the hosts' firewalls do not see them. */
+/**
+ * Drops a share of packets in the switch, and resolves to a function that ends the loss. Each call
+ * has its own nftables table, so losses can overlap and the hosts' firewalls do not see them.
+ */
 export async function dropPackets(
   switchFile: string,
   { from, to, percent }: Loss,

@@ -2,7 +2,10 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { runCommand } from "./command.ts";
 
-/** `$1` is the host's folder. Changes of the system's folders are in memory, and a node's data is on the disk. */
+/**
+ * `$1` is the host's folder. Changes of the system's folders are in memory, and a node's data is on
+ * the disk.
+ */
 const MOUNTS = `
 set -e
 mount -t tmpfs tmpfs "$1/changes"
@@ -17,7 +20,10 @@ chmod 700 "$1/files/waggle"
 mount --bind "$1/files/waggle" /var/lib/waggle
 `;
 
-/** Creates the mount namespace of a host with private system folders. Resolves to the file that it is bound to. */
+/**
+ * Creates the mount namespace of a host with private system folders. Resolves to the file that it
+ * is bound to.
+ */
 export async function createOwnFiles(root: string): Promise<string> {
   const holder = join(root, "mounts");
   const file = join(holder, "mnt");

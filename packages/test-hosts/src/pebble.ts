@@ -15,11 +15,17 @@ export interface PebbleOptions {
   readonly httpPort?: number;
   /** Keys for external account binding in base64url, by id. Default: accounts need none. */
   readonly externalKeys?: Readonly<Record<string, string>>;
-  /** Variables such as `PEBBLE_WFE_NONCEREJECT`. By default it refuses 5 % of the nonces, and validates each order anew. */
+  /**
+   * Variables such as `PEBBLE_WFE_NONCEREJECT`. By default it refuses 5 % of the nonces, and
+   * validates each order anew.
+   */
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** An ACME certificate authority for tests, with a DNS server that knows only the names that a test gives it. */
+/**
+ * An ACME certificate authority for tests, with a DNS server that knows only the names that a test
+ * gives it.
+ */
 export interface Pebble extends AsyncDisposable {
   readonly directoryUrl: string;
   /** The file with the root of its own HTTPS server, for `--ca-file`. */
@@ -35,7 +41,10 @@ export interface Pebble extends AsyncDisposable {
 
 type Argv = [string, ...string[]];
 
-/** Starts Debian's `pebble` and `pebble-challtestsrv`. The tag is `pebble`. A host has one at a time. */
+/**
+ * Starts Debian's `pebble` and `pebble-challtestsrv`. The tag is `pebble`. A host has one at a
+ * time.
+ */
 export async function startPebble(options: PebbleOptions = {}): Promise<Pebble> {
   const { host } = options;
   const address = host?.address ?? process.env["TEST_HOST"] ?? "127.0.0.1";

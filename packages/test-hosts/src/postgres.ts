@@ -15,7 +15,10 @@ const FILES = [
   "lib/dict_snowball.so",
 ];
 
-/** Like the official image: `postgres` gets the data folder, creates a database if that is empty, and drops root. */
+/**
+ * Like the official image: `postgres` gets the data folder, creates a database if that is empty,
+ * and drops root.
+ */
 const ENTRYPOINT = `set -e
 [ "$1" = postgres ] || exec "$@"
 mkdir -p "$PGDATA" /var/run/postgresql
@@ -28,7 +31,10 @@ if [ ! -s "$PGDATA/PG_VERSION" ]; then
 fi
 exec su app -c 'exec "$0" "$@"' -- "$@"`;
 
-/** The folder of Debian's PostgreSQL, such as `/usr/lib/postgresql/15`. Undefined if it is not installed. */
+/**
+ * The folder of Debian's PostgreSQL, such as `/usr/lib/postgresql/15`. Undefined if it is not
+ * installed.
+ */
 export function findPostgres(): string | undefined {
   const versions = existsSync(INSTALLATIONS) ? readdirSync(INSTALLATIONS) : [];
   return versions
@@ -37,8 +43,9 @@ export function findPostgres(): string | undefined {
 }
 
 /**
- * Loads an image of this machine's PostgreSQL onto hosts with Engines, and resolves to its id. It has busybox, `psql`, `pg_dump` and
- * `pg_isready` too. Its data are in the `VOLUME` `/var/lib/postgresql/data`. The user `postgres` needs no password.
+ * Loads an image of this machine's PostgreSQL onto hosts with Engines, and resolves to its id. It
+ * has busybox, `psql`, `pg_dump` and `pg_isready` too. Its data are in the `VOLUME`
+ * `/var/lib/postgresql/data`. The user `postgres` needs no password.
  */
 export async function loadPostgresImage(
   hosts: Host | readonly Host[],

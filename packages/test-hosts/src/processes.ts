@@ -12,7 +12,10 @@ const NAMED_NAMESPACES = "/var/run/netns";
 const GONE: readonly string[] = ["ENOENT", "ESRCH"];
 
 interface ProcessStatus {
-  /** The start time in clock ticks since boot, which distinguishes the process from a later one with the same pid. */
+  /**
+   * The start time in clock ticks since boot, which distinguishes the process from a later one with
+   * the same pid.
+   */
   readonly startTicks: number;
   /** Whether it has exited, but has not been reaped by its parent. */
   readonly isZombie: boolean;
@@ -27,7 +30,10 @@ export async function readProcess(pid: number): Promise<ProcessStatus | undefine
   return { startTicks: Number(fields[19]), isZombie: fields[0] === "Z" || fields[0] === "X" };
 }
 
-/** Resolves to undefined if `reading` fails with one of these codes. Other errors are rethrown, because they do not show that the process is gone. */
+/**
+ * Resolves to undefined if `reading` fails with one of these codes. Other errors are rethrown,
+ * because they do not show that the process is gone.
+ */
 async function unless<T>(codes: readonly string[], reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading;
@@ -43,9 +49,15 @@ export async function isAlive(pid: number): Promise<boolean> {
 
 /** Which processes belong to a set of hosts. */
 export interface ProcessSelector {
-  /** Files that hold the hosts' network and UTS namespaces. A process with its own network keeps the host's name. */
+  /**
+   * Files that hold the hosts' network and UTS namespaces. A process with its own network keeps the
+   * host's name.
+   */
   readonly namespaces: readonly string[];
-  /** Name of the control group that holds the containers, which have network namespaces of their own. */
+  /**
+   * Name of the control group that holds the containers, which have network namespaces of their
+   * own.
+   */
   readonly controlGroup: string;
 }
 
@@ -66,7 +78,10 @@ export async function findProcesses(belongings: ProcessSelector): Promise<number
   return pids.filter((_, index) => members[index]);
 }
 
-/** Returns a namespace's identity (device and inode), which is the same for all files that refer to it. */
+/**
+ * Returns a namespace's identity (device and inode), which is the same for all files that refer to
+ * it.
+ */
 async function identify(file: string): Promise<string | undefined> {
   // Some processes of the system let nobody look at their namespaces. None of them runs on a host.
   const found = await unless([...GONE, "EACCES"], stat(file));
@@ -74,8 +89,8 @@ async function identify(file: string): Promise<string | undefined> {
 }
 
 /**
- * Sends `SIGKILL` to all processes of the hosts, and to those that they start meanwhile, until none is left. Then removes their named
- * network namespaces, as a reboot does.
+ * Sends `SIGKILL` to all processes of the hosts, and to those that they start meanwhile, until none
+ * is left. Then removes their named network namespaces, as a reboot does.
  */
 export async function killProcesses(belongings: ProcessSelector, timeoutMs: number): Promise<void> {
   const named = await namedNamespacesOf(await findProcesses(belongings));

@@ -16,15 +16,21 @@ export interface RegistryOptions {
 /** A registry of images on a host. */
 export interface Registry extends AsyncDisposable {
   /**
-   * First part of the names of its images, `ADDRESS:PORT`. The Engines of all hosts of the set take it without TLS. On its
-   * own host the registry is at `127.0.0.1:5000` too.
+   * First part of the names of its images, `ADDRESS:PORT`. The Engines of all hosts of the set take
+   * it without TLS. On its own host the registry is at `127.0.0.1:5000` too.
    */
   readonly address: string;
-  /** Ends the registry. Its images stay until the hosts are closed, and a later registry on that host has them. */
+  /**
+   * Ends the registry. Its images stay until the hosts are closed, and a later registry on that
+   * host has them.
+   */
   stop(): Promise<void>;
 }
 
-/** Starts Debian's `docker-registry` on a host, where it serves that set of hosts alone. One host has one at a time. */
+/**
+ * Starts Debian's `docker-registry` on a host, where it serves that set of hosts alone. One host
+ * has one at a time.
+ */
 export async function startRegistry(
   host: Host,
   { username, password }: RegistryOptions = {},

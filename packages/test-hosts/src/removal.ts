@@ -6,10 +6,16 @@ import { REMOVAL_TIMEOUT_MS } from "./limits.ts";
 import { killProcesses, poll } from "./processes.ts";
 import type { SetDirectory } from "./set-directory.ts";
 
-/** The file in the folder of a set that names the control group with the memory limits of its hosts. */
+/**
+ * The file in the folder of a set that names the control group with the memory limits of its hosts.
+ */
 export const MEMORY_GROUP_FILE = ".memory-group";
 
-/** Removes a set of hosts, even a partly created one: processes, mounts, control groups and files. The network disappears with the last process and mount that reference it. Can be retried after a failure. */
+/**
+ * Removes a set of hosts, even a partly created one: processes, mounts, control groups and files.
+ * The network disappears with the last process and mount that reference it. Can be retried after a
+ * failure.
+ */
 export async function removeSet({ path, controlGroup }: SetDirectory): Promise<void> {
   const hosts = (await namesIn(path)).map((name) => join(path, name));
   const namespaces = [

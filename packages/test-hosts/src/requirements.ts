@@ -54,7 +54,10 @@ function missingPrograms({ engines, registry = false, programs }: HostsNeeds): s
   return `test hosts need ${names}: apt-get install ${[...packages].join(" ")}`;
 }
 
-/** Why the kernel cannot run test hosts; undefined if it can. Creates each kind of device in a temporary network namespace. */
+/**
+ * Why the kernel cannot run test hosts; undefined if it can. Creates each kind of device in a
+ * temporary network namespace.
+ */
 export function missingInKernel(): string | undefined {
   const input = DEVICES.map(([, line]) => `${line}\n`).join("");
   const probe = spawnSync("unshare", ["--net", "ip", "-batch", "-"], { input, encoding: "utf8" });

@@ -13,7 +13,10 @@ import { runCommand } from "./command.ts";
 
 /** What an image holds besides busybox. */
 export interface ImageContent {
-  /** Paths of programs of this machine. Each is in the image's `/bin`, with the libraries that it loads. */
+  /**
+   * Paths of programs of this machine. Each is in the image's `/bin`, with the libraries that it
+   * loads.
+   */
   readonly programs: readonly string[];
   /** Files and folders of this machine, which keep their path. */
   readonly copies: readonly string[];
@@ -53,7 +56,8 @@ export async function writeRootFileSystem(
 
 async function installBusybox(root: string, others: ReadonlySet<string>): Promise<void> {
   const busybox = await readFile(BUSYBOX).catch(() => undefined);
-  // A dynamically linked program names its loader near its start, and an image of busybox alone has none.
+  // A dynamically linked program names its loader near its start, and an image of busybox alone has
+  // none.
   if (busybox === undefined || busybox.subarray(0, 4096).includes("/ld-")) {
     throw new Error(
       `the test image needs a statically linked ${BUSYBOX}: apt-get install busybox-static`,

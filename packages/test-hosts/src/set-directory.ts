@@ -4,18 +4,24 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readProcess } from "./processes.ts";
 
-/** Change this prefix whenever the naming scheme below changes. Otherwise checkouts of different versions would treat each other's hosts as abandoned. */
+/**
+ * Change this prefix whenever the naming scheme below changes. Otherwise checkouts of different
+ * versions would treat each other's hosts as abandoned.
+ */
 const PREFIX = "test-hosts";
 const KEPT = "kept";
 
-/** The longest path of a socket, and the longest that containerd makes on a host with the longest name. */
+/**
+ * The longest path of a socket, and the longest that containerd makes on a host with the longest
+ * name.
+ */
 const SOCKET_PATH_CHARS_MAX = 107;
 const LONGEST_SOCKET = "fifteen-letters/run/containerd/containerd.sock.ttrpc";
 
 /**
- * The folder of one set of hosts. Its name says whose it is, so that what a killed process left behind is found and
- * removed, and nothing else: `test-hosts-ID-PID.START`, with numbers in base 36 to be short, or `test-hosts-ID-kept` if the
- * set outlives its process.
+ * The folder of one set of hosts. Its name says whose it is, so that what a killed process left
+ * behind is found and removed, and nothing else: `test-hosts-ID-PID.START`, with numbers in base 36
+ * to be short, or `test-hosts-ID-kept` if the set outlives its process.
  */
 export interface SetDirectory {
   readonly path: string;
@@ -53,8 +59,9 @@ export async function createSetDirectory(options: {
 }
 
 /**
- * Takes over the folders of sets whose process has ended, or of those that are kept. A folder is taken by renaming it, so
- * that of several processes only one removes it, and another does if that one is killed too.
+ * Takes over the folders of sets whose process has ended, or of those that are kept. A folder is
+ * taken by renaming it, so that of several processes only one removes it, and another does if that
+ * one is killed too.
  */
 export async function claimSetDirectories(which: "abandoned" | "kept"): Promise<SetDirectory[]> {
   const folder = await realpath(tmpdir());
@@ -77,7 +84,10 @@ async function isOwnerAlive(owner: string): Promise<boolean> {
   return status?.isZombie === false && nameOf(pid, status.startTicks) === owner;
 }
 
-/** Claims a folder by renaming it. Returns false if another process was faster, or if it belongs to another user, who could use it to get our processes killed. */
+/**
+ * Claims a folder by renaming it. Returns false if another process was faster, or if it belongs to
+ * another user, who could use it to get our processes killed.
+ */
 async function claim(from: string, to: string): Promise<boolean> {
   try {
     if ((await stat(from)).uid !== process.getuid?.()) return false;

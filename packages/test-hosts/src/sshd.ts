@@ -25,21 +25,25 @@ cp --remove-destination "$2" /usr/local/bin/node
 
 /** What {@link setUpSsh} has made. */
 export interface SshAccess {
-  /** Variables for commands on the laptop: a home directory, and a PATH whose `ssh` has the key and knows the servers. */
+  /**
+   * Variables for commands on the laptop: a home directory, and a PATH whose `ssh` has the key and
+   * knows the servers.
+   */
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Starts the sshd of a server again after a crash. */
   startSshd(server: Host): Promise<void>;
 }
 
 /**
- * Starts sshd on hosts that have `ownFiles`, and lets the laptop log in by their names: as `root`, as `deploy`, who may
- * use sudo, and as `guest`, who may not.
+ * Starts sshd on hosts that have `ownFiles`, and lets the laptop log in by their names: as `root`,
+ * as `deploy`, who may use sudo, and as `guest`, who may not.
  */
 export async function setUpSsh(laptop: Host, servers: readonly Host[]): Promise<SshAccess> {
   const inHome = (...path: string[]): string => join(laptop.directory, ...path);
   await mkdir(inHome("bin"));
-  for (const key of ["key", "host-key"])
+  for (const key of ["key", "host-key"]) {
     await runCommand(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", inHome(key)]);
+  }
   await writeFile(inHome("known_hosts"), `* ${await readFile(inHome("host-key.pub"), "utf8")}`);
   const config = [
     ...servers.map(({ name, address }) => `Host ${name}\n  HostName ${address}`),

@@ -45,11 +45,14 @@ export interface TransportErrorDetails {
   /** The actual value, in the unit of `limit`. */
   readonly actual?: number;
   /**
-   * A machine-readable detail that refines the code, without spaces. Over TLS, it is a problem of the certificate, such
-   * as `expired`, or what the peer's application gave as its reason.
+   * A machine-readable detail that refines the code, without spaces. Over TLS, it is a problem of
+   * the certificate, such as `expired`, or what the peer's application gave as its reason.
    */
   readonly reason?: string;
-  /** With `refused`: something listens at the address, but has closed the connection during the handshake. */
+  /**
+   * With `refused`: something listens at the address, but has closed the connection during the
+   * handshake.
+   */
   readonly isHandshakeCutOff?: boolean;
   /** The original error. */
   readonly cause?: unknown;

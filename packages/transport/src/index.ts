@@ -1,6 +1,6 @@
 /**
- * Framed streams and datagrams between addresses. This entry point has the interface; implementations are in `/memory`,
- * `/node` and `/sealed`, compliance tests in `/testing`.
+ * Framed streams and datagrams between addresses. This entry point has the interface;
+ * implementations are in `/memory`, `/node` and `/sealed`, compliance tests in `/testing`.
  * @packageDocumentation
  */
 export type {

@@ -21,8 +21,9 @@ export interface BoundPort {
 }
 
 /**
- * Listens for streams and binds datagrams on the same port, with any transport. With port 0, it retries if the chosen
- * port is free for only one of them. With a fixed port, that is `address-in-use`, and nothing stays open.
+ * Listens for streams and binds datagrams on the same port, with any transport. With port 0, it
+ * retries if the chosen port is free for only one of them. With a fixed port, that is
+ * `address-in-use`, and nothing stays open.
  * @throws TransportError like `listen` and `bind`.
  */
 export async function listenAndBind(

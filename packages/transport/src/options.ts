@@ -63,7 +63,8 @@ export function resolveIntegers<Name extends string>(
   maxima: Partial<Record<NoInfer<Name>, number>> = {},
 ): Record<Name, number> {
   const values = { ...defaults };
-  for (const name in defaults)
+  for (const name in defaults) {
     values[name] = checkInteger(name, given[name] ?? defaults[name], maxima[name]);
+  }
   return values;
 }

@@ -5,8 +5,8 @@ import { PROTOCOL_NAME_LENGTH_MAX } from "./limits.ts";
 const pattern = /^[a-z0-9-]+\/[0-9]+$/;
 
 /**
- * Whether a text is a valid protocol name: lower-case letters, digits and dashes, a slash, and a number, such as
- * `raft/1`.
+ * Whether a text is a valid protocol name: lower-case letters, digits and dashes, a slash, and a
+ * number, such as `raft/1`.
  */
 export function isProtocolName(name: string): boolean {
   return name.length <= PROTOCOL_NAME_LENGTH_MAX && pattern.test(name);

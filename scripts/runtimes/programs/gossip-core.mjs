@@ -1,4 +1,5 @@
-// Three cores of gossip find each other, and then notice that one has failed. Time and network are simulated.
+// Three cores of gossip find each other, and then notice that one has failed. Time and network are
+// simulated.
 import { createSwim } from "@waggle/gossip-swim";
 
 const addressOf = (port) => ({ host: "127.0.0.1", port });
@@ -25,8 +26,9 @@ function execute(core, effect) {
 function runUntil(state) {
   for (; nowMs < 600_000 && cores.get(2).member("m3")?.state !== state; nowMs += 10) {
     for (const core of cores.values()) for (const effect of core.drain()) execute(core, effect);
-    for (const one of timers)
+    for (const one of timers) {
       if (one.atMs <= nowMs && timers.delete(one)) one.core.handleTimer(one.timer, nowMs);
+    }
   }
   console.log(...["m1", "m3"].map((name) => cores.get(2).member(name)?.state));
 }

@@ -1,4 +1,5 @@
-// Three members replicate a store of objects, with logs on disk and certificates that are bound to their ids.
+// Three members replicate a store of objects, with logs on disk and certificates that are bound to
+// their ids.
 import { createAddressBook, createPeerTransport, createRaftNode, nodeId } from "@waggle/raft";
 import { openFileStore } from "@waggle/raft-storage/file";
 import * as identity from "@waggle/swarm-identity";
@@ -37,8 +38,9 @@ async function start(id) {
 const members = [];
 for (const id of voters) members.push(await start(id));
 const patient = { timeoutMs: 60_000 };
-for (const { id, store } of members)
+for (const { id, store } of members) {
   await store.update((tx) => tx.put("note", `from-${id}`, "hello"), patient);
+}
 const views = await Promise.all(members.map(({ store }) => store.read(patient)));
 console.log(...views.map((view) => view.count("note"))); // prints: 3 3 3
 await Promise.all(members.map(({ stop }) => stop()));

@@ -38,8 +38,9 @@ for (const [kind, create] of Object.entries({ plain, sealed, tls })) {
     const [left, right] = [create(), create()];
     return { left, right, leftAddress: address, rightAddress: address, limits };
   };
-  for (const { name, run } of [...streamCases, ...datagramCases, ...limitCases])
+  for (const { name, run } of [...streamCases, ...datagramCases, ...limitCases]) {
     test(`${kind}: ${name}`, () => run({ setup }));
+  }
 }
 
 const stranger = issue(identity.createAuthority());

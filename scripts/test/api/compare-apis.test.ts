@@ -286,7 +286,8 @@ const cases: readonly Case[] = [
   },
 ];
 
-// One comparison for all cases, because it spends most of its time on the types of Node and the language.
+// One comparison for all cases, because it spends most of its time on the types of Node and the
+// language.
 const specifierOf = (index: number): string => `case-${index}`;
 const changes = compareApis(
   new Map(cases.map((_, index) => [specifierOf(index), parseReport(base)])),

@@ -1,4 +1,5 @@
-// The programs of these pages need certificates and three processes, so the test of all pages leaves them out.
+// The programs of these pages need certificates and three processes, so the test of all pages
+// leaves them out.
 import { execSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, mkdirSync, writeFileSync } from "node:fs";
@@ -22,7 +23,7 @@ test("a store, Raft, a log on disk and TLS are joined in under 30 lines", () => 
 for (const [page, last] of [
   [TLS_PAGE, "total: 6"],
   [STORE_PAGE, "notes: 3"],
-] as const)
+] as const) {
   test(`three members of ${page} print ${last}`, { tags: ["openssl"] }, async () => {
     const cwd = mkdtempSync(join(tmpdir(), "waggle-page-"));
     onTestFinished(() => rmSync(cwd, { recursive: true }));
@@ -47,8 +48,10 @@ for (const [page, last] of [
         member.kill();
         await exited;
       });
-      for (const stream of [member.stdout, member.stderr])
+      for (const stream of [member.stdout, member.stderr]) {
         stream.on("data", (text) => (output += String(text)));
+      }
     }
     await expect.poll(() => output, { timeout: 50_000 }).toContain(last);
   });
+}

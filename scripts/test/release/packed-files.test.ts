@@ -7,7 +7,10 @@ import { findDeadLinks, readProse } from "../markdown-links.ts";
 const root = resolve(import.meta.dirname, "../../..");
 const packages = readPublishedPackages(root);
 
-/** What npm packs. `npm pack --dry-run` gives the same list, but takes seconds. The library has no types. */
+/**
+ * What npm packs. `npm pack --dry-run` gives the same list, but takes seconds. The library has no
+ * types.
+ */
 const listPacked = createRequire(import.meta.url)("npm-packlist") as (
   tree: object,
 ) => Promise<string[]>;

@@ -121,7 +121,10 @@ export function restoreTemplate(
   return { title: `Take ${service.name} back to version ${version}`, verb: "Go back", preview };
 }
 
-/** Replaces a spec's task template. Keeps the restart counter and `Runtime`, which a task's spec lacks. */
+/**
+ * Replaces a spec's task template. Keeps the restart counter and `Runtime`, which a task's spec
+ * lacks.
+ */
 export function withTemplate(spec: ServiceSpecJson, template: TaskSpecJson): ServiceSpecJson {
   const { ForceUpdate = 0, Runtime } = spec.TaskTemplate;
   return { ...spec, TaskTemplate: { ...template, ForceUpdate, Runtime } };

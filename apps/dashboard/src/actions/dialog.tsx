@@ -135,8 +135,9 @@ function summaryOf(preview: Preview | undefined): string {
 }
 
 function describeFailure(cause: unknown): string {
-  if (!(cause instanceof RequestError))
+  if (!(cause instanceof RequestError)) {
     return "The manager did not answer. The change may have been made.";
+  }
   if (cause.reason !== "out-of-sequence") return cause.message;
   return "The spec was changed after the preview. Nothing changed. This is the new preview.";
 }

@@ -9,7 +9,10 @@ export function isAdmin(): boolean {
   return (caller.value?.role ?? "admin") === "admin";
 }
 
-/** Whether the user may change the services of this stack, read their output, and run commands in them. */
+/**
+ * Whether the user may change the services of this stack, read their output, and run commands in
+ * them.
+ */
 export function mayDeploy(stack: string | undefined): boolean {
   return (
     isAdmin() || (caller.value?.role === "deploy" && caller.value.stacks.includes(stack ?? ""))

@@ -2,12 +2,19 @@ import { signal } from "@preact/signals";
 import type { ChangeRow } from "@waggle/node/dashboard";
 import { ACTIVITY_MAX, TASK_ACTIVITY_MAX } from "../limits.ts";
 
-/** The manager's events, plus the task and leader changes that the page has observed. Newest first. */
+/**
+ * The manager's events, plus the task and leader changes that the page has observed. Newest first.
+ */
 export const activity = signal<readonly ChangeRow[]>([]);
-/** The last change of a node or of the leader, for screen readers. Tasks change too often for that. */
+/**
+ * The last change of a node or of the leader, for screen readers. Tasks change too often for that.
+ */
 export const announcement = signal("");
 
-/** Adds entries to the activity list. Only the newest duplicate is kept, so a crash loop takes one line. */
+/**
+ * Adds entries to the activity list. Only the newest duplicate is kept, so a crash loop takes one
+ * line.
+ */
 export function addChanges(changes: readonly ChangeRow[]): void {
   const all = [...changes, ...activity.value].sort((a, b) => b.timeUs - a.timeUs);
   let ofTasks = 0;

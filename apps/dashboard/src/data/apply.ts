@@ -50,12 +50,14 @@ export function setLeader(id: string): void {
 }
 
 export function applyRows(rows: Rows): void {
-  for (const { id } of [...rows.nodes, ...rows.services, ...rows.stacks, ...rows.tasks])
+  for (const { id } of [...rows.nodes, ...rows.services, ...rows.stacks, ...rows.tasks]) {
     unconfirmed?.delete(id);
+  }
   rows.nodes.forEach(announceNodeChange);
   // Oldest first, so that services keep their colours when the page is loaded again.
-  for (const { id } of rows.services.toSorted((a, b) => a.createdAtMs - b.createdAtMs))
+  for (const { id } of rows.services.toSorted((a, b) => a.createdAtMs - b.createdAtMs)) {
     assignColour(id);
+  }
   nodes.value = updated(nodes.value, rows.nodes, rows.deleted);
   services.value = updated(services.value, rows.services, rows.deleted);
   stacks.value = updated(stacks.value, rows.stacks, rows.deleted);
@@ -95,8 +97,9 @@ function setTask(task: TaskRow): void {
     if (before?.hasEnded === true || (before === undefined && !isNewFailure(task))) return;
     end(task);
   } else if (services.value.has(task.serviceId)) tasksByService.set(task.serviceId, task);
-  if (before !== undefined && before.nodeId !== task.nodeId)
+  if (before !== undefined && before.nodeId !== task.nodeId) {
     tasksByNode.delete(before.nodeId, task.id);
+  }
   tasks.set(task.id, task);
   tasksByNode.set(task.nodeId, task);
   recordPlacement(task, before);

@@ -13,7 +13,10 @@ export function forgetColour(serviceId: string): void {
   colours.delete(serviceId);
 }
 
-/** Returns the CSS class for a service's colour. Unlike an inline style, a class is computed only once. */
+/**
+ * Returns the CSS class for a service's colour. Unlike an inline style, a class is computed only
+ * once.
+ */
 export function colourOf(serviceId: string): string {
   return colours.get(serviceId) ?? "colour-none";
 }

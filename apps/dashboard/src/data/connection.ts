@@ -16,7 +16,10 @@ export const refusal = signal("");
 
 let leaderSeenAtMs = 0;
 
-/** Follows the swarm until the token is refused. If the manager stops, the page continues at another one. */
+/**
+ * Follows the swarm until the token is refused. If the manager stops, the page continues at another
+ * one.
+ */
 export async function stayConnected(): Promise<void> {
   if (token() === "") connection.value = "refused";
   while (connection.value !== "refused") {
@@ -33,7 +36,10 @@ export async function stayConnected(): Promise<void> {
   }
 }
 
-/** Waits until the tab is visible. Hidden tabs disconnect, because a browser opens only six connections per server. */
+/**
+ * Waits until the tab is visible. Hidden tabs disconnect, because a browser opens only six
+ * connections per server.
+ */
 async function untilVisible(): Promise<void> {
   while (document.hidden) {
     await new Promise((resolve) =>
@@ -68,7 +74,10 @@ async function follow(): Promise<void> {
   else connection.value = document.hidden ? "paused" : "lost";
 }
 
-/** Parses server-sent events. `EventSource` is unsuitable because it cannot send the token in a header. */
+/**
+ * Parses server-sent events. `EventSource` is unsuitable because it cannot send the token in a
+ * header.
+ */
 async function* readMessages(response: Response): AsyncGenerator<LiveMessage> {
   const decoder = new TextDecoder();
   let rest = "";

@@ -9,7 +9,11 @@ import { nodes, server } from "./swarm.ts";
 const isHttps = location.protocol === "https:";
 let isLeaving = false;
 
-/** Verifies that the server at `origin` is the expected manager, without sending the token: any local user could take over a stopped manager's port. Over HTTPS, the certificate is the proof. Returns `undefined` if the server fails the check or does not respond. */
+/**
+ * Verifies that the server at `origin` is the expected manager, without sending the token: any
+ * local user could take over a stopped manager's port. Over HTTPS, the certificate is the proof.
+ * Returns `undefined` if the server fails the check or does not respond.
+ */
 export async function verifyManager(origin: string, expected: Server): Promise<Proof | undefined> {
   const nonce = crypto.randomUUID();
   const bytes = (text: string) => new TextEncoder().encode(text);

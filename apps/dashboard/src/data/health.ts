@@ -21,8 +21,9 @@ export interface Application {
 /** All applications, sorted by name. */
 export const applications = computed<readonly Application[]>(() => {
   const all = new Map<string, Application & { readonly services: ServiceRow[] }>();
-  for (const stack of stacks.value.values())
+  for (const stack of stacks.value.values()) {
     all.set(stack.name, { name: stack.name, services: [], stack });
+  }
   for (const service of sortedServices.value) {
     const application = all.get(service.stack) ?? { name: service.stack, services: [] };
     application.services.push(service);
@@ -36,10 +37,12 @@ export const applications = computed<readonly Application[]>(() => {
 export function healthOfService(service: ServiceRow): Health {
   const crashes = tasksByService.list(service.id).some(isCrashing);
   const { running, wanted } = replicasOf(service);
-  if (service.outcome === "failed" && isLeftByRollback(service))
+  if (service.outcome === "failed" && isLeftByRollback(service)) {
     return { tone: "", text: "rolled back" };
-  if (service.outcome !== undefined)
+  }
+  if (service.outcome !== undefined) {
     return { tone: service.outcome === "failed" ? "bad" : "", text: service.outcome };
+  }
   if (isJob(service)) {
     if (crashes) return { tone: "bad", text: "restarting" };
     return wanted === 0
@@ -53,7 +56,10 @@ export function healthOfService(service: ServiceRow): Health {
   return { tone: running < wanted || crashes || isPaused ? "warn" : "good", text };
 }
 
-/** Whether a job is left over from a rolled-back revision. A rollback runs no jobs, so the job's outcome is outdated. */
+/**
+ * Whether a job is left over from a rolled-back revision. A rollback runs no jobs, so the job's
+ * outcome is outdated.
+ */
 function isLeftByRollback({ stack, isScheduled, createdAtMs }: ServiceRow): boolean {
   const { revision } = [...stacks.value.values()].find(({ name }) => name === stack) ?? {};
   return revision?.rollbackTo !== undefined && !isScheduled && createdAtMs <= revision.createdAtMs;

@@ -5,7 +5,9 @@ export interface OtherManager extends Server {
 }
 
 /**
- * Returns the dashboards that the page can fail over to. On loopback, the current manager's port is excluded: once that manager stops, any user could take the port and relay another manager's proof.
+ * Returns the dashboards that the page can fail over to. On loopback, the current manager's port is
+ * excluded: once that manager stops, any user could take the port and relay another manager's
+ * proof.
  * @param page - The page's address. Behind a tunnel, its port differs from the port of `present`.
  */
 export function otherManagers(
@@ -15,8 +17,9 @@ export function otherManagers(
 ): OtherManager[] {
   return [...nodes].flatMap(({ id: nodeId, dashboardPort: port, dashboardAddress: address }) => {
     if (nodeId === present?.nodeId) return [];
-    if (page.protocol === "https:")
+    if (page.protocol === "https:") {
       return address === undefined ? [] : [{ nodeId, port: 0, origin: `https://${address}` }];
+    }
     if (port === undefined || port === present?.port || port === Number(page.port)) return [];
     return [{ nodeId, port, origin: `http://127.0.0.1:${port}` }];
   });

@@ -3,8 +3,8 @@ import type { ClientErrorReason } from "@waggle/client";
 import { token } from "../router.ts";
 
 /**
- * `connecting`: the page has no data yet. `lost`: its data is outdated. `paused`: the tab is hidden. `refused`: the token
- * is missing or outdated.
+ * `connecting`: the page has no data yet. `lost`: its data is outdated. `paused`: the tab is
+ * hidden. `refused`: the token is missing or outdated.
  */
 export type ConnectionState = "connecting" | "live" | "lost" | "paused" | "refused";
 
@@ -36,7 +36,10 @@ export async function sendWithToken(path: string, init: RequestInit): Promise<Re
   throw new RequestError(response.status, text ?? `status ${response.status}`, reason ?? undefined);
 }
 
-/** Sends a request, but only while connected. Otherwise another program may have taken the manager's port. */
+/**
+ * Sends a request, but only while connected. Otherwise another program may have taken the manager's
+ * port.
+ */
 export function request(path: string, init: RequestInit = {}): Promise<Response> {
   if (connection.peek() === "live") return sendWithToken(path, init);
   return Promise.reject(

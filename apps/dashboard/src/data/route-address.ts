@@ -1,6 +1,9 @@
 import type { RouteJson } from "@waggle/client";
 
-/** The address of a route for a link. `undefined` unless it is HTTP or HTTPS, and leads to the route's own host name. */
+/**
+ * The address of a route for a link. `undefined` unless it is HTTP or HTTPS, and leads to the
+ * route's own host name.
+ */
 export function addressOf({
   Host: host,
   URL: text,

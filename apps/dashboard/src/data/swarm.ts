@@ -41,7 +41,9 @@ export function roleOf({ id, isManager }: NodeRow): string {
   return id === leaderId.value ? "leader" : "manager";
 }
 
-/** Returns a node's display status: its state, unless a problem or its availability matters more. */
+/**
+ * Returns a node's display status: its state, unless a problem or its availability matters more.
+ */
 export function nodeDisplayStatus({ state, availability, problems }: NodeRow): string {
   if (state !== "ready") return state;
   if (problems !== undefined) return "impaired";
@@ -80,7 +82,10 @@ export function isRunning(task: TaskRow): boolean {
   return task.state === "running" && isWanted(task);
 }
 
-/** Whether a task is in a crash loop: it is waiting to replace a task that exited, or has run only briefly after several exits. */
+/**
+ * Whether a task is in a crash loop: it is waiting to replace a task that exited, or has run only
+ * briefly after several exits.
+ */
 export function isCrashing(task: TaskRow): boolean {
   const { restarts = 0, state, atMs } = task;
   if (restarts === 0 || !isWanted(task)) return false;
@@ -97,7 +102,9 @@ export function phaseOf(task: TaskRow): Phase {
   return task.state === "running" ? "running" : "starting";
 }
 
-/** Returns a task's display state. A node that is down cannot report that its tasks have stopped. */
+/**
+ * Returns a task's display state. A node that is down cannot report that its tasks have stopped.
+ */
 export function stateOf(task: TaskRow): string {
   const phase = phaseOf(task);
   if (phase === "crashing") return task.state === "running" ? "unstable" : "restarting";

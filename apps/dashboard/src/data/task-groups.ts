@@ -6,7 +6,10 @@ interface Group {
   readonly revision: Signal<number>;
 }
 
-/** Tasks by node or by service. A component that reads a group is re-rendered only when that group changes. */
+/**
+ * Tasks by node or by service. A component that reads a group is re-rendered only when that group
+ * changes.
+ */
 export class TaskGroups {
   readonly #groups = new Map<string, Group>();
   readonly #sizeMax: number;

@@ -15,7 +15,10 @@ interface Result {
   readonly status: string;
 }
 
-/** Searches on the nodes, also in the logs of removed tasks. `scope` is like `stack=NAME` or `names=ID`. */
+/**
+ * Searches on the nodes, also in the logs of removed tasks. `scope` is like `stack=NAME` or
+ * `names=ID`.
+ */
 export function LogSearch({ scope }: { readonly scope: string }) {
   const [text, setText] = useState("");
   const [hours, setHours] = useState(Infinity);

@@ -9,7 +9,10 @@ import { Bar, ErrorText } from "../parts/basics.tsx";
 import { Source } from "../parts/source.tsx";
 import { Origin } from "./stack-revisions.tsx";
 
-/** The deployment in progress: a step for each service, in the order in which they depend on each other. */
+/**
+ * The deployment in progress: a step for each service, in the order in which they depend on each
+ * other.
+ */
 export function Deployment(props: { readonly stack: StackRow; readonly revision: string }) {
   const { name, revision } = props.stack;
   const { data, error } = useJson(

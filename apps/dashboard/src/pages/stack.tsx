@@ -27,13 +27,14 @@ const TABS = { "": "Overview", logs: "Logs" };
 /** The page of one stack. `id` is its name as encoded in the URL. */
 export function StackPage({ id, tab }: { readonly id: string; readonly tab: string }) {
   const application = applications.value.find(({ name }) => pageOfStack(name) === `#/stacks/${id}`);
-  if (application === undefined)
+  if (application === undefined) {
     return (
       <>
         <NotFound kind="stack" />
         {mayDeploy(id) && <LogSearch key={id} scope={`stack=${id}`} />}
       </>
     );
+  }
   const { name, services, stack } = application;
   const mayChange = mayDeploy(name);
   const showsLogs = mayChange && tab === "logs";

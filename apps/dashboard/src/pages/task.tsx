@@ -30,7 +30,8 @@ export function TaskPage(props: { readonly id: string; readonly tab: string }) {
   const revision = row === undefined ? "" : `${row.state} ${row.desired} ${row.error ?? ""}`;
   const { data, error } = useJson<TaskJson>(`/api/tasks/${id}`, revision);
   const task = (known.current = data ?? known.current);
-  // The first response identifies the service. From then on, each change to the task re-renders the page.
+  // The first response identifies the service. From then on, each change to the task re-renders the
+  // page.
   const live = task && tasksByService.list(task.ServiceID).find((each) => each.id === id);
   const mayRead = mayDeploy(services.value.get(task?.ServiceID ?? "")?.stack);
   const tab = mayRead && props.tab in TABS ? props.tab : "";

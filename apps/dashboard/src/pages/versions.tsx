@@ -9,7 +9,9 @@ import { formatTime } from "../format.ts";
 import { ErrorText, Panel } from "../parts/basics.tsx";
 import type { ServiceRow, TaskRow } from "@waggle/node/dashboard";
 
-/** The earlier task specs of a service. The swarm knows each as long as it keeps one of its tasks. */
+/**
+ * The earlier task specs of a service. The swarm knows each as long as it keeps one of its tasks.
+ */
 export function Versions({ service }: { readonly service: ServiceRow }) {
   const { id, version: revision, specVersion } = service;
   const current = useJson<ServiceJson>(`/api/services/${id}`, revision);

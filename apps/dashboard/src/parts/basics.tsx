@@ -16,7 +16,10 @@ interface Parent {
 /** The address of the last page, without its tab. */
 let lastPage: string | undefined;
 
-/** The heading of a page. It gets the focus after a navigation, so that a screen reader names the new page. */
+/**
+ * The heading of a page. It gets the focus after a navigation, so that a screen reader names the
+ * new page.
+ */
 export function PageHead(props: Parent & { readonly title: string; readonly kind?: string }) {
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {

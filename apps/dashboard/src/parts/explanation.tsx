@@ -7,7 +7,10 @@ import { formatTime } from "../format.ts";
 import { LastOutput } from "../logs/last-output.tsx";
 import { ErrorText, Panel } from "./basics.tsx";
 
-/** Matches the advice to read a task's logs, which the page shows inline. Managers on an older release suggest `docker`. */
+/**
+ * Matches the advice to read a task's logs, which the page shows inline. Managers on an older
+ * release suggest `docker`.
+ */
 const READ_OUTPUT = /`(?:docker|swarm-node) service logs (\w{25})`/;
 
 const EXPLAIN = {
@@ -41,7 +44,10 @@ export function Explanation(props: {
   );
 }
 
-/** Lists findings. Only the first failure shows its output, which costs a request to a node. The others link to their tasks. */
+/**
+ * Lists findings. Only the first failure shows its output, which costs a request to a node. The
+ * others link to their tasks.
+ */
 export function Findings(props: {
   readonly findings: readonly FindingJson[];
   readonly showsOutput?: boolean;

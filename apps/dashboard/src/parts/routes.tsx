@@ -11,7 +11,10 @@ import { useTraffic } from "./traffic.tsx";
 
 const SOURCES = { own: "own", acme: "ACME", swarm: "swarm's authority" };
 
-/** All routes of the swarm. Only the managers know the ports of their addresses, and their certificates. */
+/**
+ * All routes of the swarm. Only the managers know the ports of their addresses, and their
+ * certificates.
+ */
 export function useRoutes(): readonly RouteJson[] {
   return useJson(apiUrl(endpoints.listRoutes, {}), nowMs.value).data ?? [];
 }
@@ -27,7 +30,10 @@ export function RouteLink({ route }: { readonly route: RouteJson }) {
   );
 }
 
-/** Shows the routes of one stack or service. The nodes' counters are polled only while it is visible. */
+/**
+ * Shows the routes of one stack or service. The nodes' counters are polled only while it is
+ * visible.
+ */
 export function Routes(props: {
   readonly routes: readonly RouteJson[];
   readonly of: { readonly stack: string } | { readonly service: string };

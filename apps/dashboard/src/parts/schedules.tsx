@@ -10,7 +10,9 @@ import { formatDuration, formatTime } from "../format.ts";
 import { Age, Badge, ErrorText, Panel, ServiceLink } from "./basics.tsx";
 import { Table } from "./table.tsx";
 
-/** Loads scheduled jobs. Every run changes its service, so they reload only when a service changes. */
+/**
+ * Loads scheduled jobs. Every run changes its service, so they reload only when a service changes.
+ */
 function useJobs(services: readonly ServiceRow[]) {
   const { data, error } = useJson(
     apiUrl(endpoints.listJobs, {}),

@@ -3,7 +3,10 @@ import { healthOfService, worstFirst } from "../data/health.ts";
 import { count } from "../format.ts";
 import { ServiceLink } from "./basics.tsx";
 
-/** Names and task counts. If there are too many, those with a problem are kept, and a link leads to `all`. */
+/**
+ * Names and task counts. If there are too many, those with a problem are kept, and a link leads to
+ * `all`.
+ */
 export function ServiceList(props: {
   readonly services: readonly ServiceRow[];
   readonly limit: number;

@@ -9,8 +9,9 @@ interface TableProps<T> {
   readonly rows: readonly T[];
   readonly keyOf: (row: T) => string;
   /**
-   * The cell renderers, by heading. A column is omitted if all its cells are `undefined`. On a phone, the first two cells are the title of
-   * their row, and the others follow with their headings.
+   * The cell renderers, by heading. A column is omitted if all its cells are `undefined`. On a
+   * phone, the first two cells are the title of their row, and the others follow with their
+   * headings.
    */
   readonly columns: Readonly<Record<string, (row: T) => ComponentChildren>>;
   /** A problem, which gets a line below its row. */

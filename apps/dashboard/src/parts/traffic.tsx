@@ -10,7 +10,10 @@ import { Unknown } from "./basics.tsx";
 
 type Counter = "Requests" | "ServerErrors";
 
-/** Two columns for a table of routes, and a note for below it. `selection` is the query of `GET /routes/traffic`. */
+/**
+ * Two columns for a table of routes, and a note for below it. `selection` is the query of
+ * `GET /routes/traffic`.
+ */
 export function useTraffic(selection: QueryValues<typeof endpoints.getRouteTraffic>) {
   const url = apiUrl(endpoints.getRouteTraffic, { query: selection });
   const { data, error } = useJson(url, nowMs.value);

@@ -9,7 +9,10 @@ import { ErrorText, Panel, Stat } from "./basics.tsx";
 /** The points of a full history. A shorter one begins further to the right. */
 const POINTS = 60;
 
-/** The plotted metrics. `least` is the minimum top of the y axis, so that an idle task's noise stays flat. */
+/**
+ * The plotted metrics. `least` is the minimum top of the y axis, so that an idle task's noise stays
+ * flat.
+ */
 const MEASURES = {
   CPU: {
     label: "CPU",

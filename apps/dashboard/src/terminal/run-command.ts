@@ -49,7 +49,9 @@ export async function runCommand(
   return (await getJson<{ readonly ExitCode: number | null }>(`/api/exec/${id}/json`)).ExitCode;
 }
 
-/** Returns a function that sends terminal input, one request at a time to keep keystrokes in order. */
+/**
+ * Returns a function that sends terminal input, one request at a time to keep keystrokes in order.
+ */
 function inputTo(path: string): (text: string) => void {
   let waiting = "";
   let isSending = false;

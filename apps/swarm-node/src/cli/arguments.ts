@@ -10,7 +10,10 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   d: 86_400_000,
 };
 
-/** Reads a duration with units, such as `1m30s` or `0.5s`, as milliseconds. `undefined` for other texts. */
+/**
+ * Reads a duration with units, such as `1m30s` or `0.5s`, as milliseconds. `undefined` for other
+ * texts.
+ */
 export function readDurationMs(text: string): number | undefined {
   const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h|d)/gy)];
   if (text === "" || parts.map(([part]) => part).join("") !== text) return undefined;
@@ -29,7 +32,10 @@ export function readTime(text: string): string {
   );
 }
 
-/** Reads a date with an optional time, which is local unless it has a zone. `NaN` if there is no such date. */
+/**
+ * Reads a date with an optional time, which is local unless it has a zone. `NaN` if there is no
+ * such date.
+ */
 function parseDate(text: string): number {
   const [date = "", day] = /^\d{4}-\d\d-(\d\d)/.exec(text) ?? [];
   // `Date` turns February 30 into a day of March, and reads a date alone as UTC.
@@ -40,12 +46,16 @@ function parseDate(text: string): number {
 /** Collects `--filter`. */
 export function collectFilters(text: string, before: Filters = {}): Filters {
   const [, key, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
-  if (key === undefined || value === undefined)
+  if (key === undefined || value === undefined) {
     throw new InvalidArgumentError("--filter needs key=value, such as label=tier=front.");
+  }
   return { ...before, [key]: [before[key] ?? [], value].flat() };
 }
 
-/** Reads `--env`. As with docker, a name without `=` takes its value from the environment of this command. */
+/**
+ * Reads `--env`. As with docker, a name without `=` takes its value from the environment of this
+ * command.
+ */
 export function withValue(entry: string, env: CliIo["env"]): string {
   const value = !entry.includes("=") && Object.hasOwn(env, entry) ? env[entry] : undefined;
   return value === undefined ? entry : `${entry}=${value}`;
@@ -65,20 +75,25 @@ export function readCommandLine(words: readonly string[], after: string): readon
   );
 }
 
-/** Rejects empty arguments, which usually come from an unset shell variable. Only a command to run may contain them. */
+/**
+ * Rejects empty arguments, which usually come from an unset shell variable. Only a command to run
+ * may contain them.
+ */
 export function refuseEmptyArguments(command: Command): void {
   command.registeredArguments.forEach((argument, index) => {
     const values = [command.processedArgs[index] as unknown].flat();
-    if (argument.name() !== "command" && values.includes(""))
+    if (argument.name() !== "command" && values.includes("")) {
       throw new InvalidArgumentError(`the argument <${argument.name()}> is empty.`);
+    }
   });
 }
 
 const BLANK = /\s/;
 
 /**
- * Splits a command into words at spaces outside quotes, as `docker service update --args` does. A backslash escapes the
- * next character, except in single quotes. A word that begins with `#` starts a comment.
+ * Splits a command into words at spaces outside quotes, as `docker service update --args` does. A
+ * backslash escapes the next character, except in single quotes. A word that begins with `#` starts
+ * a comment.
  * @throws InvalidArgumentError if a quote is not closed.
  */
 export function splitWords(text: string): readonly string[] {
@@ -89,8 +104,9 @@ export function splitWords(text: string): readonly string[] {
     const character = text.charAt(index);
     if (character === "\\" && quote !== "'") {
       index += 1;
-      if (index === text.length)
+      if (index === text.length) {
         throw new InvalidArgumentError("there is no character after the last backslash.");
+      }
       word = (word ?? "") + text.charAt(index);
     } else if (quote !== "") {
       if (character === quote) quote = "";

@@ -31,9 +31,13 @@ interface Position {
   readonly values: Record<string, string>;
 }
 
-/** Returns the words that can replace the last word of a line. They follow from the commands and their options. */
+/**
+ * Returns the words that can replace the last word of a line. They follow from the commands and
+ * their options.
+ */
 export async function complete(program: Command, line: string, io: CliIo): Promise<Candidate[]> {
-  // Append a placeholder character, so that a line that ends with a space yields an empty last word.
+  // Append a placeholder character, so that a line that ends with a space yields an empty last
+  // word.
   const [, ...words] = splitWords(`${line}x`);
   const last = words.pop()?.slice(0, -1) ?? "";
   const [, prefix = "", flag] = /^((--[^=]+)=)/.exec(last) ?? [];
@@ -50,11 +54,11 @@ function parseWords(program: Command, words: readonly string[]): Position {
     const { command, option } = at;
     at.option = undefined;
     if (option !== undefined) at.values[option.attributeName()] = word;
-    else if (word.startsWith("-") && word !== "-")
+    else if (word.startsWith("-") && word !== "-") {
       at.option = command.options.find(
         ({ short, long, required }) => required && [short, long].includes(word),
       );
-    else {
+    } else {
       const child = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
       if (child !== undefined) at.command = child;
       else at.arguments += 1;
@@ -70,17 +74,22 @@ async function candidatesAt(at: Position, last: string, io: CliIo): Promise<Cand
   const argument = declared[at.arguments] ?? declared.find(({ variadic }) => variadic);
   // The words after an image or a task belong to the command that runs there.
   if (argument?.name() === "command") return [];
-  if (option === undefined && last.startsWith("-"))
+  if (option === undefined && last.startsWith("-")) {
     return help.visibleOptions(command).map(({ long = "", description }) => [long, description]);
-  if (option === undefined && command.commands.length > 0)
+  }
+  if (option === undefined && command.commands.length > 0) {
     return help.visibleCommands(command).map((child) => [child.name(), child.description()]);
+  }
   const placeholder = option === undefined ? argument?.name() : /<(.*)>/.exec(option.flags)?.[1];
   const words =
     (option ?? argument)?.argChoices ?? (await listCompletionNames(placeholder ?? "", at, io));
   return words.map((word) => [word]);
 }
 
-/** Lists the names to complete. Omits those with special characters, because they come from other nodes and the shell inserts them unquoted. */
+/**
+ * Lists the names to complete. Omits those with special characters, because they come from other
+ * nodes and the shell inserts them unquoted.
+ */
 async function listCompletionNames(
   kind: string,
   { command, values }: Position,

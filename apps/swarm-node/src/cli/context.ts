@@ -29,15 +29,18 @@ export interface GlobalOptions {
 }
 
 /**
- * Returns the context that a command connects to, or `undefined` for a local node. Options take precedence over environment variables, and those over the current context. At each level, a socket or data directory takes precedence over a context name.
+ * Returns the context that a command connects to, or `undefined` for a local node. Options take
+ * precedence over environment variables, and those over the current context. At each level, a
+ * socket or data directory takes precedence over a context name.
  *
  * @throws InvalidArgumentError
  */
 export function selectContext(options: GlobalOptions, { env }: CliIo): Context | undefined {
   if ((options.socket ?? options.dataDir) !== undefined) return undefined;
   if (options.context !== undefined) return findContext(options.context, env);
-  if ((variable(env, "WAGGLE_SOCKET") ?? variable(env, "WAGGLE_DATA_DIR")) !== undefined)
+  if ((variable(env, "WAGGLE_SOCKET") ?? variable(env, "WAGGLE_DATA_DIR")) !== undefined) {
     return undefined;
+  }
   return findContext(currentContext(env), env);
 }
 
@@ -52,14 +55,21 @@ export function dataDirectory({ dataDir }: GlobalOptions, io: CliIo): string {
   return dataDir ?? defaultDataDirectory(io.env);
 }
 
-/** The path of the node's socket. Also accepts the form of `DOCKER_HOST`, which `swarm-node run` prints. @throws InvalidArgumentError */
+/**
+ * The path of the node's socket. Also accepts the form of `DOCKER_HOST`, which `swarm-node run`
+ * prints.
+ * @throws InvalidArgumentError
+ */
 export function socketPath(options: GlobalOptions, io: CliIo): string {
   const path = namedSocket(options, io) ?? join(dataDirectory(options, io), "docker.sock");
   if (path === "") throw new InvalidArgumentError("--socket is empty.");
   return path;
 }
 
-/** The socket for client commands. For a user who has never run a node, it is that of the node running as root, if any. */
+/**
+ * The socket for client commands. For a user who has never run a node, it is that of the node
+ * running as root, if any.
+ */
 export function clientSocketPath(options: GlobalOptions, io: CliIo): string {
   const path = socketPath(options, io);
   const named = namedSocket(options, io) ?? options.dataDir ?? variable(io.env, "WAGGLE_DATA_DIR");
@@ -90,7 +100,10 @@ export class CliCommand extends Command {
     return new CliCommand(name, this.#io);
   }
 
-  /** Adds a subcommand, and returns it. Commander's `command(name, description)` would run another program instead. */
+  /**
+   * Adds a subcommand, and returns it. Commander's `command(name, description)` would run another
+   * program instead.
+   */
   subcommand(name: string, description: string): CliCommand {
     return this.command(name).description(description);
   }
@@ -140,7 +153,10 @@ export class CliCommand extends Command {
     );
   }
 
-  /** Like `action`, with a client of the node before the arguments and options. Short names arrive as full names. */
+  /**
+   * Like `action`, with a client of the node before the arguments and options. Short names arrive
+   * as full names.
+   */
   clientAction(run: (client: FullClient, ...args: never[]) => Promise<void>): this {
     return this.action(() =>
       withClient(this, this.#io, async (client) => {
@@ -154,7 +170,10 @@ export class CliCommand extends Command {
   }
 }
 
-/** Runs `use` with a client of the node that the command's options select, then closes the client. Ctrl-C closes it too. */
+/**
+ * Runs `use` with a client of the node that the command's options select, then closes the client.
+ * Ctrl-C closes it too.
+ */
 export async function withClient<T>(
   command: Command,
   io: CliIo,
@@ -193,9 +212,9 @@ async function withLocalClient<T>(
 }
 
 /**
- * Waits if a node is starting but does not serve its socket yet, so that `swarm-node run &` and the next command can be
- * pasted together. Returns when the node serves, when no node is starting, or after a timeout. The command then reports
- * the error.
+ * Waits if a node is starting but does not serve its socket yet, so that `swarm-node run &` and the
+ * next command can be pasted together. Returns when the node serves, when no node is starting, or
+ * after a timeout. The command then reports the error.
  */
 export async function awaitStartingNode(
   socketPath: string,
@@ -204,8 +223,8 @@ export async function awaitStartingNode(
   uptimeMs: () => number = () => process.uptime() * 1000,
 ): Promise<void> {
   const begin = uptimeMs();
-  // If a node was started together with this command, it needs about as long as this command to start and lock its data
-  // directory.
+  // If a node was started together with this command, it needs about as long as this command to
+  // start and lock its data directory.
   const graceEnd = begin + Math.min(begin + MARGIN_MS, START_GRACE_MS_MAX);
   let isMentioned = false;
   while (

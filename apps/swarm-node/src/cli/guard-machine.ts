@@ -6,10 +6,15 @@ import { type GlobalOptions, selectContext } from "./context.ts";
 /** Commands that always act on this machine. */
 const LOCAL_COMMANDS = ["run", "demo", "systemd install", "systemd uninstall"];
 
-/** Commands that change one specific node, and so cannot go to an arbitrary manager of a context. */
+/**
+ * Commands that change one specific node, and so cannot go to an arbitrary manager of a context.
+ */
 const SINGLE_NODE_COMMANDS = ["init", "join", "leave", "restore"];
 
-/** Keeps a command from acting silently on another machine than its user may expect. @throws InvalidArgumentError */
+/**
+ * Keeps a command from acting silently on another machine than its user may expect.
+ * @throws InvalidArgumentError
+ */
 export function guardMachine(command: Command, io: CliIo): void {
   const { parent } = command;
   const name = parent?.parent ? `${parent.name()} ${command.name()}` : command.name();
@@ -28,10 +33,11 @@ function requireSsh(name: string, context: Context | undefined): void {
 }
 
 function guardThisMachine(name: string, options: GlobalOptions, io: CliIo): void {
-  if ((options.context ?? LOCAL) !== LOCAL)
+  if ((options.context ?? LOCAL) !== LOCAL) {
     throw new InvalidArgumentError(
       `\`${name}\` acts only on this machine: leave out --context. To start a node on another one, use \`swarm-node machine add\`.`,
     );
+  }
   try {
     const context = selectContext(options, io);
     if (context === undefined) return;
@@ -50,9 +56,10 @@ function guardOneNode(name: string, options: GlobalOptions, io: CliIo): void {
   const urls = context.machines.map(({ url }) => url);
   // `leave` deletes the node's state, and its user may have forgotten the current context.
   const isNamed = Boolean(options.context ?? io.env["WAGGLE_CONTEXT"]);
-  if (urls.length > 1 || (name === "leave" && !isNamed))
+  if (urls.length > 1 || (name === "leave" && !isNamed)) {
     throw new InvalidArgumentError(
       `\`${name}\` changes one node, and commands go to the context ${context.name}. Name the node with --context: ${urls.join(", ")}, or ${LOCAL}.`,
     );
+  }
   if (!isNamed) io.err(`On ${urls.join()}, of the context ${context.name}:\n`);
 }

@@ -178,15 +178,19 @@ export const RUN_ADVICE =
 export const CONFIG_ADVICE =
   "(To print the Compose project as `docker compose config` does, use: swarm-node stack config)";
 
-/** In the error about an unknown command, replaces commander's guess with a better one: `stack history` for `history`. */
+/**
+ * In the error about an unknown command, replaces commander's guess with a better one:
+ * `stack history` for `history`.
+ */
 export function suggestCommand(program: Command, message: string): string {
   // eslint-disable-next-line waggle/codes -- This is a text of Commander.
   const [error = "", name = ""] = /^error: unknown command '(.+)'\n/.exec(message) ?? [];
   const ofCompose = program.args[0] === name ? COMPOSE_WORDS.get(name) : undefined;
   if (ofCompose !== undefined) return `${error}(${ofCompose}.)\n`;
   const ofDocker = DOCKER_ONLY.find((words) => words.split(" ").at(-1) === name);
-  if (ofDocker !== undefined)
+  if (ofDocker !== undefined) {
     return `${error}(Use the docker command line with the node's socket: docker -H unix://SOCKET ${ofDocker})\n`;
+  }
   const other = OTHER_FORMS.get(name);
   const commands =
     other === undefined

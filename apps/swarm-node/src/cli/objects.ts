@@ -16,7 +16,10 @@ export const OBJECT_NAME = "name, ID, or unique ID prefix";
 /** How commands identify a node. */
 export const NODE_NAME = "ID, unique ID prefix, hostname, or `self` for this node";
 
-/** What the commands `ls`, `inspect` and `rm` need to know about a kind. `Options` are the kind's own. */
+/**
+ * What the commands `ls`, `inspect` and `rm` need to know about a kind. `Options` are the kind's
+ * own.
+ */
 export interface ObjectCommandSpec<T, Options = unknown> {
   /** How an object is named, for the help. */
   readonly naming: string;
@@ -43,7 +46,9 @@ interface ListOptions extends FormatOptions {
   readonly quiet: boolean;
 }
 
-/** Adds `ls`, `inspect` and `rm` to the command of a kind. Returns them, for the kind's own options. */
+/**
+ * Adds `ls`, `inspect` and `rm` to the command of a kind. Returns them, for the kind's own options.
+ */
 export function addObjectCommands<T, Options>(
   group: CliCommand,
   kind: ObjectCommandSpec<T, Options>,
@@ -93,7 +98,8 @@ export async function removeEach(
       await remove(name);
       io.out(`${name}\n`);
     } catch (error) {
-      // Stop if the node or the leader is unavailable: each remaining removal would only wait for the same error.
+      // Stop if the node or the leader is unavailable: each remaining removal would only wait for
+      // the same error.
       const isOfObject = isClientError(error) && error.code === "refused" && error.status !== 503;
       if (!isOfObject) throw error;
       reasons.add(error.message);

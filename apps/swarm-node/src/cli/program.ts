@@ -64,7 +64,8 @@ export function createProgram(io: CliIo): Command {
     .hook("preAction", (_program, command) => refuseEmptyArguments(command))
     .hook("preAction", (_program, command) => refuseIgnoredProject(command))
     .hook("preAction", (_program, command) => guardMachine(command, io))
-    // Commands that are added later inherit this. Errors are thrown, and `main.ts` sets the exit code.
+    // Commands that are added later inherit this. Errors are thrown, and `main.ts` sets the exit
+    // code.
     .exitOverride();
   program.commandsGroup(GROUPS.machines);
   addRunCommand(program, io);
@@ -125,7 +126,10 @@ function addApplicationCommands(program: CliCommand, io: CliIo): void {
   addJobCommands(program, io);
 }
 
-/** Adds `--json`, and the options that select a node or a project. These can be written before or after the name of a command. */
+/**
+ * Adds `--json`, and the options that select a node or a project. These can be written before or
+ * after the name of a command.
+ */
 function addCommonOptions(command: Command): void {
   if (command.options.some(({ long }) => long === "--format")) command.addOption(jsonOption());
   if (command.parent === null || takesShortNames(command)) addProjectOptions(command);

@@ -29,7 +29,8 @@ export async function selectServices(
   return Promise.all(
     [...new Set(names)].map(async (name) => {
       const service = await client.services.inspect(name);
-      // Reject a match by a short id prefix: a name such as `db` could be the start of any service's id.
+      // Reject a match by a short id prefix: a name such as `db` could be the start of any
+      // service's id.
       if (service.Spec.Name === name || name.length >= shortId(service.ID).length) return service;
       throw new Error(`service ${name} not found`);
     }),
@@ -42,12 +43,15 @@ export function readIndex(text: string): number {
   throw new InvalidArgumentError("The number of a replica is 1 or more.");
 }
 
-/** The task states that allow `exec`. A task with a health check is `starting` until it is healthy. */
+/**
+ * The task states that allow `exec`. A task with a health check is `starting` until it is healthy.
+ */
 const EXEC_STATES = ["running", "starting"];
 
 /**
- * The tasks in which a command can run, one for each replica, or only that of `index`. Healthy ones come first, by their
- * number. Returns `undefined` for a name that the node has to look up: that of a task, or of a container of its Engine.
+ * The tasks in which a command can run, one for each replica, or only that of `index`. Healthy ones
+ * come first, by their number. Returns `undefined` for a name that the node has to look up: that of
+ * a task, or of a container of its Engine.
  * @throws Error if the service has no such task.
  */
 export async function findExecTargets(
@@ -56,8 +60,9 @@ export async function findExecTargets(
   index: number | undefined,
 ): Promise<TaskJson[] | undefined> {
   const service = await findService(client, name);
-  if (service === undefined && index !== undefined)
+  if (service === undefined && index !== undefined) {
     throw new InvalidArgumentError(`--index needs a service, and ${name} is none.`);
+  }
   if (service === undefined) return undefined;
   const rank = ({ Status }: TaskJson): number => EXEC_STATES.indexOf(Status.State);
   const tasks = (await client.tasks.list({ filters: { service: service.ID } }))
@@ -70,8 +75,9 @@ export async function findExecTargets(
     );
   // During an update, a replica can have two tasks.
   const replicas = new Map<unknown, TaskJson>();
-  for (const task of tasks)
+  for (const task of tasks) {
     if (!replicas.has(task.Slot ?? task.NodeID)) replicas.set(task.Slot ?? task.NodeID, task);
+  }
   if (replicas.size > 0) return [...replicas.values()];
   throw new Error(
     `${name} has no running task${index === undefined ? "" : ` with the number ${index}`}. See \`swarm-node ps --all ${name}\`.`,
@@ -79,7 +85,8 @@ export async function findExecTargets(
 }
 
 async function findService(client: Client, name: string): Promise<ServiceJson | undefined> {
-  // A name with a dot is a task, not a service. Also skip the lookup on a worker, so that its local containers remain reachable.
+  // A name with a dot is a task, not a service. Also skip the lookup on a worker, so that its local
+  // containers remain reachable.
   if (name.includes(".") || !(await client.info()).Swarm.ControlAvailable) return undefined;
   const services = await client.services.list({ filters: { name } });
   const service = services.find(({ Spec }) => Spec.Name === name);
@@ -88,7 +95,10 @@ async function findService(client: Client, name: string): Promise<ServiceJson | 
   return (container as { Name?: string } | undefined)?.Name === `/${name}` ? undefined : service;
 }
 
-/** Whether the managers want the task to run. The task of a lost node is still `running`, but not wanted. */
+/**
+ * Whether the managers want the task to run. The task of a lost node is still `running`, but not
+ * wanted.
+ */
 export function isWanted({ DesiredState: state }: TaskJson): boolean {
   return ["ready", "running", "complete"].includes(state);
 }

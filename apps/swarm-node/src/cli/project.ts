@@ -14,7 +14,10 @@ interface ProjectOptions {
   readonly projectDirectory?: string | undefined;
 }
 
-/** Adds the options that select a project, unless the command has them. `-f` and `-p` keep a meaning that they have already. */
+/**
+ * Adds the options that select a project, unless the command has them. `-f` and `-p` keep a meaning
+ * that they have already.
+ */
 export function addProjectOptions<T extends Command>(command: T): T {
   if (hasProjectOptions(command)) return command;
   const add = <V>(flags: string, help: string, read: (text: string, all: V) => V): void => {
@@ -33,7 +36,8 @@ export function addProjectOptions<T extends Command>(command: T): T {
     "stack name (default: $COMPOSE_PROJECT_NAME, the `name` key, or the folder name)",
     readProjectName,
   );
-  // Node.js also reads `--env-file`, even after the script, and applies the NODE_OPTIONS in the file.
+  // Node.js also reads `--env-file`, even after the script, and applies the NODE_OPTIONS in the
+  // file.
   add(
     "--env-from, --env-file <file>",
     "environment file for Compose interpolation (repeatable); use --env-from if it sets NODE_OPTIONS (default: .env)",
@@ -63,7 +67,10 @@ export function addProjectLoadOptions<T extends Command>(command: T): T {
     .on("option:name", (name: string) => command.setOptionValue("projectName", name));
 }
 
-/** Rejects an empty project name. It usually comes from an unset shell variable, and must not select the folder's own stack. */
+/**
+ * Rejects an empty project name. It usually comes from an unset shell variable, and must not select
+ * the folder's own stack.
+ */
 function readProjectName(name: string): string {
   if (name === "") throw new InvalidArgumentError("The name of the stack is empty.");
   return name;
@@ -94,7 +101,11 @@ export function givenStack(command: Command): string | undefined {
   return optionsOf(command).projectName;
 }
 
-/** The names in the project that a command selects, if there is one. It needs no variables of services. @throws ComposeError */
+/**
+ * The names in the project that a command selects, if there is one. It needs no variables of
+ * services.
+ * @throws ComposeError
+ */
 export async function findProject(
   command: Command,
   io: CliIo,
@@ -103,7 +114,10 @@ export async function findProject(
   return compose.findProject(await loadOptions(command, io));
 }
 
-/** The name of the stack that a command selects. With `-p`, no file is read. @throws if there is no project. */
+/**
+ * The name of the stack that a command selects. With `-p`, no file is read.
+ * @throws if there is no project.
+ */
 export async function requireStack(command: Command, io: CliIo): Promise<string> {
   const name = givenStack(command) ?? (await findProject(command, io))?.name;
   if (name !== undefined) return name;
@@ -129,17 +143,21 @@ export function refuseIgnoredProject(command: Command): void {
   if (hasProjectOptions(command) || command.parent === null || command.name() === "help") return;
   let root = command.parent;
   while (root.parent !== null) root = root.parent;
-  if (isProjectChosen(root))
+  if (isProjectChosen(root)) {
     throw new InvalidArgumentError(
       `\`${command.name()}\` is not about one project: leave out -p, -f and --env-file.`,
     );
+  }
 }
 
 function hasProjectOptions({ options }: Command): boolean {
   return options.some(({ long }) => long === "--project-name");
 }
 
-/** Adds the optional argument that names a stack, and the options that find it otherwise. Call it after options with `-f`. */
+/**
+ * Adds the optional argument that names a stack, and the options that find it otherwise. Call it
+ * after options with `-f`.
+ */
 export function withStackArgument<T extends Command>(command: T): T {
   return addProjectOptions(command).argument(
     "[stack]",
@@ -161,7 +179,10 @@ export async function resolveStackName(
   );
 }
 
-/** How to read the project that a command selects. Each file is read only once, because it may be a pipe. */
+/**
+ * How to read the project that a command selects. Each file is read only once, because it may be a
+ * pipe.
+ */
 export async function loadOptions(command: Command, io: CliIo): Promise<LoadOptions> {
   // Other commands start faster without the YAML library.
   const { nodeFileSystem } = await import("@waggle/compose");

@@ -1,4 +1,5 @@
-// Parsers for the more complex options of `run`: the Engine, generic resources, and the listeners for remote users.
+// Parsers for the more complex options of `run`: the Engine, generic resources, and the listeners
+// for remote users.
 import { statSync } from "node:fs";
 import { isIP } from "node:net";
 import { resolve } from "node:path";
@@ -34,7 +35,8 @@ export async function engineSocket(
 }
 
 /**
- * Selects a node's Docker Engine. If none is found or specified, `lateEngine` keeps polling for one.
+ * Selects a node's Docker Engine. If none is found or specified, `lateEngine` keeps polling for
+ * one.
  *
  * @throws InvalidArgumentError
  */
@@ -43,7 +45,8 @@ export async function selectNodeEngine(
   ownSocket: string,
   { env, signal }: CliIo,
 ): Promise<Pick<NodeOptions, "engineSocket" | "lateEngine">> {
-  // Look only at the moved socket. A newly started Engine owns the default socket briefly, until the node takes it over.
+  // Look only at the moved socket. A newly started Engine owns the default socket briefly, until
+  // the node takes it over.
   const usualSocket = options.takeDockerSocket ? MOVED_ENGINE_SOCKET : undefined;
   const search = { env, ownSocket, usualSocket };
   const found = await engineSocket(options.engine, search);
@@ -52,17 +55,18 @@ export async function selectNodeEngine(
 }
 
 /**
- * Reads the values of `--node-generic-resource`, as in Docker: `SSD=3` is a number of units, `GPU=UUID1` names one. An
- * option may have several values, separated by commas.
+ * Reads the values of `--node-generic-resource`, as in Docker: `SSD=3` is a number of units,
+ * `GPU=UUID1` names one. An option may have several values, separated by commas.
  */
 export function readGenericResources(options: readonly string[]): readonly GenericResource[] {
   const byKind = new Map<string, GenericResource>();
   for (const text of options.flatMap((option) => option.split(","))) {
     const [, kind = "", value = ""] = /^([^\s=,]{1,255})=([^\s=,]{1,255})$/.exec(text.trim()) ?? [];
-    if (kind === "")
+    if (kind === "") {
       throw new InvalidArgumentError(
         `--node-generic-resource "${text}": write KIND=NUMBER, such as SSD=3, or KIND=NAME for each named unit, such as GPU=UUID1.`,
       );
+    }
     byKind.set(kind, withUnit(byKind.get(kind), kind, value));
   }
   return [...byKind.values()];
@@ -76,12 +80,14 @@ function withUnit(
   const isNumber = /^\d{1,9}$/.test(value);
   if (known === undefined && isNumber) return { kind, count: Number(value) };
   const names = known === undefined ? [] : known.names;
-  if (isNumber || names === undefined)
+  if (isNumber || names === undefined) {
     throw new InvalidArgumentError(
       `--node-generic-resource: ${kind} has several values, and one of them is a number. Give one number, or the name of each unit.`,
     );
-  if (names.includes(value))
+  }
+  if (names.includes(value)) {
     throw new InvalidArgumentError(`--node-generic-resource: ${kind}=${value} is there twice.`);
+  }
   return { kind, count: names.length + 1, names: [...names, value] };
 }
 

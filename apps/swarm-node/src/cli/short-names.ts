@@ -1,4 +1,5 @@
-// In a project's folder, `web` stands for `shop_web`. The placeholder of an argument, such as <service>, says what it names.
+// In a project's folder, `web` stands for `shop_web`. The placeholder of an argument, such as
+// <service>, says what it names.
 import { type Command, InvalidArgumentError } from "commander";
 import { type Client, isClientError } from "@waggle/client";
 import { STACK_LABEL } from "@waggle/client/internal";
@@ -22,7 +23,9 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
 /** Commands that change nothing, and the groups of such commands. */
 const READ_ONLY_COMMANDS = ["inspect", "ps", "logs", "history", "top", "explain", "plan", "events"];
 
-/** Commands that delete an object or its pin. The option `--replace` of other commands deletes too. */
+/**
+ * Commands that delete an object or its pin. The option `--replace` of other commands deletes too.
+ */
 const DELETING_COMMANDS = ["rm", "release"];
 
 /** An id as tables print it, or a whole one. */
@@ -71,7 +74,8 @@ interface Session {
 }
 
 /**
- * The full names of objects that a user has named in a command. `kind` is a placeholder, such as `service` or `task`.
+ * The full names of objects that a user has named in a command. `kind` is a placeholder, such as
+ * `service` or `task`.
  * @throws InvalidArgumentError if a name may mean two objects.
  */
 export function expandNames(
@@ -80,7 +84,8 @@ export function expandNames(
   names: readonly string[],
   session: Session,
 ): Promise<string[]> {
-  // A script that cleans up its own `db` must not delete `shop_db` because it runs in the folder of `shop`.
+  // A script that cleans up its own `db` must not delete `shop_db` because it runs in the folder of
+  // `shop`.
   const isScript = session.io.confirm === undefined;
   const needsFullNames = isScript && isDeleting(command) && givenStack(command) === undefined;
   return (needsFullNames ? takeAsFullNames : findFullNames)(command, kind, names, session);
@@ -91,8 +96,10 @@ function isDeleting(command: Command): boolean {
 }
 
 /**
- * Returns the names as they are, and tells the user about each one that would be a short name in a terminal.
- * @throws InvalidArgumentError if the command would then succeed with an object that the user did not mean.
+ * Returns the names as they are, and tells the user about each one that would be a short name in a
+ * terminal.
+ * @throws InvalidArgumentError if the command would then succeed with an object that the user did
+ *   not mean.
  */
 async function takeAsFullNames(
   command: Command,
@@ -105,7 +112,8 @@ async function takeAsFullNames(
     if (error instanceof InvalidArgumentError && !isProjectChosen(command)) return names;
     throw error;
   });
-  // With `-f` or `--env-file`, the user means the project's object. An import would create a volume of the short name.
+  // With `-f` or `--env-file`, the user means the project's object. An import would create a volume
+  // of the short name.
   const mustRefuse = isProjectChosen(command) || command.name() === "import";
   for (const [index, name] of names.entries()) {
     if (fullNames[index] === name) continue;
@@ -147,40 +155,47 @@ async function findFullNames(
     const owner = owners.get(full);
     const isForeign = owner !== undefined && owner !== project.name && !isShared;
     const isOwn = project[section].has(key) || owner === project.name;
-    if (isOwn && isForeign)
+    if (isOwn && isForeign) {
       throw new InvalidArgumentError(
         `${full} belongs to the stack ${owner}, not to ${project.name}.`,
       );
+    }
     if (!isOwn) {
       const isElsewhere = owners.has(key) ? owners.get(key) !== project.name : !ID.test(key);
       // Nodes keep the logs of removed services.
       const mayBeRemoved = command.name() === "logs" && !owners.has(key);
-      if (isElsewhere && !mayBeRemoved && givenStack(command) !== undefined)
+      if (isElsewhere && !mayBeRemoved && givenStack(command) !== undefined) {
         throw new Error(`the stack ${project.name} has no ${section.slice(0, -1)} ${key}.`);
+      }
       return key + rest;
     }
     const isShortMeant = isProjectChosen(command) || (isComposeCommand && rest === "");
     if (full === key || !owners.has(key) || isShortMeant) return full + rest;
     if (!owners.has(full) && isReading) return key + rest;
     const both = `${key} is the name of one ${section.slice(0, -1)}, and in this folder it is short for ${full}.`;
-    if (!isReading)
+    if (!isReading) {
       throw new InvalidArgumentError(
         `${both} Write ${full}, or run the command in another folder. Nothing changed.`,
       );
+    }
     io.err(`${both} This shows ${key}.\n`);
     return key + rest;
   });
 }
 
-/** Finds the command's project. An invalid Compose file must not stop a command that was given a full name. */
+/**
+ * Finds the command's project. An invalid Compose file must not stop a command that was given a
+ * full name.
+ */
 async function tryFindProject(command: Command, io: CliIo): Promise<ProjectOutline | undefined> {
   try {
     return await findProject(command, io);
   } catch (error) {
     const name = givenStack(command);
     if (name === undefined && isProjectChosen(command)) throw error;
-    if (name !== undefined)
+    if (name !== undefined) {
       return { name, services: new Map(), volumes: new Map(), networks: new Map() };
+    }
     io.err(`Short names do not work here: ${oneLine(messageOf(error))}\n`);
     return undefined;
   }
@@ -197,10 +212,11 @@ async function loadFullNames(project: ProjectOutline, section: Section) {
 function split(text: string, kind: string, { services }: ProjectOutline): [string, string] {
   let key = text;
   if (kind === "service=replicas") key = text.replace(/=.*/s, "");
-  else if (kind === "task" && !services.has(text))
+  else if (kind === "task" && !services.has(text)) {
     key =
       [...services.keys()]
         .filter((each) => text.startsWith(`${each}.`))
         .sort((a, b) => b.length - a.length)[0] ?? text.replace(/\..*/s, "");
+  }
   return [key, text.slice(key.length)];
 }

@@ -18,9 +18,10 @@ const KILL_TIMEOUT_MS = 5_000;
 const POLL_MS = 50;
 
 /**
- * Stops all nodes and tasks of a demo on this machine, including tasks of killed nodes, and deletes its folder. Can be
- * called repeatedly, also by several processes at the same time.
- * @throws NodeError `unavailable` if something does not stop. The message names it, and the folder is not deleted.
+ * Stops all nodes and tasks of a demo on this machine, including tasks of killed nodes, and deletes
+ * its folder. Can be called repeatedly, also by several processes at the same time.
+ * @throws NodeError `unavailable` if something does not stop. The message names it, and the folder
+ *   is not deleted.
  */
 export async function cleanUpRun(directory: string): Promise<void> {
   const entries = await readdir(directory, { withFileTypes: true }).catch(() => []);
@@ -39,8 +40,8 @@ export async function cleanUpRun(directory: string): Promise<void> {
 }
 
 /**
- * Removes the networks of killed nodes. Only nodes of a demo have tunnels on loopback. The networks of a running node
- * are locked and stay.
+ * Removes the networks of killed nodes. Only nodes of a demo have tunnels on loopback. The networks
+ * of a running node are locked and stay.
  */
 async function removeNetworks(): Promise<void> {
   const links = await promisify(execFile)("ip", ["-details", "-oneline", "link"]).catch(
@@ -72,11 +73,15 @@ async function stopNodeProcesses(dataDirectory: string): Promise<void> {
   for (const signal of ["SIGCONT", "SIGTERM"] as const) signalAll(pids, signal);
   if (await waitForExit(pids, NODE_STOP_TIMEOUT_MS)) return;
   signalAll(pids, "SIGKILL");
-  if (!(await waitForExit(pids, KILL_TIMEOUT_MS)))
+  if (!(await waitForExit(pids, KILL_TIMEOUT_MS))) {
     throw new Error(`process ${pids.join(", ")} was killed but has not ended`);
+  }
 }
 
-/** Finds the node processes that use this data directory. A demo's folder name is random, so no other process can match. */
+/**
+ * Finds the node processes that use this data directory. A demo's folder name is random, so no
+ * other process can match.
+ */
 async function nodeProcesses(dataDirectory: string): Promise<readonly number[]> {
   const argument = ` --data-dir=${dataDirectory} `;
   const processes = await listProcesses();
@@ -118,8 +123,8 @@ async function openExecutors(dataDirectory: string): Promise<readonly Executor[]
 }
 
 /**
- * Runs `command` if this process is killed and cannot clean up. Until then a shell waits, which needs almost no memory.
- * Returns a function that stops the shell; call it after cleaning up.
+ * Runs `command` if this process is killed and cannot clean up. Until then a shell waits, which
+ * needs almost no memory. Returns a function that stops the shell; call it after cleaning up.
  */
 export function runWhenKilled(command: readonly string[], logFile: string): () => Promise<void> {
   const log = openSync(logFile, "a");

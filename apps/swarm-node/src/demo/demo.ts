@@ -17,9 +17,15 @@ const MANAGERS = 3;
 const WORKERS = 2;
 
 export interface DemoOptions extends DemoOutput {
-  /** Folder for the files of the swarm, which are deleted at the end. Default: a folder of this user in `/tmp`. */
+  /**
+   * Folder for the files of the swarm, which are deleted at the end. Default: a folder of this user
+   * in `/tmp`.
+   */
   readonly directory: string | undefined;
-  /** The published port of the sample service. 0: a free one. Default: 8080, or a free one if that is taken. */
+  /**
+   * The published port of the sample service. 0: a free one. Default: 8080, or a free one if that
+   * is taken.
+   */
   readonly port?: number | undefined;
   /** `false` forbids overlay networks. */
   readonly overlay?: boolean | undefined;
@@ -30,9 +36,11 @@ export interface DemoOptions extends DemoOutput {
 }
 
 /**
- * Runs a swarm on this machine until `signal` is aborted: three managers and two workers as separate processes, with a
- * sample application on a published port and a route. Then stops everything and deletes its files.
- * @throws NodeError `unavailable` if something could not be started or stopped. The message names it.
+ * Runs a swarm on this machine until `signal` is aborted: three managers and two workers as
+ * separate processes, with a sample application on a published port and a route. Then stops
+ * everything and deletes its files.
+ * @throws NodeError `unavailable` if something could not be started or stopped. The message names
+ *   it.
  */
 export async function runDemo(options: DemoOptions): Promise<void> {
   const {

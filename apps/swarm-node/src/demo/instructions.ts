@@ -67,8 +67,9 @@ function killSuggestions(snapshot: SwarmSnapshot): { title: string; command: str
 }
 
 /**
- * The link to the dashboard of the first manager. `undefined` if that does not answer, or if the output goes to a file
- * that other users can read: with the token, they could run commands as this user.
+ * The link to the dashboard of the first manager. `undefined` if that does not answer, or if the
+ * output goes to a file that other users can read: with the token, they could run commands as this
+ * user.
  */
 export async function dashboardLink([manager]: readonly LocalNode[]): Promise<string | undefined> {
   const output = fstatSync(STDOUT);

@@ -9,8 +9,8 @@ export interface ManagerProxy {
 }
 
 /**
- * Forwards each connection to the first manager that accepts it. The bytes are not changed, so streams and upgraded
- * connections (`docker exec`) also work.
+ * Forwards each connection to the first manager that accepts it. The bytes are not changed, so
+ * streams and upgraded connections (`docker exec`) also work.
  */
 export async function openManagerProxy(
   socketPath: string,

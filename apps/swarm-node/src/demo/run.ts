@@ -17,7 +17,10 @@ export interface Run {
   readonly socketPath: string;
   /** Sets the managers' sockets. Each connection goes to the first one that accepts it. */
   forwardTo(managers: () => readonly string[]): void;
-  /** Stops everything and deletes all files. @throws NodeError `unavailable` if something does not stop. */
+  /**
+   * Stops everything and deletes all files.
+   * @throws NodeError `unavailable` if something does not stop.
+   */
   close(): Promise<void>;
 }
 
@@ -30,15 +33,17 @@ export function defaultDirectory(): string {
  * Creates the folder and the control socket for one run of the demo.
  *
  * @param directory - Contains the folders of this user's runs.
- * @throws NodeError `unavailable` if other users can write to the directory, because they could replace the socket.
+ * @throws NodeError `unavailable` if other users can write to the directory, because they could
+ *   replace the socket.
  */
 export async function openRun(directory: string): Promise<Run> {
   await mkdir(directory, { recursive: true, mode: 0o700 });
   const found = await lstat(directory);
-  if (!found.isDirectory() || found.uid !== process.getuid?.() || (found.mode & 0o022) !== 0)
+  if (!found.isDirectory() || found.uid !== process.getuid?.() || (found.mode & 0o022) !== 0) {
     throw unavailable(
       `${directory} is not a folder that only you can write to. Remove it, or choose another one with --directory.`,
     );
+  }
   const run = await mkdtemp(join(directory, RUN_PREFIX));
   const stopWatching = runWhenKilled(
     [...swarmNodeProgram(), "demo", "--clean-up", run],
@@ -68,8 +73,8 @@ export async function openRun(directory: string): Promise<Run> {
 }
 
 /**
- * Creates a link from the common path to the socket of this run. Returns the path to use. If another demo uses the
- * common path, this is the socket of the run itself.
+ * Creates a link from the common path to the socket of this run. Returns the path to use. If
+ * another demo uses the common path, this is the socket of the run itself.
  */
 async function publishSocket(directory: string, run: string): Promise<string> {
   const own = join(run, SOCKET);

@@ -27,7 +27,8 @@ export async function deploySample(
   port: number,
   signal: AbortSignal,
 ): Promise<void> {
-  // The tasks of a node running as root run as `nobody`, who cannot execute a Node.js in a private home directory.
+  // The tasks of a node running as root run as `nobody`, who cannot execute a Node.js in a private
+  // home directory.
   const user = isRoot() && !isOpenToAll(process.execPath) ? "root" : "";
   const env = { WEB_PORT: String(port), RUN_AS: user };
   const files = ["compose.yaml", "compose.route.yaml"];
@@ -39,7 +40,10 @@ function isOpenToAll(path: string): boolean {
   return (statSync(path).mode & 0o001) !== 0 && (path === "/" || isOpenToAll(dirname(path)));
 }
 
-/** The published port of the sample service. @throws NodeError `unavailable` if `wanted` is taken. */
+/**
+ * The published port of the sample service.
+ * @throws NodeError `unavailable` if `wanted` is taken.
+ */
 export async function choosePort(wanted: number | undefined): Promise<number> {
   const port = wanted ?? DEFAULT_PORT;
   if (port !== 0 && (await isFreeForTcp(port, LOOPBACK))) return port;
@@ -48,13 +52,19 @@ export async function choosePort(wanted: number | undefined): Promise<number> {
   throw unavailable(`port ${port} is taken or needs root. Choose another one with --port.`);
 }
 
-/** The nodes' port for HTTPS. As with the published port, one node binds it, and another takes over if that node fails. */
+/**
+ * The nodes' port for HTTPS. As with the published port, one node binds it, and another takes over
+ * if that node fails.
+ */
 export function chooseHttpsPort(published: number | undefined): Promise<number> {
   const isAny = published === 0 || published === DEFAULT_HTTPS_PORT;
   return isAny ? choosePort(0) : choosePort(DEFAULT_HTTPS_PORT).catch(() => choosePort(0));
 }
 
-/** Writes the swarm's CA certificate to `file`. Returns whether the route responds with a certificate from that CA. */
+/**
+ * Writes the swarm's CA certificate to `file`. Returns whether the route responds with a
+ * certificate from that CA.
+ */
 export async function routeResponds(client: Client, url: string, file: string): Promise<boolean> {
   try {
     const ca = await client.certificates.root();

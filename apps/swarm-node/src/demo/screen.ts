@@ -12,7 +12,10 @@ export interface DemoOutput {
   readonly columns: () => number;
 }
 
-/** Shows the state of the demo. A terminal has a live table at the bottom; other outputs get one line per change. */
+/**
+ * Shows the state of the demo. A terminal has a live table at the bottom; other outputs get one
+ * line per change.
+ */
 export interface Screen {
   /**
    * Displays a snapshot.

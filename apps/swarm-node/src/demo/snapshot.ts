@@ -46,7 +46,10 @@ export interface SwarmSnapshot {
   /** The elections that the observer has seen, oldest first. */
   readonly terms: RaftJson["Terms"];
   readonly suspicions: GossipJson["Suspicions"];
-  /** Why the replicated state could not be read. The tasks and node states are then the last known ones. */
+  /**
+   * Why the replicated state could not be read. The tasks and node states are then the last known
+   * ones.
+   */
   readonly staleReason: string | undefined;
 }
 
@@ -98,7 +101,9 @@ export class SnapshotReader {
     throw lastError;
   }
 
-  /** Reads the state before Raft and gossip, so that no snapshot has an effect without its cause. */
+  /**
+   * Reads the state before Raft and gossip, so that no snapshot has an effect without its cause.
+   */
   async #readFrom(manager: LocalNode): Promise<SwarmSnapshot> {
     let staleReason: string | undefined;
     try {

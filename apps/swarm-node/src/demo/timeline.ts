@@ -9,7 +9,8 @@ interface SwarmEvent {
 }
 
 /**
- * Prints what happens in the swarm, one line for each event. The times are those that the nodes recorded, not those at which the demo polled.
+ * Prints what happens in the swarm, one line for each event. The times are those that the nodes
+ * recorded, not those at which the demo polled.
  */
 export class Timeline {
   readonly #print: (line: string) => void;

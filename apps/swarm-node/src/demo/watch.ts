@@ -20,7 +20,10 @@ export interface RunningDemo {
   readonly signal: AbortSignal;
 }
 
-/** Shows the swarm, and prints instructions once the sample responds. Rejects when the signal is aborted. */
+/**
+ * Shows the swarm, and prints instructions once the sample responds. Rejects when the signal is
+ * aborted.
+ */
 export async function watch(demo: RunningDemo, isTerminal: boolean): Promise<never> {
   let snapshot = await refresh(demo);
   while (snapshot === undefined || !(await isServing(demo, snapshot))) {

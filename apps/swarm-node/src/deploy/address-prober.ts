@@ -19,7 +19,10 @@ export interface PageResult {
   readonly problem?: string;
 }
 
-/** Probes a stack's addresses from this machine, and collects connectivity problems. Addresses beyond the probe limits count as not responding. */
+/**
+ * Probes a stack's addresses from this machine, and collects connectivity problems. Addresses
+ * beyond the probe limits count as not responding.
+ */
 export class AddressProber {
   readonly #env: Environment;
   readonly #targets = new Map<string, Promise<ProbeTarget>>();
@@ -43,7 +46,10 @@ export class AddressProber {
     );
   }
 
-  /** Probes a port, and resolves to the nodes that respond. UDP is skipped, because no request works for every server. */
+  /**
+   * Probes a port, and resolves to the nodes that respond. UDP is skipped, because no request works
+   * for every server.
+   */
   async tryPort(targets: readonly ProbeTarget[], port: PortJson): Promise<ProbeTarget[]> {
     const { PublishedPort: number, Protocol: protocol = "tcp", HostIP: only } = port;
     // The loopback of a server is not that of this machine.
@@ -61,23 +67,29 @@ export class AddressProber {
 
   /** Probes a route, and resolves to whether it responds. */
   async tryRoute(route: RouteJson, targets: readonly ProbeTarget[]): Promise<boolean> {
-    if (!this.#routeProbes.has(route.Host) && this.#routeProbes.size < REACH_PORTS_MAX)
+    if (!this.#routeProbes.has(route.Host) && this.#routeProbes.size < REACH_PORTS_MAX) {
       this.#routeProbes.set(route.Host, probeRoute(route, targets));
+    }
     const visit = await this.#routeProbes.get(route.Host);
     this.#obstacles.push(...(visit?.obstacles ?? []));
     return visit?.answers === true;
   }
 
-  /** Requests a route's page; call it after `tryRoute`. If the host name does not lead to the swarm, the request goes directly to a node. */
+  /**
+   * Requests a route's page; call it after `tryRoute`. If the host name does not lead to the swarm,
+   * the request goes directly to a node.
+   */
   async requestRoutePage(route: RouteJson, targets: readonly ProbeTarget[]): Promise<PageResult> {
     const visit = await this.#routeProbes.get(route.Host);
-    // Skip password-protected routes and redirects: the relay would respond itself, without reaching the application.
+    // Skip password-protected routes and redirects: the relay would respond itself, without
+    // reaching the application.
     if (visit === undefined || route.HasPassword || route.Redirect !== undefined) return {};
     const url = new URL(route.URL.replace("//*.", "//waggle-check."));
     if (visit.address !== undefined) return this.#requestPage(visit.address, url, route);
     const target = targets.find((each) => routePortsOf(each, route).length > 0);
-    if (target === undefined || visit.obstacles.some(({ check }) => check === "outside-port"))
+    if (target === undefined || visit.obstacles.some(({ check }) => check === "outside-port")) {
       return {};
+    }
     url.port = String(routePortsOf(target, route)[0]);
     return this.#requestPage(target.address, url, route);
   }
@@ -87,7 +99,10 @@ export class AddressProber {
     return this.#requestPage(url.hostname.replaceAll(/[[\]]/g, ""), url);
   }
 
-  /** Requests a page. No response is a problem only for a route, because a published port may not serve HTTP. */
+  /**
+   * Requests a page. No response is a problem only for a route, because a published port may not
+   * serve HTTP.
+   */
   async #requestPage(address: string, url: URL, route?: RouteJson): Promise<PageResult> {
     if (++this.#pages > 2 * REACH_PORTS_MAX) return {};
     const page = await visitPage(address, url);

@@ -52,7 +52,9 @@ export interface Addresses extends AddressReport {
   readonly idle: ReadonlyMap<string, { readonly isIntended: boolean }>;
 }
 
-/** The verb that describes a result. It is "answers" only if the address responded to this machine. */
+/**
+ * The verb that describes a result. It is "answers" only if the address responded to this machine.
+ */
 export function verbOf(result: Pick<AddressResult, "answers" | "status">): string {
   if (!result.answers) return "is published";
   return isServerError(result) ? `answers with status ${result.status}` : "answers";
@@ -155,7 +157,10 @@ async function describeRange(nodes: readonly NodeJson[], range: PortRange, probe
     : { ...result, problem, text: `${answers}, but not ${where}`, isOpen: true };
 }
 
-/** Describes host-mode ports, which are open only on the tasks' nodes. One task represents all of them. */
+/**
+ * Describes host-mode ports, which are open only on the tasks' nodes. One task represents all of
+ * them.
+ */
 async function describeHostPorts(
   client: Client,
   { ID: id, Spec: spec }: ServiceJson,

@@ -1,4 +1,5 @@
-// Compose reads `.env` in two ways: for `${NAME}`, and as an `env_file`. A stored variable has only one value.
+// Compose reads `.env` in two ways: for `${NAME}`, and as an `env_file`. A stored variable has only
+// one value.
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import {
@@ -13,7 +14,8 @@ import {
 type Values = ReadonlyMap<string, string>;
 
 /**
- * Returns the values to store for an imported file. For the project's own `.env`, they are chosen so that every service keeps its settings, whether or not the file is deleted afterwards.
+ * Returns the values to store for an imported file. For the project's own `.env`, they are chosen
+ * so that every service keeps its settings, whether or not the file is deleted afterwards.
  *
  * @throws Error if no stored values can achieve that.
  */
@@ -35,7 +37,8 @@ export async function valuesToImport(read: Values, options: LoadOptions): Promis
       after.some((each) => !isDeepStrictEqual(each.get(path), settings.get(path))),
     );
   };
-  // If interpolation and `env_file` parse a line differently, prefer the value in the service's environment.
+  // If interpolation and `env_file` parse a line differently, prefer the value in the service's
+  // environment.
   const values = new Map(read);
   for (const path of await changesWith(read)) {
     const [, name = ""] = path.split(".environment.");
@@ -70,11 +73,14 @@ function settingsOf({ model, env }: Project): Map<string, unknown> {
   const settings = new Map<string, unknown>();
   for (const [service, { environment = {}, ...others }] of Object.entries(model.services)) {
     for (const [key, value] of Object.entries(others)) settings.set(`${service}.${key}`, value);
-    for (const [name, value] of Object.entries(environment))
+    for (const [name, value] of Object.entries(environment)) {
       settings.set(`${service}.environment.${name}`, value);
+    }
   }
-  for (const section of ["secrets", "configs"] as const)
-    for (const [key, file] of Object.entries(model[section] ?? {}))
+  for (const section of ["secrets", "configs"] as const) {
+    for (const [key, file] of Object.entries(model[section] ?? {})) {
       settings.set(`${section}.${key}`, file.environment ? env[file.environment] : file);
+    }
+  }
   return settings;
 }

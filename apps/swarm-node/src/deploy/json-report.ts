@@ -6,7 +6,9 @@ import { codeOf } from "../errors.ts";
 import { describeError, renderJson, useCliTerms } from "../io/output.ts";
 import type { AddressResult } from "./addresses.ts";
 
-/** Collects the document of `deploy --json`, so that a failure reports all that is known until then. */
+/**
+ * Collects the document of `deploy --json`, so that a failure reports all that is known until then.
+ */
 export class JsonReport {
   stack: string | undefined;
   addresses: readonly AddressResult[] = [];
@@ -30,8 +32,9 @@ export class JsonReport {
     else if (event.type === "service-failed") {
       this.#crashed = event.service;
       this.#failure ??= { Service: event.service, Message: useCliTerms(event.message) };
-    } else if (event.type === "task-output" && !this.#isRollingBack && event.lines.length > 0)
+    } else if (event.type === "task-output" && !this.#isRollingBack && event.lines.length > 0) {
       this.#outputs.set(this.#crashed, event.lines);
+    }
   }
 
   /** Each line is one warning. */
@@ -41,8 +44,9 @@ export class JsonReport {
 
   renderSuccess({ detach }: { readonly detach: boolean }): string {
     if (this.#revision === undefined) return this.#render("planned");
-    if (this.#revision === this.#plan?.Version && this.#plan.Present?.State !== "deploying")
+    if (this.#revision === this.#plan?.Version && this.#plan.Present?.State !== "deploying") {
       return this.#render("unchanged");
+    }
     return this.#render(detach ? "submitted" : "deployed");
   }
 

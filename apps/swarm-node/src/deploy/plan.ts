@@ -16,10 +16,11 @@ const SIGNS = { create: "+", update: "~", remove: "-", run: ">" } as const;
 /** One line for each object that changes, with its differences below it. */
 export function renderPlan(name: string, plan: StackPlanJson, source?: RevisionSourceJson): string {
   const { Changes: changes, Clusters: clusters = [] } = plan;
-  if (changes.length === 0)
+  if (changes.length === 0) {
     return plan.Restores
       ? `No service of the stack ${name} changes.\n`
       : `No changes: the stack ${name} is up to date.\n`;
+  }
   const restarts = changes.reduce((sum, change) => sum + change.Restarts, 0);
   const members = clusters.flatMap(({ Services }) => (Services.length > 1 ? Services : []));
   const lines = [
@@ -68,7 +69,10 @@ function linesOf({ Action, Kind, Name, Details, Restarts, Outage }: StackChangeJ
   ];
 }
 
-/** Renders the plan's Data section. It lists the volumes and host paths of changed services, and those that are filled, start empty, or have copies on other nodes. */
+/**
+ * Renders the plan's Data section. It lists the volumes and host paths of changed services, and
+ * those that are filled, start empty, or have copies on other nodes.
+ */
 export function renderData(plan: StackPlanJson, folders: FolderPlan): string {
   const places = (plan.Data ?? []).flatMap((place) => {
     const fill = folders.fills.find(({ folder }) => folder.name === place.Name);
@@ -157,17 +161,22 @@ export async function describeNewVolumes(
   for (const { Name, Stack, Target, Services } of await client.volumes.list()) {
     const [service] = Services;
     const isNewVolume = !Name.includes(":") && !known.has(Name);
-    if (Stack === stack && Target !== undefined && service !== undefined && isNewVolume)
+    if (Stack === stack && Target !== undefined && service !== undefined && isNewVolume) {
       lines.add(`Each replica of ${service} keeps ${Target} in a volume, and stays on its node.`);
+    }
   }
-  if (lines.size > 0)
+  if (lines.size > 0) {
     lines.add(
       'If a service can do without these files, give it `waggle.pin-volumes: "false"` in `deploy.labels`.',
     );
+  }
   return renderLines(lines);
 }
 
-/** Warns of volumes with a fixed `name` that another stack has created: staging would write to the data of production. */
+/**
+ * Warns of volumes with a fixed `name` that another stack has created: staging would write to the
+ * data of production.
+ */
 export async function describeSharedVolumes(
   { volumes }: { readonly volumes: Pick<Client["volumes"], "list"> },
   { model }: Pick<Project, "model">,

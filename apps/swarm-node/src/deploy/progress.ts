@@ -10,7 +10,10 @@ import { oneLine, renderLines, sizeText, useCliTerms } from "../io/output.ts";
 import { sanitizeForTerminal } from "../io/terminal-text.ts";
 import { renderData, renderPlan } from "./plan.ts";
 
-/** Returns a function that prints the events of a deployment. The plan goes to standard output, the rest to standard error. */
+/**
+ * Returns a function that prints the events of a deployment. The plan goes to standard output, the
+ * rest to standard error.
+ */
 export function createProgressPrinter(stack: string, io: CliIo): (event: DeployEvent) => void {
   /** The last text printed per service, to suppress duplicates. Imports use the empty name. */
   const lastTexts = new Map<string, string>();
@@ -98,7 +101,8 @@ function renderImport({ Name, Move }: PinnedVolumeJson): string {
 }
 
 function renderService({ Name, State, Message, Reason }: StackServiceStatusJson): string {
-  // Print nothing for a service that is next in line, because the manager acts on it within moments.
+  // Print nothing for a service that is next in line, because the manager acts on it within
+  // moments.
   if ((Reason ?? inferLegacyServiceStatusReason(Message)) === "next") return "";
   return renderLine(
     `  ${Name}`,
@@ -106,7 +110,10 @@ function renderService({ Name, State, Message, Reason }: StackServiceStatusJson)
   );
 }
 
-/** Replaces `0 of 2 tasks are running` with a neutral word. Without an appended reason, that message is the normal first step, but reads like a failure. */
+/**
+ * Replaces `0 of 2 tasks are running` with a neutral word. Without an appended reason, that message
+ * is the normal first step, but reads like a failure.
+ */
 function rewordInitialStatus(text: string): string {
   return text
     .replace(/^0 of \d+ (?:new )?tasks are running$/, "starting")

@@ -14,7 +14,10 @@ import {
 } from "./addresses.ts";
 import type { AddressProber } from "./address-prober.ts";
 
-/** Prints the addresses of a stack's routes, and their problems. Waits a short time for first certificates. */
+/**
+ * Prints the addresses of a stack's routes, and their problems. Waits a short time for first
+ * certificates.
+ */
 export async function printRoutes(
   io: StackIo,
   stack: string,
@@ -64,8 +67,9 @@ export async function printRoutes(
     });
   }
   io.err(renderRouteProblems(routes));
-  for (const host of new Set(routes.filter(isAwaited).map(({ Host }) => Host)))
+  for (const host of new Set(routes.filter(isAwaited).map(({ Host }) => Host))) {
     io.err(`${host} still waits for its certificate. See \`swarm-node route ls\`.\n`);
+  }
   return { addresses, silent };
 }
 

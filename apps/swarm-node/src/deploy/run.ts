@@ -1,4 +1,5 @@
-// What `deploy` and `stack rollback` add to `@waggle/deploy`: the confirmation prompt, the progress, and the addresses at the end.
+// What `deploy` and `stack rollback` add to `@waggle/deploy`: the confirmation prompt, the
+// progress, and the addresses at the end.
 import { InvalidArgumentError } from "commander";
 import type { Client, FullClient } from "@waggle/client";
 import type { LoadOptions } from "@waggle/compose";
@@ -80,7 +81,8 @@ export async function runDeploy(
     onEvent: (event) => {
       emit(event);
       io.report?.record(event);
-      // Check after the project is validated, so that its errors are reported first, and before a build is wasted.
+      // Check after the project is validated, so that its errors are reported first, and before a
+      // build is wasted.
       if (event.type === "translated") requireConsent(flags, io);
       if (event.type === "planned") io.out(renderOverrides(project));
     },
@@ -105,8 +107,9 @@ export async function runRollback(
   };
   const result = await rollBackStack(client, stack, options);
   const stackIo = { ...io, client, emit };
-  if (flags.withData && !flags.detach && result.revision !== undefined)
+  if (flags.withData && !flags.detach && result.revision !== undefined) {
     io.out(await repeatWhileDown(stackIo, () => describeRestoredData(client, result)));
+  }
   await printResult(stackIo, result, flags);
 }
 
@@ -134,15 +137,17 @@ function optionsOf({ dryRun, detach, force, yes }: ApplyFlags, io: CliIo): Apply
 /**
  * Prints the outcome of a deployment, and probes the stack's addresses.
  *
- * @throws DeployError if the swarm does not serve one of its ports or routes. An address that is merely unreachable from this machine causes only a warning.
+ * @throws DeployError if the swarm does not serve one of its ports or routes. An address that is
+ *   merely unreachable from this machine causes only a warning.
  */
 async function printResult(
   io: StackIo & ReportOptions,
   { stack, plan, revision }: DeployResult,
   { detach }: ApplyFlags,
 ): Promise<void> {
-  if (revision !== undefined && detach)
+  if (revision !== undefined && detach) {
     io.out(`The managers deploy revision ${revision}. See \`swarm-node stack ls\`.\n`);
+  }
   if (revision === undefined || detach) return;
   io.out(await repeatWhileDown(io, () => describeNewVolumes(io.client, stack, plan)));
   io.out(`Revision ${revision} of ${stack} is deployed.\n`);

@@ -11,7 +11,10 @@ import {
 } from "../limits.ts";
 import { type AddressResult, isServerError } from "./addresses.ts";
 
-/** Warns of each server error. Some applications name the cause only on their page, and others only in their output. */
+/**
+ * Warns of each server error. Some applications name the cause only on their page, and others only
+ * in their output.
+ */
 export async function describeServerErrors(
   client: Client,
   addresses: readonly AddressResult[],
@@ -28,15 +31,19 @@ export async function describeServerErrors(
   return renderLines(lines.flat());
 }
 
-/** The last log lines of one running task. The service's log would also include tasks of earlier revisions. */
+/**
+ * The last log lines of one running task. The service's log would also include tasks of earlier
+ * revisions.
+ */
 async function readLastOutput({ tasks }: Client, service: string): Promise<string[]> {
   const signal = AbortSignal.timeout(REACH_RESPONSE_TIMEOUT_MS);
   const lines: string[] = [];
   try {
     const [task] = await tasks.list({ filters: { service, "desired-state": "running" }, signal });
     if (task === undefined) return [];
-    for await (const { text } of tasks.logs(task.ID, { tail: PAGE_LOG_LINES, signal }))
+    for await (const { text } of tasks.logs(task.ID, { tail: PAGE_LOG_LINES, signal })) {
       lines.push(`    ${stripVTControlCharacters(text).trimEnd().slice(0, PAGE_LOG_CHARS_MAX)}`);
+    }
   } catch (error) {
     return [`  Its output could not be read: ${messageOf(error)}`];
   }

@@ -23,7 +23,10 @@ export interface StoredProject extends Project {
   readonly storedEnv: Values;
 }
 
-/** Fetches a stack's stored variables. A manager of an earlier release lacks the endpoint, and so stores none. */
+/**
+ * Fetches a stack's stored variables. A manager of an earlier release lacks the endpoint, and so
+ * stores none.
+ */
 export function fetchStoredVariables({ variables }: FullClient, stack: string): Promise<Values> {
   return variables.values(stack).catch((error: unknown) => {
     if (isNotFound(error)) return {};
@@ -31,7 +34,11 @@ export function fetchStoredVariables({ variables }: FullClient, stack: string): 
   });
 }
 
-/** Loads a project with its stored variables. The stack name selects them, so it never depends on them. @throws ComposeError */
+/**
+ * Loads a project with its stored variables. The stack name selects them, so it never depends on
+ * them.
+ * @throws ComposeError
+ */
 export async function readProject(
   options: LoadOptions,
   readStored: ReadStored,
@@ -41,7 +48,10 @@ export async function readProject(
   return { ...(await loadProject({ ...options, name, storedEnv })), storedEnv };
 }
 
-/** Like {@link readProject}. If the swarm does not answer, the error also names mistakes in the files. */
+/**
+ * Like {@link readProject}. If the swarm does not answer, the error also names mistakes in the
+ * files.
+ */
 export function readForDeployment(
   client: FullClient,
   options: LoadOptions,
@@ -53,7 +63,10 @@ export function readForDeployment(
   );
 }
 
-/** Adds errors in the Compose files to a failure. They can be found without a swarm, although a stored variable might have fixed them. */
+/**
+ * Adds errors in the Compose files to a failure. They can be found without a swarm, although a
+ * stored variable might have fixed them.
+ */
 async function withComposeErrors(cause: unknown, options: LoadOptions): Promise<unknown> {
   try {
     await translateProject(await loadProject(options));
@@ -67,7 +80,10 @@ async function withComposeErrors(cause: unknown, options: LoadOptions): Promise<
   }
 }
 
-/** Fails if the stored variables have changed. A build or prompt can take minutes, and stale values would undo what a colleague has deployed meanwhile. */
+/**
+ * Fails if the stored variables have changed. A build or prompt can take minutes, and stale values
+ * would undo what a colleague has deployed meanwhile.
+ */
 export async function requireSameVariables(
   { model, storedEnv: before }: StoredProject,
   readStored: ReadStored,

@@ -23,16 +23,25 @@ import { describeUser } from "../io/describe.ts";
 import { sessionOf } from "../io/session.ts";
 import { checkFromOutside } from "./check-from-outside.ts";
 
-/** The findings are between two lines with this word. A login shell may print anything before and after them. */
+/**
+ * The findings are between two lines with this word. A login shell may print anything before and
+ * after them.
+ */
 const MARK = "waggle-findings";
 const NEEDS_PASSWORD = "waggle-needs-password";
 
-/** A shell fragment that sets `$as` to a passwordless sudo prefix if the node runs as root. Only root can check that node's files and firewall. */
+/**
+ * A shell fragment that sets `$as` to a passwordless sudo prefix if the node runs as root. Only
+ * root can check that node's files and firewall.
+ */
 const AS_OWNER =
   'as=; if [ -z "$WAGGLE_SOCKET" ] && [ -d /var/lib/waggle ] && [ "$(id -u)" -gt 0 ]; then if sudo -n true 2>/dev/null; then as="sudo -n -H";' +
   ` elif LC_ALL=C sudo -n -v 2>&1 | grep -q 'is required'; then echo ${NEEDS_PASSWORD}; fi; fi;`;
 
-/** Runs `doctor` with these options on each machine of a context. One that does not answer is a fault. */
+/**
+ * Runs `doctor` with these options on each machine of a context. One that does not answer is a
+ * fault.
+ */
 export async function checkContext(
   { name, machines }: SshContext,
   options: readonly string[],
@@ -70,7 +79,8 @@ export async function checkContext(
 /**
  * Parses the output of a remote `doctor`.
  *
- * @param failure - Reported only if there are no findings, because `doctor` also exits with 1 when it finds a fault.
+ * @param failure - Reported only if there are no findings, because `doctor` also exits with 1 when
+ *   it finds a fault.
  */
 function readFindings({ address }: Ssh, output: string, failure: Error | undefined): Finding[] {
   const [, printed = ""] = output.split(new RegExp(`^${MARK}$`, "m"));
@@ -85,7 +95,10 @@ function readFindings({ address }: Ssh, output: string, failure: Error | undefin
   }));
 }
 
-/** Probes the published addresses of a context's swarm. If no manager responds, other checks report that. */
+/**
+ * Probes the published addresses of a context's swarm. If no manager responds, other checks report
+ * that.
+ */
 export async function checkAddresses(context: Context, { env, signal }: CliIo): Promise<Finding[]> {
   const notTried = (error: unknown): Finding[] => {
     const message = `not tried from this machine: ${messageOf(error).replace(/\.$/, "")}`;
@@ -103,7 +116,10 @@ export async function checkAddresses(context: Context, { env, signal }: CliIo): 
   return findings;
 }
 
-/** Checks the key's file, and that each manager serves the user. The managers' machines need ssh to be checked. */
+/**
+ * Checks the key's file, and that each manager serves the user. The managers' machines need ssh to
+ * be checked.
+ */
 export async function checkUserContext(context: UserContext, io: CliIo): Promise<Finding[]> {
   const check = async (machine: Machine): Promise<Finding> => {
     const about = { check: "user", subject: machine.address.url };

@@ -4,7 +4,10 @@ import type { Finding } from "@waggle/node/internal";
 import { counted } from "../io/output.ts";
 import { reportOn } from "./machine/report.ts";
 
-/** Warns if tasks send clear text between nodes with public addresses. The client must lead to a manager. */
+/**
+ * Warns if tasks send clear text between nodes with public addresses. The client must lead to a
+ * manager.
+ */
 export async function checkEncryption(client: Client): Promise<Finding[]> {
   const addresses = new Set((await client.nodes.list()).map(({ Status }) => Status.Addr ?? ""));
   const exposed = [...addresses].find(isPublicAddress);

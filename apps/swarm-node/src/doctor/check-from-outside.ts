@@ -12,8 +12,8 @@ import { rangesOf } from "../reach/port-ranges.ts";
 import { listRoutes, routePortsOf, probeRoute } from "../reach/routes.ts";
 
 /**
- * Tries the published ports of each node, and each name of a route, as a client on this machine. It finds only warnings,
- * because clients elsewhere may get through.
+ * Tries the published ports of each node, and each name of a route, as a client on this machine. It
+ * finds only warnings, because clients elsewhere may get through.
  */
 export async function checkFromOutside(client: Client, env: Environment): Promise<Finding[]> {
   const [paths, published] = await Promise.all([listRoutes(client), listPorts(client)]);
@@ -57,7 +57,10 @@ function warningsOf(subject: string, obstacles: readonly ConnectivityProblem[]):
   return Array.from(distinct.values(), (obstacle) => ({ level: "warning", subject, ...obstacle }));
 }
 
-/** The TCP ports that running tasks serve on all addresses; of a range, the first. Only those in the mode `host` have a `nodeId`. */
+/**
+ * The TCP ports that running tasks serve on all addresses; of a range, the first. Only those in the
+ * mode `host` have a `nodeId`.
+ */
 async function listPorts(client: Client): Promise<{ port: number; nodeId?: string | undefined }[]> {
   const services = (await client.services.list()).filter(({ Endpoint }) => Endpoint.Ports?.length);
   const found = await mapLimited(services, REACH_CONCURRENCY, async ({ ID: service, Endpoint }) => {

@@ -5,15 +5,20 @@ import { pipeline } from "node:stream/promises";
 import { writeFileAtomically } from "@waggle/client/internal";
 import { codeOf, refusal } from "../errors.ts";
 
-/** Writes to standard output, or to a new file that gets its name only when it is complete and on disk. */
+/**
+ * Writes to standard output, or to a new file that gets its name only when it is complete and on
+ * disk.
+ */
 export async function saveArchive(archive: AsyncIterable<Uint8Array>, file = "-"): Promise<void> {
   if (file === "-") {
-    if (process.stdout.isTTY)
+    if (process.stdout.isTTY) {
       throw refusal("the archive would go to a terminal. Name a file. Nothing changed.");
+    }
     return pipeline(archive, process.stdout, { end: false });
   }
-  if (existsSync(file))
+  if (existsSync(file)) {
     throw refusal(`${file} exists already. Choose another name. Nothing changed.`);
+  }
   await writeFileAtomically(file, (partial) =>
     writeFile(partial, archive, { flag: "wx", mode: 0o600 }),
   );
@@ -22,8 +27,9 @@ export async function saveArchive(archive: AsyncIterable<Uint8Array>, file = "-"
 /** The bytes of a file, or of standard input. */
 export async function openArchive(file = "-"): Promise<Readable> {
   if (file === "-") {
-    if (process.stdin.isTTY)
+    if (process.stdin.isTTY) {
       throw refusal("name a file, or pass the archive on standard input. Nothing changed.");
+    }
     return process.stdin;
   }
   const handle = await open(file).catch((cause: unknown) => {

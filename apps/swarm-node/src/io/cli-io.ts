@@ -54,7 +54,10 @@ export function printWarnings(warnings: readonly string[], io: CliIo): void {
   for (const warning of warnings) io.err(`${useCliTerms(warning)}\n`);
 }
 
-/** Returns a function that prints a line to standard error. It repeats the last line at most every ten seconds. */
+/**
+ * Returns a function that prints a line to standard error. It repeats the last line at most every
+ * ten seconds.
+ */
 export function progressLines({ err }: Pick<CliIo, "err">): (line: string) => void {
   let last = { line: "", atMs: 0 };
   return (line) => {
@@ -64,7 +67,10 @@ export function progressLines({ err }: Pick<CliIo, "err">): (line: string) => vo
   };
 }
 
-/** For `catch`: after Ctrl-C, replaces the error by a message about what continues in the background. */
+/**
+ * For `catch`: after Ctrl-C, replaces the error by a message about what continues in the
+ * background.
+ */
 export function explainInterrupt({ signal }: CliIo, message: string): (cause: unknown) => never {
   return (cause) => {
     throw signal.aborted ? new Error(message, { cause }) : cause;
@@ -72,7 +78,8 @@ export function explainInterrupt({ signal }: CliIo, message: string): (cause: un
 }
 
 /**
- * The default data directory: a system directory for root, one in the home directory for other users.
+ * The default data directory: a system directory for root, one in the home directory for other
+ * users.
  * @throws InvalidArgumentError for a user without a home directory.
  */
 export function defaultDataDirectory(env: CliIo["env"]): string {

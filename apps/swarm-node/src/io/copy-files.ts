@@ -24,7 +24,10 @@ function routeOf(task: string): string {
   return `/containers/${encodeURIComponent(task)}/archive`;
 }
 
-/** Copies to this machine. The archive is unpacked into a new folder first, so a broken transfer replaces no file. */
+/**
+ * Copies to this machine. The archive is unpacked into a new folder first, so a broken transfer
+ * replaces no file.
+ */
 export async function download(
   client: Client,
   { task, path }: TaskPath,
@@ -42,15 +45,19 @@ export async function download(
     const name = CONTENTS.test(path) ? "" : posix.basename(posix.resolve("/", path));
     await unpack(archive, staging);
     const source = join(staging, name);
-    if (!isFolder && destination.endsWith("/") && !(await lstat(source)).isDirectory())
+    if (!isFolder && destination.endsWith("/") && !(await lstat(source)).isDirectory()) {
       throw refusal(`the folder ${destination} does not exist. Nothing was copied.`);
+    }
     await merge(source, isFolder ? join(target, name) : target);
   } finally {
     await rm(staging, { recursive: true, force: true });
   }
 }
 
-/** Extracts an archive with the system's `tar`, which writes nothing outside of the folder, whatever the task sends. */
+/**
+ * Extracts an archive with the system's `tar`, which writes nothing outside of the folder, whatever
+ * the task sends.
+ */
 async function unpack(archive: AsyncIterable<Uint8Array>, folder: string): Promise<void> {
   const tar = spawn("tar", [
     "-x",
@@ -109,9 +116,11 @@ export async function upload(
   const stats = await lstat(source).catch((cause: unknown) => {
     throw refusal(`cannot read ${source} (${codeOf(cause)}). Nothing was copied.`);
   });
-  if (!stats.isFile() && !stats.isDirectory() && !stats.isSymbolicLink())
+  if (!stats.isFile() && !stats.isDirectory() && !stats.isSymbolicLink()) {
     throw refusal(`${source} is not a file, folder or link. Nothing was copied.`);
-  // Test whether the destination is a directory by uploading an empty archive, which only a directory accepts.
+  }
+  // Test whether the destination is a directory by uploading an empty archive, which only a
+  // directory accepts.
   const isFolder = await put(path, Readable.from([Buffer.alloc(1_024)])).then(
     () => true,
     (error: unknown) => {

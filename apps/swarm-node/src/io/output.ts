@@ -13,8 +13,8 @@ export function jsonOption(): Option {
 }
 
 /**
- * Prepares a text from other nodes for the terminal. Control characters become spaces, so that it cannot add lines or
- * control the terminal. The names of images are shortened.
+ * Prepares a text from other nodes for the terminal. Control characters become spaces, so that it
+ * cannot add lines or control the terminal. The names of images are shortened.
  */
 export function oneLine(text: string): string {
   return withoutControlCharacters(shortenImages(text));
@@ -29,7 +29,10 @@ export function renderLines(lines: Iterable<string>): string {
   return Array.from(lines, (line) => `${oneLine(line)}\n`).join("");
 }
 
-/** The columns that a text takes in a terminal. The library is slow at first, and ASCII does not need it. */
+/**
+ * The columns that a text takes in a terminal. The library is slow at first, and ASCII does not
+ * need it.
+ */
 export function widthOf(text: string): number {
   return /^[ -~]*$/.test(text) ? text.length : stringWidth(text);
 }
@@ -91,7 +94,10 @@ export function collect(value: string, previous: readonly string[] = []): readon
 
 export { sizeText } from "@waggle/client/internal/images";
 
-/** Maps docker commands in the node's messages to their `swarm-node` equivalents. The first match wins. */
+/**
+ * Maps docker commands in the node's messages to their `swarm-node` equivalents. The first match
+ * wins.
+ */
 const COMMANDS: readonly (readonly [RegExp, string])[] = [
   [/\bdocker swarm ca --rotate\b/g, "ca rotate"],
   [/\bdocker swarm update --autolock=true\b/g, "autolock on"],
@@ -101,7 +107,11 @@ const COMMANDS: readonly (readonly [RegExp, string])[] = [
   [/\bdocker (node|service|secret|config|network (?:create|ls|inspect|rm)|info|exec)\b/g, "$1"],
 ];
 
-/** Rewrites a node's message for this CLI: replaces docker commands with those of `swarm-node`, removes gRPC codes, and shortens image names. Nodes name docker commands because docker clients show the same messages. */
+/**
+ * Rewrites a node's message for this CLI: replaces docker commands with those of `swarm-node`,
+ * removes gRPC codes, and shortens image names. Nodes name docker commands because docker clients
+ * show the same messages.
+ */
 export function useCliTerms(message: string): string {
   return COMMANDS.reduce(
     (text, [docker, own]) => text.replaceAll(docker, `swarm-node ${own}`),
@@ -111,7 +121,8 @@ export function useCliTerms(message: string): string {
 
 /** The message of an error in the terms of the command line. */
 export function describeError(error: unknown): string {
-  if (hasReason(error, "unknown-route"))
+  if (hasReason(error, "unknown-route")) {
     return "this node has an earlier release, which lacks this command. Update it, or use another node.";
+  }
   return useCliTerms(messageOf(error));
 }

@@ -16,8 +16,9 @@ export async function readBytes(path: string, { signal }: Io): Promise<Buffer> {
     const input = addAbortSignal(signal, path === "-" ? process.stdin : createReadStream(path));
     for await (const chunk of input as AsyncIterable<Buffer>) {
       length += chunk.length;
-      if (length > INPUT_FILE_BYTES_MAX)
+      if (length > INPUT_FILE_BYTES_MAX) {
         throw new Error(`it has more than ${INPUT_FILE_BYTES_MAX / 2 ** 20} MiB`);
+      }
       chunks.push(chunk);
     }
   } catch (error) {
@@ -26,7 +27,10 @@ export async function readBytes(path: string, { signal }: Io): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-/** Reads UTF-8, or UTF-16 as PowerShell writes it. Removes the byte order mark. @throws InvalidArgumentError */
+/**
+ * Reads UTF-8, or UTF-16 as PowerShell writes it. Removes the byte order mark.
+ * @throws InvalidArgumentError
+ */
 export async function readText(path: string, io: Io): Promise<string> {
   const bytes = await readBytes(path, io);
   try {
@@ -50,7 +54,10 @@ export async function readJson(path: string, io: Io): Promise<unknown> {
   }
 }
 
-/** Detects the encoding. Without a byte order mark, a zero byte in the first character indicates UTF-16. */
+/**
+ * Detects the encoding. Without a byte order mark, a zero byte in the first character indicates
+ * UTF-16.
+ */
 function encodingOf([first, second]: Buffer): string {
   if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
   return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : "utf-8";

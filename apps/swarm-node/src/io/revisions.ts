@@ -3,7 +3,10 @@ import { AUTHOR_COLUMNS_MAX, TABLE_COLUMNS } from "../limits.ts";
 import { ago, clip, renderLines, useCliTerms } from "./output.ts";
 import { isForTerminal, renderTable, type TableOptions, wrap } from "./table.ts";
 
-/** Formats a commit like `git describe --dirty`. A question mark means that it is unknown whether the tree was clean. */
+/**
+ * Formats a commit like `git describe --dirty`. A question mark means that it is unknown whether
+ * the tree was clean.
+ */
 function commitText({ Commit: commit, Clean: isClean }: RevisionSourceJson = {}): string {
   if (commit === undefined) return "";
   return commit.slice(0, 7) + (isClean === undefined ? "?" : isClean ? "" : "-dirty");
@@ -72,7 +75,10 @@ function failureText({ Failure: failure }: RevisionJson): string {
   return failure === undefined ? "" : `${failure.Service}: ${failure.Message}`;
 }
 
-/** A table of the revisions, and below it a line for each failure and each kept image. The messages get the width that is left. */
+/**
+ * A table of the revisions, and below it a line for each failure and each kept image. The messages
+ * get the width that is left.
+ */
 function renderHistoryForTerminal(
   revisions: readonly RevisionJson[],
   options: TableOptions,
@@ -103,7 +109,8 @@ function renderHistoryForTerminal(
 function notesOf(revision: RevisionJson): string[] {
   const { Number: number, Failure: failure } = revision;
   const notes = keptImageTexts(revision).map((text) => `In revision ${number}, ${text}`);
-  if (failure !== undefined)
+  if (failure !== undefined) {
     notes.push(`Revision ${number} failed at ${failure.Service}: ${useCliTerms(failure.Message)}`);
+  }
   return notes;
 }

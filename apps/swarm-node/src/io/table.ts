@@ -23,7 +23,10 @@ const WRAP_WIDTH_MIN = 30;
 /** The columns that are cut first. Users seldom copy their values into commands. */
 const DETAILS = ["IMAGE", "NODE", "PORTS", "SERVICES", "OTHER COPIES", "STACKS", "ISSUER", "TO"];
 
-/** Whether a person reads the table. Otherwise a script may read it, and relies on whole values and on the order of the columns. */
+/**
+ * Whether a person reads the table. Otherwise a script may read it, and relies on whole values and
+ * on the order of the columns.
+ */
 export function isForTerminal({ isTerminal = process.stdout.isTTY }: TableOptions = {}): boolean {
   return isTerminal;
 }
@@ -31,8 +34,9 @@ export function isForTerminal({ isTerminal = process.stdout.isTTY }: TableOption
 /**
  * Renders a table without borders. In a pipe or a file, each row is one line with whole values.
  *
- * In a terminal, the table fits 120 columns, or the terminal if that is wider. Wide cells are cut, except ids. A last cell,
- * which is often a message, is never cut: if it does not fit, it continues below its row.
+ * In a terminal, the table fits 120 columns, or the terminal if that is wider. Wide cells are cut,
+ * except ids. A last cell, which is often a message, is never cut: if it does not fit, it continues
+ * below its row.
  */
 export function renderTable(head: Row, rows: readonly Row[], options: TableOptions = {}): string {
   const cellOf = cellRendererFor(options);
@@ -66,8 +70,9 @@ function withLastCell(start: string, last: string, columns: number): string[] {
   const availableWidth = columns - widthOf(start);
   if (last === "" || widthOf(last) <= availableWidth) return [start + last];
   const parts = wrap(last, availableWidth);
-  if (availableWidth >= WRAP_WIDTH_MIN && parts.every((part) => widthOf(part) <= availableWidth))
+  if (availableWidth >= WRAP_WIDTH_MIN && parts.every((part) => widthOf(part) <= availableWidth)) {
     return parts.map((part, at) => (at === 0 ? start : " ".repeat(widthOf(start))) + part);
+  }
   return [start, ...wrap(last, columns - INDENT.length).map((part) => INDENT + part)];
 }
 
@@ -83,7 +88,7 @@ function fit(head: Row, wanted: readonly number[], columns: number): number[] {
   const last = wanted.at(-1) ?? 0;
   const reserved = last <= SHORT_WIDTH_MAX ? last : widthOf(head.at(-1) ?? "");
   let excess = widths.reduce((sum, width) => sum + width + GAP, reserved) - columns;
-  for (const mayBeCut of [DETAILS, head.filter((heading) => heading !== "ID")])
+  for (const mayBeCut of [DETAILS, head.filter((heading) => heading !== "ID")]) {
     for (; excess > 0; excess -= 1) {
       const open = widths.map((width, column) =>
         mayBeCut.includes(head[column] ?? "") ? width : 0,
@@ -92,10 +97,14 @@ function fit(head: Row, wanted: readonly number[], columns: number): number[] {
       if (widest <= WIDTH_MIN) break;
       widths[open.indexOf(widest)] = widest - 1;
     }
+  }
   return widths;
 }
 
-/** Truncates a cell. Names differ at both ends, so they lose their middle. Images differ at the end, so they lose their start. */
+/**
+ * Truncates a cell. Names differ at both ends, so they lose their middle. Images differ at the end,
+ * so they lose their start.
+ */
 function cut(text: string, width: number, keepsOnlyEnd: boolean): string {
   if (widthOf(text) <= width) return text;
   const start = clip(text, keepsOnlyEnd ? 1 : Math.ceil(width / 2));

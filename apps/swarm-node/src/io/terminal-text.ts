@@ -14,9 +14,9 @@ const SGR = /^\x1b\[[\d:;]*m$/;
 const RESET = "\x1b[0m";
 
 /**
- * Makes the output of a task safe for a terminal. Keeps colours, tabs and line feeds, and removes all other escape
- * sequences and control characters. Colours are reset at the end of each line. An incomplete sequence is removed too,
- * so the results of two calls cannot combine into one.
+ * Makes the output of a task safe for a terminal. Keeps colours, tabs and line feeds, and removes
+ * all other escape sequences and control characters. Colours are reset at the end of each line. An
+ * incomplete sequence is removed too, so the results of two calls cannot combine into one.
  */
 export function sanitizeForTerminal(text: string, { color = true } = {}): string {
   return text
@@ -32,7 +32,10 @@ export function sanitizeForTerminal(text: string, { color = true } = {}): string
     .join("\n");
 }
 
-/** Escapes DEL and the C1 controls, which `JSON.stringify` leaves as they are. The value is unchanged. */
+/**
+ * Escapes DEL and the C1 controls, which `JSON.stringify` leaves as they are. The value is
+ * unchanged.
+ */
 export function escapeJsonForTerminal(json: string): string {
   return json.replaceAll(/[\x7f-\x9f]/g, (control) => `\\u00${control.charCodeAt(0).toString(16)}`);
 }

@@ -62,7 +62,8 @@ export class DetachedNode {
       return (await isServed(socket)) || undefined;
     });
     if (isUp === true) return;
-    // Read only the new part of the log. It is never rotated, so the whole file may exceed the maximum string length.
+    // Read only the new part of the log. It is never rotated, so the whole file may exceed the
+    // maximum string length.
     const newOutput = await text(createReadStream(this.logFile, { start }));
     const last = newOutput.trimEnd().split("\n").at(-1);
     throw notStarted(

@@ -3,11 +3,15 @@ import { dirname, join } from "node:path";
 import { systemDisk } from "@waggle/node/internal";
 import { tryProgram } from "./system.ts";
 
-/** Matches Node.js paths that survive an update. Elsewhere, an update often removes a folder named after the version. */
+/**
+ * Matches Node.js paths that survive an update. Elsewhere, an update often removes a folder named
+ * after the version.
+ */
 const STABLE_NODEJS_PATH = /^\/usr\/(?:local\/)?bin\/[^/]+$/;
 
 /**
- * Resolves to a Node.js executable that survives an update of the machine's Node.js. Usually that is a copy in `folder`, which the user accounts of tasks can execute too.
+ * Resolves to a Node.js executable that survives an update of the machine's Node.js. Usually that
+ * is a copy in `folder`, which the user accounts of tasks can execute too.
  *
  * @param given - The path by which Node.js was started.
  */

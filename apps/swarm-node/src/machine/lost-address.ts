@@ -10,7 +10,11 @@ import {
 } from "@waggle/node/maintenance";
 import { formatAddress, parseAddress } from "@waggle/transport";
 
-/** The `run` options that move a node from an address that its machine has lost to the requested one. `machine add` moves other nodes later, but at a lost address a node may fail to start or to find a leader. */
+/**
+ * The `run` options that move a node from an address that its machine has lost to the requested
+ * one. `machine add` moves other nodes later, but at a lost address a node may fail to start or to
+ * find a leader.
+ */
 export async function optionsAfterLostAddress(
   dataDirectory: string,
   { advertiseAddr: given, listenAddr }: SetupRequest["wanted"] = {},

@@ -62,8 +62,9 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
   const gid = isRoot() ? (await stat(shared)).gid : undefined;
   const group =
     gid === undefined ? undefined : await addUserToSocketGroup(request.user, String(gid));
-  if (group !== undefined)
+  if (group !== undefined) {
     notes.push(`Added ${request.user} to the group ${group}, whose members control the swarm.`);
+  }
   const result = { notes, node, gid, isForeign: startMessage === undefined };
   const engine = await findEngine({ env: io.env });
   notes.push(
@@ -72,16 +73,18 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
       : `Containers run in the Docker Engine at ${engine}.`,
   );
   if (engine === undefined) return result;
-  for (const { subject, message, fix } of await checkEngineView(engine, dataDirectory))
+  for (const { subject, message, fix } of await checkEngineView(engine, dataDirectory)) {
     notes.push(`Warning: the ${subject} ${message}. Fix: ${fix}.`);
+  }
   const socket = isRoot() ? shared : usualSockets(io.env)[0];
-  if (engine !== MOVED_ENGINE_SOCKET)
+  if (engine !== MOVED_ENGINE_SOCKET) {
     notes.push(
       `On the machine, \`docker -H unix://${socket}\` reaches the swarm.` +
         (isRoot() && hasSystemd()
           ? " For plain `docker`: sudo swarm-node systemd install --take-docker-socket"
           : ""),
     );
+  }
   const port = dockerSwarmPortOf(await querySocket(engine));
   if (port === undefined) return result;
   return {
@@ -90,19 +93,24 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
   };
 }
 
-/** Resolves to whether a node runs. @throws NodeError if it is newer than this release, in another swarm, or closed to this user. */
+/**
+ * Resolves to whether a node runs.
+ * @throws NodeError if it is newer than this release, in another swarm, or closed to this user.
+ */
 async function checkNode({ members }: SetupRequest, { env }: CliIo): Promise<boolean> {
   for (const socketPath of usualSockets(env)) {
-    if ((await connectFailure(socketPath)) === "EACCES")
+    if ((await connectFailure(socketPath)) === "EACCES") {
       throw refusal(
         `root runs a node there, which this user may not use. Log in as root, or add the user to the group of ${socketPath}.`,
       );
+    }
     const { version } = (await pingNode(socketPath)) ?? {};
     if (version === undefined) continue;
-    if (version.localeCompare(VERSION, "en", { numeric: true }) > 0)
+    if (version.localeCompare(VERSION, "en", { numeric: true }) > 0) {
       throw refusal(
         `its node has the release ${version}, and yours is ${VERSION}. The node was not changed. Update your swarm-node first.`,
       );
+    }
     const fetchSwarmInfo = async (): Promise<SwarmInfoJson> =>
       (await createClient({ socketPath }).info()).Swarm;
     const own = await fetchSwarmInfo();
@@ -111,8 +119,9 @@ async function checkNode({ members }: SetupRequest, { env }: CliIo): Promise<boo
       members === undefined ||
       members.includes(own.NodeID) ||
       wasRemoved(own)
-    )
+    ) {
       return true;
+    }
     // The node may not have learned yet that it was removed from this swarm.
     const knowsMember = own.RemoteManagers?.some(({ NodeID }) => members.includes(NodeID));
     const hasLearnedOfRemoval = async () => (wasRemoved(await fetchSwarmInfo()) ? true : undefined);
@@ -133,7 +142,8 @@ async function removeOldReleases(own: string): Promise<void> {
   );
   others.sort((a, b) => b.mtimeMs - a.mtimeMs);
   for (const { path } of others.slice(MACHINE_RELEASES_KEPT - 1)) {
-    // Rename before deleting: a partly deleted folder with a release's name would be taken for a complete release.
+    // Rename before deleting: a partly deleted folder with a release's name would be taken for a
+    // complete release.
     const removed = `${path}.${process.pid}`;
     await rename(path, removed);
     await rm(removed, { recursive: true });

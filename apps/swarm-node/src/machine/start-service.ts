@@ -16,13 +16,19 @@ export interface Installation {
   readonly program: readonly [string, string];
   /** Options of `run` to set. */
   readonly options: readonly string[];
-  /** Whether to restart a running node even if its command line is unchanged, for example after a Node.js update. */
+  /**
+   * Whether to restart a running node even if its command line is unchanged, for example after a
+   * Node.js update.
+   */
   readonly mustRestart: boolean;
   /** Whether a node answers already. */
   readonly isRunning: boolean;
 }
 
-/** Starts this release as the machine's node. Resolves to a message about how it runs, or to `undefined` if a node that was started in another way is running. */
+/**
+ * Starts this release as the machine's node. Resolves to a message about how it runs, or to
+ * `undefined` if a node that was started in another way is running.
+ */
 export async function startService(
   installation: Installation,
   io: CliIo,
@@ -32,10 +38,11 @@ export async function startService(
   const socket = join(dataDirectory, "docker.sock");
   const systemd = (await hasLastingSystemd()) ? findSystemd(io) : undefined;
   const unit = systemd && (await readUnit(join(systemd.folder, UNIT)));
-  if (unit !== undefined && !hasUsualSocket(unit, dataDirectory))
+  if (unit !== undefined && !hasUsualSocket(unit, dataDirectory)) {
     throw refusal(
       `its ${UNIT} has another --data-dir or --socket, and was not changed. Add it with \`swarm-node context add\`.`,
     );
+  }
   const detached = new DetachedNode(folder, dataDirectory);
   const running = await detached.find();
   if (isRunning && unit === undefined && running === undefined) return undefined;
@@ -68,7 +75,10 @@ export async function startService(
   );
 }
 
-/** Whether systemd keeps running after logout. A user's instance stops with the last session, unless lingering is enabled. */
+/**
+ * Whether systemd keeps running after logout. A user's instance stops with the last session, unless
+ * lingering is enabled.
+ */
 async function hasLastingSystemd(): Promise<boolean> {
   if (!hasSystemd()) return false;
   return (

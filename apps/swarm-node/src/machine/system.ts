@@ -6,7 +6,10 @@ import type { WaitOptions } from "@waggle/client/internal";
 import { unavailable } from "../errors.ts";
 import { MACHINE_WAIT_MS } from "../limits.ts";
 
-/** Runs a program of the system. Resolves to its output, or to `undefined` if it fails or does not exist. */
+/**
+ * Runs a program of the system. Resolves to its output, or to `undefined` if it fails or does not
+ * exist.
+ */
 export function tryProgram(file: string, ...args: readonly string[]): Promise<string | undefined> {
   const env = { ...process.env, PATH: `${process.env["PATH"] ?? ""}:/usr/sbin:/sbin` };
   return promisify(execFile)(file, args, { env, timeout: MACHINE_WAIT_MS }).then(
@@ -24,7 +27,10 @@ export const NODE_WAIT: WaitOptions = { timeoutMs: MACHINE_WAIT_MS, pollMs: 100 
 
 const OWN_GROUP = "waggle";
 
-/** The options of `run` that give the socket of a node running as root to a group. By default it goes to `docker`, if that exists. */
+/**
+ * The options of `run` that give the socket of a node running as root to a group. By default it
+ * goes to `docker`, if that exists.
+ */
 export async function ensureSocketGroup(): Promise<string[]> {
   if ((await tryProgram("getent", "group", "docker")) !== undefined) return [];
   const found =
@@ -35,11 +41,15 @@ export async function ensureSocketGroup(): Promise<string[]> {
 }
 
 export async function removeSocketGroup(): Promise<void> {
-  if ((await tryProgram("groupdel", OWN_GROUP)) === undefined)
+  if ((await tryProgram("groupdel", OWN_GROUP)) === undefined) {
     await tryProgram("delgroup", OWN_GROUP);
+  }
 }
 
-/** Adds a user to the group of the socket. Resolves to its name, or to `undefined` if the user needs no change. */
+/**
+ * Adds a user to the group of the socket. Resolves to its name, or to `undefined` if the user needs
+ * no change.
+ */
 export async function addUserToSocketGroup(user: string, gid: string): Promise<string | undefined> {
   if ((await tryProgram("id", "-u", user)) === "0") return undefined;
   if ((await tryProgram("id", "-G", user))?.split(" ").includes(gid) === true) return undefined;

@@ -12,7 +12,10 @@ import { DetachedNode } from "./detached-node.ts";
 import { installationFolder } from "./setup.ts";
 import { hasSystemd, removeSocketGroup, tryProgram } from "./system.ts";
 
-/** What a node that has left its swarm can have in its data directory. Users may keep other files there, such as a backup. */
+/**
+ * What a node that has left its swarm can have in its data directory. Users may keep other files
+ * there, such as a backup.
+ */
 const OWN_FILES = [
   "docker.sock",
   "node.log",
@@ -48,7 +51,8 @@ export async function uninstallMachine(io: CliIo): Promise<string[]> {
     ...OWN_FILES.map((name) => join(data, name)),
     join(dirname(data), `.${basename(data)}.nodes`),
     ...(isOwn ? [launcher] : []),
-    // Delete the installation folder last. If this run is interrupted, its presence tells the next run that work remains.
+    // Delete the installation folder last. If this run is interrupted, its presence tells the next
+    // run that work remains.
     folder,
   ];
   for (const path of paths) await rm(path, { recursive: true, force: true });
@@ -64,16 +68,18 @@ async function stopNode(folder: string, data: string, io: CliIo): Promise<void> 
   if (
     existsSync(join(data, "identity.json")) ||
     (unit !== undefined && !hasUsualSocket(unit, data))
-  )
+  ) {
     throw refusal(
       "its node has not left its swarm, and does not answer. Nothing was uninstalled. Run this command again when the node runs there.",
     );
+  }
   if (systemd !== undefined) await uninstallUnit(systemd);
   await new DetachedNode(folder, data).stop();
-  if (await isServed(join(data, "docker.sock")))
+  if (await isServed(join(data, "docker.sock"))) {
     throw refusal(
       "a node runs there that `machine add` did not start. Stop it, and run this command again.",
     );
+  }
 }
 
 async function cleanEngine({ env }: CliIo): Promise<string[]> {
@@ -82,8 +88,9 @@ async function cleanEngine({ env }: CliIo): Promise<string[]> {
   const engine = createClient({ socketPath });
   try {
     const images = (await engine.request("GET", "/images/json")) as { RepoTags: string[] | null }[];
-    for (const name of images.flatMap(({ RepoTags }) => RepoTags ?? []))
+    for (const name of images.flatMap(({ RepoTags }) => RepoTags ?? [])) {
       if (OWN_IMAGE.test(name)) await engine.request("DELETE", `/images/${name}`);
+    }
     const { Volumes } = (await engine.request("GET", "/volumes")) as {
       Volumes: { Name: string }[] | null;
     };

@@ -3,7 +3,11 @@ import { isRunning, listProcesses } from "./list-processes.ts";
 const POLL_MS = 1_000;
 const PACKAGE_MANAGER = /^(\S*\/)?(npm|npx|pnpm|yarn) |\/(npm|npx)-cli\.js /;
 
-/** Aborts when the `npm` that started this process exits, or any process between the two does. Signals are not enough: npm forwards SIGTERM only to its shell, and nothing if it is killed. Resolves once those ancestors are identified, and never rejects. An earlier exit goes unnoticed. */
+/**
+ * Aborts when the `npm` that started this process exits, or any process between the two does.
+ * Signals are not enough: npm forwards SIGTERM only to its shell, and nothing if it is killed.
+ * Resolves once those ancestors are identified, and never rejects. An earlier exit goes unnoticed.
+ */
 export function abortWithNpm(interrupted: AbortController): Promise<void> {
   const watch = async (): Promise<void> => {
     const launchers = await findLaunchers();

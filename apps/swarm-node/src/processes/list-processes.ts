@@ -25,7 +25,8 @@ export async function listProcesses(): Promise<readonly ProcessEntry[]> {
 export async function isRunning(pid: number): Promise<boolean> {
   if (process.platform !== "linux") return (await listByPs()).some((entry) => entry.pid === pid);
   try {
-    // Read synchronously: a node may call this every second, and using the thread pool costs ten times more than the read.
+    // Read synchronously: a node may call this every second, and using the thread pool costs ten
+    // times more than the read.
     return parentIn(readFileSync(`/proc/${pid}/stat`, "latin1")) !== undefined;
   } catch (error) {
     // Another error, such as a lack of file descriptors, says nothing about the process.

@@ -20,7 +20,10 @@ export interface ConnectivityProblem {
   readonly fix: string;
 }
 
-/** Finds the address to probe. Nodes that use a private network among themselves serve their clients at the public address that ssh dials. */
+/**
+ * Finds the address to probe. Nodes that use a private network among themselves serve their clients
+ * at the public address that ssh dials.
+ */
 export async function resolveProbeTarget(node: NodeJson, env: Environment): Promise<ProbeTarget> {
   const { Addr: own = "localhost" } = node.Status;
   const ssh = isPublicAddress(own) ? undefined : sshAddressOf(node);
@@ -31,7 +34,8 @@ export async function resolveProbeTarget(node: NodeJson, env: Environment): Prom
 }
 
 /**
- * Probes a node's TCP port. Resolves to the problem, or to `undefined` if the port accepts connections.
+ * Probes a node's TCP port. Resolves to the problem, or to `undefined` if the port accepts
+ * connections.
  *
  * @param isOfRoutes - Whether it is a route port, which `machine add` can open in the firewall.
  */

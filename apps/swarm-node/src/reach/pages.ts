@@ -3,7 +3,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { PAGE_REDIRECTS_MAX, PAGE_RETRIES_MS } from "../limits.ts";
 import { requestPage, type ProbeFailure, isFailure, type Page } from "./probes.ts";
 
-/** Requests a page, and retries after a server error, because the application may have just started. */
+/**
+ * Requests a page, and retries after a server error, because the application may have just started.
+ */
 export async function visitPage(address: string, url: URL): Promise<Page | ProbeFailure> {
   for (const waitMs of PAGE_RETRIES_MS) {
     const page = await followRedirects(address, url);
@@ -13,7 +15,10 @@ export async function visitPage(address: string, url: URL): Promise<Page | Probe
   return followRedirects(address, url);
 }
 
-/** Follows only redirects that stay below the first URL. Others lead to another service, or out of the swarm. */
+/**
+ * Follows only redirects that stay below the first URL. Others lead to another service, or out of
+ * the swarm.
+ */
 async function followRedirects(address: string, first: URL): Promise<Page | ProbeFailure> {
   for (let url = first, redirects = 0; ; redirects++) {
     const page = await requestPage(address, url);

@@ -4,7 +4,10 @@ import { RANGE_PORTS_MIN } from "../limits.ts";
 /** Ports of one kind, with rising numbers. */
 export type PortRange = readonly [PortJson, ...PortJson[]];
 
-/** Groups ports into ranges. A few adjacent ports, such as 8080 and 8081, are different servers and stay separate. */
+/**
+ * Groups ports into ranges. A few adjacent ports, such as 8080 and 8081, are different servers and
+ * stay separate.
+ */
 export function rangesOf(ports: readonly PortJson[]): PortRange[] {
   return runsOf(ports).flatMap((run) =>
     run.length < RANGE_PORTS_MIN ? run.map((port): PortRange => [port]) : [run],

@@ -9,7 +9,10 @@ import { readExcerpt } from "@waggle/node/internal";
 import { codeOf } from "../errors.ts";
 import { REACH_RESPONSE_TIMEOUT_MS, REACH_CONNECT_MS, REACH_RETRIES_MS } from "../limits.ts";
 
-/** The relay's health endpoint. The query keeps the relay from treating the client as a load balancer. */
+/**
+ * The relay's health endpoint. The query keeps the relay from treating the client as a load
+ * balancer.
+ */
 const HEALTH = "/.well-known/waggle/health?once";
 const HEALTH_RESPONSE = /^(?:ok|draining)\n$/;
 
@@ -36,7 +39,10 @@ export interface Page {
   readonly excerpt: string;
 }
 
-/** Resolves to the addresses of a name, as other programs of this machine get them, or to the code of the error. */
+/**
+ * Resolves to the addresses of a name, as other programs of this machine get them, or to the code
+ * of the error.
+ */
 export function lookUpHost(name: string): Promise<string[] | string> {
   return Promise.race([
     lookup(name, { all: true }).then((all) => all.map(({ address }) => address), reasonOf),
@@ -122,7 +128,10 @@ async function withConnection<T>(
   }
 }
 
-/** Retries a probe. A task that has just started may not listen yet, and a node may not have its route yet. */
+/**
+ * Retries a probe. A task that has just started may not listen yet, and a node may not have its
+ * route yet.
+ */
 async function retryProbe<T extends object | undefined>(probe: () => Promise<T>): Promise<T> {
   const isTransient = ({ step, code }: ProbeFailure): boolean =>
     step === "port" ? code === "ECONNREFUSED" : code !== "ETIMEDOUT";

@@ -32,7 +32,10 @@ export function listRoutes({ routes }: Client): Promise<RouteJson[]> {
   });
 }
 
-/** The ports on which a node serves a route. Plain HTTP counts for all routes: it has the redirect, and the challenges of ACME. */
+/**
+ * The ports on which a node serves a route. Plain HTTP counts for all routes: it has the redirect,
+ * and the challenges of ACME.
+ */
 export function routePortsOf(
   { node }: ProbeTarget,
   { URL: url, Certificate }: RouteJson,
@@ -65,7 +68,8 @@ export async function probeRoute(
         : `this machine cannot look up the DNS record of ${route.Host} (${String(found)})`;
     const ofName =
       typeof found === "string" ? [{ check: "outside-name", message, fix } as const] : [];
-    // Probe the ports anyway, so that the user learns of a closed port before fixing the DNS record.
+    // Probe the ports anyway, so that the user learns of a closed port before fixing the DNS
+    // record.
     return {
       answers: false,
       obstacles: [...ofName, ...(await tryRoutePorts(route, servers.slice(0, 1)))],
@@ -101,7 +105,10 @@ export async function probeRoute(
   };
 }
 
-/** Resolves a host name. Returns no addresses for a wildcard, whose names are unknown. Browsers resolve `localhost` names themselves. */
+/**
+ * Resolves a host name. Returns no addresses for a wildcard, whose names are unknown. Browsers
+ * resolve `localhost` names themselves.
+ */
 async function resolveRouteHost(host: string): Promise<string[] | string> {
   if (host.startsWith("*")) return [];
   return /(?:^|\.)localhost$/.test(host) ? ["127.0.0.1"] : lookUpHost(host);

@@ -20,8 +20,9 @@ import { messageOf, unavailable } from "../errors.ts";
 import type { CliIo } from "../io/cli-io.ts";
 
 /**
- * Generates a key, has the managers add it to the invited user, and stores the context. The key is on disk before it is sent. So
- * after a lost answer, the same call finds that the managers already know it.
+ * Generates a key, has the managers add it to the invited user, and stores the context. The key is
+ * on disk before it is sent. So after a lost answer, the same call finds that the managers already
+ * know it.
  * @param given - Addresses that are tried before those of the invitation.
  */
 export async function acceptInvitation(
@@ -32,8 +33,9 @@ export async function acceptInvitation(
 ): Promise<WhoAmIJson> {
   const { addresses, fingerprint, secret } = parseInvitation(text);
   const machines = [...given, ...addresses.map(contexts.readTlsAddress)];
-  if (machines.length === 0)
+  if (machines.length === 0) {
     throw new InvalidArgumentError("the invitation names no manager. Add one as tls://HOST:PORT.");
+  }
   const id = createHash("sha256").update(`folder ${secret}`).digest("hex").slice(0, 16);
   const pending = contexts.credentialsFolder(`.invitation-${id}`, io.env);
   // The key file is written last, so its presence means that the credentials are complete.
@@ -94,7 +96,11 @@ async function fetchAuthority(
   }
 }
 
-/** Fetches a manager's CA certificate. Nothing is sent on this connection, because nothing is verified yet. @throws MachineFailure */
+/**
+ * Fetches a manager's CA certificate. Nothing is sent on this connection, because nothing is
+ * verified yet.
+ * @throws MachineFailure
+ */
 async function fetchCaCertificate(
   address: contexts.TlsAddress,
   fingerprint: string,

@@ -9,7 +9,10 @@ import { DIAL_REPORT_INTERVAL_MS, PING_TIMEOUT_MS } from "../limits.ts";
 /** Written out here, because `@waggle/node/host` would slow down the start of each connection. */
 const [ROOT_DIRECTORY, SHARED_SOCKET] = ["/var/lib/waggle", "/run/waggle/docker.sock"];
 
-/** Where this user may find a node: at the socket that the environment names, or at their own and then at root's. */
+/**
+ * Where this user may find a node: at the socket that the environment names, or at their own and
+ * then at root's.
+ */
 export function usualSockets(env: Readonly<Record<string, string | undefined>>): string[] {
   const { WAGGLE_SOCKET: socket, WAGGLE_DATA_DIR: named, XDG_DATA_HOME: data = "" } = env;
   if (socket) return [socket.replace(/^unix:\/\//, "")];
@@ -22,9 +25,10 @@ export function usualSockets(env: Readonly<Record<string, string | undefined>>):
 }
 
 /**
- * Connects standard input and output to the first socket that answers. While the node answers, standard error gets its
- * state each second, as in `dial-stdio: state active/manager`. So the other end notices a node that hangs or a machine
- * that has vanished, even behind a long upload. A failure is `dial-stdio: failed CODE SOCKET`.
+ * Connects standard input and output to the first socket that answers. While the node answers,
+ * standard error gets its state each second, as in `dial-stdio: state active/manager`. So the other
+ * end notices a node that hangs or a machine that has vanished, even behind a long upload. A
+ * failure is `dial-stdio: failed CODE SOCKET`.
  */
 export async function dialStdio(sockets: readonly string[]): Promise<void> {
   let failure = "";
@@ -58,7 +62,9 @@ async function relay(socket: Socket, path: string): Promise<never> {
 
 /** What a node says about itself, without asking a leader. */
 export interface NodePing {
-  /** `active/manager` with a leader, `active/worker`, `inactive`, `pending`, `locked` or `error`. */
+  /**
+   * `active/manager` with a leader, `active/worker`, `inactive`, `pending`, `locked` or `error`.
+   */
   readonly state: string;
   readonly version: string;
 }

@@ -5,8 +5,9 @@ import { LOOPBACK } from "@waggle/node/internal";
 import type { CliIo } from "../io/cli-io.ts";
 
 /**
- * Forwards a free port of this machine's loopback to `target`, as the other machine sees it, until the signal. Resolves to
- * the port. `ssh -L` would leave its port open for as long as a shared connection lives.
+ * Forwards a free port of this machine's loopback to `target`, as the other machine sees it, until
+ * the signal. Resolves to the port. `ssh -L` would leave its port open for as long as a shared
+ * connection lives.
  */
 export async function forwardPort(ssh: Ssh, target: string, io: CliIo): Promise<number> {
   const { signal } = io;

@@ -20,9 +20,10 @@ export interface SystemdTarget {
 }
 
 /**
- * Writes the unit, starts it and enables it at boot. A running node is restarted if its unit changed, or with
- * `mustRestart`. Returns whether it changed.
- * @throws NodeError `unavailable` if the node does not start, `invalid-argument` if the unit was not written by this program.
+ * Writes the unit, starts it and enables it at boot. A running node is restarted if its unit
+ * changed, or with `mustRestart`. Returns whether it changed.
+ * @throws NodeError `unavailable` if the node does not start, `invalid-argument` if the unit was
+ *   not written by this program.
  */
 export async function installUnit(
   target: SystemdTarget,
@@ -51,19 +52,26 @@ export async function installUnit(
   return isChanged;
 }
 
-/** Stops the node and removes its unit. Returns false if there was none. Throws errors as {@link installUnit} does. */
+/**
+ * Stops the node and removes its unit. Returns false if there was none. Throws errors as
+ * {@link installUnit} does.
+ */
 export async function uninstallUnit(target: SystemdTarget): Promise<boolean> {
   const file = join(target.folder, UNIT);
   if ((await readUnit(file)) === undefined) return false;
   await systemctl(target, "disable", "--now", UNIT);
-  // Stopping the tasks' unit kills only its main process, not the tasks. Units of earlier releases did not start it.
+  // Stopping the tasks' unit kills only its main process, not the tasks. Units of earlier releases
+  // did not start it.
   await systemctl(target, "stop", TASKS_UNIT).catch(() => undefined);
   await rm(file);
   await systemctl(target, "daemon-reload");
   return true;
 }
 
-/** Reads the installed unit, or returns `undefined` if there is none. @throws NodeError `invalid-argument` if it was not written by this program. */
+/**
+ * Reads the installed unit, or returns `undefined` if there is none.
+ * @throws NodeError `invalid-argument` if it was not written by this program.
+ */
 export async function readUnit(file: string): Promise<string | undefined> {
   let content: string;
   try {
@@ -78,7 +86,10 @@ export async function readUnit(file: string): Promise<string | undefined> {
   );
 }
 
-/** Writes the names of units, and the links that enable them, to the disk. After a power cut, the node must start again. */
+/**
+ * Writes the names of units, and the links that enable them, to the disk. After a power cut, the
+ * node must start again.
+ */
 async function syncUnits({ folder }: SystemdTarget): Promise<void> {
   const wants = (await readdir(folder)).filter((name) => existsSync(join(folder, name, UNIT)));
   for (const name of [...wants, "."]) await systemDisk.sync(join(folder, name));
@@ -107,19 +118,20 @@ async function lastLogLine({ options }: SystemdTarget): Promise<string> {
  * @throws NodeError `unavailable` if the machine does not run systemd.
  */
 export function findSystemd(io: CliIo): SystemdTarget {
-  if (!existsSync("/run/systemd/system"))
+  if (!existsSync("/run/systemd/system")) {
     throw unavailable(
       "this machine does not run systemd. Nothing was changed. Let another supervisor run `swarm-node run`, and stop it with" +
         " SIGTERM.",
     );
+  }
   if (isRoot()) return { folder: "/etc/systemd/system", options: [] };
   const configuration = io.env["XDG_CONFIG_HOME"] ?? join(io.env["HOME"] ?? "", ".config");
   return { folder: join(configuration, "systemd", "user"), options: ["--user"] };
 }
 
 /**
- * Notifies systemd that the node is ready, if its unit has `Type=notify`. Uses the program `systemd-notify`, because
- * Node.js cannot write to systemd's socket.
+ * Notifies systemd that the node is ready, if its unit has `Type=notify`. Uses the program
+ * `systemd-notify`, because Node.js cannot write to systemd's socket.
  */
 export async function notifyReady({ env, err }: CliIo): Promise<void> {
   if (env["NOTIFY_SOCKET"] === undefined) return;
@@ -128,7 +140,8 @@ export async function notifyReady({ env, err }: CliIo): Promise<void> {
   try {
     await run("systemd-notify", "--ready");
   } catch (error) {
-    // Debian's SELinux policy runs systemd-notify in a domain that cannot reach systemd. With runcon, it stays in the node's domain.
+    // Debian's SELinux policy runs systemd-notify in a domain that cannot reach systemd. With
+    // runcon, it stays in the node's domain.
     await run("runcon", "--role=system_r", "systemd-notify", "--ready").catch(() =>
       err(`cannot notify systemd that the node is ready: ${messageOf(error)}\n`),
     );

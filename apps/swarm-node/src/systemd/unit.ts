@@ -9,7 +9,10 @@ export const UNIT_MARK = "# Written by `swarm-node systemd install`, which repla
 export interface UnitOptions {
   /** The command that starts the node, with absolute paths. */
   readonly command: readonly string[];
-  /** The target that includes the node: `multi-user.target` for the system, `default.target` for a user. */
+  /**
+   * The target that includes the node: `multi-user.target` for the system, `default.target` for a
+   * user.
+   */
   readonly target: "multi-user.target" | "default.target";
 }
 
@@ -80,11 +83,12 @@ export function hasUsualSocket(unit: string, dataDirectory: string): boolean {
 
 /** Quotes an argument for `ExecStart`, in which systemd replaces `%` and `$`. */
 function quoteArgument(text: string): string {
-  if (text.includes("\r"))
+  if (text.includes("\r")) {
     throw refusal(
       `${JSON.stringify(text)} contains a carriage return, probably from a file with Windows line ends. Nothing was changed.` +
         " Remove it.",
     );
+  }
   const expanded = text.replaceAll("%", "%%").replaceAll("$", "$$$$");
   if (/^[\w./:@%$+,=-]+$/.test(expanded)) return expanded;
   // systemd reads the escapes of JSON, also those of control characters.

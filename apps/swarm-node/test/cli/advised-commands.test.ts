@@ -1,4 +1,5 @@
-// The commands that plans, explanations and alerts advise are texts in other packages, which cannot import the command line.
+// The commands that plans, explanations and alerts advise are texts in other packages, which cannot
+// import the command line.
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { createProgram } from "../../src/cli/program.ts";
@@ -62,7 +63,8 @@ it.each(
   );
 });
 
-// Alerts and the dashboard show findings unchanged, and there `docker` would ask the reader's own Engine.
+// Alerts and the dashboard show findings unchanged, and there `docker` would ask the reader's own
+// Engine.
 it("findings name `docker` only for the Engine of a node", () => {
   const commands = commandsIn("packages/swarm-manager/src/explain");
   expect(commands.filter((text) => text.startsWith("docker"))).toEqual([

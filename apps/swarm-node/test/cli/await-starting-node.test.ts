@@ -20,8 +20,8 @@ afterEach(async () => {
 const STEP_MS = 100;
 
 /**
- * Waits as a client command would that started `ageMs` ago. Each look at the clock advances it by one step, and calls
- * `onTime` with the time waited. Resolves to the printed text.
+ * Waits as a client command would that started `ageMs` ago. Each look at the clock advances it by
+ * one step, and calls `onTime` with the time waited. Resolves to the printed text.
  */
 async function wait(ageMs: number, onTime?: (waitedMs: number) => void): Promise<string> {
   let waitedMs = -STEP_MS;

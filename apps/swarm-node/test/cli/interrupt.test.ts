@@ -7,7 +7,9 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { createProgram } from "../../src/cli/program.ts";
 
-/** A node that answers the given paths. Any other request stays open, and the user presses Ctrl-C. */
+/**
+ * A node that answers the given paths. Any other request stays open, and the user presses Ctrl-C.
+ */
 async function setup(answers: Readonly<Record<string, object>> = {}) {
   const directory = await mkdtemp(join(tmpdir(), "waggle-cli-"));
   const interrupted = new AbortController();

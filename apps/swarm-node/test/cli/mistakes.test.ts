@@ -1,4 +1,5 @@
-// Ordinary mistakes with the command line, on a real node in this process. Wrong names have a dash, so no id starts with them.
+// Ordinary mistakes with the command line, on a real node in this process. Wrong names have a dash,
+// so no id starts with them.
 import { writeFile } from "node:fs/promises";
 import { beforeAll, expect, it } from "vitest";
 import { TIMEOUT_MS, useLocalNode } from "./local-node.ts";

@@ -59,10 +59,12 @@ it("every command and option has a description", async () => {
   const visit = (command: Command): void => {
     seen.push(command.name());
     expect(command.description(), command.name()).not.toBe("");
-    for (const { flags, description } of command.options)
+    for (const { flags, description } of command.options) {
       expect(description, `${command.name()} ${flags}`).not.toBe("");
-    for (const argument of command.registeredArguments)
+    }
+    for (const argument of command.registeredArguments) {
       expect(argument.description, `${command.name()} ${argument.name()}`).not.toBe("");
+    }
     expect(command.helpInformation()).toContain(`Usage: swarm-node`);
     command.commands.forEach(visit);
   };

@@ -1,5 +1,6 @@
-// A new process of `swarm-node` costs ten times as much as these functions. A test needs such a process only for
-// standard input, signals, and the commands that pass on an exit code: `exec`, `once`, `job run` and `job history`.
+// A new process of `swarm-node` costs ten times as much as these functions. A test needs such a
+// process only for standard input, signals, and the commands that pass on an exit code: `exec`,
+// `once`, `job run` and `job history`.
 import { isClientError } from "@waggle/client";
 import { isUnanswered } from "@waggle/client/internal";
 import type { CommandResult, LocalNode } from "@waggle/local-swarm/testing";
@@ -10,7 +11,8 @@ import { describeError } from "../../src/io/output.ts";
 const TIMEOUT_MS = 90_000;
 
 /**
- * Runs a command of `swarm-node` for this node, in the process of the test. The code is 1 if the command fails.
+ * Runs a command of `swarm-node` for this node, in the process of the test. The code is 1 if the
+ * command fails.
  * @throws if the usage is wrong, or the node does not answer.
  */
 export async function tryInProcess(
@@ -28,14 +30,16 @@ export async function tryInProcess(
   try {
     await program.parseAsync([`--data-dir=${node.dataDirectory}`, ...args], { from: "user" });
   } catch (error) {
-    if (error instanceof CommanderError || (isClientError(error) && isUnanswered(error)))
+    if (error instanceof CommanderError || (isClientError(error) && isUnanswered(error))) {
       throw error;
+    }
     result.code = 1;
     result.stderr += `swarm-node: ${describeError(error)}\n`;
   }
   // A command that waits takes the signal for Ctrl-C, and ends without an error.
-  if (deadline.aborted)
+  if (deadline.aborted) {
     throw new Error(`${args.join(" ")} took longer than ${TIMEOUT_MS} ms: ${result.stderr}`);
+  }
   return result;
 }
 

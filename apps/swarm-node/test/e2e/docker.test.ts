@@ -22,7 +22,10 @@ const TALKER = [
    setInterval(() => console.log("still here"), 100);`,
 ] as const;
 
-/** The oldest version in common distributions (Docker 20.10), and the newest that client and node support. */
+/**
+ * The oldest version in common distributions (Docker 20.10), and the newest that client and node
+ * support.
+ */
 const API_VERSIONS = ["1.41", "newest"] as const;
 
 let swarm: TestSwarm;
@@ -132,7 +135,8 @@ describe.each(API_VERSIONS)("docker, API %s", (apiVersion) => {
     expect(await docker.run("service", "inspect", "-f", "{{.Spec.Labels.team}}", "web")).toBe(
       "blue\n",
     );
-    // This change replaces tasks. So if the previous change had replaced any, they would be visible by now.
+    // This change replaces tasks. So if the previous change had replaced any, they would be visible
+    // by now.
     await docker.run("service", "scale", "-d", "web=4");
     const after = await swarm.running(web, 4);
     expect(pids(after)).toEqual(expect.arrayContaining(before));
@@ -234,7 +238,8 @@ test("create and update without --detach wait until the tasks are stable", async
   expect(created).toMatch(/overall progress: 3 out of 3 tasks/);
   expect(created).toMatch(/converged/);
   expect(await docker.run("service", "scale", "attached=2")).toMatch(/converged/);
-  // The command line prints "converged" only if it sees the tasks run before the update's monitoring time is over.
+  // The command line prints "converged" only if it sees the tasks run before the update's
+  // monitoring time is over.
   const updated = await docker.run(
     ...["service", "update", "--env-add", "A=1", "--update-monitor", "5s", "attached"],
   );

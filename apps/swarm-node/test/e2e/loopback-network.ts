@@ -1,6 +1,9 @@
 import { execFileSync } from "node:child_process";
 
-/** Creates a network namespace with only a loopback interface, for nodes with fixed ports. Needs root and `ip`. */
+/**
+ * Creates a network namespace with only a loopback interface, for nodes with fixed ports. Needs
+ * root and `ip`.
+ */
 export interface LoopbackNetwork {
   /** The command that starts a process in the namespace. */
   readonly launcher: readonly string[];

@@ -28,8 +28,9 @@ test(
   { tags: ["promtool"] },
   async () => {
     const [ofManager, ofWorker] = await Promise.all([scrape(manager), scrape(worker)]);
-    for (const text of [ofManager, ofWorker, withoutSwarm])
+    for (const text of [ofManager, ofWorker, withoutSwarm]) {
       await promtool(["check", "metrics"], text);
+    }
     expect(withoutSwarm).toContain('role="none"');
     expect(ofManager.split("\n")).toEqual(
       expect.arrayContaining([

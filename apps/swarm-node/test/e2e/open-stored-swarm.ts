@@ -19,16 +19,25 @@ export interface StoredSwarm {
   readonly nodes: readonly LocalNode[];
   /** The command that starts a process in the network of the nodes. */
   readonly launcher: readonly string[];
-  /** Returns a further node in the same network, or one of `nodes` with other flags. It is not started. */
+  /**
+   * Returns a further node in the same network, or one of `nodes` with other flags. It is not
+   * started.
+   */
   node(name: string, ...flags: string[]): LocalNode;
   /** Runs a program in that network, and returns all that it prints, also if it fails. */
   run(line: readonly string[], env?: Readonly<Record<string, string>>): Promise<string>;
-  /** Waits until this many tasks of the service were started again. The stored state may still show the old ones as running. */
+  /**
+   * Waits until this many tasks of the service were started again. The stored state may still show
+   * the old ones as running.
+   */
   runningAgain(service: string, replicas: number): Promise<void>;
   close(): Promise<void>;
 }
 
-/** Starts the nodes whose data a release has stored, in a network of their own, since their ports are fixed. */
+/**
+ * Starts the nodes whose data a release has stored, in a network of their own, since their ports
+ * are fixed.
+ */
 export async function openStoredSwarm(
   fixture: string,
   names: readonly string[],

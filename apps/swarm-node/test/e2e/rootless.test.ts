@@ -72,8 +72,9 @@ describe("two nodes without root on one machine", { tags }, () => {
     await expect.poll(() => metrics("127.0.0.1")).toMatch(/^waggle_relay_connections_total [1-9]/m);
     other.kill();
     await untilAnswers(() => get(host, "http://127.0.0.2:8100/"), replicas);
-    for (const address of ADDRESSES)
+    for (const address of ADDRESSES) {
       await untilAnswers(() => askUdp(host, address, 8100), replicas);
+    }
     // Nodes on loopback do not open the port to other machines.
     await expect(get(host, `http://${host.address}:8100/`)).rejects.toThrow(/connect/);
   });
@@ -102,8 +103,9 @@ describe("two nodes without root on one machine", { tags }, () => {
   test("run the example's stack", async () => {
     const env = { DOCKER_HOST: `unix://${nodes[0]!.socketPath}`, APP_DIR: EXAMPLE, IMAGE: "" };
     await host.docker(["stack", "deploy", "-c", join(EXAMPLE, "stack.yaml"), "visits"], { env });
-    for (const address of ADDRESSES)
+    for (const address of ADDRESSES) {
       await expect.poll(() => get(host, `http://${address}:8080/`)).toMatch(/^Visit \d+$/m);
+    }
   });
 
   test("send the client's address by the PROXY protocol", async () => {

@@ -1,6 +1,7 @@
-// route-client.mjs ROOT PORT ADDRESS...: keeps sending HTTPS requests for web.test to each address, on kept and on new
-// connections, and talks over a WebSocket of chat.test with each. For each line on standard input, it waits for new
-// answers on all of them, and prints the failures so far as JSON.
+// route-client.mjs ROOT PORT ADDRESS...: keeps sending HTTPS requests for web.test to each address,
+// on kept and on new connections, and talks over a WebSocket of chat.test with each. For each line
+// on standard input, it waits for new answers on all of them, and prints the failures so far as
+// JSON.
 import { EventEmitter, once } from "node:events";
 import { readFileSync } from "node:fs";
 import { Agent, get } from "node:https";

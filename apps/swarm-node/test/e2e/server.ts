@@ -30,12 +30,16 @@ export async function createServer(host: Host): Promise<Server> {
   return { run, launcher: host.command([...unshare, "sh", "-c", MOUNT, folder]) };
 }
 
-/** Lets `deploy` log in. Returns the variables with which `docker` does that. Each connection gets its own `sshd`. */
+/**
+ * Lets `deploy` log in. Returns the variables with which `docker` does that. Each connection gets
+ * its own `sshd`.
+ */
 export async function allowSsh(host: Host, server: Server): Promise<Record<string, string>> {
   const folder = join(server.run, "ssh");
   await mkdir(folder);
-  for (const name of ["host", "user"])
+  for (const name of ["host", "user"]) {
     await host.run(["ssh-keygen", "-q", "-ted25519", "-N", "", "-f", join(folder, name)]);
+  }
   const sshd = [
     ...server.launcher,
     ...["/usr/sbin/sshd", "-i", "-f/dev/null", "-h/run/ssh/host", "-oStrictModes=no"],

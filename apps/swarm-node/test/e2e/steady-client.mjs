@@ -1,5 +1,6 @@
-// steady-client.mjs HOST PORT: keeps sending over two TCP connections and from one UDP port to an echo service. For each
-// line on standard input, it waits for a new answer on each of them and prints "answered", or prints the error.
+// steady-client.mjs HOST PORT: keeps sending over two TCP connections and from one UDP port to an
+// echo service. For each line on standard input, it waits for a new answer on each of them and
+// prints "answered", or prints the error.
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect } from "node:net";

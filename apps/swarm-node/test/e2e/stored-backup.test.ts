@@ -16,7 +16,8 @@ test("a stored backup is restored, and its service runs", async () => {
   expect(await node.client.configs.inspect("settings")).toMatchObject({
     Spec: { Data: btoa("a=1") },
   });
-  // The backup says that two tasks run. A third shows that this node can start one, with its secret.
+  // The backup says that two tasks run. A third shows that this node can start one, with its
+  // secret.
   const { ID: id } = await node.client.services.inspect("web");
   await swarm.updateService(id, (spec) => ({ ...spec, Mode: { Replicated: { Replicas: 3 } } }));
   expect(await swarm.running(id, 3)).toHaveLength(3);

@@ -19,7 +19,8 @@ export function trySwarmNode(
 /** Returns the output of a command that must succeed. */
 export async function swarmNode(node: LocalNode, ...args: string[]): Promise<string> {
   const { code, stdout, stderr } = await trySwarmNode(node, args);
-  if (code !== 0)
+  if (code !== 0) {
     throw new Error(`swarm-node ${args.join(" ")} failed (${code}): ${stdout}${stderr}`);
+  }
   return stdout;
 }

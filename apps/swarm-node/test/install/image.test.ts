@@ -19,7 +19,9 @@ const IPTABLES = [
   ),
 ];
 
-/** Builds `node:test`, which replaces `node:24-slim`, because test hosts cannot reach a registry. */
+/**
+ * Builds `node:test`, which replaces `node:24-slim`, because test hosts cannot reach a registry.
+ */
 async function makeBaseImage(host: Host, context: string): Promise<void> {
   await loadTestImage(host, {
     reference: "node:files",

@@ -1,7 +1,8 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
-// By its path: vitest loads this file for the global setup, without the condition that selects sources.
+// By its path: vitest loads this file for the global setup, without the condition that selects
+// sources.
 import {
   type CommandResult,
   type RunningCommand,
@@ -12,17 +13,26 @@ import {
 const INSTALL_TIMEOUT_MS = 480_000;
 export const REPOSITORY: string = resolve(import.meta.dirname, "../../../..");
 
-/** An npm project outside the repository, with an empty package cache and a data directory for a node. */
+/**
+ * An npm project outside the repository, with an empty package cache and a data directory for a
+ * node.
+ */
 export interface PlainProject {
   readonly directory: string;
-  /** Starts a program as a user would. `PATH` begins with the project's `node_modules/.bin` and `global/bin`. */
+  /**
+   * Starts a program as a user would. `PATH` begins with the project's `node_modules/.bin` and
+   * `global/bin`.
+   */
   start(file: string, ...args: readonly string[]): RunningCommand;
   /** Runs a program that must succeed, and returns its standard output. */
   run(file: string, ...args: readonly string[]): Promise<string>;
   remove(): Promise<void>;
 }
 
-/** @param node - Directory of the Node to use. Default: the one of the machine, not the one that runs the tests. */
+/**
+ * @param node - Directory of the Node to use. Default: the one of the machine, not the one that
+ *   runs the tests.
+ */
 export async function createPlainProject(node?: string): Promise<PlainProject> {
   const directory = await mkdtemp(join(tmpdir(), "waggle-install-"));
   await writeFile(join(directory, "package.json"), '{ "name": "plain", "private": true }\n');
@@ -32,8 +42,8 @@ export async function createPlainProject(node?: string): Promise<PlainProject> {
     .filter((folder) => !ours.some((one) => folder.startsWith(one)));
   path.unshift(join(directory, "node_modules/.bin"), join(directory, "global/bin"));
   if (node !== undefined) path.unshift(node);
-  // Removes the variables that npm sets for its scripts, because a user's shell does not have them. Settings of the
-  // registry stay.
+  // Removes the variables that npm sets for its scripts, because a user's shell does not have them.
+  // Settings of the registry stay.
   const inherited = Object.keys(process.env).filter((name) =>
     /^(npm_(?!config_(registry|cafile|https?_?proxy|noproxy))|WAGGLE_)/.test(name),
   );

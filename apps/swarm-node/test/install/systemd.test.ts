@@ -11,7 +11,8 @@ const BOOT = join(import.meta.dirname, "boot-systemd.sh");
 const NAMESPACES = ["--mount", "--pid", "--net", "--uts", "--ipc", "--cgroup"];
 
 /**
- * systemd runs in its own control group, because it treats the group in which it starts as that of the whole machine.
+ * systemd runs in its own control group, because it treats the group in which it starts as that of
+ * the whole machine.
  */
 const GROUP = join(
   existsSync("/sys/fs/cgroup/unified") ? "/sys/fs/cgroup/unified" : "/sys/fs/cgroup",
@@ -74,12 +75,13 @@ describe("the node under systemd", { tags: ["hosts", "systemd"] }, () => {
 
     const show = (unit: string) =>
       on("systemctl", "show", "-pActiveState,Delegate,OOMPolicy", unit);
-    for (const unit of ["swarm-node", "waggle-tasks"])
+    for (const unit of ["swarm-node", "waggle-tasks"]) {
       expect((await show(unit)).trim().split("\n").sort()).toEqual([
         "ActiveState=active",
         "Delegate=yes",
         "OOMPolicy=continue",
       ]);
+    }
 
     await on("systemctl", "stop", "swarm-node");
     expect(await on("systemctl", "show", "--property=Result,ExecMainStatus", "swarm-node")).toBe(

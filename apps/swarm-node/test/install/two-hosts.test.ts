@@ -20,7 +20,9 @@ describe("the installed app on two hosts", { tags: ["hosts"] }, () => {
     await project.remove();
   });
 
-  /** The argv that runs a line in a shell of that host. `exec` makes the pid that of the program. */
+  /**
+   * The argv that runs a line in a shell of that host. `exec` makes the pid that of the program.
+   */
   const shell = (host: Host, line: string): [string, ...string[]] =>
     host.command(["env", `WAGGLE_DATA_DIR=${host.directory}`, "sh", "-c", `exec ${line}`]);
   const on = (host: Host, line: string): Promise<string> => project.run(...shell(host, line));

@@ -31,7 +31,9 @@ async function cli(line: string): Promise<string> {
   return printed;
 }
 
-/** Puts a script in the place of `ssh`. It records its arguments, and prints `settings` for `-G`. */
+/**
+ * Puts a script in the place of `ssh`. It records its arguments, and prints `settings` for `-G`.
+ */
 async function standIn(script: string, settings = "connecttimeout none"): Promise<void> {
   await mkdir(join(home, "bin"));
   const whole = `#!/bin/sh\n[ "$1" = -G ] && echo '${settings}' && exit\necho "$@" >"$HOME/arguments"\n${script}\n`;

@@ -11,7 +11,10 @@ import { type Identity, readIdentity } from "@waggle/node/maintenance";
 import { expect } from "vitest";
 import { unlockIdentity } from "../../../../packages/node/src/base/identity/identity-file.ts";
 
-/** Runs the docker command line with a node. The words are separated by spaces. Rejects with the error output. */
+/**
+ * Runs the docker command line with a node. The words are separated by spaces. Rejects with the
+ * error output.
+ */
 export async function docker(node: LocalNode, words: string, input?: string): Promise<string> {
   const options = { directory: dirname(node.dataDirectory), socketPath: node.socketPath, input };
   return (await createDocker(options).run(...words.split(" "))).trim();
@@ -53,7 +56,10 @@ export async function untilVoters(manager: LocalNode, count: number): Promise<vo
   await eventually(async () => (await manager.client.info()).Swarm.Raft?.Voters).toBe(count);
 }
 
-/** Waits until all replicas of a new global service run, which proves a session of each of these nodes. */
+/**
+ * Waits until all replicas of a new global service run, which proves a session of each of these
+ * nodes.
+ */
 export async function untilServing(manager: LocalNode, name: string, nodes: number): Promise<void> {
   await eventually(() => docker(manager, "node ls --quiet")).not.toBe("");
   await docker(manager, `service create --detach --name ${name} --mode global process sleep 1000`);

@@ -18,7 +18,9 @@ import {
   untilVoters,
 } from "./commands.ts";
 
-/** The change takes a fixed time, in which writes without a pause would keep all processors busy. */
+/**
+ * The change takes a fixed time, in which writes without a pause would keep all processors busy.
+ */
 const WRITE_PAUSE_MS = 50;
 
 let swarm: StoredSwarm;

@@ -4,7 +4,9 @@ import { invalidArgument } from "./errors.ts";
 export interface SshAddress {
   /** `ssh://[USER@]HOST[:PORT][/SOCKET]` */
   readonly url: string;
-  /** `[USER@]HOST`. It never begins with a dash, and has no character that a shell would interpret. */
+  /**
+   * `[USER@]HOST`. It never begins with a dash, and has no character that a shell would interpret.
+   */
   readonly destination: string;
   readonly port: string | undefined;
   /** The node's socket, if it is not the usual one. */
@@ -17,10 +19,11 @@ const SSH_ADDRESS =
 /** Parses an SSH address. The prefix `ssh://` is optional. @throws ContextError */
 export function readSshAddress(text: string): SshAddress {
   const [, user = "", host, port, socket] = SSH_ADDRESS.exec(text) ?? [];
-  if (host === undefined || Number(port) > 65_535)
+  if (host === undefined || Number(port) > 65_535) {
     throw invalidArgument(
       `${JSON.stringify(text)} is not the address of a machine. Write ssh://USER@HOST or ssh://USER@HOST:PORT.`,
     );
+  }
   return {
     url: `ssh://${user}${host}${port === undefined ? "" : `:${port}`}${socket ?? ""}`,
     destination: user + host.replace(/^\[(.*)\]$/, "$1"),
@@ -54,10 +57,11 @@ export function isTlsUrl(text: string): boolean {
 /** Parses a TLS address. The prefix `tls://` is optional. @throws ContextError */
 export function readTlsAddress(text: string): TlsAddress {
   const [, host, port = DEFAULT_USER_PORT] = TLS_ADDRESS.exec(text) ?? [];
-  if (host === undefined || Number(port) > 65_535)
+  if (host === undefined || Number(port) > 65_535) {
     throw invalidArgument(
       `${JSON.stringify(text)} is not the address of a port for users. Write tls://HOST or tls://HOST:PORT.`,
     );
+  }
   const url = `tls://${host}:${port}`;
   return { url, host: host.replace(/^\[(.*)\]$/, "$1"), port: Number(port) };
 }

@@ -4,8 +4,10 @@ import { codeOf } from "../helpers.ts";
 import { ContextError } from "./errors.ts";
 
 /**
- * Writes a file atomically: `write` creates a temporary file beside `file`, which is synced and then renamed.
- * @throws ContextError `unwritable` for a system error, such as a full disk. Other errors from `write` pass through.
+ * Writes a file atomically: `write` creates a temporary file beside `file`, which is synced and
+ * then renamed.
+ * @throws ContextError `unwritable` for a system error, such as a full disk. Other errors from
+ *   `write` pass through.
  */
 export async function writeFileAtomically(
   file: string,

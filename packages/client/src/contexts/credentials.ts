@@ -39,7 +39,10 @@ export function readCredentials(folder: string): Credentials {
   }
 }
 
-/** Writes the credentials to files that only this user can read. @throws ContextError `unwritable` */
+/**
+ * Writes the credentials to files that only this user can read.
+ * @throws ContextError `unwritable`
+ */
 export async function writeCredentials(folder: string, credentials: Credentials): Promise<void> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   for (const part of ["authority", "certificate", "key"] as const) {
@@ -71,8 +74,9 @@ export function parseExport(text: string, source: string): ExportedContext {
     const json = Buffer.from(text.trim().slice(EXPORT_PREFIX.length), "base64url").toString();
     const { machines, ...credentials } = JSON.parse(json) as Credentials & { machines: string[] };
     const parts = [credentials.authority, credentials.certificate, credentials.key, machines[0]];
-    if (parts.every((part) => typeof part === "string"))
+    if (parts.every((part) => typeof part === "string")) {
       return { machines: machines.map(readTlsAddress), credentials };
+    }
   } catch {
     // Discard the parse error, because its message may quote the key.
   }

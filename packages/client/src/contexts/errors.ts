@@ -1,5 +1,6 @@
 /**
- * Why a context cannot be used or stored. No request was sent, and it is safe to try again after fixing the cause.
+ * Why a context cannot be used or stored. No request was sent, and it is safe to try again after
+ * fixing the cause.
  *
  * | code | meaning |
  * | --- | --- |

@@ -16,13 +16,18 @@ export const CONTEXT_MANAGERS_MAX = 16;
 /** How long a shared ssh connection stays open after its last use. */
 export const SSH_PERSIST_SECONDS = 60;
 
-/** Connections of a command that start at the same time. sshd refuses more than ten logins at once. */
+/**
+ * Connections of a command that start at the same time. sshd refuses more than ten logins at once.
+ */
 export const SSH_DIALS_AT_ONCE = 4;
 
 /** Trailing characters of ssh's output that are kept for error messages. */
 export const SSH_MESSAGE_CHARS_MAX = 4_096;
 
-/** Time for a command on another machine, such as the start of its node. Progress of an upload restarts it. */
+/**
+ * Time for a command on another machine, such as the start of its node. Progress of an upload
+ * restarts it.
+ */
 export const SSH_COMMAND_TIMEOUT_MS = 600_000;
 
 /** Timeout for refreshing an SSH context's manager list after each command. */

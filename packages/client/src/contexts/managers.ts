@@ -42,7 +42,10 @@ export function createRemoteClient<M extends Machine>(
   };
 }
 
-/** Connects to the same manager until it fails, then switches to another. Uploads and `exec` need several requests to one manager. */
+/**
+ * Connects to the same manager until it fails, then switches to another. Uploads and `exec` need
+ * several requests to one manager.
+ */
 class ManagerDialer {
   /** The machines in order of preference: the chosen one first, failed ones last. */
   #order: readonly Machine[];
@@ -101,7 +104,10 @@ class ManagerDialer {
     });
   }
 
-  /** Opens another connection to the chosen machine. A slow attempt is tolerated while other connections show that the machine is alive, or no other machine is faster. */
+  /**
+   * Opens another connection to the chosen machine. A slow attempt is tolerated while other
+   * connections show that the machine is alive, or no other machine is faster.
+   */
   async #dial(machine: Machine): Promise<Tunnel> {
     const late = new AbortController();
     const stopForwarding = onAbort(this.#closed.signal, () => late.abort());
@@ -142,13 +148,17 @@ class ManagerDialer {
       .on("silent", () => (tunnel.isIdle ? leaveIfUseless() : void this.#replace(tunnel)));
   }
 
-  /** Closes a silent connection, but only if another machine responds. Otherwise the cause may be local and transient. */
+  /**
+   * Closes a silent connection, but only if another machine responds. Otherwise the cause may be
+   * local and transient.
+   */
   async #replace(silent: Tunnel): Promise<void> {
     this.#abandon(silent.machine);
     const other = await this.connect().catch(() => undefined);
     other?.destroy();
-    if (other !== undefined && other.machine !== silent.machine && silent.isSilent)
+    if (other !== undefined && other.machine !== silent.machine && silent.isSilent) {
       silent.reset("the machine or its node does not answer any more");
+    }
   }
 
   #abandon(machine: Machine): void {
@@ -172,7 +182,9 @@ export class NoMachineError extends Error {
 }
 
 /**
- * Connects to the first manager that has a leader. Failing that, it picks the best responding node, whose errors then explain the problem. ssh may prompt the user only after all concurrent attempts have failed.
+ * Connects to the first manager that has a leader. Failing that, it picks the best responding node,
+ * whose errors then explain the problem. ssh may prompt the user only after all concurrent attempts
+ * have failed.
  * @throws NoMachineError
  */
 async function chooseManager(all: readonly Machine[], signal: AbortSignal): Promise<Tunnel> {
@@ -188,7 +200,10 @@ async function chooseManager(all: readonly Machine[], signal: AbortSignal): Prom
   return chooseManager([needsLogin], signal);
 }
 
-/** Starts the next machine when one has failed, or has used up its head start. The results are in the machines' order. */
+/**
+ * Starts the next machine when one has failed, or has used up its head start. The results are in
+ * the machines' order.
+ */
 async function race(
   all: readonly Machine[],
   signal: AbortSignal,

@@ -13,7 +13,10 @@ export interface SshProcess {
 /** A machine whose ssh may ask the user for a password while `questions` is `now`. */
 type PromptingMachine = Machine & { readonly questions: string };
 
-/** A connection through `ssh … swarm-node dial-stdio`, which reports the node's state on standard error. */
+/**
+ * A connection through `ssh … swarm-node dial-stdio`, which reports the node's state on standard
+ * error.
+ */
 export class SshTunnel extends Tunnel {
   readonly #ssh: PromptingMachine;
   readonly #child: SshProcess["child"];
@@ -37,9 +40,9 @@ export class SshTunnel extends Tunnel {
       if (state !== undefined) this.report(state);
     });
     void ended.then((failure) => {
-      if (!hasSentRequest)
+      if (!hasSentRequest) {
         this.destroy(failure ?? new MachineFailure(ssh.address, "the node hung up"));
-      else if (failure !== undefined && child.exitCode !== null) this.reset("ssh has ended");
+      } else if (failure !== undefined && child.exitCode !== null) this.reset("ssh has ended");
     });
   }
 
@@ -53,7 +56,10 @@ export class SshTunnel extends Tunnel {
     return [this.#child, ...(this.#child.stdio as unknown as Socket[])];
   }
 
-  /** Whether the silence has a local cause: reports queue behind unread output, or the user is at an ssh prompt. */
+  /**
+   * Whether the silence has a local cause: reports queue behind unread output, or the user is at an
+   * ssh prompt.
+   */
   protected isBlockedLocally(): boolean {
     return this.#child.stdout.isPaused() || (this.state === "" && this.#ssh.questions === "now");
   }
@@ -62,8 +68,8 @@ export class SshTunnel extends Tunnel {
 const RESPONSE_PREFIX = "HTTP/1.1 ";
 
 /**
- * Returns a filter that drops all bytes before the node's first response. The output of a shell's start files can arrive after
- * the node's first report, which comes through another pipe.
+ * Returns a filter that drops all bytes before the node's first response. The output of a shell's
+ * start files can arrive after the node's first report, which comes through another pipe.
  */
 function skipUntilResponse(): (chunk: Buffer) => Buffer | undefined {
   let tail: Buffer | undefined = Buffer.alloc(0);

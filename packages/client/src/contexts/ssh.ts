@@ -15,17 +15,28 @@ import { configurationFolder } from "./store.ts";
 import { type FailureKind, type Machine, MachineFailure, type Tunnel } from "./tunnel.ts";
 import * as limits from "./limits.ts";
 
-/** Matches a usable ssh ControlPath. macOS limits socket paths to 103 bytes, and ssh adds a temporary suffix of 17 characters. `%` and spaces have a special meaning to ssh. */
+/**
+ * Matches a usable ssh ControlPath. macOS limits socket paths to 103 bytes, and ssh adds a
+ * temporary suffix of 17 characters. `%` and spaces have a special meaning to ssh.
+ */
 const USABLE_CONTROL_PATH = /^\/[\w./+@-]{1,85}$/;
 
-/** How long to wait for the rest of ssh's error output. A jump host's ssh can keep the pipes open after the command has exited. */
+/**
+ * How long to wait for the rest of ssh's error output. A jump host's ssh can keep the pipes open
+ * after the command has exited.
+ */
 const LAST_MESSAGES_MS = 200;
 
-/** The running ssh processes, which would outlive a command that exits abruptly, as in `swarm-node events | head`. */
+/**
+ * The running ssh processes, which would outlive a command that exits abruptly, as in
+ * `swarm-node events | head`.
+ */
 const running = new Set<ChildProcessWithoutNullStreams>();
 const killRunning = (): void => running.forEach((child) => child.kill());
 
-/** When ssh may ask for a password, or about an unknown host key. Without a terminal it never does. */
+/**
+ * When ssh may ask for a password, or about an unknown host key. Without a terminal it never does.
+ */
 export type PromptPolicy = "now" | "as-last-resort" | "never";
 
 interface RunOptions {
@@ -64,9 +75,13 @@ export class Ssh implements Machine {
     return true;
   }
 
-  /** Starts a script for `sh` on the machine. Scripts are one line, because the user's shell may be csh. */
+  /**
+   * Starts a script for `sh` on the machine. Scripts are one line, because the user's shell may be
+   * csh.
+   */
   start(script: string): Promise<SshProcess> {
-    // `echo` terminates any partial line that the login shell has printed. `exec` replaces that shell, so that it prints nothing at logout.
+    // `echo` terminates any partial line that the login shell has printed. `exec` replaces that
+    // shell, so that it prints nothing at logout.
     const command = `exec sh -c ${quote(`echo >&2; ${script}`)}`;
     return this.startWith(["-o", "ClearAllForwardings=yes"], [command]);
   }
@@ -140,8 +155,9 @@ export class Ssh implements Machine {
     const stderrClosed = new Promise((resolve) => child.stderr.on("close", resolve));
     try {
       const [code] = (await once(child, "exit")) as [number | null];
-      if (code !== 0)
+      if (code !== 0) {
         await Promise.race([stderrClosed, sleep(LAST_MESSAGES_MS, 0, { ref: !child.killed })]);
+      }
       child.stderr.destroy();
       return code === 0 ? undefined : explainExit(this.address, code, stderrText);
     } catch (error) {
@@ -151,7 +167,10 @@ export class Ssh implements Machine {
     }
   }
 
-  /** The user's configuration for this machine. If it cannot be read, the connection fails too, and says why. */
+  /**
+   * The user's configuration for this machine. If it cannot be read, the connection fails too, and
+   * says why.
+   */
   #readSettings(): Promise<string> {
     this.#settings ??= promisify(execFile)("ssh", ["-G", ...sshTarget(this.address)], {
       env: this.#env,
@@ -177,7 +196,10 @@ export class Ssh implements Machine {
     return options.flatMap((option) => ["-o", option]);
   }
 
-  /** Returns the control socket path, or `undefined` if there is no usable one. Only commands with the same settings share a connection. */
+  /**
+   * Returns the control socket path, or `undefined` if there is no usable one. Only commands with
+   * the same settings share a connection.
+   */
   async #controlPath(settings: string): Promise<string | undefined> {
     const runtime = this.#env["XDG_RUNTIME_DIR"];
     const folder = runtime ? join(runtime, "waggle") : configurationFolder(this.#env);
@@ -192,7 +214,10 @@ export class Ssh implements Machine {
   }
 }
 
-/** The start of a script that runs `swarm-node`. The PATH of ssh's commands often lacks the folders that it is installed in. */
+/**
+ * The start of a script that runs `swarm-node`. The PATH of ssh's commands often lacks the folders
+ * that it is installed in.
+ */
 export function withSwarmNode({ socket }: SshAddress): string {
   const named = socket === undefined ? "" : ` WAGGLE_SOCKET=${quote(socket)}`;
   return `export PATH="$HOME/.local/bin:$PATH:/usr/local/bin"${named};`;
@@ -213,33 +238,40 @@ export function explainExit(
   const failure = (reason: string, kind?: FailureKind): MachineFailure =>
     new MachineFailure(address, reason, kind);
   if (code === SSH_FAILED) {
-    if (stderrText.includes("IDENTIFICATION HAS CHANGED"))
+    if (stderrText.includes("IDENTIFICATION HAS CHANGED")) {
       return failure(
         `its host key has changed. Find out why; \`ssh ${login}\` shows the new key and how to remove the old one.`,
       );
-    if (stderrText.includes("Host key verification failed"))
+    }
+    if (stderrText.includes("Host key verification failed")) {
       return failure(
         `its host key is unknown. Run \`ssh ${login}\` once and compare the key, or add it to ~/.ssh/known_hosts.`,
         "login",
       );
-    if (/Permission denied \(|Too many authentication failures/.test(stderrText))
+    }
+    if (/Permission denied \(|Too many authentication failures/.test(stderrText)) {
       return failure(
         `it refused your key. Check the user's name, and load the key with \`ssh-add\` or install it with \`ssh-copy-id ${login}\`.`,
         "login",
       );
+    }
     return failure(`ssh failed (${last}). Check that \`ssh ${login}\` works.`, "connection");
   }
   const [, error, socket] = /^dial-stdio: failed (\S+) (.*)/m.exec(stderrText) ?? [];
-  if (error === "EACCES")
+  if (error === "EACCES") {
     return failure(
       `this user may not open the node's socket ${socket}. As root there, add the user to the socket's group. If the user may use sudo, ${add} does that.`,
     );
-  if (error !== undefined)
+  }
+  if (error !== undefined) {
     return failure(`no node runs there (${error} at ${socket}). ${add} starts it.`);
-  if (code === NOT_FOUND && last.includes("swarm-node") && !last.includes("exec: /"))
+  }
+  if (code === NOT_FOUND && last.includes("swarm-node") && !last.includes("exec: /")) {
     return failure(`swarm-node is not installed there. ${add} installs it.`, "not-installed");
-  if (stderrText.includes("unknown command 'dial-stdio'"))
+  }
+  if (stderrText.includes("unknown command 'dial-stdio'")) {
     return failure(`its swarm-node is too old for contexts. ${add} updates it.`);
+  }
   // An error of the program can have several lines.
   const [, own = last] = /^swarm-node: (.*)/ms.exec(stderrText) ?? [];
   return failure(oneLine(own));

@@ -79,7 +79,8 @@ export function configurationFolder(env: Environment): string | undefined {
 
 /**
  * Reads the stored contexts.
- * @throws ContextError `unreadable` if the file is corrupt, so that a command cannot reach the wrong node.
+ * @throws ContextError `unreadable` if the file is corrupt, so that a command cannot reach the
+ *   wrong node.
  */
 export function readContexts(env: Environment): Contexts {
   const none = { current: LOCAL, all: [] };
@@ -100,18 +101,25 @@ export function readContexts(env: Environment): Contexts {
 /** Parses and validates the file, which users may edit. */
 function parseContexts(json: string): Contexts {
   const { current, contexts } = (JSON.parse(json) ?? {}) as Record<string, unknown>;
-  if (typeof current !== "string" || !(contexts instanceof Object))
+  if (typeof current !== "string" || !(contexts instanceof Object)) {
     throw new TypeError('it needs "current" and "contexts"');
+  }
   const all = Object.entries(contexts).map(([name, urls]) => {
-    if (!Array.isArray(urls) || urls.length === 0 || !urls.every((url) => typeof url === "string"))
+    if (
+      !Array.isArray(urls) ||
+      urls.length === 0 ||
+      !urls.every((url) => typeof url === "string")
+    ) {
       throw new TypeError(`${name} needs a list of machines`);
+    }
     return contextOf(readContextName(name), urls);
   });
   return { current, all };
 }
 
 /**
- * The name of the context that `swarm-node` uses by default, or `local` for the node of this machine.
+ * The name of the context that `swarm-node` uses by default, or `local` for the node of this
+ * machine.
  * @throws ContextError `unreadable`
  */
 export function currentContext(env: Environment = process.env): string {
@@ -150,7 +158,10 @@ async function replaceContext(context: Context, env: Environment): Promise<void>
   await writeContexts({ current: context.name, all: [...others, context] }, env);
 }
 
-/** Puts these managers first in a stored context. The others stay, because they may be addresses that only the user knows. */
+/**
+ * Puts these managers first in a stored context. The others stay, because they may be addresses
+ * that only the user knows.
+ */
 export async function rememberManagers(
   { name }: Context,
   addresses: readonly string[],
@@ -162,7 +173,9 @@ export async function rememberManagers(
   await updateContextMachines(name, change, env);
 }
 
-/** Changes the machines of a stored context, if it exists. Without machines, the context is removed. */
+/**
+ * Changes the machines of a stored context, if it exists. Without machines, the context is removed.
+ */
 export async function updateContextMachines(
   name: string,
   change: (urls: string[]) => string[],
@@ -201,17 +214,21 @@ export function deleteCredentials(name: string, env: Environment): Promise<void>
   return rm(credentialsFolder(name, env), { recursive: true, force: true });
 }
 
-/** Finds a context by name or machine address. Returns `undefined` for the local node. @throws ContextError */
+/**
+ * Finds a context by name or machine address. Returns `undefined` for the local node.
+ * @throws ContextError
+ */
 export function findContext(name: string, env: Environment): Context | undefined {
   if (name === LOCAL) return undefined;
   if (name.startsWith("ssh://")) return { name, machines: [readSshAddress(name)] };
   const exported = name === CREDENTIALS ? readEnvVariable(env, CREDENTIALS) : undefined;
   if (exported !== undefined) return { name, ...parseExport(exported, CREDENTIALS) };
   // The name is a secret, which the next error would print.
-  if (/^WGL(?:INV|CTX)-/.test(name))
+  if (/^WGL(?:INV|CTX)-/.test(name)) {
     throw invalidArgument(
       `this is a secret, not the name of a context. Pass it to \`swarm-node context add NAME\`, or put an exported context into ${CREDENTIALS}.`,
     );
+  }
   const { all } = readContexts(env);
   const found = all.find((context) => context.name === name);
   if (found !== undefined) return found;

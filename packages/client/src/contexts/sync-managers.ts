@@ -17,7 +17,11 @@ export function sshAddressOf({ Spec }: NodeJson): SshAddress | undefined {
   }
 }
 
-/** Adds new managers to a stored SSH context, and removes machines that have become workers. User names and host aliases can differ between laptops, so the context changes only if a node label matches one of its addresses. */
+/**
+ * Adds new managers to a stored SSH context, and removes machines that have become workers. User
+ * names and host aliases can differ between laptops, so the context changes only if a node label
+ * matches one of its addresses.
+ */
 export async function syncContextManagers(
   name: string,
   { nodes }: Pick<Client, "nodes">,
@@ -32,8 +36,9 @@ export async function syncContextManagers(
   };
   const managers = await find({ role: "manager" });
   const workers: string[] = [];
-  for (const url of managers.length === 0 ? [] : known.filter((each) => !managers.includes(each)))
+  for (const url of managers.length === 0 ? [] : known.filter((each) => !managers.includes(each))) {
     workers.push(...(await find({ role: "worker", "node.label": `${SSH_LABEL}=${url}` })));
+  }
   if (!known.some((url) => managers.includes(url) || workers.includes(url))) return;
   const change = (urls: string[]): string[] => {
     const kept = urls.filter((url) => !workers.includes(url));

@@ -8,7 +8,10 @@ import type { Credentials } from "./credentials.ts";
 import { SSH_TIMEOUT_MS, STATE_INTERVAL_MS } from "./limits.ts";
 import { type Machine, MachineFailure, SERVING, Tunnel } from "./tunnel.ts";
 
-/** A manager reached over TLS. While connections are open, an additional one polls the manager's state every second. */
+/**
+ * A manager reached over TLS. While connections are open, an additional one polls the manager's
+ * state every second.
+ */
 export class TlsMachine implements Machine {
   readonly address: TlsAddress;
   /** The addresses of all managers, as this manager last reported them. */
@@ -62,13 +65,19 @@ export class TlsMachine implements Machine {
   }
 }
 
-/** Maps a failed poll to a state. A manager that rejects the user counts as serving, because the others would do the same; the command then prints the reason. */
+/**
+ * Maps a failed poll to a state. A manager that rejects the user counts as serving, because the
+ * others would do the same; the command then prints the reason.
+ */
 function stateOfFailure(error: unknown): string | undefined {
   if (!isClientError(error) || error.status === 0) return undefined;
   return error.status === 401 ? SERVING : "error";
 }
 
-/** Connects without checking the host name, which a proxy or NAT may change. That is safe because the CA signs only the managers' ports for users. */
+/**
+ * Connects without checking the host name, which a proxy or NAT may change. That is safe because
+ * the CA signs only the managers' ports for users.
+ */
 function connectTls({ host, port }: TlsAddress, credentials: Credentials): TLSSocket {
   const { authority: ca, certificate: cert, key } = credentials;
   const options = { ca, cert, key, allowHalfOpen: true, checkServerIdentity: () => undefined };
@@ -79,12 +88,13 @@ function connectTls({ host, port }: TlsAddress, credentials: Credentials): TLSSo
 export function explainTlsFailure(address: Machine["address"], error: unknown): MachineFailure {
   const code = codeOf(error);
   let reason = `cannot connect (${code || messageOf(error)}). Check the address, and the firewalls on the way.`;
-  if (code === "ECONNREFUSED")
+  if (code === "ECONNREFUSED") {
     reason = "its port is closed. A node opens it while it is a manager and the swarm has users.";
-  else if (/CERT|VERIFY|ISSUER/.test(code))
+  } else if (/CERT|VERIFY|ISSUER/.test(code)) {
     reason = `its certificate is not accepted (${messageOf(error)}). If this is the right swarm and both clocks are right, ask for a new invitation.`;
-  else if (code.startsWith("ERR_SSL") || code === "EPROTO")
+  } else if (code.startsWith("ERR_SSL") || code === "EPROTO") {
     reason = "another program answers there, not a manager's port for users.";
+  }
   return new MachineFailure(address, reason);
 }
 
@@ -113,7 +123,9 @@ class TlsTunnel extends Tunnel {
     return [this.#socket];
   }
 
-  /** Always false: the state is polled over a separate connection, which unread data cannot block. */
+  /**
+   * Always false: the state is polled over a separate connection, which unread data cannot block.
+   */
   protected isBlockedLocally(): boolean {
     return false;
   }

@@ -7,17 +7,23 @@ export interface Machine {
   readonly address: { readonly url: string };
   /** Resolves when its node has responded. `signal` ends the attempt. @throws MachineFailure */
   open(signal: AbortSignal): Promise<Tunnel>;
-  /** Enables interactive prompts, such as for a password. Returns true if they were off until now, so that `open` is worth retrying. */
+  /**
+   * Enables interactive prompts, such as for a password. Returns true if they were off until now,
+   * so that `open` is worth retrying.
+   */
   allowQuestions?(): boolean;
 }
 
 /**
- * `login`: ssh could get further by asking the user. `connection`: ssh could not connect, or has lost its connection.
- * `not-installed`: the machine has no node.
+ * `login`: ssh could get further by asking the user. `connection`: ssh could not connect, or has
+ * lost its connection. `not-installed`: the machine has no node.
  */
 export type FailureKind = "login" | "connection" | "not-installed" | "other";
 
-/** A machine could not be reached, or a command failed there. The message names the machine, the cause and the remedy. */
+/**
+ * A machine could not be reached, or a command failed there. The message names the machine, the
+ * cause and the remedy.
+ */
 export class MachineFailure extends Error {
   readonly kind: FailureKind;
 
@@ -34,12 +40,14 @@ export const SERVING = "active/manager";
 const TICK_MS = 500;
 
 /**
- * A connection to the node of a machine. It emits `state` with each report of the node, `idle` after a request, and `silent`
- * after {@link MACHINE_SILENCE_MS} without activity.
+ * A connection to the node of a machine. It emits `state` with each report of the node, `idle`
+ * after a request, and `silent` after {@link MACHINE_SILENCE_MS} without activity.
  */
 export abstract class Tunnel extends Duplex {
   readonly machine: Machine;
-  /** The last state that the node reported, such as `active/manager`. Empty until the first report. */
+  /**
+   * The last state that the node reported, such as `active/manager`. Empty until the first report.
+   */
   state = "";
   /** Whether it waits for the next request. */
   isIdle = false;
@@ -64,7 +72,10 @@ export abstract class Tunnel extends Duplex {
     return this.#silentMs >= MACHINE_SILENCE_MS;
   }
 
-  /** Resolves at the first report. `signal` ends the wait, and the connection. @throws MachineFailure */
+  /**
+   * Resolves at the first report. `signal` ends the wait, and the connection.
+   * @throws MachineFailure
+   */
   async untilReady(signal: AbortSignal): Promise<this> {
     const stopListening = onAbort(signal, () =>
       this.destroy(new MachineFailure(this.machine.address, "no answer")),
@@ -138,8 +149,8 @@ export abstract class Tunnel extends Duplex {
   #tick(): void {
     if (this.isBlockedLocally()) return;
     this.#silentMs += TICK_MS;
-    if (this.#silentMs >= SSH_TIMEOUT_MS)
+    if (this.#silentMs >= SSH_TIMEOUT_MS) {
       this.reset(`no answer for ${SSH_TIMEOUT_MS / 1_000} s. The machine or its node hangs.`);
-    else if (this.#silentMs % MACHINE_SILENCE_MS === 0) this.emit("silent");
+    } else if (this.#silentMs % MACHINE_SILENCE_MS === 0) this.emit("silent");
   }
 }

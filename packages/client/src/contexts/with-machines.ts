@@ -25,8 +25,9 @@ export function loadMachines(
   env: Environment,
   promptPolicy?: PromptPolicy,
 ): Machine[] {
-  if (!isUserContext(context))
+  if (!isUserContext(context)) {
     return context.machines.map((address) => new Ssh(address, env, promptPolicy));
+  }
   const credentials = loadCredentials(context, env);
   return context.machines.map((address) => new TlsMachine(address, credentials));
 }
@@ -37,15 +38,21 @@ export interface ContextOptions {
   readonly env?: Environment | undefined;
   /** Closes the client. Calls in progress then fail with the code `interrupted`. */
   readonly signal?: AbortSignal | undefined;
-  /** Whether `ssh` may ask on the terminal for a password or about a host key, if no machine responds otherwise. Default: false. */
+  /**
+   * Whether `ssh` may ask on the terminal for a password or about a host key, if no machine
+   * responds otherwise. Default: false.
+   */
   readonly allowPrompts?: boolean | undefined;
 }
 
 /**
- * Runs `use` with a client of a swarm on other machines, then closes the client. The client connects at its first call.
- * It sends all calls to one manager, and changes to another if that one fails.
- * @param name - The name of a stored context, `ssh://USER@HOST`, or `WAGGLE_CREDENTIALS` for the context in that variable.
- * @throws ContextError if the context cannot be read. ClientError `unreachable` if none of its machines responds.
+ * Runs `use` with a client of a swarm on other machines, then closes the client. The client
+ * connects at its first call. It sends all calls to one manager, and changes to another if that one
+ * fails.
+ * @param name - The name of a stored context, `ssh://USER@HOST`, or `WAGGLE_CREDENTIALS` for the
+ *   context in that variable.
+ * @throws ContextError if the context cannot be read. ClientError `unreachable` if none of its
+ *   machines responds.
  */
 export async function withContext<T>(
   name: string,
@@ -53,8 +60,9 @@ export async function withContext<T>(
   { env = process.env, signal = new AbortController().signal, allowPrompts }: ContextOptions = {},
 ): Promise<T> {
   const context = findContext(name, env);
-  if (context === undefined)
+  if (context === undefined) {
     throw invalidArgument(`${name} is the node of this machine. Pass its socket to createClient.`);
+  }
   return withManagers(context, { env, signal }, use, allowPrompts ? "as-last-resort" : "never");
 }
 
@@ -74,13 +82,17 @@ export function withManagers<T>(
         () => undefined,
       );
     });
-    if (!isUserContext(context))
+    if (!isUserContext(context)) {
       await syncContextManagers(context.name, client, env).catch(() => undefined);
+    }
     return result;
   });
 }
 
-/** Runs `use` with a client of these machines, then closes the client. Aborting `signal` also closes it. */
+/**
+ * Runs `use` with a client of these machines, then closes the client. Aborting `signal` also closes
+ * it.
+ */
 export async function withMachines<T, M extends Machine>(
   machines: readonly M[],
   signal: AbortSignal,

@@ -20,7 +20,10 @@ import { ONE_OFF_RETRY_POLICY } from "./retry-policy.ts";
 const BEFORE_START = ["new", "pending", "assigned", "accepted", "preparing", "ready"];
 const WHILE_RUNNING = ["starting", "running"];
 
-/** The job that runs a one-off command. This object sends keep-alive renewals until `remove` is called. */
+/**
+ * The job that runs a one-off command. This object sends keep-alive renewals until `remove` is
+ * called.
+ */
 export class OneOffJob {
   readonly #http: Connection;
   readonly #job: OneOffCreatedJson;
@@ -33,7 +36,10 @@ export class OneOffJob {
     void this.#renew();
   }
 
-  /** Aborted when the command is removed, or its task is lost. The reason is the error for the caller. */
+  /**
+   * Aborted when the command is removed, or its task is lost. The reason is the error for the
+   * caller.
+   */
   get signal(): AbortSignal {
     return this.#lifetime.signal;
   }
@@ -46,24 +52,29 @@ export class OneOffJob {
       const task = await this.#task();
       const { State = "new", Message = "", Err = "" } = task?.Status ?? {};
       if (task !== undefined && State === "ready") return task;
-      if (!BEFORE_START.includes(State))
+      if (!BEFORE_START.includes(State)) {
         throw this.#error("refused", `could not start: ${Err || Message}`);
+      }
       const text = `${State} ${Message} ${Err}`;
       if (text !== last.text) {
         last = { text, sinceMs: clock.now() };
         if (task !== undefined) onProgress?.(task);
       }
       const limitMs = task?.NodeID ? PREPARING_MS_MAX : PENDING_MS_MAX;
-      if (clock.now() - last.sinceMs > limitMs)
+      if (clock.now() - last.sinceMs > limitMs) {
         throw this.#error(
           "stuck",
           `has not started within ${limitMs / 1_000} s: ${Err || Message}`,
         );
+      }
       await sleep(clock, POLL_MS, this.signal);
     }
   }
 
-  /** Waits for the end of the task. @throws ClientError `refused`, `interrupted` if it has no exit code of its own. */
+  /**
+   * Waits for the end of the task.
+   * @throws ClientError `refused`, `interrupted` if it has no exit code of its own.
+   */
   async exitCode(): Promise<number> {
     const { clock } = this.#http;
     const startMs = clock.now();
@@ -77,8 +88,9 @@ export class OneOffJob {
       if (State === "complete") return 0;
       const reason = Reason ?? inferLegacyTaskErrorReason(Err);
       if (reason === "non-zero-exit" && ContainerStatus) return ContainerStatus.ExitCode;
-      if (State === "rejected" || reason === "not-started")
+      if (State === "rejected" || reason === "not-started") {
         throw this.#error("refused", `could not start: ${Err}`);
+      }
       throw this.#error("interrupted", `has no exit code: ${Err || `its task is ${State}`}`);
     }
   }
@@ -128,11 +140,12 @@ export class OneOffJob {
           [...BEFORE_START, ...WHILE_RUNNING].includes(task.Status.State);
         // A node that returns in time keeps its task.
         stoppedSinceMs = isStopped ? Math.min(stoppedSinceMs, clock.now()) : Infinity;
-        if (clock.now() - stoppedSinceMs > LOST_NODE_MS_MAX)
+        if (clock.now() - stoppedSinceMs > LOST_NODE_MS_MAX) {
           throw this.#error(
             "interrupted",
             "was lost with its node. It may have run in part, and does not run again",
           );
+        }
       }
     } catch (error) {
       await this.remove(isNotFound(error) ? this.removedError() : error);

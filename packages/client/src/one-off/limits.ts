@@ -1,10 +1,18 @@
-/** The interval in which a command is renewed. The managers remove it after 45 s without a renewal. */
+/**
+ * The interval in which a command is renewed. The managers remove it after 45 s without a renewal.
+ */
 export const RENEW_MS = 5_000;
 
-/** The timeout for renewals and other short requests. Several attempts must fit into the 45 s before removal. */
+/**
+ * The timeout for renewals and other short requests. Several attempts must fit into the 45 s before
+ * removal.
+ */
 export const REQUEST_TIMEOUT_MS = 10_000;
 
-/** The interval in which the task is read before its start and after its output, and failed requests are repeated. */
+/**
+ * The interval in which the task is read before its start and after its output, and failed requests
+ * are repeated.
+ */
 export const POLL_MS = 200;
 
 /** How long the managers may be unreachable before the client gives up. */

@@ -16,13 +16,17 @@ export interface OneOffOptions extends CallOptions {
   readonly onProgress?: ((task: TaskJson) => void) | undefined;
 }
 
-/** A one-off command that was started. The client keeps it alive until `exitCode` has settled, or `remove` is called. */
+/**
+ * A one-off command that was started. The client keeps it alive until `exitCode` has settled, or
+ * `remove` is called.
+ */
 export interface OneOff extends Exec {
   /** The name of its job, such as `shop_web-once-k3x91c`. */
   readonly name: string;
   /**
-   * Continues through another connection if the current one is lost. Fails with `interrupted` if bytes were lost. The command is then
-   * removed, unless it can continue without its streams: `exitCode` shows which.
+   * Continues through another connection if the current one is lost. Fails with `interrupted` if
+   * bytes were lost. The command is then removed, unless it can continue without its streams:
+   * `exitCode` shows which.
    */
   readonly output: AsyncIterable<Output>;
   /** Discards the unread output, waits for the end of the command, and removes it. */
@@ -77,7 +81,10 @@ export async function startOneOff(
   }
 }
 
-/** Yields the output, and removes the command if lost streams would leave it waiting forever. Otherwise it keeps running, so that a node restart need not abort a migration. */
+/**
+ * Yields the output, and removes the command if lost streams would leave it waiting forever.
+ * Otherwise it keeps running, so that a node restart need not abort a migration.
+ */
 async function* removingOnLoss(
   output: AsyncIterable<Output>,
   job: OneOffJob,

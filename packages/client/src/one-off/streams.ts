@@ -11,7 +11,10 @@ import { ONE_OFF_RETRY_POLICY } from "./retry-policy.ts";
 const INPUT = 0;
 const RESIZE = 4;
 
-/** The streams of a one-off command. After a lost connection they continue at the same byte, through any manager. */
+/**
+ * The streams of a one-off command. After a lost connection they continue at the same byte, through
+ * any manager.
+ */
 export class TaskStreams {
   readonly stdin: Writable = new Writable({
     write: (data: Buffer, _encoding, done) => void this.#sendInput(data).then(() => done()),
@@ -103,8 +106,9 @@ export class TaskStreams {
 
   async #sendInput(data: Buffer): Promise<void> {
     for (let at = 0; at < data.length; at += INPUT_FRAME_BYTES_MAX) {
-      while (this.#socket?.writable !== true)
+      while (this.#socket?.writable !== true) {
         await new Promise<void>((resolve) => (this.#onConnected = resolve));
+      }
       const part = data.subarray(at, at + INPUT_FRAME_BYTES_MAX);
       const socket = this.#socket;
       if (this.#position !== undefined) this.#position.input += part.length;

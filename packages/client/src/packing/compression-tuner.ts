@@ -1,6 +1,9 @@
 import { COMPRESSED_TIME_SHARE_MAX, LINK_SAMPLE_BYTES, PLAIN_SAMPLE_BYTES } from "./limits.ts";
 
-/** Adapts the compression level: higher after a sample for which the sender had to wait, and lower otherwise. */
+/**
+ * Adapts the compression level: higher after a sample for which the sender had to wait, and lower
+ * otherwise.
+ */
 export class CompressionTuner {
   readonly #qualities: readonly (number | undefined)[];
   readonly #now: () => number;

@@ -1,4 +1,5 @@
-// A frame has one block: its length in 3 bytes, a byte that says whether it is compressed with Brotli, and its bytes.
+// A frame has one block: its length in 3 bytes, a byte that says whether it is compressed with
+// Brotli, and its bytes.
 import { promisify } from "node:util";
 import { brotliCompress, brotliDecompressSync, constants } from "node:zlib";
 import { BLOCK_BYTES_MAX, FAST_LINK_BYTES_PER_MS, OUTPUT_CHUNK_BYTES } from "./limits.ts";
@@ -15,7 +16,10 @@ export interface CompressionOptions {
   readonly run?: (work: () => Promise<Buffer>) => Promise<Buffer>;
 }
 
-/** Yields one frame per block. It raises the compression level while the consumer is slow, and lowers it otherwise. */
+/**
+ * Yields one frame per block. It raises the compression level while the consumer is slow, and
+ * lowers it otherwise.
+ */
 export async function* compressForLink(
   blocks: AsyncIterable<Uint8Array>,
   { qualities, now, run = (work) => work() }: CompressionOptions,

@@ -1,5 +1,6 @@
-// A delta is a list of blocks, and a block is a list of steps. A step has a length of 4 bytes and a position of 6 bytes.
-// It copies from that position of the bases. If the position is `LITERAL`, the step's bytes follow inline instead.
+// A delta is a list of blocks, and a block is a list of steps. A step has a length of 4 bytes and a
+// position of 6 bytes. It copies from that position of the bases. If the position is `LITERAL`, the
+// step's bytes follow inline instead.
 import { BLOCK_BYTES, OUTPUT_CHUNK_BYTES } from "./limits.ts";
 import { keyOf, type PieceIndex, splitIntoPieces } from "./pieces.ts";
 
@@ -23,8 +24,9 @@ export async function* encodeDelta(
     for (const piece of pieces) {
       const position = index.size === 0 ? LITERAL : (index.get(keyOf(piece)) ?? LITERAL);
       let step = steps.at(-1);
-      if (step === undefined || position !== nextPositionOf(step))
+      if (step === undefined || position !== nextPositionOf(step)) {
         steps.push((step = { position, length: 0, parts: [] }));
+      }
       step.length += piece.length;
       if (position === LITERAL) step.parts.push(piece);
       covered += piece.length;
@@ -52,7 +54,8 @@ function blockOf(steps: readonly DeltaStep[]): Buffer {
 
 /**
  * Reconstructs the content from a delta. The caller must check it.
- * @param readBases - Resolves to at least one and at most `bytesMax` bytes. Its next call may overwrite them.
+ * @param readBases - Resolves to at least one and at most `bytesMax` bytes. Its next call may
+ *   overwrite them.
  * @throws RangeError if a block ends within a step.
  */
 export async function* applyDelta(
@@ -66,8 +69,9 @@ export async function* applyDelta(
       if (at + STEP_BYTES > block.length) throw new RangeError("a step is cut off");
       const [length, position] = [block.readUInt32BE(at), block.readUIntBE(at + 4, 6)];
       at += STEP_BYTES;
-      if (position === LITERAL && at + length > block.length)
+      if (position === LITERAL && at + length > block.length) {
         throw new RangeError("a step is cut off");
+      }
       for (let done = 0; done < length;) {
         const wanted = Math.min(length - done, output.length - filled);
         const part =

@@ -1,4 +1,5 @@
-// Sender and manager find common pieces only if they split at the same boundaries, so the piece sizes must not change.
+// Sender and manager find common pieces only if they split at the same boundaries, so the piece
+// sizes must not change.
 
 /** The shortest piece within a file. The average piece is twice as long. */
 export const PIECE_BYTES_MIN: number = 8 * 1024;
@@ -6,10 +7,15 @@ export const PIECE_BYTES_MIN: number = 8 * 1024;
 /** The longest piece. */
 export const PIECE_BYTES_MAX: number = 64 * 1024;
 
-/** Pieces that a manager lists, and that a sender remembers. They cover about 200,000 files, or 8 GB. */
+/**
+ * Pieces that a manager lists, and that a sender remembers. They cover about 200,000 files, or
+ * 8 GB.
+ */
 export const INDEX_PIECES_MAX = 500_000;
 
-/** Bytes of a blob after which a block of its delta ends. A manager unpacks a block in about 5 ms. */
+/**
+ * Bytes of a blob after which a block of its delta ends. A manager unpacks a block in about 5 ms.
+ */
 export const BLOCK_BYTES: number = 1024 * 1024;
 
 /** Bytes of a block that a receiver accepts, before and after it is unpacked. */
@@ -21,7 +27,10 @@ export const OUTPUT_CHUNK_BYTES: number = 256 * 1024;
 /** Bytes after which a sender re-evaluates its compression level. */
 export const LINK_SAMPLE_BYTES: number = 2 * 1024 * 1024;
 
-/** Compression stays on only if it reduces the transfer time per byte to at most this fraction of the uncompressed time. */
+/**
+ * Compression stays on only if it reduces the transfer time per byte to at most this fraction of
+ * the uncompressed time.
+ */
 export const COMPRESSED_TIME_SHARE_MAX = 0.75;
 
 /** Bytes that a sender leaves uncompressed when compression has not helped. */

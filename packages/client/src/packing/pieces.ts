@@ -1,4 +1,5 @@
-// Content-defined chunking: splits a layer into pieces that stay the same when other parts of it change.
+// Content-defined chunking: splits a layer into pieces that stay the same when other parts of it
+// change.
 import { createHash, type Hash } from "node:crypto";
 import { INDEX_PIECES_MAX, PIECE_BYTES_MAX, PIECE_BYTES_MIN } from "./limits.ts";
 
@@ -20,7 +21,11 @@ const CUT_SHIFT = 32 - 13;
 /** Where each piece is in the bases of an upload, by its key. */
 export type PieceIndex = ReadonlyMap<string, number>;
 
-/** Splits a tar archive into pieces, and yields them in batches. Each header is a separate piece, so a new modification time does not change a file's pieces. Large files and non-archive data are split at content-defined boundaries. Pieces share memory with the input chunks. */
+/**
+ * Splits a tar archive into pieces, and yields them in batches. Each header is a separate piece, so
+ * a new modification time does not change a file's pieces. Large files and non-archive data are
+ * split at content-defined boundaries. Pieces share memory with the input chunks.
+ */
 export async function* splitIntoPieces(
   content: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Buffer[]> {
@@ -70,7 +75,11 @@ function findChunkBoundary(bytes: Buffer, bytesMax: number): number {
   return end;
 }
 
-/** Hashes a piece with SHA-1, which is up to three times as fast as SHA-256. A collision would only fail the upload, because the manager verifies the blob's SHA-256. The prefix defeats the published SHA-1 collisions. */
+/**
+ * Hashes a piece with SHA-1, which is up to three times as fast as SHA-256. A collision would only
+ * fail the upload, because the manager verifies the blob's SHA-256. The prefix defeats the
+ * published SHA-1 collisions.
+ */
 function hashOf(piece: Buffer): Hash {
   return createHash("sha1").update("piece").update(piece);
 }
@@ -112,8 +121,9 @@ export async function readIndex(
   let rest = Buffer.alloc(0);
   for await (const chunk of content) {
     rest = Buffer.concat([rest, chunk]);
-    for (; rest.length >= ENTRY_BYTES; rest = rest.subarray(ENTRY_BYTES))
+    for (; rest.length >= ENTRY_BYTES; rest = rest.subarray(ENTRY_BYTES)) {
       index.set(rest.toString("latin1", 0, KEY_BYTES), rest.readUIntBE(KEY_BYTES, POSITION_BYTES));
+    }
     if (index.size >= INDEX_PIECES_MAX) return;
   }
 }

@@ -1,7 +1,10 @@
 /** The automatic certificate of a host name. Not part of Docker's API. Times are in RFC 3339. */
 export interface CertificateJson {
   readonly Host: string;
-  /** `pending`: no certificate yet. `temporary`: a public name has a certificate from the swarm's own CA, which browsers do not trust. */
+  /**
+   * `pending`: no certificate yet. `temporary`: a public name has a certificate from the swarm's
+   * own CA, which browsers do not trust.
+   */
   readonly State: "pending" | "temporary" | "valid" | "expired";
   /** Absent while it is pending, like the next five fields. `swarm`: the swarm's own CA. */
   readonly Source?: "acme" | "swarm" | undefined;
@@ -33,7 +36,10 @@ export interface CertificateJson {
 /** The body of `POST /acme`. */
 export interface AcmeRequestJson {
   readonly DirectoryURL: string;
-  /** Accepts the CA's terms of service. Otherwise the request fails with their URL, and changes nothing. */
+  /**
+   * Accepts the CA's terms of service. Otherwise the request fails with their URL, and changes
+   * nothing.
+   */
   readonly AcceptTerms?: boolean | undefined;
   readonly Email?: string | undefined;
   /** The roots of the authority's HTTPS server, as PEM. Default: the public ones. */

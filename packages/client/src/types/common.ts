@@ -1,5 +1,5 @@
-// The types in this folder describe the JSON of the API. As in Docker, durations are nanoseconds, times are RFC 3339,
-// and responses omit most fields that are zero.
+// The types in this folder describe the JSON of the API. As in Docker, durations are nanoseconds,
+// times are RFC 3339, and responses omit most fields that are zero.
 
 /** An object whose fields may all be missing. */
 export type Optional<T> = { readonly [K in keyof T]?: T[K] | undefined };

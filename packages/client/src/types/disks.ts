@@ -15,7 +15,10 @@ export interface NodeDisksJson {
 /** A file system on which a node or its tasks keep data. @sealed */
 export interface DiskJson {
   readonly MountPoint: string;
-  /** The disk space and inodes available to non-root processes. A total of 0 means no limit. `null` if the disk does not respond. */
+  /**
+   * The disk space and inodes available to non-root processes. A total of 0 means no limit. `null`
+   * if the disk does not respond.
+   */
   readonly Room: Readonly<
     Record<"TotalBytes" | "FreeBytes" | "TotalInodes" | "FreeInodes", number>
   > | null;
@@ -26,11 +29,13 @@ export interface DiskJson {
 /** An item that uses disk space on a node. @sealed */
 export interface DiskUseJson {
   /**
-   * `volume`, `other-volume`, `path`, `copy`, `images`, `build-cache`, `containers`, `logs`, `kept-logs`, `uploads`,
-   * `bundles` or `state`. Later releases may report other kinds.
+   * `volume`, `other-volume`, `path`, `copy`, `images`, `build-cache`, `containers`, `logs`,
+   * `kept-logs`, `uploads`, `bundles` or `state`. Later releases may report other kinds.
    */
   readonly Kind: string;
-  /** The volume, path or service. Empty for a sum. Users other than administrators get only sums. */
+  /**
+   * The volume, path or service. Empty for a sum. Users other than administrators get only sums.
+   */
   readonly Name: string;
   /** Empty if it is not known. */
   readonly MountPoint: string;

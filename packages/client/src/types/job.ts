@@ -13,7 +13,10 @@ export interface ScheduleJson {
   readonly DeadlineMs: number;
 }
 
-/** A run of a scheduled job, or consecutive scheduled occurrences that were skipped for the same reason. Times are RFC 3339. */
+/**
+ * A run of a scheduled job, or consecutive scheduled occurrences that were skipped for the same
+ * reason. Times are RFC 3339.
+ */
 export interface JobRunJson {
   /** From 1. It is the `JobIteration` of the run's tasks. Absent if skipped. */
   readonly Number?: number | undefined;

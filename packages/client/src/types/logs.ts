@@ -19,7 +19,10 @@ export interface FoundLineJson {
 export interface MissingLogsJson {
   /** The node's host name. */
   readonly node: string;
-  /** `kept`: only the logs of removed tasks, if the node has any. `tasks`: also those of current tasks. */
+  /**
+   * `kept`: only the logs of removed tasks, if the node has any. `tasks`: also those of current
+   * tasks.
+   */
   readonly missing: "kept" | "tasks";
   readonly reason: string;
 }

@@ -1,6 +1,9 @@
 // Responses that are not part of Docker's API. All times are Unix milliseconds.
 
-/** Mean and maximum of a duration in milliseconds, per step. `null`: nothing was measured in the step. */
+/**
+ * Mean and maximum of a duration in milliseconds, per step. `null`: nothing was measured in the
+ * step.
+ */
 export interface SeriesJson {
   readonly Mean: readonly (number | null)[];
   readonly Max: readonly (number | null)[];
@@ -27,7 +30,10 @@ export interface RaftJson {
       readonly DoneBytes: number;
     }[];
   };
-  /** The last leaders that it saw, oldest first. `Leader` is a node id, or empty if the node is unknown. */
+  /**
+   * The last leaders that it saw, oldest first. `Leader` is a node id, or empty if the node is
+   * unknown.
+   */
   readonly Terms: readonly {
     readonly Term: number;
     readonly Leader: string;
@@ -71,7 +77,9 @@ export interface GossipJson {
   /** 0 is healthy. It grows while this node's own probes fail. */
   readonly Health: number;
   readonly Members: Readonly<Record<"Alive" | "Suspect" | "Dead" | "Left", number>>;
-  /** The gossip state of each node that is not alive, by node id. Managers before 0.20.0 omit it. */
+  /**
+   * The gossip state of each node that is not alive, by node id. Managers before 0.20.0 omit it.
+   */
   readonly NotAlive?: Readonly<Record<string, "suspect" | "dead" | "left" | "unknown">>;
   /** Newest first. */
   readonly Suspicions: readonly {
@@ -93,13 +101,18 @@ export interface LoadJson {
   readonly Nodes: readonly {
     readonly NodeID: string;
     readonly At: number;
-    /** CPU utilization from 0 to 1, since the previous query or, for the first query, since boot. */
+    /**
+     * CPU utilization from 0 to 1, since the previous query or, for the first query, since boot.
+     */
     readonly CPU: number;
     /** Load average of the last minute. */
     readonly Load1: number;
     readonly MemoryUsedBytes: number;
     readonly MemoryTotalBytes: number;
-    /** Disk space for the node's data directory, or for the Docker Engine's if that has less free space. Absent from earlier releases, and while the disk does not respond. */
+    /**
+     * Disk space for the node's data directory, or for the Docker Engine's if that has less free
+     * space. Absent from earlier releases, and while the disk does not respond.
+     */
     readonly Disk?: { readonly FreeBytes: number; readonly TotalBytes: number } | undefined;
   }[];
 }

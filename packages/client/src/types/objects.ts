@@ -66,8 +66,8 @@ export interface TaskJson extends MetaJson {
       Message: string;
       Err: string;
       /**
-       * A machine-readable code for `Message` and `Err`, such as `non-zero-exit`: see `TaskReason` of `@waggle/swarm-state`. Most
-       * tasks have none. Not part of Docker's API.
+       * A machine-readable code for `Message` and `Err`, such as `non-zero-exit`: see `TaskReason`
+       * of `@waggle/swarm-state`. Most tasks have none. Not part of Docker's API.
        */
       Reason: string;
       ContainerStatus: Readonly<{ ContainerID: string; PID: number; ExitCode: number }>;
@@ -82,7 +82,10 @@ export interface TaskJson extends MetaJson {
   readonly Volumes: null;
 }
 
-/** A task as its own node sees it. It has no spec, whose variables may be confidential. Not part of Docker's API. */
+/**
+ * A task as its own node sees it. It has no spec, whose variables may be confidential. Not part of
+ * Docker's API.
+ */
 export interface LocalTaskJson extends Pick<
   TaskJson,
   "ID" | "ServiceID" | "Slot" | "DesiredState" | "Status"
@@ -113,13 +116,14 @@ export interface NodeJson extends MetaJson {
     }>;
     TLSInfo: TlsInfoJson;
     /**
-     * The node's release of Waggle. Not part of Docker's API. Absent if the manager that responds has an earlier release, or
-     * if the node has an earlier release and a Docker Engine.
+     * The node's release of Waggle. Not part of Docker's API. Absent if the manager that responds
+     * has an earlier release, or if the node has an earlier release and a Docker Engine.
      */
     WaggleVersion: string;
     /**
-     * Not part of Docker's API, and absent with managers of earlier releases. `Node` is the port for other nodes. `Routes` has
-     * those for HTTP and HTTPS, if the node serves routes, and `Users` those that a manager has open for users.
+     * Not part of Docker's API, and absent with managers of earlier releases. `Node` is the port
+     * for other nodes. `Routes` has those for HTTP and HTTPS, if the node serves routes, and
+     * `Users` those that a manager has open for users.
      */
     WagglePorts: Readonly<{
       Node: number | undefined;

@@ -1,12 +1,18 @@
 import type { Optional } from "./common.ts";
 import type { StackSpecJson } from "./stack.ts";
 
-/** A one-off command, and the service whose image, variables, secrets, configs, networks and volumes it gets. */
+/**
+ * A one-off command, and the service whose image, variables, secrets, configs, networks and volumes
+ * it gets.
+ */
 export type OneOffConfigJson = {
   /** The complete name, such as `shop_web`. */
   readonly Service: string;
 } & Optional<{
-  /** For a service that is not deployed: a spec with only this service, and its networks, secrets and configs. */
+  /**
+   * For a service that is not deployed: a spec with only this service, and its networks, secrets
+   * and configs.
+   */
   Stack: StackSpecJson;
   /** Replaces the entry point, and drops the service's arguments. An empty list removes it. */
   Entrypoint: readonly string[];

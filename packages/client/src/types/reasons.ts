@@ -1,5 +1,6 @@
 /**
- * Why a node has refused a call, where the HTTP status does not say it. Later releases may add values.
+ * Why a node has refused a call, where the HTTP status does not say it. Later releases may add
+ * values.
  *
  * | reason | meaning |
  * | --- | --- |

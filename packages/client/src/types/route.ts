@@ -1,10 +1,15 @@
 /** The certificate of a route's host name. */
 export interface RouteCertificateJson {
-  /** `own`: from the route's secrets. `acme`: from an ACME CA. `swarm`: from the swarm's own. `none`: it has none yet. */
+  /**
+   * `own`: from the route's secrets. `acme`: from an ACME CA. `swarm`: from the swarm's own.
+   * `none`: it has none yet.
+   */
   readonly Source: "own" | "acme" | "swarm" | "none";
   /** When it expires, in RFC 3339. */
   readonly NotAfter?: string | undefined;
-  /** Whether the first certificate from the intended CA is being ordered, and no attempt has failed. */
+  /**
+   * Whether the first certificate from the intended CA is being ordered, and no attempt has failed.
+   */
   readonly IsAwaited?: boolean | undefined;
   /** Why there is none, or why it is not valid or not renewed. */
   readonly Problem?: string | undefined;
@@ -35,7 +40,10 @@ export interface RouteJson {
   readonly IsClosed?: boolean | undefined;
 }
 
-/** The requests of a route. Each node counts from the start of its relay, or from the creation of the route. */
+/**
+ * The requests of a route. Each node counts from the start of its relay, or from the creation of
+ * the route.
+ */
 export interface RouteCountsJson {
   readonly Host: string;
   readonly Path: string;

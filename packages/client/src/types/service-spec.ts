@@ -80,7 +80,10 @@ export type ResourcesJson = Optional<{
 
 /** The container of a task. With the image `process`, the command runs as a plain process. */
 export type ContainerSpecJson = { readonly Image: string } & Optional<{
-  /** Only in Waggle: the managers' copy of `Image`. A node runs the copy if it cannot pull the image. */
+  /**
+   * Only in Waggle: the managers' copy of `Image`. A node runs the copy if it cannot pull the
+   * image.
+   */
   ImageCopy: { readonly Image: string; readonly Digest: string; readonly Architecture: string };
   Labels: TextMap;
   Command: readonly string[];
@@ -88,7 +91,10 @@ export type ContainerSpecJson = { readonly Image: string } & Optional<{
   Hostname: string;
   Env: readonly string[];
   Dir: string;
-  /** Only in Waggle, for image `process`: the digest of a stored folder, which becomes the working directory. */
+  /**
+   * Only in Waggle, for image `process`: the digest of a stored folder, which becomes the working
+   * directory.
+   */
   Bundle: string;
   User: string;
   Groups: readonly string[];
@@ -121,7 +127,10 @@ export type ContainerSpecJson = { readonly Image: string } & Optional<{
   Privileged: boolean;
   /** Only in Waggle: the container sees all processes of the node. */
   HostPID: boolean;
-  /** Only in Waggle. By default a device has the same path in the container, and the permissions `rwm`. */
+  /**
+   * Only in Waggle. By default a device has the same path in the container, and the permissions
+   * `rwm`.
+   */
   Devices: readonly ({ readonly PathOnHost: string } & Optional<
     Record<"PathInContainer" | "CgroupPermissions", string>
   >)[];

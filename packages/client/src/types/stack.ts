@@ -3,8 +3,9 @@ import type { FileSpecJson, NetworkSpecJson } from "./objects.ts";
 import type { ServiceSpecJson, TaskSpecJson } from "./service-spec.ts";
 
 /**
- * An application: services, and what they need. All names are complete, such as `shop_api`. Services refer to networks,
- * secrets and configs by name, with an empty id. Those that the stack does not list must exist.
+ * An application: services, and what they need. All names are complete, such as `shop_api`.
+ * Services refer to networks, secrets and configs by name, with an empty id. Those that the stack
+ * does not list must exist.
  */
 export type StackSpecJson = {
   readonly Name: string;
@@ -19,9 +20,15 @@ export type StackSpecJson = {
 /** A service of a stack, and what must happen before it is created or updated. */
 export type StackServiceJson = { readonly Spec: ServiceSpecJson } & Optional<{
   DependsOn: readonly StackDependencyJson[];
-  /** Tasks that run to completion one after the other, before the tasks of the service are created or replaced. */
+  /**
+   * Tasks that run to completion one after the other, before the tasks of the service are created
+   * or replaced.
+   */
   PreStart: readonly TaskSpecJson[];
-  /** Credentials for the registry of its image, as in the header `X-Registry-Auth`. Default: those that it has. */
+  /**
+   * Credentials for the registry of its image, as in the header `X-Registry-Auth`. Default: those
+   * that it has.
+   */
   RegistryAuth: string;
 }>;
 
@@ -36,26 +43,37 @@ export type StackDependencyJson = {
   Restart: boolean;
 }>;
 
-/** A spec to deploy, or an earlier revision to roll back to. With neither, the target is the last good revision before the current one. */
+/**
+ * A spec to deploy, or an earlier revision to roll back to. With neither, the target is the last
+ * good revision before the current one.
+ */
 export type DeployRequestJson = Optional<{
   Spec: StackSpecJson;
   Revision: number;
   /** `Version` of the plan. The request is refused if another revision was made since. */
   Version: number;
   Author: string;
-  /** Ignored in a rollback. Managers of earlier releases refuse it: send it only if the plan has `RecordsSource`. */
+  /**
+   * Ignored in a rollback. Managers of earlier releases refuse it: send it only if the plan has
+   * `RecordsSource`.
+   */
   Source: RevisionSourceJson;
   /** Default: `rollback`. */
   OnFailure: "rollback" | "stop";
   /** How long a service may be without progress, in nanoseconds. Default: ten minutes. */
   Timeout: number;
   /**
-   * Replaces a revision that is being deployed, and stops running jobs of earlier revisions. Without `Force`, those jobs finish first, and a request with a spec gets status 503 until that revision has ended.
+   * Replaces a revision that is being deployed, and stops running jobs of earlier revisions.
+   * Without `Force`, those jobs finish first, and a request with a spec gets status 503 until that
+   * revision has ended.
    */
   Force: boolean;
   /** Those `NewPaths` of the plan that the nodes create as empty folders. */
   NewPaths: readonly string[];
-  /** Skips the recovery point before the deployment. Managers of earlier releases refuse it: send it only if the plan has `KeepsPoints`. */
+  /**
+   * Skips the recovery point before the deployment. Managers of earlier releases refuse it: send it
+   * only if the plan has `KeepsPoints`.
+   */
   WithoutPoint: boolean;
   /** Rollbacks only: also restores the volumes to their latest state under that revision. */
   WithData: boolean;
@@ -63,7 +81,10 @@ export type DeployRequestJson = Optional<{
   Points: readonly string[];
 }>;
 
-/** Where the content of a revision comes from. The managers store it without a check against any repository. */
+/**
+ * Where the content of a revision comes from. The managers store it without a check against any
+ * repository.
+ */
 export type RevisionSourceJson = Optional<{
   /** The full id of a Git commit. */
   Commit: string;
@@ -83,7 +104,10 @@ export interface StackPlanJson {
   readonly Data?: readonly StackDataJson[] | undefined;
   /** Host paths that services of a Compose project mount, and at which no node has files. */
   readonly NewPaths?: readonly string[] | undefined;
-  /** The services whose replicas are spread over the nodes, and replaced one at a time. `Size` counts the replicas. */
+  /**
+   * The services whose replicas are spread over the nodes, and replaced one at a time. `Size`
+   * counts the replicas.
+   */
   readonly Clusters?:
     | readonly { readonly Services: readonly string[]; readonly Size: number }[]
     | undefined;
@@ -95,7 +119,9 @@ export interface StackPlanJson {
   readonly Restores?: RevisionJson | undefined;
   /** Whether all managers have a release that stores the `Source` of a request. */
   readonly RecordsSource?: boolean | undefined;
-  /** Whether all managers have a release that keeps standby copies. Earlier ones ignore the labels. */
+  /**
+   * Whether all managers have a release that keeps standby copies. Earlier ones ignore the labels.
+   */
   readonly KeepsStandbys?: boolean | undefined;
   /** Whether all managers have a release that keeps recovery points. */
   readonly KeepsPoints?: boolean | undefined;
@@ -105,14 +131,19 @@ export interface StackPlanJson {
 
 /** A place in which a stack keeps data. */
 export interface StackDataJson {
-  /** `image`: an anonymous volume, or a `VOLUME` of the image. It is known once a task has had it. */
+  /**
+   * `image`: an anonymous volume, or a `VOLUME` of the image. It is known once a task has had it.
+   */
   readonly Kind: "volume" | "image" | "path";
   /** The name of the volume, or the host path. */
   readonly Name: string;
   /** Only for `image`: where the container has it. */
   readonly Target?: string | undefined;
   readonly Services: readonly string[];
-  /** Whether the data is pinned to one node. Otherwise each node that runs one of the services has its own data. */
+  /**
+   * Whether the data is pinned to one node. Otherwise each node that runs one of the services has
+   * its own data.
+   */
   readonly Pinned: boolean;
   /** Where the data is, or would be. Absent without a pin, or if no task would be placed. */
   readonly Node?: { readonly ID: string; readonly Hostname: string } | undefined;
@@ -138,19 +169,31 @@ export interface StackChangeJson {
   readonly Details: readonly string[];
   /** How many running tasks are replaced. */
   readonly Restarts: number;
-  /** Present if the service has no running task for a while. Managers on an older release do not report it. */
+  /**
+   * Present if the service has no running task for a while. Managers on an older release do not
+   * report it.
+   */
   readonly Outage?: StackOutageJson | undefined;
 }
 
 /** Why all old tasks of a service stop before a new one runs. */
 export interface StackOutageJson {
-  /** `order`: only its update order asks for that. `recreated`: the service is removed and created again. */
+  /**
+   * `order`: only its update order asks for that. `recreated`: the service is removed and created
+   * again.
+   */
   readonly Cause: "volume" | "path" | "port" | "device" | "order" | "recreated";
-  /** The name of the volume, the path, or the port. Absent if it has none, as with the host's network. */
+  /**
+   * The name of the volume, the path, or the port. Absent if it has none, as with the host's
+   * network.
+   */
   readonly Subject?: string | undefined;
   /** How long its routes hold requests meanwhile. Absent if no route leads to its tasks. */
   readonly HoldMs?: number | undefined;
-  /** For `port`: true if publishing the port on all nodes would not avoid the outage, because the service is bound to one address, or also uses data or a device. */
+  /**
+   * For `port`: true if publishing the port on all nodes would not avoid the outage, because the
+   * service is bound to one address, or also uses data or a device.
+   */
   readonly NeedsHost?: boolean | undefined;
 }
 
@@ -179,9 +222,15 @@ export interface StackServiceStatusJson {
   readonly Message: string;
   /** `next`: the service waits for nothing, so the managers act on it within moments. */
   readonly Reason?: "next" | undefined;
-  /** Such as `run 3 failed`, if the last run of a scheduled job did not succeed. `State` ignores the runs. */
+  /**
+   * Such as `run 3 failed`, if the last run of a scheduled job did not succeed. `State` ignores the
+   * runs.
+   */
   readonly FailedRun?: string | undefined;
-  /** The latest new task that has failed, while the deployment still waits for the service. Only for users of the stack. */
+  /**
+   * The latest new task that has failed, while the deployment still waits for the service. Only for
+   * users of the stack.
+   */
   readonly FailedTask?: { readonly ID: string; readonly Error: string } | undefined;
 }
 
@@ -199,18 +248,27 @@ export interface RevisionJson {
   readonly RollbackTo?: number | undefined;
   /** The volumes of which the point `before-revision-NUMBER` was taken. */
   readonly PointVolumes?: readonly string[] | undefined;
-  /** The volumes that a rollback has restored. `Replaced` is the entry of the volume's history with the data that were given up. */
+  /**
+   * The volumes that a rollback has restored. `Replaced` is the entry of the volume's history with
+   * the data that were given up.
+   */
   readonly RestoredData?:
     | readonly { readonly Volume: string; readonly Time: string; readonly Replaced: string }[]
     | undefined;
-  /** The revision that ran on the data that this rollback replaces. A rollback with data to it undoes this one. */
+  /**
+   * The revision that ran on the data that this rollback replaces. A rollback with data to it
+   * undoes this one.
+   */
   readonly ReplacedRevision?: number | undefined;
   /** The services that a rollback does not restore. */
   readonly KeptImages?: readonly KeptImageJson[] | undefined;
   readonly Failure?: RevisionFailureJson | undefined;
 }
 
-/** A service with data that keeps its image in a rollback, because an older one may refuse or damage the data. */
+/**
+ * A service with data that keeps its image in a rollback, because an older one may refuse or damage
+ * the data.
+ */
 export interface KeptImageJson {
   readonly Service: string;
   /** The revision whose image and settings it has. */

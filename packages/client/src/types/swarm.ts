@@ -14,13 +14,24 @@ export type SwarmSpecJson = Optional<{
     SigningCAKey: string;
   }>;
   EncryptionConfig: Optional<{ AutoLockManagers: boolean }>;
-  /** Whether all overlay networks are encrypted. Not part of Docker's API. Absent in an update: unchanged. */
+  /**
+   * Whether all overlay networks are encrypted. Not part of Docker's API. Absent in an update:
+   * unchanged.
+   */
   EncryptNetworks: boolean;
-  /** Whether services pin their local volumes by default. Not part of Docker's API. Absent in an update: unchanged. */
+  /**
+   * Whether services pin their local volumes by default. Not part of Docker's API. Absent in an
+   * update: unchanged.
+   */
   PinVolumes: boolean;
-  /** How often a backup is expected, in nanoseconds; 0 for never. Not part of Docker's API. Absent in an update: unchanged. */
+  /**
+   * How often a backup is expected, in nanoseconds; 0 for never. Not part of Docker's API. Absent
+   * in an update: unchanged.
+   */
   ExpectBackup: number;
-  /** Not part of Docker's API. Absent in an update: unchanged. Without subnets, no proxy is trusted. */
+  /**
+   * Not part of Docker's API. Absent in an update: unchanged. Without subnets, no proxy is trusted.
+   */
   TrustedProxies: Optional<{
     /** IPv4 or IPv6 addresses or subnets of the load balancers in front of the routes. */
     Subnets: readonly string[];
@@ -44,7 +55,10 @@ export interface ClusterJson extends MetaJson {
 /** The response of `GET /swarm`. */
 export interface SwarmJson extends ClusterJson {
   readonly JoinTokens: Readonly<{ Worker: string; Manager: string }>;
-  /** When the last backup was written whole, and the last one with volumes. Not part of Docker's API. */
+  /**
+   * When the last backup was written whole, and the last one with volumes. Not part of Docker's
+   * API.
+   */
   readonly LastBackup?:
     | { readonly Time: string; readonly WithVolumesTime?: string | undefined }
     | undefined;
@@ -64,7 +78,10 @@ export type InitRequestJson = MembershipJson &
     Spec: SwarmSpecJson;
     ForceNewCluster: boolean;
     AutoLockManagers: boolean;
-    /** Sets `Spec.EncryptNetworks`. Nodes then need WireGuard for tasks with networks, published ports or routes. */
+    /**
+     * Sets `Spec.EncryptNetworks`. Nodes then need WireGuard for tasks with networks, published
+     * ports or routes.
+     */
     EncryptNetworks: boolean;
     DefaultAddrPool: readonly string[];
     SubnetSize: number;
@@ -104,7 +121,9 @@ export interface RestoreJson {
   readonly Workers: number;
   readonly Services: number;
   readonly Secrets: number;
-  /** The images and bundles of the state, and how many of them the backup contains. Absent: none. */
+  /**
+   * The images and bundles of the state, and how many of them the backup contains. Absent: none.
+   */
   readonly Artifacts?: { readonly Named: number; readonly Saved: number } | undefined;
   readonly Autolock: boolean;
 }
@@ -126,7 +145,10 @@ export interface SwarmInfoJson {
   /** Whether the node is a manager. If it has no leader, `Error` says so. */
   readonly ControlAvailable: boolean;
   readonly Error: string;
-  /** `removed`: the managers have said that this node is not a member any more. Not part of Docker's API. */
+  /**
+   * `removed`: the managers have said that this node is not a member any more. Not part of Docker's
+   * API.
+   */
   readonly ErrorReason?: "removed" | undefined;
   readonly RemoteManagers: readonly Readonly<{ NodeID: string; Addr: string }>[] | null;
   readonly Raft?: Readonly<
@@ -135,7 +157,10 @@ export interface SwarmInfoJson {
       number
     >
   >;
-  /** Present while no manager with a quorum can be reached: the time of the last contact. Not part of Docker's API. */
+  /**
+   * Present while no manager with a quorum can be reached: the time of the last contact. Not part
+   * of Docker's API.
+   */
   readonly AloneSince?: string;
   readonly LocalTasks: Readonly<{ Running: number; Stopped: number }>;
   readonly Nodes?: number;

@@ -5,7 +5,10 @@ export interface MeasuredJson {
   /** The number of busy CPU cores, such as 0.5 or 2. */
   readonly CPU: number | null;
   readonly MemoryBytes: number | null;
-  /** Only with `history=1`. Both lists have one point for each `Step`, and end at `At`. They are shorter for new tasks. */
+  /**
+   * Only with `history=1`. Both lists have one point for each `Step`, and end at `At`. They are
+   * shorter for new tasks.
+   */
   readonly History?: {
     readonly CPU: readonly (number | null)[];
     readonly MemoryBytes: readonly (number | null)[];

@@ -14,7 +14,10 @@ export interface VolumeCopyJson {
   readonly Bytes?: number | undefined;
   /** Whether the copy has no files. Available under the same conditions as `Bytes`. */
   readonly Empty?: boolean | undefined;
-  /** When the files last changed, by the node's clock. Available like `Bytes`, if the node may read the files. */
+  /**
+   * When the files last changed, by the node's clock. Available like `Bytes`, if the node may read
+   * the files.
+   */
   readonly ChangedAt?: string | undefined;
   /** Whether the copy may contain writes that the active volume lacks. Available like `Bytes`. */
   readonly MayBeNewer?: boolean | undefined;
@@ -38,7 +41,10 @@ export interface StandbyCopyJson {
 
 /** The standby of a volume. */
 export interface VolumeStandbyJson {
-  /** `fresh`, `late`, `starting` before the first copy, `missing`, `kept` if no service asks for new copies, or `local` in a swarm of one node that keeps points. */
+  /**
+   * `fresh`, `late`, `starting` before the first copy, `missing`, `kept` if no service asks for new
+   * copies, or `local` in a swarm of one node that keeps points.
+   */
   readonly State: string;
   /** How old the copy may be. Absent in the state `kept`. */
   readonly EveryMs?: number | undefined;
@@ -47,7 +53,10 @@ export interface VolumeStandbyJson {
   readonly Copy?: StandbyCopyJson | undefined;
   /** How long recovery points are kept. */
   readonly KeepMs?: number | undefined;
-  /** The recovery points as of the last copy. `Bytes` is the disk space that they use in addition to the copy. */
+  /**
+   * The recovery points as of the last copy. `Bytes` is the disk space that they use in addition to
+   * the copy.
+   */
   readonly Points?:
     | {
         readonly Node: VolumeNodeJson;
@@ -65,23 +74,39 @@ export interface OtherStoreJson {
   /** `waggle-copy-ID`. Removing the volume of this name deletes the copy. */
   readonly Name: string;
   readonly Node: VolumeNodeJson;
-  /** When the copy will be deleted. Absent for a copy that the swarm merely discovered on the node, which is never deleted automatically. */
+  /**
+   * When the copy will be deleted. Absent for a copy that the swarm merely discovered on the node,
+   * which is never deleted automatically.
+   */
   readonly Until?: string | undefined;
 }
 
-/** An earlier state of a volume: a recovery point, or a whole volume left behind by a restore, failover or move. @sealed */
+/**
+ * An earlier state of a volume: a recovery point, or a whole volume left behind by a restore,
+ * failover or move.
+ * @sealed
+ */
 export interface VolumeHistoryEntryJson {
-  /** Eight hexadecimal digits for a point. Otherwise `before-restore-ID`, `before-failover-ID` or `on-NODE`. */
+  /**
+   * Eight hexadecimal digits for a point. Otherwise `before-restore-ID`, `before-failover-ID` or
+   * `on-NODE`.
+   */
   readonly ID: string;
   /** Such as `before-revision-3`. */
   readonly Name?: string | undefined;
-  /** The instant of a point, or the last change of a whole volume. Absent if its node has not responded. */
+  /**
+   * The instant of a point, or the last change of a whole volume. Absent if its node has not
+   * responded.
+   */
   readonly Time?: string | undefined;
   readonly AgeMs?: number | undefined;
   readonly Node: VolumeNodeJson;
   /** The standby copy that has the point, as `waggle-copy-ID`. Absent for a whole volume. */
   readonly Store?: string | undefined;
-  /** A snapshot id. Recovery points of different volumes show the same instant if they share either `Moment` or `ID`. */
+  /**
+   * A snapshot id. Recovery points of different volumes show the same instant if they share either
+   * `Moment` or `ID`.
+   */
   readonly Moment?: string | undefined;
   /** The revision of its stack that had last run on these data, if that is recorded. */
   readonly Revision?: number | undefined;
@@ -106,7 +131,9 @@ export interface VolumeHistoryJson {
   readonly Warnings: readonly string[];
   /** Whether a node that has points has not responded. */
   readonly Incomplete?: boolean | undefined;
-  /** For an incomplete history: no point after this time is missing. Absent if that is not known. */
+  /**
+   * For an incomplete history: no point after this time is missing. Absent if that is not known.
+   */
   readonly CompleteAfter?: string | undefined;
 }
 
@@ -139,27 +166,39 @@ export interface WaitingTaskJson {
   readonly Problem?: string | undefined;
 }
 
-/** A local volume whose tasks run only on its node; or a host path, named `SERVICE.SLOT:PATH`. Not part of Docker's API. */
+/**
+ * A local volume whose tasks run only on its node; or a host path, named `SERVICE.SLOT:PATH`. Not
+ * part of Docker's API.
+ */
 export interface PinnedVolumeJson {
   readonly Name: string;
   /** Absent if the volume was released (unpinned from its node). */
   readonly Node?: VolumeNodeJson | undefined;
-  /** When the volume was pinned to its node, or its data there was last replaced. Absent from earlier releases. */
+  /**
+   * When the volume was pinned to its node, or its data there was last replaced. Absent from
+   * earlier releases.
+   */
   readonly Since?: string | undefined;
   /** Names of the services that mount it. */
   readonly Services: readonly string[];
   /**
-   * The same for all volumes that tasks use together. They move together, and are copied at one instant. It is the first of
-   * their names. Absent without `Node`, and from earlier releases.
+   * The same for all volumes that tasks use together. They move together, and are copied at one
+   * instant. It is the first of their names. Absent without `Node`, and from earlier releases.
    */
   readonly Group?: string | undefined;
-  /** For a cluster member's volume: the volumes and paths of the other members. Absent from lists, and from earlier releases. */
+  /**
+   * For a cluster member's volume: the volumes and paths of the other members. Absent from lists,
+   * and from earlier releases.
+   */
   readonly ClusterVolumes?: readonly string[] | undefined;
   /** Nodes that had it before. Each keeps its copy until a user removes it. */
   readonly FormerNodes: readonly VolumeNodeJson[];
   /** All nodes that have it now, also `Node`. Absent from earlier releases. */
   readonly Copies?: readonly VolumeCopyJson[] | undefined;
-  /** The nodes that do not respond. Only in a list with `size`, while it is undecided after a recovery which copy is authoritative. */
+  /**
+   * The nodes that do not respond. Only in a list with `size`, while it is undecided after a
+   * recovery which copy is authoritative.
+   */
   readonly SilentNodes?: readonly VolumeNodeJson[] | undefined;
   /** Whether it has a node, but no task has created it there yet. */
   readonly New?: boolean | undefined;
@@ -167,7 +206,10 @@ export interface PinnedVolumeJson {
   readonly Stack?: string | undefined;
   /** The mount path in the container, for a volume or path that belongs to one replica. */
   readonly Target?: string | undefined;
-  /** True if the volume is not pinned. Without `all`, a list has such a volume only if a node has a standby copy of it. */
+  /**
+   * True if the volume is not pinned. Without `all`, a list has such a volume only if a node has a
+   * standby copy of it.
+   */
   readonly Unpinned?: boolean | undefined;
   /** Absent if it has no standby copy, and needs none. */
   readonly Standby?: VolumeStandbyJson | undefined;
@@ -175,7 +217,10 @@ export interface PinnedVolumeJson {
   readonly Move?: VolumeMoveJson | undefined;
   /** Why the last move or import failed. */
   readonly Failure?: string | undefined;
-  /** Whether no task starts until a user has chosen the data. `Failure`, `AwaitsBackup` or `SilentNodes` and `Copies` say why. */
+  /**
+   * Whether no task starts until a user has chosen the data. `Failure`, `AwaitsBackup` or
+   * `SilentNodes` and `Copies` say why.
+   */
   readonly Blocked?: boolean | undefined;
   /** After a restore, until the volume has its data: when that backup was made. */
   readonly AwaitsBackup?: string | undefined;
@@ -185,13 +230,19 @@ export interface PinnedVolumeJson {
   readonly Warnings?: readonly string[] | undefined;
 }
 
-/** A metadata record between the archives of `volumes.exportTogether`. It has either `Progress` or `Name`. */
+/**
+ * A metadata record between the archives of `volumes.exportTogether`. It has either `Progress` or
+ * `Name`.
+ */
 export interface ExportNoteJson {
   /** What the node does while no archive has begun. */
   readonly Progress?: string | undefined;
   /** The volume whose archive follows. */
   readonly Name?: string | undefined;
-  /** Whether the archive is a consistent snapshot. If not, containers may have written while it was read. */
+  /**
+   * Whether the archive is a consistent snapshot. If not, containers may have written while it was
+   * read.
+   */
   readonly Consistent?: boolean | undefined;
   /** What the archive lacks. */
   readonly Warning?: string | undefined;

@@ -27,7 +27,10 @@ function setup(...states: string[]) {
   const machines = states.map((state, index) => new MemoryMachine("abc"[index]!, state));
   const client = createRemoteClient(machines);
   onTestFinished(() => client.close());
-  /** Resolves to the machine that has answered or to the error, and to the virtual time that it took. */
+  /**
+   * Resolves to the machine that has answered or to the error, and to the virtual time that it
+   * took.
+   */
   const ask = async (method: "GET" | "POST" = "GET") => {
     let answer: unknown;
     const keep = (result: unknown): unknown => (answer = result);

@@ -8,7 +8,10 @@ import { explainExit, Ssh } from "../../src/contexts/ssh.ts";
 
 const HANDLE = { ref: () => undefined, unref: () => undefined };
 
-/** A machine with `dial-stdio` and a node that answers each request with the machine's name, in memory. */
+/**
+ * A machine with `dial-stdio` and a node that answers each request with the machine's name, in
+ * memory.
+ */
 export class MemoryMachine extends Ssh {
   /** `down` refuses connections, `hung` says nothing. Others are states of the node. */
   state: string;

@@ -52,7 +52,10 @@ export function resourceReferencesOf({
   ];
 }
 
-/** Validates the model, and throws at the first problem. `inactive` lists the services whose profiles are not active. */
+/**
+ * Validates the model, and throws at the first problem. `inactive` lists the services whose
+ * profiles are not active.
+ */
 export function checkModel(
   model: ComposeModel,
   inactive: ReadonlyMap<string, Service>,
@@ -79,33 +82,42 @@ function* findProblems(
     ];
     for (const [path, problem] of problems) yield [["services", name, ...path], problem];
     const other = containers.get(service.container_name);
-    if (other !== undefined)
+    if (other !== undefined) {
       yield [["services", name, "container_name"], `is also that of the service ${other}.`];
+    }
     if (service.container_name !== undefined) containers.set(service.container_name, name);
   }
   for (const [name, { external, file, environment }] of Object.entries(model.secrets ?? {})) {
-    if (external !== true && (file ?? environment) === undefined)
+    if (external !== true && (file ?? environment) === undefined) {
       yield [["secrets", name], "needs one of file, environment, or `external: true`."];
+    }
   }
   const cycle = findCycle(services);
-  if (cycle !== undefined)
+  if (cycle !== undefined) {
     yield [["services", cycle[0] ?? "", "depends_on"], `leads to a cycle: ${cycle.join(" → ")}.`];
+  }
 }
 
 function* checkSettings(service: Service): Generator<Problem> {
   const { build, deploy, platform, scale } = service;
-  if ((service.image ?? build ?? service.provider) === undefined)
+  if ((service.image ?? build ?? service.provider) === undefined) {
     yield [[], "needs an image or a build."];
-  if (build?.dockerfile !== undefined && build.dockerfile_inline !== undefined)
+  }
+  if (build?.dockerfile !== undefined && build.dockerfile_inline !== undefined) {
     yield [["build"], "may have dockerfile or dockerfile_inline, but not both."];
-  if (platform !== undefined && build?.platforms?.includes(platform) === false)
+  }
+  if (platform !== undefined && build?.platforms?.includes(platform) === false) {
     yield [["build", "platforms"], `must include the service's platform, ${platform}.`];
-  if (service.network_mode !== undefined && service.networks !== undefined)
+  }
+  if (service.network_mode !== undefined && service.networks !== undefined) {
     yield [["network_mode"], "and networks exclude each other."];
-  if (!/^(?:CMD|CMD-SHELL|NONE)$/.test(service.healthcheck?.test?.[0] ?? "NONE"))
+  }
+  if (!/^(?:CMD|CMD-SHELL|NONE)$/.test(service.healthcheck?.test?.[0] ?? "NONE")) {
     yield [["healthcheck", "test"], "must start with CMD, CMD-SHELL or NONE, or be a string."];
-  if ((scale ?? deploy?.replicas ?? 1) > 1 && service.container_name !== undefined)
+  }
+  if ((scale ?? deploy?.replicas ?? 1) > 1 && service.container_name !== undefined) {
     yield [["container_name"], "must be unique, so the service cannot have several replicas."];
+  }
   const { limits, reservations } = deploy?.resources ?? {};
   for (const [key, other, parent, value] of [
     ["scale", "replicas", deploy, deploy?.replicas],
@@ -114,8 +126,9 @@ function* checkSettings(service: Service): Generator<Problem> {
     ["pids_limit", "resources.limits.pids", limits, limits?.pids],
     ["mem_reservation", "resources.reservations.memory", reservations, reservations?.memory],
   ] as const) {
-    if (service[key] !== undefined && parent !== undefined && service[key] !== value)
+    if (service[key] !== undefined && parent !== undefined && service[key] !== value) {
       yield [[key], `differs from deploy.${other}. Set only that.`];
+    }
   }
 }
 
@@ -163,12 +176,16 @@ function* checkOthers(
     if (
       context.startsWith("service:") &&
       services.get(context.slice("service:".length))?.build === undefined
-    )
+    ) {
       yield [["build", "additional_contexts", name], "must name a service that has a build."];
+    }
   }
 }
 
-/** Finds a dependency cycle. The depth-first search is iterative, because a chain may include every service. */
+/**
+ * Finds a dependency cycle. The depth-first search is iterative, because a chain may include every
+ * service.
+ */
 function findCycle(services: ReadonlyMap<string, Service>): string[] | undefined {
   const states = new Map<string, "open" | "done">();
   const stack = [{ name: "", waiting: [...services.keys()].reverse() }];

@@ -68,7 +68,10 @@ export class ProjectMerger {
     return documents;
   }
 
-  /** Merges the files into one tree, or returns undefined if they are empty. `parents` are the files that include them, at `place`. */
+  /**
+   * Merges the files into one tree, or returns undefined if they are empty. `parents` are the files
+   * that include them, at `place`.
+   */
   async combine(
     sources: ProjectInputs,
     parents: readonly string[] = [],
@@ -77,12 +80,13 @@ export class ProjectMerger {
     const scope = { sources, files: new Map<string, BaseServices>() };
     let root: Node | undefined;
     for (const file of sources.files) {
-      if (parents.includes(file))
+      if (parents.includes(file)) {
         throw new ComposeError(
           "invalid",
           `files include each other: ${[...parents, file].join(" → ")}.`,
           place,
         );
+      }
       for (const written of await this.#expand(file, sources, place)) {
         const included = await this.#include(written, sources, [...parents, file]);
         const document = await this.#extendAll(included, file, scope);
@@ -131,8 +135,9 @@ export class ProjectMerger {
       );
       const directory = project_directory ?? dirname(files[0] ?? sources.directory);
       const envFiles: string[] = [];
-      for (const file of env_file ?? (await findDotEnv(directory, this.#reading)))
+      for (const file of env_file ?? (await findDotEnv(directory, this.#reading))) {
         if (!isStoredFile(sources, file) || (await this.#reading.has(file))) envFiles.push(file);
+      }
       const env = await withEnvFiles(sources, envFiles, this.#reading, place);
       const included = await this.combine({ ...sources, files, directory, env }, parents, place);
       this.#keepVariables(included, env);
@@ -182,12 +187,13 @@ export class ProjectMerger {
     if (service?.kind !== "mapping" || reference === undefined) return service;
     const { place } = reference;
     const link = `${name} in ${bases.file}`;
-    if (chain.includes(link))
+    if (chain.includes(link)) {
       throw new ComposeError(
         "invalid",
         `services extend each other: ${[...chain, link].join(" → ")}.`,
         place,
       );
+    }
     checkDepth(chain.length, place);
     const at = { path: `services.${name}.extends`, reading: this.#reading };
     const { service: baseName, file } = baseShape.read(reference, at) as {
@@ -226,8 +232,9 @@ export class ProjectMerger {
       file,
       { ...sources, directory: dirname(file) },
       place,
-    ))
+    )) {
       root = merge(project, root, document);
+    }
     const bases = { file, services: new Map(entriesOf(root, "services")) };
     files.set(file, bases);
     return bases;
@@ -240,11 +247,12 @@ function entriesOf(root: Node | undefined, key: string): ReadonlyMap<string, Nod
 }
 
 function requireLocalPath(file: string, place: SourceLocation): string {
-  if (isRemote(file))
+  if (isRemote(file)) {
     throw new ComposeError(
       "not-found",
       `${file} is not on this machine. Download it, and name the copy.`,
       place,
     );
+  }
   return file;
 }

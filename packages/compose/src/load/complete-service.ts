@@ -54,7 +54,10 @@ export async function completeService(
   return omitUndefined(service) as Service;
 }
 
-/** Lists implicit dependencies: services that this one links to or shares something with. For duplicates, the last entry wins. */
+/**
+ * Lists implicit dependencies: services that this one links to or shares something with. For
+ * duplicates, the last entry wins.
+ */
 function impliedDependencies(service: Service): [string, Dependency][] {
   const started = { condition: "service_started", required: true } as const;
   const nameOf = (text: string): string => text.split(":", 1)[0] ?? text;

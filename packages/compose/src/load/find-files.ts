@@ -23,7 +23,10 @@ export interface ProjectInputs {
   readonly stored: StoredVariables;
 }
 
-/** Finds the files. A `.env` in the working directory may name them, and the project's folder may have a second one. */
+/**
+ * Finds the files. A `.env` in the working directory may name them, and the project's folder may
+ * have a second one.
+ */
 export async function findSources(
   options: LoadOptions,
   reading: LoadContext,
@@ -55,14 +58,16 @@ export async function findSources(
       nonEmpty(split(lookup("COMPOSE_FILE"), separator).map(absolute)) ??
       (await findFiles(start, reading));
   }
-  if (files.length === 0 && need === "required")
+  if (files.length === 0 && need === "required") {
     throw new ComposeError(
       "not-found",
       `there is no compose.yaml or docker-compose.yml in ${start} or a folder above it.`,
     );
+  }
   const directory = directoryOf(files);
-  if (readsDotEnv && directory !== start)
+  if (readsDotEnv && directory !== start) {
     env = await withEnvFiles({ env, stored }, await findDotEnv(directory, reading), reading);
+  }
   return { files, directory, env: new Map([...stored.values, ...env]), stored };
 }
 
@@ -70,8 +75,9 @@ export function shellVariables(
   options: Pick<LoadOptions, "directory" | "env">,
 ): Map<string, string> {
   const env = new Map([["PWD", resolve(options.directory)]]);
-  for (const [name, value] of Object.entries(options.env ?? {}))
+  for (const [name, value] of Object.entries(options.env ?? {})) {
     if (value !== undefined) env.set(name, value);
+  }
   return env;
 }
 
@@ -107,8 +113,9 @@ export async function withEnvFiles(
     await readEnvFile({ path, place }, values, outer);
     for (const [name, value] of before) if (values.get(name) !== value) origins.set(name, path);
   }
-  for (const [name, value] of values)
+  for (const [name, value] of values) {
     if (!env.has(name)) stored.noteLocal(name, value, origins.get(name));
+  }
   return new Map([...values, ...env]);
 }
 
@@ -139,9 +146,11 @@ async function findFirst(
   reading: LoadContext,
 ): Promise<string[]> {
   const found: string[] = [];
-  for (const name of names)
+  for (const name of names) {
     if (await reading.has(join(directory, name))) found.push(join(directory, name));
-  for (const ignored of found.slice(1))
+  }
+  for (const ignored of found.slice(1)) {
     reading.notice(`${ignored} is ignored, because there is ${found[0]}.`);
+  }
   return found.slice(0, 1);
 }

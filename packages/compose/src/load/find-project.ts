@@ -11,8 +11,9 @@ import { projectName } from "./load-project.ts";
 type Section = "services" | "networks" | "volumes";
 
 /**
- * The name of a project, and the keys that its files declare in each section. The value of a key is its own `name`, if it
- * has one. Services of all profiles are listed. Entries of included files are not.
+ * The name of a project, and the keys that its files declare in each section. The value of a key is
+ * its own `name`, if it has one. Services of all profiles are listed. Entries of included files are
+ * not.
  * @sealed
  */
 export interface ProjectOutline extends Readonly<
@@ -22,9 +23,11 @@ export interface ProjectOutline extends Readonly<
 }
 
 /**
- * Finds the project that `loadProject` would read, without checking it. So it also works if a variable or a file is
- * missing that only the services need. Resolves to `undefined` if no Compose file is named or found, and no name is given.
- * @throws ComposeError if a named file is missing or not YAML, or if the project's name cannot be determined.
+ * Finds the project that `loadProject` would read, without checking it. So it also works if a
+ * variable or a file is missing that only the services need. Resolves to `undefined` if no Compose
+ * file is named or found, and no name is given.
+ * @throws ComposeError if a named file is missing or not YAML, or if the project's name cannot be
+ *   determined.
  */
 export async function findProject(options: LoadOptions): Promise<ProjectOutline | undefined> {
   const reading = new LoadContext(options.fileSystem ?? nodeFileSystem);
@@ -51,9 +54,11 @@ export async function findProject(options: LoadOptions): Promise<ProjectOutline 
   for (const file of files) documents.push(...(await merger.parse(file)));
   const keysOf = (section: Section): Map<string, string | undefined> => {
     const keys = new Map<string, string | undefined>();
-    for (const entries of documents.map((document) => childOf(document, section)))
-      for (const [key, entry] of entries?.kind === "mapping" ? entries.entries : [])
+    for (const entries of documents.map((document) => childOf(document, section))) {
+      for (const [key, entry] of entries?.kind === "mapping" ? entries.entries : []) {
         keys.set(key, ownName(key, entry) ?? keys.get(key));
+      }
+    }
     return keys;
   };
   return {

@@ -22,7 +22,8 @@ interface ParsedProject extends Omit<ComposeModel, "name" | "services"> {
 }
 
 /**
- * Reads a project as `docker compose config` does. It only reads files: it runs nothing, and uses no network.
+ * Reads a project as `docker compose config` does. It only reads files: it runs nothing, and uses
+ * no network.
  * @throws ComposeError
  */
 export async function loadProject(options: LoadOptions): Promise<Project> {
@@ -32,11 +33,12 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
   const name = await projectName(options, sources, merger, reading);
   const env = new Map([...sources.env, ["COMPOSE_PROJECT_NAME", name]]);
   const root = await merger.combine({ ...sources, env });
-  if (root?.kind !== "mapping" || [...root.entries.keys()].every((key) => key === "version"))
+  if (root?.kind !== "mapping" || [...root.entries.keys()].every((key) => key === "version")) {
     throw new ComposeError(
       "invalid",
       `${sources.files.join(" and ")} is empty. A Compose file has \`services\`.`,
     );
+  }
   const { version: _, ...written }: ParsedProject = projectShape.read(root, { path: "", reading });
 
   // By default the empty profile is active, so `profiles: ["${OFF:-}"]` is a switch.
@@ -48,23 +50,27 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
   const inactive = new Map<string, Service>();
   for (const [key, service] of Object.entries(written.services ?? {})) {
     const node: Node = childOf(childOf(root, "services"), key) ?? root;
-    if (isActive(service, profiles))
+    if (isActive(service, profiles)) {
       services.push([key, await completeService(service, node, { ...sources, env }, reading)]);
-    else inactive.set(key, service);
+    } else inactive.set(key, service);
   }
   const networks = { default: { name: `${name}_default`, ipam: {} }, ...written.networks };
   const model = { ...written, name, services: Object.fromEntries(services), networks };
   checkModel(model, inactive, root);
   const used = withUsedEntries(model);
-  for (const [key, volume] of Object.entries(written.volumes ?? {}))
-    if ("x-standby" in volume && used.volumes?.[key] === undefined)
+  for (const [key, volume] of Object.entries(written.volumes ?? {})) {
+    if ("x-standby" in volume && used.volumes?.[key] === undefined) {
       reading.notice(
         `volumes.${key}.x-standby: has no effect: no service mounts the volume.`,
         locate(root, ["volumes", key]),
       );
-  for (const files of [used.secrets, used.configs])
-    for (const { environment } of Object.values(files ?? {}))
+    }
+  }
+  for (const files of [used.secrets, used.configs]) {
+    for (const { environment } of Object.values(files ?? {})) {
       if (environment !== undefined) sources.stored.noteReference(environment);
+    }
+  }
   return {
     model: used,
     directory: sources.directory,
@@ -97,27 +103,32 @@ function givenName(options: LoadOptions, { env }: ProjectInputs): string | undef
   throw new ComposeError("invalid", message);
 }
 
-/** The last `name` in the files, or that of the folder. It is needed first, because it is a variable too. */
+/**
+ * The last `name` in the files, or that of the folder. It is needed first, because it is a variable
+ * too.
+ */
 async function deriveName(
   { files, directory, env }: ProjectInputs,
   merger: ProjectMerger,
   reading: LoadContext,
 ): Promise<string> {
   const nodes: (Node | undefined)[] = [];
-  for (const file of files)
+  for (const file of files) {
     for (const document of await merger.parse(file)) nodes.push(childOf(document, "name"));
+  }
   const node = nodes.findLast((each) => each?.kind === "string" && each.text !== "");
   const text =
     node?.kind === "string"
       ? substitute(node.text, node.place, { lookup: (name) => env.get(name), reading })
       : basename(directory);
   const name = normalizeName(text);
-  if (name === "")
+  if (name === "") {
     throw new ComposeError(
       "invalid",
       `"${text}" gives no name for the project. Set \`name\` to one with letters or digits.`,
       node?.place,
     );
+  }
   return name;
 }
 
@@ -144,9 +155,11 @@ function withUsedEntries(model: ComposeModel): ComposeModel {
   );
   const inRoutes = new Set(Object.values(model.services).flatMap(secretsInRoutes));
   const inLabels = new Set(Object.values(model.services).flatMap(secretsInLabels));
-  for (const [key, { name }] of Object.entries<Partial<Resource>>(model.secrets ?? {}))
-    if (inRoutes.has(key) || inLabels.has(name ?? `${model.name}_${key}`))
+  for (const [key, { name }] of Object.entries<Partial<Resource>>(model.secrets ?? {})) {
+    if (inRoutes.has(key) || inLabels.has(name ?? `${model.name}_${key}`)) {
       used.add(`secrets/${key}`);
+    }
+  }
   const sections = SECTIONS.map((section) => {
     const entries = Object.entries<Partial<Resource>>(model[section] ?? {}).filter(([key]) =>
       used.has(`${section}/${key}`),

@@ -13,7 +13,8 @@ export interface LoadedVariables {
 }
 
 /**
- * Reads one file as `loadProject` reads `.env`. `env` and `storedEnv` only give its references their values.
+ * Reads one file as `loadProject` reads `.env`. `env` and `storedEnv` only give its references
+ * their values.
  * @throws ComposeError
  */
 export async function loadVariables(

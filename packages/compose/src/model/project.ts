@@ -7,16 +7,28 @@ export interface Project {
   readonly model: ComposeModel;
   /** The absolute path of the project's folder. */
   readonly directory: string;
-  /** The absolute paths of the files that were read: Compose files, and those with variables or labels. */
+  /**
+   * The absolute paths of the files that were read: Compose files, and those with variables or
+   * labels.
+   */
   readonly files: readonly string[];
-  /** The variables that were used for interpolation: the given ones, those of `.env`, and the stored ones. */
+  /**
+   * The variables that were used for interpolation: the given ones, those of `.env`, and the stored
+   * ones.
+   */
   readonly env: Named<string>;
   /** The variables of `storedEnv` to which the shell or a file gives another value. */
   readonly overrides?: readonly VariableOverride[] | undefined;
   readonly notices: readonly Notice[];
-  /** Returns the source location of a model path, such as `["services", "web", "ports", 0]`. For a default value, returns that of the nearest ancestor. */
+  /**
+   * Returns the source location of a model path, such as `["services", "web", "ports", 0]`. For a
+   * default value, returns that of the nearest ancestor.
+   */
   locate(path: readonly (string | number)[]): SourceLocation | undefined;
-  /** Whether a part of the model, such as the `source` of a bind mount, was written as a relative path. The model has it absolute. */
+  /**
+   * Whether a part of the model, such as the `source` of a bind mount, was written as a relative
+   * path. The model has it absolute.
+   */
   wasRelative(path: readonly (string | number)[]): boolean;
   /** Whether a path in the model was written with a leading `${PWD}`. */
   beganWithPwd?(path: readonly (string | number)[]): boolean;
@@ -31,9 +43,10 @@ export interface VariableOverride {
 }
 
 /**
- * A project as `docker compose config --format json` prints it, but with a plain `$` and with all `x-` keys. Short forms are
- * expanded and paths are absolute. Most keys whose value is false, zero or empty are left out. So are the services of inactive
- * profiles, and the networks, volumes, configs, secrets and models that no service uses.
+ * A project as `docker compose config --format json` prints it, but with a plain `$` and with all
+ * `x-` keys. Short forms are expanded and paths are absolute. Most keys whose value is false, zero
+ * or empty are left out. So are the services of inactive profiles, and the networks, volumes,
+ * configs, secrets and models that no service uses.
  */
 export interface ComposeModel extends Extensible {
   readonly name: string;

@@ -50,7 +50,10 @@ export interface Service extends Extensible {
   readonly domainname?: string;
   /** Like `command`. */
   readonly entrypoint: readonly string[] | null;
-  /** The environment, including the variables of `env_file`. null means that a variable has no value anywhere. */
+  /**
+   * The environment, including the variables of `env_file`. null means that a variable has no value
+   * anywhere.
+   */
   readonly environment?: Named<string | null>;
   readonly expose?: readonly string[];
   readonly external_links?: readonly string[];

@@ -1,13 +1,17 @@
 import { strings } from "./lists.ts";
 import { invalid, nullable, replaceOnMerge, type Shape } from "./shape.ts";
 
-/** One part of a word: an escape, a text in quotes, `$(…)` or backticks, or another character that has no meaning. */
+/**
+ * One part of a word: an escape, a text in quotes, `$(…)` or backticks, or another character that
+ * has no meaning.
+ */
 const PART =
   /\\(.)|'([^']*)'|"((?:[^"\\]|\\.)*)"|\$\((?:[^()\\]|\\.)*\)|`(?:[^`\\]|\\.)*`|[^ \t\r\n\\'"`();&|<>]/sy;
 
 /**
- * Splits a command into words, as Compose does. No shell is involved: nothing is expanded, and the words end at an operator such
- * as `&&`, which is where `rest` starts. Returns undefined if a quote or parenthesis is unbalanced.
+ * Splits a command into words, as Compose does. No shell is involved: nothing is expanded, and the
+ * words end at an operator such as `&&`, which is where `rest` starts. Returns undefined if a quote
+ * or parenthesis is unbalanced.
  */
 export function splitCommand(text: string): { words: string[]; rest: string } | undefined {
   const words: string[] = [];
@@ -43,12 +47,13 @@ const words: Shape<string[]> = {
   read(node, at) {
     if (node.kind !== "string") return strings.read(node, at);
     const split = splitCommand(node.text);
-    if (split === undefined)
+    if (split === undefined) {
       throw invalid(
         node,
         at,
         "cannot be split into words: a quote is not closed, a parenthesis is outside of quotes, or it ends with a backslash.",
       );
+    }
     if (split.rest !== "") {
       const message = `${at.path} gets no shell, so all from "${split.rest.charAt(0)}" on is dropped. To keep it, write sh -c '…'.`;
       at.reading.notice(message, node.place);

@@ -45,8 +45,9 @@ const trigger = struct(
 
 const checkedTrigger = refined(trigger, (fields, node, at) => {
   if (fields["path"] === undefined) throw invalid(node, at, "has an empty path.");
-  if (fields["target"] === undefined && String(fields["action"]).startsWith("sync"))
+  if (fields["target"] === undefined && String(fields["action"]).startsWith("sync")) {
     throw invalid(node, at, 'needs the key "target".');
+  }
   return fields;
 });
 

@@ -8,8 +8,9 @@ import { bytes, integer, string } from "./values.ts";
 const hostLine = refined(string, (text, node, at) => {
   const end = text.includes("=") ? text.indexOf("=") : text.indexOf(":");
   const name = text.slice(0, end);
-  if (end < 1 || name.includes(":"))
+  if (end < 1 || name.includes(":")) {
     throw invalid(node, at, `must be like NAME=ADDRESS, not "${text}".`);
+  }
   return text
     .slice(end + 1)
     .split(",")
@@ -80,7 +81,10 @@ export const gpus: Shape = withShortForm(deviceRequests([]), (node) =>
     : undefined,
 );
 
-/** The schema of a per-device setting of `blkio_config`. Compose capitalizes the keys of its entries in JSON. */
+/**
+ * The schema of a per-device setting of `blkio_config`. Compose capitalizes the keys of its entries
+ * in JSON.
+ */
 function perDevice(key: string, shape: Shape, zero: unknown): Shape {
   const capital = key.charAt(0).toUpperCase() + key.slice(1);
   return list({

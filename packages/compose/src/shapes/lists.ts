@@ -11,7 +11,9 @@ import {
 } from "./shape.ts";
 import { string, toPlain } from "./values.ts";
 
-/** Returns the identity of a list item. Among items with the same key, the last replaces the first. */
+/**
+ * Returns the identity of a list item. Among items with the same key, the last replaces the first.
+ */
 type KeyOf = (item: Node) => string | undefined;
 
 /** A list. Merging appends the items that it does not have yet. */
@@ -50,8 +52,9 @@ export function list<T>(item: Shape<T>, keyOf?: KeyOf): Shape<T[]> {
 export function set<T>(item: Shape<T>): Shape<T[]> {
   return refined(list(item), (values, node, at) => {
     const repeated = findRepeated(node);
-    if (repeated !== undefined)
+    if (repeated !== undefined) {
       throw invalid(repeated, at, `has ${contentOf(repeated)} twice. Remove one.`);
+    }
     return values;
   });
 }

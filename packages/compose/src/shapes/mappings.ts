@@ -32,8 +32,9 @@ function keyByKey(shapeOf: (key: string) => Shape | undefined): Pick<Shape, "exp
     merge(base, over) {
       if (base.kind !== "mapping" || over.kind !== "mapping") return laterUnlessNull(base, over);
       const entries = new Map(base.entries);
-      for (const [key, child] of over.entries)
+      for (const [key, child] of over.entries) {
         entries.set(key, merge(shapeOf(key), entries.get(key), child));
+      }
       return { ...base, entries };
     },
   };
@@ -66,7 +67,8 @@ export function struct(
     ...keyByKey(shapeOf),
     read(node, at) {
       if (node.kind !== "mapping") throw expected("a mapping", node, at);
-      // Check for unknown keys first: a misindented key also leaves its parent without a value, which would give a more confusing error.
+      // Check for unknown keys first: a misindented key also leaves its parent without a value,
+      // which would give a more confusing error.
       node.entries.forEach((child, key) => {
         if (shapeOf(key) === undefined) throw unknownKey(key, child, at, shapes.keys());
       });
@@ -78,9 +80,11 @@ export function struct(
       });
       const missing = required.find((key) => !node.entries.has(key));
       if (missing !== undefined) throw invalid(node, at, `needs the key "${missing}".`);
-      for (const [key, value] of Object.entries(defaults))
-        if (!node.entries.has(key))
+      for (const [key, value] of Object.entries(defaults)) {
+        if (!node.entries.has(key)) {
           fields[key] = typeof value === "object" && value !== null ? { ...value } : value;
+        }
+      }
       return fields;
     },
     print(fields, format) {
@@ -88,8 +92,9 @@ export function struct(
       for (const [key, value] of Object.entries(fields as Fields)) {
         const shape = shapes.get(key);
         // JSON has no `x-` keys, and YAML no nulls.
-        if (format === "json" ? shape === undefined : shape !== undefined && value === null)
+        if (format === "json" ? shape === undefined : shape !== undefined && value === null) {
           continue;
+        }
         printed[key] =
           value === null || shape?.print === undefined ? value : shape.print(value, format);
       }
@@ -159,8 +164,9 @@ export function pairs<T>(
     if (node.kind !== "list") return undefined;
     const entries = node.items.map((item, index): [string, Node] => {
       const at = childContext(origin, index);
-      if (item.kind === "mapping")
+      if (item.kind === "mapping") {
         throw invalid(item, at, 'must be NAME=value. If it contains ": ", put it in quotes.');
+      }
       const text = string.read(item, at);
       const end = text.indexOf("=");
       return end < 0
@@ -174,7 +180,10 @@ export function pairs<T>(
 /** Labels and the like. A name without a value is empty. */
 export const labels: Shape<Fields<string>> = pairs(anyText);
 
-/** Variables. A name without a value is null. With `inherit`, such an item of a list takes the value that its file sees. */
+/**
+ * Variables. A name without a value is null. With `inherit`, such an item of a list takes the value
+ * that its file sees.
+ */
 export function variables({ inherit = false }: { inherit?: boolean } = {}): Shape<Fields> {
   const shape = pairs(nullable(anyText, null), (name, _item, { lookup }) =>
     inherit ? (lookup(name) ?? null) : null,
@@ -184,8 +193,9 @@ export function variables({ inherit = false }: { inherit?: boolean } = {}): Shap
       node.kind === "list"
         ? node.items.find((item) => item.kind === "string" && /^[^=]*\s(?:=|$)/.test(item.text))
         : undefined;
-    if (spaced !== undefined)
+    if (spaced !== undefined) {
       throw invalid(spaced, origin, "has a name that ends with a space. Write NAME=value.");
+    }
     return undefined;
   });
 }

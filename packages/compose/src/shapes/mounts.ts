@@ -37,29 +37,35 @@ export const mounts: Shape = list(
     const node = short.kind === "string" ? parseMount(short, origin) : short;
     if (node.kind !== "mapping" || textOf(node, "type") !== "bind") return node;
     const source = childOf(node, "source");
-    if (source === undefined)
+    if (source === undefined) {
       throw invalid(node, origin, 'is a bind mount, and needs the key "source".');
+    }
     return withChild(node, "source", expand(path, source, origin));
   }),
   byTarget,
 );
 
-/** Reads `[SOURCE:]TARGET[:OPTIONS]`. The colon after a single letter is that of a drive of Windows. */
+/**
+ * Reads `[SOURCE:]TARGET[:OPTIONS]`. The colon after a single letter is that of a drive of Windows.
+ */
 function parseMount(node: Scalar, at: ValueContext): Node {
   const { text, place, beganWithPwd } = node;
-  if (text.length === 1 || text.length === 2)
+  if (text.length === 1 || text.length === 2) {
     return fieldsOf({ type: "volume", target: text }, place);
+  }
   const parts = [...`${text}:`.matchAll(/((?:\p{L}:(?!$))?[^:]*):/gu)].map(([, part = ""]) => part);
-  if (parts.includes("") || parts.length > 3)
+  if (parts.includes("") || parts.length > 3) {
     throw invalid(node, at, `is "${text}", but it must be like SOURCE:TARGET or SOURCE:TARGET:ro.`);
+  }
   const [source, target = "", optionsText] = parts.length === 1 ? [undefined, ...parts] : parts;
   const options = optionsText?.split(",") ?? [];
   for (const option of options) {
     if (
       !/^(?:ro|rw|z|Z|nocopy|cached|delegated|consistent)$/.test(option) &&
       !PROPAGATION.test(option)
-    )
+    ) {
       at.reading.notice(`${at.path} has the unknown option "${option}", which is ignored.`, place);
+    }
   }
   const last = (pattern: RegExp): string | undefined =>
     options.findLast((option) => pattern.test(option));
@@ -91,12 +97,13 @@ export const devices: Shape = list(
     (node, origin) => {
       if (node.kind !== "string") return undefined;
       const [source, target = "", permissions = "rwm", ...more] = node.text.split(":");
-      if (more.length > 0)
+      if (more.length > 0) {
         throw invalid(
           node,
           origin,
           "has too many colons. Write it with the keys source, target and permissions.",
         );
+      }
       return fieldsOf({ source, target: target || source, permissions }, node.place);
     },
   ),

@@ -3,7 +3,10 @@ import { scalarOf } from "../tree.ts";
 import { type FileContext, type Shape, withShortForm } from "./shape.ts";
 import { string } from "./values.ts";
 
-/** Makes a path absolute. One that is absolute here or on Windows stays as it is written, since it may be meant for another machine. */
+/**
+ * Makes a path absolute. One that is absolute here or on Windows stays as it is written, since it
+ * may be meant for another machine.
+ */
 export function resolvePath(
   path: string,
   { directory, lookup }: Pick<FileContext, "directory" | "lookup">,

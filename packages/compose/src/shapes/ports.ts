@@ -65,12 +65,15 @@ function parsePorts(node: Scalar, at: ValueContext): Node[] {
   const targets = parseRange(targetText);
   const published = publishedText === "" ? [] : parseRange(publishedText);
   if (host !== "" && !isAddress(host)) throw refuse(`${host} is not an IP address`);
-  if (!["tcp", "udp", "sctp"].includes(protocol))
+  if (!["tcp", "udp", "sctp"].includes(protocol)) {
     throw refuse("the protocol must be tcp, udp or sctp");
-  if (targets === undefined || published === undefined || targets[0] === 0)
+  }
+  if (targets === undefined || published === undefined || targets[0] === 0) {
     throw refuse('it must be like "8080:80" or "127.0.0.1:8080:80/udp", with ports up to 65535');
-  if (targets.length > 1 && published.length > 0 && published.length !== targets.length)
+  }
+  if (targets.length > 1 && published.length > 0 && published.length !== targets.length) {
     throw refuse("its ranges differ in length");
+  }
   at.reading.count(VALUES_PER_PORT * targets.length + published.length, node.place);
   const outOfRange =
     published.length > targets.length ? `${published[0]}-${published.at(-1)}` : undefined;

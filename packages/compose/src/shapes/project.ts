@@ -18,7 +18,10 @@ import { boolean, integer, string, stringOrNumber } from "./values.ts";
 
 const driver = { driver: string, driver_opts: mapOf(stringOrNumber) };
 
-/** The schema of a top-level resource, which has a name outside of the project. It may be null, and may have the old form `external: { name }`. */
+/**
+ * The schema of a top-level resource, which has a name outside of the project. It may be null, and
+ * may have the old form `external: { name }`.
+ */
 function resource(table: Fields<Shape>, defaults: Fields = {}): Shape<Fields> {
   const shape = struct(
     { name: keepEmptyInModel(string), external: boolean, labels, ...table },
@@ -31,8 +34,9 @@ function resource(table: Fields<Shape>, defaults: Fields = {}): Shape<Fields> {
     const { name } = struct({ name: string }).read(external, childContext(origin, "external"));
     const modern = withChild(node, "external", scalarOf("true", external.place));
     if (name === undefined) return modern;
-    if ((textOf(node, "name") ?? name) !== name)
+    if ((textOf(node, "name") ?? name) !== name) {
       throw invalid(external, origin, "has two names. Remove external.name.");
+    }
     origin.reading.notice(
       "external.name is obsolete. Write `name` beside `external: true`.",
       external.place,
@@ -52,7 +56,10 @@ const pool = struct({
   aux_addresses: mapOf(string),
 });
 
-/** The schema of address pools. On merge, the later list of subnets wins, but a subnet in both keeps its other keys. */
+/**
+ * The schema of address pools. On merge, the later list of subnets wins, but a subnet in both keeps
+ * its other keys.
+ */
 const pools: Shape = {
   ...list(pool),
   merge(base, over) {
@@ -79,8 +86,9 @@ const network = resource(
 
 const volume = refined(resource(driver), (fields, node, at) => {
   const other = keysOf(node).find((key) => !/^(?:name$|external$|x-)/.test(key));
-  if (fields["external"] === true && other !== undefined)
+  if (fields["external"] === true && other !== undefined) {
     throw invalid(node, at, `is external, so it cannot have "${other}".`);
+  }
   return fields;
 });
 
@@ -91,8 +99,9 @@ function fileObject(sources: Fields<Shape>, more: Fields<Shape> = {}): Shape {
     const keys = keysOf(node);
     const given = keys.filter((key) => key in sources).length;
     if (given > 1) throw invalid(node, at, `may have only one of ${choice}.`);
-    if (given === 0 && !keys.includes("external"))
+    if (given === 0 && !keys.includes("external")) {
       throw invalid(node, at, `needs one of ${choice}, or \`external: true\`.`);
+    }
     return fields;
   });
 }

@@ -1,4 +1,5 @@
-// A shape is the schema of one value in the Compose specification. It defines the value's short forms, merging, validation and form in the model.
+// A shape is the schema of one value in the Compose specification. It defines the value's short
+// forms, merging, validation and form in the model.
 import { ComposeError } from "../errors.ts";
 import type { LoadContext } from "../load-context.ts";
 import { type Node, untagged } from "../tree.ts";
@@ -21,7 +22,10 @@ export type PrintFormat = "json" | "yaml";
 
 /** The schema of a value. Its processing steps are listed in the order in which they run. */
 export interface Shape<T = unknown> {
-  /** For each file: returns the long form, with absolute paths. Leaves a value of the wrong kind to `read`. */
+  /**
+   * For each file: returns the long form, with absolute paths. Leaves a value of the wrong kind to
+   * `read`.
+   */
   readonly expand?: (node: Node, origin: FileContext) => Node;
   /** Merges a later value over an earlier one. By default the later one wins, unless it is null. */
   readonly merge?: (base: Node, over: Node) => Node;
@@ -39,7 +43,10 @@ export function expand(shape: Shape | undefined, node: Node, origin: FileContext
   return expanded.tag === node.tag ? expanded : { ...expanded, tag: node.tag };
 }
 
-/** Runs the step `merge`. The tags of `over` stay in the result, because they also apply to the values that `base` is later merged over. */
+/**
+ * Runs the step `merge`. The tags of `over` stay in the result, because they also apply to the
+ * values that `base` is later merged over.
+ */
 export function merge(shape: Shape | undefined, base: Node | undefined, over: Node): Node {
   if (base === undefined || base.tag === "reset" || over.tag !== undefined) return over;
   return shape?.merge?.(base, over) ?? laterUnlessNull(base, over);
@@ -68,7 +75,9 @@ export function expandChild(
   return expand(shape, node, { path: childContext(origin, step).path, reading, directory, lookup });
 }
 
-/** Creates the error for an invalid value. The message is the value's path, followed by `problem`. */
+/**
+ * Creates the error for an invalid value. The message is the value's path, followed by `problem`.
+ */
 export function invalid(node: Node, at: ValueContext, problem: string): ComposeError {
   return new ComposeError("invalid", `${at.path} ${problem}`, node.place);
 }
@@ -81,8 +90,9 @@ export function describeKind(kind: Node["kind"]): string {
 
 /** The error for a value of the wrong kind. */
 export function expected(what: string, node: Node, at: ValueContext): ComposeError {
-  if (node.kind === "null")
+  if (node.kind === "null") {
     return invalid(node, at, `has no value. Give it ${what}, or remove it.`);
+  }
   const advice = "written" in node && what.startsWith("a string") ? " Put it in quotes." : "";
   return invalid(node, at, `must be ${what}, not ${describeKind(node.kind)}.${advice}`);
 }

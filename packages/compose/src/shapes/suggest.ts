@@ -1,4 +1,6 @@
-/** Returns ` Did you mean "NAME"?` for the known name that is nearest to a mistyped one, or nothing. */
+/**
+ * Returns ` Did you mean "NAME"?` for the known name that is nearest to a mistyped one, or nothing.
+ */
 export function suggest(typed: string, known: Iterable<string>): string {
   let best: string | undefined;
   let fewest = Math.min(3, Math.ceil(typed.length / 3)) + 1;

@@ -29,11 +29,12 @@ function asText(
   _node: Node,
   at: ValueContext,
 ): string {
-  if (written !== text && kind !== "null")
+  if (written !== text && kind !== "null") {
     at.reading.notice(
       `${at.path} is read as ${describeKind(kind)}, which changes its text. Put it in quotes.`,
       place,
     );
+  }
   return text;
 }
 
@@ -90,10 +91,12 @@ export const boolean: Shape<boolean> = refined(
   scalar("true or false", "boolean", "string"),
   ({ text }, node, at) => {
     const value = /^(?:true|y|yes|on)$/i.test(text);
-    if (!value && !/^(?:false|n|no|off)$/i.test(text))
+    if (!value && !/^(?:false|n|no|off)$/i.test(text)) {
       throw invalid(node, at, `must be true or false, not "${text}".`);
-    if (text.toLowerCase() !== String(value))
+    }
+    if (text.toLowerCase() !== String(value)) {
       at.reading.notice(`"${text}" is no boolean in YAML 1.2. Write ${value}.`, node.place);
+    }
     return value;
   },
 );
@@ -141,11 +144,13 @@ export const float: Shape<number> = refined(numeric, ({ text }, node, at) => {
 function sizeOf(shape: Shape<Scalar>): Shape<string> {
   const size = refined(shape, ({ kind, text }, node, at) => {
     if (kind === "integer") return text;
-    if (kind === "float")
+    if (kind === "float") {
       at.reading.notice(`${at.path} is ignored. Write a whole number, or add a unit.`, node.place);
+    }
     const value = kind === "float" ? 0 : parseBytes(text);
-    if (value === undefined)
+    if (value === undefined) {
       throw invalid(node, at, `must be a size such as 512m or 2g, not "${text}".`);
+    }
     return String(value);
   });
   return { ...size, isEmpty: (value) => value === "0" };
@@ -163,8 +168,9 @@ export const bytesInString: Shape<string> = sizeOf(scalar("a string such as 512m
 export const duration: Shape<string> = keepEmpty(
   refined(scalar("a time such as 30s", "string"), ({ text }, node, at) => {
     const time = parseDuration(text);
-    if (time === undefined)
+    if (time === undefined) {
       throw invalid(node, at, `must be a time with units, such as 30s or 1m30s, not "${text}".`);
+    }
     return formatDuration(time);
   }),
 );
@@ -173,8 +179,9 @@ export const duration: Shape<string> = keepEmpty(
 export const fileMode: Shape<string> = refined(
   scalar("a mode such as 0440", "string", "integer"),
   ({ kind, text }, node, at) => {
-    if (kind === "string" && !/^[0-7]+$/.test(text))
+    if (kind === "string" && !/^[0-7]+$/.test(text)) {
       throw invalid(node, at, `must be an octal mode such as 0440, not "${text}".`);
+    }
     return `0${parseInt(text, kind === "string" ? 8 : 10).toString(8)}`;
   },
 );
@@ -182,8 +189,9 @@ export const fileMode: Shape<string> = refined(
 /** The value of an `x-` key, as JSON would have it. */
 export function toPlain(node: Node): unknown {
   if (node.kind === "list") return node.items.map(toPlain);
-  if (node.kind === "mapping")
+  if (node.kind === "mapping") {
     return Object.fromEntries([...node.entries].map(([key, child]) => [key, toPlain(child)]));
+  }
   if (node.kind === "null") return null;
   if (node.kind === "boolean") return node.text === "true";
   if (node.kind === "time") return timeInJson(node.text);

@@ -2,8 +2,9 @@ import type { Service } from "../model/service.ts";
 import type { Diagnostics } from "./diagnostics.ts";
 
 /**
- * Labels that ask a backup tool to stop the container. The endings are those of docker-volume-backup, stack-back
- * and Nautical. The whole names are those of Bckupr and docker-restic.
+ * Labels that ask a backup tool to stop the container. The endings are those of
+ * docker-volume-backup, stack-back and Nautical. The whole names are those of Bckupr and
+ * docker-restic.
  */
 const STOP_LABEL =
   /(?:^|\.)stop[-_](?:during|before)[-_]backup(?:-no-restart)?$|^(?:bckupr\.stop|restic-stop)$/;
@@ -14,7 +15,10 @@ const STOPS_BY_DEFAULT: readonly (readonly [label: RegExp, exception: string])[]
   [/^bckupr\.volumes(?:\.|$)/, "bckupr.stop"],
 ];
 
-/** Warns about backup tools that stop containers through the Engine: they would copy the files while the replacement task writes to them. */
+/**
+ * Warns about backup tools that stop containers through the Engine: they would copy the files while
+ * the replacement task writes to them.
+ */
 export function noticeStoppingBackupTools({ labels = {} }: Service, report: Diagnostics): void {
   const names = Object.keys(labels).filter((name) => labels[name] !== "false");
   const stopsByDefault = (name: string): boolean =>

@@ -20,8 +20,9 @@ export function checkKeys(
     if (row.result === "notice") at.notice(`has no effect: ${row.text}`);
     if (row.result === "refused") at.refuse(`not supported. Instead, ${row.text}`);
     if (isProcess && row.isOnlyForContainers === true) at.refuse(NOT_FOR_PROCESSES);
-    for (const [child, place] of childrenOf(value, row, at))
+    for (const [child, place] of childrenOf(value, row, at)) {
       checkKeys(child ?? {}, row.keys ?? row.each ?? {}, place, isProcess);
+    }
   }
 }
 
@@ -34,11 +35,12 @@ function childrenOf(
   { keys, each }: KeyRule,
   at: Diagnostics,
 ): [object | null, Diagnostics][] {
-  if (each !== undefined)
+  if (each !== undefined) {
     return Object.entries(value as Record<string, object | null>).map(([name, child]) => [
       child,
       at.at(name),
     ]);
+  }
   if (keys === undefined) return [];
   if (!Array.isArray(value)) return [[value as object, at]];
   return value.map((item: object, index) => [item, at.at(index)]);

@@ -7,7 +7,8 @@ export function requireOneOf<const Word extends string>(
   report: Diagnostics,
 ): Word | undefined {
   const found = words.find((word) => word === value);
-  if (value !== undefined && found === undefined)
+  if (value !== undefined && found === undefined) {
     report.refuse(`${value} is not supported. Write one of: ${words.join(", ")}`);
+  }
   return found;
 }

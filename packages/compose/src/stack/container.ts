@@ -13,8 +13,9 @@ import { escapeTemplate, sortedEntries, STACK_LABEL } from "./text.ts";
 export async function translateContainer(context: ServiceContext): Promise<ContainerSpecJson> {
   const { project, service, isProcess, report } = context;
   const { entrypoint, command } = service;
-  if (isProcess && (entrypoint ?? []).length + (command ?? []).length === 0)
+  if (isProcess && (entrypoint ?? []).length + (command ?? []).length === 0) {
     report.at("image").refuse("a process has no image that names its program. Add `command`");
+  }
   return {
     Image: ownImage(context),
     Labels: { ...relabelLabelsOf(context), ...service.labels, [STACK_LABEL]: project.model.name },
@@ -46,7 +47,9 @@ export async function translateContainer(context: ServiceContext): Promise<Conta
   };
 }
 
-/** The variables of a service, and `more`. A name without a value removes the variable of the image. */
+/**
+ * The variables of a service, and `more`. A name without a value removes the variable of the image.
+ */
 export function variablesOf(context: ServiceContext, more?: Named<string | null>): string[] {
   const { service, isProcess, report } = context;
   const { "": nameless, ...all }: Named<string | null> = {
@@ -67,10 +70,11 @@ function declaredPorts({ service: { expose = [] }, report }: ServiceContext): Na
   for (const [index, text] of expose.entries()) {
     const [port] = /^\d+(?=$|\/tcp$)/.exec(text) ?? [];
     if (port !== undefined) variables[`PORT_${port}`] = port;
-    else
+    else {
       report
         .at("expose", index)
         .notice(`${text} has no effect: a process declares single ports of TCP`);
+    }
   }
   return variables;
 }

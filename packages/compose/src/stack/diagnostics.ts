@@ -7,7 +7,10 @@ interface Findings {
   readonly refusals: Map<string, Notice>;
 }
 
-/** Collects notices and errors about one part of a project. Reporting an error does not throw, so the user sees all errors together. */
+/**
+ * Collects notices and errors about one part of a project. Reporting an error does not throw, so
+ * the user sees all errors together.
+ */
 export class Diagnostics {
   readonly path: Path;
   readonly #project: Project;
@@ -36,7 +39,10 @@ export class Diagnostics {
     this.#add(this.#findings.refusals, text);
   }
 
-  /** Returns the notices of the whole project. @throws ComposeError `unsupported`, with a line for each refusal. */
+  /**
+   * Returns the notices of the whole project.
+   * @throws ComposeError `unsupported`, with a line for each refusal.
+   */
   finish(): Notice[] {
     const [first, ...others] = inOrder(this.#findings.refusals);
     if (first === undefined) return inOrder(this.#findings.notices);

@@ -10,7 +10,10 @@ import { STACK_LABEL, validName } from "./text.ts";
 
 const PROGRAM = /^(?:#!|.ELF)/s;
 
-/** Advice for oversized files. Bundles and images are not encrypted, so they are not suggested for secrets. */
+/**
+ * Advice for oversized files. Bundles and images are not encrypted, so they are not suggested for
+ * secrets.
+ */
 const LARGE_FILE_ADVICE = {
   config: "Mount the folder of the file with `:ro`, or copy it into the image",
   secret: "Copy the file to the nodes, and mount its absolute path with `:ro`",
@@ -26,7 +29,10 @@ export interface FileUse {
   readonly file: FileTargetJson;
 }
 
-/** The secrets and configs that the tasks of a stack use. Those that only builds use never reach the swarm. */
+/**
+ * The secrets and configs that the tasks of a stack use. Those that only builds use never reach the
+ * swarm.
+ */
 export class StackFiles {
   readonly #project: Project;
   readonly #root: Diagnostics;
@@ -50,8 +56,9 @@ export class StackFiles {
   /** Translates an item of a service's `secrets` or `configs`. */
   async use(kind: FileKind, reference: FileReference, report: Diagnostics): Promise<FileUse> {
     const { source = "", target = source, uid = "0", gid = "0", mode } = reference;
-    if (!/^\d+:\d+$/.test(`${uid}:${gid}`))
+    if (!/^\d+:\d+$/.test(`${uid}:${gid}`)) {
       report.refuse('write `uid` and `gid` as numbers in quotes, such as "1000"');
+    }
     const object = this.#project.model[`${kind}s`]?.[source] ?? { name: source, external: true };
     const name =
       object.external === true
@@ -66,7 +73,10 @@ export class StackFiles {
     return { kind, name, file: { Name, UID: uid, GID: gid, Mode } };
   }
 
-  /** Returns the default file mode. Compose mounts the file itself, with its mode. The owner's id means nothing on a node, so all users may read the copy. */
+  /**
+   * Returns the default file mode. Compose mounts the file itself, with its mode. The owner's id
+   * means nothing on a node, so all users may read the copy.
+   */
   async #defaultMode(
     kind: FileKind,
     { name, file }: FileObject,
@@ -74,10 +84,11 @@ export class StackFiles {
   ): Promise<number> {
     const { mode = 0o444 } = (file === undefined ? undefined : await tryStat(file)) ?? {};
     const content = atob(this.#specs[kind].get(name)?.Data ?? "");
-    if ((mode & 0o044) === 0 && content.includes("OPENSSH PRIVATE KEY"))
+    if ((mode & 0o044) === 0 && content.includes("OPENSSH PRIVATE KEY")) {
       report.notice(
         "gets the mode 0444, with which ssh refuses a key. Add `mode: 0o400`, and `uid` unless root reads it",
       );
+    }
     // Some file systems show every file as executable.
     return (mode & 0o100) !== 0 && PROGRAM.test(content) ? 0o555 : 0o444;
   }
@@ -87,13 +98,15 @@ export class StackFiles {
     const Name = validName(object.name, FILE_NAME_LENGTH_MAX);
     if (this.#specs[kind].has(Name)) return Name;
     const { template_driver: driver, labels } = object;
-    if (driver !== undefined && driver !== "golang")
+    if (driver !== undefined && driver !== "golang") {
       report.at("template_driver").refuse("write `golang`");
+    }
     const content = await this.#loadContent(kind, object, report);
-    if (content.length >= FILE_BYTES_END[kind])
+    if (content.length >= FILE_BYTES_END[kind]) {
       report.refuse(
         `a ${kind} must be smaller than ${FILE_BYTES_END[kind] / 1024} KiB. ${LARGE_FILE_ADVICE[kind]}`,
       );
+    }
     // Managers refuse empty content, but not a template whose result is empty.
     const isEmpty = content.length === 0;
     const spec: FileSpecJson = {
@@ -115,15 +128,19 @@ export class StackFiles {
     if (file !== undefined) return readContent(file, FILE_BYTES_END[kind], report);
     if (environment === undefined) return Buffer.from(content);
     const value = this.#project.env[environment];
-    if (value === undefined)
+    if (value === undefined) {
       report.refuse(
         `the variable ${environment} is not set. Set it in your shell or in .env, or store it with \`swarm-node env set ${environment}\`, which reads standard input`,
       );
+    }
     return Buffer.from(value ?? "");
   }
 }
 
-/** Reads a file, or a little more than `limit` bytes of it. Refuses one that cannot be read, and then returns no bytes. */
+/**
+ * Reads a file, or a little more than `limit` bytes of it. Refuses one that cannot be read, and
+ * then returns no bytes.
+ */
 export async function readContent(
   path: string,
   limit: number,
@@ -131,8 +148,9 @@ export async function readContent(
 ): Promise<Buffer> {
   try {
     const content = await nodeFileSystem.read(path, limit);
-    if (content === undefined)
+    if (content === undefined) {
       report.refuse(`${path} does not exist. Create it, or correct the path`);
+    }
     return Buffer.from(content ?? []);
   } catch (error) {
     report.refuse(

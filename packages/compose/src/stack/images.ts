@@ -11,10 +11,11 @@ export function ownImage(context: ServiceContext): string {
   if (isProcess || build === undefined) return namedImage(context, image, report.at("image"));
   const { model } = context.project;
   for (const [key, path] of Object.entries(build.additional_contexts ?? {})) {
-    if (model.services[path.replace(/^service:/, "")]?.image === "process")
+    if (model.services[path.replace(/^service:/, "")]?.image === "process") {
       report
         .at("build", "additional_contexts", key)
         .refuse("names a process, which has no image. Name its folder instead");
+    }
   }
   const aliases = [`service:${context.key}`, ...builtNamesOf(model, context.key, service)];
   return sources.add({ kind: "build", name, build, image: service.image, aliases, platform });
@@ -28,8 +29,9 @@ export function pullLabelsOf({ pull_policy: policy }: Service): Record<string, s
 /** Maps each tagged image name to the first service that builds it. */
 export function buildersOf(model: ComposeModel): Map<string, Service> {
   const builders = new Map<string, Service>();
-  for (const [key, service] of Object.entries(model.services).reverse())
+  for (const [key, service] of Object.entries(model.services).reverse()) {
     for (const image of builtNamesOf(model, key, service)) builders.set(tagged(image), service);
+  }
   return builders;
 }
 
@@ -46,14 +48,16 @@ export function namedImage(
 ): string {
   if (image === "process") return image;
   // Catch the malformed names that an unset variable produces. The managers validate the rest.
-  if (/^[/:@]|[/:@](?:$|[/:@-])|\s/.test(image))
+  if (/^[/:@]|[/:@](?:$|[/:@-])|\s/.test(image)) {
     report.refuse(
       `"${image}" is not the name of an image. If a variable is missing in it, set that in .env`,
     );
+  }
   const builder = builders.get(tagged(image));
   const { platform, pull_policy: pullPolicy } = service;
-  if (builder?.build === undefined)
+  if (builder?.build === undefined) {
     return sources.add({ kind: "image", name, image, platform, pullPolicy });
+  }
   const { build } = builder;
   return sources.add({
     kind: "build",
@@ -74,18 +78,20 @@ export function builtFolder({
 }: ServiceContext): string | undefined {
   if (!isProcess || service.build === undefined) return undefined;
   const { context: path, dockerfile = "Dockerfile", ...others } = service.build;
-  if (!isAbsolute(path))
+  if (!isAbsolute(path)) {
     report
       .at("build")
       .refuse(
         "a process needs a folder of this machine. Clone the repository, and name its folder",
       );
+  }
   for (const key of [
     ...Object.keys(others),
     ...(dockerfile === "Dockerfile" ? [] : ["dockerfile"]),
   ]) {
-    if (!key.startsWith("x-"))
+    if (!key.startsWith("x-")) {
       report.at("build", key).notice("has no effect: a process gets the folder as it is");
+    }
   }
   return sources.add({ kind: "folder", name, path });
 }

@@ -7,7 +7,10 @@ interface TranslatedService {
   readonly report: Diagnostics;
 }
 
-/** Warns when the ingress network connects two services that the file's networks isolate from each other. */
+/**
+ * Warns when the ingress network connects two services that the file's networks isolate from each
+ * other.
+ */
 export function noticeSharedIngress(
   services: readonly TranslatedService[],
   isNew: (name: string) => boolean,
@@ -18,14 +21,18 @@ export function noticeSharedIngress(
     const other = members.find(
       (each) => each.name !== name && !networksOf(each.spec).some((network) => own.has(network)),
     );
-    if (other !== undefined)
+    if (other !== undefined) {
       report.notice(
         `it has no network in common with ${other.name}, but can reach all its ports in the ingress network${howToLeave(spec)}`,
       );
+    }
   }
 }
 
-/** Advice on leaving the ingress network. A port in place of a route would lose the route's TLS and password. A process has no ports in mode `host`. */
+/**
+ * Advice on leaving the ingress network. A port in place of a route would lose the route's TLS and
+ * password. A process has no ports in mode `host`.
+ */
 function howToLeave(spec: StackServiceJson): string {
   return hasRoute(spec) || spec.Spec.TaskTemplate.ContainerSpec.Image === "process"
     ? ""

@@ -1,4 +1,5 @@
-// How each Compose key is translated. The types require a row for every key of the model, and the manual shows the same rows.
+// How each Compose key is translated. The types require a row for every key of the model, and the
+// manual shows the same rows.
 import type { Build } from "../model/build.ts";
 import type { FileReference, Hook } from "../model/common.ts";
 import type { Deploy, Resources } from "../model/deploy.ts";

@@ -1,4 +1,5 @@
-// The limits of the managers. A project that exceeds one is adjusted or refused here, where its lines are known.
+// The limits of the managers. A project that exceeds one is adjusted or refused here, where its
+// lines are known.
 
 /** The most characters in the name of a stack, service or network. */
 export const NAME_LENGTH_MAX = 63;

@@ -27,30 +27,37 @@ const RECURSION: Readonly<Record<string, MountJson["BindOptions"]>> = {
   readonly: { ReadOnlyForceRecursive: true },
 };
 
-/** Translates `volumes`, `volumes_from`, `tmpfs`, `shm_size`, `secrets`, `configs` and `working_dir`. */
+/**
+ * Translates `volumes`, `volumes_from`, `tmpfs`, `shm_size`, `secrets`, `configs` and
+ * `working_dir`.
+ */
 export async function translateStorage(context: ServiceContext): Promise<TaskStorage> {
   const { service, report, files } = context;
   checkVolumesFrom(context);
   const items: (MountJson | FileUse | undefined)[] = [];
-  for (const [index, mount] of (service.volumes ?? []).entries())
+  for (const [index, mount] of (service.volumes ?? []).entries()) {
     items.push(await translateMount(context, mount, report.at("volumes", index)));
-  for (const [index, text] of (service.tmpfs ?? []).entries())
+  }
+  for (const [index, text] of (service.tmpfs ?? []).entries()) {
     items.push(tmpfsOf(context, text, report.at("tmpfs", index)));
+  }
   for (const kind of ["secret", "config"] as const) {
-    for (const [index, reference] of (service[`${kind}s`] ?? []).entries())
+    for (const [index, reference] of (service[`${kind}s`] ?? []).entries()) {
       items.push(await files.use(kind, reference, report.at(`${kind}s`, index)));
+    }
   }
   const uses = items.filter((item) => item !== undefined && "kind" in item);
   const mounts = items
     .filter((item): item is MountJson => item !== undefined && !("kind" in item))
     .filter((mount, _at, all) => !shieldsDependencies(context, mount, all));
   mounts.push(...(await innerMounts(context, mounts)));
-  if (service.shm_size !== undefined && !mounts.some(({ Target }) => Target === "/dev/shm"))
+  if (service.shm_size !== undefined && !mounts.some(({ Target }) => Target === "/dev/shm")) {
     mounts.push({
       Type: "tmpfs",
       Target: "/dev/shm",
       TmpfsOptions: { SizeBytes: Number(service.shm_size) },
     });
+  }
   return {
     ...withWorkingFolder(context, mounts),
     Secrets: uses
@@ -63,8 +70,9 @@ export async function translateStorage(context: ServiceContext): Promise<TaskSto
 }
 
 /**
- * Whether an anonymous volume only shields the image's dependencies from a folder that is mounted for development. If that folder
- * is left out, the volume would keep the dependencies of the first build for ever.
+ * Whether an anonymous volume only shields the image's dependencies from a folder that is mounted
+ * for development. If that folder is left out, the volume would keep the dependencies of the first
+ * build for ever.
  */
 function shieldsDependencies(
   { service }: ServiceContext,
@@ -80,19 +88,26 @@ function shieldsDependencies(
   );
 }
 
-/** Resolves a task's bundle and working directory. If a process works inside a mounted bundle, that becomes its own bundle, which needs no mount and therefore no root. */
+/**
+ * Resolves a task's bundle and working directory. If a process works inside a mounted bundle, that
+ * becomes its own bundle, which needs no mount and therefore no root.
+ */
 function withWorkingFolder(context: ServiceContext, mounts: readonly MountJson[]): TaskStorage {
   const { working_dir: dir = "" } = context.service;
   const built = builtFolder(context);
   for (const mount of context.isProcess ? mounts : []) {
     const Dir = mount.Type === "bundle" ? pathWithin(mount.Target ?? "", dir) : undefined;
-    if (Dir !== undefined)
+    if (Dir !== undefined) {
       return { Mounts: mounts.filter((other) => other !== mount), Bundle: mount.Source, Dir };
+    }
   }
   return { Mounts: mounts, Bundle: built, Dir: dirIn(built, dir) };
 }
 
-/** Returns the working directory for a task. With a bundle, an absolute path refers to an image's layout, so the bundle's root is used instead. */
+/**
+ * Returns the working directory for a task. With a bundle, an absolute path refers to an image's
+ * layout, so the bundle's root is used instead.
+ */
 export function dirIn(bundle: string | undefined, dir: string): string {
   return bundle !== undefined && dir.startsWith("/") ? "" : dir;
 }
@@ -104,8 +119,9 @@ async function translateMount(
 ): Promise<MountJson | FileUse | undefined> {
   const { type, source = "", target = "", read_only: ReadOnly } = mount;
   const common = { Target: escapeTemplate(target), ReadOnly };
-  if (isProjectPath(context.project, mount, report.path))
+  if (isProjectPath(context.project, mount, report.path)) {
     return projectMount(context, mount, report);
+  }
   switch (type) {
     case "volume":
       return {
@@ -138,10 +154,11 @@ function volumeOf(
   volume: Volume | undefined,
   report: Diagnostics,
 ): MountJson {
-  if (isProcess)
+  if (isProcess) {
     report.refuse(
       "a process cannot have a volume. Mount an absolute path of the node, or use a container image",
     );
+  }
   const { nocopy: NoCopy, subpath: Subpath, labels } = mount.volume ?? {};
   if (volume === undefined) {
     return {
@@ -177,10 +194,11 @@ function volumeOf(
 }
 
 function bindOf({ source = "", bind = {} }: Mount, report: Diagnostics): MountJson {
-  if (!source.startsWith("/"))
+  if (!source.startsWith("/")) {
     report.refuse(
       `${source} is not a path of a Linux node. Write a relative path, or one that starts with /`,
     );
+  }
   const options = {
     ...RECURSION[bind.recursive ?? ""],
     ...(bind.propagation !== undefined && { Propagation: bind.propagation }),
@@ -203,18 +221,20 @@ function tmpfsOf({ isProcess }: ServiceContext, text: string, report: Diagnostic
     if (["", "rw", "defaults", "noexec", "nosuid", "nodev", "relatime"].includes(option)) continue;
     if (option === "ro") ReadOnly = true;
     else if (size !== undefined) tmpfs.SizeBytes = size;
-    else if (/^mode=[0-7]+$/.test(option))
+    else if (/^mode=[0-7]+$/.test(option)) {
       tmpfs.Mode = Number.parseInt(option.slice("mode=".length), 8);
-    else if (/^(?:exec|suid|dev|(?:no)?atime|(?:uid|gid|nr_inodes)=\d+)$/.test(option))
+    } else if (/^(?:exec|suid|dev|(?:no)?atime|(?:uid|gid|nr_inodes)=\d+)$/.test(option)) {
       (tmpfs.Options ??= []).push(option.split("="));
-    else
+    } else {
       report.refuse(
         `the option ${option} is not supported. Use ro, size in bytes, mode, uid, gid, nr_inodes, exec, suid, dev or noatime`,
       );
+    }
   }
-  if (isProcess && tmpfs.Options !== undefined)
+  if (isProcess && tmpfs.Options !== undefined) {
     report.refuse(
       "the tmpfs of a process has only `ro`, `size` and `mode`. Remove the other options",
     );
+  }
   return { Type: "tmpfs", Target: escapeTemplate(target), ReadOnly, TmpfsOptions: tmpfs };
 }

@@ -31,16 +31,17 @@ function networkOf(stack: string, network: Network, report: Diagnostics): Networ
   const options = Object.entries(network.driver_opts ?? {});
   for (const [option] of options.filter(([name]) => !OPTIONS.has(name))) {
     // The option limits all ports to one address.
-    if (option.endsWith(".host_binding_ipv4"))
+    if (option.endsWith(".host_binding_ipv4")) {
       report
         .at("driver_opts", option)
         .refuse(
           "not supported. Remove it, and write the address in each port, such as 127.0.0.1:8080:80",
         );
-    else report.at("driver_opts", option).notice("has no effect on an overlay network");
+    } else report.at("driver_opts", option).notice("has no effect on an overlay network");
   }
-  if (network.enable_ipv4 === false)
+  if (network.enable_ipv4 === false) {
     report.at("enable_ipv4").refuse("every network has IPv4. Remove it");
+  }
   const { config } = network.ipam;
   return {
     Name: nameOf(network),
@@ -69,19 +70,20 @@ export function attachmentsOf(context: ServiceContext): NonNullable<TaskSpecJson
   const { project, service, key, links, report, isProcess } = context;
   const { network_mode: mode, container_name: containerName } = service;
   if (mode !== undefined) {
-    if (!BUILT_IN.has(mode))
+    if (!BUILT_IN.has(mode)) {
       report
         .at("network_mode")
         .refuse(
           `${mode} is not supported. Write host, bridge or none, or use \`networks\`, where services reach each other by their names instead of localhost. With host, all ports of the service are open on its node`,
         );
-    else if (isProcess && mode !== "host") report.at("network_mode").refuse(NOT_FOR_PROCESSES);
+    } else if (isProcess && mode !== "host") report.at("network_mode").refuse(NOT_FOR_PROCESSES);
     return [{ Target: mode }];
   }
-  if (service.networks === undefined)
+  if (service.networks === undefined) {
     report
       .at("network_mode")
       .notice("is empty, so the service is in no network. Remove it, or give it a value");
+  }
   const names = [
     key,
     ...(containerName === undefined ? [] : [containerName]),
@@ -91,12 +93,13 @@ export function attachmentsOf(context: ServiceContext): NonNullable<TaskSpecJson
     const Target = nameOf(project.model.networks?.[networkKey] ?? { name: networkKey, ipam: {} });
     if (BUILT_IN.has(Target)) return { Target };
     const Aliases = [...new Set([...(attachment?.aliases ?? []), ...names])];
-    for (const alias of Aliases.filter((name) => !/^[\w-]{1,63}(?:\.[\w-]{1,63})*$/.test(name)))
+    for (const alias of Aliases.filter((name) => !/^[\w-]{1,63}(?:\.[\w-]{1,63})*$/.test(name))) {
       report
         .at("networks", networkKey)
         .refuse(
           `${alias} cannot be a name in DNS. Use at most 63 letters, digits, - and _ between its dots`,
         );
+    }
     return { Target, Aliases, DriverOpts: attachment?.driver_opts };
   });
 }

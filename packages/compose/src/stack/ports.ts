@@ -29,8 +29,9 @@ export function endpointOf(context: ServiceContext): EndpointSpecJson {
   const Ports = ports.map((given, index) => {
     const at = report.at("ports", index);
     const port = portOf(context, given, at);
-    if (Mode === "dnsrr" && port.PublishMode === "ingress")
+    if (Mode === "dnsrr" && port.PublishMode === "ingress") {
       at.refuse("with `endpoint_mode: dnsrr`, a port needs `mode: host`");
+    }
     claim(context, port, at, rivals);
     return port;
   });
@@ -38,8 +39,9 @@ export function endpointOf(context: ServiceContext): EndpointSpecJson {
 }
 
 /**
- * Whether all networks of the service are internal. A published port would expose it, and give it outbound access. A file with `driver: overlay` is written for
- * Docker Swarm, which publishes such ports anyway.
+ * Whether all networks of the service are internal. A published port would expose it, and give it
+ * outbound access. A file with `driver: overlay` is written for Docker Swarm, which publishes such
+ * ports anyway.
  */
 function hasOnlyInternalNetworks({ project: { model }, service }: ServiceContext): boolean {
   const networks = Object.keys(service.networks ?? {}).map((key) => model.networks?.[key]);
@@ -56,32 +58,40 @@ function portOf({ service, isProcess }: ServiceContext, port: Port, report: Diag
     "tcp";
   const mode = requireOneOf(port.mode, ["ingress", "host"], report.at("mode"));
   const [, first = "", last] = /^(\d+)(-\d+)?$/.exec(published) ?? [];
-  if (first === "" || Number(first) > 65_535)
+  if (first === "" || Number(first) > 65_535) {
     report.refuse(`${published} is not a port. Write a number up to 65535`);
-  if (last !== undefined)
+  }
+  if (last !== undefined) {
     report.notice(`of the range ${published}, the service gets port ${first}`);
-  // The load balancers listen on all addresses, of IPv4 and IPv6, and reach only tasks in overlay networks.
+  }
+  // The load balancers listen on all addresses, of IPv4 and IPv6, and reach only tasks in overlay
+  // networks.
   const needsNode =
     HostIP !== undefined || Protocol === "sctp" || service.network_mode === "bridge";
-  if (needsNode && mode !== "host")
+  if (needsNode && mode !== "host") {
     report.notice(
       `opens only on the nodes of the tasks${HostIP === undefined ? "" : `, at ${HostIP}`}, so each node runs at most one`,
     );
+  }
   const PublishMode = needsNode || mode === "host" ? "host" : "ingress";
-  if (isProcess && HostIP !== undefined)
+  if (isProcess && HostIP !== undefined) {
     report
       .at("host_ip")
       .refuse(
         `not supported for \`image: process\`. Use a container image, or replace \`ports\` by \`network_mode: host\` and let the program listen on ${HostIP}`,
       );
-  else if (isProcess && PublishMode === "host")
+  } else if (isProcess && PublishMode === "host") {
     report.refuse(
       "a process has no ports in mode `host`. Use mode `ingress`, or `network_mode: host`",
     );
+  }
   return { Name, Protocol, TargetPort, PublishedPort: Number(first), PublishMode, HostIP };
 }
 
-/** Claims a published port, and reports conflicts. Ports in mode `host` may repeat, since their tasks can be on different nodes. Each conflicting service is named once per range. */
+/**
+ * Claims a published port, and reports conflicts. Ports in mode `host` may repeat, since their
+ * tasks can be on different nodes. Each conflicting service is named once per range.
+ */
 function claim(
   { publishers, key }: ServiceContext,
   port: PortJson,

@@ -1,4 +1,5 @@
-// Nodes do not have the files beside a Compose file. So a relative bind mount becomes a config, a bundle or a volume.
+// Nodes do not have the files beside a Compose file. So a relative bind mount becomes a config, a
+// bundle or a volume.
 import type { Stats } from "node:fs";
 import { basename, join, relative } from "node:path";
 import type { MountJson } from "@waggle/client";
@@ -35,10 +36,12 @@ export async function projectMount(
   }
   if (storage.kind === "volume") return folderVolumeMount(context, mount, storage, report);
   if (stats?.isDirectory() === true) return folderMount(context, mount, shown, report);
-  if (folders.choiceOf(source) === "empty")
+  if (folders.choiceOf(source) === "empty") {
     report.refuse(`${shown} is no folder, so it cannot start empty. Write \`volume\``);
-  if (stats?.isFile() === true)
+  }
+  if (stats?.isFile() === true) {
     return fileMount(context, mount, { name: nameOfPath(project, source), shown, stats }, report);
+  }
   report.refuse(
     `${shown} is neither a file nor a folder. Write the absolute path that it has on the nodes`,
   );
@@ -53,8 +56,9 @@ export async function buildFolderLabels({
 }: ServiceContext): Promise<Record<string, string>> {
   const sent = new Set<string>();
   for (const { path } of folders.uses.filter((use) => use.key === key)) {
-    if (folders.storageOf(path).kind === "files" && (await tryStat(path))?.isDirectory() === true)
+    if (folders.storageOf(path).kind === "files" && (await tryStat(path))?.isDirectory() === true) {
       sent.add(displayPath(project, path));
+    }
   }
   return sent.size === 0 ? {} : { [FOLDERS_LABEL]: JSON.stringify([...sent].sort()) };
 }
@@ -85,26 +89,34 @@ async function folderMount(
     .map(({ path }) => relative(source, path));
   for (const other of inner) {
     const relativePath = pathWithin(target, other.target ?? "") ?? "";
-    if (volumes.includes(relativePath) || (await tryStat(join(source, relativePath))) !== undefined)
+    if (
+      volumes.includes(relativePath) ||
+      (await tryStat(join(source, relativePath))) !== undefined
+    ) {
       continue;
+    }
     // The Engine cannot create a mount point in a read-only bundle.
     if (await isFolderMount(context, other)) volumes.push(relativePath);
-    else
+    else {
       report.refuse(
         `${shown} becomes read-only, so ${other.target} cannot be mounted inside of it. Create ${join(source, relativePath)}`,
       );
+    }
   }
   const isWorkingFolder = isProcess && pathWithin(target, service.working_dir ?? "") !== undefined;
-  if (!isWorkingFolder && mount.read_only !== true && folders.explainsGuess(mount))
+  if (!isWorkingFolder && mount.read_only !== true && folders.explainsGuess(mount)) {
     report.notice(
       `${shown} is sent to the nodes, and is read-only there. ${howToWrite(context, source)}`,
     );
+  }
   const mounted = { volumes, keepsOwners: !isProcess };
   const Source = sources.add({ kind: "folder", name, path: source, mounted });
   return { Type: "bundle", Source, Target: escapeTemplate(target), ReadOnly: true };
 }
 
-/** Whether the mount is known to be a folder. A host path, or a subpath of a volume, may be a file. */
+/**
+ * Whether the mount is known to be a folder. A host path, or a subpath of a volume, may be a file.
+ */
 async function isFolderMount({ folders }: ServiceContext, mount: Mount): Promise<boolean> {
   if (mount.type !== "bind") return mount.volume?.subpath === undefined;
   const use = folders.uses.find((each) => each.mount === mount);

@@ -1,4 +1,5 @@
-// Maps the managers' validation errors, which refer to the stack spec, back to lines of the project.
+// Maps the managers' validation errors, which refer to the stack spec, back to lines of the
+// project.
 import type { Notice } from "../errors.ts";
 import type { Diagnostics } from "./diagnostics.ts";
 
@@ -38,14 +39,18 @@ const BY_NAME = /^(service|network|secret|config) (\S+?)(?:-pre-start-\d+)?: (.*
 const TOO_MANY = /^the stack has \d+ (service|network|secret|config)s/;
 const TOO_LARGE = /^the (?:request body|object|transaction) .*\d (?:bytes|values)/;
 
-/** Attaches the source location to an error message from the managers. Returns `undefined` if it names no part of the project. */
+/**
+ * Attaches the source location to an error message from the managers. Returns `undefined` if it
+ * names no part of the project.
+ */
 export function locateRefusal(parts: readonly StackObject[], message: string): Notice | undefined {
   const text = message.replace(/^rpc error: code = \w+ desc = /, "").replace(/\.$/, "");
   const all = (kind: string): StackObject[] =>
     parts.filter((part) => part.kind === kind.toLowerCase());
   const [, kind, index, fields = "", problem = ""] = BY_FIELD.exec(text) ?? [];
-  if (kind !== undefined && index !== undefined)
+  if (kind !== undefined && index !== undefined) {
     return atField(all(kind)[Number(index)], fields)?.describe(problem);
+  }
   if (kind !== undefined) {
     const tooMany = `the stack has ${all(kind).length} ${kind}s, ${problem.replace(/^expected \D*/, "more than ").replace(/ items$/, "")}: divide it`;
     return all(kind).at(-1)?.report.describe(tooMany);
@@ -67,7 +72,10 @@ function atField(part: StackObject | undefined, fields: string): Diagnostics | u
   return field === undefined ? part?.report : part?.report.at(KEYS_OF_FIELDS[field] ?? field);
 }
 
-/** Attributes a size error to the largest object. The limit of a request also counts the content of secrets and configs. That of a revision does not. */
+/**
+ * Attributes a size error to the largest object. The limit of a request also counts the content of
+ * secrets and configs. That of a revision does not.
+ */
 function atLargest(parts: readonly StackObject[], text: string): Notice | undefined {
   const countsFiles = /^the request body .* bytes/.test(text);
   const [largest] = parts

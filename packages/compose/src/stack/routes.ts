@@ -82,23 +82,30 @@ const SYNONYMS: Readonly<Record<string, string>> = {
   max_body_size: "max_body",
 };
 
-/** Translates `x-routes` to the labels `waggle.route.NUMBER.KEY`. The managers check how routes fit together. */
+/**
+ * Translates `x-routes` to the labels `waggle.route.NUMBER.KEY`. The managers check how routes fit
+ * together.
+ */
 export async function translateRoutes(context: ServiceContext): Promise<Record<string, string>> {
   const { project, service, files, report } = context;
-  if (service["x-route"] !== undefined)
+  if (service["x-route"] !== undefined) {
     report.at("x-route").notice("has no effect: write `x-routes`");
-  if (service.deploy?.["x-routes"] !== undefined)
+  }
+  if (service.deploy?.["x-routes"] !== undefined) {
     report.at("deploy", "x-routes").notice("has no effect here: move it out of `deploy`");
+  }
   // As `docker stack deploy`, create the secrets that the user's own labels name.
-  for (const [source, { name }] of Object.entries(project.model.secrets ?? {}))
+  for (const [source, { name }] of Object.entries(project.model.secrets ?? {})) {
     if (secretsInLabels(service).includes(name)) await files.use("secret", { source }, report);
+  }
   const written = service["x-routes"] ?? [];
   const items: readonly unknown[] = Array.isArray(written) ? written : [written];
   const labels: Record<string, string> = {};
   for (const [index, item] of items.entries()) {
     const at = Array.isArray(written) ? report.at("x-routes", index) : report.at("x-routes");
-    for (const [key, value] of await readRoute(context, item, at))
+    for (const [key, value] of await readRoute(context, item, at)) {
       labels[`waggle.route.${index + 1}.${key.replace("_", "-")}`] = value;
+    }
   }
   return labels;
 }
@@ -125,16 +132,20 @@ async function readRoute(
   }
   const has = (name: string): boolean => name in fields;
   // A mistyped key would cause further messages.
-  if (values.size < Object.keys(fields).filter((name) => !name.startsWith("x-")).length)
+  if (values.size < Object.keys(fields).filter((name) => !name.startsWith("x-")).length) {
     return values;
+  }
   if (!has("host")) at.refuse("add `host`");
   if (has("certificate") !== has("key")) at.refuse("name both `certificate` and `key`");
-  if (has("certificate") && values.get("tls") === "false")
+  if (has("certificate") && values.get("tls") === "false") {
     at.at("certificate").refuse("remove `tls: false`, or both `certificate` and `key`");
-  if (values.get("host")?.startsWith("*") && !has("certificate") && values.get("tls") !== "false")
+  }
+  if (values.get("host")?.startsWith("*") && !has("certificate") && values.get("tls") !== "false") {
     at.refuse("add `certificate` and `key`: a wildcard gets no automatic certificate");
-  for (const name of ["port", "protocol", "max_body", "hold", "check", "password"])
+  }
+  for (const name of ["port", "protocol", "max_body", "hold", "check", "password"]) {
     if (has("redirect") && has(name)) at.at(name).refuse("remove it: a redirect reaches no task");
+  }
   if (!has("redirect") && !has("port")) values.set("port", onlyPort(context.service, at));
   return values;
 }
@@ -145,14 +156,18 @@ function unknownKey(name: string): string {
   return `a route has no such key. ${known ? `Write \`${known}\`` : `It has ${Object.keys(KEYS).join(", ")}`}`;
 }
 
-/** Resolves the secret that a route names. An error never quotes the value: it may be the password itself. */
+/**
+ * Resolves the secret that a route names. An error never quotes the value: it may be the password
+ * itself.
+ */
 async function secretName(
   { project, files }: ServiceContext,
   source: string,
   at: Diagnostics,
 ): Promise<string> {
-  if (Object.hasOwn(project.model.secrets ?? {}, source))
+  if (Object.hasOwn(project.model.secrets ?? {}, source)) {
     return (await files.use("secret", { source }, at)).name;
+  }
   at.refuse("write the name of a secret, and define it under the top-level key `secrets`");
   return "";
 }

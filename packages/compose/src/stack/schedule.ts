@@ -24,7 +24,10 @@ const READERS: Readonly<Record<string, Reader>> = {
   deadline: (text, report) => readDuration(text, report, 10),
 };
 
-/** Whether the service has a schedule, by its key or by a label. An override file removes the key with `null`. */
+/**
+ * Whether the service has a schedule, by its key or by a label. An override file removes the key
+ * with `null`.
+ */
 export function hasSchedule(service: Service | undefined): boolean {
   return (service?.["x-schedule"] ?? service?.deploy?.labels?.[LABEL]) !== undefined;
 }
@@ -35,27 +38,33 @@ export function scheduleLabelsOf({
   service,
   report,
 }: ServiceContext): Record<string, string> {
-  for (const key of Object.keys(service.depends_on ?? {}))
-    if (hasSchedule(project.model.services[key]))
+  for (const key of Object.keys(service.depends_on ?? {})) {
+    if (hasSchedule(project.model.services[key])) {
       report
         .at("depends_on", key)
         .refuse(
           `a deployment starts no run of ${key}, which has a schedule. Remove this dependency`,
         );
-  if (hasSchedule(service) && (service.pre_start?.length ?? 0) > 0)
+    }
+  }
+  if (hasSchedule(service) && (service.pre_start?.length ?? 0) > 0) {
     report
       .at("pre_start")
       .refuse("these steps would not run before each run of the schedule. Put them into `command`");
+  }
   // Without its schedule, the command would run immediately, and again whenever it exits.
-  if (service.deploy?.["x-schedule"] !== undefined)
+  if (service.deploy?.["x-schedule"] !== undefined) {
     report.at("deploy", "x-schedule").refuse("has no effect here. Move it out of `deploy`");
-  if (service["x-schedules"] !== undefined)
+  }
+  if (service["x-schedules"] !== undefined) {
     report.at("x-schedules").refuse("unknown key. Write `x-schedule`");
+  }
   const given = service["x-schedule"] ?? undefined;
   if (given === undefined) return {};
   const at = report.at("x-schedule");
-  if (Object.keys(service.deploy?.labels ?? {}).some((name) => name.startsWith(LABEL)))
+  if (Object.keys(service.deploy?.labels ?? {}).some((name) => name.startsWith(LABEL))) {
     at.refuse(`the service also has labels ${LABEL}. Keep one of the two`);
+  }
   if (typeof given === "string") return { [LABEL]: readCron(given, at) };
   if (typeof given === "object" && !Array.isArray(given)) return labelsOf(given, at);
   at.refuse('write a cron text such as "0 3 * * *", or a mapping with `cron`');
@@ -89,8 +98,9 @@ function readCron(text: string, report: Diagnostics): string {
     return cron;
   }
   try {
-    if (new Cron(cron, { timezone: "UTC", mode: "5-part" }).nextRun() === null)
+    if (new Cron(cron, { timezone: "UTC", mode: "5-part" }).nextRun() === null) {
       report.refuse(`no date matches "${cron}"`);
+    }
   } catch (error) {
     const reason = (error as Error).message.replace(/^\w+: |\.$/g, "");
     report.refuse(`"${cron}" is not a cron text: ${reason}`);
@@ -101,8 +111,9 @@ function readCron(text: string, report: Diagnostics): string {
 function readZone(timeZone: string, report: Diagnostics): string {
   try {
     // Only some releases of Node accept an offset.
-    if (/^[a-z]/i.test(new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone))
+    if (/^[a-z]/i.test(new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone)) {
       return timeZone;
+    }
   } catch {
     // The zone is unknown.
   }
@@ -112,8 +123,9 @@ function readZone(timeZone: string, report: Diagnostics): string {
 
 function readDuration(text: string, report: Diagnostics, leastSeconds: number): string {
   const seconds = (parseDuration(text) ?? 0) / 1e9;
-  if (seconds < leastSeconds || seconds > SECONDS_MAX)
+  if (seconds < leastSeconds || seconds > SECONDS_MAX) {
     report.refuse(`write a duration from ${leastSeconds}s to 365d, such as 1h30m`);
+  }
   // Labels have fewer units than Compose.
   return /^(?:\d+[smhd])+$/.test(text) ? text : `${seconds}s`;
 }

@@ -10,7 +10,9 @@ import { hasSchedule } from "./schedule.ts";
 /** Microseconds: the kernel's default for `cpu_period`. */
 const CPU_PERIOD = 100_000;
 
-/** Restart policies, in the spelling of both Docker containers and services. Compose accepts both. */
+/**
+ * Restart policies, in the spelling of both Docker containers and services. Compose accepts both.
+ */
 const RESTARTS = {
   no: "none",
   always: "any",
@@ -32,14 +34,16 @@ export function modeOf({ service, report, jobs, key }: ServiceContext): ServiceM
   const mode = requireOneOf(deploy?.mode, modes, report.at("deploy", "mode")) ?? "replicated";
   const isJob = mode.endsWith("-job") || jobs.has(key) || hasSchedule(service);
   const count = deploy?.replicas ?? scale;
-  if (!mode.startsWith("global"))
+  if (!mode.startsWith("global")) {
     return isJob
       ? { ReplicatedJob: { MaxConcurrent: count, TotalCompletions: count } }
       : { Replicated: { Replicas: count } };
-  if ((deploy?.replicas ?? service.scale) !== undefined)
+  }
+  if ((deploy?.replicas ?? service.scale) !== undefined) {
     report
       .at("deploy", "mode")
       .refuse("a global service has one task on each node. Remove `replicas` and `scale`");
+  }
   return isJob ? { GlobalJob: {} } : { Global: {} };
 }
 
@@ -50,8 +54,9 @@ export function restartOf(
 ): TaskSpecJson["RestartPolicy"] {
   const policy = service.deploy?.restart_policy;
   const [word, attempts = ""] = service.restart?.split(":") ?? [];
-  if (!/^\d*$/.test(attempts))
+  if (!/^\d*$/.test(attempts)) {
     report.at("restart").refuse("write a number of attempts, such as on-failure:3");
+  }
   const at =
     policy?.condition === undefined
       ? report.at("restart")
@@ -71,7 +76,10 @@ export function restartOf(
   };
 }
 
-/** Whether the service may be a one-time setup step, which is not restarted after it exits with 0. A service that looks like a server is restarted. */
+/**
+ * Whether the service may be a one-time setup step, which is not restarted after it exits with 0. A
+ * service that looks like a server is restarted.
+ */
 export function mayBeSetupStep(
   { service, servers, key }: ServiceContext,
   routeLabels: Named<string>,
@@ -87,10 +95,12 @@ export function mayBeSetupStep(
 export function resourcesOf({ service, report }: ServiceContext): TaskSpecJson["Resources"] {
   const { limits = {}, reservations = {} } = service.deploy?.resources ?? {};
   const at = report.at("deploy", "resources");
-  if (reservations.pids !== undefined)
+  if (reservations.pids !== undefined) {
     at.at("reservations", "pids").notice("has no effect: it is only a limit");
-  if (limits.generic_resources !== undefined)
+  }
+  if (limits.generic_resources !== undefined) {
     at.at("limits", "generic_resources").notice("has no effect: it is only a reservation");
+  }
   return {
     Limits: {
       NanoCPUs: nanoCpus(limits.cpus ?? service.cpus ?? quotaOf(service)),

@@ -17,7 +17,7 @@ const LABEL_PARTS = { user: "User", role: "Role", type: "Type", level: "Level" }
 export async function translateSecurity(context: ServiceContext): Promise<Security> {
   const { service, report } = context;
   let Privileges: PrivilegesJson | undefined;
-  for (const [index, text] of (service.security_opt ?? []).entries())
+  for (const [index, text] of (service.security_opt ?? []).entries()) {
     Privileges = {
       ...Privileges,
       ...(await translateSecurityOption(
@@ -27,11 +27,13 @@ export async function translateSecurity(context: ServiceContext): Promise<Securi
         report.at("security_opt", index),
       )),
     };
+  }
   const Devices = service.devices?.map(({ source = "", target, permissions }, index) => {
-    if (!source.startsWith("/"))
+    if (!source.startsWith("/")) {
       report
         .at("devices", index)
         .refuse(`${source} is not supported. Write the path of the device, such as /dev/dri`);
+    }
     return { PathOnHost: source, PathInContainer: target, CgroupPermissions: permissions };
   });
   return {
@@ -47,12 +49,13 @@ export async function translateSecurity(context: ServiceContext): Promise<Securi
 function hostPidOf({ service, report }: ServiceContext): true | undefined {
   const pid = service.pid ?? "";
   if (pid === "host") return true;
-  if (pid !== "")
+  if (pid !== "") {
     report
       .at("pid")
       .refuse(
         `${pid} is not supported, because tasks can run on different nodes. Use \`host\`, or run both programs in one container`,
       );
+  }
   return undefined;
 }
 
@@ -79,10 +82,11 @@ async function translateSecurityOption(
   const part = Object.entries(LABEL_PARTS).find(
     ([key]) => name === "label" && value.startsWith(`${key}:`),
   );
-  if (part !== undefined)
+  if (part !== undefined) {
     return {
       SELinuxContext: { ...before?.SELinuxContext, [part[1]]: value.slice(part[0].length + 1) },
     };
+  }
   report.refuse(
     `${text} is not supported. Use no-new-privileges, seccomp, label, apparmor=unconfined, or \`privileged\``,
   );
@@ -97,7 +101,8 @@ async function readSeccompOption(
   if (value === "unconfined") return { Mode: value };
   if (value === "builtin") return { Mode: "default" };
   const profile = await readContent(resolve(project.directory, value), PROFILE_BYTES_MAX, report);
-  if (profile.length > PROFILE_BYTES_MAX)
+  if (profile.length > PROFILE_BYTES_MAX) {
     report.refuse(`${value} has more than ${PROFILE_BYTES_MAX / 1024} KiB. Shorten it`);
+  }
   return { Mode: "custom", Profile: profile.toString("base64") };
 }

@@ -2,8 +2,9 @@ import type { ServiceContext } from "./context.ts";
 import { isProjectPath } from "./folders/paths.ts";
 
 /**
- * Translates the SELinux options `z` and `Z` to container labels, because service mounts have no field for them. Only host paths need
- * them: volumes and the files of the project are always labelled, and a node replaces Docker's socket by its own.
+ * Translates the SELinux options `z` and `Z` to container labels, because service mounts have no
+ * field for them. Only host paths need them: volumes and the files of the project are always
+ * labelled, and a node replaces Docker's socket by its own.
  */
 export function relabelLabelsOf({
   project,
@@ -17,12 +18,13 @@ export function relabelLabelsOf({
     const own = report.at("volumes", index);
     if (type !== "bind" || selinux === undefined) continue;
     if (source.endsWith("/docker.sock") || isProjectPath(project, mount, own.path)) continue;
-    if (recursive === "enabled" && !/:|\{\{/.test(source + target))
+    if (recursive === "enabled" && !/:|\{\{/.test(source + target)) {
       labels[`waggle.relabel.${target}`] = selinux;
-    else
+    } else {
       own.notice(
         `\`${selinux}\` has no effect with \`recursive\`, or with \`:\` or \`{{\` in a path. On nodes with SELinux, label ${source} with chcon`,
       );
+    }
   }
   return labels;
 }

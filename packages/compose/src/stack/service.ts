@@ -52,8 +52,9 @@ export async function translateService(context: ServiceContext): Promise<StackSe
   const routeLabels = await translateRoutes(context);
   const order = canRunTwice(task, EndpointSpec) ? "start-first" : "stop-first";
   for (const key of ["update_config", "rollback_config"] as const) {
-    if (isJob && service.deploy?.[key] !== undefined)
+    if (isJob && service.deploy?.[key] !== undefined) {
       report.at("deploy", key).notice("has no effect on a job");
+    }
   }
   return {
     Spec: {
@@ -63,7 +64,8 @@ export async function translateService(context: ServiceContext): Promise<StackSe
         ...(task.ContainerSpec.Mounts?.some(isLocalVolume) === true && {
           "waggle.pin-volumes": "true",
         }),
-        // Otherwise a task with an anonymous volume, or a `VOLUME` of its image, stops before the next one starts.
+        // Otherwise a task with an anonymous volume, or a `VOLUME` of its image, stops before the
+        // next one starts.
         ...(!isJob &&
           service.deploy?.update_config?.order === "start-first" && {
             "waggle.share-volumes": "true",
@@ -95,7 +97,10 @@ function isLocalVolume({ Type, Source, VolumeOptions }: MountJson): boolean {
   return Type === "volume" && Source !== undefined && driver === "local";
 }
 
-/** Whether a new task may start beside the old one. Two databases on the same files would damage them. */
+/**
+ * Whether a new task may start beside the old one. Two databases on the same files would damage
+ * them.
+ */
 function canRunTwice(
   { ContainerSpec, Networks = [] }: TaskSpecJson,
   { Ports = [] }: EndpointSpecJson,
@@ -123,7 +128,10 @@ function dependenciesOf({ project: { model }, service }: ServiceContext): StackD
     }));
 }
 
-/** Translates a `pre_start` step. It shares its service's files and networks, but not its network aliases. */
+/**
+ * Translates a `pre_start` step. It shares its service's files and networks, but not its network
+ * aliases.
+ */
 function stepOf(context: ServiceContext, task: TaskSpecJson, step: Hook): TaskSpecJson {
   const { ContainerSpec: container } = task;
   const Image =

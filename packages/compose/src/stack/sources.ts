@@ -1,7 +1,10 @@
 import type { TaskSpecJson } from "@waggle/client";
 import type { Source } from "./translation.ts";
 
-/** Collects the images and folders that a stack needs. Specs contain placeholders until the final references are known. */
+/**
+ * Collects the images and folders that a stack needs. Specs contain placeholders until the final
+ * references are known.
+ */
 export class SourcePlaceholders {
   readonly #byPlaceholder = new Map<string, Source>();
 

@@ -22,8 +22,9 @@ export function readStandby(given: unknown, report: Diagnostics): StandbyLabels 
   const isMapping = typeof given === "object" && !Array.isArray(given);
   const every = given === true || given === "true" ? undefined : given;
   const values: Record<string, unknown> = isMapping ? { ...given } : { every };
-  for (const key of Object.keys(values).filter((each) => !Object.hasOwn(SETTINGS, each)))
+  for (const key of Object.keys(values).filter((each) => !Object.hasOwn(SETTINGS, each))) {
     report.at(key).refuse("unknown key. Write `every`, `max_pause` or `keep`");
+  }
   const labels: Record<string, string> = {};
   for (const setting of Object.keys(SETTINGS) as Setting[]) {
     const value = values[setting] ?? SETTINGS[setting].usual;
@@ -44,7 +45,9 @@ export function stricterOf(one: StandbyLabels, other: StandbyLabels): StandbyLab
   return labels;
 }
 
-/** Whether the value disables the standby. It may be a string, because variables expand to strings. */
+/**
+ * Whether the value disables the standby. It may be a string, because variables expand to strings.
+ */
 function isOff(value: unknown): boolean {
   return [undefined, null, false, "false"].some((off) => off === value);
 }
@@ -52,8 +55,9 @@ function isOff(value: unknown): boolean {
 function readDuration(setting: Setting, value: unknown, report: Diagnostics): string {
   const { usual: example = "7d", least, most } = SETTINGS[setting];
   const text = typeof value === "string" ? value : "";
-  if (!(msOf(text) >= msOf(least) && msOf(text) <= msOf(most)))
+  if (!(msOf(text) >= msOf(least) && msOf(text) <= msOf(most))) {
     report.refuse(`write a duration with its unit, from ${least} to ${most}, such as ${example}`);
+  }
   // Labels have fewer units than Compose.
   return /^(?:\d+(?:ms|[smhd]))+$/.test(text) ? text : `${Math.round(msOf(text))}ms`;
 }

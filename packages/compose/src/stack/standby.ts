@@ -36,7 +36,10 @@ interface StandbyTarget {
   readonly users: () => readonly DataConsumer[];
 }
 
-/** The labels of standby copies, by the key of each service. Reports each `x-standby` that would have no effect. */
+/**
+ * The labels of standby copies, by the key of each service. Reports each `x-standby` that would
+ * have no effect.
+ */
 export function standbyLabelsOf(
   project: Project,
   folders: ProjectFolders,
@@ -53,36 +56,45 @@ export function standbyLabelsOf(
     if (wanted === undefined) continue;
     const users = target.users();
     const pinned = users.filter(({ obstacle }) => obstacle === undefined);
-    if (pinned.length === 0)
+    if (pinned.length === 0) {
       report.refuse(
         `only a pinned volume can have a standby copy, but ${users[0]?.obstacle ?? "no service mounts this as a volume"}`,
       );
+    }
     for (const { key } of pinned) {
       labels.set(key, stricterOf(labels.get(key) ?? {}, wanted));
-      if (Object.keys(model.services[key]?.deploy?.labels ?? {}).some((each) => each in wanted))
+      if (Object.keys(model.services[key]?.deploy?.labels ?? {}).some((each) => each in wanted)) {
         report.refuse(`${key} also has labels ${STANDBY_LABEL}*. Keep one of the two`);
+      }
     }
   }
   return labels;
 }
 
-/** Reports misplaced or misspelled keys. Compose ignores unknown keys that start with `x-`, so a mistake would leave the data without a copy. */
+/**
+ * Reports misplaced or misspelled keys. Compose ignores unknown keys that start with `x-`, so a
+ * mistake would leave the data without a copy.
+ */
 function reportMistakes(
   model: ComposeModel,
   targets: readonly StandbyTarget[],
   root: Diagnostics,
 ): void {
   // At the top level, the key may hold an anchor.
-  if (KEY in model && !targets.some(({ part }) => KEY in part))
+  if (KEY in model && !targets.some(({ part }) => KEY in part)) {
     root
       .at(KEY)
       .notice(
         "has no effect here. Write it in a volume, a service, a mount, or an entry of `x-folders`",
       );
-  for (const { part, report } of targets)
-    for (const key of Object.keys(part))
-      if (key !== KEY && key.startsWith("x-") && suggest(key, [KEY]) !== "")
+  }
+  for (const { part, report } of targets) {
+    for (const key of Object.keys(part)) {
+      if (key !== KEY && key.startsWith("x-") && suggest(key, [KEY]) !== "") {
         report.at(key).notice(`has no effect. For a standby copy, write \`${KEY}\``);
+      }
+    }
+  }
 }
 
 function volumeTargets({ project: { model }, root }: Scope): StandbyTarget[] {
@@ -116,7 +128,10 @@ function folderTargets({ project, folders, root }: Scope): StandbyTarget[] {
   );
 }
 
-/** Yields the mappings within services that may have `x-standby`. On the service itself, it covers all its volumes, including those of its image. */
+/**
+ * Yields the mappings within services that may have `x-standby`. On the service itself, it covers
+ * all its volumes, including those of its image.
+ */
 function* serviceTargets(scope: Scope): Generator<StandbyTarget> {
   const { model } = scope.project;
   for (const [key, service] of Object.entries(model.services)) {
@@ -129,13 +144,17 @@ function* serviceTargets(scope: Scope): Generator<StandbyTarget> {
       const at = report.at("volumes", index);
       const ofMount = (): DataConsumer[] => [mountConsumer(scope, key, mount, at)];
       yield { part: mount, report: at, users: ofMount };
-      for (const options of ["volume", "bind", "tmpfs"] as const)
+      for (const options of ["volume", "bind", "tmpfs"] as const) {
         yield { part: mount[options] ?? {}, report: at.at(options), users: ofMount };
+      }
     }
   }
 }
 
-/** Whether the service has the mount by `volumes_from`. The service that has written it asks for the copy. */
+/**
+ * Whether the service has the mount by `volumes_from`. The service that has written it asks for the
+ * copy.
+ */
 function isInherited(model: ComposeModel, service: Service, mount: Mount): boolean {
   return (service.volumes_from ?? [])
     .flatMap((text) => model.services[text.split(":")[0] ?? ""]?.volumes ?? [])
@@ -151,9 +170,9 @@ function mountConsumer(
   const { type, source = "" } = mount;
   if (type === "volume") return volumeConsumer(project.model, key, mount);
   if (type !== "bind") return { key, obstacle: `this mount has the type ${type}` };
-  if (!folders.uses.some((use) => use.mount === mount))
+  if (!folders.uses.some((use) => use.mount === mount)) {
     report.notice(`${source} is a path of the host, and is not copied. Put its data into a volume`);
-  else if (folders.storageOf(source).kind === "files") {
+  } else if (folders.storageOf(source).kind === "files") {
     const shown = displayPath(project, source);
     const advice = `If it holds data, write ${choiceText(project, shown, "volume")}`;
     return { key, obstacle: `${shown} is sent as read-only files. ${advice}` };
@@ -164,20 +183,24 @@ function mountConsumer(
 function volumeConsumer(model: ComposeModel, key: string, mount: Mount): DataConsumer {
   const volume: Partial<Volume> = model.volumes?.[mount.source ?? ""] ?? {};
   const labels = { ...volume.labels, ...mount.volume?.labels };
-  if ((volume.driver ?? "local") !== "local")
+  if ((volume.driver ?? "local") !== "local") {
     return { key, obstacle: `the driver ${volume.driver} has its data` };
-  if (volume.driver_opts?.["type"] !== undefined)
+  }
+  if (volume.driver_opts?.["type"] !== undefined) {
     return { key, obstacle: "`driver_opts` mounts other storage" };
-  if (labels[PIN_LABEL] === "false")
+  }
+  if (labels[PIN_LABEL] === "false") {
     return { key, obstacle: `it has the label ${PIN_LABEL}=false` };
+  }
   return serviceConsumer(model, key);
 }
 
 function serviceConsumer(model: ComposeModel, key: string): DataConsumer {
   const { deploy, image } = model.services[key] ?? {};
   if (image === "process") return { key, obstacle: `${key} is a process, and has no volumes` };
-  if (deploy?.labels?.[PIN_LABEL] === "false")
+  if (deploy?.labels?.[PIN_LABEL] === "false") {
     return { key, obstacle: `${key} has the label ${PIN_LABEL}=false` };
+  }
   const isGlobal = deploy?.mode?.startsWith("global") === true;
   return {
     key,

@@ -29,8 +29,9 @@ const SWARM_FIELD =
   /\{\{(?:[^{}]*[\s(|$-])?\.(?:Service\.(?:ID|Name|Labels)|Node\.(?:ID|Hostname|Platform)|Task\.(?:ID|Name|Slot))\b/;
 
 /**
- * Escapes template syntax. Managers read variables, host names and mounts as Go's templates, and Compose does not. So only a text that names a field
- * of Docker Swarm stays a template. In all others, double braces are quoted.
+ * Escapes template syntax. Managers read variables, host names and mounts as Go's templates, and
+ * Compose does not. So only a text that names a field of Docker Swarm stays a template. In all
+ * others, double braces are quoted.
  */
 export function escapeTemplate(text: string): string {
   return !text.includes("{{") || SWARM_FIELD.test(text) ? text : text.replaceAll("{{", '{{"{{"}}');

@@ -22,9 +22,10 @@ import type { DeployedResources, Translation } from "./translation.ts";
 import { withInheritedMounts } from "./volumes-from.ts";
 
 /**
- * Translates a project to a stack, with the names and labels of `docker stack deploy`. It reads the files of secrets, configs and
- * relative bind mounts from this machine, and changes nothing.
- * @param deployed - The stack's deployed services and volumes. Without it, a folder that is a volume there may become files.
+ * Translates a project to a stack, with the names and labels of `docker stack deploy`. It reads the
+ * files of secrets, configs and relative bind mounts from this machine, and changes nothing.
+ * @param deployed - The stack's deployed services and volumes. Without it, a folder that is a
+ *   volume there may become files.
  * @throws ComposeError `unsupported`, with a line for each key that a stack does not support.
  */
 export async function translateProject(
@@ -36,12 +37,13 @@ export async function translateProject(
   const project = withInheritedMounts(await withPwdMounts(given, history, root));
   const { model } = project;
   checkKeys(model, KEYS, root);
-  if (validName(model.name, NAME_LENGTH_MAX) !== model.name)
+  if (validName(model.name, NAME_LENGTH_MAX) !== model.name) {
     root
       .at("name")
       .refuse(
         `${model.name} cannot be the name of a stack. Set \`name\` to at most ${NAME_LENGTH_MAX} characters that end with a letter or digit`,
       );
+  }
   const sources = new SourcePlaceholders();
   const files = new StackFiles(project, root);
   const folders = await ProjectFolders.decide(project, history, root);
@@ -61,8 +63,9 @@ export async function translateProject(
   for (const [key, service] of sortedEntries(model.services)) {
     const name = serviceName(model.name, key);
     const report = root.at("services", key);
-    if (name !== `${model.name}_${key}` && !folders.history.hasService(name))
+    if (name !== `${model.name}_${key}` && !folders.history.hasService(name)) {
       report.notice(`the service is called ${name}. Others still reach it as ${key}`);
+    }
     noticeStoppingBackupTools(service, report);
     const isProcess = service.image === "process";
     const spec = await translateService({ ...stack, key, name, service, isProcess, report });

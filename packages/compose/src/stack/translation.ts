@@ -2,7 +2,10 @@ import type { PinnedVolumeJson, ServiceSpecJson, StackSpecJson } from "@waggle/c
 import type { Notice } from "../errors.ts";
 import type { Build } from "../model/build.ts";
 
-/** An image, build or folder that must reach the nodes before a stack can run. `name` is that of its first user, such as `shop_api`. */
+/**
+ * An image, build or folder that must reach the nodes before a stack can run. `name` is that of its
+ * first user, such as `shop_api`.
+ */
 export type Source =
   | {
       readonly kind: "build";
@@ -10,7 +13,9 @@ export type Source =
       readonly build: Build;
       /** The name that the file gives to the result. */
       readonly image?: string | undefined;
-      /** The names under which other builds can use the result: names of images, and `service:KEY`. */
+      /**
+       * The names under which other builds can use the result: names of images, and `service:KEY`.
+       */
       readonly aliases?: readonly string[] | undefined;
       readonly platform?: string | undefined;
     }
@@ -25,10 +30,16 @@ export type Source =
       readonly kind: "folder";
       readonly name: string;
       readonly path: string;
-      /** Absent for the `build` of a process. A mounted folder is sent whole, whatever its `.dockerignore` says. */
+      /**
+       * Absent for the `build` of a process. A mounted folder is sent whole, whatever its
+       * `.dockerignore` says.
+       */
       readonly mounted?:
         | {
-            /** Relative paths of folders in it that are volumes or missing mount points. They are sent as empty folders. */
+            /**
+             * Relative paths of folders in it that are volumes or missing mount points. They are
+             * sent as empty folders.
+             */
             readonly volumes: readonly string[];
             /** Whether files that others may not read keep their owner and mode. */
             readonly keepsOwners: boolean;
@@ -36,7 +47,10 @@ export type Source =
         | undefined;
     };
 
-/** The deployed services and volumes of a stack. They show how earlier deployments stored the project's folders. */
+/**
+ * The deployed services and volumes of a stack. They show how earlier deployments stored the
+ * project's folders.
+ */
 export interface DeployedResources {
   /** The services of the stack. */
   readonly services: readonly ServiceSpecJson[];
@@ -56,21 +70,32 @@ export interface FolderVolume {
   readonly shown: string;
   /** Whether the swarm does not know the volume yet. */
   readonly isNew: boolean;
-  /** Whether the volume gets the files of the folder instead of starting empty. The caller imports them before it deploys. */
+  /**
+   * Whether the volume gets the files of the folder instead of starting empty. The caller imports
+   * them before it deploys.
+   */
   readonly isFilled: boolean;
 }
 
 /** A project as a stack, except for the final names of its images and folders. @sealed */
 export interface Translation {
-  /** What a stack does differently from Compose. The notices of the project itself are not repeated. */
+  /**
+   * What a stack does differently from Compose. The notices of the project itself are not repeated.
+   */
   readonly notices: readonly Notice[];
   /** The images and folders that the stack needs, without duplicates. */
   readonly sources: readonly Source[];
   /** The folders that are volumes. */
   readonly volumes: readonly FolderVolume[];
-  /** The paths that are currently mounted as volumes, and will be sent as files instead. The volumes keep their data. */
+  /**
+   * The paths that are currently mounted as volumes, and will be sent as files instead. The volumes
+   * keep their data.
+   */
   readonly leftVolumes: readonly Pick<FolderVolume, "shown" | "name">[];
-  /** Finds the line that a refusal of the managers is about, such as one for size. `undefined` if it names no part of the project. */
+  /**
+   * Finds the line that a refusal of the managers is about, such as one for size. `undefined` if it
+   * names no part of the project.
+   */
   readonly locateRefusal: (message: string) => Notice | undefined;
   /**
    * Completes the stack.

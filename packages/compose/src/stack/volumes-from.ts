@@ -9,7 +9,9 @@ interface LocatedMount {
   readonly path: Path;
 }
 
-/** The project in which the `volumes` of each service end with those that it gets by `volumes_from`. */
+/**
+ * The project in which the `volumes` of each service end with those that it gets by `volumes_from`.
+ */
 export function withInheritedMounts(project: Project): Project {
   const found = new Map<string, LocatedMount[]>();
   // The recursion terminates, because the loader rejects dependency cycles.
@@ -48,7 +50,10 @@ export function withInheritedMounts(project: Project): Project {
   };
 }
 
-/** Reports what `volumes_from` cannot share. An anonymous volume, or a `VOLUME` of an image, belongs to one replica. */
+/**
+ * Reports what `volumes_from` cannot share. An anonymous volume, or a `VOLUME` of an image, belongs
+ * to one replica.
+ */
 export function checkVolumesFrom({
   project,
   service,
@@ -61,15 +66,16 @@ export function checkVolumesFrom({
     const [key = ""] = text.split(":");
     const { volumes = [] } = project.model.services[key] ?? {};
     const anonymous = volumes.find(({ type, source }) => type === "volume" && source === undefined);
-    if (text.startsWith("container:"))
+    if (text.startsWith("container:")) {
       at.refuse("cannot name a container. Mount its volumes by their names, as external volumes");
-    else if (anonymous !== undefined)
+    } else if (anonymous !== undefined) {
       at.refuse(`cannot share the anonymous volume ${anonymous.target} of ${key}. Give it a name`);
-    else if (volumes.length === 0)
+    } else if (volumes.length === 0) {
       at.refuse(`cannot share the volumes of an image. Mount named volumes in ${key}`);
-    else if (!folders.history.hasService(name))
+    } else if (!folders.history.hasService(name)) {
       at.notice(
         `shares only the \`volumes\` of ${key}. To share a \`VOLUME\` of its image, mount a named volume there`,
       );
+    }
   }
 }

@@ -32,7 +32,10 @@ interface OuterScope extends Variables {
   readonly fallback?: ReadonlyMap<string, string>;
 }
 
-/** Adds the variables of a file to `values`. References look in `outer` first, then in `values`, and last in the fallback. */
+/**
+ * Adds the variables of a file to `values`. References look in `outer` first, then in `values`, and
+ * last in the fallback.
+ */
 export async function readEnvFile(
   { path, format, place }: EnvFile,
   values: Map<string, string>,

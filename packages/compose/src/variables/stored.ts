@@ -16,7 +16,10 @@ export class StoredVariables {
     return [...this.values.keys()].flatMap((name) => this.#overrides.get(name) ?? []);
   }
 
-  /** Records that the project refers to a variable. A shell value overrides the stored one only in such references, not in an `env_file`. */
+  /**
+   * Records that the project refers to a variable. A shell value overrides the stored one only in
+   * such references, not in an `env_file`.
+   */
   noteReference(name: string): void {
     const value = this.#shell.get(name);
     if (value !== undefined) this.noteLocal(name, value);
@@ -24,7 +27,8 @@ export class StoredVariables {
 
   /** Notes that the project uses this value of a file, or of the shell. */
   noteLocal(name: string, value: string, file?: string): void {
-    if (value !== (this.values.get(name) ?? value) && !this.#overrides.has(name))
+    if (value !== (this.values.get(name) ?? value) && !this.#overrides.has(name)) {
       this.#overrides.set(name, { name, file, isEmpty: value === "" });
+    }
   }
 }

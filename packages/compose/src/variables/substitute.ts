@@ -19,7 +19,10 @@ export function interpolate(node: Node, variables: Variables): Node {
   return { ...node, text: substitute(node.text, node.place, variables), beganWithPwd };
 }
 
-/** Replaces `$A`, `${A}`, `${A:-default}`, `${A:+other}`, `${A:?message}`, these three without the colon, and `$$`. */
+/**
+ * Replaces `$A`, `${A}`, `${A:-default}`, `${A:+other}`, `${A:?message}`, these three without the
+ * colon, and `$$`.
+ */
 export function substitute(
   text: string,
   place: SourceLocation,
@@ -45,8 +48,9 @@ export function substitute(
       const end = findClosingBrace(text, done);
       if (end === undefined) throw malformed(place);
       const isSet = value !== undefined && (value !== "" || !operator.startsWith(":"));
-      if (isSet === operator.endsWith("+"))
+      if (isSet === operator.endsWith("+")) {
         value = substitute(text.slice(done, end), place, variables, depth + 1);
+      }
       if (!isSet && operator.endsWith("?")) {
         const reason =
           value === ""
@@ -64,7 +68,10 @@ export function substitute(
   return result + text.slice(done);
 }
 
-/** Finds the end of a variable reference. As in Compose, the character after `{` is no brace, and if the braces of the line do not balance, its last one closes. */
+/**
+ * Finds the end of a variable reference. As in Compose, the character after `{` is no brace, and if
+ * the braces of the line do not balance, its last one closes.
+ */
 function findClosingBrace(text: string, start: number): number | undefined {
   let open = 1;
   let last: number | undefined;

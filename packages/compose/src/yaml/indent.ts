@@ -1,11 +1,16 @@
-// Indents multi-line values for the parser. YAML wants the continuation lines of a value in quotes or brackets indented deeper than its key. Compose does not, and people's files
-// rely on that. Blanks at the start of such lines mean nothing, so adding some changes neither the value nor any line number.
+// Indents multi-line values for the parser. YAML wants the continuation lines of a value in quotes
+// or brackets indented deeper than its key. Compose does not, and people's files rely on that.
+// Blanks at the start of such lines mean nothing, so adding some changes neither the value nor any
+// line number.
 import { CST } from "yaml";
 
 /** A text in quotes that is followed by what may follow a value. */
 const QUOTED = /(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')(?=[ \t]*(?:[\n#:,\]}]|$))/sy;
 
-/** Indents the continuation lines of the first value that the parser cut off. Returns the new text, or undefined if there is no such value. */
+/**
+ * Indents the continuation lines of the first value that the parser cut off. Returns the new text,
+ * or undefined if there is no such value.
+ */
 export function indentCutValue(text: string, tokens: readonly CST.Token[]): string | undefined {
   for (const token of tokens) {
     const cut = token.type === "document" ? findCut(token) : undefined;

@@ -17,10 +17,16 @@ import type { Mapping, Node } from "../tree.ts";
 import { indentCutValue } from "./indent.ts";
 import { toTrees } from "./to-tree.ts";
 
-/** All values stay strings here. Keys are compared later, because the library takes quadratic time for it. */
+/**
+ * All values stay strings here. Keys are compared later, because the library takes quadratic time
+ * for it.
+ */
 const OPTIONS = { schema: "failsafe", uniqueKeys: false, resolveKnownTags: false } as const;
 
-/** Forbidden control characters. Unlike YAML, Compose accepts codes from 127 up, which occur in double-encoded text. */
+/**
+ * Forbidden control characters. Unlike YAML, Compose accepts codes from 127 up, which occur in
+ * double-encoded text.
+ */
 const CONTROL_CHARACTER = /[\0-\x08\v\f\x0e-\x1f]/;
 
 /** The error message for a non-ASCII space, which YAML treats as part of the key. */
@@ -50,8 +56,9 @@ export function parseYaml(original: string, file: string, reading: LoadContext):
           quoteDash(error, text) ??
           indentCutValue(text, tokens))
         : undefined;
-    if (repaired === undefined)
+    if (repaired === undefined) {
       throw new ComposeError("syntax", explain(error, text), placeAt(error.pos[0]));
+    }
     text = repaired;
   }
 }
@@ -76,16 +83,20 @@ function tokenize(
   for (const token of parser.end()) tokens.push(token);
   const placeAt = (offset: number): SourceLocation => ({ file, line: lines.linePos(offset).line });
   const control = text.search(CONTROL_CHARACTER);
-  if (control >= 0)
+  if (control >= 0) {
     throw new ComposeError(
       "syntax",
       "this line has a control character. Remove it.",
       placeAt(control),
     );
+  }
   return { tokens, placeAt };
 }
 
-/** Removes the line break that the parser added. The library ends a block of text with a line break even if the file ends without one. Compose does not. */
+/**
+ * Removes the line break that the parser added. The library ends a block of text with a line break
+ * even if the file ends without one. Compose does not.
+ */
 function dropAddedBreak(node: ParsedNode | null | undefined, text: string): void {
   if (isMap(node)) dropAddedBreak(node.items.at(-1)?.value, text);
   else if (isSeq(node)) dropAddedBreak(node.items.at(-1), text);
@@ -94,8 +105,9 @@ function dropAddedBreak(node: ParsedNode | null | undefined, text: string): void
     node.type?.startsWith("BLOCK") === true &&
     node.range[1] >= text.length
   ) {
-    if (text.slice(text.lastIndexOf("\n")).trim() !== "")
+    if (text.slice(text.lastIndexOf("\n")).trim() !== "") {
       node.source = node.source.replace(/\n$/, "");
+    }
   }
 }
 
@@ -128,14 +140,16 @@ function quoteDash({ pos: [offset] }: YAMLError, text: string): string | undefin
 function explain({ code, message, pos: [offset] }: YAMLError, text: string): string {
   const start = text.lastIndexOf("\n", offset) + 1;
   const [line = ""] = text.slice(start).split("\n", 1);
-  if (code === "TAB_AS_INDENT" || /^ *\t/.test(line))
+  if (code === "TAB_AS_INDENT" || /^ *\t/.test(line)) {
     return "this line is indented with a tab. YAML allows only spaces.";
+  }
   if (/(?:^ *|:)[^\S \t]/.test(line)) return SPECIAL_SPACE;
   if (line.startsWith("```")) return "this line is a code fence of Markdown. Remove it.";
   // YAML reads `*` as the start of an alias.
   if (/(?:cron|schedule): +[*@]/.test(line)) return 'put the cron text in quotes: "*/5 * * * *".';
-  if (code === "BLOCK_AS_IMPLICIT_KEY" || code === "MULTILINE_IMPLICIT_KEY")
+  if (code === "BLOCK_AS_IMPLICIT_KEY" || code === "MULTILINE_IMPLICIT_KEY") {
     return 'this is not valid YAML. Check the indentation and the ": " after each key, here and in the next line. Put a value that contains ": " in quotes.';
+  }
   return `this is not valid YAML: ${message.replace(/\.$/, "")}.`;
 }
 

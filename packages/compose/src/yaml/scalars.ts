@@ -1,5 +1,5 @@
-// Values without quotes, as the YAML library of Go reads them. It mixes YAML 1.1 (`0440`, `1_000`, dates) with 1.2 (`yes` and
-// `22:22` are strings), so no schema of `yaml` fits.
+// Values without quotes, as the YAML library of Go reads them. It mixes YAML 1.1 (`0440`, `1_000`,
+// dates) with 1.2 (`yes` and `22:22` are strings), so no schema of `yaml` fits.
 import type { Scalar } from "../tree.ts";
 
 type Value = Pick<Scalar, "kind" | "text">;
@@ -32,8 +32,9 @@ function readNumber(written: string): Value | undefined {
   // No integer of 64 bits is longer.
   if (sign !== undefined && digits !== "-0" && digits.length < 70) {
     const integer = BigInt(other ?? `0o${octal}`) * (sign === "-" ? -1n : 1n);
-    if (integer >= -(2n ** 63n) && integer < 2n ** 64n)
+    if (integer >= -(2n ** 63n) && integer < 2n ** 64n) {
       return { kind: "integer", text: String(integer) };
+    }
   }
   const float = FLOAT.test(digits) ? Number(digits) : NaN;
   return Number.isFinite(float) ? { kind: "float", text: formatFloat(float) } : undefined;

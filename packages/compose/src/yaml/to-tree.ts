@@ -25,7 +25,10 @@ const TAGS: Readonly<Record<string, Node["tag"]>> = { "!reset": "reset", "!overr
 const UNKNOWN_TAG =
   'a word that starts with "!" is a tag of YAML, and is dropped. If it is part of the value, put the value in quotes.';
 
-/** Turns the documents of a file into trees, with their aliases and `<<` resolved. As in Compose, they share their anchors. */
+/**
+ * Turns the documents of a file into trees, with their aliases and `<<` resolved. As in Compose,
+ * they share their anchors.
+ */
 export function toTrees(
   documents: readonly Document.Parsed[],
   placeAt: (offset: number) => SourceLocation,
@@ -106,12 +109,13 @@ class Converter {
 /** Applies a `<<` merge. Keys of the mapping itself win, and then those of earlier aliases. */
 function mergeInto(entries: Map<string, Node>, sources: Node): void {
   for (const source of sources.kind === "list" ? sources.items : [sources]) {
-    if (source.kind !== "mapping")
+    if (source.kind !== "mapping") {
       throw new ComposeError(
         "syntax",
         "`<<` takes a mapping, or a list of mappings.",
         source.place,
       );
+    }
     for (const [key, child] of source.entries) if (!entries.has(key)) entries.set(key, child);
   }
 }
@@ -131,11 +135,12 @@ function readScalar(
   const isTyped = tag === undefined ? type === "PLAIN" : /:(?:int|float|bool|null)$/.test(tag);
   if (!isTyped) return scalarOf(written, place);
   const { kind, text } = readPlain(written);
-  if (kind === "float" && text === "NaN")
+  if (kind === "float" && text === "NaN") {
     throw new ComposeError(
       "invalid",
       `${written} is not a finite number. If it is meant as text, put it in quotes.`,
       place,
     );
+  }
   return kind === "string" ? { kind, text, place } : { kind, text, written, place };
 }

@@ -1,4 +1,5 @@
-// Compares the loader with docker-compose. With UPDATE_ANSWERS=1, it stores the answers to the own cases.
+// Compares the loader with docker-compose. With UPDATE_ANSWERS=1, it stores the answers to the own
+// cases.
 import { existsSync, readdirSync } from "node:fs";
 import { mkdir, mkdtemp, realpath, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -10,7 +11,10 @@ import { type Files, FOLDER, inMemory } from "../memory.ts";
 import { type Answer, askCompose, askLoader, type Question } from "../oracle.ts";
 import { ENV, filesOf, projects } from "../projects.ts";
 
-/** Public files are not part of this project: name their folder, or put them beside the repository. They are only read. */
+/**
+ * Public files are not part of this project: name their folder, or put them beside the repository.
+ * They are only read.
+ */
 const folder =
   process.env["COMPOSE_CONFORMANCE_DIR"] ??
   join(import.meta.dirname, "../../../../../shared/conformance/compose");
@@ -44,13 +48,15 @@ async function askAbout(files: Files | string, options: Partial<Question> = {}):
 describe("docker-compose", { tags: ["docker-compose"], timeout: 240_000 }, () => {
   test("gives the stored answers", async () => {
     const answers = new Map<string, Answer>();
-    for (const [title, files, options] of [...ACCEPTED, ...REFUSED])
+    for (const [title, files, options] of [...ACCEPTED, ...REFUSED]) {
       answers.set(title, await askAbout(files, options));
-    if (process.env["UPDATE_ANSWERS"] === "1")
+    }
+    if (process.env["UPDATE_ANSWERS"] === "1") {
       await writeFile(
         ANSWERS_FILE,
         [...answers].map((entry) => `${JSON.stringify(entry)}\n`),
       );
+    }
     expect(answers).toEqual(readAnswers());
   });
 
@@ -64,7 +70,7 @@ describe("docker-compose", { tags: ["docker-compose"], timeout: 240_000 }, () =>
     await fc.assert(property, { numRuns: 40, endOnFailure: true });
   });
 
-  for (const name of publicFiles)
+  for (const name of publicFiles) {
     test(`reads ${name} as the loader does`, async () => {
       const question = {
         directory: await realpath(dirname(join(folder, name))),
@@ -73,4 +79,5 @@ describe("docker-compose", { tags: ["docker-compose"], timeout: 240_000 }, () =>
       };
       expect(await askLoader(question)).toEqual(await askCompose(question));
     });
+  }
 });

@@ -83,10 +83,11 @@ test("paths are relative also in files that are included or extended", async () 
     "include: [a/compose.yaml]\nservices: { two: { extends: { file: a/compose.yaml, service: web } } }",
     { "a/compose.yaml": mounting("./site:/html"), "a/site/index.html": "" },
   );
-  for (const key of ["web", "two"])
+  for (const key of ["web", "two"]) {
     expect(container(key).Mounts).toMatchObject([
       { Type: "bundle", Source: "folder shop_two", ReadOnly: true },
     ]);
+  }
 });
 
 test("a folder of files gets the mount points that it lacks", async () => {

@@ -4,7 +4,10 @@ import { join, posix } from "node:path";
 import { type Header, type Pack, pack } from "tar-stream";
 import { type IgnoreMatch, type IgnoreRule, matchRules, mayHaveException } from "./dockerignore.ts";
 
-/** The chunk size of an archive. Smaller files are read in one call, which is much faster than a stream. */
+/**
+ * The chunk size of an archive. Smaller files are read in one call, which is much faster than a
+ * stream.
+ */
 const CHUNK_BYTES = 256 * 1024;
 
 /** A file, folder or symbolic link. */
@@ -23,8 +26,9 @@ export interface ArchiveEntry {
 }
 
 /**
- * Lists a folder, sorted by name, each folder before its contents. Leaves out what the `rules` of a `.dockerignore`
- * exclude, and what `isLeftOut` names. Sockets, pipes and devices are only passed to `onSpecial`.
+ * Lists a folder, sorted by name, each folder before its contents. Leaves out what the `rules` of a
+ * `.dockerignore` exclude, and what `isLeftOut` names. Sockets, pipes and devices are only passed
+ * to `onSpecial`.
  */
 export async function listFolder(
   root: string,

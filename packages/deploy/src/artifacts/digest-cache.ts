@@ -4,7 +4,10 @@ import type { Environment } from "@waggle/client/internal";
 import { DIGEST_CACHE_ENTRIES_MAX } from "../limits.ts";
 import { type BlobReference, isDigest } from "./names.ts";
 
-/** Caches blob digests between runs. Unless an entry is only a hint, its key must identify immutable content. */
+/**
+ * Caches blob digests between runs. Unless an entry is only a hint, its key must identify immutable
+ * content.
+ */
 export interface DigestCache {
   get(key: string): BlobReference | undefined;
   set(key: string, blob: BlobReference): void;

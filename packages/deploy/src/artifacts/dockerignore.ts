@@ -27,7 +27,9 @@ const TOKEN = /\*\*\/?|\\.|\[(?:\\.|[^\]\\])*\]|\{\d+(?:,\d*)?\}|./gsu;
 const INVALID_TOKEN = /^[[\\]$|^\[\^?\]|^\[.*(?:\[:|(?<!\\)[*?])/;
 const ANY_FOLDERS = "(?:.*/)?";
 
-/** Docker passes an escaped letter to Go's regular expressions. JavaScript spells these differently. */
+/**
+ * Docker passes an escaped letter to Go's regular expressions. JavaScript spells these differently.
+ */
 const GO_ESCAPES: Readonly<Record<string, string>> = { a: "\x07", A: "^", z: "$" };
 
 /** The rules of the first of these files that exists. @throws Error if a pattern is invalid. */
@@ -43,7 +45,8 @@ export async function readIgnoreFile(...paths: readonly string[]): Promise<Ignor
 }
 
 /**
- * The last matching rule wins. As in BuildKit, a folder passes on only the rules that changed its result.
+ * The last matching rule wins. As in BuildKit, a folder passes on only the rules that changed its
+ * result.
  * @param parent - The result for the folder that contains `name`.
  */
 export function matchRules(
@@ -96,8 +99,9 @@ function ruleOf(line: string): IgnoreRule {
 function expressionOf(pattern: string): string {
   // Before plain text, `**` also matches a part of a name: `**.env` matches `prod.env`.
   const [, start = "", text = "", end = ""] = PLAIN.exec(pattern) ?? [];
-  if (text !== "" && (start === "" || end === ""))
+  if (text !== "" && (start === "" || end === "")) {
     return `${start === "**" ? ".*" : start && ANY_FOLDERS}${literal(text)}${end && ".*"}`;
+  }
   return pattern.replace(TOKEN, (token, at: number) => {
     if (token.startsWith("**")) return at + token.length === pattern.length ? ".*" : ANY_FOLDERS;
     if (token === "*") return "[^/]*";

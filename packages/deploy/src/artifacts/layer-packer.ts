@@ -5,17 +5,25 @@ import { INDEX_TIMEOUT_MS, UPLOAD_BASES_MAX, UPLOAD_TIMEOUT_MS } from "../limits
 import type { BlobReference } from "./names.ts";
 import type { ShipContext } from "./ship-context.ts";
 
-/** Brotli quality levels. The first is as good as gzip, and three times as fast. Buffers hide the speed of the link for the first megabytes. */
+/**
+ * Brotli quality levels. The first is as good as gzip, and three times as fast. Buffers hide the
+ * speed of the link for the first megabytes.
+ */
 const QUALITIES = [2, 5];
 
-/** Sends layers compressed, omitting the chunks that the manager already stores in the base artifacts. */
+/**
+ * Sends layers compressed, omitting the chunks that the manager already stores in the base
+ * artifacts.
+ */
 export interface LayerPacker {
   send(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void>;
 }
 
 /**
- * Fetches the manager's chunk index of these images or bundles, and creates a packer that uses it. Returns `undefined` if the manager refuses, as earlier releases do.
- * @param except - Layers to leave out of the index, because the new artifact contains them unchanged.
+ * Fetches the manager's chunk index of these images or bundles, and creates a packer that uses it.
+ * Returns `undefined` if the manager refuses, as earlier releases do.
+ * @param except - Layers to leave out of the index, because the new artifact contains them
+ *   unchanged.
  */
 export async function openPacker(
   { client, signal }: ShipContext,

@@ -18,7 +18,10 @@ export interface RunningImage {
 
 /** Options of `shipSources`. */
 export interface ShipOptions extends Deployment {
-  /** The images that the stack's services have now. A tag keeps its digest while its registry does not respond. */
+  /**
+   * The images that the stack's services have now. A tag keeps its digest while its registry does
+   * not respond.
+   */
   readonly currentImages?: readonly string[] | undefined;
   /** Maps each service name to its current image, and to that image's name in the Compose file. */
   readonly running?: ReadonlyMap<string, RunningImage> | undefined;
@@ -28,13 +31,19 @@ export interface ShipOptions extends Deployment {
   readonly leaveOut?: readonly string[] | undefined;
   /** The secrets of the Compose model, for builds that use them. */
   readonly secrets?: ComposeModel["secrets"];
-  /** Called for each reference that nodes pull with the user's credentials, with the value of `X-Registry-Auth`. */
+  /**
+   * Called for each reference that nodes pull with the user's credentials, with the value of
+   * `X-Registry-Auth`.
+   */
   readonly onRegistryAuth?: ((reference: string, registryAuth: string) => void) | undefined;
   /** Called for each reference of an image whose platforms are known. */
   readonly onPlatforms?: ((reference: string, platforms: readonly Platform[]) => void) | undefined;
 }
 
-/** The shared context of one `shipSources` call. Its signal is also aborted when one source has failed. */
+/**
+ * The shared context of one `shipSources` call. Its signal is also aborted when one source has
+ * failed.
+ */
 export interface ShipContext extends ShipOptions {
   readonly cache: DigestCache;
   /** Emits a notice about a source. */

@@ -38,11 +38,17 @@ interface UploadSubject {
   readonly name: string;
   /** The digests of all its layers. */
   readonly layers: readonly string[];
-  /** The digests of the artifacts that it will replace. The upload sends only what differs from them. */
+  /**
+   * The digests of the artifacts that it will replace. The upload sends only what differs from
+   * them.
+   */
   readonly running: readonly string[];
 }
 
-/** Uploads one image or bundle to the managers' image store. A dry run treats every blob as already stored. */
+/**
+ * Uploads one image or bundle to the managers' image store. A dry run treats every blob as already
+ * stored.
+ */
 export class ArtifactUpload {
   readonly #shipment: ShipContext;
   readonly #subject: UploadSubject;
@@ -53,7 +59,10 @@ export class ArtifactUpload {
     this.#subject = subject;
   }
 
-  /** Prefetches the manager's chunk index, if layers of this size will need it, while the caller exports them. */
+  /**
+   * Prefetches the manager's chunk index, if layers of this size will need it, while the caller
+   * exports them.
+   */
   expect(bytes: number): void {
     // `sendLayer` reports a failure.
     this.#packerFor(bytes)?.catch(() => undefined);
@@ -106,7 +115,8 @@ export class ArtifactUpload {
     const shipment = this.#shipment;
     if (shipment.dryRun || bytes < PACK_FROM_BYTES) return undefined;
     const { layers, running } = this.#subject;
-    // After a first deployment that has failed, nothing runs. But the managers keep its upload for a day.
+    // After a first deployment that has failed, nothing runs. But the managers keep its upload for
+    // a day.
     const last = shipment.cache.get(this.#lastKey());
     const bases = running.length > 0 || last === undefined ? running : [last.digest];
     return (this.#packer ??= import("./layer-packer.ts").then(({ openPacker }) =>

@@ -1,7 +1,11 @@
 import { allCredentials, type Credentials, credentialsFor, encodeHeader } from "./credentials.ts";
 import type { ImageShipContext, Engine } from "./engines.ts";
 
-/** Loads the registry credentials for a build. The user's own Engine gets all of them, as with `docker build`. A manager has other administrators, so it gets only those for the build's `images`. */
+/**
+ * Loads the registry credentials for a build. The user's own Engine gets all of them, as with
+ * `docker build`. A manager has other administrators, so it gets only those for the build's
+ * `images`.
+ */
 export async function loadBuildCredentials(
   { env }: Pick<ImageShipContext, "env">,
   { host }: Engine,

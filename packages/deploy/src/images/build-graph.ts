@@ -9,7 +9,10 @@ import { repositoryOf } from "./ship-image.ts";
 /** A build, and what it is built from. */
 export interface BuildNode {
   readonly source: BuildSource;
-  /** The builds that must finish first, by the name under which this one uses them: an image, or `service:KEY`. */
+  /**
+   * The builds that must finish first, by the name under which this one uses them: an image, or
+   * `service:KEY`.
+   */
   readonly bases: ReadonlyMap<string, BuildNode>;
   /** The images that it uses and that the project does not build. */
   readonly externalImages: readonly string[];

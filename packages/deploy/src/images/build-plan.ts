@@ -3,7 +3,10 @@ import type { Build } from "@waggle/compose";
 /** One image to build. */
 export interface BuildPlan {
   readonly build: Build;
-  /** The image tags. The first is derived from the name of the build's service, so no other build has it. */
+  /**
+   * The image tags. The first is derived from the name of the build's service, so no other build
+   * has it.
+   */
   readonly tags: readonly [string, ...string[]];
   /** The target platform. Undefined means the Engine's own. */
   readonly platform: string | undefined;
@@ -15,7 +18,9 @@ export interface BuildPlan {
   readonly onOutput: (text: string) => void;
 }
 
-/** Whether a context is the address of a repository or archive, which the builder fetches itself. */
+/**
+ * Whether a context is the address of a repository or archive, which the builder fetches itself.
+ */
 export function isRemote(context: string): boolean {
   return !context.startsWith("/");
 }

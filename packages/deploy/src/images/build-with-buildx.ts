@@ -7,7 +7,9 @@ import { argumentsOf, type BuildPlan, extraHostsOf, isRemote, ulimitsOf } from "
 import { dockerContext } from "./docker-cli.ts";
 import type { ImageShipContext } from "./engines.ts";
 
-/** Builds with `docker buildx`, as Compose does. Returns a name of the image in the local Engine. */
+/**
+ * Builds with `docker buildx`, as Compose does. Returns a name of the image in the local Engine.
+ */
 export async function buildWithBuildx(
   shipment: ImageShipContext,
   plan: BuildPlan,
@@ -47,7 +49,8 @@ export function buildxArguments(
     platform,
     file: dockerfileOf(build),
     target: build.target,
-    // Command-line arguments are visible to all users of the machine. So pass only the name where buildx can read the value from its environment.
+    // Command-line arguments are visible to all users of the machine. So pass only the name where
+    // buildx can read the value from its environment.
     "build-arg": Object.entries(argumentsOf(build)).map(([name, value]) =>
       env[name] === value ? name : `${name}=${value}`,
     ),

@@ -33,7 +33,10 @@ const ONLY_WITH_BUILDX = [
   "ssh",
 ] as const;
 
-/** Matches Dockerfile syntax that needs BuildKit. The classic builder is preferred: only it can keep an uploaded Dockerfile out of `COPY .`. */
+/**
+ * Matches Dockerfile syntax that needs BuildKit. The classic builder is preferred: only it can keep
+ * an uploaded Dockerfile out of `COPY .`.
+ */
 const NEEDS_BUILDKIT =
   /^#\s*syntax\s*=|^\s*(?:(?:RUN|COPY|ADD)\s+)?(?:--\S+\s+)*--(?:mount|network|security|chmod|link|parents|exclude|checksum|keep-git-dir)\b|^\s*(?:RUN|COPY)\s.*<<-?["']?\w|\b(?:BUILD|TARGET)(?:PLATFORM|OS|ARCH)\b/im;
 
@@ -66,7 +69,8 @@ export async function buildWithEngine(
     "content-type": "application/x-tar",
     "x-registry-config": loginsHeader(accounts),
   };
-  // Compress the context for a manager's Engine, because it crosses the user's uplink. Engines detect gzip by content.
+  // Compress the context for a manager's Engine, because it crosses the user's uplink. Engines
+  // detect gzip by content.
   const isRemoteEngine = content !== undefined && engine.host === undefined;
   const sent = isRemoteEngine ? pipeline(content, createGzip(), () => undefined) : content;
   const options = { headers, content: sent, signal, timeoutMs: ENGINE_WORK_TIMEOUT_MS };
@@ -77,7 +81,8 @@ export async function buildWithEngine(
   if (!NEEDS_BUILDKIT.test(dockerfile)) return build({ version: 1 });
   const hasOwn = await hasLocalBase(shipment, engine, plan, images);
   const logins = await Promise.all(images.map((image) => credentialsFor(image, env)));
-  // BuildKit of Engine 20.10 does not reach all private registries that the Engine does, such as some without TLS.
+  // BuildKit of Engine 20.10 does not reach all private registries that the Engine does, such as
+  // some without TLS.
   const pullsFirst = hasOwn || logins.some((login) => login !== undefined);
   if (pullsFirst) await pullBaseImages(shipment, engine, plan, images);
   const buildKit = { version: 2, ...(pullsFirst && { pull: false }) } as const;
@@ -111,7 +116,10 @@ async function followBuild(
   return id;
 }
 
-/** Tags images for garbage collection. A node removes an unused image after a day if all its tags belong to the managers' image store. */
+/**
+ * Tags images for garbage collection. A node removes an unused image after a day if all its tags
+ * belong to the managers' image store.
+ */
 async function tagForCleanup(
   engine: Engine,
   { tags: [own] }: BuildPlan,
@@ -128,7 +136,10 @@ async function tagForCleanup(
   for (const id of ids) if (id !== undefined) await name(id).catch(() => undefined);
 }
 
-/** Reads the images that the Dockerfile references. Returns none for a remote context, whose Dockerfile is not available. */
+/**
+ * Reads the images that the Dockerfile references. Returns none for a remote context, whose
+ * Dockerfile is not available.
+ */
 export async function readDockerfileImages(build: Build): Promise<string[]> {
   if (isRemote(build.context)) return [];
   return imagesOf((await readDockerfile(build)).dockerfile, argumentsOf(build), build.target);
@@ -154,9 +165,11 @@ async function loadBuildContext(
   const rules = await readIgnoreFile(...ownIgnoreFile, join(context, ".dockerignore"));
   const files = await listFolder(context, rules);
   const listed = files.find(({ path, stats }) => path === file && stats.isFile());
-  if (inline === undefined && listed !== undefined)
+  if (inline === undefined && listed !== undefined) {
     return { dockerfile, name: listed.name, content: streamArchive(files.map(archiveEntryOf)) };
-  // The classic builder keeps both out of `COPY .` if they are ignored. BuildKit takes an uploaded context as it is.
+  }
+  // The classic builder keeps both out of `COPY .` if they are ignored. BuildKit takes an uploaded
+  // context as it is.
   const ignore = {
     header: { name: ".dockerignore" },
     content: `.dockerignore\n${SENT_DOCKERFILE}`,
@@ -194,7 +207,8 @@ function queryOf(
     ...builder,
   };
   const query = new URLSearchParams();
-  for (const [name, values = []] of Object.entries(parameters))
+  for (const [name, values = []] of Object.entries(parameters)) {
     for (const value of [values].flat()) query.append(name, String(value));
+  }
   return query.toString();
 }

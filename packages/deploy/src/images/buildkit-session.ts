@@ -1,5 +1,6 @@
-// The client side of a BuildKit session. BuildKit requests registry credentials from the client, and without a client it cannot even get a token for a public image.
-// The client upgrades a connection to the Engine, and serves gRPC on it.
+// The client side of a BuildKit session. BuildKit requests registry credentials from the client,
+// and without a client it cannot even get a token for a public image. The client upgrades a
+// connection to the Engine, and serves gRPC on it.
 import { randomUUID } from "node:crypto";
 import { createServer, type ServerHttp2Stream } from "node:http2";
 import { Duplex, PassThrough, Readable } from "node:stream";
@@ -18,7 +19,10 @@ const GRPC_STATUS = { ok: 0, unimplemented: 12 };
 /** A message of gRPC begins with a flag, and four bytes for its length. */
 const PREFIX_BYTES = 5;
 
-/** Runs `build` with the id of a session, in which the Engine gets these credentials and nothing else. */
+/**
+ * Runs `build` with the id of a session, in which the Engine gets these credentials and nothing
+ * else.
+ */
 export async function withSession<T>(
   { api }: Engine,
   accounts: readonly Credentials[],
@@ -36,7 +40,8 @@ export async function withSession<T>(
   const responses = new PassThrough();
   let begin = (): void => undefined;
   const begun = new Promise<void>((resolve) => (begin = resolve));
-  // The client starts reading this input only once the Engine has accepted the session, so the first read signals that.
+  // The client starts reading this input only once the Engine has accepted the session, so the
+  // first read signals that.
   async function* input(): AsyncGenerator<Buffer> {
     begin();
     yield* responses;
@@ -78,7 +83,10 @@ async function serve(
   call.end(Buffer.concat([prefix, response]));
 }
 
-/** Returns the user name and secret that BuildKit requests. Without them, it accesses the registry anonymously. */
+/**
+ * Returns the user name and secret that BuildKit requests. Without them, it accesses the registry
+ * anonymously.
+ */
 function loginFor(request: Buffer, accounts: readonly Credentials[]): string[] {
   const host = fields(request, HOST_FIELD).join("");
   const registries = [host, registryOf(host === DOCKER_HUB_HOST ? "docker.io" : host)];

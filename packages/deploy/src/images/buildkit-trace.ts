@@ -5,7 +5,10 @@ const STATUS = { step: 1, log: 3 };
 const STEP_NAME = 3;
 const LOG_TEXT = 4;
 
-/** Returns a function that turns BuildKit's reports, which are protocol buffers, into the names of new steps and their output. */
+/**
+ * Returns a function that turns BuildKit's reports, which are protocol buffers, into the names of
+ * new steps and their output.
+ */
 export function createTraceReader(): (report: Buffer) => string {
   const named = new Set<string>();
   return (report) => {

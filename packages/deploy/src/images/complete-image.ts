@@ -1,5 +1,6 @@
-// Repairs incomplete images. The containerd image store does not download a layer that it has unpacked already, even if that came in another
-// compression. Such an image runs, but its export lacks the layer, and Engine 28 does not describe it.
+// Repairs incomplete images. The containerd image store does not download a layer that it has
+// unpacked already, even if that came in another compression. Such an image runs, but its export
+// lacks the layer, and Engine 28 does not describe it.
 import { randomUUID } from "node:crypto";
 import { Readable } from "node:stream";
 import { finished } from "node:stream/promises";
@@ -19,7 +20,10 @@ interface EngineImageRef {
   readonly image: string;
   /** The image's platform. Default: the Engine's own. */
   readonly platform?: string | undefined;
-  /** The images whose credentials may be sent to a manager. Its responses must not influence this list. Default: `image`. */
+  /**
+   * The images whose credentials may be sent to a manager. Its responses must not influence this
+   * list. Default: `image`.
+   */
   readonly sources?: readonly string[];
 }
 
@@ -35,7 +39,8 @@ export class IncompleteImage extends Error {
 }
 
 /**
- * Calls `ship` with the description of an image. If the image is incomplete, the Engine first downloads the rest.
+ * Calls `ship` with the description of an image. If the image is incomplete, the Engine first
+ * downloads the rest.
  * @throws IncompleteImage
  */
 export async function withCompleteImage<T>(
@@ -57,7 +62,10 @@ export async function withCompleteImage<T>(
   }
 }
 
-/** Downloads what the Engine lacks of a registry's image, or of the base of a built one. @throws IncompleteImage */
+/**
+ * Downloads what the Engine lacks of a registry's image, or of the base of a built one.
+ * @throws IncompleteImage
+ */
 export async function fetchLayers(
   deployment: FetchContext,
   located: EngineImageRef,
@@ -82,7 +90,10 @@ export async function fetchLayers(
   throw new IncompleteImage(why);
 }
 
-/** Fetches the missing layers by building from the image. Another pull would skip the layers again. BuildKit downloads all that its result has, and the images share them. */
+/**
+ * Fetches the missing layers by building from the image. Another pull would skip the layers again.
+ * BuildKit downloads all that its result has, and the images share them.
+ */
 async function buildFrom(
   { engine, image, platform }: EngineImageRef,
   accounts: readonly Credentials[],

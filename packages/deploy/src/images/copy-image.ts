@@ -13,7 +13,10 @@ export async function needsLogin(shipment: ImageShipContext, image: string): Pro
   return !("digest" in (await lookUpImage(shipment, image, undefined)));
 }
 
-/** Stores a copy of a registry's image on the managers. A failure is only a notice, because nodes can still pull the image. */
+/**
+ * Stores a copy of a registry's image on the managers. A failure is only a notice, because nodes
+ * can still pull the image.
+ */
 export async function copyImage(
   shipment: ImageShipContext,
   image: string,
@@ -31,8 +34,9 @@ export async function copyImage(
   try {
     const copy = await store(shipment, image, registryAuth, platforms[0] ?? "");
     const others = platforms.filter((each) => !each.endsWith(`/${copy.Architecture}`));
-    if (others.length > 0)
+    if (others.length > 0) {
       warn(`the managers' copy is for ${copy.Architecture}. Nodes with ${others.join(" or ")}`);
+    }
     return copy;
   } catch (error) {
     // Another manager can make the copy.
@@ -43,7 +47,10 @@ export async function copyImage(
   }
 }
 
-/** Copies the image to the image store. The manager's Engine is tried first, because the layers then do not pass through this machine. */
+/**
+ * Copies the image to the image store. The manager's Engine is tried first, because the layers then
+ * do not pass through this machine.
+ */
 async function store(
   shipment: ImageShipContext,
   image: string,
@@ -65,10 +72,11 @@ async function store(
     });
   }
   const engine = await builders.local();
-  if (engine === undefined)
+  if (engine === undefined) {
     throw new Error(
       "that needs a Docker Engine on this machine, or the right to use that of a manager",
     );
+  }
   await pullImage(engine, image, { registryAuth, platform, signal });
   const { shipImage } = await import("./ship-image.ts");
   return withCompleteImage(shipment, { engine, image, platform }, async (found) => {

@@ -11,7 +11,10 @@ export type Credentials = { readonly serveraddress: string } & (
   | { readonly identitytoken: string }
 );
 
-/** Finds the credentials for an image's registry: in `DOCKER_AUTH_CONFIG`, or else from `docker login`. */
+/**
+ * Finds the credentials for an image's registry: in `DOCKER_AUTH_CONFIG`, or else from
+ * `docker login`.
+ */
 export function credentialsFor(image: string, env: Environment): Promise<Credentials | undefined> {
   const [first = "", ...path] = image.split("/");
   const isHost = path.length > 0 && /[.:]|^localhost$/.test(first);

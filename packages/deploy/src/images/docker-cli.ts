@@ -20,7 +20,10 @@ interface DockerContext {
   readonly Endpoints: { readonly docker?: { readonly Host?: unknown } };
 }
 
-/** Runs `docker` or one of its helpers, and returns the output. Undefined if it is not installed, fails, or takes too long. */
+/**
+ * Runs `docker` or one of its helpers, and returns the output. Undefined if it is not installed,
+ * fails, or takes too long.
+ */
 export function runProgram(
   [program, ...args]: readonly [string, ...string[]],
   env: Environment,
@@ -56,7 +59,9 @@ export function readDockerConfig(env: Environment): Promise<DockerConfig> {
   return readDockerFile<DockerConfig>(env, "config.json");
 }
 
-/** Reads JSON in the configuration folder of `docker`. A missing or damaged file counts as empty. */
+/**
+ * Reads JSON in the configuration folder of `docker`. A missing or damaged file counts as empty.
+ */
 async function readDockerFile<T>(env: Environment, name: string): Promise<Partial<T>> {
   const file = join(env["DOCKER_CONFIG"] ?? join(env["HOME"] ?? "/", ".docker"), name);
   return parseObject<T>(await readFile(file, "utf8").catch(() => undefined));
@@ -71,7 +76,10 @@ export function parseObject<T>(text = "{}"): Partial<T> {
   }
 }
 
-/** The build arguments that `docker build` adds for the Engine at `host`. Without a host, those of the entry `default`. */
+/**
+ * The build arguments that `docker build` adds for the Engine at `host`. Without a host, those of
+ * the entry `default`.
+ */
 export async function proxyArguments(
   env: Environment,
   host = "default",

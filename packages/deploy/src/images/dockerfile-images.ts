@@ -1,9 +1,15 @@
 const VARIABLE = /\$(?:(\w+)|\{(\w+)(?:(:?[-+?])((?:[^{}]|\{[^}]*\})*))?\})/g;
 
-/** An instruction, and the lines of its here-document. Those may begin with `from`, as in Python and SQL. */
+/**
+ * An instruction, and the lines of its here-document. Those may begin with `from`, as in Python and
+ * SQL.
+ */
 const HEREDOC = /^(.*\s<<-?["']?(\w+)\b.*)$[^]*?^\t*\2$/gm;
 
-/** The images that a Dockerfile names up to the stage `target`: its bases, the sources of `COPY --from` and of mounts, and its `syntax`. */
+/**
+ * The images that a Dockerfile names up to the stage `target`: its bases, the sources of
+ * `COPY --from` and of mounts, and its `syntax`.
+ */
 export function imagesOf(
   dockerfile: string,
   args: Readonly<Record<string, string>>,
@@ -31,8 +37,9 @@ export function imagesOf(
       stages.add(stage.toLowerCase());
       isInStage = true;
     } else if (/^ARG$/i.test(instruction) && !isInStage) {
-      for (const [name = "", ...value] of words.map((word) => word.split("=")))
+      for (const [name = "", ...value] of words.map((word) => word.split("="))) {
         values.set(name, args[name] ?? expand(value.join("="), values));
+      }
     } else {
       for (const word of words) add(/^--(?:mount=(?:.*,)?)?from=([^,]+)/.exec(word)?.[1] ?? "");
     }

@@ -19,15 +19,22 @@ export interface Engine {
   readonly platform: string;
   /** Whether it may reach ports of this process on `127.0.0.1`. */
   readonly mayShareLoopback: boolean;
-  /** Whether it is reached by a socket of this machine, so that its bind mounts are this machine's files. */
+  /**
+   * Whether it is reached by a socket of this machine, so that its bind mounts are this machine's
+   * files.
+   */
   readonly isOnThisMachine?: boolean;
-  /** Whether it lists containerd among its components, as Docker's Engine does and Podman does not. */
+  /**
+   * Whether it lists containerd among its components, as Docker's Engine does and Podman does not.
+   */
   readonly hasContainerd?: boolean;
   /** Its address for `docker`. Absent for the Engine of a manager. */
   readonly host?: string;
 }
 
-/** An Engine's response to an image inspection. If `Os` is empty, only its ids and names are known. */
+/**
+ * An Engine's response to an image inspection. If `Os` is empty, only its ids and names are known.
+ */
 export interface EngineImage {
   readonly Id: string;
   readonly Os: string;
@@ -51,7 +58,10 @@ interface EngineVersion {
   readonly Platform?: { readonly Name: string };
 }
 
-/** Connects to the Engine that the `docker` command would use, if it responds. The caller must close its `api`. */
+/**
+ * Connects to the Engine that the `docker` command would use, if it responds. The caller must close
+ * its `api`.
+ */
 export async function findLocalEngine(env: Environment): Promise<Engine | undefined> {
   const host = await dockerHost(env);
   const api = createClient(routeTo(host, env));
@@ -70,7 +80,8 @@ async function probeEngine(
     .catch(() => undefined);
   const { Os, Arch, Platform } = (version ?? {}) as EngineVersion;
   const components = version?.Components?.map(({ Name }) => Name) ?? [];
-  // A node with a Docker Engine adds itself to the Engine's components. A node without one reports itself as the platform instead.
+  // A node with a Docker Engine adds itself to the Engine's components. A node without one reports
+  // itself as the platform instead.
   const isBareNode = Platform?.Name === "Waggle" && !components.includes("Waggle");
   if (Os === undefined || Arch === undefined || isBareNode) return undefined;
   const hasContainerd = components.includes("containerd");
@@ -167,8 +178,9 @@ function routeTo(host: string, env: Environment): ClientOptions {
   if (host.startsWith("unix://")) return { socketPath: host.slice("unix://".length) };
   const { DOCKER_HOST, DOCKER_TLS = "", DOCKER_TLS_VERIFY = "" } = env;
   const [, name, port] = /^tcp:\/\/([\w.-]+):(\d+)$/.exec(DOCKER_HOST ?? "") ?? [];
-  if (name !== undefined && DOCKER_TLS + DOCKER_TLS_VERIFY === "")
+  if (name !== undefined && DOCKER_TLS + DOCKER_TLS_VERIFY === "") {
     return { connect: () => connect(Number(port), name) };
+  }
   // The `docker` CLI handles SSH, and the certificates of its contexts.
   return {
     connect: () => {
@@ -183,7 +195,9 @@ function routeTo(host: string, env: Environment): ClientOptions {
   };
 }
 
-/** The available build Engines and the target platforms. Each is detected on first use, and cached. */
+/**
+ * The available build Engines and the target platforms. Each is detected on first use, and cached.
+ */
 export interface Builders {
   local(): Promise<Engine | undefined>;
   manager(): Promise<Engine | undefined>;

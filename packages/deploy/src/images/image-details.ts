@@ -4,7 +4,10 @@ import type { Platform } from "../artifacts/ship-context.ts";
 import { copyImage, type ImageCopy, needsLogin } from "./copy-image.ts";
 import type { ImageShipContext } from "./engines.ts";
 
-/** The logins, platforms and copies of the images of one deployment. Each key is the reference of an image. */
+/**
+ * The logins, platforms and copies of the images of one deployment. Each key is the reference of an
+ * image.
+ */
 export class ImageDetails {
   /** The values of `X-Registry-Auth`. */
   readonly logins: Map<string, string> = new Map<string, string>();
@@ -15,9 +18,11 @@ export class ImageDetails {
   /** @param running - The task specs of the stack's current services, by their names. */
   constructor(running: ReadonlyMap<string, TaskSpecJson>) {
     this.#running = running;
-    for (const { ContainerSpec } of running.values())
-      if (ContainerSpec.ImageCopy?.Image === ContainerSpec.Image)
+    for (const { ContainerSpec } of running.values()) {
+      if (ContainerSpec.ImageCopy?.Image === ContainerSpec.Image) {
         this.#copies.set(ContainerSpec.Image, ContainerSpec.ImageCopy);
+      }
+    }
   }
 
   /** Gives the managers a copy of each image that needs a login, since the login may expire. */
@@ -37,7 +42,10 @@ export class ImageDetails {
     }
   }
 
-  /** The spec with the platforms and the copy of its image. Platforms that the project specifies take precedence. */
+  /**
+   * The spec with the platforms and the copy of its image. Platforms that the project specifies
+   * take precedence.
+   */
   complete(service: string, task: TaskSpecJson): TaskSpecJson {
     const { ContainerSpec, Placement } = task;
     return {
@@ -50,7 +58,10 @@ export class ImageDetails {
     };
   }
 
-  /** Returns the platforms for a service's placement. An image that already runs without platforms gets none: a change of a task spec would run jobs again, and restart dependents. */
+  /**
+   * Returns the platforms for a service's placement. An image that already runs without platforms
+   * gets none: a change of a task spec would run jobs again, and restart dependents.
+   */
   #platformsOf(service: string, image: string): readonly Platform[] | undefined {
     const before = [this.#running.get(service), ...this.#running.values()]
       .filter((task) => task?.ContainerSpec.Image === image)
@@ -61,7 +72,10 @@ export class ImageDetails {
   }
 }
 
-/** Converts image platforms to placement platforms. Attestations have the platform `unknown`. As in Docker, `arm` stands for any architecture, since nodes name its variants. */
+/**
+ * Converts image platforms to placement platforms. Attestations have the platform `unknown`. As in
+ * Docker, `arm` stands for any architecture, since nodes name its variants.
+ */
 function forPlacement(platforms: readonly Platform[]): Platform[] {
   const entries = platforms
     .filter(({ OS }) => OS !== "unknown")

@@ -16,7 +16,10 @@ const GZIP = "1f8b";
 const ZSTD = "28b52ffd";
 const FILE_BUFFER_BYTES = 1024 * 1024;
 
-/** Tracks and uploads the layers of one image. A layer's id is the digest of its uncompressed content. */
+/**
+ * Tracks and uploads the layers of one image. A layer's id is the digest of its uncompressed
+ * content.
+ */
 export class ImageLayers {
   readonly ids: readonly string[];
   readonly #upload: ArtifactUpload;
@@ -32,12 +35,16 @@ export class ImageLayers {
     this.#cache = cache;
   }
 
-  /** Finds the layers that an earlier run has measured, and that the manager still has. Call it first. */
+  /**
+   * Finds the layers that an earlier run has measured, and that the manager still has. Call it
+   * first.
+   */
   async findStored(): Promise<void> {
     const known = this.ids.map((id) => [id, this.#cache.get(`layer ${id}`)] as const);
     this.#missing = await this.#upload.missing(known.map(([id, blob]) => blob?.digest ?? id));
-    for (const [id, blob] of known)
+    for (const [id, blob] of known) {
       if (blob !== undefined && !this.#missing.has(blob.digest)) this.#stored.set(id, blob);
+    }
   }
 
   isStored(id: string): boolean {
@@ -93,8 +100,9 @@ export class ImageLayers {
   }
 
   /**
-   * Processes a blob that may be a layer, and may be compressed. It passes through a file, because its digest is known only at its end.
-   * Node 20 cannot unpack zstd, so such a blob is uploaded as it is, and the caller must `record` it.
+   * Processes a blob that may be a layer, and may be compressed. It passes through a file, because
+   * its digest is known only at its end. Node 20 cannot unpack zstd, so such a blob is uploaded as
+   * it is, and the caller must `record` it.
    * @param name - Its name in `docker save`, by which a later run recognises it.
    */
   async takeUnknown(
@@ -111,14 +119,16 @@ export class ImageLayers {
       const output = createWriteStream(file, { highWaterMark: FILE_BUFFER_BYTES });
       const hashing = new PassThrough().on("data", (chunk: Buffer) => {
         hash.update(chunk);
-        if (output.bytesWritten > LARGE_LAYER_BYTES && this.isLacking())
+        if (output.bytesWritten > LARGE_LAYER_BYTES && this.isLacking()) {
           this.#upload.expect(output.bytesWritten);
+        }
       });
       await pipeline([whole, ...unpack, hashing, output]);
       const blob = { digest: `sha256:${hash.digest("hex")}`, size: output.bytesWritten };
       if (this.ids.includes(blob.digest)) await this.takePlain(blob, read);
-      else if (magic === ZSTD && (await this.#upload.missing([blob.digest])).size > 0)
+      else if (magic === ZSTD && (await this.#upload.missing([blob.digest])).size > 0) {
         await this.#upload.sendLayer(blob, read());
+      }
       if (name !== undefined && this.isStored(blob.digest)) this.#cache.set(`saved ${name}`, blob);
       return { ...blob, isZstd: magic === ZSTD };
     } finally {

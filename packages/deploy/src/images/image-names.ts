@@ -1,4 +1,7 @@
-/** Whether two names of images have the same repository and tag, however they are spelled. Digests do not count. */
+/**
+ * Whether two names of images have the same repository and tag, however they are spelled. Digests
+ * do not count.
+ */
 export function isSameTag(a: string, b: string): boolean {
   return tagOf(a) === tagOf(b);
 }

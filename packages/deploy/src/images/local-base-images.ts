@@ -1,5 +1,6 @@
-// Makes builds use the Engine's local base images. `docker build` prefers the images that the Engine has. Through the Engine's API and with the image store of containerd,
-// BuildKit prefers the registry's, unless the registry demands a token or a login and the build has no session.
+// Makes builds use the Engine's local base images. `docker build` prefers the images that the
+// Engine has. Through the Engine's API and with the image store of containerd, BuildKit prefers the
+// registry's, unless the registry demands a token or a login and the build has no session.
 import { messageOf } from "@waggle/client/internal";
 import { queryRegistry } from "./registry-lookup.ts";
 import type { BuildPlan } from "./build-plan.ts";
@@ -7,7 +8,10 @@ import { credentialsFor, encodeHeader } from "./credentials.ts";
 import { type ImageShipContext, type Engine, findImage, pullImage } from "./engines.ts";
 import { withCompleteImage } from "./complete-image.ts";
 
-/** Whether the build must use an image of the Engine, although a registry may have another one of that name. */
+/**
+ * Whether the build must use an image of the Engine, although a registry may have another one of
+ * that name.
+ */
 export async function hasLocalBase(
   shipment: ImageShipContext,
   engine: Engine,
@@ -22,7 +26,10 @@ export async function hasLocalBase(
   return digests.some((digest) => digest !== undefined);
 }
 
-/** A plan that fails if BuildKit takes a registry's image in place of one that this deployment has built. This is detected by the digests in the build output. */
+/**
+ * A plan that fails if BuildKit takes a registry's image in place of one that this deployment has
+ * built. This is detected by the digests in the build output.
+ */
 export async function guardBuiltBases(
   shipment: ImageShipContext,
   engine: Engine,
@@ -35,10 +42,11 @@ export async function guardBuiltBases(
   const onOutput = (text: string): void => {
     plan.onOutput(text);
     const at = digests.findIndex((digest) => digest !== undefined && text.includes(digest));
-    if (at >= 0)
+    if (at >= 0) {
       throw new Error(
         `the Engine took ${builtBases[at]} from its registry, and not from this deployment. Build with docker buildx, or give that image a tag that the registry does not have`,
       );
+    }
   };
   return { ...plan, onOutput };
 }

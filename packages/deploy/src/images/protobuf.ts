@@ -1,6 +1,9 @@
 // A minimal Protocol Buffers codec for BuildKit's messages.
 
-/** Decodes the values of a length-delimited field. The messages contain only such fields and varints. */
+/**
+ * Decodes the values of a length-delimited field. The messages contain only such fields and
+ * varints.
+ */
 export function fields(message: Buffer, wanted: number): Buffer[] {
   let at = 0;
   const number = (): number => {

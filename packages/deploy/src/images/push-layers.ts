@@ -10,10 +10,12 @@ import type { Engine, EngineImage } from "./engines.ts";
 import type { ImageLayers } from "./image-layers.ts";
 
 /**
- * Gets the new layers of an image without the cost of `docker save`, which packs all of them first. The Engine pushes the image
- * to a port of this process, top layers first, and is interrupted when the missing ones have come.
+ * Gets the new layers of an image without the cost of `docker save`, which packs all of them first.
+ * The Engine pushes the image to a port of this process, top layers first, and is interrupted when
+ * the missing ones have come.
  *
- * Never rejects. An Engine in a virtual machine cannot reach the port; the layers then stay incomplete.
+ * Never rejects. An Engine in a virtual machine cannot reach the port; the layers then stay
+ * incomplete.
  */
 export async function pushLayers(
   { signal }: ShipContext,
@@ -41,8 +43,9 @@ export async function pushLayers(
     name = `127.0.0.1:${(server.address() as AddressInfo).port}/${repository}`;
     await api.request("POST", `/images/${image.Id}/tag`, { query: { repo: name, tag: "latest" } });
     const options = { signal: over.signal, headers: { "x-registry-auth": encodeHeader({}) } };
-    for await (const progress of api.stream("POST", `/images/${name}/push?tag=latest`, options))
+    for await (const progress of api.stream("POST", `/images/${name}/push?tag=latest`, options)) {
       if (Buffer.from(progress).includes("Retrying in")) break;
+    }
   } catch {
     // The caller sees what is missing.
   }
@@ -69,7 +72,8 @@ function createReceiver(
     else if (method === "POST") response.writeHead(202, { location });
     else if (method === "PATCH" || method === "PUT") {
       const digest = searchParams.get("digest") ?? "";
-      // The image store of containerd sends a whole blob with its digest. The classic store names it in an empty request.
+      // The image store of containerd sends a whole blob with its digest. The classic store names
+      // it in an empty request.
       const { size } = await layers.takeUnknown(
         request,
         digest === "" ? undefined : savedNameOf(digest),

@@ -6,7 +6,10 @@ import type { Deployment } from "../deployment.ts";
 import { REGISTRY_TIMEOUT_MS } from "../limits.ts";
 import type { ImageShipContext } from "./engines.ts";
 
-/** The result of a registry lookup. `isAbsent` means that the registry responded, and has no such image. */
+/**
+ * The result of a registry lookup. `isAbsent` means that the registry responded, and has no such
+ * image.
+ */
 export type RegistryLookup =
   | { readonly digest: string; readonly platforms: readonly Platform[] }
   | { readonly isAbsent: boolean; readonly why: string };
@@ -38,14 +41,18 @@ export async function queryRegistry(
   } catch (error) {
     signal.throwIfAborted();
     // Another manager can ask the registry.
-    if (!isClientError(error) || error.code === "unreachable" || error.code === "interrupted")
+    if (!isClientError(error) || error.code === "unreachable" || error.code === "interrupted") {
       throw error;
+    }
     const why = error.code === "timeout" ? "its registry did not answer in time" : messageOf(error);
     return { isAbsent: error.status === 404, why };
   }
 }
 
-/** Looks up an image through the manager, so that all users get the same result. Falls back to this machine if the manager has no Engine. */
+/**
+ * Looks up an image through the manager, so that all users get the same result. Falls back to this
+ * machine if the manager has no Engine.
+ */
 export async function lookUpImage(
   shipment: ImageShipContext,
   image: string,

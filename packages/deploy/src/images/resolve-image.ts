@@ -53,7 +53,8 @@ export async function resolveImage(
       registryAuth !== undefined && (await managerKeepsOwn(shipment, source, lookup.digest));
     return wouldReplace ? pulled(image) : pulled(`${image}@${lookup.digest}`, lookup);
   }
-  // While a registry is down or refuses the login, an old pull must not replace the registry's image.
+  // While a registry is down or refuses the login, an old pull must not replace the registry's
+  // image.
   if (lookup.isAbsent || !isFromRegistry(current)) {
     const stored = await shipLocal(shipment, source);
     if (stored !== undefined) return stored;
@@ -70,7 +71,10 @@ export async function resolveImage(
   return pulled(current ?? image);
 }
 
-/** Whether the policy keeps another image that the manager has under the tag. The pull for a copy would replace that one. */
+/**
+ * Whether the policy keeps another image that the manager has under the tag. The pull for a copy
+ * would replace that one.
+ */
 async function managerKeepsOwn(
   { builders, notify }: ImageShipContext,
   { name, image, pullPolicy }: ImageSource,
@@ -86,15 +90,19 @@ async function managerKeepsOwn(
   return true;
 }
 
-/** The image that the tag currently resolves to in the stack: in the source's own service, or else in another one. */
+/**
+ * The image that the tag currently resolves to in the stack: in the source's own service, or else
+ * in another one.
+ */
 function currentImageOf(
   { running, currentImages = [] }: ShipContext,
   { name, image }: ImageSource,
 ): string | undefined {
   const hasTag = (other: string): boolean => isSameTag(other, image);
   const own = running?.get(name);
-  if (own !== undefined && hasTag(storedImageDigest(own.image) ? (own.given ?? "") : own.image))
+  if (own !== undefined && hasTag(storedImageDigest(own.image) ? (own.given ?? "") : own.image)) {
     return own.image;
+  }
   return currentImages.find((each) => each.includes("@") && hasTag(each));
 }
 
@@ -113,7 +121,8 @@ async function shipLocal(
   const { IncompleteImage, withCompleteImage } = await import("./complete-image.ts");
   const ship = (found: EngineImage) => shipIfRunnable(shipment, source, engine, found);
   return withCompleteImage(shipment, { engine, image, platform }, ship).catch((error: unknown) => {
-    // This Engine may also be the node's, which can run the image without an upload. That does not work after an earlier upload, which the service would keep using.
+    // This Engine may also be the node's, which can run the image without an upload. That does not
+    // work after an earlier upload, which the service would keep using.
     const isUploaded = storedImageDigest(currentImageOf(shipment, source) ?? "") !== undefined;
     if (!(error instanceof IncompleteImage) || isUploaded) throw error;
     shipment.notify(name, `${image} was not uploaded: ${error.message}`);
@@ -138,10 +147,11 @@ async function shipIfRunnable(
   // Named after the image, so that the order of the services that share it does not matter.
   const stored = await shipImage(shipment, image.replace(/^.*\/|:[^:/]*$/g, ""), engine, found);
   const current = currentImageOf(shipment, source);
-  if (current !== undefined && current !== stored)
+  if (current !== undefined && current !== stored) {
     shipment.notify(
       name,
       `the tag ${image} has moved: this machine has another image than the stack`,
     );
+  }
   return stored;
 }

@@ -18,7 +18,10 @@ import { withCompleteImage } from "./complete-image.ts";
 /** The line of buildx for the last step in the image store of containerd. */
 const UNPACKING = /^#\d+ unpacking to /m;
 
-/** In that step, containerd sometimes deletes a layer of the previous image that the new one needs (moby/buildkit#6521). */
+/**
+ * In that step, containerd sometimes deletes a layer of the previous image that the new one needs
+ * (moby/buildkit#6521).
+ */
 const LOST_SNAPSHOT = /failed to prepare extraction snapshot .* does not exist/;
 
 /** Where an image is built, and for which platform. */
@@ -26,7 +29,10 @@ interface BuildRequest {
   readonly node: BuildNode;
   readonly engine: Engine;
   readonly platform: string | undefined;
-  /** Called, perhaps repeatedly, if the image has its name and can be exported before the build ends. */
+  /**
+   * Called, perhaps repeatedly, if the image has its name and can be exported before the build
+   * ends.
+   */
   readonly onUnpacking?: () => void;
 }
 
@@ -57,25 +63,28 @@ async function chooseBuildTarget(
   const { builders, notify } = shipment;
   const { source } = node;
   const [platform, local] = await Promise.all([choosePlatform(shipment, source), builders.local()]);
-  if (source.platform === undefined && (await builders.platforms()).length > 1)
+  if (source.platform === undefined && (await builders.platforms()).length > 1) {
     notify(
       source.name,
       `the image is built for ${platform}, and runs only on such nodes. "platform" chooses another one`,
     );
+  }
   const [key] = buildsIn(node).flatMap((each) => keyForBuildx(each.source.build) ?? []);
-  if (key !== undefined && (local === undefined || !(await builders.hasBuildx())))
+  if (key !== undefined && (local === undefined || !(await builders.hasBuildx()))) {
     throw new Error(
       `build.${key} needs a Docker Engine and the docker command with buildx on this machine. Install them, or remove the key`,
     );
+  }
   const fits = (engine?: Engine): boolean =>
     engine !== undefined && isSamePlatform(engine.platform, platform ?? engine.platform);
   // Building for another architecture needs an emulator, and is slow.
   const manager = fits(local) || key !== undefined ? undefined : await builders.manager();
   const engine = fits(manager) ? manager : (local ?? manager);
-  if (engine === undefined)
+  if (engine === undefined) {
     throw new Error(
       "neither this machine nor the manager has a Docker Engine that could build it, and only administrators may use that of a manager. Start Docker, or set DOCKER_HOST",
     );
+  }
   return { node, engine, platform };
 }
 
@@ -115,7 +124,8 @@ async function runBuild(shipment: ImageShipContext, request: BuildRequest): Prom
       try {
         return await buildWithBuildx(shipment, plan);
       } catch (error) {
-        // Check for buildx only after a failure. Checking first would delay every build by another start of docker and its plugin.
+        // Check for buildx only after a failure. Checking first would delay every build by another
+        // start of docker and its plugin.
         if (signal.aborted || (await builders.hasBuildx())) throw error;
         output.clear();
       }
@@ -124,7 +134,10 @@ async function runBuild(shipment: ImageShipContext, request: BuildRequest): Prom
   });
 }
 
-/** Gives the Engine the images of the other services that a build uses, under the names that it expects. */
+/**
+ * Gives the Engine the images of the other services that a build uses, under the names that it
+ * expects.
+ */
 async function buildBases(
   shipment: ImageShipContext,
   { node, engine }: BuildRequest,
@@ -132,8 +145,9 @@ async function buildBases(
   for (const [repo, base] of node.bases) {
     const platform = await choosePlatform(shipment, base.source);
     const image = await buildOnce(shipment, { node: base, engine, platform });
-    if (!repo.startsWith("service:"))
+    if (!repo.startsWith("service:")) {
       await engine.api.request("POST", `/images/${image}/tag`, { query: { repo } });
+    }
   }
 }
 
@@ -148,10 +162,11 @@ async function choosePlatform(
     offered.length === 0
       ? ofNodes
       : ofNodes.flatMap((each) => offered.filter((other) => isSamePlatform(each, other)));
-  if (chosen === undefined && offered.length > 0)
+  if (chosen === undefined && offered.length > 0) {
     throw new Error(
       `build.platforms has none of the nodes' platforms. Add ${ofNodes.join(" or ")}`,
     );
+  }
   return chosen;
 }
 
@@ -160,7 +175,10 @@ interface BuildOutput {
   clear(): void;
 }
 
-/** Runs a build, periodically reports its latest line, and reports the tail of the output on failure. Retries once after a lost snapshot. */
+/**
+ * Runs a build, periodically reports its latest line, and reports the tail of the output on
+ * failure. Retries once after a lost snapshot.
+ */
 async function withOutput(
   { emit, signal }: ImageShipContext,
   source: string,

@@ -9,7 +9,10 @@ import type { Engine, EngineImage } from "./engines.ts";
 import { ImageLayers } from "./image-layers.ts";
 import { pushLayers } from "./push-layers.ts";
 
-/** The container settings of an image config. Engines add further fields, which differ between their releases. */
+/**
+ * The container settings of an image config. Engines add further fields, which differ between their
+ * releases.
+ */
 const SETTINGS = [
   "User",
   "ExposedPorts",
@@ -39,7 +42,10 @@ export function repositoryOf(name: string): string {
   );
 }
 
-/** Copies an image of an Engine to the managers' image store, and returns its name there. An unchanged image is not read. */
+/**
+ * Copies an image of an Engine to the managers' image store, and returns its name there. An
+ * unchanged image is not read.
+ */
 export async function shipImage(
   shipment: ShipContext,
   name: string,
@@ -74,20 +80,27 @@ export async function shipLayers(
     storedBytes > Math.max(PUSH_FROM_BYTES, (image.Size - storedBytes) * PUSH_COST);
   // Removing the tag of the push would delete an image that has no other.
   const mayPush = engine.mayShareLoopback && (image.RepoTags ?? []).length > 0;
-  if (!layers.isComplete() && isSmallChange && mayPush)
+  if (!layers.isComplete() && isSmallChange && mayPush) {
     await pushLayers(shipment, engine, image, layers);
+  }
   if (!layers.isComplete()) await saveLayers(shipment, engine, image, layers);
   return { upload, layers };
 }
 
-/** Names a stored image. One that is already running keeps its name. The name derives from the first service that uses the image, so a new first service would otherwise restart all the others. */
+/**
+ * Names a stored image. One that is already running keeps its name. The name derives from the first
+ * service that uses the image, so a new first service would otherwise restart all the others.
+ */
 export function nameFor(digest: string, name: string, current: readonly string[] = []): string {
   const own = storedImageName(repositoryOf(name), digest);
   if (current.includes(own)) return own;
   return current.find((image) => storedImageDigest(image) === digest) ?? own;
 }
 
-/** Reconstructs the image config, since reading the original would need an export. Omits the history, which contains the values of build arguments. */
+/**
+ * Reconstructs the image config, since reading the original would need an export. Omits the
+ * history, which contains the values of build arguments.
+ */
 function configOf(image: EngineImage): Buffer {
   const settings = SETTINGS.map((key) => [key, image.Config?.[key] ?? ""] as const);
   const config = {
@@ -101,10 +114,15 @@ function configOf(image: EngineImage): Buffer {
   return Buffer.from(JSON.stringify(config));
 }
 
-/** Where the layouts of `docker save` have their layers. The name of each follows from its content. */
+/**
+ * Where the layouts of `docker save` have their layers. The name of each follows from its content.
+ */
 const MAY_BE_LAYER = /^(?:blobs\/sha256\/[\da-f]{64}|[\da-f]{64}(?:\/layer)?\.tar)$/;
 
-/** Reads the archive of `docker save` until it has had all layers. Its list of contents comes last, so they are recognised by their digests. */
+/**
+ * Reads the archive of `docker save` until it has had all layers. Its list of contents comes last,
+ * so they are recognised by their digests.
+ */
 async function saveLayers(
   { signal }: ShipContext,
   { api }: Engine,
@@ -135,9 +153,9 @@ async function saveLayers(
     for await (const entry of parser) {
       const { name, size, type } = entry.header;
       const content = entry as AsyncIterable<Buffer>;
-      if (name === "manifest.json")
+      if (name === "manifest.json") {
         names = ((await json(content)) as { Layers: string[] }[] | null)?.[0]?.Layers ?? [];
-      else if (type === "file" && MAY_BE_LAYER.test(name)) await take(name, size, content);
+      } else if (type === "file" && MAY_BE_LAYER.test(name)) await take(name, size, content);
       if (layers.isComplete()) return;
       entry.resume();
     }

@@ -5,7 +5,10 @@ import type { Deployment } from "../deployment.ts";
 import { DeployError } from "../errors.ts";
 import type { VolumeFill } from "../events.ts";
 
-/** Imports the archive of a folder, and waits until the volume has it. The import replaces nothing, and a failed one leaves no volume. */
+/**
+ * Imports the archive of a folder, and waits until the volume has it. The import replaces nothing,
+ * and a failed one leaves no volume.
+ */
 export async function fillVolume(
   deployment: Deployment,
   fill: VolumeFill,

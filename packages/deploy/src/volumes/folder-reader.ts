@@ -11,12 +11,15 @@ import {
 import { packWithTar } from "./pack-with-tar.ts";
 import type { FolderScan } from "./folder-scan.ts";
 
-/** The size of the archive's tail that is held back, which exceeds any tar trailer. It is sent only once the archive is known to be complete, so a node rejects an incomplete one. */
+/**
+ * The size of the archive's tail that is held back, which exceeds any tar trailer. It is sent only
+ * once the archive is known to be complete, so a node rejects an incomplete one.
+ */
 const HELD_BYTES = 32 * 1024;
 
 /**
- * Reads the folders that fill volumes: with tar, or through the Engine of this machine if this user may not.
- * The Engine also knows which containers write to a folder.
+ * Reads the folders that fill volumes: with tar, or through the Engine of this machine if this user
+ * may not. The Engine also knows which containers write to a folder.
  */
 export class FolderReader {
   readonly #project: string;
@@ -40,7 +43,10 @@ export class FolderReader {
     return bytes;
   }
 
-  /** Streams a tar archive of the folder, including its root. The trailer is sent only if no running container has the folder mounted writable, checked before and after packing. */
+  /**
+   * Streams a tar archive of the folder, including its root. The trailer is sent only if no running
+   * container has the folder mounted writable, checked before and after packing.
+   */
   async *read(folder: FolderVolume, scan: FolderScan): AsyncGenerator<Uint8Array> {
     await this.#requireNoWriter(folder);
     let held = Buffer.alloc(0);
@@ -54,7 +60,8 @@ export class FolderReader {
   }
 
   async close(): Promise<void> {
-    // Abort the downloads first, because the Engine cannot remove a container while archiving its files.
+    // Abort the downloads first, because the Engine cannot remove a container while archiving its
+    // files.
     this.#closed.abort();
     const engine = await this.#engine;
     if (engine === undefined) return;
@@ -99,7 +106,10 @@ export class FolderReader {
     );
   }
 
-  /** Returns the Engine only if it runs on this machine. A remote one would have other files under the same path. */
+  /**
+   * Returns the Engine only if it runs on this machine. A remote one would have other files under
+   * the same path.
+   */
   #localEngine(): Promise<DeployClient | undefined> {
     return (this.#engine ??= findLocalEngine(this.#deployment.env).then((engine) => {
       if (engine?.isOnThisMachine === true) return engine.api;

@@ -82,7 +82,9 @@ class FolderWalk {
     await this.#tryToRead(path, access(path, constants.R_OK));
   }
 
-  /** Resolves to `undefined` if `reading` fails. A path that still exists then counts as unreadable. */
+  /**
+   * Resolves to `undefined` if `reading` fails. A path that still exists then counts as unreadable.
+   */
   async #tryToRead<T>(path: Buffer, reading: Promise<T>): Promise<T | undefined> {
     try {
       return await reading;

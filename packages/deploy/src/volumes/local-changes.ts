@@ -5,8 +5,8 @@ import { FOLDER_COMPARED_ENTRIES_MAX } from "../limits.ts";
 import { type FolderScan, scanFolder } from "./folder-scan.ts";
 
 /**
- * Detects folders whose files the volume did not get. This user's cache remembers each state of a folder that has filled
- * a volume, or that a deployment has reported.
+ * Detects folders whose files the volume did not get. This user's cache remembers each state of a
+ * folder that has filled a volume, or that a deployment has reported.
  */
 export class LocalChanges {
   readonly #deployment: Deployment;
@@ -45,8 +45,9 @@ export class LocalChanges {
     if (this.#seen.size === 0) return;
     // Opened only now, because the upload of images and folders also writes it.
     const cache = await openDigestCache(this.#deployment.env);
-    for (const [key, fingerprint] of this.#seen)
+    for (const [key, fingerprint] of this.#seen) {
       cache.set(key, { digest: `sha256:${fingerprint}`, size: 0 });
+    }
     await cache.save();
   }
 }

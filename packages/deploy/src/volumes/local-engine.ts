@@ -1,4 +1,5 @@
-// Uses the local Docker Engine to find the containers that write to a folder, and to read folders that this user may not.
+// Uses the local Docker Engine to find the containers that write to a folder, and to read folders
+// that this user may not.
 import { realpath } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { isClientError } from "@waggle/client";
@@ -35,7 +36,8 @@ export async function findWriters(
   for (const container of containers) {
     const mounted = await resolveWritablePaths(container);
     const mountsPart = mounted.some((path) => contains(folderPath, path));
-    // A parent counts only within the project. Tools mount the home directory, and this command may run in such a tool.
+    // A parent counts only within the project. Tools mount the home directory, and this command may
+    // run in such a tool.
     const mountsParent = mounted.some(
       (path) => contains(path, folderPath) && contains(projectPath, path),
     );

@@ -11,7 +11,10 @@ const BSD_OPTIONS = ["--format=pax", "--no-xattrs"];
 
 const ERROR_CHARS_MAX = 1_000;
 
-/** Packs a folder with this machine's tar. Throws after the last part if the archive is not complete, or a file changed meanwhile. */
+/**
+ * Packs a folder with this machine's tar. Throws after the last part if the archive is not
+ * complete, or a file changed meanwhile.
+ */
 export async function* packWithTar(
   { path, file }: FolderVolume,
   { env, signal }: Deployment,

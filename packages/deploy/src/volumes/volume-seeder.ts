@@ -43,7 +43,10 @@ export class VolumeSeeder {
     this.#reader = new FolderReader(project.directory, deployment);
   }
 
-  /** Waits for the imports of an interrupted deployment. Only their end shows whether a volume has data. */
+  /**
+   * Waits for the imports of an interrupted deployment. Only their end shows whether a volume has
+   * data.
+   */
   async settle(): Promise<void> {
     const { client, signal } = this.#deployment;
     const existing = this.#project.translation.volumes.filter(({ isNew }) => !isNew);
@@ -56,7 +59,10 @@ export class VolumeSeeder {
     }
   }
 
-  /** Plans which folders seed which volumes, without changing anything. @throws DeployError if a folder's files would be left behind. */
+  /**
+   * Plans which folders seed which volumes, without changing anything.
+   * @throws DeployError if a folder's files would be left behind.
+   */
   async plan(
     plan: StackPlanJson,
     volumes: readonly FolderVolume[] = this.#project.translation.volumes,
@@ -81,8 +87,9 @@ export class VolumeSeeder {
       folders: { fills: planned.map(({ fill }) => fill), leftVolumes },
       newPaths: await chooseNewPaths(this.#deployment, this.#project, plan),
       execute: async () => {
-        for (const { fill, scan } of planned)
+        for (const { fill, scan } of planned) {
           await fillVolume(this.#deployment, fill, this.#reader.read(fill.folder, scan));
+        }
         await changes.save();
       },
     };
@@ -160,10 +167,11 @@ function nodeFor(
     file === undefined
       ? `, or write \`x-folders: { ${shown}: empty }\` to start without the files`
       : "";
-  if (place?.Pinned === true)
+  if (place?.Pinned === true) {
     throw new Error(
       `no task of ${place.Services.join(", ")} would get a node now. Give it a replica and a node${orEmpty}`,
     );
+  }
   if (!isNew) return undefined;
   const reason =
     place === undefined

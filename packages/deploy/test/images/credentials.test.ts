@@ -20,8 +20,9 @@ test("DOCKER_AUTH_CONFIG comes before docker login, unless it is damaged or lack
   expect(await userOf("team/web", given)).toMatchObject({ username: "hub" });
   expect(await userOf("b.test/web", given)).toMatchObject({ username: "stored" });
   expect(await userOf("c.test/web", given)).toBeUndefined();
-  for (const damaged of ["", "{", "null", '{"auths":null}', '{"auths":{"a.test":null}}'])
+  for (const damaged of ["", "{", "null", '{"auths":null}', '{"auths":{"a.test":null}}']) {
     expect(await userOf("a.test/web", damaged)).toMatchObject({ username: "stored" });
+  }
 });
 
 test("all accounts include those of the store and of the variable", async () => {

@@ -86,20 +86,21 @@ async function startEngine(layout: Layout, Architecture = "amd64") {
     };
     const empty = incomplete === "description" &&
       url.includes("/images/") && { Os: "", RootFS: {} };
-    if (pushedName !== undefined)
+    if (pushedName !== undefined) {
       void Promise.allSettled([push(pushedName)]).then(() => response.end());
-    else if (url.includes("/distribution/"))
+    } else if (url.includes("/distribution/")) {
       response
         .writeHead("x-registry-auth" in headers ? 200 : 401)
         .end(JSON.stringify({ Descriptor: { digest: DIGEST } }));
-    else if (url.includes("/images/") && !engine.isPulled) response.writeHead(404).end("{}");
+    } else if (url.includes("/images/") && !engine.isPulled) response.writeHead(404).end("{}");
     else if (url.endsWith("/get")) {
       engine.saves++;
       void save(layout, engine.layers.slice(incomplete ? 1 : 0)).then((archive) =>
         response.end(archive),
       );
-    } else
+    } else {
       response.end(JSON.stringify({ ...image, Os: "linux", Arch: "amd64", Components, ...empty }));
+    }
   });
   await once(server.listen(path), "listening");
   onTestFinished(() => void server.close());
@@ -351,8 +352,9 @@ test.each(["missing", "never"])("pull_policy %s keeps the service's image", asyn
       },
     );
   const { env } = await startEngine("plain");
-  for (const image of [`${WEB.image}@${DIGEST}`, WEB.image])
+  for (const image of [`${WEB.image}@${DIGEST}`, WEB.image]) {
     expect(await kept(image, env)).toBe(image);
+  }
   const stored = `waggle.invalid/web@${DIGEST}`;
   expect(await kept(stored)).toBe(stored);
 });
@@ -364,8 +366,9 @@ test("the platforms of an image are reported, from its registry or from the Engi
   );
   const { ship } = await createLaptop(client, (await startEngine("plain")).env);
   const found: unknown[] = [];
-  for (const source of [WEB, { ...WEB, image: `${WEB.image}@${DIGEST}` }, LOCAL])
+  for (const source of [WEB, { ...WEB, image: `${WEB.image}@${DIGEST}` }, LOCAL]) {
     await ship(source, { onPlatforms: (_, [first]) => found.push(first?.Architecture) });
+  }
   expect(found).toEqual(["arm64", "arm64", "amd64"]);
 });
 

@@ -28,7 +28,8 @@ export function requireAccess(caller: Caller | undefined, access: Access, what: 
 
 /**
  * Creates the error for a denied request.
- * @param what - The action, which follows "may not" in the message, e.g. `use GET /swarm/unlockkey`.
+ * @param what - The action, which follows "may not" in the message, e.g.
+ *   `use GET /swarm/unlockkey`.
  */
 export function accessDenied(caller: Caller, access: Access, what: string): EngineApiError {
   const others = access === "admin" ? "An administrator" : "A user with the role deploy";
@@ -81,7 +82,10 @@ export function requireOwnStack(caller: Caller | undefined, what: string, stack:
   );
 }
 
-/** Rejects an upload early if the leader would refuse it. The leader's check is authoritative. @throws EngineApiError 403 */
+/**
+ * Rejects an upload early if the leader would refuse it. The leader's check is authoritative.
+ * @throws EngineApiError 403
+ */
 export function requireOwnVolume(caller: Caller | undefined, name: string): void {
   if (!isRestricted(caller) || caller.stacks.some((stack) => name.startsWith(`${stack}_`))) return;
   throw new EngineApiError(

@@ -1,4 +1,5 @@
-// Replaces a task's error, which can quote its command, a variable or its health check output. Messages and explanations repeat these errors, always after a colon or in their details.
+// Replaces a task's error, which can quote its command, a variable or its health check output.
+// Messages and explanations repeat these errors, always after a colon or in their details.
 import type { Explanation, Finding, RunView, StackView } from "@waggle/swarm-manager";
 import type { Deployment } from "@waggle/swarm-state";
 

@@ -1,4 +1,5 @@
-// Redacts objects outside a user's stacks. Each function lists the fields that it keeps, so new fields are hidden by default.
+// Redacts objects outside a user's stacks. Each function lists the fields that it keeps, so new
+// fields are hidden by default.
 import type { FullServiceView } from "@waggle/swarm-manager";
 import { defaultTaskSpec, STACK_LABEL } from "@waggle/swarm-state";
 import type {

@@ -9,7 +9,10 @@ import { controlOf, requireControl } from "./control.ts";
 
 type AuditContext = Pick<Exchange, "ports" | "caller" | "request">;
 
-/** Formats a request for the log. Omits the query, which can contain build arguments and other secrets. */
+/**
+ * Formats a request for the log. Omits the query, which can contain build arguments and other
+ * secrets.
+ */
 function requestText({ method = "", url = "" }: IncomingMessage): string {
   return truncateForEvent(`${method} ${url.replace(/\?.*/s, "").replace(/^\/v[\d.]+\//, "/")}`);
 }
@@ -18,7 +21,10 @@ export function isMutatingRequest({ method }: IncomingMessage): boolean {
   return method !== "GET" && method !== "HEAD";
 }
 
-/** Records an audit event if possible. Without a leader the request continues, and its log line is the only record. */
+/**
+ * Records an audit event if possible. Without a leader the request continues, and its log line is
+ * the only record.
+ */
 function tryToRecord(
   { ports, request }: AuditContext,
   name: string,
@@ -32,7 +38,10 @@ function tryToRecord(
 
 const recorded = new WeakSet<IncomingMessage>();
 
-/** Records an audit event for a request that may cause no event itself, such as a change in the Docker Engine. */
+/**
+ * Records an audit event for a request that may cause no event itself, such as a change in the
+ * Docker Engine.
+ */
 export function recordRequest(exchange: AuditContext): void {
   const { caller, request } = exchange;
   if (caller === undefined || !isMutatingRequest(request) || recorded.has(request)) return;
@@ -41,7 +50,8 @@ export function recordRequest(exchange: AuditContext): void {
 }
 
 /**
- * Authorizes exec or copy access to a task. The leader checks the user's rights and records an audit event.
+ * Authorizes exec or copy access to a task. The leader checks the user's rights and records an
+ * audit event.
  *
  * @throws ControlError
  */

@@ -9,7 +9,10 @@ import { type ResultFilter, METHODS } from "./methods.ts";
 /** The docker command prints it in place of a join token. */
 const NO_TOKEN = "only-for-administrators";
 
-/** Requires every member of `EnginePorts`, so that a new one does not compile until its access is decided. */
+/**
+ * Requires every member of `EnginePorts`, so that a new one does not compile until its access is
+ * decided.
+ */
 type EveryPort = { readonly [K in keyof Required<EnginePorts>]: EnginePorts[K] | undefined };
 
 /** Returns the API's dependencies, restricted to what the caller may do. */
@@ -86,11 +89,14 @@ function uploadsOnly(access: VolumeAccess, caller: Caller): VolumeAccess {
 
 type AnyMethod = (request: unknown, options?: unknown) => Promise<unknown>;
 
-/** Wraps the control API to enforce the caller's rights. A handler that uses only this API cannot reveal or change more than the caller may. */
+/**
+ * Wraps the control API to enforce the caller's rights. A handler that uses only this API cannot
+ * reveal or change more than the caller may.
+ */
 function controlFor(control: FullControlApi, caller: Caller): FullControlApi {
   const methods = control as unknown as Readonly<Record<string, AnyMethod>>;
   const api: Record<string, AnyMethod> = {};
-  for (const [method, { rule }] of Object.entries(METHODS))
+  for (const [method, { rule }] of Object.entries(METHODS)) {
     api[method] = async (request, options) => {
       if (rule === "write") return control.writeAs({ caller, method, request });
       if (rule === "plan") return control.readAs({ caller, method, request });
@@ -99,6 +105,7 @@ function controlFor(control: FullControlApi, caller: Caller): FullControlApi {
       if (typeof rule === "string" || !isRestricted(caller)) return result;
       return (rule as ResultFilter<unknown, unknown>)(result, { caller, request, control });
     };
+  }
   // The table has exactly the methods of FullControlApi.
   return api as unknown as FullControlApi;
 }

@@ -10,7 +10,10 @@ const NAMES = Object.keys(METHODS) as MethodName[];
 /** Caches which APIs implement all methods, because each request checks several times. */
 const complete = new WeakSet<ControlApi>();
 
-/** Adds fallbacks for the optional methods that a custom control API lacks. A custom API may also ignore list filters, so they are applied here. */
+/**
+ * Adds fallbacks for the optional methods that a custom control API lacks. A custom API may also
+ * ignore list filters, so they are applied here.
+ */
 export function completeControlApi(api: ControlApi): Required<FullControlApi> {
   if (complete.has(api) || NAMES.every((name) => api[name] !== undefined)) {
     complete.add(api);

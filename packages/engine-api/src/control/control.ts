@@ -16,8 +16,8 @@ export function controlOf(ports: EnginePorts): Required<FullControlApi> | undefi
 }
 
 /**
- * Returns the swarm's control API, or throws Docker's error if this node is not a manager. A manager without a known
- * leader returns its API too, which waits for the next leader.
+ * Returns the swarm's control API, or throws Docker's error if this node is not a manager. A
+ * manager without a known leader returns its API too, which waits for the next leader.
  * @throws EngineApiError `status`, 503 by default.
  */
 export function requireControl(ports: EnginePorts, status = 503): Required<FullControlApi> {

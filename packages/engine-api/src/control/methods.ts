@@ -45,7 +45,8 @@ export type ResultFilter<Request, Result> = (
 /**
  * A method's access rule. A function is a read with a filter.
  *
- * - `write`, `plan`: the manager checks it against the user's rights, and names the user in the log.
+ * - `write`, `plan`: the manager checks it against the user's rights, and names the user in the
+ *   log.
  * - `public`: a read whose result has no token, key, secret, variable or error of a task.
  * - `admin`: a read only for administrators.
  */
@@ -93,7 +94,10 @@ const none = (): Promise<readonly never[]> => Promise.resolve([]);
 const unsupported = (feature: string) => (): Promise<never> =>
   Promise.reject(unimplemented(`the control API of this swarm does not support ${feature}`));
 
-/** The table has every method of the control API. So a new method does not compile until it has a rule for roles. */
+/**
+ * The table has every method of the control API. So a new method does not compile until it has a
+ * rule for roles.
+ */
 export const METHODS: { readonly [M in MethodName]: Method<M> } = {
   // The swarm and its nodes
   findIds: { rule: "public", fallback: findIds },
@@ -275,10 +279,12 @@ async function findIds(this: FullControlApi, { kind, text }: ObjectName): Promis
 }
 
 async function listNames(api: FullControlApi, kind: ObjectName["kind"]): Promise<readonly Named[]> {
-  if (kind === "node")
+  if (kind === "node") {
     return (await api.listNodes()).map(({ node }) => ({ id: node.id, name: hostnameOf(node) }));
-  if (kind === "task")
+  }
+  if (kind === "task") {
     return (await api.listTasks()).map((task) => ({ id: task.id, name: taskName(task) }));
+  }
   const lists = { network: "listNetworks", secret: "listSecrets", config: "listConfigs" } as const;
   const objects =
     kind === "service"

@@ -1,4 +1,5 @@
-// The manager's Engine pulls an image as the nodes would, with their certificates and proxies. Its export goes to the store.
+// The manager's Engine pulls an image as the nodes would, with their certificates and proxies. Its
+// export goes to the store.
 import { createHash } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { createInterface } from "node:readline";
@@ -38,7 +39,8 @@ export async function copyImage(options: CopyImageOptions): Promise<ImageCopy> {
   const tag = image.replace(/.*:/, "");
   const has = async (name: string): Promise<boolean> =>
     (await queryEngine(ports, { path: `/images/${name}/json` })) !== undefined;
-  // A failed copy leaves the image with the `pulled` marker tag. Without that tag, an existing image is the user's, and gets no marker.
+  // A failed copy leaves the image with the `pulled` marker tag. Without that tag, an existing
+  // image is the user's, and gets no marker.
   const isUserImage =
     (await has(image)) && !(await has(`${IMAGE_MARKER_REPOSITORIES.pulled}:${tag}`));
   await pull(options);
@@ -76,9 +78,9 @@ async function storeExport(options: CopyImageOptions, { RootFS }: EngineImage): 
   };
   for await (const { name, size, linkname, content } of readImageExport(options)) {
     const digest = name.replace("blobs/sha256/", "sha256:");
-    if (name === "manifest.json")
+    if (name === "manifest.json") {
       [listed] = JSON.parse(await readResponseText(textOf(content))) as [typeof listed];
-    else if (linkname) links.set(name, linkname.replace("../", ""));
+    } else if (linkname) links.set(name, linkname.replace("../", ""));
     else if (isDigest(digest)) {
       files.set(name, { digest, size });
       await upload({ digest, size }, content);
@@ -88,7 +90,8 @@ async function storeExport(options: CopyImageOptions, { RootFS }: EngineImage): 
     (name) => files.get(links.get(name) ?? name) ?? throwIncompleteExport(),
   );
   if (layers.length !== (RootFS.Layers ?? []).length) throwIncompleteExport();
-  // Before Docker Engine 25, file names in an export contain no digests. An upload needs its digest in advance, so the first export computes the digests and a second one supplies the data.
+  // Before Docker Engine 25, file names in an export contain no digests. An upload needs its digest
+  // in advance, so the first export computes the digests and a second one supplies the data.
   const missing = new Set(
     await store.missing([config ?? throwIncompleteExport(), ...layers].map(({ digest }) => digest)),
   );

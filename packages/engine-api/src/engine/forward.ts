@@ -20,7 +20,8 @@ export function requireEngine(ports: EnginePorts): LocalEngine {
 }
 
 /**
- * Forwards the request to the node's Docker Engine. Pass `body` if the request's body was already read.
+ * Forwards the request to the node's Docker Engine. Pass `body` if the request's body was already
+ * read.
  * @throws EngineApiError 501 without an Engine, 503 if it does not respond.
  */
 export function forwardToEngine(exchange: Exchange, body?: Uint8Array): Promise<Reply> {

@@ -17,7 +17,8 @@ const VIA = "1.1 waggle";
 
 /**
  * Detects a loop: requests to an Engine carry a `via` header of this API.
- * @throws EngineApiError 508 if the request has that header, because the Engine's socket is this API's own.
+ * @throws EngineApiError 508 if the request has that header, because the Engine's socket is this
+ *   API's own.
  */
 export function rejectProxyLoop({ headersDistinct }: IncomingMessage): void {
   if (headersDistinct["via"]?.includes(VIA) !== true) return;
@@ -35,7 +36,10 @@ export function requestHeaders(request?: IncomingMessage): OutgoingHttpHeaders {
   return headers;
 }
 
-/** The headers to forward to the client, in their original spelling. A name can occur more than once. */
+/**
+ * The headers to forward to the client, in their original spelling. A name can occur more than
+ * once.
+ */
 export function* responseHeaders({
   rawHeaders,
 }: IncomingMessage): Generator<readonly [name: string, value: string]> {

@@ -6,12 +6,16 @@ import { forwardToEngine, requireEngine } from "./forward.ts";
 import { ENGINE_NETWORK_PREFIX, listSwarmNetworkIds } from "./node-networks.ts";
 import { proxyRequest } from "./proxy.ts";
 
-// The Docker Engine knows the swarm's networks by other names and ids. Clients get those of the swarm: Compose compares them,
-// and proxies look them up to skip the ingress network. Responses are changed as text, because parsing would round large numbers.
+// The Docker Engine knows the swarm's networks by other names and ids. Clients get those of the
+// swarm: Compose compares them, and proxies look them up to skip the ingress network. Responses are
+// changed as text, because parsing would round large numbers.
 
 const ENGINE_NAME_START = `"${ENGINE_NETWORK_PREFIX}`;
 
-/** Forwards a request that describes containers, and translates the Engine's network names in the response to the swarm's. */
+/**
+ * Forwards a request that describes containers, and translates the Engine's network names in the
+ * response to the swarm's.
+ */
 export function proxyWithNetworkNames(exchange: Exchange): Promise<Reply> {
   const { ports, request } = exchange;
   if (networkNames(ports).size === 0) return forwardToEngine(exchange);
@@ -30,7 +34,10 @@ export function proxyEvents(exchange: Exchange): Promise<Reply> {
   });
 }
 
-/** The path of a request for events, for the Docker Engine. Its filters match the start of a name or id. */
+/**
+ * The path of a request for events, for the Docker Engine. Its filters match the start of a name or
+ * id.
+ */
 export function eventsPath(ports: EnginePorts, path: string): string {
   return withEngineNames(ports, path, (wanted, name) => name.startsWith(wanted));
 }
@@ -40,10 +47,11 @@ export async function* eventsWithNames(
   ports: EnginePorts,
   answer: IncomingMessage,
 ): AsyncGenerator<string> {
-  for await (const lines of wholeParts(answer, "\n"))
+  for await (const lines of wholeParts(answer, "\n")) {
     yield lines.includes(ENGINE_NAME_START)
       ? lines.replace(/[^\n]+/g, (line) => eventWithName(ports, line))
       : lines;
+  }
 }
 
 function eventWithName(ports: EnginePorts, line: string): string {
@@ -57,7 +65,10 @@ function eventWithName(ports: EnginePorts, line: string): string {
     .replace(attribute, () => `"name":${JSON.stringify(name)}`);
 }
 
-/** Translates network names and ids in a container response. Relies on them containing no commas, and on each name preceding its id. */
+/**
+ * Translates network names and ids in a container response. Relies on them containing no commas,
+ * and on each name preceding its id.
+ */
 async function* containersWithNames(
   ports: EnginePorts,
   answer: IncomingMessage,
@@ -118,7 +129,10 @@ function parseFilters(text: string | null): Readonly<Record<string, unknown>> {
   }
 }
 
-/** The text of a response as it arrives, in pieces that end with `separator`. The last one has the rest. */
+/**
+ * The text of a response as it arrives, in pieces that end with `separator`. The last one has the
+ * rest.
+ */
 async function* wholeParts(answer: IncomingMessage, separator: string): AsyncGenerator<string> {
   let rest = "";
   for await (const chunk of answer.setEncoding("utf8")) {

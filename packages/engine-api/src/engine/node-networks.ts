@@ -3,8 +3,8 @@ import type { EnginePorts } from "../ports.ts";
 import { queryEngine, queryEngineJson } from "./query-engine.ts";
 
 /**
- * Label of the networks that agents create in the Docker Engine for swarm networks. The API lists those as
- * swarm networks.
+ * Label of the networks that agents create in the Docker Engine for swarm networks. The API lists
+ * those as swarm networks.
  */
 const NETWORK_LABEL = "waggle.network.id";
 
@@ -23,8 +23,8 @@ export interface NodeNetwork {
 }
 
 /**
- * Lists the networks that exist only on this node. `path` includes the filters. Empty if there is no Engine or it does
- * not respond.
+ * Lists the networks that exist only on this node. `path` includes the filters. Empty if there is
+ * no Engine or it does not respond.
  */
 export async function listNodeNetworks(
   ports: EnginePorts,
@@ -34,7 +34,10 @@ export async function listNodeNetworks(
   return networks.filter(({ Labels: labels }) => !Object.hasOwn(labels ?? {}, NETWORK_LABEL));
 }
 
-/** The ids of the swarm's networks, by the ids that they have in the Docker Engine. Empty if it does not respond. */
+/**
+ * The ids of the swarm's networks, by the ids that they have in the Docker Engine. Empty if it does
+ * not respond.
+ */
 export async function listSwarmNetworkIds(
   ports: EnginePorts,
 ): Promise<ReadonlyMap<string, string | undefined>> {
@@ -59,8 +62,8 @@ export function findNodeNetwork(
 }
 
 /**
- * Like {@link findNodeNetwork}, but an id must be at least as long as `docker network ls` shows it. A name such as `db` may
- * be a prefix of any id.
+ * Like {@link findNodeNetwork}, but an id must be at least as long as `docker network ls` shows it.
+ * A name such as `db` may be a prefix of any id.
  */
 export async function findNodeNetworkStrictly(
   ports: EnginePorts,
@@ -75,7 +78,10 @@ export function swarmNetworkIdOf({ Labels: labels }: NodeNetwork): string | unde
   return labels?.[NETWORK_LABEL];
 }
 
-/** Removes a network of this node. Returns false if it could not be removed, e.g. because a container uses it. */
+/**
+ * Removes a network of this node. Returns false if it could not be removed, e.g. because a
+ * container uses it.
+ */
 export async function removeNodeNetwork(ports: EnginePorts, id: string): Promise<boolean> {
   return (await queryEngine(ports, { method: "DELETE", path: `/networks/${id}` })) !== undefined;
 }

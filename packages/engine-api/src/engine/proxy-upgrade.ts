@@ -10,8 +10,8 @@ import { engineFailure, requestEngine } from "./request-engine.ts";
 import { readUpgradeBody } from "./upgrade-body.ts";
 
 /**
- * Forwards a request that upgrades its connection to a byte stream (`attach`, `exec`, builds). Connects both sides if
- * the Engine accepts; otherwise forwards its response as usual.
+ * Forwards a request that upgrades its connection to a byte stream (`attach`, `exec`, builds).
+ * Connects both sides if the Engine accepts; otherwise forwards its response as usual.
  * @throws EngineApiError 503 if the Engine does not respond.
  */
 export function proxyUpgrade(

@@ -36,8 +36,8 @@ export async function proxyRequest(
 }
 
 /**
- * Forwards a request with another body, and by default with its own path. It is not cancelled if the client disconnects, so
- * the caller always learns when the Engine is done.
+ * Forwards a request with another body, and by default with its own path. It is not cancelled if
+ * the client disconnects, so the caller always learns when the Engine is done.
  * @throws EngineApiError 503 if the Engine does not respond.
  */
 export function proxyModifiedRequest(
@@ -62,7 +62,10 @@ function requireEngineResponse(engineRequest: ClientRequest): Promise<IncomingMe
   );
 }
 
-/** Streams a response of the Engine to the client. If it breaks off, the client's connection is closed as well. */
+/**
+ * Streams a response of the Engine to the client. If it breaks off, the client's connection is
+ * closed as well.
+ */
 export function proxyResponse(
   engineResponse: IncomingMessage,
   response: ServerResponse,
@@ -70,9 +73,11 @@ export function proxyResponse(
 ): Reply {
   for (const name of response.getHeaderNames()) response.removeHeader(name);
   // Node 20 loses all but the last value of a repeated header that is given to `writeHead`.
-  for (const [name, value] of responseHeaders(engineResponse))
-    if (rewrite === undefined || name.toLowerCase() !== "content-length")
+  for (const [name, value] of responseHeaders(engineResponse)) {
+    if (rewrite === undefined || name.toLowerCase() !== "content-length") {
       response.appendHeader(name, value);
+    }
+  }
   response.writeHead(engineResponse.statusCode ?? 502, engineResponse.statusMessage);
   // Send the headers now: clients wait for them even if the stream has no data yet.
   response.flushHeaders();

@@ -21,8 +21,8 @@ export interface EngineResponse {
 }
 
 /**
- * Sends a request to the node's Docker Engine, where the response is optional. Returns `undefined` if the node has no
- * Engine, or if the request fails.
+ * Sends a request to the node's Docker Engine, where the response is optional. Returns `undefined`
+ * if the node has no Engine, or if the request fails.
  */
 export async function queryEngine(
   ports: Pick<EnginePorts, "engine">,

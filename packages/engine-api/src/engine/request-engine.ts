@@ -26,7 +26,8 @@ export function requestEngine(
     method,
     path,
     signal,
-    // Keep-alive stops the Engine from closing the connection while Node still writes, which would lose the response.
+    // Keep-alive stops the Engine from closing the connection while Node still writes, which would
+    // lose the response.
     headers: { connection: "keep-alive", ...headers },
     // After an upgrade, each side can stop sending and continue to read.
     createConnection: () => createConnection({ path: engine.socketPath, allowHalfOpen: true }),
@@ -42,7 +43,8 @@ export function requestEngine(
 export function awaitResponse(sent: ClientRequest): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     sent.on("error", reject);
-    // Whoever reads the response handles its errors later. Until then, an unhandled error must not crash the process.
+    // Whoever reads the response handles its errors later. Until then, an unhandled error must not
+    // crash the process.
     sent.on("response", (answer) => resolve(answer.on("error", () => undefined)));
   });
 }

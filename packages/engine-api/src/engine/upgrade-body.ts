@@ -3,8 +3,9 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 
 /**
- * Reads the body of an upgrade request. Later bytes on the socket belong to the new protocol. Some versions of Node do
- * not parse the body of such requests; it is then read from the socket, with the length from the header.
+ * Reads the body of an upgrade request. Later bytes on the socket belong to the new protocol. Some
+ * versions of Node do not parse the body of such requests; it is then read from the socket, with
+ * the length from the header.
  */
 export async function* readUpgradeBody(
   request: IncomingMessage,

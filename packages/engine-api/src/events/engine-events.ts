@@ -17,13 +17,19 @@ export interface EngineEvent {
 
 /** The events of the node's Docker Engine for one client. */
 export interface EngineEvents {
-  /** Events before the request, oldest first. They are read in full, so that they can be merged with the swarm's by time. */
+  /**
+   * Events before the request, oldest first. They are read in full, so that they can be merged with
+   * the swarm's by time.
+   */
   readonly past: readonly EngineEvent[];
   /** Later ones, in whole lines. Absent if the client wants none. */
   readonly coming?: AsyncIterable<string> | undefined;
 }
 
-/** Opens the Engine's past and future events. Both requests to the Engine end with `signal`. @throws EngineApiError 503 if the Engine does not respond. */
+/**
+ * Opens the Engine's past and future events. Both requests to the Engine end with `signal`.
+ * @throws EngineApiError 503 if the Engine does not respond.
+ */
 export async function openEngineEvents(
   engine: LocalEngine,
   exchange: Exchange,

@@ -51,15 +51,19 @@ export class EventReader {
     let lines = gap;
     for (const event of events) {
       this.#cursorUs = event.timeUs;
-      if (matchesEvent(filters, event))
+      if (matchesEvent(filters, event)) {
         lines += this.#engineUntil(event.timeUs) + writeEvent(event);
+      }
     }
     if (events.length > 0) return lines;
     lines += this.#engineUntil(Infinity);
     return lines === "" ? undefined : lines;
   }
 
-  /** Returns a `gap` event, which warns of missing events and bypasses all filters. Its time is the reader's position, so a client that resumes there skips nothing. */
+  /**
+   * Returns a `gap` event, which warns of missing events and bypasses all filters. Its time is the
+   * reader's position, so a client that resumes there skips nothing.
+   */
   gap(message: string): string {
     const timeUs = Math.max(this.#cursorUs, 0);
     return writeEvent({ timeUs, type: "swarm", action: "gap", id: "", attributes: { message } });

@@ -15,7 +15,10 @@ export interface EventRequest {
   readonly wantsLocal: boolean;
 }
 
-/** As in Docker, these filters match the start of the id or name of any object: `service=web` finds `web.1.…` too. */
+/**
+ * As in Docker, these filters match the start of the id or name of any object: `service=web` finds
+ * `web.1.…` too.
+ */
 const NAME_FILTERS = [...SWARM_EVENT_TYPES, "container", "volume", "plugin", "daemon"];
 
 /** @throws EngineApiError 400 */
@@ -69,7 +72,10 @@ export function matchesEvent(
   );
 }
 
-/** Parses a time into microseconds. The digits are read in two parts, because a number cannot hold nanoseconds. */
+/**
+ * Parses a time into microseconds. The digits are read in two parts, because a number cannot hold
+ * nanoseconds.
+ */
 function microseconds(
   query: URLSearchParams,
   name: string,

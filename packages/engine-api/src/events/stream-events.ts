@@ -20,8 +20,9 @@ export interface EventSource extends EventsPort {
 }
 
 /**
- * Writes the events of the swarm and of the node's Docker Engine until `until`. If the manager or the Engine stops before,
- * the connection is cut, so that the client does not take the stream as complete.
+ * Writes the events of the swarm and of the node's Docker Engine until `until`. If the manager or
+ * the Engine stops before, the connection is cut, so that the client does not take the stream as
+ * complete.
  * @throws EngineApiError 503 if the Engine does not respond.
  */
 export async function streamEvents(exchange: Exchange, source: EventSource): Promise<Reply> {

@@ -9,7 +9,8 @@ import { accessTask } from "../lookups/tasks.ts";
 import { openClientStreams } from "./run-exec.ts";
 
 /*
- * Both directions have Docker's frames. Each end has a frame of its own, so a lost connection never looks like an end.
+ * Both directions have Docker's frames. Each end has a frame of its own, so a lost connection never
+ * looks like an end.
  *
  *   to the node     0 input, or if empty its end; 4 rows and columns of the terminal, in 16 bits each
  *   to the client   1 stdout, or if empty a heartbeat; 2 stderr, or if empty the end of all output; 3 an error
@@ -18,11 +19,15 @@ const HEADER_BYTES = 8;
 const RESIZE = 4;
 const NOTHING = new Uint8Array(0);
 
-/** Connects the client to the task of a one-off command. After a lost connection, the client repeats the request with its position. */
+/**
+ * Connects the client to the task of a one-off command. After a lost connection, the client repeats
+ * the request with its position.
+ */
 export async function attachClient(exchange: Exchange, task: Task): Promise<HandledReply> {
   const { ports, upgrade, query } = exchange;
-  if (upgrade === undefined)
+  if (upgrade === undefined) {
     throw new EngineApiError(400, "the request must upgrade its connection");
+  }
   const access = await accessTask(ports, task, abortSignalOnClose(upgrade));
   const opened = withResolvers<AsyncIterable<Uint8Array>>();
   async function* input(): AsyncGenerator<Uint8Array> {
@@ -34,18 +39,22 @@ export async function attachClient(exchange: Exchange, task: Task): Promise<Hand
   opened.resolve(readInput(client.input, (size) => streams.resize(size)));
   const writer = createStreamWriter(client.output);
   const heartbeat = setInterval(() => {
-    if (upgrade.writable && upgrade.writableLength === 0)
+    if (upgrade.writable && upgrade.writableLength === 0) {
       upgrade.write(encodeFrame("stdout", NOTHING));
+    }
   }, ATTACH_HEARTBEAT_MS).unref();
   try {
-    for await (const { stream, data } of streams.output)
+    for await (const { stream, data } of streams.output) {
       if (data.length > 0) await writer.write(encodeFrame(stream, data));
+    }
     await writer.write(encodeFrame("stderr", NOTHING));
   } catch (error) {
     const { status, message } = toApiError(error);
-    // For 503 and 404, send no error frame, so that the client reconnects. If the command was removed, the new request reports that.
-    if (status !== 503 && status !== 404)
+    // For 503 and 404, send no error frame, so that the client reconnects. If the command was
+    // removed, the new request reports that.
+    if (status !== 503 && status !== 404) {
       await writer.write(encodeFrame("systemError", Buffer.from(message)));
+    }
   }
   clearInterval(heartbeat);
   client.end();
@@ -62,7 +71,10 @@ function readPosition(query: URLSearchParams): StreamPosition | undefined {
   return { inputBytes: count("input"), outputBytes: count("output") };
 }
 
-/** Decodes the client's input and resize frames. Throws if the connection closes before the end-of-input frame. */
+/**
+ * Decodes the client's input and resize frames. Throws if the connection closes before the
+ * end-of-input frame.
+ */
 async function* readInput(
   chunks: AsyncIterable<Uint8Array>,
   resize: (size: TerminalSize) => Promise<void>,
@@ -76,9 +88,9 @@ async function* readInput(
       if (rest.length < HEADER_BYTES + length) break;
       const [kind, data] = [rest[0], rest.subarray(HEADER_BYTES, HEADER_BYTES + length)];
       rest = rest.subarray(HEADER_BYTES + length);
-      if (kind === RESIZE)
+      if (kind === RESIZE) {
         await resize({ rows: data.readUInt16BE(0), columns: data.readUInt16BE(2) });
-      else if (length === 0) return;
+      } else if (length === 0) return;
       else yield data;
     }
   }

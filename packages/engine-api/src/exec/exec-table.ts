@@ -47,7 +47,10 @@ export class ExecTable {
     return this.#instances.get(id);
   }
 
-  /** Records the end. The instance becomes the newest, so that its client can still read the exit code. */
+  /**
+   * Records the end. The instance becomes the newest, so that its client can still read the exit
+   * code.
+   */
   end(instance: ExecInstance, exitCode: number): void {
     Object.assign(instance, { state: "ended", exec: undefined, exitCode });
     this.#instances.delete(instance.id);

@@ -43,7 +43,10 @@ export async function runDetached(
   return empty();
 }
 
-/** Runs a command with the client's streams. As in Docker, errors are part of the output: clients show no others. */
+/**
+ * Runs a command with the client's streams. As in Docker, errors are part of the output: clients
+ * show no others.
+ */
 export async function runAttached(
   exchange: Exchange,
   table: ExecTable,
@@ -107,7 +110,10 @@ export function openClientStreams(
   return { input, output, signal, end };
 }
 
-/** Detects a disconnected client with empty writes. Without a write, it looks like a client that has only closed its input. */
+/**
+ * Detects a disconnected client with empty writes. Without a write, it looks like a client that has
+ * only closed its input.
+ */
 function watchForDisconnect(client: Duplex, signal: AbortSignal): void {
   if (signal.aborted) return;
   const timer = setInterval(() => {

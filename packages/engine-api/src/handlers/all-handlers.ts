@@ -39,7 +39,10 @@ import { addVariableHandlers } from "./variables.ts";
 import { addVolumeHandlers } from "./volumes/handlers.ts";
 import { addHandlersWithoutEngine } from "./without-engine.ts";
 
-/** Paths that are never forwarded, because the Docker Engine would serve them from its own swarm mode. */
+/**
+ * Paths that are never forwarded, because the Docker Engine would serve them from its own swarm
+ * mode.
+ */
 const SWARM_PATH =
   /^\/(?:swarm|nodes|services|stacks|tasks|routes|certificates|acme|alerts|secrets|configs)(?:\/|$)/;
 
@@ -84,8 +87,8 @@ export function createSwarmRouter(): Router {
 }
 
 /**
- * Requests that do not concern the swarm are forwarded to the node's Docker Engine. A node without one answers them
- * itself.
+ * Requests that do not concern the swarm are forwarded to the node's Docker Engine. A node without
+ * one answers them itself.
  */
 export function createHandlerFinder(): HandlerFinder {
   const router = createSwarmRouter();
@@ -104,8 +107,9 @@ export function createHandlerFinder(): HandlerFinder {
 
 /** The handler of a request that the node's Docker Engine answers. */
 function engineHandler(method: string, path: string): Handler {
-  if (method === "GET" && ["/containers/json", "/system/df"].includes(path))
+  if (method === "GET" && ["/containers/json", "/system/df"].includes(path)) {
     return proxyWithNetworkNames;
+  }
   const isStart = method === "POST" && /^\/containers\/[^/]+\/(?:re)?start$/.test(path);
   return isStart ? startContainer : forwardToEngine;
 }

@@ -10,7 +10,10 @@ import { ARCHIVE_HELD_BYTES } from "../limits.ts";
 import { accessTask, taskHandler } from "../lookups/tasks.ts";
 import type { Router } from "../server/router.ts";
 
-/** `docker cp` to and from tasks on any node. Requests for other containers go to the node's Docker Engine. */
+/**
+ * `docker cp` to and from tasks on any node. Requests for other containers go to the node's Docker
+ * Engine.
+ */
 export function addArchiveHandlers(router: Router): void {
   router.on("HEAD", "/containers/:id/archive", "deploy", taskHandler(stat));
   router.on("GET", "/containers/:id/archive", "deploy", taskHandler(read));
@@ -26,7 +29,8 @@ async function read(exchange: Exchange, task: Task): Promise<Reply> {
   const { response } = exchange;
   const access = await open(exchange, task);
   await setStatHeader(exchange, access);
-  // An error before the first write replaces this header, see `sendError`. A later error can only close the connection.
+  // An error before the first write replaces this header, see `sendError`. A later error can only
+  // close the connection.
   response.setHeader("Content-Type", "application/x-tar");
   const writer = createStreamWriter(response);
   const held: Uint8Array[] = [];

@@ -33,7 +33,8 @@ export function addArtifactHandlers(router: Router): void {
     await upload(exchange, await loadUploadBases(exchange));
     return empty(201);
   });
-  // Records who uploaded which blob. Knowing a digest proves nothing, since every user can read those of running images. Only uploading the manifest proves that a user has the image.
+  // Records who uploaded which blob. Knowing a digest proves nothing, since every user can read
+  // those of running images. Only uploading the manifest proves that a user has the image.
   const uploads = new Set<string>();
   const keyOf = ({ caller, params }: Exchange): string => `${caller?.name} ${params["digest"]}`;
   router.serve(endpoints.uploadBlob, "deploy", async (exchange) => {
@@ -46,12 +47,13 @@ export function addArtifactHandlers(router: Router): void {
   router.serve(endpoints.createArtifact, "deploy", async (exchange) => {
     const { caller, ports, params } = exchange;
     const digest = digestOf(params.digest);
-    if (!uploads.has(keyOf(exchange)))
+    if (!uploads.has(keyOf(exchange))) {
       requireAccess(
         caller,
         "admin",
         "store an image or bundle without uploading its manifest to this manager",
       );
+    }
     recordRequest(exchange);
     await storeOf(exchange).create(digest);
     if (isRestricted(caller)) await requireControl(ports).shareArtifact({ digest });
@@ -70,30 +72,38 @@ export function addArtifactHandlers(router: Router): void {
 async function copy(exchange: ExchangeFor<"copyImage">): Promise<ReplyFor<"copyImage">> {
   const { ports, query, request, response } = exchange;
   const image = query.get("image") ?? "";
-  if (!PINNED_IMAGE.test(image))
+  if (!PINNED_IMAGE.test(image)) {
     throw new EngineApiError(400, "image must be the name of an image with a digest");
+  }
   const [store, engine] = [storeOf(exchange), requireEngine(ports)];
   const stop = new AbortController();
   response.on("close", () => stop.abort());
   const { stateVersion = 1 } = await requireControl(ports).getCluster();
-  if (stateVersion < IMAGE_COPY_SINCE)
+  if (stateVersion < IMAGE_COPY_SINCE) {
     throw new EngineApiError(501, "copies of images need a newer release on every manager");
+  }
   const [registryAuth = ""] = request.headersDistinct["x-registry-auth"] ?? [];
   const { copyImage } = await import("../engine/copy-image.ts");
   const made = await copyImage({ engine, store, image, registryAuth, signal: stop.signal });
   return json({ Image: made.image, Digest: made.digest, Architecture: made.architecture });
 }
 
-/** Returns the base artifacts for a delta upload. An upload could reveal their content, so a user gets only those that the user may run. */
+/**
+ * Returns the base artifacts for a delta upload. An upload could reveal their content, so a user
+ * gets only those that the user may run.
+ */
 async function loadUploadBases(exchange: Exchange): Promise<UploadBases> {
   const { caller, ports, query } = exchange;
   const named = (query.get("bases") ?? "").split(",").filter(Boolean).map(digestOf);
-  if (named.length > UPLOAD_BASES_MAX)
+  if (named.length > UPLOAD_BASES_MAX) {
     throw new EngineApiError(400, `an upload can have at most ${UPLOAD_BASES_MAX} bases`);
+  }
   const allowed = [];
-  for (const digest of named)
-    if (!isRestricted(caller) || (await requireControl(ports).keepArtifact({ digest })))
+  for (const digest of named) {
+    if (!isRestricted(caller) || (await requireControl(ports).keepArtifact({ digest }))) {
       allowed.push(digest);
+    }
+  }
   const bases = storeOf(exchange).basesOf?.(allowed);
   if (bases === undefined) throw unimplemented("this node takes no packed uploads");
   return bases;

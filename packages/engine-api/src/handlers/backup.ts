@@ -59,8 +59,9 @@ async function restore({
   if (ports.swarm.restore === undefined) throw unimplemented("this node cannot restore backups");
   const wanted = query.get("availability") ?? "";
   const availability = AVAILABILITIES.find((known) => known === wanted);
-  if (availability === undefined && wanted !== "")
+  if (availability === undefined && wanted !== "") {
     throw new EngineApiError(400, `availability must be one of ${AVAILABILITIES.join(", ")}`);
+  }
   // The node cannot join or create a swarm meanwhile, so a client must not keep it waiting.
   limitIdleUpload(request, UPLOAD_IDLE_MS_MAX);
   const restored = await ports.swarm.restore({

@@ -27,11 +27,12 @@ async function listDisks({
   const nodes = await control.listNodes(
     name === "" ? {} : { idPrefixes: [await findId(control, "node", name)] },
   );
-  if (nodes.length > USAGE_NODES_MAX)
+  if (nodes.length > USAGE_NODES_MAX) {
     throw new EngineApiError(
       400,
       `at most ${USAGE_NODES_MAX} nodes can be measured per request: name a node`,
     );
+  }
   const measure = async (node: Node): Promise<NodeDisksJson> => {
     const empty = { ID: node.id, Hostname: hostnameOf(node), Disks: [], Uses: [], Warnings: [] };
     if (node.status.state === "down") return { ...empty, Error: "it is down" };
@@ -47,7 +48,10 @@ async function listDisks({
   return json(all.sort((a, b) => a.Hostname.localeCompare(b.Hostname)));
 }
 
-/** One sum for each kind and disk. Only administrators may list the volumes of a node's Docker Engine. */
+/**
+ * One sum for each kind and disk. Only administrators may list the volumes of a node's Docker
+ * Engine.
+ */
 function withoutNames(uses: readonly DiskUse[]): DiskUse[] {
   const sums = new Map<string, DiskUse>();
   for (const { kind, mountPoint, bytes } of uses) {

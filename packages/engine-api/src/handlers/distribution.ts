@@ -11,7 +11,10 @@ import type { Router } from "../server/router.ts";
 /** A valid image name. The pattern prevents path traversal in the Engine's API. */
 const IMAGE_NAME = /^[\w[][\w.:@\]-]*(?:\/\w[\w.:@-]*)*$/;
 
-/** The docker command asks for an image's digest and adds it to the spec, so that all nodes run the same image. */
+/**
+ * The docker command asks for an image's digest and adds it to the spec, so that all nodes run the
+ * same image.
+ */
 export function addDistributionHandlers(router: Router): void {
   router.on("GET", "/distribution/*", "deploy", inspect);
 }
@@ -27,7 +30,10 @@ async function inspect(exchange: Exchange): Promise<Reply> {
   return answer === undefined ? withoutDigest() : json(JSON.parse(answer.text));
 }
 
-/** Looks up an image for the role `deploy`. This is the role's only request that reaches the Engine; its tasks could make a node query the same registry anyway. */
+/**
+ * Looks up an image for the role `deploy`. This is the role's only request that reaches the Engine;
+ * its tasks could make a node query the same registry anyway.
+ */
 async function inspectForUser(exchange: Exchange, image: string): Promise<Reply> {
   const engine = exchange.lookupEngine?.();
   if (engine === undefined || !IMAGE_NAME.test(image)) return withoutDigest();
@@ -45,8 +51,8 @@ async function* withoutErrorText(answer: IncomingMessage): AsyncGenerator<string
 }
 
 /**
- * Whether this node's Engine has the image and no other node runs containers. Then no digest is needed if no registry responds:
- * all tasks run the same image anyway.
+ * Whether this node's Engine has the image and no other node runs containers. Then no digest is
+ * needed if no registry responds: all tasks run the same image anyway.
  */
 async function isOnlyHere(ports: EnginePorts, image: string): Promise<boolean> {
   const nodes = (await ports.control()?.listNodes()) ?? [];
@@ -64,7 +70,9 @@ function imageOf({ params }: Exchange): string {
   return (params["*"] ?? "").replace(/\/json$/, "");
 }
 
-/** With an empty digest, the docker command leaves the image name unchanged and prints no warning. */
+/**
+ * With an empty digest, the docker command leaves the image name unchanged and prints no warning.
+ */
 function withoutDigest(): Reply {
   return json({ Descriptor: { mediaType: "", digest: "", size: 0 }, Platforms: [] });
 }

@@ -18,15 +18,19 @@ import type { Router } from "../server/router.ts";
 
 type ExecHandler = (exchange: Exchange, instance: ExecInstance) => Promise<Reply> | Reply;
 
-/** `docker exec` into tasks on any node. Requests for other containers go to the node's Docker Engine. */
+/**
+ * `docker exec` into tasks on any node. Requests for other containers go to the node's Docker
+ * Engine.
+ */
 export function addExecHandlers(router: Router): void {
   const table = new ExecTable();
   const onExec = (method: "GET" | "POST", action: string, handler: ExecHandler): void =>
     router.on(method, `/exec/:id/${action}`, "deploy", (exchange) => {
       const instance = table.get(exchange.params["id"] ?? "");
       if (instance === undefined) return forwardToEngine(exchange);
-      if (instance.user !== exchange.caller?.name)
+      if (instance.user !== exchange.caller?.name) {
         requireAccess(exchange.caller, "admin", "use the command of another user");
+      }
       return handler(exchange, instance);
     });
   const create = async (exchange: Exchange, task: Task): Promise<Reply> => {
@@ -44,8 +48,8 @@ export function addExecHandlers(router: Router): void {
 }
 
 /**
- * `docker exec` first inspects the container. `docker inspect` sends the same request before it looks for a task. So the
- * answer is the task, with a few fields of a container.
+ * `docker exec` first inspects the container. `docker inspect` sends the same request before it
+ * looks for a task. So the answer is the task, with a few fields of a container.
  */
 async function inspectTask({ ports }: Exchange, task: Task): Promise<Reply> {
   const networks = await findAttachedNetworks(

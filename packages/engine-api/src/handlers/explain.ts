@@ -69,12 +69,14 @@ async function explain(
 
 function checkFields({ action, service, node, replicas, spec }: PlanRequest): void {
   const needed = ACTIONS.get(action);
-  if (needed === undefined)
+  if (needed === undefined) {
     throw new EngineApiError(400, `Action must be one of ${[...ACTIONS.keys()].join(", ")}`);
+  }
   const fields = { Service: service, Node: node, Replicas: replicas, Spec: spec };
   const given = Object.entries(fields).filter(([, value]) => value !== undefined && value !== "");
-  if (given.map(([name]) => name).join(", ") !== needed)
+  if (given.map(([name]) => name).join(", ") !== needed) {
     throw new EngineApiError(400, `a plan for ${action} needs exactly these fields: ${needed}`);
+  }
 }
 
 async function resolveChange({ ports }: Exchange, request: PlanRequest): Promise<ProposedChange> {
@@ -84,16 +86,18 @@ async function resolveChange({ ports }: Exchange, request: PlanRequest): Promise
     return { type: "update-node", nodeId: node.id, spec: { ...node.spec, availability: "drain" } };
   }
   const spec = request.spec && (await resolveSpec(ports, request.spec));
-  if (request.action === "create" && spec !== undefined)
+  if (request.action === "create" && spec !== undefined) {
     return {
       type: "create",
       spec: withChosenSignal({ ...spec, name: spec.name || randomServiceName() }),
     };
+  }
   const serviceId = await findId(control, "service", request.service);
   if (request.action === "rollback") return { type: "rollback", serviceId };
   const { service } = await control.getService(serviceId);
-  if (spec !== undefined)
+  if (spec !== undefined) {
     return { type: "update", serviceId, spec: withChosenSignal(spec, service.spec) };
+  }
   const { replicas } = request;
   const changed = replicas === undefined ? restarted(service) : scaled(service, replicas);
   return { type: "update", serviceId, spec: changed };
@@ -108,7 +112,8 @@ function restarted({ spec }: Service): ServiceSpec {
 function scaled({ spec }: Service, replicas: number): ServiceSpec {
   const { mode } = spec;
   if (mode.type === "replicated") return { ...spec, mode: { ...mode, replicas } };
-  if (mode.type === "replicated-job")
+  if (mode.type === "replicated-job") {
     return { ...spec, mode: { ...mode, totalCompletions: replicas } };
+  }
   throw new EngineApiError(400, `${spec.name} has one task on each node, so it cannot be scaled`);
 }

@@ -23,7 +23,10 @@ const acmeRequest = record("AcmeRequest", {
   isStrict: true,
 });
 
-/** HTTPS for routes: the certificates of host names, and their authorities. Not part of Docker's API. */
+/**
+ * HTTPS for routes: the certificates of host names, and their authorities. Not part of Docker's
+ * API.
+ */
 export function addHttpsHandlers(router: Router): void {
   router.serve(endpoints.listCertificates, "read", async ({ ports, query }) => {
     const host = query.get("host") ?? "";
@@ -59,8 +62,9 @@ export function addHttpsHandlers(router: Router): void {
 function readRequest(body: unknown): AcmeRequest {
   const { keyId, hmacKey, ...request } = acmeRequest.read(body, "");
   if (keyId === "" && hmacKey === "") return request;
-  if (keyId !== "" && /^[\w+/-]+=*$/.test(hmacKey))
+  if (keyId !== "" && /^[\w+/-]+=*$/.test(hmacKey)) {
     return { ...request, externalAccount: { keyId, hmacKey } };
+  }
   throw new EngineApiError(
     400,
     "an external account needs its id, and its key in base64url. Nothing changed",
@@ -69,11 +73,12 @@ function readRequest(body: unknown): AcmeRequest {
 
 async function inspect({ ports }: Exchange): Promise<JsonReply<AcmeJson>> {
   const { acme } = await requireControl(ports).getIssuers();
-  if (acme === undefined)
+  if (acme === undefined) {
     throw new EngineApiError(
       404,
       "no ACME authority is set. Set one with `swarm-node certificate authority set letsencrypt`, or with the URL of another",
     );
+  }
   return json({
     DirectoryURL: acme.directoryUrl,
     AccountURL: acme.url,

@@ -18,13 +18,20 @@ import { findId } from "../lookups/objects.ts";
 import type { Router } from "../server/router.ts";
 import { tailParameter } from "./logs.ts";
 
-/** Log search, including removed tasks. Docker's endpoints omit those, because their clients look up each line's task. */
+/**
+ * Log search, including removed tasks. Docker's endpoints omit those, because their clients look up
+ * each line's task.
+ */
 export function addLogSearchHandlers(router: Router): void {
   router.serve(endpoints.searchLogs, "deploy", searchLogs);
   router.serve(endpoints.pruneLogs, "admin", pruneLogs);
 }
 
-/** Streams the matching log lines. Current tasks are read individually, which supports `follow` and earlier releases, and each node adds its remaining logs. A text search without `follow` runs entirely on the nodes, with one connection to each. */
+/**
+ * Streams the matching log lines. Current tasks are read individually, which supports `follow` and
+ * earlier releases, and each node adds its remaining logs. A text search without `follow` runs
+ * entirely on the nodes, with one connection to each.
+ */
 async function searchLogs({
   ports,
   caller,
@@ -75,16 +82,18 @@ function searchParameters(query: URLSearchParams): LogSearch {
   const [stack, names, text] = ["stack", "names", "grep"].map((key) =>
     query.getAll(key).find((value) => value !== ""),
   );
-  if (stack === undefined && names === undefined)
+  if (stack === undefined && names === undefined) {
     throw new EngineApiError(400, "a search of logs needs a stack, or names of services");
+  }
   if (
     text !== undefined &&
     (Buffer.byteLength(text) > LOG_SEARCH_TEXT_BYTES_MAX || text.includes("\n"))
-  )
+  ) {
     throw new EngineApiError(
       400,
       `the text to find must be one line of at most ${LOG_SEARCH_TEXT_BYTES_MAX} bytes`,
     );
+  }
   const [sinceMs, lastMs] = ["since", "until"].map((key) => timeParameter(query, key));
   const untilMs = lastMs === undefined ? undefined : Math.round(lastMs) + 1;
   return { stack, names: names?.split(","), text, sinceMs, untilMs, tail: tailParameter(query) };
@@ -110,13 +119,17 @@ async function selectTasks(
     hasService ||= serviceIds.length > 0;
     for (const task of await control.listTasks(
       serviceIds.length > 0 ? { serviceIds } : { idPrefixes: [text] },
-    ))
+    )) {
       if (selectsLog(search, logOriginOf(task))) tasks.set(task.id, task);
+    }
   }
   return hasService || tasks.size > 0 ? [...tasks.values()] : undefined;
 }
 
-/** Selects the nodes to query. Any node may have retained logs, but in a large swarm only a search by time or text is worth querying all. */
+/**
+ * Selects the nodes to query. Any node may have retained logs, but in a large swarm only a search
+ * by time or text is worth querying all.
+ */
 function nodesToQuery(
   nodes: readonly Node[],
   tasks: readonly Task[],

@@ -13,7 +13,10 @@ import { findById, findService, findTask } from "../lookups/objects.ts";
 import type { LogsPort } from "../ports.ts";
 import type { Router } from "../server/router.ts";
 
-/** Registers the log handlers for services, tasks and stacks. Stack logs are not part of Docker's API. */
+/**
+ * Registers the log handlers for services, tasks and stacks. Stack logs are not part of Docker's
+ * API.
+ */
 export function addLogHandlers(router: Router): void {
   router.on("GET", "/services/:id/logs", "deploy", async (exchange) => {
     const options = logParameters(exchange.query);
@@ -40,7 +43,9 @@ export function addLogHandlers(router: Router): void {
   router.serve(endpoints.getStackLogs, "deploy", streamStack);
 }
 
-/** One stream for all tasks with the stack's label. It has frames, also for tasks with a terminal. */
+/**
+ * One stream for all tasks with the stack's label. It has frames, also for tasks with a terminal.
+ */
 async function streamStack(
   exchange: ExchangeFor<"getStackLogs">,
 ): Promise<ReplyFor<"getStackLogs">> {
@@ -59,11 +64,12 @@ async function streamStack(
   const leftOut = new Set(
     first.length > STACK_LOG_TASKS_MAX ? first.filter(hasEnded).map(({ id }) => id) : [],
   );
-  if (first.length - leftOut.size > STACK_LOG_TASKS_MAX)
+  if (first.length - leftOut.size > STACK_LOG_TASKS_MAX) {
     throw new EngineApiError(
       400,
       `stack ${name} has more than ${STACK_LOG_TASKS_MAX} tasks: read the logs of one service`,
     );
+  }
   const isIncluded = ({ id }: Task): boolean => !leftOut.has(id);
   const listCurrentTasks = async () => (await listTasks())?.filter(isIncluded);
   return stream(

@@ -20,15 +20,19 @@ export function addRouteHandlers(router: Router): void {
   );
 }
 
-/** Queries the nodes for their counters. The parameters `stack` and `service`, an id, select the routes. */
+/**
+ * Queries the nodes for their counters. The parameters `stack` and `service`, an id, select the
+ * routes.
+ */
 async function sumTraffic({
   ports,
   query,
 }: ExchangeFor<"getRouteTraffic">): Promise<RouteTrafficJson> {
   const control = requireControl(ports);
   const fetchTraffic = ports.routeTraffic?.bind(ports);
-  if (fetchTraffic === undefined)
+  if (fetchTraffic === undefined) {
     throw unimplemented("this node does not count the requests of routes");
+  }
   const [stack, serviceId] = [query.get("stack"), query.get("service")];
   const routes = (await control.listRoutes())
     .filter(({ service }) => stack === null || service.spec.labels[STACK_LABEL] === stack)
@@ -42,8 +46,9 @@ async function sumTraffic({
     try {
       if (node.status.state === "down") throw new Error("it is down");
       if (++asked > USAGE_NODES_MAX) throw new Error(`only ${USAGE_NODES_MAX} nodes are asked`);
-      for (const each of await fetchTraffic(node, routes))
+      for (const each of await fetchTraffic(node, routes)) {
         counts.get(each.Host + each.Path)?.push(each);
+      }
     } catch (error) {
       missing.push({
         Hostname: escapeControls(hostnameOf(node) || node.id),

@@ -90,7 +90,10 @@ async function create(exchange: Exchange): Promise<Reply> {
   return json({ ID: service.id, Warnings: warnings.length > 0 ? warnings : null }, 201);
 }
 
-/** Returns the warnings about a service's volumes. Reads the swarm's pinning default and the pins only if they could remove a warning. If a read fails, the warnings are kept. */
+/**
+ * Returns the warnings about a service's volumes. Reads the swarm's pinning default and the pins
+ * only if they could remove a warning. If a read fails, the warnings are kept.
+ */
 async function fetchVolumeWarnings(
   control: FullControlApi,
   { spec }: Service,
@@ -104,7 +107,10 @@ async function fetchVolumeWarnings(
   return serviceWarnings(spec, { byDefault: cluster?.spec.pinVolumes, names }) ?? [];
 }
 
-/** Fetches the warnings about a service's ports and hostname. Never rejects, because the service is already stored. */
+/**
+ * Fetches the warnings about a service's ports and hostname. Never rejects, because the service is
+ * already stored.
+ */
 async function fetchNodeWarnings(
   control: FullControlApi,
   { id, endpoint, spec }: Service,
@@ -160,8 +166,9 @@ function previousSpecOf(service: Service): ServiceSpec {
 }
 
 /**
- * Adds the credentials for the image's registry, which come in a header, to the spec. They are never returned to
- * clients. An update without credentials keeps those of the current or of the previous spec.
+ * Adds the credentials for the image's registry, which come in a header, to the spec. They are
+ * never returned to clients. An update without credentials keeps those of the current or of the
+ * previous spec.
  * @throws EngineApiError 500 with Docker's text.
  */
 function withRegistryAuth(
@@ -179,7 +186,10 @@ function withRegistryAuth(
   };
 }
 
-/** Returns the registry credentials that an update keeps. If they survived an image change, the role `deploy` could send them to its own registry, or pull another stack's images. */
+/**
+ * Returns the registry credentials that an update keeps. If they survived an image change, the role
+ * `deploy` could send them to its own registry, or pull another stack's images.
+ */
 function keptAuth(
   { query, caller }: Pick<Exchange, "query" | "caller">,
   { task }: ServiceSpec,

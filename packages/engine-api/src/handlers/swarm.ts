@@ -37,7 +37,9 @@ export function addSwarmHandlers(router: Router): void {
   router.serve(endpoints.getLoad, "read", async ({ ports }) => json(await monitor(ports).load()));
 }
 
-/** Raft, gossip and load as this manager sees them, also without a quorum. Not part of Docker's API. */
+/**
+ * Raft, gossip and load as this manager sees them, also without a quorum. Not part of Docker's API.
+ */
 function monitor(ports: EnginePorts): MonitoringPort {
   requireControl(ports);
   const port = ports.monitoring?.();
@@ -49,7 +51,10 @@ async function init({ ports, request }: Exchange): Promise<Reply> {
   return json(await ports.swarm.init(initRequest.read(await readJson(request), "")));
 }
 
-/** Recovers from a lost quorum and reports the changes. Docker's `init` with `ForceNewCluster` returns only the node id. */
+/**
+ * Recovers from a lost quorum and reports the changes. Docker's `init` with `ForceNewCluster`
+ * returns only the node id.
+ */
 async function recover({
   ports,
   request,
@@ -80,7 +85,8 @@ function dashboard({
   caller,
 }: ExchangeFor<"getDashboardLink">): ReplyFor<"getDashboardLink"> {
   requireControl(ports);
-  // Users get their own link. The swarm-wide dashboard token would remain valid after the user is removed.
+  // Users get their own link. The swarm-wide dashboard token would remain valid after the user is
+  // removed.
   const link = caller ? ports.users?.()?.dashboardLink(caller) : ports.swarm.dashboardLink?.();
   if (link === undefined) throw unimplemented("this node has no dashboard");
   return json({ URL: link });

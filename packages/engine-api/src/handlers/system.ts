@@ -27,9 +27,13 @@ export function addSystemHandlers(router: Router): void {
   router.on("GET", "/info", "read", info);
 }
 
-/** Clients use the returned API version for all later requests, to the swarm and to the Docker Engine. */
+/**
+ * Clients use the returned API version for all later requests, to the swarm and to the Docker
+ * Engine.
+ */
 function createPing(): Handler {
-  // If the Engine is slow, its last response counts. Otherwise the client would use an API version that the Engine refuses.
+  // If the Engine is slow, its last response counts. Otherwise the client would use an API version
+  // that the Engine refuses.
   let last: IncomingHttpHeaders = {};
   return async ({ response, ports }) => {
     const { state } = ports.swarm.status();
@@ -110,7 +114,10 @@ function writeRaftStatus(raft: LocalRaftStatus): NonNullable<SwarmInfoJson["Raft
   };
 }
 
-/** Reports the node's isolation as a warning, because the docker command does not print unknown fields. */
+/**
+ * Reports the node's isolation as a warning, because the docker command does not print unknown
+ * fields.
+ */
 function isolationWarning(since: string): string {
   return (
     `WARNING: This node is alone: it has reached no manager with a quorum since ${since.replace(/\.\d+/, "")}.\n` +
@@ -124,7 +131,10 @@ const TWO_MANAGERS_WARNING =
   "         Refer to https://docs.docker.com/engine/swarm/admin_guide/ to configure the\n" +
   "         Swarm for fault-tolerance.";
 
-/** Fetches the swarm-wide fields of `/info`. Never rejects, so that `/info` also responds without a quorum. */
+/**
+ * Fetches the swarm-wide fields of `/info`. Never rejects, so that `/info` also responds without a
+ * quorum.
+ */
 async function fetchSwarmInfo(ports: EnginePorts): Promise<Partial<SwarmInfoJson>> {
   const api = controlOf(ports);
   if (api === undefined || !ports.swarm.status().controlAvailable) return {};

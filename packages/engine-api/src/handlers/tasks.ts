@@ -50,7 +50,10 @@ async function list({ ports, query }: Exchange): Promise<Reply> {
   return listOf(found, (task) => writeTask(task, byId));
 }
 
-/** Converts filters to a task selection, and resolves service and node names. The docker command sends `_up-to-date` while it waits for an update. */
+/**
+ * Converts filters to a task selection, and resolves service and node names. The docker command
+ * sends `_up-to-date` while it waits for an update.
+ */
 async function resolveTaskSelection(
   control: FullControlApi,
   filters: Filters,

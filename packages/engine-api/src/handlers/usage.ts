@@ -34,11 +34,14 @@ async function measure({ ports, query }: ExchangeFor<"getUsage">): Promise<Reply
     const own = ofNode.get(node.id) ?? [];
     const taskIds = new Set(own.map(({ id }) => id));
     try {
-      for (const usage of (await ports.usage?.(node, { taskIds: [...taskIds], withHistory })) ?? [])
+      for (const usage of (await ports.usage?.(node, { taskIds: [...taskIds], withHistory })) ??
+        []) {
         if (taskIds.has(usage.taskId)) measured.set(usage.taskId, usage);
+      }
     } catch (error) {
-      if (own.some(isRunning))
+      if (own.some(isRunning)) {
         Warnings.push(`No measurements from node ${hostnameOf(node)}: ${messageOf(error)}.`);
+      }
     }
   };
   await Promise.all(

@@ -99,7 +99,10 @@ async function invite(
   return json(answer, 201);
 }
 
-/** Returns the user in the path, who must not be the caller. That change would close the connection before the response, and lock the caller out. */
+/**
+ * Returns the user in the path, who must not be the caller. That change would close the connection
+ * before the response, and lock the caller out.
+ */
 function otherUser({ params, caller }: Exchange, verb: string): string {
   const name = params["id"] ?? "";
   if (name.toLowerCase() !== caller?.name.toLowerCase()) return name;

@@ -20,8 +20,9 @@ const enginePaths = [
 const pathsOfNames = ["/images/*", "/plugins/*"] as const;
 
 /**
- * Responses of a node without a Docker Engine. Lists are empty and names are not found, so that `docker ps` and `docker
- * inspect` work. All other requests fail with an error that says what is missing.
+ * Responses of a node without a Docker Engine. Lists are empty and names are not found, so that
+ * `docker ps` and `docker inspect` work. All other requests fail with an error that says what is
+ * missing.
  */
 export function addHandlersWithoutEngine(router: Router): void {
   for (const path of ["/containers/json", "/images/json", "/plugins"]) {

@@ -2,13 +2,19 @@ import type { ChangeEvent, SwarmStore } from "@waggle/swarm-state";
 import { EVENTS_MEMORY_BYTES, OBJECT_EVENTS_MAX, TASK_EVENTS_MAX } from "../limits.ts";
 import { eventOf, eventOfAction, type SwarmEvent } from "./swarm-event.ts";
 
-/** Which part of the history to read. Tasks have their own limit, so that their many events do not displace the others. */
+/**
+ * Which part of the history to read. Tasks have their own limit, so that their many events do not
+ * displace the others.
+ */
 export interface EventKinds {
   readonly tasks: boolean;
   readonly others: boolean;
 }
 
-/** The recent events of the swarm on one manager. All managers have the same events with the same times. */
+/**
+ * The recent events of the swarm on one manager. All managers have the same events with the same
+ * times.
+ */
 export interface EventHistory {
   /** Time of the last change that this manager has applied, in Unix microseconds. */
   readonly latestUs: number;
@@ -17,15 +23,20 @@ export interface EventHistory {
   after(timeUs: number, kinds: EventKinds, max: number): readonly SwarmEvent[];
   /** All events after this time are kept. */
   lostUntilUs(kinds: EventKinds): number;
-  /** Calls `listener` after each change, and when the history is closed. Returns an unsubscribe function. */
+  /**
+   * Calls `listener` after each change, and when the history is closed. Returns an unsubscribe
+   * function.
+   */
   subscribe(listener: () => void): () => void;
   /** Ends all streams of events. Call it when the manager stops. */
   close(): void;
 }
 
 /**
- * Records the events of a store. Create it before the store applies its log: then the history survives a restart.
- * @param options `memoryBytes` is the memory of the machine. With less than 4 GB, the history is shorter in proportion.
+ * Records the events of a store. Create it before the store applies its log: then the history
+ * survives a restart.
+ * @param options `memoryBytes` is the memory of the machine. With less than 4 GB, the history is
+ *   shorter in proportion.
  */
 export function createEventHistory(
   store: Pick<SwarmStore, "subscribe">,

@@ -16,7 +16,10 @@ import { EVENT_ERROR_LENGTH_MAX } from "../limits.ts";
 
 type Attributes = Record<string, string>;
 
-/** An event of scope `swarm`. It refers to no object, so the history does not keep removed secrets in memory. */
+/**
+ * An event of scope `swarm`. It refers to no object, so the history does not keep removed secrets
+ * in memory.
+ */
 export interface SwarmEvent {
   /** Unix microseconds. */
   readonly timeUs: number;
@@ -115,7 +118,10 @@ function serviceAttributes(service: Service, before: Service | undefined): Attri
   };
 }
 
-/** Returns the event attributes for a schedule. One change can end a run, skip scheduled occurrences, and start the next run. */
+/**
+ * Returns the event attributes for a schedule. One change can end a run, skip scheduled
+ * occurrences, and start the next run.
+ */
 function scheduleAttributes(
   schedule: Schedule | undefined,
   before: Schedule | undefined,
@@ -123,20 +129,25 @@ function scheduleAttributes(
   const attributes: Attributes = {};
   if (schedule === undefined || before === undefined) return attributes;
   const [last, lastBefore] = [schedule.runs.at(-1), before.runs.at(-1)];
-  if (last !== undefined && last.iteration !== lastBefore?.iteration)
+  if (last !== undefined && last.iteration !== lastBefore?.iteration) {
     attributes["run.started"] = String(last.iteration);
+  }
   const ended = schedule.runs.find(({ iteration }) => iteration === lastBefore?.iteration);
   if (ended !== undefined && ended.state !== lastBefore?.state) {
     attributes["run.ended"] = String(ended.iteration);
     attributes["run.result"] = ended.state;
   }
   const skipped = schedule.skipped.at(-1);
-  if (skipped !== undefined && skipped.toMs !== before.skipped.at(-1)?.toMs)
+  if (skipped !== undefined && skipped.toMs !== before.skipped.at(-1)?.toMs) {
     attributes["run.skipped"] = skipped.reason;
+  }
   return attributes;
 }
 
-/** Only the start and the end of a deployment are events. A failed one ends in the entry that starts its rollback. */
+/**
+ * Only the start and the end of a deployment are events. A failed one ends in the entry that starts
+ * its rollback.
+ */
 function stackAttributes(
   { name, deployment, history }: Stack,
   before: Stack | undefined,

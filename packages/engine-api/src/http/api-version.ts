@@ -7,7 +7,8 @@ export const API_VERSION = "1.50";
 export const API_VERSION_MIN = "1.24";
 
 /**
- * Splits `/v1.44/services` into version and the rest. Without a version in the path, the newest one applies.
+ * Splits `/v1.44/services` into version and the rest. Without a version in the path, the newest one
+ * applies.
  * @throws EngineApiError 400 if the version is too new.
  */
 export function splitVersion(path: string): {
@@ -36,7 +37,10 @@ export function commonApiVersionMin(ofEngine: string): string {
   return isNewer ? ofEngine : API_VERSION_MIN;
 }
 
-/** The error text for a client whose version is too old, else `undefined`. Such old clients expect plain text. */
+/**
+ * The error text for a client whose version is too old, else `undefined`. Such old clients expect
+ * plain text.
+ */
 export function refuseOldVersion({ major, minor }: ApiVersion): string | undefined {
   if (!isOlder({ major, minor }, parseVersion(API_VERSION_MIN))) return undefined;
   return (

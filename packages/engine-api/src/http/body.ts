@@ -12,7 +12,10 @@ interface BodyLimits {
 
 const DEFAULT_BODY_LIMITS: BodyLimits = { bytes: REQUEST_BODY_BYTES_MAX, values: JSON_VALUES_MAX };
 
-/** Reads a JSON body. As in Docker, an empty body means an empty object. @throws EngineApiError 400, 413 */
+/**
+ * Reads a JSON body. As in Docker, an empty body means an empty object.
+ * @throws EngineApiError 400, 413
+ */
 export async function readJson(request: IncomingMessage, limits?: BodyLimits): Promise<unknown> {
   return parseJson(request, await readBytes(request, limits));
 }
@@ -46,7 +49,10 @@ export function limitRequestTime(request: IncomingMessage): void {
   request.once("close", () => clearTimeout(timer));
 }
 
-/** Reads a whole JSON body, without parsing it. @throws EngineApiError 413 if it is too large, 400 if it is nested too deeply. */
+/**
+ * Reads a whole JSON body, without parsing it.
+ * @throws EngineApiError 413 if it is too large, 400 if it is nested too deeply.
+ */
 export function readBytes(request: IncomingMessage, limits?: BodyLimits): Promise<Buffer> {
   const { readableLength, headers } = request;
   // Most bodies arrive with their headers, and need neither a timer nor an iterator.
@@ -85,7 +91,10 @@ export function limitIdleUpload(request: IncomingMessage, idleMs: number): void 
   request.setTimeout(idleMs, () => request.complete || request.destroy());
 }
 
-/** Passes the body to `read`. Discards the part that `read` leaves unread, so that the client gets the response. */
+/**
+ * Passes the body to `read`. Discards the part that `read` leaves unread, so that the client gets
+ * the response.
+ */
 export async function streamBody<T>(
   request: IncomingMessage,
   read: (body: Readable) => Promise<T>,

@@ -6,7 +6,10 @@ import type { EnginePorts } from "../ports.ts";
 /** The request context: a request with everything that its handler needs. */
 export interface Exchange {
   readonly ports: EnginePorts;
-  /** The node's Engine, even if `ports` hides it from the user. Only for the lookup of an image in its registry. */
+  /**
+   * The node's Engine, even if `ports` hides it from the user. Only for the lookup of an image in
+   * its registry.
+   */
   readonly lookupEngine?: EnginePorts["engine"];
   /** The authenticated user. `undefined` on the local socket, whose clients are administrators. */
   readonly caller: Caller | undefined;
@@ -68,8 +71,8 @@ export function empty(status = 200): EmptyReply {
 }
 
 /**
- * A list of any length. `write` is called item by item while the response is sent, so that other requests are served in
- * between.
+ * A list of any length. `write` is called item by item while the response is sent, so that other
+ * requests are served in between.
  */
 export function listOf<T, Json>(items: readonly T[], write: (item: T) => Json): ListReply<Json> {
   return { type: "list", items: writeEach(items, write) };

@@ -10,8 +10,8 @@ const OPENING_BRACE = 0x7b;
 const CLOSING_BRACE = 0x7d;
 
 /**
- * Counts the values of a JSON text while it arrives. Parsing and checking a text with too many values would block the
- * event loop, and with it the manager's heartbeats.
+ * Counts the values of a JSON text while it arrives. Parsing and checking a text with too many
+ * values would block the event loop, and with it the manager's heartbeats.
  */
 export class JsonCounter {
   readonly #valuesMax: number;
@@ -24,7 +24,10 @@ export class JsonCounter {
     this.#valuesMax = valuesMax;
   }
 
-  /** Counts the next part. @throws EngineApiError 413 for too many values, 400 for too many levels. */
+  /**
+   * Counts the next part.
+   * @throws EngineApiError 413 for too many values, 400 for too many levels.
+   */
   add(bytes: Uint8Array): void {
     for (const byte of bytes) {
       if (this.#isInString) this.#readCharacter(byte);

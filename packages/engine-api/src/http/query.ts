@@ -59,20 +59,25 @@ export function versionParameter(query: URLSearchParams, object: string): number
 export function pageParameters(query: URLSearchParams): Page {
   const limit = query.get("limit") ?? "";
   const after = query.get("after") ?? "";
-  if (!/^([1-9]\d*)?$/.test(limit) || Number(limit) > PAGE_OBJECTS_MAX)
+  if (!/^([1-9]\d*)?$/.test(limit) || Number(limit) > PAGE_OBJECTS_MAX) {
     throw new EngineApiError(
       400,
       `invalid value for limit: ${limit}: expected a number from 1 to ${PAGE_OBJECTS_MAX}`,
     );
-  if (!/^([0-9a-z]{25})?$/.test(after))
+  }
+  if (!/^([0-9a-z]{25})?$/.test(after)) {
     throw new EngineApiError(
       400,
       `invalid value for after: ${after}: expected the full id of the last object of the previous page`,
     );
+  }
   return { after, limit: limit === "" ? undefined : Number(limit) };
 }
 
-/** A time as `seconds` or `seconds.nanoseconds`, converted to milliseconds. `undefined` if it is absent or 0. */
+/**
+ * A time as `seconds` or `seconds.nanoseconds`, converted to milliseconds. `undefined` if it is
+ * absent or 0.
+ */
 export function timeParameter<Name extends string>(
   query: Query<Name>,
   name: NoInfer<Name>,
@@ -93,7 +98,8 @@ const durationUnits: Readonly<Record<string, number>> = {
 };
 
 /**
- * Parses the time of a prune filter: a duration before `nowMs` (`24h`, `1h30m`), Unix seconds, or RFC 3339.
+ * Parses the time of a prune filter: a duration before `nowMs` (`24h`, `1h30m`), Unix seconds, or
+ * RFC 3339.
  * @throws EngineApiError 400
  */
 export function parsePastTime(text: string, nowMs: number): number {

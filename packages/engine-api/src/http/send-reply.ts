@@ -36,7 +36,8 @@ export async function sendReply({ request, response }: ReplyContext, reply: Repl
 }
 
 /**
- * Sends a long list in parts. Other requests are served in between, and a slow client needs memory for one part only.
+ * Sends a long list in parts. Other requests are served in between, and a slow client needs memory
+ * for one part only.
  */
 async function sendList(
   { request, response }: ReplyContext,
@@ -81,8 +82,9 @@ export function sendError({ request, response }: ReplyContext, error: EngineApiE
     sendBody(request, response, body);
     return;
   }
-  // Read and discard the rest of the request, and end the response only then. If the connection were closed while the
-  // client still writes, the client would get a broken pipe instead of the error.
+  // Read and discard the rest of the request, and end the response only then. If the connection
+  // were closed while the client still writes, the client would get a broken pipe instead of the
+  // error.
   limitRequestTime(request);
   response.setHeader("Content-Length", Buffer.byteLength(body));
   response.write(body);

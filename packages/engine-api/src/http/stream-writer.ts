@@ -3,7 +3,10 @@ import { withResolvers } from "@waggle/swarm-state/internal";
 
 /** Writes to a response with back-pressure. Several callers can write at the same time. */
 export interface StreamWriter {
-  /** Resolves when the buffer can take more data, or when the client has disconnected; later writes are then discarded. */
+  /**
+   * Resolves when the buffer can take more data, or when the client has disconnected; later writes
+   * are then discarded.
+   */
   write(bytes: Uint8Array): Promise<void>;
 }
 

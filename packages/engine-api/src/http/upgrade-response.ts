@@ -2,7 +2,10 @@ import { type IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 
-/** Creates the response for an upgrade request, which Node does not do itself. The connection ends after it. */
+/**
+ * Creates the response for an upgrade request, which Node does not do itself. The connection ends
+ * after it.
+ */
 export function createUpgradeResponse(request: IncomingMessage, client: Duplex): ServerResponse {
   const response = new ServerResponse(request);
   response.shouldKeepAlive = false;

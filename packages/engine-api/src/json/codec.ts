@@ -12,7 +12,8 @@ export interface Codec<T, J = unknown> {
   /**
    * As in Go, an absent value or `null` means the zero value of the type.
    * @param ignored - Receives the paths of fields that Docker's API does not define.
-   * @throws EngineApiError 400 if the value is invalid, 501 if it is not supported. The message names `path` or the field.
+   * @throws EngineApiError 400 if the value is invalid, 501 if it is not supported. The message
+   *   names `path` or the field.
    */
   readonly read: (json: unknown, path: string, ignored?: string[]) => T;
   /** Returns `undefined` to omit the value. */
@@ -43,8 +44,8 @@ export function isAbsent(json: unknown): json is null | undefined {
 }
 
 /**
- * Whether the value is `null`, zero, or an object with only such values; clients written in Go send many of them.
- * Objects nested deeper than any of Docker's count as non-zero.
+ * Whether the value is `null`, zero, or an object with only such values; clients written in Go send
+ * many of them. Objects nested deeper than any of Docker's count as non-zero.
  */
 export function isZero(json: unknown, depth = 0): boolean {
   if (isAbsent(json)) return true;
@@ -53,7 +54,10 @@ export function isZero(json: unknown, depth = 0): boolean {
   return depth < JSON_DEPTH_MAX && Object.values(json).every((value) => isZero(value, depth + 1));
 }
 
-/** The fields of an object, with `names` spelled as given: Go ignores their case. Other values have no fields. */
+/**
+ * The fields of an object, with `names` spelled as given: Go ignores their case. Other values have
+ * no fields.
+ */
 export function spelledAs(
   json: unknown,
   names: readonly string[],

@@ -2,8 +2,9 @@
 const INVISIBLE = /[\p{Cc}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]/gu;
 
 /**
- * Escapes characters that a terminal would interpret, e.g. `\x1b`. Messages and names of nodes can contain texts of users,
- * such as a command that does not exist, and clients print them as they are. Specs are data and stay unchanged.
+ * Escapes characters that a terminal would interpret, e.g. `\x1b`. Messages and names of nodes can
+ * contain texts of users, such as a command that does not exist, and clients print them as they
+ * are. Specs are data and stay unchanged.
  */
 export function escapeControls(text: string): string {
   return text.replace(INVISIBLE, escapeCharacter);

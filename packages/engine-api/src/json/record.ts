@@ -22,7 +22,10 @@ export function alwaysWritten<T>(name: string, codec: Codec<T>): Field<T> {
 /** A Docker field with fixed behaviour: only `values` are accepted, and they all mean the same. */
 export interface FixedField {
   readonly values: readonly (string | number | boolean)[];
-  /** Why other values are unsupported; appended to the error message. By default, the message lists the values. */
+  /**
+   * Why other values are unsupported; appended to the error message. By default, the message lists
+   * the values.
+   */
   readonly reason?: string;
   /** The value to write. Default: none. */
   readonly shows?: unknown;
@@ -31,7 +34,10 @@ export interface FixedField {
 /** How each field of one of Docker's objects is handled. */
 export interface FieldTable<T> {
   readonly fields: { readonly [K in keyof T]-?: Field<T[K]> };
-  /** Fields that are refused unless they are zero, each with the reason to append to the error message. */
+  /**
+   * Fields that are refused unless they are zero, each with the reason to append to the error
+   * message.
+   */
   readonly refused?: Readonly<Record<string, string>>;
   readonly settled?: Readonly<Record<string, FixedField>>;
   /** Whether unknown fields are refused, so that a misspelt `DryRun` cannot execute the request. */
@@ -42,7 +48,10 @@ export interface FieldTable<T> {
 interface RecordCodec<T, J = unknown> extends Codec<T, J> {
   /** Docker's name of the type. */
   readonly name: string;
-  /** How each of Docker's fields is handled: `done` if it is supported, otherwise which values are refused and why. */
+  /**
+   * How each of Docker's fields is handled: `done` if it is supported, otherwise which values are
+   * refused and why.
+   */
   readonly outcomes: ReadonlyMap<string, string>;
 }
 
@@ -50,8 +59,8 @@ interface RecordCodec<T, J = unknown> extends Codec<T, J> {
 export const tables: RecordCodec<unknown>[] = [];
 
 /**
- * Creates the codec of an object. Each field that Docker defines is either implemented or refused. As in Go, other fields are
- * ignored, and so is the case of names.
+ * Creates the codec of an object. Each field that Docker defines is either implemented or refused.
+ * As in Go, other fields are ignored, and so is the case of names.
  */
 export function record<T extends object, J = unknown>(
   name: string,
@@ -80,13 +89,15 @@ export function record<T extends object, J = unknown>(
       for (const [key, value] of entriesOf(json, path)) {
         const known = outcomes.has(key) ? key : spelling.get(key.toLowerCase());
         if (known !== undefined) given.set(known, value);
-        else if (isStrict)
+        else if (isStrict) {
           throw new EngineApiError(400, `${name} has no field ${key}. Nothing changed`);
-        else if (value !== null) ignored?.push(pathOf(path, key));
+        } else if (value !== null) ignored?.push(pathOf(path, key));
       }
-      for (const [key, reason] of refusals)
-        if (!isZero(given.get(key)))
+      for (const [key, reason] of refusals) {
+        if (!isZero(given.get(key))) {
           throw unimplemented(`${name}.${key} is not supported: ${reason}`);
+        }
+      }
       for (const [key, rule] of rules) requireFixedValue(`${name}.${key}`, rule, given.get(key));
       const read: Record<string, unknown> = {};
       for (const [key, field] of fields) {

@@ -123,8 +123,8 @@ export function withDefault<T>(codec: Codec<T>, fallback: T): Codec<T> {
 }
 
 /**
- * A value that defaults to `fallback`. The default is written only on request, since Docker omits what the user did not
- * set.
+ * A value that defaults to `fallback`. The default is written only on request, since Docker omits
+ * what the user did not set.
  */
 export function withHiddenDefault<T>(codec: Codec<T>, fallback: T): Codec<T> {
   return {

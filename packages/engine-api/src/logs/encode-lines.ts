@@ -84,7 +84,9 @@ function startOfLine(stream: number | undefined, prefix: string, textBytes: numb
   return start;
 }
 
-/** Returns a timestamp formatter with a cache, because consecutive lines often have the same time. */
+/**
+ * Returns a timestamp formatter with a cache, because consecutive lines often have the same time.
+ */
 export function createTimestamps(): (ms: number) => string {
   let lastMs = Number.NaN;
   let last = "";
@@ -97,7 +99,10 @@ export function createTimestamps(): (ms: number) => string {
   };
 }
 
-/** Returns an attribute formatter with a cache, because a task's lines usually have the same attributes. */
+/**
+ * Returns an attribute formatter with a cache, because a task's lines usually have the same
+ * attributes.
+ */
 function createDetails(): (task: Task, attributes: string) => string {
   const known = new WeakMap<Task, { readonly attributes: string; readonly details: string }>();
   return (task, attributes) => {

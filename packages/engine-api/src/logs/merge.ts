@@ -8,7 +8,10 @@ export type TaskLines = AsyncIterable<LogLine | readonly LogLine[]>;
 export interface LogMergeOptions<T = Task> {
   /** Whether new lines are expected after the existing ones. */
   readonly isFollowing: boolean;
-  /** Number of existing lines to return, from the end and of all tasks together. `undefined` means all. */
+  /**
+   * Number of existing lines to return, from the end and of all tasks together. `undefined` means
+   * all.
+   */
   readonly tail: number | undefined;
   /** A clock that never goes back. Default: `performance.now`. */
   readonly now?: () => number;
@@ -16,7 +19,11 @@ export interface LogMergeOptions<T = Task> {
   readonly onFailure: (task: T, error: unknown) => void;
 }
 
-/** Merges the output of many tasks by time. It buffers one batch of lines per task, and reads the next when that batch is consumed. A slow task delays the others for a limited time. After that, its lines may appear out of order. A node's search results count as the output of one task. */
+/**
+ * Merges the output of many tasks by time. It buffers one batch of lines per task, and reads the
+ * next when that batch is consumed. A slow task delays the others for a limited time. After that,
+ * its lines may appear out of order. A node's search results count as the output of one task.
+ */
 export class LogMerge<T extends Pick<Task, "id"> = Task> {
   readonly #options: LogMergeOptions<T>;
   readonly #now: () => number;
@@ -24,7 +31,10 @@ export class LogMerge<T extends Pick<Task, "id"> = Task> {
   readonly #ready: TaskLog<T>[] = [];
   /** Logs that have not ended, and whose next lines did not arrive yet. */
   readonly #empty = new Set<TaskLog<T>>();
-  /** The number of backlog lines to skip, so that only the last `tail` remain. `undefined` until all tasks have reported their line counts. */
+  /**
+   * The number of backlog lines to skip, so that only the last `tail` remain. `undefined` until all
+   * tasks have reported their line counts.
+   */
   #linesToSkip: number | undefined;
   #backlogs: TaskLog<T>[] = [];
   #isClosed = false;
@@ -70,9 +80,9 @@ export class LogMerge<T extends Pick<Task, "id"> = Task> {
       let acceptsMore = true;
       for (let line = log.next; line !== undefined && acceptsMore; line = log.next) {
         if (second !== undefined && isBefore(second, log)) break;
-        if (log.isInBacklog && this.#linesToSkip !== undefined && this.#linesToSkip > 0)
+        if (log.isInBacklog && this.#linesToSkip !== undefined && this.#linesToSkip > 0) {
           this.#linesToSkip -= 1;
-        else acceptsMore = accept(log.task, line);
+        } else acceptsMore = accept(log.task, line);
         log.take(nowMs);
       }
       this.#ready.shift();
@@ -147,7 +157,10 @@ export class LogMerge<T extends Pick<Task, "id"> = Task> {
     return waitMs;
   }
 
-  /** Counts the backlog lines to skip. Nodes of earlier releases report no line count. Then nothing is skipped, and `tail` applies to each task separately. */
+  /**
+   * Counts the backlog lines to skip. Nodes of earlier releases report no line count. Then nothing
+   * is skipped, and `tail` applies to each task separately.
+   */
   #countSurplus(): number {
     const { tail = Infinity } = this.#options;
     const counts = this.#backlogs.map((log) => log.backlog ?? (log.isEnded ? 0 : undefined));
@@ -157,7 +170,10 @@ export class LogMerge<T extends Pick<Task, "id"> = Task> {
   }
 }
 
-/** Compares the next lines. Equal times are ordered by task, so that every request returns the same order. */
+/**
+ * Compares the next lines. Equal times are ordered by task, so that every request returns the same
+ * order.
+ */
 function isBefore<T extends Pick<Task, "id">>(one: TaskLog<T>, other: TaskLog<T>): boolean {
   const differenceMs = (one.next?.timestampMs ?? 0) - (other.next?.timestampMs ?? 0);
   return differenceMs === 0 ? one.task.id < other.task.id : differenceMs < 0;

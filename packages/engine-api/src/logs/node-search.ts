@@ -12,8 +12,8 @@ export async function openNodeLogs(port: LogsPort, node: Node): Promise<NodeLogs
 }
 
 /**
- * Starts the search on each node. Resolves when all have sent their first finding or have failed, so that a slow node
- * changes neither the order of the first lines nor which are the last ones.
+ * Starts the search on each node. Resolves when all have sent their first finding or have failed,
+ * so that a slow node changes neither the order of the first lines nor which are the last ones.
  */
 export function searchNodes(
   nodes: readonly Node[],

@@ -18,7 +18,10 @@ export interface FoundLine extends LogLine {
   readonly origin?: LogOrigin;
 }
 
-/** Writes the response to a search: one object of JSON for each line, and for each log that is missing. */
+/**
+ * Writes the response to a search: one object of JSON for each line, and for each log that is
+ * missing.
+ */
 export class SearchResultWriter implements LogOutput<Node> {
   readonly #search: LogSearch;
   readonly #hostnames = new Map<string, string>();

@@ -43,8 +43,8 @@ export interface LogOutput<T> {
 const timeSlicer = createTimeSlicer(LOG_TURN_MS);
 
 /**
- * Writes the output of all tasks to the response, sorted by time. If one task cannot be read, the others continue, and
- * the stream ends with a message.
+ * Writes the output of all tasks to the response, sorted by time. If one task cannot be read, the
+ * others continue, and the stream ends with a message.
  */
 export async function streamLogs(
   response: ServerResponse,
@@ -60,8 +60,9 @@ export async function streamLogs(
   };
   const output = { ...createLineEncoder(options), fail };
   await writeLogs<Task>(response, port, options, { ...source, others: [], output });
-  if (failures.length > 0 && !response.destroyed)
+  if (failures.length > 0 && !response.destroyed) {
     response.write(encodeLogNotice(incomplete(failures), options));
+  }
   response.end();
 }
 
@@ -115,7 +116,10 @@ export async function writeLogs<T extends Pick<Task, "id">>(
   await over;
 }
 
-/** `count`: the number of tasks that are read. `isLate`: the task was created after the client started to follow, so read it from the start. */
+/**
+ * `count`: the number of tasks that are read. `isLate`: the task was created after the client
+ * started to follow, so read it from the start.
+ */
 type ReadTask = (task: Task, count: number, isLate?: boolean) => Promise<void>;
 
 /** Reads a limited number of tasks at a time, oldest first. */
@@ -130,8 +134,8 @@ async function readAll({ tasks }: LogSource, read: ReadTask, signal: AbortSignal
 }
 
 /**
- * Reads all tasks concurrently, and new ones that `later` returns. Ends when `later` is absent or returns `undefined`, and
- * all tasks have ended.
+ * Reads all tasks concurrently, and new ones that `later` returns. Ends when `later` is absent or
+ * returns `undefined`, and all tasks have ended.
  */
 async function followAll(source: LogSource, read: ReadTask, signal: AbortSignal): Promise<void> {
   const reading = new Set<Promise<void>>();

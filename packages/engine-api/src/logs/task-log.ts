@@ -36,7 +36,9 @@ export class TaskLog<T> {
     return this.backlog !== undefined || this.isEnded || this.next !== undefined;
   }
 
-  /** Adds lines. Only allowed when all earlier ones were taken. Resolves when these are taken too. */
+  /**
+   * Adds lines. Only allowed when all earlier ones were taken. Resolves when these are taken too.
+   */
   put(lines: readonly LogLine[], nowMs: number): Promise<void> {
     this.#lines = lines;
     this.#index = 0;
@@ -63,8 +65,8 @@ export class TaskLog<T> {
   }
 
   /**
-   * How long a line of another task still has to wait because an earlier one of this task may come. `lineAtMs`: when
-   * that line arrived.
+   * How long a line of another task still has to wait because an earlier one of this task may come.
+   * `lineAtMs`: when that line arrived.
    */
   holdsBackForMs(lineAtMs: number, nowMs: number, isFollowing: boolean): number {
     if (isFollowing && (this.#isLive || this.#taken >= (this.backlog ?? Infinity))) {

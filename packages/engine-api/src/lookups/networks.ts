@@ -36,8 +36,8 @@ export function lookUpNetwork(networks: readonly Network[], wanted: string): Net
 
 /**
  * Replaces network names by ids, so that specs with the same meaning are equal.
- * @throws EngineApiError 404 for an unknown network, 403 for a network that exists only on this node, 400 for networks that cannot be
- * combined.
+ * @throws EngineApiError 404 for an unknown network, 403 for a network that exists only on this
+ *   node, 400 for networks that cannot be combined.
  */
 export async function resolveNetworks(ports: EnginePorts, spec: ServiceSpec): Promise<ServiceSpec> {
   const { networks: named = [] } = spec.task;
@@ -71,10 +71,11 @@ export function withTargets(spec: ServiceSpec, resolved: readonly NetworkReferen
     );
   }
   refuseAliases(ofEngine, spec.name);
-  if (ofEngine.driverOptions !== undefined)
+  if (ofEngine.driverOptions !== undefined) {
     throw unimplemented(
       `DriverOpts are not supported in network ${ofEngine.networkId}: use a network of the swarm`,
     );
+  }
   return { ...spec, task: { ...task, container: { ...container, engineNetwork } } };
 }
 
@@ -111,8 +112,8 @@ function uniqueNetworks(references: readonly NetworkReference[]): readonly Netwo
 }
 
 /**
- * Predefined networks have no DNS names for services. The service's own name is accepted, because stacks always add it
- * as an alias.
+ * Predefined networks have no DNS names for services. The service's own name is accepted, because
+ * stacks always add it as an alias.
  */
 function refuseAliases({ networkId, aliases }: NetworkReference, serviceName: string): void {
   const alias = aliases.find((name) => name !== serviceName && !serviceName.endsWith(`_${name}`));

@@ -21,7 +21,8 @@ export function lookUp<T extends Named>(objects: readonly T[], kind: string, wan
 }
 
 /**
- * Returns the id of the object that a user means: by full id, else by exact name, else by a unique prefix of its id.
+ * Returns the id of the object that a user means: by full id, else by exact name, else by a unique
+ * prefix of its id.
  * @throws EngineApiError 404 if nothing matches, 400 if several objects do.
  */
 export async function findId(
@@ -39,8 +40,9 @@ export async function findAttachedNetworks<T>(
   addressesOf: (object: T) => readonly NetworkAddress[] | undefined,
 ): Promise<NetworksById> {
   const ids = new Set<string>();
-  for (const object of objects)
+  for (const object of objects) {
     for (const { networkId } of addressesOf(object) ?? []) ids.add(networkId);
+  }
   return networksById(ids.size === 0 ? [] : await control.listNetworks({ idPrefixes: [...ids] }));
 }
 
@@ -57,8 +59,8 @@ function onlyOne<T>(matches: readonly T[], kind: string, wanted: string): T {
 }
 
 /**
- * If `wanted` is a full id, gets the object with one read. `undefined` for other texts or if there is no such
- * object.
+ * If `wanted` is a full id, gets the object with one read. `undefined` for other texts or if there
+ * is no such object.
  */
 export async function findById<T>(
   wanted: string,

@@ -11,14 +11,17 @@ import type { EnginePorts } from "../ports.ts";
 
 const ID_OR_PREFIX = new RegExp(`^[0-9a-z]{${TASK_PREFIX_CHARS_MIN},25}$`);
 
-/** `SERVICE.SLOT`; for global services `SERVICE.NODEID` or `SERVICE.HOSTNAME`. Names of services have no dots. */
+/**
+ * `SERVICE.SLOT`; for global services `SERVICE.NODEID` or `SERVICE.HOSTNAME`. Names of services
+ * have no dots.
+ */
 const REPLICA = /^([^.]+)\.(.+)$/;
 
 const FULL_NAME = /^[^.]+\.[0-9a-z]+\.[0-9a-z]{25}$/;
 
 /**
- * Creates a handler below `/containers/:id` that also finds running tasks on any node. Containers of the node's Docker
- * Engine come first.
+ * Creates a handler below `/containers/:id` that also finds running tasks on any node. Containers
+ * of the node's Docker Engine come first.
  */
 export function taskHandler(handler: (exchange: Exchange, task: Task) => Promise<Reply>): Handler {
   return async (exchange) => {
@@ -42,8 +45,9 @@ export function accessTask(
   task: Task,
   signal: AbortSignal,
 ): Promise<TaskAccess> {
-  if (ports.tasks === undefined)
+  if (ports.tasks === undefined) {
     throw unimplemented("this node supports neither exec nor cp for tasks");
+  }
   return ports.tasks.access(task, { signal });
 }
 
@@ -61,7 +65,10 @@ function forwardContainer(exchange: Exchange, name: string): Promise<Reply> {
   return isInspection ? proxyWithNetworkNames(exchange) : forwardToEngine(exchange);
 }
 
-/** Finds tasks by name. Returns none without a leader, because local containers must not depend on the swarm. */
+/**
+ * Finds tasks by name. Returns none without a leader, because local containers must not depend on
+ * the swarm.
+ */
 async function findTasks(ports: EnginePorts, name: string): Promise<readonly Task[]> {
   const control = controlOf(ports);
   if (ports.tasks === undefined || control === undefined) return [];
@@ -83,7 +90,9 @@ async function tasksNamed(control: FullControlApi, name: string): Promise<readon
   return listReplicaTasks(control, name);
 }
 
-/** All tasks of the replica with this name, including those that have ended. None for other names. */
+/**
+ * All tasks of the replica with this name, including those that have ended. None for other names.
+ */
 export async function listReplicaTasks(
   control: FullControlApi,
   name: string,

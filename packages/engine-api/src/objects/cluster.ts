@@ -20,7 +20,10 @@ export function writeTlsInfo(tls: NodeTls | undefined): TlsInfoJson {
   };
 }
 
-/** Docker's ClusterInfo. During a rotation, the trusted root is the old one and the issuer the new one. */
+/**
+ * Docker's ClusterInfo. During a rotation, the trusted root is the old one and the issuer the new
+ * one.
+ */
 export function writeCluster(cluster: Cluster): ClusterJson {
   const { addressPool = DEFAULT_ADDRESS_POOL, authority } = cluster;
   return {
@@ -38,7 +41,10 @@ export function writeCluster(cluster: Cluster): ClusterJson {
   };
 }
 
-/** Warns before the root certificate expires, which invalidates all certificates. A user-supplied root may last only a year. */
+/**
+ * Warns before the root certificate expires, which invalidates all certificates. A user-supplied
+ * root may last only a year.
+ */
 export function rootWarnings({ authority }: Pick<Cluster, "authority">, nowMs: number): string[] {
   const endMs = authority?.root.notAfterMs ?? Infinity;
   if (endMs - nowMs > ROOT_WARNING_MS) return [];

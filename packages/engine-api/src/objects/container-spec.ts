@@ -136,7 +136,8 @@ const imageCopy = record<ImageCopy>("ImageCopy", {
 });
 
 /**
- * The container spec without networks and credentials, which Docker's API keeps elsewhere. The managers derive `templates`.
+ * The container spec without networks and credentials, which Docker's API keeps elsewhere. The
+ * managers derive `templates`.
  */
 export type PlainContainerSpec = Omit<
   ContainerSpec,

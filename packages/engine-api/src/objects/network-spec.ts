@@ -36,7 +36,10 @@ function checkOptions(options: Labels): void {
   }
 }
 
-/** Docker encrypts with any value, also with `false`. Either meaning of such a value would surprise some users. */
+/**
+ * Docker encrypts with any value, also with `false`. Either meaning of such a value would surprise
+ * some users.
+ */
 function checkEncrypted(value: string): void {
   if (["", "true", "1"].includes(value)) return;
   throw new EngineApiError(
@@ -46,8 +49,8 @@ function checkEncrypted(value: string): void {
 }
 
 /**
- * A network has at most one subnet of each family. An IPv6 subnet enables IPv6, because stack files have no other way
- * to do so.
+ * A network has at most one subnet of each family. An IPv6 subnet enables IPv6, because stack files
+ * have no other way to do so.
  */
 function readSubnets(
   config: readonly Addressing[],

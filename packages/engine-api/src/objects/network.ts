@@ -19,7 +19,10 @@ export function writeAddress(
   return prefixLength === undefined ? address : `${address}/${prefixLength}`;
 }
 
-/** The IPv6 address that belongs to an IPv4 address, with its prefix length. `undefined` if the network has no IPv6. */
+/**
+ * The IPv6 address that belongs to an IPv4 address, with its prefix length. `undefined` if the
+ * network has no IPv6.
+ */
 export function writeIpv6Address(
   address: string,
   network: Network | undefined,
@@ -57,7 +60,10 @@ export function writeNetwork(network: Network): NetworkJson {
   };
 }
 
-/** A predefined network of every Docker Engine. Services refer to it by name, so the name is also the id. */
+/**
+ * A predefined network of every Docker Engine. Services refer to it by name, so the name is also
+ * the id.
+ */
 export function writeEngineNetwork(name: "host" | "bridge" | "none"): NetworkJson {
   return {
     Name: name,

@@ -97,7 +97,10 @@ function writeDescription(description: NodeDescription): NodeJson["Description"]
   };
 }
 
-/** Earlier releases report their version only as that of the engine, and only without a Docker Engine. */
+/**
+ * Earlier releases report their version only as that of the engine, and only without a Docker
+ * Engine.
+ */
 function earlierVersion({ engine }: NodeDescription): string {
   return engine.executors.every((name) => name === "process") ? engine.version : "";
 }

@@ -1,7 +1,12 @@
-// Docker's clients update a service by sending back the fields that they know. So they drop those that only Waggle has.
+// Docker's clients update a service by sending back the fields that they know. So they drop those
+// that only Waggle has.
 import { executorFor, type PortConfig, type ServiceSpec } from "@waggle/swarm-state";
 
-/** Restores the Waggle-only fields that the client dropped from a spec. A port keeps its bind address with every client, because it would otherwise listen on all addresses. Other fields are restored only for the docker command, since other clients may mean to remove them. */
+/**
+ * Restores the Waggle-only fields that the client dropped from a spec. A port keeps its bind
+ * address with every client, because it would otherwise listen on all addresses. Other fields are
+ * restored only for the docker command, since other clients may mean to remove them.
+ */
 export function restoreWaggleFields(
   posted: ServiceSpec,
   stored: ServiceSpec,
@@ -16,8 +21,9 @@ export function restoreWaggleFields(
   if (
     !userAgent.startsWith("Docker-Client/") ||
     executorFor(image) !== executorFor(container.image)
-  )
+  ) {
     return { ...posted, endpoint };
+  }
   const own = {
     ...(imageCopy?.image === container.image && { imageCopy }),
     ...(privileged !== undefined && { privileged }),

@@ -12,8 +12,8 @@ const LOG_OPTIONS: ReadonlyMap<string, RegExp> = new Map([
 ]);
 
 /**
- * Refuses a service of plain processes with settings that only containers support. Networks and ingress ports are
- * allowed.
+ * Refuses a service of plain processes with settings that only containers support. Networks and
+ * ingress ports are allowed.
  * @throws EngineApiError 501, or 400 for one without a command.
  */
 export function refuseForProcess({ task, endpoint }: ServiceSpec): void {
@@ -21,10 +21,11 @@ export function refuseForProcess({ task, endpoint }: ServiceSpec): void {
   if (executorFor(container.image) !== "process") return;
   const refusal = whyNoProcess(container);
   if (refusal !== undefined) throw unimplemented(refusal);
-  if (task.networks?.some(({ driverOptions }) => driverOptions !== undefined) === true)
+  if (task.networks?.some(({ driverOptions }) => driverOptions !== undefined) === true) {
     throw unimplemented(
       'DriverOpts of networks are not supported for image "process": they are options of the Docker Engine',
     );
+  }
   for (const mount of container.mounts ?? []) refuseMount(mount);
   refuseProfiles(container.privileges ?? {});
   const { engineNetwork = "host" } = container;
@@ -54,8 +55,8 @@ export function refuseForProcess({ task, endpoint }: ServiceSpec): void {
 }
 
 /**
- * A process without networks listens on its node itself. So it can publish a port there only with the same number. The
- * scheduler then runs no two tasks with this port on one node.
+ * A process without networks listens on its node itself. So it can publish a port there only with
+ * the same number. The scheduler then runs no two tasks with this port on one node.
  */
 function refuseHostPorts({ networks = [] }: TaskSpec, ports: readonly PortConfig[]): void {
   const ofNode = ports.filter(({ publishMode }) => publishMode === "host");
@@ -66,8 +67,9 @@ function refuseHostPorts({ networks = [] }: TaskSpec, ports: readonly PortConfig
       `${reason} together with networks of the swarm or ports of mode "ingress": publish all ports in mode "ingress"`,
     );
   }
-  if (ofNode.some(({ address }) => address !== undefined))
+  if (ofNode.some(({ address }) => address !== undefined)) {
     throw unimplemented(`${reason} with HostIP, because a process chooses its address itself`);
+  }
   const renumbered = ofNode.find(({ targetPort, publishedPort }) => targetPort !== publishedPort);
   if (renumbered === undefined) return;
   const { targetPort } = renumbered;
@@ -77,10 +79,11 @@ function refuseHostPorts({ networks = [] }: TaskSpec, ports: readonly PortConfig
 }
 
 function refuseMount({ bind = {}, tmpfs }: Mount): void {
-  if (tmpfs?.options !== undefined)
+  if (tmpfs?.options !== undefined) {
     throw unimplemented(
       'a tmpfs of image "process" has only a size and a mode: remove its options',
     );
+  }
   const { propagation = "rprivate", readOnlyForceRecursive = false } = bind;
   if (!/^r?(?:private|slave)$/.test(propagation)) {
     throw unimplemented(

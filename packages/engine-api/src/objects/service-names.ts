@@ -48,7 +48,9 @@ const nouns = [
 
 const NUMBERS = 10_000;
 
-/** Returns a random name for a service without one, e.g. `brave_clover_4711`. There are 4 million. */
+/**
+ * Returns a random name for a service without one, e.g. `brave_clover_4711`. There are 4 million.
+ */
 export function randomServiceName(): string {
   const adjective = adjectives[randomInt(adjectives.length)] ?? adjectives[0];
   const noun = nouns[randomInt(nouns.length)] ?? nouns[0];

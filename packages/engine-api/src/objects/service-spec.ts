@@ -44,8 +44,9 @@ const modeFields = record("ServiceMode", {
 
 const serviceMode: Codec<ServiceMode> = convert(modeFields, {
   read: (given): ServiceMode => {
-    if (Object.keys(given).length > 1)
+    if (Object.keys(given).length > 1) {
       throw new EngineApiError(400, "must specify only one service mode");
+    }
     if (given.global !== undefined) return { type: "global" };
     if (given.globalJob !== undefined) return { type: "global-job" };
     if (given.job === undefined) return { type: "replicated", replicas: given.replicas ?? 1 };
@@ -109,7 +110,8 @@ const serviceFields = record("ServiceSpec", {
     mode: alwaysWritten("Mode", serviceMode),
     update: field("UpdateConfig", updateConfig),
     rollback: field("RollbackConfig", updateConfig),
-    // Old clients put the networks here instead of into the task. As in Docker, those of the task come first.
+    // Old clients put the networks here instead of into the task. As in Docker, those of the task
+    // come first.
     networks: field("Networks", networkAttachments),
     endpoint: field("EndpointSpec", nullable(endpointSpec)),
   },
@@ -135,7 +137,10 @@ export const serviceSpec: Codec<ServiceSpec, StoredServiceSpecJson> = {
   },
 };
 
-/** Docker's clients send `any` if the user sets only another field. For jobs, Docker means `on-failure` by that. */
+/**
+ * Docker's clients send `any` if the user sets only another field. For jobs, Docker means
+ * `on-failure` by that.
+ */
 function restartOfJob(restart: RestartPolicy): RestartPolicy {
   return restart.condition === "any" ? { ...restart, condition: "on-failure" } : restart;
 }

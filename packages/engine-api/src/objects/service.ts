@@ -30,7 +30,8 @@ export function writeService(
     Spec: spec,
     // Tools compare the two specs to learn whether their update changed something.
     PreviousSpec: isSpecRepeated ? spec : rollbackSpec,
-    // Not part of Docker's API. After an update that changed nothing, Docker's rollback is a no-op. Waggle's restores this spec.
+    // Not part of Docker's API. After an update that changed nothing, Docker's rollback is a no-op.
+    // Waggle's restores this spec.
     RollbackSpec:
       isSpecRepeated && !isDeepStrictEqual(previousSpec, service.spec) ? rollbackSpec : undefined,
     Endpoint: writeEndpoint(service, networks),
@@ -49,7 +50,10 @@ export function writeService(
   };
 }
 
-/** Docker returns an empty endpoint for services without addresses and ports, whatever their spec says. */
+/**
+ * Docker returns an empty endpoint for services without addresses and ports, whatever their spec
+ * says.
+ */
 function writeEndpoint(
   { spec, endpoint }: Service,
   networks: NetworksById,
@@ -72,14 +76,18 @@ function writeEndpoint(
   };
 }
 
-/** Reports a failed or scheduled job as an update status. Docker has no state for those, so its command line would wait forever. */
+/**
+ * Reports a failed or scheduled job as an update status. Docker has no state for those, so its
+ * command line would wait forever.
+ */
 function writeJobState({
   service,
   completedTasks = 0,
   failedTask,
 }: ServiceView): UpdateStatusJson | undefined {
-  if (service.schedule !== undefined)
+  if (service.schedule !== undefined) {
     return { State: "completed", Message: "the job runs at the times of its schedule" };
+  }
   return (
     failedTask && {
       State: "paused",

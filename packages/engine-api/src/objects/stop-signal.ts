@@ -8,7 +8,10 @@ export const stopSignal: Codec<string> = convert<string, string>(text, {
   write: (signal) => (signal === EXPLICIT_SIGTERM ? "SIGTERM" : signal),
 });
 
-/** Treats a client's `SIGTERM` as overriding the image's stop signal. If the service already has it as a default, it stays a default, because clients send back what they read. */
+/**
+ * Treats a client's `SIGTERM` as overriding the image's stop signal. If the service already has it
+ * as a default, it stays a default, because clients send back what they read.
+ */
 export function withChosenSignal(spec: ServiceSpec, before?: ServiceSpec): ServiceSpec {
   const { container } = spec.task;
   const isChosen =

@@ -20,7 +20,9 @@ import { readCustomRoot, readSwarmSpec, writeSwarmSpec } from "./swarm-spec.ts";
 
 const DEFAULT_SWARM_SPEC = defaultClusterSpec();
 
-/** The settings of a new swarm. The docker command sends 0 trailing entries if the user sets none. */
+/**
+ * The settings of a new swarm. The docker command sends 0 trailing entries if the user sets none.
+ */
 const newSwarmSpec: Codec<ClusterSpec> = {
   read: (json) => {
     const spec = readSwarmSpec(json, DEFAULT_SWARM_SPEC);
@@ -62,7 +64,10 @@ const initFields = record("InitRequest", {
   },
 });
 
-/** Parses the request of `docker swarm init`. Its `newCluster` contains only settings that differ from the defaults. */
+/**
+ * Parses the request of `docker swarm init`. Its `newCluster` contains only settings that differ
+ * from the defaults.
+ */
 export const initRequest: Reader<SwarmInitRequest> = {
   read: (json, path) => {
     const { settings, autolock, encryptNetworks, ...fields } = initFields.read(json, path);

@@ -24,7 +24,10 @@ import {
   wrapped,
 } from "../json/values.ts";
 
-/** Converts Docker's `HeartbeatPeriod` to the time after which a node counts as down. Waggle has no such period. With this factor, Docker's default of 5 s maps to Waggle's default. */
+/**
+ * Converts Docker's `HeartbeatPeriod` to the time after which a node counts as down. Waggle has no
+ * such period. With this factor, Docker's default of 5 s maps to Waggle's default.
+ */
 const DOWN_AFTER_HEARTBEATS = 0.5;
 const FIXED_TICKS = "the timeouts of Raft are fixed";
 
@@ -103,8 +106,8 @@ const swarmFields = record("SwarmSpec", {
 });
 
 /**
- * Parses the settings of a swarm. Absent values are taken from `before`, except for the history limit and autolock, which
- * return to their defaults.
+ * Parses the settings of a swarm. Absent values are taken from `before`, except for the history
+ * limit and autolock, which return to their defaults.
  * @throws EngineApiError 400, 501
  */
 export function readSwarmSpec(json: unknown, before: ClusterSpec): ClusterSpec {
@@ -152,7 +155,8 @@ function proxiesOf(
 }
 
 /**
- * Returns the custom root certificate and key from a swarm spec, if it has them. The spec in responses never includes them.
+ * Returns the custom root certificate and key from a swarm spec, if it has them. The spec in
+ * responses never includes them.
  *
  * @throws EngineApiError 400
  */

@@ -62,7 +62,10 @@ const restartFields = record<TaskSpec["restart"], object>("RestartPolicy", {
   },
 });
 
-/** Docker shows a window of 0 only if the client sent it. Here it is shown where it counts: with a limit of attempts. */
+/**
+ * Docker shows a window of 0 only if the client sent it. Here it is shown where it counts: with a
+ * limit of attempts.
+ */
 const restartPolicy: Codec<TaskSpec["restart"]> = {
   read: (json, path, ignored) => restartFields.read(json, path, ignored),
   write: (policy, style) => ({

@@ -46,7 +46,10 @@ function writeSpec(spec: TaskSpec): TaskSpecJson {
   return { ...taskSpec.write(spec, { insertDefaults: false }), Runtime: undefined };
 }
 
-/** The ingress network comes first, as in Docker. Omits networks that were removed while their last tasks stop. */
+/**
+ * The ingress network comes first, as in Docker. Omits networks that were removed while their last
+ * tasks stop.
+ */
 function writeAttachments(task: Task, networks: NetworksById): TaskJson["NetworksAttachments"] {
   const rank = ({ networkId }: NetworkAddress): number =>
     networks.get(networkId)?.spec.ingress === true ? 0 : 1;

@@ -41,7 +41,10 @@ export function writeUsage(
   return { Services, Tasks };
 }
 
-/** Whether the task's process is running. This includes `starting`, the state of a task that has not passed its health check yet. */
+/**
+ * Whether the task's process is running. This includes `starting`, the state of a task that has not
+ * passed its health check yet.
+ */
 export function isRunning({ status }: Task): boolean {
   return status.state === "starting" || status.state === "running";
 }

@@ -18,9 +18,9 @@ const BUSY_RESPONSE: string = [
 ].join("\r\n");
 
 /**
- * Limits the connections of a server. Beyond the limit, a new connection replaces the one that has been without a complete
- * request for the longest time. So idle and slow clients cannot shut out others. If all connections have requests, the new
- * one gets status 503.
+ * Limits the connections of a server. Beyond the limit, a new connection replaces the one that has
+ * been without a complete request for the longest time. So idle and slow clients cannot shut out
+ * others. If all connections have requests, the new one gets status 503.
  */
 export function limitConnections(server: Server): void {
   const open = new Set<Socket>();

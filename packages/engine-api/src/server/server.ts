@@ -38,10 +38,16 @@ export interface HttpListeners {
 /** A listener for the event `upgrade` of an HTTP server. */
 export type UpgradeListener = (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
 
-/** Returns the user of a request, or `undefined` for an administrator. A thrown error becomes the response. */
+/**
+ * Returns the user of a request, or `undefined` for an administrator. A thrown error becomes the
+ * response.
+ */
 export type CallerResolver = (request: IncomingMessage) => Caller | undefined | Promise<Caller>;
 
-/** Serves the handlers with the headers, API versions and error responses that Docker's clients expect. */
+/**
+ * Serves the handlers with the headers, API versions and error responses that Docker's clients
+ * expect.
+ */
 export function createListeners(
   ports: EnginePorts,
   findHandler: HandlerFinder,
@@ -55,7 +61,9 @@ export function createListeners(
       await slicer.pause();
       setCommonHeaders(incoming.response);
       const reply = await dispatchRequest(incoming, callerOf, findHandler, log);
-      // Many results can also be ready together, because Raft commits writes in batches. Await only if a pause is due: sending synchronously charges this reply to the time slice before the next reply checks it.
+      // Many results can also be ready together, because Raft commits writes in batches. Await only
+      // if a pause is due: sending synchronously charges this reply to the time slice before the
+      // next reply checks it.
       const pause = slicer.pause();
       if (pause !== undefined) await pause;
       await sendReply(incoming, reply);
@@ -77,7 +85,8 @@ export function createListeners(
         const response = createUpgradeResponse(request, socket);
         void serve({ ports, request, response, upgrade: socket }, callerOf);
       };
-      // Over TLS, an upgrade request can arrive before Node.js has detached the socket from the previous response. Wait for that response to close.
+      // Over TLS, an upgrade request can arrive before Node.js has detached the socket from the
+      // previous response. Wait for that response to close.
       const last = lastResponses.get(socket);
       if (last === undefined || last.closed) start();
       else last.once("close", start);
@@ -93,7 +102,8 @@ export function createBoundedServer({ request, upgrade }: HttpListeners): Server
       connectionsCheckingInterval: CONNECTIONS_CHECK_INTERVAL_MS,
       // Forwarded requests may take any time. `limitRequestTime` limits the others.
       requestTimeout: 0,
-      // A request that is sent just when a timeout closes its connection would fail. `limitConnections` limits idle ones.
+      // A request that is sent just when a timeout closes its connection would fail.
+      // `limitConnections` limits idle ones.
       keepAliveTimeout: 0,
       maxHeaderSize: URL_LENGTH_MAX * 2,
     },
@@ -128,13 +138,17 @@ async function dispatchRequest(
   if (tooOld !== undefined) return { type: "text", status: 400, text: `${tooOld}\n` };
   if (request.method === "OPTIONS") return { type: "empty", status: 200 };
   const found = findHandler(request.method ?? "GET", rest, ports);
-  if (found === undefined)
+  if (found === undefined) {
     throw new EngineApiError(404, "page not found", { reason: "unknown-route" });
+  }
   const query = new URLSearchParams(search);
   return runHandler(found, { ...incoming, caller, params: found.params, query, version }, log);
 }
 
-/** Returns a function that sets the common response headers. It caches the system information, because reading that also counts the node's tasks. */
+/**
+ * Returns a function that sets the common response headers. It caches the system information,
+ * because reading that also counts the node's tasks.
+ */
 function createHeaderSetter(ports: EnginePorts): (response: ServerResponse) => void {
   let info: SystemInfo | undefined;
   return (response) => {

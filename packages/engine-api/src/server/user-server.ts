@@ -13,7 +13,10 @@ export interface UserServer {
   readonly close: () => void;
 }
 
-/** Creates the server for users. It has its own connection limit, so users cannot starve the local socket. */
+/**
+ * Creates the server for users. It has its own connection limit, so users cannot starve the local
+ * socket.
+ */
 export function createUserServer(
   listenersOf: (callerOf: CallerResolver) => HttpListeners,
 ): UserServer {

@@ -56,8 +56,9 @@ test("the role deploy runs a stack with the docker command, and the role read lo
     "stack ps shop": "shop_web.1",
     info: "Swarm: active",
     version: "Waggle",
-  }))
+  })) {
     expect(await docker("read", line)).toContain(text);
+  }
   expect(await docker("read", "swarm join-token -q manager")).toBe("only-for-administrators\n");
   await docker("deploy", "stack rm shop");
   expect(users.engine.swarm.store.view().count("secret")).toBe(0);

@@ -95,8 +95,9 @@ test("a copy needs this release on every manager", async () => {
 
 test("only an administrator gets a copy, and only of a name with a digest", async () => {
   const { users } = await setup(Buffer.alloc(0));
-  for (const image of [`../${IMAGE}`, "web:1"])
+  for (const image of [`../${IMAGE}`, "web:1"]) {
     expect((await users.call("admin", `POST /artifacts/copy?image=${image}`)).status).toBe(400);
+  }
   expect((await users.call("deploy", COPY)).status).toBe(403);
   expect(users.docker.heard).toEqual([]);
 });

@@ -152,8 +152,9 @@ async function readEverything(user: UserName): Promise<string> {
       ),
     );
   const answers = [JSON.stringify(await users.events(user))];
-  for (const path of new Set(paths))
+  for (const path of new Set(paths)) {
     answers.push(`${path} ${(await users.call(user, `GET ${path}?${query}`)).text}`);
+  }
   return answers.join("\n");
 }
 
@@ -185,10 +186,12 @@ test.each(["read", "other"] as const)("the user %s finds no marker and no token"
 
 test("the role deploy sees the variables and errors of its own stack, but no token", async () => {
   const text = await readEverything("deploy");
-  for (const marker of [mark("env"), mark("taskerror"), mark("deployerror"), CONFIG])
+  for (const marker of [mark("env"), mark("taskerror"), mark("deployerror"), CONFIG]) {
     expect(text).toContain(marker);
-  for (const marker of ["SWMTKN", mark("proxy"), mark("registry")])
+  }
+  for (const marker of ["SWMTKN", mark("proxy"), mark("registry")]) {
     expect(text).not.toContain(marker);
+  }
 });
 
 test("a filter does not confirm a guess", async () => {

@@ -22,7 +22,10 @@ const FILE = { Name: "shop_file", Labels: inStack("shop"), Data: btoa("x") };
 const STACK = { Spec: { Name: "shop", Services: [{ Spec: SERVICE }] } };
 const TASK = idOf("task");
 
-/** For each handler of the role `deploy`, a request about stack `shop`. `null`: it concerns no stack, and has its own test. */
+/**
+ * For each handler of the role `deploy`, a request about stack `shop`. `null`: it concerns no
+ * stack, and has its own test.
+ */
 const ABOUT_SHOP: Readonly<Record<string, readonly [path: string, body?: object] | null>> = {
   "POST /services/create": ["/services/create", { ...SERVICE, Name: "shop_new" }],
   "POST /services/:id/update": ["/services/shop_web/update?version=VERSION", SERVICE],
@@ -95,8 +98,9 @@ beforeAll(async () => {
       spec: spec.task,
     }),
   );
-  for (const kind of ["secrets", "configs"])
+  for (const kind of ["secrets", "configs"]) {
     await users.call("admin", `POST /${kind}/create`, FILE);
+  }
   await users.call("admin", "POST /networks/create", {
     Name: "shop_net",
     Driver: "overlay",
@@ -168,8 +172,9 @@ test("no handler of the role deploy reaches another stack", async () => {
     const request = `${handler.split(" ")[0]} ${path}`;
     const { status, text } = await users.call("other", request, about[1]);
     expect(status, `${request} ${text}`).toBe(403);
-    if (!handler.startsWith("HEAD"))
+    if (!handler.startsWith("HEAD")) {
       expect(text).toMatch(/user bloggers may not .+\. Nothing changed\. .*administrator/);
+    }
   }
   expect(changes).toBe(0);
 });
@@ -196,8 +201,9 @@ test("only administrators reach the Docker Engine", async () => {
     "POST /build",
     events,
   ];
-  for (const request of requests)
+  for (const request of requests) {
     expect((await users.call("deploy", request)).status, request).toBe(403);
+  }
   expect((await users.call("deploy", "POST /build")).text).toContain("on a machine with Docker");
   expect((await users.call("deploy", "POST /containers/local/exec", { Cmd: ["sh"] })).status).toBe(
     404,
@@ -213,8 +219,9 @@ test("the role deploy looks up images with the Engine, but reaches no other path
     "a%3Fb",
     "a%252F",
     "a.test:5000/db:17",
-  ])
+  ]) {
     await users.call("deploy", `GET /distribution/${name}/json?all=1`);
+  }
   expect(users.docker.heard).toEqual(["GET /distribution/a.test:5000/db:17/json "]);
 });
 
@@ -227,8 +234,9 @@ test("a command belongs to its user, and is not privileged", async () => {
     `POST /exec/${Id}/start`,
     `POST /exec/${Id}/resize?h=1&w=1`,
     `GET /exec/${Id}/json`,
-  ])
+  ]) {
     expect((await users.call("other", request)).status).toBe(403);
+  }
   expect((await users.call("deploy", `GET /exec/${Id}/json`)).status).toBe(200);
 });
 

@@ -91,8 +91,9 @@ test("changes, commands and refusals are events and lines of the log, with their
 });
 
 test("the refusals of one user are bounded, and do not hide those of another", async () => {
-  for (let count = 0; count < RECORDED_REFUSALS_MAX + 5; count++)
+  for (let count = 0; count < RECORDED_REFUSALS_MAX + 5; count++) {
     expect((await users.call("read", "GET /swarm/unlockkey")).status).toBe(403);
+  }
   await users.call("deploy", "GET /swarm/unlockkey");
   expect(await history()).toHaveLength(RECORDED_REFUSALS_MAX + 1);
   expect(users.log.slice(RECORDED_REFUSALS_MAX - 1)).toMatchObject([

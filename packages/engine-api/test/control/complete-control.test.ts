@@ -6,7 +6,10 @@ import { serviceRequest } from "../support/requests.ts";
 import { addTasks, serviceSpec, taskDraft } from "../support/samples.ts";
 import { BEE, idOf, QUEEN } from "../support/swarm.ts";
 
-/** As a user wrote it for the first release: only the required methods, and lists without selections. */
+/**
+ * As a user wrote it for the first release: only the required methods, and lists without
+ * selections.
+ */
 function basicApi(all: ControlApi): ControlApi {
   return {
     getCluster: () => all.getCluster(),

@@ -37,11 +37,12 @@ beforeAll(async () => {
     const networks = [{ Id: ENGINE_ID, Labels: { "waggle.network.id": ID } }];
     const events = event(ENGINE_NAME, ENGINE_ID, "bridge") + event("own", "abc", "bridge");
     if (url.startsWith("/networks")) response.end(JSON.stringify(networks));
-    else
+    else {
       sendInTwoParts(
         response,
         url.startsWith("/events") ? events : container(ENGINE_NAME, ENGINE_ID),
       );
+    }
   };
   const events = {
     history: createEventHistory(node.swarm.store),

@@ -60,7 +60,7 @@ async function createTasks(serviceId: string, count: number): Promise<void> {
   const service = store.view().get("service", serviceId)!;
   for (let first = 1; first <= count; first += 1_000) {
     await store.update((tx) => {
-      for (let slot = first; slot < first + 1_000 && slot <= count; slot++)
+      for (let slot = first; slot < first + 1_000 && slot <= count; slot++) {
         tx.create<Task>({
           ...{ kind: "task", id: idOf(`t${slot}x`), serviceId, slot, nodeId: BEE, specVersion: 1 },
           ...{
@@ -78,6 +78,7 @@ async function createTasks(serviceId: string, count: number): Promise<void> {
             container: undefined,
           },
         });
+      }
     });
   }
 }
@@ -260,9 +261,9 @@ test("events of the Docker Engine are sorted in, and later ones follow in whole 
   await createService("third");
   let live: ServerResponse | undefined;
   fake.answer = ({ url = "" }, response) => {
-    if (url.includes("until"))
+    if (url.includes("until")) {
       response.end(localEvent("second", NOW - 95) + localEvent("fourth", NOW - 5));
-    else (live = response).write(localEvent("sixth", NOW).slice(0, 20));
+    } else (live = response).write(localEvent("sixth", NOW).slice(0, 20));
   };
   const next = reader(await open("since=1"));
   await createService("fifth");

@@ -230,13 +230,22 @@ test("trusted proxies are checked, and stay if a client leaves them out", async 
   const subnets = ["10.1.0.0/24", "2001:db8::1"];
   const TrustedProxies = { Subnets: subnets, ProxyProtocol: "required" };
   expect(await update({ TrustedProxies })).toEqual([200, ""]);
-  for (const more of [{}, { TrustedProxies: undefined }])
+  for (const more of [{}, { TrustedProxies: undefined }]) {
     expect(await update(more)).toEqual([200, ""]);
-  for (const subnet of ["10.1.0.0/33", "10.1.0/24", "lb.test", "fe80::1%eth0", "0.0.0.0/0", "::/0"])
+  }
+  for (const subnet of [
+    "10.1.0.0/33",
+    "10.1.0/24",
+    "lb.test",
+    "fe80::1%eth0",
+    "0.0.0.0/0",
+    "::/0",
+  ]) {
     expect(await update({ TrustedProxies: { Subnets: [subnet] } })).toEqual([
       400,
       expect.stringContaining(subnet),
     ]);
+  }
   expect(cluster().spec.trustedProxies).toEqual({ subnets, proxyProtocol: "required" });
   expect(await update({ TrustedProxies: { Subnets: [] } })).toEqual([200, ""]);
   expect(cluster().spec.trustedProxies).toBeUndefined();
@@ -249,11 +258,12 @@ test("the times for failed and restarting nodes stay if a client leaves them out
   expect(await update({ Dispatcher: undefined })).toEqual([200, ""]);
   expect(cluster().spec).toMatchObject({ nodeDownMs: 10_000, nodeRestartMs: 120_000 });
   expect((await engine.call("GET", "/v1.50/swarm")).json).toMatchObject({ Spec: { Dispatcher } });
-  for (const tooShort of [{ HeartbeatPeriod: 1e9 }, { RestartPeriod: 1e6 }])
+  for (const tooShort of [{ HeartbeatPeriod: 1e9 }, { RestartPeriod: 1e6 }]) {
     expect(await update({ Dispatcher: tooShort })).toEqual([
       400,
       expect.stringMatching(/1 s to 1 h/),
     ]);
+  }
 });
 
 test("tokens are rotated one by one", async () => {

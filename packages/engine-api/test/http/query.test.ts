@@ -17,8 +17,9 @@ test.each(["1", "true", "yes", "2"])("%j is true", (value) => {
 });
 
 test("strict booleans are parsed as in Go", () => {
-  for (const value of ["1", "t", "True"])
+  for (const value of ["1", "t", "True"]) {
     expect(strictBooleanParameter(query(value), "x")).toBe(true);
+  }
   for (const value of ["", "0", "F", "false"]) {
     expect(strictBooleanParameter(query(value), "x")).toBe(false);
   }

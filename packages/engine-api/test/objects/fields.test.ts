@@ -97,7 +97,10 @@ const docker: readonly (readonly [table: string, fields: string])[] = [
   ["EncryptionConfig", "AutoLockManagers"],
 ];
 
-/** Every query parameter that the command line of Docker 28 and 29 sends for a swarm, and those of `swarm-node ca`. */
+/**
+ * Every query parameter that the command line of Docker 28 and 29 sends for a swarm, and those of
+ * `swarm-node ca`.
+ */
 const parameters: Readonly<Record<string, string>> = {
   "POST /swarm/leave": "force",
   "POST /swarm/update":

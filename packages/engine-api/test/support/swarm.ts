@@ -29,7 +29,10 @@ export const clock: Clock = {
   },
 };
 
-/** Ids of 25 characters `[0-9a-z]`. They are the same in every run, because virtual IPs depend on them. */
+/**
+ * Ids of 25 characters `[0-9a-z]`. They are the same in every run, because virtual IPs depend on
+ * them.
+ */
 function createIds(): () => string {
   let count = 0;
   return () => {
@@ -53,7 +56,10 @@ export function description(hostname: string): NodeDescription {
   };
 }
 
-/** A swarm inside this process: the real store and control API, one manager `queen` and one worker `bee`. */
+/**
+ * A swarm inside this process: the real store and control API, one manager `queen` and one worker
+ * `bee`.
+ */
 export interface Swarm {
   readonly store: SwarmStore;
   readonly control: FullControlApi;

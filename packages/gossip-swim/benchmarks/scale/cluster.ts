@@ -54,8 +54,8 @@ const PORT = 7946;
 const LATENCY_MS = [0, 2] as const;
 
 /**
- * Many cores in one process, in virtual time: packets may be lost, streams never are, and a process that stands still finds
- * everything waiting when it goes on.
+ * Many cores in one process, in virtual time: packets may be lost, streams never are, and a process
+ * that stands still finds everything waiting when it goes on.
  */
 export class ScaleCluster {
   readonly #options: ScaleOptions;
@@ -272,7 +272,10 @@ export class ScaleCluster {
     return this.#options.random.range(...LATENCY_MS);
   }
 
-  /** Bytes on the wire. States of thousands are much alike, and take longer to compress than all else: one in 50 is. */
+  /**
+   * Bytes on the wire. States of thousands are much alike, and take longer to compress than all
+   * else: one in 50 is.
+   */
   #sizeOf(message: StreamMessage): number {
     const entries = message.type === "push-pull" ? message.entries.length : 0;
     const isLarge = entries > 1_000;

@@ -31,8 +31,9 @@ export interface ScaleReport {
   /** Updates and crashes that not all members knew of at the end of their turn. */
   readonly incomplete: number;
   /**
-   * As members that were never slowed heard, per 1 000 of their hours: how often a living member was declared failed, and how often one
-   * was suspected that was never slowed either. What all of them hear counts once.
+   * As members that were never slowed heard, per 1 000 of their hours: how often a living member
+   * was declared failed, and how often one was suspected that was never slowed either. What all of
+   * them hear counts once.
    */
   readonly falseFailures: number;
   readonly falseSuspicions: number;
@@ -144,7 +145,8 @@ class Measurement {
       .shuffle([...this.#indexes.values()])
       .filter((index) => !this.#slow.has(index) && cluster.isUp(index) && !isNew(index));
     const { members, churnPercent } = this.#options;
-    // Each costs the whole cluster some messages to every member: in the largest ones there are fewer.
+    // Each costs the whole cluster some messages to every member: in the largest ones there are
+    // fewer.
     const crashes = Math.max(1, Math.min(5, Math.floor(members / 200), Math.floor(2e4 / members)));
     const [updated, ...rest] = healthy;
     if (updated !== undefined) this.#update(updated);
@@ -176,7 +178,8 @@ class Measurement {
     const collect = (watched: ReadonlyMap<number, Watched>, into: number[]): void => {
       for (const [about, { startedMs, tookMs }] of watched) {
         const others = living.filter((index) => index !== about && !this.#slow.has(index));
-        // One that came back in between may have the news from its join, and is told of no change then.
+        // One that came back in between may have the news from its join, and is told of no change
+        // then.
         const hasHeard = (index: number): boolean =>
           tookMs.has(index) || (this.#restartedMs.get(index) ?? -Infinity) >= startedMs;
         if (!others.every(hasHeard)) this.#incomplete += 1;

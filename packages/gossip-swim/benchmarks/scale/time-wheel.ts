@@ -2,8 +2,9 @@
 const SPAN_MS = 65_536;
 
 /**
- * Events of a simulation, by the millisecond in which they are due; within one, in the order in which they were scheduled. Adding and
- * taking one costs the same however many there are: a cluster of 10 000 members has millions.
+ * Events of a simulation, by the millisecond in which they are due; within one, in the order in
+ * which they were scheduled. Adding and taking one costs the same however many there are: a cluster
+ * of 10 000 members has millions.
  */
 export class TimeWheel<T> {
   readonly #ring: T[][] = Array.from({ length: SPAN_MS }, () => []);

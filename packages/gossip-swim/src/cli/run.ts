@@ -67,7 +67,10 @@ async function runMember(
   await member.leave();
 }
 
-/** Joins the cluster. Continues if no member responds, because the addresses are retried and others may join this member. */
+/**
+ * Joins the cluster. Continues if no member responds, because the addresses are retried and others
+ * may join this member.
+ */
 async function join(
   member: AgentMember,
   seeds: readonly Address[],
@@ -77,8 +80,9 @@ async function join(
     await member.join(seeds, { signal: stop });
   } catch (error) {
     if (!isSwimError(error) || error.code === "invalid-argument") throw error;
-    if (error.code === "no-peers")
+    if (error.code === "no-peers") {
       err(`gossip-agent: ${error.message}. Retrying in the background.`);
+    }
   }
 }
 

@@ -11,8 +11,8 @@ const envelope = shapeOf("Algo", "Buf");
 const lzw = 0;
 
 /**
- * Writes a message as a compressed message. Writes nothing and returns false if the compressed bytes alone exceed
- * `bytesMax`.
+ * Writes a message as a compressed message. Writes nothing and returns false if the compressed
+ * bytes alone exceed `bytesMax`.
  */
 export function writeCompressed(packer: Packer, message: Uint8Array, bytesMax: number): boolean {
   const compressed = compressLzw(message, bytesMax);
@@ -27,8 +27,8 @@ export function writeCompressed(packer: Packer, message: Uint8Array, bytesMax: n
 }
 
 /**
- * Decompresses a message of at most `bytesMax` bytes; the type byte is already read. Returns an error code if it is
- * invalid.
+ * Decompresses a message of at most `bytesMax` bytes; the type byte is already read. Returns an
+ * error code if it is invalid.
  */
 export function readCompressed(
   bytes: Uint8Array,
@@ -39,7 +39,7 @@ export function readCompressed(
   const reader = new StructReader(envelope, bytes, start, end);
   let algorithm = lzw;
   let compressed: Uint8Array | undefined;
-  for (let field = reader.field(); field !== undefined; field = reader.field())
+  for (let field = reader.field(); field !== undefined; field = reader.field()) {
     switch (field) {
       case "Algo":
         algorithm = reader.uint(0xff);
@@ -48,6 +48,7 @@ export function readCompressed(
         compressed = reader.view();
         break;
     }
+  }
   if (reader.fault !== undefined) return reader.fault;
   if (algorithm !== lzw) return "unsupported";
   if (compressed === undefined) return "malformed";

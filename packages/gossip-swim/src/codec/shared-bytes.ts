@@ -10,8 +10,9 @@ const hashFactor = 0x9e37_79b1;
 const slots = Array.from({ length: 1 << slotBits }, () => noBytes);
 
 /**
- * Copies a part of `bytes` that is kept and never modified: addresses, versions, meta. Equal parts usually share one
- * array. Separate arrays would take more than 200 bytes each, and many messages describe the same member.
+ * Copies a part of `bytes` that is kept and never modified: addresses, versions, meta. Equal parts
+ * usually share one array. Separate arrays would take more than 200 bytes each, and many messages
+ * describe the same member.
  */
 export function sharedCopyOf(bytes: Uint8Array, start: number, end: number): Uint8Array {
   const length = end - start;

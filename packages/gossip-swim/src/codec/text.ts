@@ -1,12 +1,15 @@
 /*
- * Go strings can contain any bytes. Bytes that are not UTF-8 are mapped to lone surrogates, U+DC80 to U+DCFF. So
- * different bytes give different text, and encoding restores the original bytes.
+ * Go strings can contain any bytes. Bytes that are not UTF-8 are mapped to lone surrogates, U+DC80
+ * to U+DCFF. So different bytes give different text, and encoding restores the original bytes.
  */
 const escapeBase = 0xdc00;
 const escapeMin = 0xdc80;
 const escapeMax = 0xdcff;
 
-/** Encodes text for the wire. Lone surrogates outside of U+DC80 to U+DCFF become the replacement character. */
+/**
+ * Encodes text for the wire. Lone surrogates outside of U+DC80 to U+DCFF become the replacement
+ * character.
+ */
 export function encodeText(text: string): Uint8Array {
   const bytes: number[] = [];
   for (const letter of text) {
@@ -28,13 +31,14 @@ export function decodeText(bytes: Uint8Array, start: number, end: number): strin
 function decodeAscii(bytes: Uint8Array, start: number, end: number): string {
   let text = "";
   let at = start;
-  for (; at + 4 <= end; at += 4)
+  for (; at + 4 <= end; at += 4) {
     text += String.fromCharCode(
       bytes[at] ?? 0,
       bytes[at + 1] ?? 0,
       bytes[at + 2] ?? 0,
       bytes[at + 3] ?? 0,
     );
+  }
   for (; at < end; at += 1) text += String.fromCharCode(bytes[at] ?? 0);
   return text;
 }
@@ -59,15 +63,16 @@ function decodeAnyText(bytes: Uint8Array, start: number, end: number): string {
 function appendPoint(bytes: number[], point: number): void {
   if (point < 0x80) bytes.push(point);
   else if (point < 0x800) bytes.push(0xc0 | (point >> 6), 0x80 | (point & 0x3f));
-  else if (point < 0x10000)
+  else if (point < 0x10000) {
     bytes.push(0xe0 | (point >> 12), 0x80 | ((point >> 6) & 0x3f), 0x80 | (point & 0x3f));
-  else
+  } else {
     bytes.push(
       0xf0 | (point >> 18),
       0x80 | ((point >> 12) & 0x3f),
       0x80 | ((point >> 6) & 0x3f),
       0x80 | (point & 0x3f),
     );
+  }
 }
 
 /** Minimum code point by number of continuation bytes. Lower ones are overlong encodings. */

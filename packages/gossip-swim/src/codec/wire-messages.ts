@@ -1,25 +1,30 @@
 /**
- * A member's announcement about itself, as in memberlist's `alive` message and in state exchanges. Immutable and
- * shared.
+ * A member's announcement about itself, as in memberlist's `alive` message and in state exchanges.
+ * Immutable and shared.
  */
 export interface Announcement {
   readonly name: string;
   /** 32-bit. Only the member itself increases it. */
   readonly incarnation: number;
   /**
-   * The address in network byte order, 4 or 16 bytes. Stored and forwarded unchanged: other implementations compare
-   * bytes, so the same IPv4 address in the other form would count as a conflict.
+   * The address in network byte order, 4 or 16 bytes. Stored and forwarded unchanged: other
+   * implementations compare bytes, so the same IPv4 address in the other form would count as a
+   * conflict.
    */
   readonly ip: Uint8Array;
   /** 0 means the port that the receiver itself uses. */
   readonly port: number;
   /** Application bytes; may be empty. */
   readonly meta: Uint8Array;
-  /** Protocol versions, six bytes: minimum, maximum and current version of memberlist, then of the application. */
+  /**
+   * Protocol versions, six bytes: minimum, maximum and current version of memberlist, then of the
+   * application.
+   */
   readonly versions: Uint8Array;
   /**
-   * Extensions beyond memberlist: 1 or more for nodes of this package, 0 for others. 2 means that the node is CPU-starved. Sent as an additional key, which
-   * other implementations ignore, and drop when they forward the announcement.
+   * Extensions beyond memberlist: 1 or more for nodes of this package, 0 for others. 2 means that
+   * the node is CPU-starved. Sent as an additional key, which other implementations ignore, and
+   * drop when they forward the announcement.
    */
   readonly extensions: number;
 }
@@ -31,7 +36,10 @@ export interface PingSource {
   readonly port: number;
 }
 
-/** Asks whether `target` is alive. Nodes with other names do not respond. Any node answers an empty name. */
+/**
+ * Asks whether `target` is alive. Nodes with other names do not respond. Any node answers an empty
+ * name.
+ */
 export interface PingMessage {
   readonly type: "ping";
   /** 32-bit. Repeated in the ack. */

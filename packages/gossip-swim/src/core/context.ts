@@ -39,7 +39,10 @@ export class Context {
   nowMs = 0;
   /** Packets, parts of packets, and parts of states that could not be decoded. */
   malformed = 0;
-  /** Whether the last round-robin probe target has the same membership view. If so, the next periodic state exchange is skipped. Each sync round resets it. */
+  /**
+   * Whether the last round-robin probe target has the same membership view. If so, the next
+   * periodic state exchange is skipped. Each sync round resets it.
+   */
   isViewShared = false;
   #effects: Effect[] = [];
 
@@ -68,7 +71,10 @@ export class Context {
     return this.roster.size > smallClusterMembersMax;
   }
 
-  /** The member that broadcasts updates in batches: the first live one among the application's distributors. Small clusters use none. */
+  /**
+   * The member that broadcasts updates in batches: the first live one among the application's
+   * distributors. Small clusters use none.
+   */
   get distributor(): Slot | undefined {
     if (!this.isLarge) return undefined;
     for (const name of this.hooks.distributors?.() ?? []) {
@@ -78,12 +84,17 @@ export class Context {
     return undefined;
   }
 
-  /** Whether suspicions and slowdowns are sent only to the members involved instead of being broadcast; see `localSuspicions`. */
+  /**
+   * Whether suspicions and slowdowns are sent only to the members involved instead of being
+   * broadcast; see `localSuspicions`.
+   */
   get keepsSuspicionsLocal(): boolean {
     return this.config.localSuspicions === true && this.isLarge;
   }
 
-  /** Multiplier of the intervals of periodic work, based on the cluster size; see `rareProbesFrom`. */
+  /**
+   * Multiplier of the intervals of periodic work, based on the cluster size; see `rareProbesFrom`.
+   */
   get intervalScale(): number {
     return this.#factorFrom(this.config.rareProbesFrom);
   }
@@ -103,14 +114,20 @@ export class Context {
     return this.cpuPressure.slowdown(this.nowMs);
   }
 
-  /** Returns the slowdown factor for interactions with one member: the maximum if that member announces that it is slow. */
+  /**
+   * Returns the slowdown factor for interactions with one member: the maximum if that member
+   * announces that it is slow.
+   */
   slowdownWith(slot: Slot): number {
     const isSlow = this.roster.announcementOf(slot).extensions === SLOW;
     if (isSlow) return this.config.healthFactorMax;
     return Math.max(this.slowdown, this.cpuPressure.slowdownOf(slot, this.nowMs));
   }
 
-  /** Randomly decides whether to send a packet or open a stream to a member. A slow member is contacted as often as it would be if all members were equally slow. */
+  /**
+   * Randomly decides whether to send a packet or open a stream to a member. A slow member is
+   * contacted as often as it would be if all members were equally slow.
+   */
   shouldContact(slot: Slot): boolean {
     const { slowdown } = this;
     const theirs = this.slowdownWith(slot);
@@ -142,7 +159,9 @@ export class Context {
     return effects;
   }
 
-  /** Queues a message about a member for all others. It replaces an older one about the same member. */
+  /**
+   * Queues a message about a member for all others. It replaces an older one about the same member.
+   */
   broadcast(name: string, rumour: RumourMessage, isLowPriority = false): void {
     this.cancelBroadcast(name);
     this.#queueFor(name, rumour).put(name, encodeMessage(rumour), isLowPriority);
@@ -154,7 +173,9 @@ export class Context {
     return this.distributor === this.roster.self ? this.batched.collected : this.rumours;
   }
 
-  /** Stops spreading the message about a member. Returns it, unless a batch has spread it already. */
+  /**
+   * Stops spreading the message about a member. Returns it, unless a batch has spread it already.
+   */
   cancelBroadcast(name: string): Uint8Array | undefined {
     return this.batched.remove(name) ?? this.rumours.remove(name);
   }

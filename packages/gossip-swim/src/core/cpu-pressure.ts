@@ -9,10 +9,16 @@ const LATE_TIMER_MAX = 1.5;
 /** Pressure added by refutations, at most once per probe interval. */
 const REFUTATION = 1 / 3;
 
-/** The `extensions` value with which a member announces that it is CPU-starved. It does so after a stall or a suspicion during a slowdown. */
+/**
+ * The `extensions` value with which a member announces that it is CPU-starved. It does so after a
+ * stall or a suspicion during a slowdown.
+ */
 export const SLOW = 2;
 
-/** Detects CPU starvation: on this node from late timers, and on other nodes from refuted suspicions. Both raise a pressure score that decays over time. */
+/**
+ * Detects CPU starvation: on this node from late timers, and on other nodes from refuted
+ * suspicions. Both raise a pressure score that decays over time.
+ */
 export class CpuPressure {
   /** Number of stalls of this process. */
   stalls = 0;
@@ -29,7 +35,10 @@ export class CpuPressure {
     this.#config = config;
   }
 
-  /** Returns the integer multiplier for intervals and timeouts. It is 1 unless the CPU is overloaded. */
+  /**
+   * Returns the integer multiplier for intervals and timeouts. It is 1 unless the CPU is
+   * overloaded.
+   */
   slowdown(nowMs: number): number {
     return this.#pressure < 2 ? 1 : Math.max(1, Math.floor(this.#add(0, nowMs)));
   }
@@ -42,11 +51,15 @@ export class CpuPressure {
 
   noticeAck(slot: Slot, slowdown: number, atMs: number): void {
     if (slowdown <= 1) this.#acked.delete(slot);
-    else
+    else {
       this.#acked.set(slot, { slowdown: Math.min(slowdown, this.#config.healthFactorMax), atMs });
+    }
   }
 
-  /** Whether the pressure has decayed, which takes about 40 probe intervals after severe CPU starvation. */
+  /**
+   * Whether the pressure has decayed, which takes about 40 probe intervals after severe CPU
+   * starvation.
+   */
   isCalm(nowMs: number): boolean {
     return this.#add(0, nowMs) < 0.5;
   }

@@ -8,7 +8,10 @@ export type StreamId = number;
 /** The timers that repeat. */
 export type RoundKind = "gossip" | "batch" | "probe-round" | "sync" | "reconnect";
 
-/** The purpose of a timer. The core ignores outdated timers, which it recognises by `turn` or `sequence`. */
+/**
+ * The purpose of a timer. The core ignores outdated timers, which it recognises by `turn` or
+ * `sequence`.
+ */
 export type TimerPurpose =
   | { readonly kind: RoundKind; readonly turn: number }
   | { readonly kind: "batch-missing" }
@@ -18,17 +21,23 @@ export type TimerPurpose =
     }
   | { readonly kind: "suspicion"; readonly slot: number; readonly turn: number };
 
-/** A timer and its due time. A late timer shows that the process was stalled. It may be repeated once. */
+/**
+ * A timer and its due time. A late timer shows that the process was stalled. It may be repeated
+ * once.
+ */
 export type Timer = TimerPurpose & { readonly dueMs: number; readonly isRepeated?: boolean };
 
 /**
- * An instruction for the driver, as plain data. Execute effects in order. The core copes with effects that are late or
- * fail.
+ * An instruction for the driver, as plain data. Execute effects in order. The core copes with
+ * effects that are late or fail.
  * @sealed
  */
 export type Effect =
   | { readonly type: "send-packet"; readonly to: Address; readonly bytes: Uint8Array }
-  /** Dial, send the message, wait for the response. Then call `handleStreamAnswer` or `handleStreamFailure`. */
+  /**
+   * Dial, send the message, wait for the response. Then call `handleStreamAnswer` or
+   * `handleStreamFailure`.
+   */
   | {
       readonly type: "open-stream";
       readonly streamId: StreamId;

@@ -171,7 +171,8 @@ class Swim implements SwimCore {
     const { cpuPressure, config } = this.#ctx;
     if (cpuPressure.isLate(timer, nowMs)) {
       const lateMs = nowMs - timer.dueMs;
-      // Packets that were queued during a stall may be handled before the timer. Then `silentMs` is too short.
+      // Packets that were queued during a stall may be handled before the timer. Then `silentMs` is
+      // too short.
       if (cpuPressure.noticeLate(timer, nowMs)) this.#onStall(Math.max(silentMs, lateMs));
       // An event loop runs timers before it reads packets, so the response may wait in the socket.
       if (!ROUNDS.has(timer.kind) && timer.isRepeated !== true) {
@@ -401,8 +402,8 @@ class Swim implements SwimCore {
   }
 
   /**
-   * Handles a stall of this process. Acks may have been lost, so running probes prove nothing, and refutations may have
-   * been missed.
+   * Handles a stall of this process. Acks may have been lost, so running probes prove nothing, and
+   * refutations may have been missed.
    */
   #onStall(lateMs: number): void {
     this.#ctx.health.worsen();

@@ -2,7 +2,10 @@ import type { ClockPort, StreamConnection } from "./ports.ts";
 import { SwimError } from "../errors.ts";
 import { invalidValueError, requireMethods, requireType } from "../argument-checks.ts";
 
-/** Wraps an application's clock. Its methods throw SwimError `invalid-argument` instead of returning something wrong. */
+/**
+ * Wraps an application's clock. Its methods throw SwimError `invalid-argument` instead of returning
+ * something wrong.
+ */
 export function checkedClock(clock: ClockPort): ClockPort {
   requireMethods(clock, "clock", ["now", "setTimer"]);
   return {
@@ -33,7 +36,10 @@ export function checkStream(stream: StreamConnection): StreamConnection {
   throw invalidValueError("stream.frames must be an async iterable", stream.frames);
 }
 
-/** Distinguishes a bug in the application's `DatagramPort` or `StreamPort` from a network failure, which the protocol expects. */
+/**
+ * Distinguishes a bug in the application's `DatagramPort` or `StreamPort` from a network failure,
+ * which the protocol expects.
+ */
 export function isPortMisuse(error: unknown): boolean {
   if (error instanceof SwimError) return error.code === "invalid-argument";
   return [TypeError, RangeError, ReferenceError].some((type) => error instanceof type);

@@ -91,8 +91,9 @@ class Driver implements SwimDriver {
   }
 
   start(): void {
-    if (this.#state !== "new")
+    if (this.#state !== "new") {
       throw new SwimError("not-running", "the driver was already started; create a new one");
+    }
     this.#state = "running";
     this.#core.start(this.#clock.now());
     this.#pump();
@@ -240,8 +241,9 @@ class Driver implements SwimDriver {
   }
 
   #assertRunning(): void {
-    if (this.#state !== "running")
+    if (this.#state !== "running") {
       throw new SwimError("not-running", `the driver is ${this.#state}`);
+    }
   }
 
   /** After `leave`, the node still answers and broadcasts its leave message. */
@@ -292,8 +294,8 @@ class Driver implements SwimDriver {
   }
 
   /**
-   * Exchanges states with all addresses of a seed. Seeds are resolved separately, because the resolver may be slow for
-   * one of them.
+   * Exchanges states with all addresses of a seed. Seeds are resolved separately, because the
+   * resolver may be slow for one of them.
    */
   async #joinThrough(
     address: Address,
@@ -306,7 +308,10 @@ class Driver implements SwimDriver {
     return { seed, outcomes: await Promise.all(outcomes) };
   }
 
-  /** Resolves a seed again and joins through it. Only one lookup runs at a time, because the resolver is shared by the whole process and may be slower than the retry interval. */
+  /**
+   * Resolves a seed again and joins through it. Only one lookup runs at a time, because the
+   * resolver is shared by the whole process and may be slower than the retry interval.
+   */
   async #rejoin(seed: Address): Promise<void> {
     if (this.#isRejoining) return;
     this.#isRejoining = true;
@@ -385,7 +390,10 @@ class Driver implements SwimDriver {
   }
 }
 
-/** Validates a request kind. It must fit in one byte, and the lowest values are reserved for the core. */
+/**
+ * Validates a request kind. It must fit in one byte, and the lowest values are reserved for the
+ * core.
+ */
 function checkKind(kind: number): void {
   if (Number.isInteger(kind) && kind >= 16 && kind <= 255) return;
   throw new SwimError("invalid-argument", `kind must be 16 to 255, not ${kind}`);

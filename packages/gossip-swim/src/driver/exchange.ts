@@ -46,8 +46,8 @@ interface ExchangeOptions {
 }
 
 /**
- * Opens a stream, sends a message and returns the response, or the reason why none came. The stream is closed in any
- * case.
+ * Opens a stream, sends a message and returns the response, or the reason why none came. The stream
+ * is closed in any case.
  */
 export async function requestOnce(
   dial: (signal: AbortSignal) => Promise<StreamConnection>,
@@ -74,8 +74,8 @@ export async function requestOnce(
 }
 
 /**
- * Serves one message on a stream that a peer opened, then closes the stream. `answer` is also called for invalid
- * messages.
+ * Serves one message on a stream that a peer opened, then closes the stream. `answer` is also
+ * called for invalid messages.
  */
 export async function serveOnce(
   connection: StreamConnection,

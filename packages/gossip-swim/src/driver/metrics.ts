@@ -2,7 +2,10 @@ import type { CoreEvent, MemberEvent } from "../events.ts";
 import type { MemberState } from "../member.ts";
 import type { SwimDriver } from "./driver.ts";
 
-/** A registry for metrics. An adapter for any metrics library takes a few lines. Each name is registered once. */
+/**
+ * A registry for metrics. An adapter for any metrics library takes a few lines. Each name is
+ * registered once.
+ */
 export interface Metrics {
   /** A number that only increases. */
   counter(name: string, help: string): { add(by: number): void };
@@ -28,7 +31,10 @@ const EVENTS: Readonly<Record<MemberEvent["type"] | "accused", string>> = {
   accused: "How often other members suspected this node or declared it dead",
 };
 
-/** Histogram buckets for stalls, from pauses that other members notice to those that get this node declared dead. */
+/**
+ * Histogram buckets for stalls, from pauses that other members notice to those that get this node
+ * declared dead.
+ */
 const STALL_SECONDS = [0.5, 1, 2, 5, 10, 30];
 
 /** Counters of the driver. */

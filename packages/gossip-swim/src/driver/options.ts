@@ -22,8 +22,9 @@ export interface SwimDriverOptions extends Omit<
   /** Called for events about this node: stalls, accusations, name conflicts. Default: ignored. */
   readonly onCoreEvent?: ((event: CoreEvent) => void) | undefined;
   /**
-   * Called when a listener, a hook, `onCoreEvent`, `metrics` or a `serve` handler throws, rejects or returns something
-   * wrong, and for faulty port implementations. The driver continues. Default: a process warning.
+   * Called when a listener, a hook, `onCoreEvent`, `metrics` or a `serve` handler throws, rejects
+   * or returns something wrong, and for faulty port implementations. The driver continues. Default:
+   * a process warning.
    */
   readonly onListenerError?: ((error: unknown) => void) | undefined;
 }

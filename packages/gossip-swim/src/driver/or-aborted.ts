@@ -1,7 +1,10 @@
 import { SwimError } from "../errors.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 
-/** Returns the promise's result, or rejects as soon as the signal aborts. @throws SwimError `aborted` */
+/**
+ * Returns the promise's result, or rejects as soon as the signal aborts.
+ * @throws SwimError `aborted`
+ */
 export async function orAborted<T>(
   promise: Promise<T>,
   signal: AbortSignal | undefined,
@@ -18,7 +21,10 @@ export async function orAborted<T>(
   }
 }
 
-/** Calls `call` when `signal` is aborted, or immediately if it already is. Returns a function that removes the listener. */
+/**
+ * Calls `call` when `signal` is aborted, or immediately if it already is. Returns a function that
+ * removes the listener.
+ */
 export function onAbort(signal: AbortSignal | undefined, call: () => void): () => void {
   if (signal?.aborted === true) call();
   else signal?.addEventListener("abort", call, { once: true });

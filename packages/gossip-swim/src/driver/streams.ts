@@ -30,8 +30,8 @@ const STOPPED: StreamOutcome = {
 };
 
 /**
- * The streams of a driver: those that the core requests, and those that peers open. Each carries one message and its
- * answer.
+ * The streams of a driver: those that the core requests, and those that peers open. Each carries
+ * one message and its answer.
  */
 export class Streams {
   readonly #options: StreamsOptions;

@@ -4,8 +4,8 @@ import type { ClockPort } from "./ports.ts";
 const delayMsMax = 2 ** 31 - 1;
 
 /**
- * The monotonic clock of this process; changes of the wall clock do not affect it. A timer is never early, a few
- * milliseconds late in an idle process, and fires after 24 days at the latest.
+ * The monotonic clock of this process; changes of the wall clock do not affect it. A timer is never
+ * early, a few milliseconds late in an idle process, and fires after 24 days at the latest.
  */
 export function createSystemClock(): ClockPort {
   return {

@@ -44,7 +44,10 @@ export interface TablesPort {
 export interface TablesOptions {
   /** Mean time between anti-entropy syncs with another member, in milliseconds. Default 5 000. */
   readonly syncIntervalMs?: number | undefined;
-  /** How long to remember deletions, and the entries of a failed member, in milliseconds. Default 30 minutes. */
+  /**
+   * How long to remember deletions, and the entries of a failed member, in milliseconds. Default 30
+   * minutes.
+   */
   readonly retentionMs?: number | undefined;
   /** Default: the system clock. */
   readonly clock?: ClockPort | undefined;
@@ -53,18 +56,21 @@ export interface TablesOptions {
 }
 
 /**
- * Tables that all members replicate: `topic → key → value`. An entry belongs to the member that wrote it. While its
- * owner is suspected or dead, the entry is hidden, not deleted.
+ * Tables that all members replicate: `topic → key → value`. An entry belongs to the member that
+ * wrote it. While its owner is suspected or dead, the entry is hidden, not deleted.
  * @sealed
  */
 export interface Tables extends Disposable {
   /**
-   * Writes a value, owned by this member. Up to about 900 bytes spread by gossip in a fraction of a second; larger
-   * values spread by anti-entropy sync, within a few intervals.
+   * Writes a value, owned by this member. Up to about 900 bytes spread by gossip in a fraction of a
+   * second; larger values spread by anti-entropy sync, within a few intervals.
    * @throws SwimError `invalid-argument`, `not-running`; nothing changes then
    */
   put(topic: string, key: string, value: Uint8Array): void;
-  /** Deletes an entry of this member. Returns false if there is none. @throws SwimError `not-running` */
+  /**
+   * Deletes an entry of this member. Returns false if there is none.
+   * @throws SwimError `not-running`
+   */
   delete(topic: string, key: string): boolean;
   get(topic: string, key: string): TableValue | undefined;
   /** Returns the visible entries of a topic, in no particular order. */
@@ -75,8 +81,8 @@ export interface Tables extends Disposable {
     options?: { readonly signal?: AbortSignal },
   ): AsyncIterableIterator<TableChange, undefined>;
   /**
-   * Ends all timers and watches. Happens automatically soon after the member stops. Other members keep the entries as
-   * long as this member is alive.
+   * Ends all timers and watches. Happens automatically soon after the member stops. Other members
+   * keep the entries as long as this member is alive.
    */
   stop(): void;
 }
@@ -107,8 +113,9 @@ class MemberTables implements Tables {
   readonly #watchers = new Set<TableWatcher>();
   readonly #missingSinceMs = new Map<string, number>();
   /**
-   * Keys that were corrected since the last anti-entropy sync, with the latest entry that arrived afterwards. Limits the rate
-   * of corrections: two nodes with the same name would otherwise overwrite each other at gossip speed.
+   * Keys that were corrected since the last anti-entropy sync, with the latest entry that arrived
+   * afterwards. Limits the rate of corrections: two nodes with the same name would otherwise
+   * overwrite each other at gossip speed.
    */
   readonly #corrected = new Map<string, TableEntry | undefined>();
   readonly #disposers: (() => void)[];
@@ -124,8 +131,9 @@ class MemberTables implements Tables {
     this.#random = () => checkRandom(random());
     this.#syncIntervalMs = options.syncIntervalMs ?? 5_000;
     this.#retentionMs = options.retentionMs ?? 1_800_000;
-    if (!(this.#syncIntervalMs > 0 && this.#retentionMs > 0))
+    if (!(this.#syncIntervalMs > 0 && this.#retentionMs > 0)) {
       throw new SwimError("invalid-argument", "syncIntervalMs and retentionMs must be positive");
+    }
     this.#store = new TableStore(({ topic, key }) => {
       this.#touch(topic, key);
     });
@@ -214,7 +222,9 @@ class MemberTables implements Tables {
     this.stop();
   }
 
-  /** Throws before any change if the member is not running, because it could not inform the others. */
+  /**
+   * Throws before any change if the member is not running, because it could not inform the others.
+   */
   #assertRunning(): void {
     const status = this.#member.status();
     if (status !== "running") throw new SwimError("not-running", `the member is ${status}`);
@@ -226,7 +236,8 @@ class MemberTables implements Tables {
   }
 
   /**
-   * Broadcasts an entry; it replaces a queued older entry of the key. Entries that are too large spread by anti-entropy sync.
+   * Broadcasts an entry; it replaces a queued older entry of the key. Entries that are too large
+   * spread by anti-entropy sync.
    */
   #broadcast(entry: TableEntry): void {
     const payload = encodeEntries([entry], this.#clock.now(), 1);
@@ -250,7 +261,8 @@ class MemberTables implements Tables {
       // After `leave`, the member still receives gossip but does not forward it.
       if (this.#member.status() !== "running") continue;
       if (entry.owner === this.#member.name) this.#correct(entry);
-      // Do not rebroadcast old tombstones: most members know them, and some may have just expired them.
+      // Do not rebroadcast old tombstones: most members know them, and some may have just expired
+      // them.
       else if (ageMs < this.#retentionMs / 2) this.#broadcast(entry);
     }
   }
@@ -271,8 +283,9 @@ class MemberTables implements Tables {
     this.#corrected.clear();
     if (this.#member.status() !== "running") return;
     // A newer entry may have arrived meanwhile.
-    for (const entry of waiting)
+    for (const entry of waiting) {
       if (this.#store.get(entry.topic, entry.key) === entry) this.#correct(entry);
+    }
   }
 
   #visible({ topic, key, value, owner }: TableEntry): TableValue | undefined {
@@ -316,9 +329,11 @@ class MemberTables implements Tables {
       if (this.#isGone(owner, nowMs)) gone.add(owner);
     }
     this.#store.forget(nowMs - this.#retentionMs, (owner) => gone.has(owner));
-    // Remember a missing owner for twice the retention time, because other members may still send back its expired entries.
-    for (const [owner, sinceMs] of this.#missingSinceMs)
+    // Remember a missing owner for twice the retention time, because other members may still send
+    // back its expired entries.
+    for (const [owner, sinceMs] of this.#missingSinceMs) {
       if (nowMs - sinceMs > 2 * this.#retentionMs) this.#missingSinceMs.delete(owner);
+    }
   }
 
   #isActive(owner: string): boolean {
@@ -375,7 +390,10 @@ class MemberTables implements Tables {
     return answer;
   }
 
-  /** Returns matching entries, as many as one exchange can carry. The rest follows in the next exchange. */
+  /**
+   * Returns matching entries, as many as one exchange can carry. The rest follows in the next
+   * exchange.
+   */
   #entriesOf(isWanted: (entry: TableEntry) => boolean): readonly TableEntry[] {
     const found: TableEntry[] = [];
     let leftBytes = Math.min(tableSyncBytesMax, this.#member.requestBytesMax - TABLE_BUCKETS / 8);

@@ -1,4 +1,7 @@
-/** A map with at most `sizeMax` entries. When it is full, a new key replaces the one that was set first. */
+/**
+ * A map with at most `sizeMax` entries. When it is full, a new key replaces the one that was set
+ * first.
+ */
 export class BoundedMap<Key, Value> extends Map<Key, Value> {
   readonly #sizeMax: number;
 

@@ -1,6 +1,10 @@
 import { assert } from "./assert.ts";
 
-/** A small digest that shows where two nodes' data differs. Items are assigned to buckets by the hash of their name. Each bucket has a checksum, which is equal on all nodes that hold the same items in it. */
+/**
+ * A small digest that shows where two nodes' data differs. Items are assigned to buckets by the
+ * hash of their name. Each bucket has a checksum, which is equal on all nodes that hold the same
+ * items in it.
+ */
 export class BucketDigest {
   readonly #checksums: Uint32Array;
   #total = 0;
@@ -10,7 +14,9 @@ export class BucketDigest {
     this.#checksums = new Uint32Array(buckets);
   }
 
-  /** Adds an item, or removes it if it is present. `mark` is a 32-bit hash of the item's content. */
+  /**
+   * Adds an item, or removes it if it is present. `mark` is a 32-bit hash of the item's content.
+   */
   toggle(hash: number, mark: number): void {
     const bucket = hash % this.#checksums.length;
     this.#checksums[bucket] = ((this.#checksums[bucket] ?? 0) ^ mark) >>> 0;
@@ -31,16 +37,17 @@ export class BucketDigest {
   }
 
   /**
-   * Compares with another node's digest. Returns one bit per bucket, set where they differ; undefined if the digest is
-   * invalid.
+   * Compares with another node's digest. Returns one bit per bucket, set where they differ;
+   * undefined if the digest is invalid.
    */
   compare(encoded: Uint8Array): Uint8Array | undefined {
     if (encoded.length !== 4 * this.#checksums.length) return undefined;
     const view = new DataView(encoded.buffer, encoded.byteOffset);
     const buckets = new Uint8Array(this.#checksums.length / 8);
     for (const [bucket, mark] of this.#checksums.entries()) {
-      if (mark !== view.getUint32(4 * bucket))
+      if (mark !== view.getUint32(4 * bucket)) {
         buckets[bucket >> 3] = (buckets[bucket >> 3] ?? 0) | (1 << (bucket & 7));
+      }
     }
     return buckets;
   }

@@ -1,6 +1,6 @@
 /**
- * A 32-bit hash of text: FNV-1a over UTF-16 units, then mixed, so that names that differ only at the end get very
- * different values.
+ * A 32-bit hash of text: FNV-1a over UTF-16 units, then mixed, so that names that differ only at
+ * the end get very different values.
  */
 export function hashOfText(text: string): number {
   let hash = 0x811c9dc5;

@@ -71,7 +71,8 @@ export class SocketConnection implements SwimConnection {
     if (!this.#isClosing) {
       this.#isClosing = true;
       this.#socket.end();
-      // Reads and drops further data. Unread data would make the system reset the connection and lose what was sent.
+      // Reads and drops further data. Unread data would make the system reset the connection and
+      // lose what was sent.
       this.#onReadable();
     }
     await this.gone;

@@ -69,7 +69,10 @@ export function toSocketError(cause: unknown): SocketError {
   return new SocketError(codes[code] ?? "broken", messageOf(cause), { cause });
 }
 
-/** Returns an error's message. If a host name has several addresses, Node reports an AggregateError with one error per address and no message of its own. */
+/**
+ * Returns an error's message. If a host name has several addresses, Node reports an AggregateError
+ * with one error per address and no message of its own.
+ */
 function messageOf(cause: unknown): string {
   if (cause instanceof AggregateError) return cause.errors.map(messageOf).join("; ");
   return cause instanceof Error ? cause.message : "the socket failed";

@@ -1,5 +1,6 @@
 /**
- * A member of a memberlist cluster on Node.js: UDP, TCP and encryption, compatible with HashiCorp memberlist.
+ * A member of a memberlist cluster on Node.js: UDP, TCP and encryption, compatible with HashiCorp
+ * memberlist.
  * @packageDocumentation
  */
 export { isSecurityError, SecurityError, type SecurityErrorCode } from "../security/errors.ts";

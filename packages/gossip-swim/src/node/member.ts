@@ -18,7 +18,10 @@ export interface SwimMemberOptions
   extends Omit<SwimDriverOptions, "address" | "datagrams" | "streams" | "clock">, SecurityOptions {
   /** An IP address of this machine, and a port for UDP and TCP. Port 0: the system chooses one. */
   readonly listen: Address;
-  /** The address that other members use, if it differs from `listen`. Required for `0.0.0.0` and `::`. */
+  /**
+   * The address that other members use, if it differs from `listen`. Required for `0.0.0.0` and
+   * `::`.
+   */
   readonly advertise?: Address | undefined;
 }
 
@@ -27,21 +30,27 @@ export interface SwimMember {
   readonly driver: SwimDriver;
   /** The address it listens on, with the actual port. */
   readonly address: Address;
-  /** Counters of packets and streams, including those that were rejected because of their key or label. */
+  /**
+   * Counters of packets and streams, including those that were rejected because of their key or
+   * label.
+   */
   counts(): SwimSocketsCounts & {
     readonly packetsRefused: number;
     readonly streamsRefused: number;
   };
   /**
-   * Stops the driver and frees the port. Idempotent. Call `driver.leave()` first, so that the others learn it immediately.
+   * Stops the driver and frees the port. Idempotent. Call `driver.leave()` first, so that the
+   * others learn it immediately.
    */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }
 
 /**
- * Opens sockets and starts a member that is compatible with HashiCorp memberlist. It is a cluster of one until it joins others.
- * @throws SocketError `address-in-use`, `address-unavailable`; SwimError and SecurityError `invalid-argument`. Nothing stays open.
+ * Opens sockets and starts a member that is compatible with HashiCorp memberlist. It is a cluster
+ * of one until it joins others.
+ * @throws SocketError `address-in-use`, `address-unavailable`; SwimError and SecurityError
+ *   `invalid-argument`. Nothing stays open.
  */
 export async function startSwimMember(options: SwimMemberOptions): Promise<SwimMember> {
   requireHost(options.listen, "'listen'");

@@ -20,9 +20,14 @@ export interface SwimSocketsOptions {
   readonly onPacket: (from: Address, bytes: Uint8Array) => void;
   /** Called for each stream that a peer opened. The handler must close or destroy it. */
   readonly onConnection: (connection: SwimConnection) => void;
-  /** Called with errors that the handlers throw. The sockets continue. Default: a process warning. */
+  /**
+   * Called with errors that the handlers throw. The sockets continue. Default: a process warning.
+   */
   readonly onHandlerError?: ((error: unknown) => void) | undefined;
-  /** Timeout in milliseconds for opening a stream, for the response, and for sending the response. Default 10 000. */
+  /**
+   * Timeout in milliseconds for opening a stream, for the response, and for sending the response.
+   * Default 10 000.
+   */
   readonly streamTimeoutMs?: number | undefined;
   /** Maximum number of open streams from peers. Default 128. */
   readonly inboundConnectionsMax?: number | undefined;
@@ -48,8 +53,9 @@ export function resolveSocketsOptions(options: SwimSocketsOptions): SwimSocketsS
   };
   require(isIP(settings.host) !== 0, `${settings.host} is not an IP address`);
   require(isWithin(settings.port, 0, 65_535), "port must be 0 to 65535");
-  for (const name of ["streamTimeoutMs", "inboundConnectionsMax", "inboundBytesMax"] as const)
+  for (const name of ["streamTimeoutMs", "inboundConnectionsMax", "inboundBytesMax"] as const) {
     require(isWithin(settings[name], 1, 2 ** 31 - 1), `${name} must be 1 to 2147483647`);
+  }
   return settings;
 }
 

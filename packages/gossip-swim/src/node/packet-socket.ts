@@ -27,7 +27,8 @@ export async function bindPackets(
 }
 
 /**
- * Requests smaller buffers until the system accepts one: some systems reject large sizes, others grant what they can.
+ * Requests smaller buffers until the system accepts one: some systems reject large sizes, others
+ * grant what they can.
  */
 export function growReceiveBuffer(socket: Pick<Socket, "setRecvBufferSize">): void {
   for (let bytes = receiveBufferBytes; bytes >= 1024; bytes /= 2) {

@@ -6,8 +6,8 @@ import { isSecurityError } from "../security/errors.ts";
 import { StreamDecryptor } from "../security/stream-decryptor.ts";
 
 /**
- * Adds label and encryption to a stream, for the dialer or the acceptor. If the acceptor rejects the dialer's message,
- * it sends an error and calls `onRefused`.
+ * Adds label and encryption to a stream, for the dialer or the acceptor. If the acceptor rejects
+ * the dialer's message, it sends an error and calls `onRefused`.
  */
 export function sealedConnection(
   connection: StreamConnection,

@@ -20,13 +20,14 @@ export interface SwimSockets {
   /** The address they listen on, with the actual port. */
   readonly address: Address;
   /**
-   * Sends a packet to an IP address, best effort. Never throws; failures are counted. Do not modify the bytes
-   * afterwards.
+   * Sends a packet to an IP address, best effort. Never throws; failures are counted. Do not modify
+   * the bytes afterwards.
    */
   send(to: Address, bytes: Uint8Array): void;
   /**
    * Opens a stream to an IP address or host name.
-   * @throws SocketError `refused`, `unreachable`, `timeout`, `aborted`, `broken`, `closed`, `invalid-argument`
+   * @throws SocketError `refused`, `unreachable`, `timeout`, `aborted`, `broken`, `closed`,
+   *   `invalid-argument`
    */
   dial(to: Address, options?: { readonly signal?: AbortSignal }): Promise<SwimConnection>;
   counts(): SwimSocketsCounts;
@@ -36,7 +37,8 @@ export interface SwimSockets {
 
 /**
  * Opens a UDP socket and a TCP listener on the same port.
- * @throws SocketError `address-in-use`, `address-unavailable`, `invalid-argument`; nothing stays open
+ * @throws SocketError `address-in-use`, `address-unavailable`, `invalid-argument`; nothing stays
+ *   open
  */
 export async function createSwimSockets(options: SwimSocketsOptions): Promise<SwimSockets> {
   const settings = resolveSocketsOptions(options);
@@ -167,8 +169,9 @@ class Sockets implements SwimSockets {
 }
 
 function openSocket({ host, port }: Address): Socket {
-  if (typeof host !== "string")
+  if (typeof host !== "string") {
     throw new SocketError("invalid-argument", "an address must be { host, port }");
+  }
   try {
     return connect({ host, port, noDelay: true, allowHalfOpen: true });
   } catch (error) {

@@ -5,8 +5,9 @@ import { toSocketError } from "./errors.ts";
 import { listenBackoffMs } from "./limits.ts";
 
 /**
- * A TCP server that recovers from accept errors. If the system cannot accept (no memory, no file descriptors), the
- * error repeats immediately. So the server stops listening for a while, longer after each error.
+ * A TCP server that recovers from accept errors. If the system cannot accept (no memory, no file
+ * descriptors), the error repeats immediately. So the server stops listening for a while, longer
+ * after each error.
  */
 export class StreamListener {
   readonly #server: Server;

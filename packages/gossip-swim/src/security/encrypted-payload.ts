@@ -3,8 +3,8 @@ import type { RingKey } from "./key-ring.ts";
 import { NONCE_BYTES } from "./nonce.ts";
 
 /**
- * The version of memberlist's encryption format that this package writes. Version 0 pads to whole blocks; it is only
- * read.
+ * The version of memberlist's encryption format that this package writes. Version 0 pads to whole
+ * blocks; it is only read.
  */
 const VERSION = 1;
 
@@ -39,15 +39,19 @@ export function encryptPayload(
   target.set(cipher.getAuthTag(), target.length - TAG_BYTES);
 }
 
-/** Decrypts a payload by trying each key. Returns undefined if none works, or if the content is empty or has bad padding. */
+/**
+ * Decrypts a payload by trying each key. Returns undefined if none works, or if the content is
+ * empty or has bad padding.
+ */
 export function decryptPayload(
   box: Uint8Array,
   keys: readonly RingKey[],
   additionalData: Uint8Array,
 ): Uint8Array | undefined {
   const version = box[0];
-  if (version === undefined || version > VERSION || box.length <= ENCRYPTION_OVERHEAD_BYTES)
+  if (version === undefined || version > VERSION || box.length <= ENCRYPTION_OVERHEAD_BYTES) {
     return undefined;
+  }
   for (const key of keys) {
     const plain = decrypt(box, key, additionalData);
     if (plain !== undefined) return version === 0 ? withoutPadding(plain) : plain;
@@ -73,7 +77,10 @@ function decrypt(
   }
 }
 
-/** Validates and strips the padding. The tag does not authenticate the version byte, so a tampered version must fail here. */
+/**
+ * Validates and strips the padding. The tag does not authenticate the version byte, so a tampered
+ * version must fail here.
+ */
 function withoutPadding(plain: Uint8Array): Uint8Array | undefined {
   const padding = plain.at(-1) ?? 0;
   const end = plain.length - padding;

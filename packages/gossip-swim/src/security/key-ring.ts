@@ -3,7 +3,9 @@ import { isUint8Array } from "node:util/types";
 import { SecurityError } from "./errors.ts";
 import { ringKeysMax } from "./limits.ts";
 
-/** A key of 16, 24 or 32 bytes, or its base64 text as printed by `serf keygen` and `consul keygen`. */
+/**
+ * A key of 16, 24 or 32 bytes, or its base64 text as printed by `serf keygen` and `consul keygen`.
+ */
 export type KeyInput = Uint8Array | string;
 
 /** A key for the cipher. Its bytes are not shown when it is printed. */
@@ -13,9 +15,9 @@ export interface RingKey {
 }
 
 /**
- * The keys of a cluster. The primary key encrypts; all keys decrypt. A change applies from the next packet. To replace
- * a key without an interruption, do each step on all nodes before the next one: `add` the new key, `use` it, `remove`
- * the old one.
+ * The keys of a cluster. The primary key encrypts; all keys decrypt. A change applies from the next
+ * packet. To replace a key without an interruption, do each step on all nodes before the next one:
+ * `add` the new key, `use` it, `remove` the old one.
  */
 export interface KeyRing {
   /** All keys, the primary one first. Each change creates a new array. */
@@ -44,10 +46,12 @@ export interface KeyRing {
  * @throws SecurityError `invalid-argument`, `too-many-keys`
  */
 export function createKeyRing(keys: readonly KeyInput[]): KeyRing {
-  if (typeof keys !== "object" || isUint8Array(keys))
+  if (typeof keys !== "object" || isUint8Array(keys)) {
     throw new SecurityError("invalid-argument", "createKeyRing needs an array of keys");
-  if (keys.length === 0)
+  }
+  if (keys.length === 0) {
     throw new SecurityError("invalid-argument", "a key ring needs at least one key");
+  }
   const ring = new Ring();
   for (const key of keys) ring.add(key);
   return ring;
@@ -106,11 +110,12 @@ function isSameKey(a: RingKey, b: RingKey): boolean {
 
 function toRingKey(input: KeyInput): RingKey {
   const bytes = typeof input === "string" ? fromBase64(input) : input;
-  if (!isUint8Array(bytes))
+  if (!isUint8Array(bytes)) {
     throw new SecurityError(
       "invalid-argument",
       "a key must be a Uint8Array, or a string in base64",
     );
+  }
   const algorithm = algorithms[bytes.length];
   if (algorithm === undefined) {
     throw new SecurityError(

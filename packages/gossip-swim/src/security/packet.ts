@@ -12,7 +12,10 @@ export function packetOverheadBytes(security: Security): number {
   return security.labelHeader.length + (key === undefined ? 0 : ENCRYPTION_OVERHEAD_BYTES);
 }
 
-/** Adds the label, and encrypts if there are keys. Returns the packet itself if there is nothing to do. */
+/**
+ * Adds the label, and encrypts if there are keys. Returns the packet itself if there is nothing to
+ * do.
+ */
 export function sealPacket(plain: Uint8Array, security: Security): Uint8Array {
   assert(plain.length > 0, "an empty packet is an error to others");
   const { label, labelHeader, nextNonce } = security;
@@ -31,8 +34,8 @@ export function sealPacket(plain: Uint8Array, security: Security): Uint8Array {
 }
 
 /**
- * Removes label and encryption. Returns a fault instead of throwing, because anyone can send invalid packets, and they
- * must be cheap to reject. The result may be a view of `bytes`.
+ * Removes label and encryption. Returns a fault instead of throwing, because anyone can send
+ * invalid packets, and they must be cheap to reject. The result may be a view of `bytes`.
  */
 export function openPacket(bytes: Uint8Array, security: Security): Uint8Array | PacketFault {
   const body = withoutLabel(bytes, security);

@@ -6,24 +6,30 @@ import { createNonceSource } from "./nonce.ts";
 /** First byte of packets and streams with a label. */
 export const LABEL_MARK = 244;
 
-/** Protection against other clusters and outsiders. All nodes of a cluster need the same options. */
+/**
+ * Protection against other clusters and outsiders. All nodes of a cluster need the same options.
+ */
 export interface SecurityOptions {
   /** The shared encryption keys. Default: none, no encryption. */
   readonly keyRing?: KeyRing | undefined;
   /**
-   * Name of the cluster, 1 to 255 bytes. Prevents nodes of two clusters from mixing by mistake. It is sent in the
-   * clear, so it is no protection against attackers unless there are keys. Default: none.
+   * Name of the cluster, 1 to 255 bytes. Prevents nodes of two clusters from mixing by mistake. It
+   * is sent in the clear, so it is no protection against attackers unless there are keys. Default:
+   * none.
    */
   readonly label?: string | undefined;
   /**
-   * Whether to reject unencrypted messages if there are keys. Default true. To enable encryption in a running cluster
-   * without an interruption, restart all nodes three times: first with keys, and both this and `verifyOutgoing` false;
-   * then with `verifyOutgoing` true; then with both true.
+   * Whether to reject unencrypted messages if there are keys. Default true. To enable encryption in
+   * a running cluster without an interruption, restart all nodes three times: first with keys, and
+   * both this and `verifyOutgoing` false; then with `verifyOutgoing` true; then with both true.
    */
   readonly verifyIncoming?: boolean | undefined;
   /** Whether to encrypt outgoing messages if there are keys. Default true. */
   readonly verifyOutgoing?: boolean | undefined;
-  /** Accepts only messages without a label: for nodes behind a proxy that checks and removes it. Default false. */
+  /**
+   * Accepts only messages without a label: for nodes behind a proxy that checks and removes it.
+   * Default false.
+   */
   readonly skipInboundLabelCheck?: boolean | undefined;
 }
 

@@ -26,7 +26,10 @@ export class StreamDecryptor {
   /** The first bytes, until the header is complete: a few bytes and at most one chunk. */
   #held: Uint8Array = new Uint8Array(0);
   #additionalData: Uint8Array = new Uint8Array(0);
-  /** Buffers the encrypted message. It grows only as bytes arrive, so a peer cannot force an allocation by announcing a length. */
+  /**
+   * Buffers the encrypted message. It grows only as bytes arrive, so a peer cannot force an
+   * allocation by announcing a length.
+   */
   #box = new ByteQueue();
   #boxBytes = 0;
 
@@ -36,8 +39,8 @@ export class StreamDecryptor {
   }
 
   /**
-   * Returns the next decrypted bytes, if any. An encrypted message is returned whole at its end; bytes after it are
-   * ignored. After an error, the stream must be dropped.
+   * Returns the next decrypted bytes, if any. An encrypted message is returned whole at its end;
+   * bytes after it are ignored. After an error, the stream must be dropped.
    * @throws SecurityError `wrong-label`, `not-encrypted`, `no-keys`, `undecryptable`, `too-large`
    */
   push(chunk: Uint8Array): Uint8Array | undefined {

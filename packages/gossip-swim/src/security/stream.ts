@@ -37,7 +37,10 @@ export function sealStream(plain: Uint8Array, security: Security, from: StreamSi
   return stream;
 }
 
-/** Additional authenticated data of an encrypted stream message: its header and the label, even if no label is sent. */
+/**
+ * Additional authenticated data of an encrypted stream message: its header and the label, even if
+ * no label is sent.
+ */
 export function streamData(header: Uint8Array, { label }: Security): Uint8Array {
   return Buffer.concat([header, label]);
 }

@@ -1,5 +1,6 @@
 /**
- * A member of a HashiCorp Serf cluster on Node.js: tags, graceful leaves, failures, events, queries and keys.
+ * A member of a HashiCorp Serf cluster on Node.js: tags, graceful leaves, failures, events, queries
+ * and keys.
  * @packageDocumentation
  */
 export { type SerfMember, startSerfMember } from "./member.ts";

@@ -22,13 +22,16 @@ import { encodeTags, type Tags } from "./core/tags.ts";
 /** A running member of a Serf cluster. @sealed */
 export interface SerfMember {
   /**
-   * The underlying SWIM member, for probes, suspicion details and counters. Do not use it for messages or to leave; use
-   * the methods of this interface.
+   * The underlying SWIM member, for probes, suspicion details and counters. Do not use it for
+   * messages or to leave; use the methods of this interface.
    */
   readonly driver: SwimDriver;
   /** The address it listens on, with the actual port. */
   readonly address: Address;
-  /** Returns snapshots of all known members, the local one first. Includes failed and left ones for a day. */
+  /**
+   * Returns snapshots of all known members, the local one first. Includes failed and left ones for
+   * a day.
+   */
   members(): TaggedMember[];
   member(name: string): TaggedMember | undefined;
   /** Subscribes to all events, in order. Returns an unsubscribe function. */
@@ -49,9 +52,10 @@ export interface SerfMember {
    */
   sendEvent(name: string, payload?: Uint8Array, options?: { readonly coalesce?: boolean }): void;
   /**
-   * Sends a query to all members, including this one. Yields acks and responses as they arrive, until the timeout:
-   * nobody knows how many members will answer.
-   * @throws SwimError `invalid-argument` if name, payload and filters exceed about 850 bytes, `not-running`
+   * Sends a query to all members, including this one. Yields acks and responses as they arrive,
+   * until the timeout: nobody knows how many members will answer.
+   * @throws SwimError `invalid-argument` if name, payload and filters exceed about 850 bytes,
+   *   `not-running`
    */
   query(
     name: string,
@@ -59,8 +63,9 @@ export interface SerfMember {
     options?: SerfQueryOptions,
   ): AsyncIterableIterator<SerfQueryResponse, undefined>;
   /**
-   * Leaves gracefully, so that others see this member as left, not failed. Broadcasts Serf's leave message, then
-   * SWIM's; each may take `leaveTimeoutMs`. Further calls wait for the same result. Call `close` afterwards.
+   * Leaves gracefully, so that others see this member as left, not failed. Broadcasts Serf's leave
+   * message, then SWIM's; each may take `leaveTimeoutMs`. Further calls wait for the same result.
+   * Call `close` afterwards.
    * @throws SwimError `aborted` (the broadcast continues), `not-running`
    */
   leave(options?: CallOptions): Promise<void>;
@@ -77,7 +82,8 @@ const SERF_VERSIONS = [2, 5, 5] as const;
 const LEAVE_KEY = "leave";
 
 /**
- * Opens sockets and starts a member, which is a cluster of one until it joins others. It is compatible with HashiCorp Serf.
+ * Opens sockets and starts a member, which is a cluster of one until it joins others. It is
+ * compatible with HashiCorp Serf.
  * @throws like `startSwimMember`, and SwimError `invalid-argument` if the tags are too large
  */
 export async function startSerfMember(options: SerfMemberOptions): Promise<SerfMember> {
@@ -111,7 +117,9 @@ class SerfNode implements SerfMember {
   readonly #swim: SwimMember;
   readonly #guard: CallbackGuard;
   readonly #listeners: Listeners<SerfEvent>;
-  /** Called when the leave message was broadcast often enough, or when waiting for it ends early. */
+  /**
+   * Called when the leave message was broadcast often enough, or when waiting for it ends early.
+   */
   #onLeaveSpread = (): void => undefined;
   /** Functions that end the open queries. */
   readonly #openQueries = new Set<() => void>();
@@ -312,7 +320,10 @@ function ownMessage(name: string, payload: Uint8Array): { name: string; payload:
   return { name, payload: copyBytesArgument(textAsBytes(payload), "a payload", Infinity) };
 }
 
-/** Converts a string payload to bytes. Serf's format has one type for both, so plain JavaScript may pass a string. */
+/**
+ * Converts a string payload to bytes. Serf's format has one type for both, so plain JavaScript may
+ * pass a string.
+ */
 function textAsBytes(payload: unknown): unknown {
   return typeof payload === "string" ? encodeText(payload) : payload;
 }

@@ -5,7 +5,10 @@ import type { Tags } from "./core/tags.ts";
 
 /** Options of a query. */
 export interface SerfQueryOptions {
-  /** How long to accept answers, up to 24 days. Default: Serf's, 3.2 s in a local network with up to 9 members. */
+  /**
+   * How long to accept answers, up to 24 days. Default: Serf's, 3.2 s in a local network with up to
+   * 9 members.
+   */
   readonly timeoutMs?: number | undefined;
   /** Only these members answer. Default: all. */
   readonly names?: readonly string[] | undefined;
@@ -13,7 +16,10 @@ export interface SerfQueryOptions {
   readonly tags?: Tags | undefined;
   /** Whether each queried member also sends an ack immediately. Default true. */
   readonly acks?: boolean | undefined;
-  /** Number of other members that also relay each answer, for networks with high packet loss; up to 255. Default 0. */
+  /**
+   * Number of other members that also relay each answer, for networks with high packet loss; up
+   * to 255. Default 0.
+   */
   readonly relays?: number | undefined;
   /** Ends the query early. Answers that already arrived can still be read. */
   readonly signal?: AbortSignal | undefined;

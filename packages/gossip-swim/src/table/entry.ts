@@ -2,7 +2,10 @@
 export interface TableEntry {
   readonly topic: string;
   readonly key: string;
-  /** Name of the member that wrote it. Only the owner can delete it; a `put` by another member takes the key over. */
+  /**
+   * Name of the member that wrote it. Only the owner can delete it; a `put` by another member takes
+   * the key over.
+   */
   readonly owner: string;
   /** Lamport time of the write. A write that knew of another one has a higher time. */
   readonly time: number;
@@ -13,8 +16,9 @@ export interface TableEntry {
 }
 
 /**
- * Whether an entry replaces another one of the same key: the later write wins; at equal times, the greater owner name;
- * then, for example after the owner restarted, the greater value. So all nodes decide alike, in any order of arrival.
+ * Whether an entry replaces another one of the same key: the later write wins; at equal times, the
+ * greater owner name; then, for example after the owner restarted, the greater value. So all nodes
+ * decide alike, in any order of arrival.
  */
 export function isNewer(entry: TableEntry, than: TableEntry): boolean {
   if (entry.time !== than.time) return entry.time > than.time;

@@ -10,8 +10,8 @@ export const TABLE_BUCKETS = 256;
 export type OnStored = (entry: TableEntry) => void;
 
 /**
- * This node's copy of all tables, including deleted entries for a while. It decides which entry wins. Notifications and
- * the hiding of entries are handled elsewhere.
+ * This node's copy of all tables, including deleted entries for a while. It decides which entry
+ * wins. Notifications and the hiding of entries are handled elsewhere.
  */
 export class TableStore {
   /** Digest of the entries that are not deleted: equal on two nodes with equal tables. */
@@ -55,7 +55,10 @@ export class TableStore {
     return true;
   }
 
-  /** Forgets deletions from before a time, and all entries of owners for which `isGone` returns true. */
+  /**
+   * Forgets deletions from before a time, and all entries of owners for which `isGone` returns
+   * true.
+   */
   forget(beforeMs: number, isGone: (owner: string) => boolean): void {
     for (const [entryKey, entry] of this.#entries) {
       if ((entry.deletedMs ?? Infinity) >= beforeMs && !isGone(entry.owner)) continue;
@@ -73,10 +76,12 @@ export class TableStore {
     this.#onStored(entry);
   }
 
-  // Adds an entry to the digest or removes it. Tombstones are excluded, because nodes expire them at different times.
+  // Adds an entry to the digest or removes it. Tombstones are excluded, because nodes expire them
+  // at different times.
   #toggleDigest(entryKey: string, { time, owner, value }: TableEntry): void {
     if (value === undefined) return;
-    // Includes the value, because a restarted owner may write a different value with the same Lamport time.
+    // Includes the value, because a restarted owner may write a different value with the same
+    // Lamport time.
     const content = hashOfText(`${entryKey} ${owner}`) ^ hashOfBytes(value);
     this.digest.toggle(hashOfText(entryKey), mix32(content + Math.imul(time, 0x9e3779b1)));
   }

@@ -8,14 +8,18 @@ export interface TableValue {
   readonly owner: string;
 }
 
-/** A change of the visible entries. Reports the current state: intermediate changes are skipped. @sealed */
+/**
+ * A change of the visible entries. Reports the current state: intermediate changes are skipped.
+ * @sealed
+ */
 export type TableChange =
   | ({ readonly type: "put" } & TableValue)
   | { readonly type: "delete"; readonly topic: string; readonly key: string };
 
 /**
- * Reports the changes of a topic to one consumer. It remembers what the consumer has seen and which keys may differ. So
- * nothing is missed or repeated, and a slow consumer costs one entry per key, not an unbounded queue.
+ * Reports the changes of a topic to one consumer. It remembers what the consumer has seen and which
+ * keys may differ. So nothing is missed or repeated, and a slow consumer costs one entry per key,
+ * not an unbounded queue.
  */
 export class TableWatcher implements AsyncIterableIterator<TableChange, undefined> {
   readonly topic: string;

@@ -3,11 +3,14 @@ import type { PacketMessage, PingSource, StateEntry } from "../../src/codec/wire
 import { hex } from "./captures.ts";
 
 /*
- * The format once more, slowly and plainly: the structs that Go declares for each message, and msgpack in all the forms
- * that its decoder takes.
+ * The format once more, slowly and plainly: the structs that Go declares for each message, and
+ * msgpack in all the forms that its decoder takes.
  */
 
-/** A value of a struct. Go's strings and byte slices are both bytes; `nil` is one that was never set. */
+/**
+ * A value of a struct. Go's strings and byte slices are both bytes; `nil` is one that was never
+ * set.
+ */
 export type Plain = number | boolean | Uint8Array | null;
 
 /** The fields of a struct in the order of their declaration. */
@@ -126,7 +129,7 @@ const rawForms = [
 export function packed(value: Plain): number[] {
   if (value === null) return [0xc0];
   if (typeof value === "boolean") return [value ? 0xc3 : 0xc2];
-  if (typeof value === "number")
+  if (typeof value === "number") {
     return value < 0x80
       ? [value]
       : withLength(value, [
@@ -134,6 +137,7 @@ export function packed(value: Plain): number[] {
           [0xcd, 2],
           [0xce, 4],
         ]);
+  }
   const head = value.length < 32 ? [0xa0 + value.length] : withLength(value.length, rawForms);
   return [...head, ...value];
 }

@@ -20,7 +20,10 @@ import { ipBytes } from "../../src/ip.ts";
 
 const names = new Map<string, string>();
 
-/** The address of a node in these tests. It follows from the name, so a simulation does not depend on the tests before it. */
+/**
+ * The address of a node in these tests. It follows from the name, so a simulation does not depend
+ * on the tests before it.
+ */
 export function addressOf(name: string): Address {
   for (let hash = hashOfText(name); ; hash += 1) {
     const host = `10.${(hash >> 16) & 255}.${(hash >> 8) & 255}.${hash & 255}`;
@@ -71,7 +74,9 @@ interface Setup extends Pick<SwimOptions, "profile" | "known" | "incarnation"> {
   readonly hooks?: SwimHooks;
 }
 
-/** One core named `a`, whose peers are played by the test. Time is passed in; timers fire when told. */
+/**
+ * One core named `a`, whose peers are played by the test. Time is passed in; timers fire when told.
+ */
 export function setup(config: Partial<SwimConfig> = {}, options: Setup = {}) {
   const core = createSwim({
     name: "a",
@@ -85,9 +90,11 @@ export function setup(config: Partial<SwimConfig> = {}, options: Setup = {}) {
 
   const collect = (): Effect[] => {
     const effects = core.drain();
-    for (const effect of effects)
-      if (effect.type === "schedule")
+    for (const effect of effects) {
+      if (effect.type === "schedule") {
         timers.push({ timer: effect.timer, atMs: nowMs + effect.delayMs, order: timers.length });
+      }
+    }
     return effects;
   };
   core.start(0);
@@ -173,9 +180,13 @@ export function answerPings(
   effects: readonly Effect[],
   silent: readonly string[] = [],
 ): void {
-  for (const effect of effects)
-    if (effect.type === "send-packet")
-      for (const message of read(effect.bytes))
-        if (message.type === "ping" && !silent.includes(message.target))
+  for (const effect of effects) {
+    if (effect.type === "send-packet") {
+      for (const message of read(effect.bytes)) {
+        if (message.type === "ping" && !silent.includes(message.target)) {
           node.receive(message.target, ack(message.sequence));
+        }
+      }
+    }
+  }
 }

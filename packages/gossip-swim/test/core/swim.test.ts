@@ -139,8 +139,9 @@ test("packets stay within their limit with any amount of gossip", () => {
   const meta = new Uint8Array(512);
   for (let n = 0; n < 50; n += 1) node.receive("b", alive(`${"x".repeat(120)}${n}`, 1, { meta }));
   node.run((core, now) => core.broadcast(new Uint8Array(1024), {}, now));
-  for (const effect of node.pass(3000))
+  for (const effect of node.pass(3000)) {
     if (effect.type === "send-packet") expect(effect.bytes.length).toBeLessThanOrEqual(1400);
+  }
 });
 
 test("application messages are spread with rumours, and a newer one replaces an older one", () => {
@@ -236,10 +237,11 @@ test("options are checked at once", () => {
     { config: { lateNacksMs: Infinity } },
     { applicationVersions: [0, 0, 256] as const },
   ];
-  for (const wrong of bad)
+  for (const wrong of bad) {
     expect(() => createSwim({ ...base, ...wrong })).toThrow(
       expect.objectContaining({ name: "SwimError", code: "invalid-argument" }) as Error,
     );
+  }
   for (const profile of ["local", "lan", "wan", "memberlist"] as const) {
     createSwim({ ...base, profile });
   }

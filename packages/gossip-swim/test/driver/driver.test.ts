@@ -35,8 +35,9 @@ const statesAt = (driver: SwimDriver) =>
 
 test("three drivers find each other through one address", async () => {
   const { a, b, c } = await startThree();
-  for (const driver of [a, b, c])
+  for (const driver of [a, b, c]) {
     expect(statesAt(driver)).toEqual({ a: "alive", b: "alive", c: "alive" });
+  }
   expect(a.members()[0]!.name).toBe("a");
   expect(b.member("c")!.address).toEqual(network.addressOf("c"));
 });

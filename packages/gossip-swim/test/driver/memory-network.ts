@@ -56,7 +56,10 @@ function createEnd() {
   };
 }
 
-/** A network and a clock in memory: time moves only by `advance`, which lets promises settle in between. */
+/**
+ * A network and a clock in memory: time moves only by `advance`, which lets promises settle in
+ * between.
+ */
 export function createMemoryNetwork() {
   const drivers = new Map<string, SwimDriver>();
   const silent = new Set<string>();
@@ -115,10 +118,11 @@ export function createMemoryNetwork() {
         streams: {
           dial: async (to, { signal }) => {
             await Promise.resolve();
-            if (silent.has(nameAt(to)) || silent.has(name))
+            if (silent.has(nameAt(to)) || silent.has(name)) {
               return await new Promise((_, reject) => {
                 signal.addEventListener("abort", () => reject(new Error("no answer")));
               });
+            }
             const peer = drivers.get(nameAt(to));
             if (peer === undefined || refusing.has(nameAt(to))) throw new Error("refused");
             const [near, far] = streamPair();

@@ -116,8 +116,9 @@ test("entries of a suspected member are hidden until it refutes", async () => {
 test("a write by a second member with the same name is overridden once per comparison", async () => {
   const [a, b, c] = await openThree();
   a.tables.put("t", "k", bytes("mine"));
-  for (const time of [10, 20, 30])
+  for (const time of [10, 20, 30]) {
     hear(a, { topic: "t", key: "k", owner: "a", time, value: bytes("theirs") });
+  }
   expect(see(a)).toBe("theirs");
   await network.advance(3000);
   expect([a, b, c].map((node) => see(node))).toEqual(["mine", "mine", "mine"]);
@@ -126,9 +127,11 @@ test("a write by a second member with the same name is overridden once per compa
 test("a later write of another member wins over entries from the owner's earlier run", async () => {
   const [a, b, c] = await openThree();
   a.tables.put("t", "k", bytes("mine"));
-  for (const time of [10, 20])
-    for (const node of [a, b])
+  for (const time of [10, 20]) {
+    for (const node of [a, b]) {
       hear(node, { topic: "t", key: "k", owner: "a", time, value: bytes("old") });
+    }
+  }
   b.tables.put("t", "k", bytes("new"));
   await network.advance(3000);
   expect([a, b, c].map((node) => see(node))).toEqual(["new", "new", "new"]);
@@ -279,16 +282,18 @@ test("deletions are forgotten by all members while other entries change", async 
   for (let n = 0; n < 300; n += 1) a.tables.delete("t", `${n}`);
   for (let turn = 0; turn < 60; turn += 1) {
     // Too large for gossip, so that comparisons always find something.
-    for (let n = 0; n < 20; n += 1)
+    for (let n = 0; n < 20; n += 1) {
       b.tables.put("t", `large ${n}`, new Uint8Array(1500).fill(turn));
+    }
     await network.advance(500);
   }
   for (const [node, asker] of [
     [a, b],
     [b, c],
     [c, a],
-  ] as const)
+  ] as const) {
     expect((await heldAt(node, asker)).filter((key) => !key.startsWith("large"))).toEqual([]);
+  }
 });
 
 test("all entries arrive, even if they exceed one comparison", async () => {

@@ -18,8 +18,9 @@ test("exactly those parts differ in which the nodes have different entries", () 
       const differing = [...left, ...right].filter(
         (hash) => left.includes(hash) !== right.includes(hash),
       );
-      for (let part = 0; part < 16; part += 1)
+      for (let part = 0; part < 16; part += 1) {
         expect(isInBuckets(parts, part)).toBe(differing.some((hash) => hash % 16 === part));
+      }
     }),
     { seed: 1 },
   );

@@ -161,8 +161,9 @@ test("padding from other implementations is checked and removed", () => {
     `${zeros}0102`,
     `${zeros}01`,
     "10".repeat(16),
-  ])
+  ]) {
     expect(openPadded(hex(wrong)), wrong).toBe("undecryptable");
+  }
 });
 
 test("an empty packet is invalid, and is not created", () => {

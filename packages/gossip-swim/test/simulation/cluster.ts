@@ -46,7 +46,10 @@ interface SimulatedNode {
   core: SwimCore | undefined;
   /** Rises with every crash and restart: what belongs to an earlier life is dropped. */
   life: number;
-  /** Inputs held back while the node is stalled; when it continues, timers or arrivals come first, as an event loop has it. */
+  /**
+   * Inputs held back while the node is stalled; when it continues, timers or arrivals come first,
+   * as an event loop has it.
+   */
   held: { readonly timers: (() => void)[]; readonly arrivals: (() => void)[] } | undefined;
   /** Without a CPU, the node's work takes no time. */
   cpu?: Cpu | undefined;

@@ -26,12 +26,16 @@ export class Process {
     return this.arrivals.length >= BUFFERED_MAX;
   }
 
-  /** Works for at most one slice, and returns the CPU time. As in an event loop, timers come before arrivals. */
+  /**
+   * Works for at most one slice, and returns the CPU time. As in an event loop, timers come before
+   * arrivals.
+   */
   work(): number {
     let usedMs = 0;
     while (usedMs < SLICE_MS && this.isBusy) {
-      if (this.#turn.length === 0 && this.debtMs === 0)
+      if (this.#turn.length === 0 && this.debtMs === 0) {
         this.#turn = [...this.timers.splice(0), ...this.arrivals.splice(0, READS_MAX)];
+      }
       if (this.debtMs === 0) this.#turn.shift()?.();
       const paidMs = Math.min(this.debtMs, SLICE_MS - usedMs);
       this.debtMs -= paidMs;

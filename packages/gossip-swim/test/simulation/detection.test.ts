@@ -55,8 +55,9 @@ test("lan: a node frozen for two seconds is not declared dead, and declares nobo
       faults: seed % 2 === 0 ? { loss: 0.05 } : {},
       onEvent: (at, event) => {
         if (event.type === "failed") deaths.push(`${at}: ${event.member.name}`);
-        if (event.type === "suspect" && at === "c" && seed % 2 === 1)
+        if (event.type === "suspect" && at === "c" && seed % 2 === 1) {
           deaths.push(`c suspects ${event.member.name}`);
+        }
       },
     });
     // The worst case: it is probed immediately when it freezes.

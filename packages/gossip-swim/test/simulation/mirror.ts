@@ -5,7 +5,10 @@ interface Held {
   readonly incarnation: number;
 }
 
-/** Rebuilds each node's view from its events alone, and says where an event does not follow from the last. */
+/**
+ * Rebuilds each node's view from its events alone, and says where an event does not follow from the
+ * last.
+ */
 export function createMirror() {
   const views = new Map<string, Map<string, Held>>();
   const viewOf = (at: string): Map<string, Held> => {
@@ -22,8 +25,9 @@ export function createMirror() {
       const { name, state, incarnation } = event.member;
       const before = view.get(name);
       view.set(name, { state, incarnation });
-      if (before !== undefined && incarnation < before.incarnation)
+      if (before !== undefined && incarnation < before.incarnation) {
         return `the incarnation of ${name} falls from ${before.incarnation} to ${incarnation}`;
+      }
       return wrongStep(event, before);
     },
     matches: (at: string, members: readonly Member[]): boolean => {

@@ -3,7 +3,10 @@ import { createCluster } from "./cluster.ts";
 
 const names = Array.from({ length: 20 }, (_, at) => `member-number-${at}`);
 
-/** Half of the members join while the starved ones share a CPU. Each has `share` of a core; when idle it needs 0.16 %. */
+/**
+ * Half of the members join while the starved ones share a CPU. Each has `share` of a core; when
+ * idle it needs 0.16 %.
+ */
 function joinWhileStarved(starved: readonly string[], share: number) {
   const declaredDead = new Set<string>();
   const cluster = createCluster({

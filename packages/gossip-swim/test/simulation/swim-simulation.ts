@@ -27,14 +27,18 @@ function drawScenario(random: Random): Scenario {
   return {
     names: Array.from({ length: count }, (_, index) => `n${index + 1}`),
     plan: drawFaultPlan(random.fork("plan"), { periodMs: 10_000, delayMsMeanMax: 60 }),
-    // Without it, heavy loss makes a large cluster refute something every second, and its views are never all equal.
+    // Without it, heavy loss makes a large cluster refute something every second, and its views are
+    // never all equal.
     streamProbe: random.chance(0.7) || isLarge,
     chaosMs: random.range(10_000, 40_000),
     isCpuShort: random.chance(0.3),
   };
 }
 
-/** Runs a random cluster under random faults, and checks what must hold at every event and at the end. */
+/**
+ * Runs a random cluster under random faults, and checks what must hold at every event and at the
+ * end.
+ */
 export function runSwimSeed(seed: number): SwimSeedOutcome {
   return run(seed).outcome;
 }
@@ -72,7 +76,9 @@ class Simulation {
   readonly #scenario: Scenario;
   readonly #random: Random;
   readonly #mirror = createMirror();
-  /** Since when a node has been up without a break, a pause, or a cut link. Undefined: it is not. */
+  /**
+   * Since when a node has been up without a break, a pause, or a cut link. Undefined: it is not.
+   */
   readonly #soundSinceMs = new Map<string, number>();
   readonly #left = new Set<string>();
   readonly #metas = new Map<string, number>();
@@ -99,12 +105,14 @@ class Simulation {
     this.#calm();
     this.#mustConverge("after the faults", 120_000);
     this.#check(this.cluster.packetBytesLargest() <= 1400, "a packet exceeds 1400 bytes");
-    for (const name of names)
-      if (this.cluster.isUp(name))
+    for (const name of names) {
+      if (this.cluster.isUp(name)) {
         this.#check(
           this.#mirror.matches(name, this.cluster.core(name).members()),
           `the events at ${name} do not add up to its members`,
         );
+      }
+    }
   }
 
   #start(name: string): void {
@@ -119,7 +127,10 @@ class Simulation {
     this.cluster.join(name, name === first ? others : [...new Set([first, ...seeds])]);
   }
 
-  /** One node or all get little CPU while the faults last. They stay sound, so none may be declared dead for that. */
+  /**
+   * One node or all get little CPU while the faults last. They stay sound, so none may be declared
+   * dead for that.
+   */
   #starve(): void {
     const { names, chaosMs } = this.#scenario;
     const isAll = this.#random.chance(0.5);
@@ -188,7 +199,9 @@ class Simulation {
     this.cluster.scheduler.schedule(forMs, () => this.#markSound(name));
   }
 
-  /** From now on it counts as sound again, unless it is down. Another pause or cut takes that back. */
+  /**
+   * From now on it counts as sound again, unless it is down. Another pause or cut takes that back.
+   */
   #markSound(name: string): void {
     if (this.cluster.isUp(name)) this.#soundSinceMs.set(name, this.cluster.scheduler.now());
   }
@@ -218,9 +231,11 @@ class Simulation {
     // What was begun in the chaos (pauses, restarts, goodbyes) comes to its end first.
     scheduler.runUntil(scheduler.now() + 20_000);
     this.cluster.heal();
-    for (const name of this.#scenario.names)
-      if (!this.cluster.isUp(name) && !this.#left.has(name) && this.#random.chance(0.5))
+    for (const name of this.#scenario.names) {
+      if (!this.cluster.isUp(name) && !this.#left.has(name) && this.#random.chance(0.5)) {
         this.#start(name);
+      }
+    }
   }
 
   #mustConverge(when: string, withinMs: number): void {
@@ -232,17 +247,20 @@ class Simulation {
   #difference(): string {
     const { names } = this.#scenario;
     const up = names.filter((name) => this.cluster.isUp(name) && !this.#left.has(name));
-    for (const at of up)
+    for (const at of up) {
       for (const name of names) {
         const held = this.cluster.core(at).member(name);
         if (up.includes(name)) {
           if (held?.state !== "alive") return `${at} holds ${name} as ${held?.state ?? "unknown"}`;
-          if (held.incarnation !== this.cluster.core(name).member(name)?.incarnation)
+          if (held.incarnation !== this.cluster.core(name).member(name)?.incarnation) {
             return `${at} holds an old incarnation of ${name}`;
+          }
           if (held.meta[0] !== this.#metas.get(name)) return `${at} holds old meta of ${name}`;
-        } else if (held?.state === "alive" || held?.state === "suspect")
+        } else if (held?.state === "alive" || held?.state === "suspect") {
           return `${at} holds ${name} as ${held.state}, but it is gone`;
+        }
       }
+    }
     return "";
   }
 
@@ -257,7 +275,10 @@ class Simulation {
     this.#checkState(at, event.member.name, event.member.state);
   }
 
-  /** A node that has been up and reachable for long is not to be declared dead, whatever befalls its accusers. */
+  /**
+   * A node that has been up and reachable for long is not to be declared dead, whatever befalls its
+   * accusers.
+   */
   #checkDeath(at: string, name: string): void {
     const { network } = this.#scenario.plan;
     // Beyond this the protocol only promises rarity, not absence.
@@ -276,7 +297,8 @@ class Simulation {
   }
 
   #check(condition: boolean, violation: string): void {
-    if (!condition)
+    if (!condition) {
       throw new Violation(`at ${this.cluster.scheduler.now().toFixed(0)} ms: ${violation}`);
+    }
   }
 }

@@ -20,7 +20,10 @@ type Refusal = Pick<HostNetworkObstacle, "message" | "reason">;
 /** Networks come first: the others are checked against them. */
 const KINDS = ["network", "member", "service"] as const;
 
-/** Applies the valid items of each change to a model. Rejected items stay pending, and are retried with every change. */
+/**
+ * Applies the valid items of each change to a model. Rejected items stay pending, and are retried
+ * with every change.
+ */
 export class Admission {
   readonly #model: NetworkModel;
   /** By kind and id. An item without a refusal has not been tried yet. */
@@ -46,19 +49,24 @@ export class Admission {
     this.#affected = nothingAffected();
     for (const kind of this.#waiting.size === 0 ? [] : KINDS) {
       const { put = [], remove = [] } = change[`${kind}s`] ?? {};
-      for (const id of [...remove, ...put.map((item) => item.id)])
+      for (const id of [...remove, ...put.map((item) => item.id)]) {
         this.#waiting.delete(`${kind} ${id}`);
+      }
     }
     if ((yield* this.#put(change)) !== undefined) {
       yield* this.#splitChange(change);
-      // The first attempt frees the addresses of the items' old versions, so that two items can swap addresses in the second.
+      // The first attempt frees the addresses of the items' old versions, so that two items can
+      // swap addresses in the second.
       yield* this.#tryWaiting();
     }
     yield* this.#tryWaiting();
     return this.#affected;
   }
 
-  /** Splits a refused change: applies its removals, which cannot be refused, and marks all other items as pending. */
+  /**
+   * Splits a refused change: applies its removals, which cannot be refused, and marks all other
+   * items as pending.
+   */
   *#splitChange({ networks = {}, members = {}, services = {} }: NetworkChange): Steps<void> {
     for (const value of networks.put ?? []) this.#wait({ kind: "network", value });
     for (const value of members.put ?? []) this.#wait({ kind: "member", value });
@@ -89,8 +97,9 @@ export class Admission {
     if (item.kind === "network") return yield* this.#putBeforeItsUsers(item.value);
     const rest = yield* this.#acceptedPartOf(item);
     // The old version must not stay: its addresses may belong to others by now.
-    if ((yield* this.#put(changeOf(rest))) !== undefined)
+    if ((yield* this.#put(changeOf(rest))) !== undefined) {
       yield* this.#put({ [`${item.kind}s`]: { remove: [item.value.id] } });
+    }
     return refusal;
   }
 

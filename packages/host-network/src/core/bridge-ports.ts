@@ -3,10 +3,10 @@ import type { Link } from "./read-links.ts";
 /**
  * Lines for `ip` that set up the ports of members in bridges:
  *
- * - A port gets hairpin mode. If iptables filters bridged packets, a member needs this to reach itself through its own
- *   service.
- * - A port gets the name of its bridge as its alias. If the bridge is deleted, the port is put into the new one, also by
- *   a later process.
+ * - A port gets hairpin mode. If iptables filters bridged packets, a member needs this to reach
+ *   itself through its own service.
+ * - A port gets the name of its bridge as its alias. If the bridge is deleted, the port is put into
+ *   the new one, also by a later process.
  *
  * @param links As listed by `ip -d -j link show`.
  */

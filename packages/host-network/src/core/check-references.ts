@@ -13,7 +13,8 @@ interface IndexedState extends ClaimHolder {
 }
 
 /**
- * Checks that networks do not overlap, and that addresses of members and services are in their networks.
+ * Checks that networks do not overlap, and that addresses of members and services are in their
+ * networks.
  * @throws HostNetworkError for the first error in the change.
  */
 export function* checkReferences(state: IndexedState, change: NetworkChange): Steps<void> {
@@ -93,7 +94,10 @@ function checkOverlap(
   }
 }
 
-/** Creates a function that checks that an address is in its network's subnet. It caches the parsed subnets. */
+/**
+ * Creates a function that checks that an address is in its network's subnet. It caches the parsed
+ * subnets.
+ */
 function createAddressCheck(
   networkOf: (id: string) => OverlayNetwork | undefined,
 ): (owner: string, address: string, networkId: string) => void {

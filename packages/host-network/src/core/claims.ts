@@ -43,7 +43,8 @@ export interface ClaimHolder {
 }
 
 /**
- * @throws HostNetworkError if two objects would use the same value. Values that the change itself frees can be used again.
+ * @throws HostNetworkError if two objects would use the same value. Values that the change itself
+ *   frees can be used again.
  */
 export function* checkClaims(holder: ClaimHolder, change: NetworkChange): Steps<void> {
   const released = new Set<string>();

@@ -22,8 +22,8 @@ export function* compare(found: readonly Resource[], wanted: ResourceSet): Steps
 }
 
 /**
- * Adds resources that the kernel drops as a side effect: a bridge loses its neighbours when its MAC address changes,
- * and a new tunnel has no forwarding entries.
+ * Adds resources that the kernel drops as a side effect: a bridge loses its neighbours when its MAC
+ * address changes, and a new tunnel has no forwarding entries.
  */
 export function withDroppedResources(
   changes: readonly ResourceChange[],

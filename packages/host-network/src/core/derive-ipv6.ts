@@ -6,8 +6,8 @@ import { mtuOf } from "./mtu.ts";
 import { balancerResources, element, type Resource, type ServiceContext } from "./resource.ts";
 
 /**
- * The source of a bridge's neighbour solicitations. Its automatic link-local address can be used only after two seconds.
- * Docker adds the same address to its bridges.
+ * The source of a bridge's neighbour solicitations. Its automatic link-local address can be used
+ * only after two seconds. Docker adds the same address to its bridges.
  */
 export const BRIDGE_LINK_LOCAL = "fe80::1";
 
@@ -17,7 +17,9 @@ export function ipv6NetworkResources(network: OverlayNetwork, config: HostConfig
   const bridge = bridgeName(config, network.vxlanId);
   const setting = (path: string, value: string): Resource => ({ kind: "setting", path, value });
   if (mapping === undefined) {
-    // Disable IPv6 on the bridge of an internal network, or members could reach this host's programs at its link-local address. A bridge whose MTU is too small for IPv6 has no such setting.
+    // Disable IPv6 on the bridge of an internal network, or members could reach this host's
+    // programs at its link-local address. A bridge whose MTU is too small for IPv6 has no such
+    // setting.
     const isClosed =
       network.internal && config.hasIpv6 === true && mtuOf(network, config) >= IPV6_MTU_MIN;
     return isClosed ? [setting(`net/ipv6/conf/${bridge}/disable_ipv6`, "1")] : [];
@@ -42,7 +44,9 @@ export function ipv6NetworkResources(network: OverlayNetwork, config: HostConfig
   ];
 }
 
-/** The resources for the IPv6 address of a member on another host. `address` is its IPv4 address. */
+/**
+ * The resources for the IPv6 address of a member on another host. `address` is its IPv4 address.
+ */
 export function ipv6MemberResources(
   { address, mac }: { readonly address: string; readonly mac: string },
   network: OverlayNetwork,
@@ -66,7 +70,8 @@ export function ipv6VipResources(service: NetworkService, context: ServiceContex
     const bridge = bridgeName(config, network.vxlanId);
     const vip = mapping.toIpv6(virtualIp);
     return [
-      // Unlike in IPv4, the virtual IP is not added to the bridge, because Docker removes all IPv6 addresses that it does not know.
+      // Unlike in IPv4, the virtual IP is not added to the bridge, because Docker removes all IPv6
+      // addresses that it does not know.
       { kind: "proxy", device: bridge, address: vip },
       element("vip_addresses6", vip),
       ...balancerResources(`vip6-${virtualIp}`, targets(networkId, `vip-${virtualIp}`), {

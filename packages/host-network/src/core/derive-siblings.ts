@@ -2,7 +2,10 @@ import type { NetworkService } from "../types.ts";
 import { addressesIn, type ServiceDirectory, membersOf } from "./directory.ts";
 import { element, type Resource } from "./resource.ts";
 
-/** The resources that make sibling services see each other's virtual IPs as source addresses. Includes members that are not ready, since they already open connections. */
+/**
+ * The resources that make sibling services see each other's virtual IPs as source addresses.
+ * Includes members that are not ready, since they already open connections.
+ */
 export function siblingResources(service: NetworkService, directory: ServiceDirectory): Resource[] {
   const { id, addresses, siblingGroup, callsFromVirtualIp = false } = service;
   if (siblingGroup === undefined) return [];

@@ -39,8 +39,9 @@ interface Destination {
 }
 
 /**
- * The resources that carry frames to a member on another host, and accept those of that host. None if the host cannot be
- * reached: its key is unknown, or its address is of another family. Frames for the member are then dropped.
+ * The resources that carry frames to a member on another host, and accept those of that host. None
+ * if the host cannot be reached: its key is unknown, or its address is of another family. Frames
+ * for the member are then dropped.
  */
 export function pathResources(
   { host, hostKey, mac }: Destination,

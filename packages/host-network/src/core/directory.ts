@@ -1,7 +1,10 @@
 import type { Member } from "../types.ts";
 import type { NetworkModel } from "./model.ts";
 
-/** The desired state, and which of its members (containers, processes and hosts with addresses in the networks) get connections. */
+/**
+ * The desired state, and which of its members (containers, processes and hosts with addresses in
+ * the networks) get connections.
+ */
 export interface ServiceDirectory {
   readonly model: NetworkModel;
   /** Whether the member is ready, and its host is not lost. */
@@ -18,7 +21,10 @@ export function isStandby({ isReady }: ServiceDirectory, member: Member): boolea
   return member.standby === true && isReady({ ...member, ready: true });
 }
 
-/** The members to which the names and virtual IPs of a service lead: the ready ones, or else the fallback members. */
+/**
+ * The members to which the names and virtual IPs of a service lead: the ready ones, or else the
+ * fallback members.
+ */
 export function servingMembers(directory: ServiceDirectory, serviceId: string): Member[] {
   const members = membersOf(directory, directory.model.membersByService.get(serviceId));
   const ready = members.filter(directory.isReady);

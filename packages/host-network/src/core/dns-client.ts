@@ -16,11 +16,15 @@ export interface DnsClient {
   readonly resolvers?: readonly string[] | undefined;
 }
 
-/** Identifies the sender of a query by its address: a member, another address in a network, or this host. */
+/**
+ * Identifies the sender of a query by its address: a member, another address in a network, or this
+ * host.
+ */
 export function identifyDnsClient(model: NetworkModel, address: string): DnsClient {
   const network = networkAt(model, address);
-  if (network === undefined || network.address === address)
+  if (network === undefined || network.address === address) {
     return { networkIds: [...model.networks.keys()], hasExternalAccess: true };
+  }
   const owner = model.claims.get(addressClaim(network.id, address));
   const member = owner?.kind === "member" ? model.members.get(owner.id) : undefined;
   const networkIds = member === undefined ? [network.id] : networksOf(model, member);
@@ -28,11 +32,15 @@ export function identifyDnsClient(model: NetworkModel, address: string): DnsClie
   return { networkIds, hasExternalAccess, member, resolvers: member?.resolvers };
 }
 
-/** Whether this host may forward a member's query to a server. The host can reach more than the member, such as its own loopback addresses. */
+/**
+ * Whether this host may forward a member's query to a server. The host can reach more than the
+ * member, such as its own loopback addresses.
+ */
 export function mayForwardTo(model: NetworkModel, client: DnsClient, server: string): boolean {
   const address = toIpv4(model, server);
-  if (address === undefined)
+  if (address === undefined) {
     return client.hasExternalAccess && (parseIpv6(server) ?? 0n) >= IPV6_LOCAL_END;
+  }
   if (/^(0|127)\./.test(address)) return false;
   const network = networkAt(model, address);
   if (network === undefined) return client.hasExternalAccess;

@@ -4,9 +4,10 @@ import { formatIpv6, isIpv6 } from "./ipv6.ts";
 import type { OfKind } from "./resource.ts";
 
 /*
- * An encrypted network is VXLAN between link-local addresses of the hosts' WireGuard devices. The kernel never routes
- * such packets through another device, and accepts them from no other. So nothing is sent or received in clear text,
- * even if the WireGuard device, a peer or the nftables table is missing.
+ * An encrypted network is VXLAN between link-local addresses of the hosts' WireGuard devices. The
+ * kernel never routes such packets through another device, and accepts them from no other. So
+ * nothing is sent or received in clear text, even if the WireGuard device, a peer or the nftables
+ * table is missing.
  */
 
 const BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
@@ -20,8 +21,8 @@ export function isKey(text: string): boolean {
 }
 
 /**
- * The address of a host's WireGuard device: `fe80`, then the first 112 bits of its public key. So nobody has to assign
- * these addresses, and a host cannot claim that of another.
+ * The address of a host's WireGuard device: `fe80`, then the first 112 bits of its public key. So
+ * nobody has to assign these addresses, and a host cannot claim that of another.
  */
 export function tunnelAddress(publicKey: string): string {
   return formatIpv6((0xfe80n << 112n) | firstBits(publicKey, 112));
@@ -32,7 +33,10 @@ export function wireGuardPrefix({ devicePrefix }: Pick<HostConfig, "devicePrefix
   return `${devicePrefix}e-`;
 }
 
-/** The name of the WireGuard device. It depends on the key, because `wireguard-go` needs different names in all network namespaces of a machine. */
+/**
+ * The name of the WireGuard device. It depends on the key, because `wireguard-go` needs different
+ * names in all network namespaces of a machine.
+ */
 export function wireGuardName(config: HostConfig, publicKey: string): string {
   return `${wireGuardPrefix(config)}${firstBits(publicKey, 32).toString(16).padStart(8, "0")}`;
 }

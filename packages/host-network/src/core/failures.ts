@@ -24,8 +24,9 @@ export function obstaclesOf(
     if (isConcerned === undefined) return [{ kind: "host", message }];
     for (const network of networks.values()) {
       const { id } = network;
-      if (isConcerned(network) && !obstacles.has(id))
+      if (isConcerned(network) && !obstacles.has(id)) {
         obstacles.set(id, { kind: "network", id, message });
+      }
     }
   }
   return [...obstacles.values()];

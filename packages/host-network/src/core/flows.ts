@@ -54,7 +54,9 @@ export interface StaleFlows {
   readonly leaving: readonly Flow[];
   /** Addresses of removed members that still have flows. */
   readonly gone: ReadonlySet<string>;
-  /** One flow for each address and port of a service that clients used while the rules were missing. */
+  /**
+   * One flow for each address and port of a service that clients used while the rules were missing.
+   */
   readonly untranslated: readonly Flow[];
 }
 
@@ -93,8 +95,9 @@ export function* findStaleFlows(flows: readonly Flow[], context: FlowContext): S
     else if (
       member.serviceId !== serviceId ||
       !(isReady(member) || isServingFallback(member, serviceId))
-    )
+    ) {
       (flow.isStream ? streams : others).push(flow);
+    }
   }
   return { leaving: [...streams, ...others], gone, untranslated: [...untranslated.values()] };
 }
@@ -115,8 +118,8 @@ export function* flowsOf(
 }
 
 /**
- * Returns a function that finds the network of an IPv4 or IPv6 address, and the IPv4 address of the same member or
- * service. For other addresses, `networkId` is empty.
+ * Returns a function that finds the network of an IPv4 or IPv6 address, and the IPv4 address of the
+ * same member or service. For other addresses, `networkId` is empty.
  */
 function createLocator(
   model: NetworkModel,
@@ -130,8 +133,9 @@ function createLocator(
     const four = parseIpv4(address);
     const six = four === undefined ? parseIpv6(address) : undefined;
     for (const { networkId, subnet, mapping } of networks) {
-      if (four !== undefined && subnet !== undefined && contains(subnet, four))
+      if (four !== undefined && subnet !== undefined && contains(subnet, four)) {
         return { networkId, ipv4: address };
+      }
       const ipv4 = six === undefined ? undefined : mapping?.toIpv4(six);
       if (ipv4 !== undefined) return { networkId, ipv4 };
     }

@@ -8,7 +8,10 @@ import { ResourceSet } from "./resource-set.ts";
 import type { Resource, ServiceContext } from "./resource.ts";
 import type { Steps } from "./steps.ts";
 
-/** Computes the resources of this host from the desired state, and updates only what a change affects. */
+/**
+ * Computes the resources of this host from the desired state, and updates only what a change
+ * affects.
+ */
 export class HostResources {
   readonly resources: ResourceSet = new ResourceSet();
   readonly #config: HostConfig;
@@ -50,7 +53,10 @@ export class HostResources {
     }
   }
 
-  /** Marks a host as lost or reachable. Members on a lost host get no new connections, and their existing ones are reset. */
+  /**
+   * Marks a host as lost or reachable. Members on a lost host get no new connections, and their
+   * existing ones are reset.
+   */
   setLost(host: string, isLost: boolean): Steps<void> {
     this.noteLost(host, isLost);
     return this.update(this.#model.affectedByHost(host));
@@ -82,7 +88,8 @@ export class HostResources {
     const directory = { model: this.#model, isReady: (member: Member) => this.isReady(member) };
     const serving = servingMembers(directory, id);
     const ready = serving.filter(directory.isReady);
-    // Fallback members get no external traffic: none through a published port, or a virtual IP of a routing-only network.
+    // Fallback members get no external traffic: none through a published port, or a virtual IP of a
+    // routing-only network.
     const isInner = (networkId: string, balancer: string): boolean =>
       balancer.startsWith("vip-") && this.#model.networks.get(networkId)?.routingOnly !== true;
     const wanted = serviceResources(service, {
@@ -104,8 +111,8 @@ export class HostResources {
 }
 
 /**
- * Assigns the numbers from 0 to the items of `wanted`, without gaps. Items keep their number if possible, so that
- * adding or removing one changes one or two numbers, however many there are.
+ * Assigns the numbers from 0 to the items of `wanted`, without gaps. Items keep their number if
+ * possible, so that adding or removing one changes one or two numbers, however many there are.
  */
 function arrange(previous: readonly string[], wanted: ReadonlySet<string>): string[] {
   const kept = previous.slice(0, wanted.size).map((item) => (wanted.has(item) ? item : undefined));

@@ -27,8 +27,9 @@ export function parseSubnet(text: string): Subnet | undefined {
   const [, address = "", length = ""] = /^([\d.]+)\/(\d{1,2})$/.exec(text) ?? [];
   const base = parseIpv4(address);
   const prefixLength = Number(length);
-  if (base === undefined || length === "" || prefixLength < 1 || prefixLength > 30)
+  if (base === undefined || length === "" || prefixLength < 1 || prefixLength > 30) {
     return undefined;
+  }
   if (base % sizeOf(prefixLength) !== 0 || String(prefixLength) !== length) return undefined;
   return { base, prefixLength };
 }
@@ -37,7 +38,9 @@ export function contains(subnet: Subnet, address: number): boolean {
   return address >= subnet.base && address < subnet.base + sizeOf(subnet.prefixLength);
 }
 
-/** Whether a host can use the address: it is neither the network address nor the broadcast address. */
+/**
+ * Whether a host can use the address: it is neither the network address nor the broadcast address.
+ */
 export function isHostAddress(subnet: Subnet, address: number): boolean {
   return address > subnet.base && address < subnet.base + sizeOf(subnet.prefixLength) - 1;
 }

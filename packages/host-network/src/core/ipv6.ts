@@ -7,7 +7,10 @@ export interface Ipv6Subnet {
   readonly prefixLength: number;
 }
 
-/** The address as a 128-bit number, or `undefined` if `text` is not an IPv6 address in hexadecimal form. */
+/**
+ * The address as a 128-bit number, or `undefined` if `text` is not an IPv6 address in hexadecimal
+ * form.
+ */
 export function parseIpv6(text: string): bigint | undefined {
   const halves = text.split("::");
   const [head = [], tail = []] = halves.map((half) => (half === "" ? [] : half.split(":")));
@@ -54,19 +57,25 @@ export function canonical(address: string): string {
 }
 
 /**
- * Converts between the two addresses of a member or virtual IP. Both have the same position in their subnets: with
- * `10.0.1.0/24` and `fd00:1::/64`, `10.0.1.11` has `fd00:1::b`.
+ * Converts between the two addresses of a member or virtual IP. Both have the same position in
+ * their subnets: with `10.0.1.0/24` and `fd00:1::/64`, `10.0.1.11` has `fd00:1::b`.
  */
 export interface AddressMapping {
   /** The IPv6 subnet in canonical form. */
   readonly subnet: string;
   readonly prefixLength: number;
   toIpv6(address: string): string;
-  /** `undefined` if the address is outside of the subnet. Empty if it is inside, but belongs to no IPv4 address. */
+  /**
+   * `undefined` if the address is outside of the subnet. Empty if it is inside, but belongs to no
+   * IPv4 address.
+   */
   toIpv4(address: bigint): string | undefined;
 }
 
-/** Returns the mapping between a network's IPv4 and IPv6 addresses, or `undefined` if it has no IPv6. */
+/**
+ * Returns the mapping between a network's IPv4 and IPv6 addresses, or `undefined` if it has no
+ * IPv6.
+ */
 export function mappingOf({ subnet, ipv6Subnet }: OverlayNetwork): AddressMapping | undefined {
   if (ipv6Subnet === undefined) return undefined;
   const [four, six] = [parseSubnet(subnet), parseIpv6Subnet(ipv6Subnet)];

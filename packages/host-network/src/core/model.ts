@@ -48,7 +48,10 @@ export class NetworkModel {
     this.#mustBeSupported = mustBeSupported;
   }
 
-  /** @throws HostNetworkError `invalid-argument` or `unsupported` if `apply` would refuse the change. */
+  /**
+   * @throws HostNetworkError `invalid-argument` or `unsupported` if `apply` would refuse the
+   *   change.
+   */
   *check(change: NetworkChange): Steps<void> {
     const { networks = {}, members = {}, services = {} } = change;
     yield* checkEach(networks.put, this.#mustBeSupported);
@@ -62,7 +65,10 @@ export class NetworkModel {
     yield* checkReferences(this, change);
   }
 
-  /** Applies a change, and adds what it affects to `affected`. If `check` throws, nothing was changed. */
+  /**
+   * Applies a change, and adds what it affects to `affected`. If `check` throws, nothing was
+   * changed.
+   */
   *apply(change: NetworkChange, affected: AffectedIds = nothingAffected()): Steps<AffectedIds> {
     const { networks = {}, members = {}, services = {} } = change;
     yield* this.check(change);

@@ -3,8 +3,8 @@ import { parseIpv4 } from "./ipv4.ts";
 import type { NetworkModel } from "./model.ts";
 
 /**
- * Address of another host in a network, whose DNS server is the fallback for this host's: the next higher address, or
- * else the lowest. `undefined` if there is no other host.
+ * Address of another host in a network, whose DNS server is the fallback for this host's: the next
+ * higher address, or else the lowest. `undefined` if there is no other host.
  */
 export function nextHostAddress(model: NetworkModel, network: OverlayNetwork): string | undefined {
   const own = parseIpv4(network.address) ?? 0;

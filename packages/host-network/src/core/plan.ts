@@ -5,8 +5,8 @@ import type { Steps } from "./steps.ts";
 import { balancerRule, familyOf } from "./table.ts";
 
 /**
- * Commands that apply changes, in this order. There is no unprotected moment: a virtual IP is added to this host only
- * after its nftables rules, and removed before them.
+ * Commands that apply changes, in this order. There is no unprotected moment: a virtual IP is added
+ * to this host only after its nftables rules, and removed before them.
  */
 export interface CommandPlan {
   /** Changes of the WireGuard device and its peers. */
@@ -187,7 +187,10 @@ class PlanLines {
     else this.#addresses.push(`addr add ${address} dev ${device}`);
   }
 
-  /** Elements refer to the chains of balancers, so chains are added before their elements and removed after them. */
+  /**
+   * Elements refer to the chains of balancers, so chains are added before their elements and
+   * removed after them.
+   */
   #tableLines(table: string): string[] {
     const tableOf = (name: string): string => `${familyOf(name)} ${table}`;
     const elementLines = (command: string, sets: ReadonlyMap<TableSet, string[]>): string[] =>
@@ -225,8 +228,8 @@ function bridgeLines({ name, mac, mtu }: OfKind<"bridge">, isThere: boolean): st
 }
 
 /**
- * Most settings of a VXLAN device cannot be changed, so it is replaced. Flooding is off, because all forwarding entries
- * are known.
+ * Most settings of a VXLAN device cannot be changed, so it is replaced. Flooding is off, because
+ * all forwarding entries are known.
  */
 function tunnelLines(tunnel: OfKind<"tunnel">, isThere: boolean): string[] {
   const { name, bridge, vxlanId, port, local, via, mtu } = tunnel;

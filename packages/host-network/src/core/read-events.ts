@@ -1,6 +1,6 @@
 /**
- * What must be checked after an event. `members`: their ports in the bridges. `host`: also the iptables rules and IP
- * forwarding, which is cheap. `all`: also everything else.
+ * What must be checked after an event. `members`: their ports in the bridges. `host`: also the
+ * iptables rules and IP forwarding, which is cheap. `all`: also everything else.
  */
 export type RepairScope = (typeof REPAIR_SCOPES)[number];
 
@@ -16,7 +16,10 @@ export interface EventContext {
   readonly isWanted: (identity: string) => boolean;
 }
 
-/** Classifies a line of `nft monitor`. It also reports the changes of iptables, unless that is the legacy variant. */
+/**
+ * Classifies a line of `nft monitor`. It also reports the changes of iptables, unless that is the
+ * legacy variant.
+ */
 export function classifyRuleEvent(line: string, context: EventContext): RepairScope | undefined {
   // The kernel dropped events.
   if (line.startsWith("# ERROR")) return "all";
@@ -44,7 +47,8 @@ export function classifyLinkEvent(
   // A new device is down too, but its qdisc is still `noop`.
   const isDown = queue !== undefined && queue !== "noop" && !flags.split(",").includes("UP");
   if (deleted === undefined && !isDown) {
-    // A bridge port gets an alias when this package sets it up. A restarted container has a new port without one.
+    // A bridge port gets an alias when this package sets it up. A restarted container has a new
+    // port without one.
     const [, bridge] = / master (\S+)/.exec(line) ?? [];
     const isNewPort =
       queue !== undefined && flags.includes("LOWER_UP") && !line.includes(" alias ");

@@ -75,8 +75,9 @@ export function* readLinks(listings: LinkListings, config: HostConfig): Steps<Re
     if (!isBridge(ifname)) continue;
     for (const { local, prefixlen = 32 } of addr_info) {
       // The kernel adds a link-local address itself.
-      if (local === undefined || (local.startsWith("fe80:") && local !== BRIDGE_LINK_LOCAL))
+      if (local === undefined || (local.startsWith("fe80:") && local !== BRIDGE_LINK_LOCAL)) {
         continue;
+      }
       resources.push({ kind: "address", device: ifname, address: `${local}/${prefixlen}` });
       yield;
     }
@@ -129,8 +130,8 @@ function tunnel({ ifname = "", master, mtu = 0, flags = [], linkinfo = {} }: Lin
 }
 
 /**
- * A forwarding entry has two parts: the bridge's says that a MAC address is behind the tunnel, the tunnel's says on
- * which host.
+ * A forwarding entry has two parts: the bridge's says that a MAC address is behind the tunnel, the
+ * tunnel's says on which host.
  */
 function* readPaths(
   entries: readonly ForwardingEntry[],

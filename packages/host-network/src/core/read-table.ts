@@ -81,8 +81,9 @@ function textOf(value: Value): string {
   if (Array.isArray(value)) return (value as readonly Value[]).map(textOf).join(" . ");
   const { concat, prefix, goto, jump, elem } = value as Partial<Record<string, Value>>;
   if (concat !== undefined) return textOf(concat);
-  if (prefix !== undefined)
+  if (prefix !== undefined) {
     return `${textOf(field(prefix, "addr"))}/${textOf(field(prefix, "len"))}`;
+  }
   if (goto !== undefined) return `goto ${textOf(field(goto, "target"))}`;
   if (jump !== undefined) return `jump ${textOf(field(jump, "target"))}`;
   // Another program may have added a comment or a timeout.

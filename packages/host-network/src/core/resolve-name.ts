@@ -48,7 +48,10 @@ export function resolveName(
 
 type NameCandidate = readonly [networkId: string, name: string];
 
-/** What a name can mean, best first: itself in each network, then `NAME.DOMAIN` in the network with that domain. */
+/**
+ * What a name can mean, best first: itself in each network, then `NAME.DOMAIN` in the network with
+ * that domain.
+ */
 function* nameCandidates(
   { networks }: NetworkModel,
   name: string,
@@ -101,7 +104,10 @@ function resolveIpv6Address(
   return { kind: "not-ours" };
 }
 
-/** Resolves a name to its IPv4 addresses in one network. Returns `undefined` if the network does not have the name. */
+/**
+ * Resolves a name to its IPv4 addresses in one network. Returns `undefined` if the network does not
+ * have the name.
+ */
 function addressesOf(
   directory: ServiceDirectory,
   networkId: string,
@@ -109,16 +115,19 @@ function addressesOf(
 ): string[] | undefined {
   const { model, isReady } = directory;
   const services = model.servicesByName.get(nameKey(networkId, name));
-  if (services.size > 0)
+  if (services.size > 0) {
     return [...services].flatMap((id) => addressesOfService(directory, networkId, id));
+  }
   const ofTasks = /^tasks\.(.+)$/i.exec(name)?.[1];
   const tasksOf =
     ofTasks === undefined ? [] : [...model.servicesByName.get(nameKey(networkId, ofTasks))];
-  if (tasksOf.length > 0)
+  if (tasksOf.length > 0) {
     return tasksOf.flatMap((id) => addressesIn(networkId, servingMembers(directory, id)));
+  }
   const members = membersOf(directory, model.membersByName.get(nameKey(networkId, name)));
   if (members.length === 0) return undefined;
-  // A member can be found before it is ready, but does not compete with the one that it will replace.
+  // A member can be found before it is ready, but does not compete with the one that it will
+  // replace.
   const ready = members.filter(isReady);
   return addressesIn(networkId, ready.length > 0 ? ready : members);
 }
@@ -131,8 +140,9 @@ function addressesOfService(directory: ServiceDirectory, networkId: string, id: 
 }
 
 /**
- * Resolves a name for a replica that itself has this name. Its own address comes first, so that it can listen on the name, and check its own
- * health. The others that have the name follow, since clusters discover their members this way. `undefined` if it does not have the name.
+ * Resolves a name for a replica that itself has this name. Its own address comes first, so that it
+ * can listen on the name, and check its own health. The others that have the name follow, since
+ * clusters discover their members this way. `undefined` if it does not have the name.
  */
 function addressesForReplica(
   directory: ServiceDirectory,

@@ -14,8 +14,8 @@ interface Entry {
 }
 
 /**
- * The desired resources, each needed by one or more subjects (e.g. a network or a service), and their changes since the
- * last `takeChanges`.
+ * The desired resources, each needed by one or more subjects (e.g. a network or a service), and
+ * their changes since the last `takeChanges`.
  */
 export class ResourceSet {
   readonly #bySubject = new Map<string, readonly Resource[]>();

@@ -2,7 +2,10 @@ import type { OverlayNetwork, PublishedPort } from "../types.ts";
 import type { HostConfig } from "./config.ts";
 import type { Ipv4Set } from "./table.ts";
 
-/** Sets and maps of the nftables table whose elements depend on the state. The table for IPv6 adds `6` to their names. */
+/**
+ * Sets and maps of the nftables table whose elements depend on the state. The table for IPv6 adds
+ * `6` to their names.
+ */
 export type TableSet = Ipv4Set | `${Ipv4Set}6`;
 
 /** An object in the kernel that this package manages. Each has a unique identity. */
@@ -55,7 +58,9 @@ export type Resource =
       readonly host: string;
       readonly via?: string | undefined;
     }
-  /** An element of a set (without a value) or a map. Parts of keys and values are joined by ` . `. */
+  /**
+   * An element of a set (without a value) or a map. Parts of keys and values are joined by ` . `.
+   */
   | {
       readonly kind: "element";
       readonly set: TableSet;
@@ -130,7 +135,9 @@ export function isSame(left: Resource | undefined, right: Resource | undefined):
   return left.kind === right.kind && contentOf(left) === contentOf(right);
 }
 
-/** The resources of a load balancer. Without targets there are none, and connections are refused. */
+/**
+ * The resources of a load balancer. Without targets there are none, and connections are refused.
+ */
 export function balancerResources(
   chain: string,
   targets: readonly string[],
@@ -154,7 +161,10 @@ export function element(set: TableSet, key: string, value = ""): Resource {
   return { kind: "element", set, key, value };
 }
 
-/** Whether two versions of a bridge or tunnel differ only in their MTU, which can be changed without any loss. */
+/**
+ * Whether two versions of a bridge or tunnel differ only in their MTU, which can be changed without
+ * any loss.
+ */
 export function differsInMtu(before: Resource | undefined, after: Resource | undefined): boolean {
   if (before === undefined || (after?.kind !== "bridge" && after?.kind !== "tunnel")) return false;
   return (
@@ -166,11 +176,14 @@ export function differsInMtu(before: Resource | undefined, after: Resource | und
 export interface ServiceContext {
   readonly config: HostConfig;
   readonly networks: ReadonlyMap<string, OverlayNetwork>;
-  /** Returns the addresses of the members that get a load balancer's connections, ordered by their indexes in it. */
+  /**
+   * Returns the addresses of the members that get a load balancer's connections, ordered by their
+   * indexes in it.
+   */
   readonly targets: (networkId: string, balancer: string) => readonly string[];
   /**
-   * The addresses at which other programs listen on the port; `0.0.0.0` and `::` stand for all of their family. Their
-   * traffic is not redirected.
+   * The addresses at which other programs listen on the port; `0.0.0.0` and `::` stand for all of
+   * their family. Their traffic is not redirected.
    */
   readonly takenAt: (port: PublishedPort) => readonly string[];
 }

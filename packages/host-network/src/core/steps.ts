@@ -1,6 +1,6 @@
 /**
- * A computation that yields after each small step, so that other work can run in between. The data that it uses must
- * not change meanwhile.
+ * A computation that yields after each small step, so that other work can run in between. The data
+ * that it uses must not change meanwhile.
  */
 export type Steps<T> = Generator<undefined, T, undefined>;
 

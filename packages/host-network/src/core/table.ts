@@ -1,15 +1,18 @@
 /**
- * Marks connections through a virtual IP or published port; only these get a new source address. Uses a single bit,
- * because other programs may use the other bits.
+ * Marks connections through a virtual IP or published port; only these get a new source address.
+ * Uses a single bit, because other programs may use the other bits.
  */
 export const CONNECTION_MARK = "0x10000000";
 
-/** Marks the UDP flows among them. The kernel can filter its connections by mark, but not by member. */
+/**
+ * Marks the UDP flows among them. The kernel can filter its connections by mark, but not by member.
+ */
 export const UDP_FLOW_MARK = "0x20000000";
 
 /**
- * Holds a number for the next lookup, because nft 1.0.2 refuses `numgen` and raw payloads as parts of a key. Other
- * programs use the marks of packets and connections. The priority of a packet only chooses its queue.
+ * Holds a number for the next lookup, because nft 1.0.2 refuses `numgen` and raw payloads as parts
+ * of a key. Other programs use the marks of packets and connections. The priority of a packet only
+ * chooses its queue.
  */
 const NUMBER = "meta priority";
 
@@ -26,7 +29,8 @@ export interface TableOptions {
 
 /** Definitions of the sets and maps. */
 export const SETS = [
-  // Interface and address → what to do with the connection. With the interface, other networks cannot use the address.
+  // Interface and address → what to do with the connection. With the interface, other networks
+  // cannot use the address.
   "map vips { type ifname . ipv4_addr : verdict; }",
   "map ports { type inet_proto . inet_service : verdict; }",
   // Address or port, and a number from 0 → member. The balancer chooses the number.
@@ -55,7 +59,8 @@ export const SETS = [
   "set direct { type ipv4_addr; }",
   // Members that are replicas, as pairs with themselves.
   "set replicas { type ipv4_addr . ipv4_addr; }",
-  // Member on this host → its group of siblings. Any member and its group → the virtual IP that its siblings see.
+  // Member on this host → its group of siblings. Any member and its group → the virtual IP that its
+  // siblings see.
   "map sibling_groups { type ipv4_addr : classid; }",
   "map sibling_sources { type ipv4_addr . classid : ipv4_addr; }",
   // Members on lost hosts.
@@ -72,24 +77,32 @@ export type Ipv4Set = (typeof SETS)[number] extends `${string} ${infer Name} {${
 const NOT_TAKEN = "ip daddr . meta l4proto . th dport != @taken";
 
 /**
- * Skips source NAT between replicas, even through a virtual IP: clusters such as Redis connect back to the source address. The replies
- * are then bridged, and only br_netfilter translates them. With that module the first packet is bridged too, so it has no input device.
+ * Skips source NAT between replicas, even through a virtual IP: clusters such as Redis connect back
+ * to the source address. The replies are then bridged, and only br_netfilter translates them. With
+ * that module the first packet is bridged too, so it has no input device.
  */
 const KEEP_SOURCE_OF_REPLICAS =
   "iif 0 ct original ip daddr @vip_addresses ip saddr . ip saddr @replicas ip daddr . ip daddr @replicas ip saddr . ip daddr != @replicas accept";
 
 /**
- * Only the receiving host can give a connection a virtual IP as its source: each host has that address, so the replies would not
- * leave this one. The packet goes to a member's interface, where its priority has no effect.
+ * Only the receiving host can give a connection a virtual IP as its source: each host has that
+ * address, so the replies would not leave this one. The packet goes to a member's interface, where
+ * its priority has no effect.
  */
 const SHOW_VIRTUAL_IP_TO_SIBLINGS = `meta l4proto tcp ${NUMBER} set ip daddr map @sibling_groups snat to ip saddr . ${NUMBER} map @sibling_sources`;
 
-/** Returns the rule that resets the priority of a connection's first packet, where the load balancer stored the index of the chosen member. */
+/**
+ * Returns the rule that resets the priority of a connection's first packet, where the load balancer
+ * stored the index of the chosen member.
+ */
 export function resetPriority(): string {
   return `ct mark & ${CONNECTION_MARK} == ${CONNECTION_MARK} ${NUMBER} set none`;
 }
 
-/** Rules that accept VXLAN frames only from other hosts. A container's frames would get this host's address, and could enter any of its networks. */
+/**
+ * Rules that accept VXLAN frames only from other hosts. A container's frames would get this host's
+ * address, and could enter any of its networks.
+ */
 export function frameRules(family: Family, vxlanPort: number): string[] {
   const six = family === "ip6" ? "6" : "";
   const frames = `udp dport ${vxlanPort} ${NUMBER} set @th,96,24 map @vxlan_ids${six}`;
@@ -108,14 +121,15 @@ function translatingChains({ dnsPort }: TableOptions): TableDefinition["chains"]
       `tcp dport 53 dnat to 127.0.0.1:${dnsPort}`,
     ],
     refuse: ["meta l4proto tcp reject with tcp reset", "reject with icmp type port-unreachable"],
-    // Refuses before this or another program, such as Docker, translates the address. A later reset would not reach a
-    // member: with br_netfilter it is not translated back.
+    // Refuses before this or another program, such as Docker, translates the address. A later reset
+    // would not reach a member: with br_netfilter it is not translated back.
     strays: [
       "ip daddr @vip_addresses jump refuse",
       "ip daddr @gateway_addresses iifname . ip daddr != @gateway_bridges jump refuse",
       "iifname @internal fib daddr type local jump refuse",
     ],
-    // Runs before addresses are translated, so that the reset comes from the address that the client knows.
+    // Runs before addresses are translated, so that the reset comes from the address that the
+    // client knows.
     lost_hosts: [
       "type filter hook prerouting priority -150; policy accept;",
       "ct direction original ct reply ip saddr @lost jump refuse",
@@ -158,11 +172,14 @@ function filteringChains({ vxlanPort, dnsPort }: TableOptions): TableDefinition[
       `iifname @internal ct status dnat ip daddr 127.0.0.1 th dport ${dnsPort} accept`,
       "iifname @internal jump refuse",
       "ct status dnat accept",
-      // The SYN that wakes a process of this host; see `wake-clients.ts`. Its address may be a virtual IP.
+      // The SYN that wakes a process of this host; see `wake-clients.ts`. Its address may be a
+      // virtual IP.
       'iifname "lo" ct state untracked meta l4proto tcp accept',
-      // The bridges accept packets for 127.0.0.0/8 because of published ports and DNS. Drop all others.
+      // The bridges accept packets for 127.0.0.0/8 because of published ports and DNS. Drop all
+      // others.
       "iifname @overlays ip daddr 127.0.0.0/8 drop",
-      // Without ready members, refuse connections here, so that they do not reach a service of the host itself.
+      // Without ready members, refuse connections here, so that they do not reach a service of the
+      // host itself.
       "ip daddr @vip_addresses jump refuse",
       `meta l4proto . th dport @published ${NOT_TAKEN} jump refuse`,
     ],
@@ -207,7 +224,10 @@ export function familyOf(name: string): Family {
   return /^[a-z_]+6(-|$)/.test(name) ? "ip6" : "ip";
 }
 
-/** Commands that create the table, or update the static part of an existing one. Connections continue. */
+/**
+ * Commands that create the table, or update the static part of an existing one. Connections
+ * continue.
+ */
 export function tableCommands(definition: TableDefinition): string[] {
   const table = `${definition.family} ${definition.table}`;
   const chains = Object.entries(definition.chains);

@@ -13,8 +13,8 @@ const NOT_TAKEN = "ip6 daddr . meta l4proto . th dport != @taken6";
 const TO_PORTS = `ip6 daddr != ::1 fib daddr type local ${NOT_TAKEN} meta l4proto . th dport vmap @ports6`;
 
 /**
- * The table for IPv6 packets: those of networks with IPv6, and VXLAN between IPv6 addresses, which includes encrypted
- * networks. It follows the table for IPv4, whose comments apply.
+ * The table for IPv6 packets: those of networks with IPv6, and VXLAN between IPv6 addresses, which
+ * includes encrypted networks. It follows the table for IPv4, whose comments apply.
  */
 export function ipv6Table(
   options: TableOptions & { readonly devicePrefix: string },
@@ -66,7 +66,8 @@ export function ipv6Table(
       "ip6 daddr @vip_addresses6 ct state new jump refuse",
       "iifname . oifname @bridged6 accept",
       ...frameRules("ip6", vxlanPort),
-      // Members of networks without IPv6 have link-local addresses, and could use this host as their router.
+      // Members of networks without IPv6 have link-local addresses, and could use this host as
+      // their router.
       `iifname ${bridges} iifname != @overlays6 oifname != ${bridges} drop`,
       "iifname @internal6 jump refuse",
       "oifname @internal6 jump refuse",

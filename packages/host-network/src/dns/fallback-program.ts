@@ -10,7 +10,8 @@ import { readNames } from "./names-file.ts";
 import { NameServer } from "./server.ts";
 
 /**
- * The program of `HostNetworkOptions.standIn`. Answers DNS queries until its file is replaced or deleted.
+ * The program of `HostNetworkOptions.standIn`. Answers DNS queries until its file is replaced or
+ * deleted.
  * @param args The arguments that the program got after its `command`.
  * @throws if the file cannot be read, or the port is in use.
  */
@@ -33,7 +34,8 @@ export async function runFallbackDns([file = "", fd]: readonly string[]): Promis
     const server = new NameServer({ model, isReady: ({ ready }) => ready }, forwarder);
     const taken = await server.resume(fd === undefined ? { port } : { fd: Number(fd) });
     await replaced;
-    // Delete the conntrack entries, or a client that reuses its socket would be redirected to this port forever.
+    // Delete the conntrack entries, or a client that reuses its socket would be redirected to this
+    // port forever.
     const flows = `-D -p udp --orig-port-dst 53 --reply-src 127.0.0.1 --reply-port-src ${taken}`;
     await createHostSystem().run("conntrack", flows.split(" "));
     await server.close();

@@ -7,7 +7,10 @@ import { NAMES_SAVED_PER_SECOND, NAMES_SAVE_INTERVAL_MS } from "../limits.ts";
 import type { HostNetworkLogger, FallbackDnsOptions } from "../options.ts";
 import { writeNames } from "./names-file.ts";
 
-/** A shell script that runs the program when stdin closes, which also happens if this process is killed. A line on stdin makes it exit without running the program. */
+/**
+ * A shell script that runs the program when stdin closes, which also happens if this process is
+ * killed. A line on stdin makes it exit without running the program.
+ */
 const WHEN_INPUT_ENDS = 'read -r _ || exec "$@"';
 
 const SOCKET_FD = 3;
@@ -18,7 +21,10 @@ export interface FallbackDnsDependencies {
   readonly logger: HostNetworkLogger;
 }
 
-/** Starts the fallback DNS server, for a process that cannot call `createHostNetwork` yet. It exits immediately if one is already running. */
+/**
+ * Starts the fallback DNS server, for a process that cannot call `createHostNetwork` yet. It exits
+ * immediately if one is already running.
+ */
 export function startFallbackDns({ command, file }: FallbackDnsOptions): void {
   if (!existsSync(file)) return;
   const [program, ...args] = command;
@@ -27,7 +33,11 @@ export function startFallbackDns({ command, file }: FallbackDnsOptions): void {
     .unref();
 }
 
-/** Prepares the fallback DNS server, which takes over when this process exits. Saves the names to a file, and keeps a waiting shell that holds the server's UDP socket, so that queries queue there while the fallback starts. */
+/**
+ * Prepares the fallback DNS server, which takes over when this process exits. Saves the names to a
+ * file, and keeps a waiting shell that holds the server's UDP socket, so that queries queue there
+ * while the fallback starts.
+ */
 export class FallbackDnsServer {
   readonly #options: FallbackDnsOptions;
   readonly #directory: ServiceDirectory;
@@ -54,7 +64,10 @@ export class FallbackDnsServer {
     this.#isSaved = false;
   }
 
-  /** Prepares the next fallback server, and makes a running one exit. Call it once the rules point to this process's server. Never rejects. */
+  /**
+   * Prepares the next fallback server, and makes a running one exit. Call it once the rules point
+   * to this process's server. Never rejects.
+   */
   async update(port: number): Promise<void> {
     this.#port = port;
     this.#saveSoon();

@@ -8,7 +8,10 @@ const HEADER_BYTES = 12;
 const AUTHORITATIVE = 0x04;
 const [SERVFAIL, NXDOMAIN, REFUSED] = [2, 3, 5];
 
-/** Forwards queries to other DNS servers, one after the other, and returns the first response that is not SERVFAIL or REFUSED. */
+/**
+ * Forwards queries to other DNS servers, one after the other, and returns the first response that
+ * is not SERVFAIL or REFUSED.
+ */
 export class Forwarder {
   readonly #servers: () => readonly string[];
   #inFlight = 0;
@@ -18,7 +21,10 @@ export class Forwarder {
     this.#servers = servers;
   }
 
-  /** Forwards a query. Resolves to `undefined` if no server gave a usable response, or if too many queries are in progress. */
+  /**
+   * Forwards a query. Resolves to `undefined` if no server gave a usable response, or if too many
+   * queries are in progress.
+   */
   async forward(
     query: Buffer,
     transport: "tcp" | "udp",
@@ -70,8 +76,9 @@ function queryOverUdp({ host, port }: Server, query: Buffer): Promise<Buffer | u
     const timer = setTimeout(end, DNS_FORWARD_TIMEOUT_MS);
     socket.on("error", () => end());
     socket.on("message", (response) => {
-      if (response.length >= HEADER_BYTES && response.readUInt16BE(0) === id)
+      if (response.length >= HEADER_BYTES && response.readUInt16BE(0) === id) {
         end(withId(response, query));
+      }
     });
     // Do not use the callback of `connect`: it is also called on errors.
     socket.on("connect", () => {

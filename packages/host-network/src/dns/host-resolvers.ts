@@ -2,7 +2,10 @@ import { Resolver } from "node:dns";
 import type { NetworkModel } from "../core/model.ts";
 import { DNS_HOST_RESOLVERS_AGE_MS } from "../limits.ts";
 
-/** Returns a function for the servers that resolve external names: `fixed`, or those that the host has at the moment. */
+/**
+ * Returns a function for the servers that resolve external names: `fixed`, or those that the host
+ * has at the moment.
+ */
 export function followHostResolvers(
   { networks }: NetworkModel,
   fixed: readonly string[] | undefined,

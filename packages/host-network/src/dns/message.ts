@@ -35,8 +35,8 @@ export function decodeQuery(bytes: Buffer): Query | undefined {
 }
 
 /**
- * Encodes a response of at most `bytesMax` bytes. If answers do not fit, it is marked as truncated, and the client
- * retries over TCP.
+ * Encodes a response of at most `bytesMax` bytes. If answers do not fit, it is marked as truncated,
+ * and the client retries over TCP.
  */
 export function encodeAnswer(query: Query, answer: LookupResult, bytesMax: number): Buffer {
   if (answer.kind === "no-such-name") return encodeFailure(query, "no-such-name");

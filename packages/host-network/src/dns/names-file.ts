@@ -4,7 +4,10 @@ import type { Steps } from "../core/steps.ts";
 import { runInSlices } from "../driver/run-in-slices.ts";
 import type { NetworkState } from "../types.ts";
 
-/** The file format version. The fallback DNS server may be newer than the process that wrote the file. */
+/**
+ * The file format version. The fallback DNS server may be newer than the process that wrote the
+ * file.
+ */
 const VERSION = 1;
 
 /** How the DNS server was set up. */

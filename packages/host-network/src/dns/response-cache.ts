@@ -13,11 +13,17 @@ interface Entry {
   rotation: number;
 }
 
-/** Caches recent responses to skip decoding, lookup and encoding. Clients query the same few names repeatedly. */
+/**
+ * Caches recent responses to skip decoding, lookup and encoding. Clients query the same few names
+ * repeatedly.
+ */
 export class ResponseCache {
   readonly #entries = new Map<string, Entry>();
 
-  /** The response for this query of this client, if it is known. Each time, another record comes first. */
+  /**
+   * The response for this query of this client, if it is known. Each time, another record comes
+   * first.
+   */
   get(client: string, query: Buffer): Buffer | undefined {
     const entry = this.#entries.get(keyOf(client, query));
     if (entry === undefined) return undefined;
@@ -32,7 +38,10 @@ export class ResponseCache {
     return copy;
   }
 
-  /** Caches a response from `encodeAnswer`. A truncated one is not kept, because it lacks some addresses. */
+  /**
+   * Caches a response from `encodeAnswer`. A truncated one is not kept, because it lacks some
+   * addresses.
+   */
   put(client: string, query: Buffer, response: Buffer): void {
     const isTruncated = (response.readUInt8(2) & 0x02) !== 0;
     if (isTruncated || query.length > DNS_DATAGRAM_BYTES_MAX) return;

@@ -15,7 +15,10 @@ import { frame, readFrames } from "./frames.ts";
 import { decodeQuery, encodeAnswer, encodeFailure, type Query } from "./message.ts";
 import { ResponseCache } from "./response-cache.ts";
 
-/** Only this host can reach this address. nftables redirects queries to the host's addresses in the networks there. */
+/**
+ * Only this host can reach this address. nftables redirects queries to the host's addresses in the
+ * networks there.
+ */
 const ADDRESS = "127.0.0.1";
 
 interface Client {
@@ -41,7 +44,10 @@ export class NameServer {
     this.#forwarder = forwarder;
   }
 
-  /** Listens on `preferredPort`, or on another port if that is in use. Returns the port, even if it already listens. */
+  /**
+   * Listens on `preferredPort`, or on another port if that is in use. Returns the port, even if it
+   * already listens.
+   */
   async listen(preferredPort: number): Promise<number> {
     if (this.#sockets !== undefined) return this.#sockets.datagrams.address().port;
     for (let attempt = 1; ; attempt += 1) {
@@ -53,15 +59,18 @@ export class NameServer {
     }
   }
 
-  /** Listens on exactly this port, or on the inherited UDP socket and its port. Returns the port. */
+  /**
+   * Listens on exactly this port, or on the inherited UDP socket and its port. Returns the port.
+   */
   async resume(place: { readonly port: number } | { readonly fd: number }): Promise<number> {
     const server = createServer((socket) => this.#serve(socket));
     server.maxConnections = DNS_CONNECTIONS_MAX;
     const datagrams = createSocket({ type: "udp4", lookup: identityLookup });
     datagrams.on("message", (bytes, { address, port }) => {
       this.#respond(bytes, { address, transport: "udp" }, (response) => {
-        if (response !== undefined && this.#sockets !== undefined)
+        if (response !== undefined && this.#sockets !== undefined) {
           datagrams.send(response, port, address);
+        }
       });
     });
     try {

@@ -5,8 +5,8 @@ interface Request {
 }
 
 /**
- * Prepares changes one by one, then applies all of them together. Under load, many small changes so become one large
- * change, and the state does not change during a computation.
+ * Prepares changes one by one, then applies all of them together. Under load, many small changes so
+ * become one large change, and the state does not change during a computation.
  */
 export class ChangeBatcher {
   readonly #commit: () => Promise<void>;
@@ -18,8 +18,8 @@ export class ChangeBatcher {
   }
 
   /**
-   * Queues `prepare`, and resolves when its changes are applied. Rejects if `prepare` or `commit` does. An
-   * error of `prepare` does not affect other requests.
+   * Queues `prepare`, and resolves when its changes are applied. Rejects if `prepare` or `commit`
+   * does. An error of `prepare` does not affect other requests.
    */
   request(prepare: () => Promise<void>): Promise<void> {
     return new Promise((resolve, reject) => {

@@ -13,8 +13,8 @@ export interface CoprocessProtocol {
 }
 
 /**
- * Keeps a program running and sends commands to it, which takes 0.1 ms per command instead of 10 ms for a new process.
- * Starts the program when it is first needed, and again if it has ended.
+ * Keeps a program running and sends commands to it, which takes 0.1 ms per command instead of 10 ms
+ * for a new process. Starts the program when it is first needed, and again if it has ended.
  */
 export class Coprocess {
   readonly #system: HostSystem;

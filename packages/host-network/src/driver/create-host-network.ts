@@ -13,8 +13,8 @@ import { findUnderlay } from "./underlay.ts";
 import { adoptKeys } from "./wireguard.ts";
 
 /**
- * Starts to manage the overlay networks of this host. Resources of an earlier process stay unchanged until the first
- * state is applied.
+ * Starts to manage the overlay networks of this host. Resources of an earlier process stay
+ * unchanged until the first state is applied.
  *
  * Also resolves on hosts that do not support overlay networks; `capabilities` then has the reason.
  * @throws HostNetworkError `invalid-argument`, `in-use`.

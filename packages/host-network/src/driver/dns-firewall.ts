@@ -12,8 +12,8 @@ interface Chain {
 }
 
 /**
- * Lets the DNS queries of members pass the host's firewall, and nothing else. A packet must be accepted by every chain of the
- * input hook, so each one that drops by default gets a rule.
+ * Lets the DNS queries of members pass the host's firewall, and nothing else. A packet must be
+ * accepted by every chain of the input hook, so each one that drops by default gets a rule.
  */
 export class DnsFirewall {
   readonly #deps: DnsFirewallDependencies;
@@ -24,7 +24,10 @@ export class DnsFirewall {
     this.#deps = deps;
   }
 
-  /** Adds the rules. A firewall that cannot be changed is only logged: it may let the queries pass anyway, and must not stop the networks. */
+  /**
+   * Adds the rules. A firewall that cannot be changed is only logged: it may let the queries pass
+   * anyway, and must not stop the networks.
+   */
   async ensure(): Promise<void> {
     const failures = [...(await this.#setIptables(true)), ...(await this.#setNftables(true))];
     if (failures.some((failure) => !this.#failures.includes(failure))) {
@@ -65,10 +68,12 @@ export class DnsFirewall {
       const chain = `${family} ${table} ${name}`;
       const { output } = await system.run("nft", ["-a", `list chain ${chain}`]);
       const [, handle] = new RegExp(`${comment} # handle (\\d+)`).exec(output) ?? [];
-      if (!isWanted && handle !== undefined)
+      if (!isWanted && handle !== undefined) {
         await this.#run("nft", [`delete rule ${chain} handle ${handle}`]);
-      if (isWanted && handle === undefined && dropsByDefault(output))
+      }
+      if (isWanted && handle === undefined && dropsByDefault(output)) {
         failures.push(...(await this.#run("nft", [`insert rule ${chain} ${rule}`])));
+      }
     }
     return failures;
   }
@@ -91,7 +96,10 @@ export class DnsFirewall {
   }
 }
 
-/** Whether a chain drops packets by policy or by an unconditional rule. False if it first accepts translated packets, as firewalld does. */
+/**
+ * Whether a chain drops packets by policy or by an unconditional rule. False if it first accepts
+ * translated packets, as firewalld does.
+ */
 function dropsByDefault(listing: string): boolean {
   const dropsRest = /policy drop;|^\s*((counter|log)\b.*)?\b(drop|reject)\b/m.test(listing);
   return dropsRest && !/^\s*ct status dnat accept/m.test(listing);

@@ -20,10 +20,15 @@ const MONITORS = [
 
 type Monitor = (typeof MONITORS)[number];
 
-/** Monitors do not read their input. This script ends one when its input closes, which also happens if this process is killed. */
+/**
+ * Monitors do not read their input. This script ends one when its input closes, which also happens
+ * if this process is killed.
+ */
 const UNTIL_INPUT_ENDS = 'exec 3<&0; (read -r _ <&3; kill $$) >/dev/null 2>&1 & exec "$@"';
 
-/** Follows the kernel's events, and starts a repair when another program removes rules or devices. */
+/**
+ * Follows the kernel's events, and starts a repair when another program removes rules or devices.
+ */
 export class DriftMonitor {
   readonly #deps: DriftMonitorDependencies;
   readonly #running = new Map<Monitor, RunningProgram>();
@@ -42,12 +47,16 @@ export class DriftMonitor {
     for (const monitor of MONITORS) {
       if (this.#running.has(monitor)) continue;
       this.#start(monitor);
-      // A monitor misses events while it starts, so schedule a check. At boot, the Docker Engine may be setting up its firewall just then.
+      // A monitor misses events while it starts, so schedule a check. At boot, the Docker Engine
+      // may be setting up its firewall just then.
       this.#report("host");
     }
   }
 
-  /** Stops the monitors whose output has exceeded the limit, until the next `start`. This frees memory: `nft` keeps every element that it has seen. */
+  /**
+   * Stops the monitors whose output has exceeded the limit, until the next `start`. This frees
+   * memory: `nft` keeps every element that it has seen.
+   */
   stopGrown(): void {
     for (const monitor of this.#grown) {
       this.#running.get(monitor)?.close();

@@ -8,8 +8,8 @@ export interface FirewallOptions {
 }
 
 /**
- * Adds iptables rules that accept the traffic of overlay networks, since Docker and firewalls make the host drop
- * unknown traffic. Forbidden traffic is dropped earlier, by the nftables table.
+ * Adds iptables rules that accept the traffic of overlay networks, since Docker and firewalls make
+ * the host drop unknown traffic. Forbidden traffic is dropped earlier, by the nftables table.
  */
 export class Firewall {
   readonly #system: HostSystem;
@@ -59,8 +59,9 @@ export class Firewall {
   }
 
   /**
-   * Finds the chain to hook into. With Docker, `DOCKER-USER` runs before Docker's own rules. Without Docker, or after `iptables -F` has removed Docker's
-   * rules, a firewall may drop everything in `FORWARD`.
+   * Finds the chain to hook into. With Docker, `DOCKER-USER` runs before Docker's own rules.
+   * Without Docker, or after `iptables -F` has removed Docker's rules, a firewall may drop
+   * everything in `FORWARD`.
    */
   async #findAnchor(): Promise<string | undefined> {
     const { output, errors } = await this.#iptables(["-S", "FORWARD"]);

@@ -10,11 +10,13 @@ const FIRST_ZONE = 0xf100;
 const ZONES = 256;
 
 /**
- * Moves UDP flows to other members without losing replies: flows beyond `MOVED_FLOWS_MAX` stay where they are.
+ * Moves UDP flows to other members without losing replies: flows beyond `MOVED_FLOWS_MAX` stay
+ * where they are.
  *
- * A flow stays with its member (the backend) as long as its conntrack entry exists. But without the entry, the member's replies are
- * not translated back. So the entry stays, and the client's next datagrams are put into another conntrack zone. There
- * they start a new flow, which is balanced again. Replies have no zone, so they find the old and the new entry.
+ * A flow stays with its member (the backend) as long as its conntrack entry exists. But without the
+ * entry, the member's replies are not translated back. So the entry stays, and the client's next
+ * datagrams are put into another conntrack zone. There they start a new flow, which is balanced
+ * again. Replies have no zone, so they find the old and the new entry.
  *
  * The rules have their own table, which exists only after the first move. A kernel may lack zones.
  *
@@ -41,7 +43,10 @@ export function flowTable(table: string): string {
   return `${table}_flows`;
 }
 
-/** The timeouts have their own set, because nft 1.0.6 cannot update a map with long keys from a rule. */
+/**
+ * The timeouts have their own set, because nft 1.0.6 cannot update a map with long keys from a
+ * rule.
+ */
 function tableCommands(family: string, name: string): string[] {
   const table = `${family} ${name}`;
   const key = `${family} saddr . udp sport . ${family} daddr . udp dport`;

@@ -12,7 +12,9 @@ export const FORWARDING = {
 
 interface ForwardingDependencies {
   readonly system: HostSystem;
-  /** The host's network resources. For an element of an nftables set, `subject` is the set's name. */
+  /**
+   * The host's network resources. For an element of an nftables set, `subject` is the set's name.
+   */
   readonly resources: ResourceSet;
 }
 
@@ -28,8 +30,9 @@ export function adoptForwarding(
 }
 
 /**
- * Enables IP forwarding on this host, which is the gateway for the tasks attached to its networks. If it was disabled, the host must still not
- * forward packets between its other devices, so these are added to the set.
+ * Enables IP forwarding on this host, which is the gateway for the tasks attached to its networks.
+ * If it was disabled, the host must still not forward packets between its other devices, so these
+ * are added to the set.
  */
 export async function startForwarding(
   { system, resources }: ForwardingDependencies,
@@ -48,7 +51,10 @@ export async function startForwarding(
   if (unrouted.length > 0) resources.replace(set, unrouted);
 }
 
-/** Disables IP forwarding if this package has enabled it, unless the host has other bridges, which may need it. */
+/**
+ * Disables IP forwarding if this package has enabled it, unless the host has other bridges, which
+ * may need it.
+ */
 export async function stopForwarding(
   { system, resources }: ForwardingDependencies,
   family: Family,

@@ -67,7 +67,10 @@ export class HostNetworkDriver implements HostNetwork {
   #cancelTimer: () => void = () => undefined;
   /** Whether a desired state has been applied. Until then, nothing on the host may be removed. */
   #hasState = false;
-  /** Whether a change has been requested. Until then, reconciling would remove the earlier process's networks. */
+  /**
+   * Whether a change has been requested. Until then, reconciling would remove the earlier process's
+   * networks.
+   */
   #hasChange = false;
   #closing: Promise<void> | undefined;
 
@@ -263,7 +266,8 @@ export class HostNetworkDriver implements HostNetwork {
     this.#hasState = true;
     this.#names.forgetResponses();
     const hasNetworks = this.#model.networks.size > 0;
-    // Start the DNS server only once there is a state. Until then, the fallback DNS server or another host responds.
+    // Start the DNS server only once there is a state. Until then, the fallback DNS server or
+    // another host responds.
     if (hasNetworks) this.#kernel.dnsPort = await this.#names.listen(DNS_PORT_PREFERRED);
     if (hasNetworks) this.#driftMonitor.start();
     else this.#driftMonitor.stop();
@@ -329,7 +333,8 @@ export class HostNetworkDriver implements HostNetwork {
         if (scope === "none" || scope === "all") this.#ports.checkShared();
         if (scope === "host") this.#reconciler.expectHostDifferences();
         if (scope === "all") {
-          // The next reconciliation restarts the monitors, and its full comparison finds any changes that they missed.
+          // The next reconciliation restarts the monitors, and its full comparison finds any
+          // changes that they missed.
           this.#driftMonitor.stopGrown();
           this.#reconciler.expectDifferences();
         } else if (scope !== "none") links = await this.#reconciler.setUpPorts().catch(ignore);

@@ -35,8 +35,9 @@ export class Ipv6Routing {
     if (!this.isNeeded) return [];
     const { system, config, underlay } = this.#deps;
     const uplinks = await findUplinks(system, underlay, "-6");
-    if ((await system.readSetting(FORWARDING.ip6.setting)) === "0")
+    if ((await system.readSetting(FORWARDING.ip6.setting)) === "0") {
       await this.#keepDefaultRoutes(uplinks);
+    }
     await startForwarding(this.#deps, "ip6");
     return this.#firewall.ensure({ ...config, uplinks });
   }
@@ -49,7 +50,10 @@ export class Ipv6Routing {
     this.isNeeded = false;
   }
 
-  /** Preserves the uplinks' default routes. By default, a host that forwards ignores router advertisements, and drops the routes that it got from them. */
+  /**
+   * Preserves the uplinks' default routes. By default, a host that forwards ignores router
+   * advertisements, and drops the routes that it got from them.
+   */
   async #keepDefaultRoutes(uplinks: readonly string[]): Promise<void> {
     const { system } = this.#deps;
     for (const device of uplinks) {

@@ -56,7 +56,8 @@ export class Kernel {
   /** Executes a plan. Continues after errors, and returns them. */
   async execute(plan: CommandPlan): Promise<string[]> {
     const failures = await this.#wireGuard.apply(plan.wireGuard);
-    // `ip` and `bridge` exit at a line whose WireGuard device is missing, and would skip the other networks.
+    // `ip` and `bridge` exit at a line whose WireGuard device is missing, and would skip the other
+    // networks.
     const broken = failures.length === 0 ? undefined : ` ${wireGuardPrefix(this.#config)}`;
     const isPossible = (line: string): boolean => broken === undefined || !line.includes(broken);
     failures.push(...(await this.#changeLinks(plan.links.filter(isPossible))));
@@ -70,7 +71,10 @@ export class Kernel {
     return failures;
   }
 
-  /** Reads all resources of this package. Creates the table if it does not exist, and repairs its static part. */
+  /**
+   * Reads all resources of this package. Creates the table if it does not exist, and repairs its
+   * static part.
+   */
   async read(settings: readonly string[]): Promise<Resource[]> {
     await this.#forgetDevices();
     // Not in parallel, because starting a program blocks this process for a moment.
@@ -90,7 +94,8 @@ export class Kernel {
   }
 
   /**
-   * Sets up the ports of members; see {@link portLines}. Returns the errors, and the devices that it found.
+   * Sets up the ports of members; see {@link portLines}. Returns the errors, and the devices that
+   * it found.
    * @param only The only bridge to look at.
    */
   async setUpPorts(
@@ -103,16 +108,19 @@ export class Kernel {
   }
 
   /**
-   * Keeps address translation on while a firewall reloads. The kernel turns it off when its last rule is removed, and this
-   * host would then reset the existing connections. `nft flush ruleset` skips a table that a running process owns. Does
-   * nothing before Linux 5.12, which has no such tables.
+   * Keeps address translation on while a firewall reloads. The kernel turns it off when its last
+   * rule is removed, and this host would then reset the existing connections. `nft flush ruleset`
+   * skips a table that a running process owns. Does nothing before Linux 5.12, which has no such
+   * tables.
    *
-   * Also replaces an `nft` that has grown, because it keeps every command in memory. Its tables end with it.
+   * Also replaces an `nft` that has grown, because it keeps every command in memory. Its tables end
+   * with it.
    */
   async holdTranslation(): Promise<void> {
     // `quit` makes `nft` exit, so this call is expected to reject.
-    if (this.#nft.chars > NFT_INPUT_CHARS_MAX)
+    if (this.#nft.chars > NFT_INPUT_CHARS_MAX) {
       await this.#nft.send(["quit"]).catch(() => undefined);
+    }
     for (const { family, table } of this.#tables) {
       const held = `${family} ${table}_hold`;
       this.#heldTables.add(held);
@@ -126,8 +134,8 @@ export class Kernel {
   }
 
   /**
-   * Removes everything that this package has created. The table is last, because it protects the rest. Returns the
-   * errors.
+   * Removes everything that this package has created. The table is last, because it protects the
+   * rest. Returns the errors.
    */
   async removeAll(): Promise<string[]> {
     const links = (await this.#readLinks()).flatMap((link) =>
@@ -181,8 +189,9 @@ export class Kernel {
   }
 
   /**
-   * Replaces a table of another release, whose sets have other types. Its elements and balancers move in the same
-   * transaction, so that no connection is refused. If they do not fit, the comparison adds them a moment later.
+   * Replaces a table of another release, whose sets have other types. Its elements and balancers
+   * move in the same transaction, so that no connection is refused. If they do not fit, the
+   * comparison adds them a moment later.
    */
   async #replaceTable(definition: TableDefinition): Promise<string | undefined> {
     const commands = [...removalCommands(definition), ...tableCommands(definition)];
@@ -260,8 +269,8 @@ export class Kernel {
 }
 
 /**
- * `ip` and `bridge` print the line number of failed commands. So the last line is an invalid command, whose error marks
- * the end.
+ * `ip` and `bridge` print the line number of failed commands. So the last line is an invalid
+ * command, whose error marks the end.
  */
 function batchProgram(system: HostSystem, program: string): Coprocess {
   return new Coprocess(system, {

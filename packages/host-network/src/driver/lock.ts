@@ -3,8 +3,8 @@ import { createServer, type ListenOptions } from "node:net";
 import { HostNetworkError } from "../errors.ts";
 
 /**
- * Ensures that only one process manages a table. The lock is an abstract Unix socket: the kernel removes it when the
- * process ends, and each network namespace has its own.
+ * Ensures that only one process manages a table. The lock is an abstract Unix socket: the kernel
+ * removes it when the process ends, and each network namespace has its own.
  * @returns A function that releases the lock.
  * @throws HostNetworkError `in-use`.
  */

@@ -19,8 +19,9 @@ interface Link {
 }
 
 /**
- * Gives the members on this host the MTU of their network, inside of their namespaces. A bridge drops longer frames without
- * an error, so large transfers would hang. Open connections adapt by themselves.
+ * Gives the members on this host the MTU of their network, inside of their namespaces. A bridge
+ * drops longer frames without an error, so large transfers would hang. Open connections adapt by
+ * themselves.
  */
 export class MemberMtus {
   readonly #deps: MemberMtuDependencies;
@@ -37,14 +38,20 @@ export class MemberMtus {
     this.#networks = networks;
   }
 
-  /** Detects MTU changes in new and changed networks. A new one may have members of an earlier process. */
+  /**
+   * Detects MTU changes in new and changed networks. A new one may have members of an earlier
+   * process.
+   */
   note(networks: readonly OverlayNetwork[]): void {
     this.#hasChanged ||= [...this.#mtusOf(networks)].some(
       ([bridge, mtu]) => this.#aligned.get(bridge) !== mtu,
     );
   }
 
-  /** Aligns if a network has changed, or if one of these devices is a port with another MTU than its network. */
+  /**
+   * Aligns if a network has changed, or if one of these devices is a port with another MTU than its
+   * network.
+   */
   async alignIfChanged(links: readonly ListedLink[] = []): Promise<void> {
     if (this.#hasChanged || links.some((link) => isWrong(link, this.#aligned))) await this.align();
   }
@@ -66,8 +73,9 @@ export class MemberMtus {
       failures = await alignOnce(this.#deps.system, this.#aligned);
       if (failures.length === 0) break;
     }
-    if (failures.length > 0)
+    if (failures.length > 0) {
       this.#deps.logger.warn("large packets of some members may be lost", { failures });
+    }
   }
 
   #mtusOf(networks: Iterable<OverlayNetwork>): ReadonlyMap<string, number> {
@@ -97,7 +105,10 @@ async function alignOnce(system: HostSystem, mtus: ReadonlyMap<string, number>):
   return failures;
 }
 
-/** Sets the MTU on both ends of a member's veth pair. The bridge port comes last, so that after a failure it still differs and the next call retries. */
+/**
+ * Sets the MTU on both ends of a member's veth pair. The bridge port comes last, so that after a
+ * failure it still differs and the next call retries.
+ */
 async function setMtu(
   system: HostSystem,
   port: Link,
@@ -126,11 +137,13 @@ async function findNamespaces(
     "lsns",
     "--json --list --type net --output NETNSID,PID",
   );
-  for (const { netnsid, pid } of used?.namespaces ?? [])
+  for (const { netnsid, pid } of used?.namespaces ?? []) {
     if (netnsid !== null && pid !== null) paths.set(Number(netnsid), `/proc/${Number(pid)}/ns/net`);
+  }
   const named = await listJson<{ name: string; id?: number }[]>(system, "ip", "-j netns list");
-  for (const { name, id } of named ?? [])
+  for (const { name, id } of named ?? []) {
     if (id !== undefined) paths.set(id, `/var/run/netns/${name}`);
+  }
   return paths;
 }
 

@@ -11,8 +11,8 @@ export function nameOf({ protocol, publishedPort }: Port): string {
 }
 
 /**
- * Reserves published ports, so that no other program of this host uses them. The kernel redirects or refuses all
- * connections before they reach these sockets.
+ * Reserves published ports, so that no other program of this host uses them. The kernel redirects
+ * or refuses all connections before they reach these sockets.
  */
 export class PortReservations {
   readonly #held = new Map<string, () => Promise<void>>();

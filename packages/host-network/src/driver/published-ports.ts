@@ -12,14 +12,20 @@ import { runInSlices } from "./run-in-slices.ts";
 
 type PublishedPortsDependencies = Pick<HostNetworkDependencies, "system" | "logger">;
 
-/** A port that could not be reserved. It is served at all addresses except `addresses`, where another program listens. */
+/**
+ * A port that could not be reserved. It is served at all addresses except `addresses`, where
+ * another program listens.
+ */
 interface SharedPort {
   readonly serviceId: string;
   readonly port: PublishedPort;
   readonly addresses: readonly string[];
 }
 
-/** Reserves the published ports of all services, and records at which addresses other programs use them. */
+/**
+ * Reserves the published ports of all services, and records at which addresses other programs use
+ * them.
+ */
 export class PublishedPorts {
   readonly #model: NetworkModel;
   readonly #deps: PublishedPortsDependencies;
@@ -74,7 +80,8 @@ export class PublishedPorts {
       for (const port of missing) {
         const name = nameOf(port);
         const withIpv6 = this.#model.networks.get(port.networkId)?.ipv6Subnet !== undefined;
-        // Reserve the port only if it was also free at the last check, so that a program that is restarting gets its address back.
+        // Reserve the port only if it was also free at the last check, so that a program that is
+        // restarting gets its address back.
         const seemsFree = (this.#shared.get(name)?.addresses.length ?? 0) === 0;
         if (seemsFree && (await this.#reservations.reserve(port, { withIpv6 }))) {
           this.#shared.delete(name);

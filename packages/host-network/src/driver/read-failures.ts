@@ -2,8 +2,8 @@
 const DELETED = /^link del .*: Cannot find device/;
 
 /**
- * Reads the errors in the output of `ip` or `bridge`, which got `lines` in batch mode. `firstLine` is the number of the first
- * of them.
+ * Reads the errors in the output of `ip` or `bridge`, which got `lines` in batch mode. `firstLine`
+ * is the number of the first of them.
  */
 export function readFailures(
   output: string,

@@ -37,7 +37,10 @@ async function findMissingPrograms(system: HostSystem): Promise<HostNetworkObsta
   }));
 }
 
-/** Whether the host has iptables rules. Legacy rules cannot be read without iptables-legacy, so the existence of its table counts. */
+/**
+ * Whether the host has iptables rules. Legacy rules cannot be read without iptables-legacy, so the
+ * existence of its table counts.
+ */
 async function hasIptablesRules(system: HostSystem): Promise<boolean> {
   const { output } = await system.run("nft", ["list", "chain", "ip", "filter", "FORWARD"]);
   if (/\b(drop|reject|DOCKER-USER)\b/.test(output)) return true;
@@ -55,7 +58,8 @@ export interface ReconcilerDependencies extends Pick<
 }
 
 /**
- * Applies desired resources to the kernel: normally only the changes; after an error, and regularly, all differences.
+ * Applies desired resources to the kernel: normally only the changes; after an error, and
+ * regularly, all differences.
  */
 export class Reconciler {
   readonly #deps: ReconcilerDependencies;
@@ -90,7 +94,9 @@ export class Reconciler {
     return this.#missingPrograms;
   }
 
-  /** Makes the next call of `reconcile` set up what this network needs for IPv6, if it is the first. */
+  /**
+   * Makes the next call of `reconcile` set up what this network needs for IPv6, if it is the first.
+   */
   prepareFor({ encrypted = false, ipv6Subnet }: OverlayNetwork): void {
     const { kernel, config } = this.#deps;
     const needsRouting = ipv6Subnet !== undefined && !this.#ipv6.isNeeded;
@@ -111,7 +117,10 @@ export class Reconciler {
     this.#isHostPrepared = false;
   }
 
-  /** Whether rules were missing or outdated since the last call, so that UDP flows may lead to wrong places. */
+  /**
+   * Whether rules were missing or outdated since the last call, so that UDP flows may lead to wrong
+   * places.
+   */
   takeUnbalancedFlows(): boolean {
     const were = this.#wereRulesMissing;
     this.#wereRulesMissing = false;
@@ -123,13 +132,15 @@ export class Reconciler {
     const left = await this.#deps.kernel.peekTable();
     adoptForwarding(this.#deps, "ip", left);
     this.#ipv6.adopt(left);
-    // The earlier process may have exited after changing the rules, but before cleaning up the conntrack entries.
+    // The earlier process may have exited after changing the rules, but before cleaning up the
+    // conntrack entries.
     this.#wereRulesMissing = left.length > 0;
     return left;
   }
 
   /**
-   * Applies the desired resources. Without networks, removes everything that this package has created.
+   * Applies the desired resources. Without networks, removes everything that this package has
+   * created.
    * @throws HostNetworkError `incomplete`.
    */
   async reconcile(hasNetworks: boolean): Promise<void> {
@@ -140,8 +151,9 @@ export class Reconciler {
       this.#isStale = failures.length > 0;
       this.#isSettled = !this.#isStale;
       const isNew = failures.some((failure) => !known.has(failure));
-      if (isNew)
+      if (isNew) {
         this.#deps.logger.warn("could not apply all network changes", { failures, attempt });
+      }
       if (isNew && attempt < ATTEMPTS_MAX) continue;
       this.#failures = failures;
       if (failures.length > 0) throw incomplete(failures);
@@ -149,7 +161,10 @@ export class Reconciler {
     }
   }
 
-  /** Sets up the ports of all members. They come and go at any time, so errors are normal, and ignored. Returns all devices. */
+  /**
+   * Sets up the ports of all members. They come and go at any time, so errors are normal, and
+   * ignored. Returns all devices.
+   */
   async setUpPorts(): Promise<readonly Link[]> {
     const { kernel, resources } = this.#deps;
     return (await kernel.setUpPorts((bridge) => resources.has(`bridge ${bridge}`))).links;

@@ -5,8 +5,9 @@ import type { MemberNamespace } from "../types.ts";
 const TABLE = "waggle_redirect";
 
 /**
- * Redirects TCP connections from one address of a member to another of its addresses. UDP is left alone: a server that listens on all
- * addresses would respond from the first one, which the translation does not expect.
+ * Redirects TCP connections from one address of a member to another of its addresses. UDP is left
+ * alone: a server that listens on all addresses would respond from the first one, which the
+ * translation does not expect.
  * @throws HostNetworkError `unsupported`.
  */
 export async function redirectInside(

@@ -8,8 +8,9 @@ import { HALF_CLOSED_SETTING } from "./half-closed.ts";
 const TABLE = "waggle_clients";
 
 /**
- * Makes a member respond to each client through the host that received the connection, because only this host can translate
- * the response. The member learns that host from the first frame, so its rules do not change with the hosts.
+ * Makes a member respond to each client through the host that received the connection, because only
+ * this host can translate the response. The member learns that host from the first frame, so its
+ * rules do not change with the hosts.
  * @throws HostNetworkError `unsupported`.
  */
 export async function setReturnPath(
@@ -28,13 +29,17 @@ export async function setReturnPath(
   const links = await run(["ip", "-o", "addr", "show", "to", address]);
   const [, device = ""] = links.split(/\s+/);
   await run(["nft", "-f", "-"], rulesOf(device, subnet));
-  // Extend the conntrack timeout in the member's namespace too, because the mark is lost when the entry expires.
+  // Extend the conntrack timeout in the member's namespace too, because the mark is lost when the
+  // entry expires.
   await run(["sh", "-c", `echo ${HALF_CLOSED_SECONDS} >/proc/sys/${HALF_CLOSED_SETTING}`]);
   // Replies must leave through this device, and those of UDP must get its address.
   await run(["ip", "route", "replace", "default", "via", gateway, "dev", device]);
 }
 
-/** Returns the nftables rules for a member's namespace. They mark each connection with the last four bytes of the sender's MAC address, which are that host's IPv4 address in the network. */
+/**
+ * Returns the nftables rules for a member's namespace. They mark each connection with the last four
+ * bytes of the sender's MAC address, which are that host's IPv4 address in the network.
+ */
 function rulesOf(device: string, subnet: string): string {
   return `
 table netdev ${TABLE}

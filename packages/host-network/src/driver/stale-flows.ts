@@ -23,15 +23,16 @@ interface Pass {
 const FAMILIES = { ip: ["-f", "ipv4"], ip6: ["-f", "ipv6"] } as const;
 
 /**
- * States of TCP connections that were never answered, or were reset. While the kernel remembers one, it sends each SYN
- * from the same client port to the same member.
+ * States of TCP connections that were never answered, or were reset. While the kernel remembers
+ * one, it sends each SYN from the same client port to the same member.
  */
 const DEAD_STATES = ["SYN_SENT", "CLOSE"];
 
 /**
- * The kernel balances only the first packet of a flow. This class ends the flows that would otherwise never reach a ready
- * member: UDP from a client that keeps its port, and TCP connections that a removed member never answered or has reset.
- * Established connections end on their own, unless the host is lost.
+ * The kernel balances only the first packet of a flow. This class ends the flows that would
+ * otherwise never reach a ready member: UDP from a client that keeps its port, and TCP connections
+ * that a removed member never answered or has reset. Established connections end on their own,
+ * unless the host is lost.
  */
 export class FlowCleaner {
   readonly #deps: FlowCleanerDependencies;
@@ -45,9 +46,11 @@ export class FlowCleaner {
   }
 
   /**
-   * Cleans up stale flows. Call it when load balancing has changed. Calls that wait for an earlier one share one pass through the flows.
+   * Cleans up stale flows. Call it when load balancing has changed. Calls that wait for an earlier
+   * one share one pass through the flows.
    * @param removed IPv4 addresses of members that were removed, or whose host is lost.
-   * @param isHostLost Resets their TCP connections too. The rules must refuse their packets already.
+   * @param isHostLost Resets their TCP connections too. The rules must refuse their packets
+   *   already.
    */
   clean(removed: ReadonlySet<string>, isHostLost = false): Promise<void> {
     const pass = (this.#next ??= this.#planPass());
@@ -59,8 +62,9 @@ export class FlowCleaner {
   }
 
   /**
-   * Deletes the UDP flows to a few members that ended without warning. Their clients lose datagrams until then. With the
-   * mark, `conntrack` does not read all other connections of the host. `clean` does, and finds flows without the mark.
+   * Deletes the UDP flows to a few members that ended without warning. Their clients lose datagrams
+   * until then. With the mark, `conntrack` does not read all other connections of the host. `clean`
+   * does, and finds flows without the mark.
    */
   async cut(ended: ReadonlySet<string>): Promise<void> {
     if (ended.size > CONNTRACK_AT_ONCE_MAX) return;

@@ -10,11 +10,13 @@ export function wakeTable(table: string): string {
 }
 
 /**
- * Makes the clients of TCP connections send a packet. Otherwise a client that only waits for a response from a lost host
- * would wait forever: the rules can reset a connection only in reply to a packet, which has the needed sequence number.
+ * Makes the clients of TCP connections send a packet. Otherwise a client that only waits for a
+ * response from a lost host would wait forever: the rules can reset a connection only in reply to a
+ * packet, which has the needed sequence number.
  *
- * Each client gets a SYN that belongs to its connection, and responds with an ACK (RFC 5961). Node cannot send raw
- * packets. So it connects to the client's port, and a temporary rule replaces the source of that SYN.
+ * Each client gets a SYN that belongs to its connection, and responds with an ACK (RFC 5961). Node
+ * cannot send raw packets. So it connects to the client's port, and a temporary rule replaces the
+ * source of that SYN.
  *
  * @returns The error, if any.
  */

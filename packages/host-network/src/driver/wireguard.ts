@@ -32,7 +32,8 @@ type Device = OfKind<"wireguard">;
 type Peer = OfKind<"peer">;
 
 /**
- * The keys of the device that an earlier process left, or else those of the private key `given`, or new ones.
+ * The keys of the device that an earlier process left, or else those of the private key `given`, or
+ * new ones.
  */
 export async function adoptKeys(
   system: HostSystem,
@@ -50,7 +51,10 @@ export class WireGuard {
   readonly #system: HostSystem;
   readonly #config: HostConfig;
   readonly #privateKey: string;
-  /** The endpoints as written. WireGuard replaces them by the source address of a peer's packets, which does not count as drift. */
+  /**
+   * The endpoints as written. WireGuard replaces them by the source address of a peer's packets,
+   * which does not count as drift.
+   */
   readonly #endpoints = new Map<string, string>();
 
   constructor(system: HostSystem, config: HostConfig, privateKey: string) {
@@ -113,7 +117,8 @@ export class WireGuard {
 
   async #putDevice({ name, port, mtu, address }: Device, isThere: boolean): Promise<void> {
     if (!isThere) await this.#create(name);
-    // The key goes through a pipe, because all users can read arguments. `wg` cannot open the socket that Node provides.
+    // The key goes through a pipe, because all users can read arguments. `wg` cannot open the
+    // socket that Node provides.
     const script = 'cat | wg set "$0" private-key /dev/stdin listen-port "$1"';
     await this.#run("sh", ["-c", script, name, String(port)], this.#privateKey);
     await this.#run("ip", ["link", "set", name, "mtu", String(mtu), "addrgenmode", "none"]);
@@ -126,8 +131,8 @@ export class WireGuard {
     this.#endpoints.clear();
     const { exitCode } = await this.#system.run("ip", ["link", "add", name, "type", "wireguard"]);
     if (exitCode === 0) return;
-    // `wireguard-go` runs in the background until its device is deleted. In its own session it gets no signals for this process.
-    // With LOG_LEVEL it would keep this process's pipes open.
+    // `wireguard-go` runs in the background until its device is deleted. In its own session it gets
+    // no signals for this process. With LOG_LEVEL it would keep this process's pipes open.
     await this.#run("env", ["-u", "LOG_LEVEL", "setsid", "wireguard-go", name]);
   }
 

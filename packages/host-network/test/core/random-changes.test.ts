@@ -16,7 +16,8 @@ test("after any changes the kernel has what it would have from the last state al
         try {
           finish(core.wanted.update(finish(core.model.apply(change))));
         } catch (error) {
-          // Two services may want one port, or one through an internal network: then nothing has changed.
+          // Two services may want one port, or one through an internal network: then nothing has
+          // changed.
           if (!isHostNetworkError(error)) throw error;
           refused += 1;
         }

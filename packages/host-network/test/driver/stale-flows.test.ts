@@ -40,7 +40,9 @@ function cleanerOf(run: HostSystem["run"], model: FlowCleanerDependencies["model
   });
 }
 
-/** Cleans the flows of a host with a ready member .11 and a leaving member .12. Returns the changes. */
+/**
+ * Cleans the flows of a host with a ready member .11 and a leaving member .12. Returns the changes.
+ */
 async function clean(kernel: Kernel, removed: readonly string[] = []): Promise<string[]> {
   const { model, apply } = createCore();
   const network = { id: "n", vxlanId: 1, subnet: "10.20.0.0/24", address: "10.20.0.251" };

@@ -40,7 +40,10 @@ describe("a plain network 1 and an encrypted network 2", { tags }, () => {
   const run = (host: number, ...argv: string[]): Promise<string> => lab.hosts[host - 1]!.run(argv);
   const deviceOf = async (host: number): Promise<string> =>
     /wgle-\w+/.exec(await run(host, "ip", "-brief", "link"))![0];
-  /** wireguard-go ends a moment after its device. Until then, it has the port and the socket that the next one needs. */
+  /**
+   * wireguard-go ends a moment after its device. Until then, it has the port and the socket that
+   * the next one needs.
+   */
   const deleteDevice = async (host: number): Promise<void> => {
     await run(host, "ip", "link", "del", await deviceOf(host));
     await expect.poll(() => run(host, "ss", "-Hlnux")).not.toMatch(/:4788\b|wgle-/);
@@ -50,7 +53,10 @@ describe("a plain network 1 and an encrypted network 2", { tags }, () => {
     client.call("send", text, `10.20.${network}.12`, 80);
   const askEncrypted = (): Promise<unknown> => client.call("askAll", 1, "tcp", "10.20.2.12", 80);
 
-  /** Repeats an action until the text is on the link, because tcpdump can miss packets on a busy machine. */
+  /**
+   * Repeats an action until the text is on the link, because tcpdump can miss packets on a busy
+   * machine.
+   */
   const untilSeen = (text: string, action: () => Promise<unknown>): Promise<void> =>
     expect.poll(() => action().then(() => capture.text().includes(text))).toBe(true);
 

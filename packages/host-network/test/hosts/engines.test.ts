@@ -25,7 +25,8 @@ describe("hosts with a Docker Engine, whose firewall is closed", { tags: ["engin
       "1",
     )) as NetworkBridge;
     const host = lab.hosts[0]!;
-    // Engine 28 chooses random MAC addresses. Engine 20.10 does not have the option for one network.
+    // Engine 28 chooses random MAC addresses. Engine 20.10 does not have the option for one
+    // network.
     const major = parseInt(await host.docker(["version", "--format", "{{.Server.Version}}"]));
     await host.docker([
       ...["network", "create", "--driver", "bridge", "--subnet", subnet, "--gateway", gateway],

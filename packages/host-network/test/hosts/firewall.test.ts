@@ -53,7 +53,8 @@ describe("a host that forwards packets for its members", { tags: ["hosts"] }, ()
       "ip route add 127.0.0.0/8 via 10.20.1.251",
     ];
     for (const command of commands) await lab.runInside(1, tasks[1]!, command.split(" "));
-    // Its own kernel drops the answer, but the host has seen the packet if it remembers the connection.
+    // Its own kernel drops the answer, but the host has seen the packet if it remembers the
+    // connection.
     const reach = async (): Promise<string> => {
       const call = tasks[1]!.call("open", "tcp", "127.0.0.1", 9000, 500);
       await expect(call).rejects.toThrow("abort");

@@ -7,8 +7,8 @@ import type { RemoteProcess } from "../support/remote-calls.ts";
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
 /**
- * Tasks on host 1: in network 1, in network 2, and in the internal network 3. Then a program of host 1, and a machine that
- * routes the networks through host 1.
+ * Tasks on host 1: in network 1, in network 2, and in the internal network 3. Then a program of
+ * host 1, and a machine that routes the networks through host 1.
  */
 const SOURCES = ["same", "other", "internal", "host", "machine"] as const;
 type Source = (typeof SOURCES)[number];
@@ -127,7 +127,10 @@ const translation = (family: string, to: string): string => {
 describe("who reaches what", { tags: ["hosts", "nft", "ss"] }, () => {
   let lab: Lab;
   const processes = new Map<string, RemoteProcess>();
-  /** The kernel sends only one error per second to an address, which would be a silent refusal of UDP. */
+  /**
+   * The kernel sends only one error per second to an address, which would be a silent refusal of
+   * UDP.
+   */
   const unlimited = ["sysctl", "net.ipv4.icmp_ratemask=0", "net.ipv6.icmp.ratemask="];
 
   beforeAll(async () => {
@@ -156,8 +159,9 @@ describe("who reaches what", { tags: ["hosts", "nft", "ss"] }, () => {
         await lab.hosts[index]!.run(unlimited);
       }),
     );
-    for (const address of [...SHARED_AT, "127.0.0.53"])
+    for (const address of [...SHARED_AT, "127.0.0.53"]) {
       await processes.get("host")!.call("serve", SHARED, address);
+    }
     for (const address of HOST) await processes.get("host")!.call("serve", 9000, address);
     await Promise.all([1, 2].map((n) => lab.agents[n]!.call("replaceAll", stateOf(lab, n))));
     await Promise.all(
@@ -190,10 +194,11 @@ describe("who reaches what", { tags: ["hosts", "nft", "ss"] }, () => {
   });
 
   test("a task of an internal network reaches the DNS server of each host", async () => {
-    for (const server of [at(3, 251)[0], at(3, 252)[0]])
+    for (const server of [at(3, 251)[0], at(3, 252)[0]]) {
       expect(await processes.get("internal")!.call("resolve", [server], "db", "A")).toEqual([
         "10.20.3.5",
       ]);
+    }
   });
 
   test("a task of an internal network does not reach its host at a link-local address", async () => {

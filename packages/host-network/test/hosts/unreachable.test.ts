@@ -5,7 +5,8 @@ import { RemoteProcess, programArgv } from "../support/remote-calls.ts";
 vi.setConfig({ testTimeout: 120_000 });
 
 test("a name server out of reach is passed over", { tags: ["hosts"] }, async () => {
-  // In a new network even the loopback device is down, so the system refuses to connect, and nothing is sent.
+  // In a new network even the loopback device is down, so the system refuses to connect, and
+  // nothing is sent.
   const argv = ["--net", ...programArgv("member-process.ts", "alone")];
   const alone = new RemoteProcess(["unshare", ...argv]);
   try {

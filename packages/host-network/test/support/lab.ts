@@ -15,7 +15,10 @@ export interface Lab {
   networkOn(host: number, id: number, more?: Partial<OverlayNetwork>): OverlayNetwork;
   /** All other hosts, as members of networks. */
   otherHosts(host: number, networkIds: readonly number[]): Member[];
-  /** Puts a process into a network, as container engines do: with a network namespace, a cable and an address. */
+  /**
+   * Puts a process into a network, as container engines do: with a network namespace, a cable and
+   * an address.
+   */
   startMember(
     host: number,
     name: string,

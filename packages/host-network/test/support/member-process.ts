@@ -12,7 +12,8 @@ import { answerCalls } from "./remote-calls.ts";
 const name = process.argv[2]!;
 const timeoutMs = 20_000;
 
-// Says its name and who asks, for each piece of data that comes; or sends without an end, until it is told to stop.
+// Says its name and who asks, for each piece of data that comes; or sends without an end, until it
+// is told to stop.
 const server = createServer((socket) => {
   let isStopped = false;
   // Slowly, for the machine has other things to do.
@@ -44,9 +45,9 @@ const heldAnswers: (() => void)[] = [];
 const lateAnswers: string[] = [];
 for (const socket of [datagrams, datagrams6]) {
   socket.on("message", (data, { address, port }) => {
-    if (String(data) === "later")
+    if (String(data) === "later") {
       heldAnswers.push(() => socket.send(`late ${name}`, port, address));
-    else socket.send(`${name} to ${address}`, port, address);
+    } else socket.send(`${name} to ${address}`, port, address);
   });
 }
 
@@ -131,7 +132,10 @@ answerCalls({
   },
   /** Opens a connection that stays. */
   open,
-  /** Connects from this port, asks, and makes the server reset the connection. Resolves with the answer. */
+  /**
+   * Connects from this port, asks, and makes the server reset the connection. Resolves with the
+   * answer.
+   */
   askUntilReset: async (localPort: number, host: string, port: number) => {
     const socket = connect({ localPort, host, port });
     const answer = await ask(socket);
@@ -139,7 +143,9 @@ answerCalls({
     await once(socket, "error");
     return answer;
   },
-  /** Closes its own side of a connection. Resolves when the server has answered on the other side. */
+  /**
+   * Closes its own side of a connection. Resolves when the server has answered on the other side.
+   */
   halfClose: async (connection: number) => {
     const socket = connections.get(connection) as Socket;
     await once(socket.end("stay"), "data", { signal: AbortSignal.timeout(timeoutMs) });
@@ -162,7 +168,8 @@ answerCalls({
     for (let time = 0; time < times; time += 1) {
       const socket = connections.get(await open(protocol, address, port))!;
       answers.push(await ask(socket));
-      // A UDP socket stays open. Otherwise a later one could get its port, and continue its flow to the same task.
+      // A UDP socket stays open. Otherwise a later one could get its port, and continue its flow to
+      // the same task.
       if ("destroy" in socket) socket.destroy();
     }
     return answers.sort();

@@ -1,8 +1,8 @@
 import type { CommandPlan } from "../../src/core/plan.ts";
 
 /**
- * Carries plans out on a table of texts, as strictly as the kernel: nothing can be added twice, removed when it is not there,
- * or be missing while something refers to it.
+ * Carries plans out on a table of texts, as strictly as the kernel: nothing can be added twice,
+ * removed when it is not there, or be missing while something refers to it.
  */
 export class NaiveKernel {
   readonly facts = new Map<string, string>();

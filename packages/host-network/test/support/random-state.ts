@@ -66,7 +66,9 @@ function changesOf<T>(
   });
 }
 
-/** Changes of three networks, nine members and two services, some of which contradict each other. */
+/**
+ * Changes of three networks, nine members and two services, some of which contradict each other.
+ */
 export const changes: fc.Arbitrary<NetworkChange> = fc.record(
   {
     networks: changesOf(networks, networkIds),

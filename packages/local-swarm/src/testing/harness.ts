@@ -26,7 +26,10 @@ export interface TestSwarmOptions {
   readonly logLevel?: string;
   /** A command that starts the managers and workers. Not with `lab`. */
   readonly launcher?: readonly string[];
-  /** The command of `swarm-node` for the managers and workers. Default: the program of this repository. */
+  /**
+   * The command of `swarm-node` for the managers and workers. Default: the program of this
+   * repository.
+   */
   readonly program?: readonly string[];
   /** Further options of `swarm-node run` for the managers and workers. */
   readonly flags?: readonly string[];
@@ -57,7 +60,10 @@ export function processSpec(
   };
 }
 
-/** The listen address of test nodes. A node needs its port again after a restart, so concurrent tests use different IP addresses and cannot take it. */
+/**
+ * The listen address of test nodes. A node needs its port again after a restart, so concurrent
+ * tests use different IP addresses and cannot take it.
+ */
 export const LISTEN_ADDRESS: string = (process.env["TEST_HOST"] ?? "127.0.0.1") + ":0";
 
 export async function startSwarm(options: TestSwarmOptions): Promise<TestSwarm> {
@@ -72,13 +78,19 @@ export async function startSwarm(options: TestSwarmOptions): Promise<TestSwarm> 
   return swarm;
 }
 
-/** Starts a swarm whose dashboards use ephemeral ports. With the default port, another test's manager could take it from a killed one. */
+/**
+ * Starts a swarm whose dashboards use ephemeral ports. With the default port, another test's
+ * manager could take it from a killed one.
+ */
 export function startDashboardSwarm(managers: number, workers: number): Promise<TestSwarm> {
   const flags = ["--dashboard-addr=0", "--engine=none"];
   return startSwarm({ managers, workers, logLevel: "info", flags });
 }
 
-/** A real swarm for one test file, with its own processes, sockets and disks. `stop` removes everything. */
+/**
+ * A real swarm for one test file, with its own processes, sockets and disks. `stop` removes
+ * everything.
+ */
 export class TestSwarm implements AsyncDisposable {
   readonly managers: readonly LocalNode[];
   readonly workers: readonly LocalNode[];
@@ -124,8 +136,9 @@ export class TestSwarm implements AsyncDisposable {
   }
 
   /**
-   * Starts another node without a swarm. It is neither in `managers` nor in `workers`. When it becomes a manager, `api`
-   * and `leader` can return it too. `stop` stops it. `flags` are further options of `swarm-node run`.
+   * Starts another node without a swarm. It is neither in `managers` nor in `workers`. When it
+   * becomes a manager, `api` and `leader` can return it too. `stop` stops it. `flags` are further
+   * options of `swarm-node run`.
    */
   async startNode(name: string, ...flags: string[]): Promise<LocalNode> {
     const node = this.#createNode(name, { flags });
@@ -196,7 +209,10 @@ export class TestSwarm implements AsyncDisposable {
     return this.runningOutside([], serviceId, replicas);
   }
 
-  /** Like `running`, but also waits until no task is on these nodes. The tasks of a lost node count as running until they are replaced. */
+  /**
+   * Like `running`, but also waits until no task is on these nodes. The tasks of a lost node count
+   * as running until they are replaced.
+   */
   async runningOutside(
     nodeIds: readonly string[],
     serviceId: string,
@@ -251,7 +267,10 @@ export function isWorkingManager({ Swarm: swarm }: InfoJson): boolean {
   return swarm.ControlAvailable && swarm.Error === "";
 }
 
-/** Stops the task processes of killed nodes. Their environment or the path of their output has the swarm's directory. */
+/**
+ * Stops the task processes of killed nodes. Their environment or the path of their output has the
+ * swarm's directory.
+ */
 export function killLeftTasks(directory: string): void {
   for (const entry of readdirSync("/proc")) {
     if (!/^\d+$/.test(entry)) continue;

@@ -29,8 +29,8 @@ export interface HostSwarmOptions<Node extends SwarmNode = LocalNode> extends Pi
   /** The memory of hosts, by their names. Default: no limits. */
   readonly memoryBytes?: Readonly<Record<string, number>>;
   /**
-   * Returns the command of `swarm-node`. It may install the program in `folder`, which is removed with the hosts.
-   * Default: the program of this repository.
+   * Returns the command of `swarm-node`. It may install the program in `folder`, which is removed
+   * with the hosts. Default: the program of this repository.
    */
   readonly program?: (folder: string) => readonly string[] | Promise<readonly string[]>;
   /** Returns the options in which the node of one host differs from the others. */
@@ -130,8 +130,9 @@ export class HostSwarm<Node extends SwarmNode = LocalNode> implements AsyncDispo
   async form({ joinsWorkers = true }: FormOptions = {}): Promise<void> {
     const workers = joinsWorkers ? this.workers : [];
     await this.orchestrator.form(this.managers, workers);
-    for (const { host, node } of [...this.managers, ...workers])
+    for (const { host, node } of [...this.managers, ...workers]) {
       this.#nodeIds.set(host, (await node.client.info()).Swarm.NodeID);
+    }
   }
 
   /** Runs the docker command line with a running manager, and resolves to its output. */
@@ -151,7 +152,9 @@ export class HostSwarm<Node extends SwarmNode = LocalNode> implements AsyncDispo
     await forgetBoot(node);
   }
 
-  /** Starts a crashed machine that has an Engine. A manager has found the leader when this resolves. */
+  /**
+   * Starts a crashed machine that has an Engine. A manager has found the leader when this resolves.
+   */
   async restart({ host, node, isManager }: Machine): Promise<void> {
     await host.reconnect();
     await host.startEngine();

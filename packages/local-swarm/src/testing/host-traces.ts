@@ -10,8 +10,8 @@ const ENGINE_LISTS: readonly (readonly string[])[] = [
 const ENGINE_RAW_TABLE = /^table ip6? raw |hook prerouting priority raw;/;
 
 /**
- * Lists what containers and their networks can leave on a host, including network devices and firewall rules. One line
- * each.
+ * Lists what containers and their networks can leave on a host, including network devices and
+ * firewall rules. One line each.
  */
 export type Traces = ReadonlySet<string>;
 

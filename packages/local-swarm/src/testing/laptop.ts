@@ -20,7 +20,9 @@ interface ShellOptions extends CommandOptions {
 export interface Laptop extends SshAccess, AsyncDisposable {
   readonly hosts: Hosts;
   readonly host: Host;
-  /** `h1`, `h2`, … The data directory of root's node is also at `waggle` in the `directory` of each. */
+  /**
+   * `h1`, `h2`, … The data directory of root's node is also at `waggle` in the `directory` of each.
+   */
   readonly servers: readonly Host[];
   /** Starts `swarm-node` on the laptop. */
   start(args: readonly string[], options?: CommandOptions): RunningCommand;
@@ -32,9 +34,9 @@ export interface Laptop extends SshAccess, AsyncDisposable {
 }
 
 /**
- * Creates a laptop, and servers with sshd and Node but without systemd. With `engines`, each host has an Engine, which is
- * at the usual socket of a server and in the laptop's `DOCKER_HOST`. The tags are `hosts` or `engines`, `sshd`, and `sudo`
- * for the user `deploy`.
+ * Creates a laptop, and servers with sshd and Node but without systemd. With `engines`, each host
+ * has an Engine, which is at the usual socket of a server and in the laptop's `DOCKER_HOST`. The
+ * tags are `hosts` or `engines`, `sshd`, and `sudo` for the user `deploy`.
  *
  * ```ts
  * const laptop = await createLaptop({ servers: 3, engines: true });
@@ -109,9 +111,13 @@ async function outputOf({ result }: RunningCommand, name: string): Promise<strin
   throw new Error(`${name} failed (${code}): ${stdout}${stderr}`);
 }
 
-/** Resolves to the built program. It is built here, because the laptop has no registry for the libraries. */
+/**
+ * Resolves to the built program. It is built here, because the laptop has no registry for the
+ * libraries.
+ */
 async function install({ directory }: Host): Promise<string> {
-  // A context that does not exist yet. Without one, commands would go to a node of the real machine.
+  // A context that does not exist yet. Without one, commands would go to a node of the real
+  // machine.
   const configuration = join(directory, ".config", "waggle");
   await mkdir(configuration, { recursive: true });
   await writeFile(join(configuration, "contexts.json"), '{ "current": "default", "contexts": {} }');

@@ -25,7 +25,8 @@ export function createNetworkLab(hosts: number): { remove(): void } {
     made.push(() => ip("netns", "del", name));
   };
   try {
-    // The bridge gets its own namespace too, because another test's browser drops its requests when the machine's network devices change.
+    // The bridge gets its own namespace too, because another test's browser drops its requests when
+    // the machine's network devices change.
     addNamespace(tag);
     ip("-n", tag, "link", "add", "switch", "up", "type", "bridge");
     for (let index = 0; index < hosts; index += 1) {

@@ -2,7 +2,9 @@ import type { Host } from "@waggle/test-hosts";
 import { formSwarm, type LocalNode, type LocalNodeOptions } from "../index.ts";
 import { createTestNode } from "./test-node.ts";
 
-/** The program that serves the swarm's API on a host: `swarm-node`, or the Engine in Docker Swarm. */
+/**
+ * The program that serves the swarm's API on a host: `swarm-node`, or the Engine in Docker Swarm.
+ */
 export type SwarmNode = Pick<LocalNode, "socketPath" | "client" | "isRunning" | "start" | "stop">;
 
 /** A host of a swarm, with its node. */

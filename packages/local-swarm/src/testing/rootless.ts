@@ -7,14 +7,20 @@ import { waitUntil } from "./wait-until.ts";
 
 const NOBODY = 65_534;
 
-/** Runs a command as the user nobody. Its only privilege is to read all files, since the repository may be root's. */
+/**
+ * Runs a command as the user nobody. Its only privilege is to read all files, since the repository
+ * may be root's.
+ */
 const AS_NOBODY: readonly string[] = [
   ...["setpriv", `--reuid=${NOBODY}`, `--regid=${NOBODY}`, "--clear-groups"],
   ...["--securebits=+no_setuid_fixup", "--inh-caps=+dac_read_search"],
   ...["--ambient-caps=+dac_read_search", "--"],
 ];
 
-/** A node on a test host that does not run as root. By default it listens on the host's address and has no Engine. */
+/**
+ * A node on a test host that does not run as root. By default it listens on the host's address and
+ * has no Engine.
+ */
 export async function createRootlessNode(
   host: Host,
   options: Partial<LocalNodeOptions> = {},
@@ -33,8 +39,8 @@ export async function createRootlessNode(
 }
 
 /**
- * A command that answers HTTP and UDP on `PORT` with its name, such as `web.2`. At `/env/NAME` it answers with a
- * variable, and at `/via/NAME` with the answer of the address in that variable.
+ * A command that answers HTTP and UDP on `PORT` with its name, such as `web.2`. At `/env/NAME` it
+ * answers with a variable, and at `/via/NAME` with the answer of the address in that variable.
  */
 export const NAME_SERVER: readonly string[] = [
   process.execPath,

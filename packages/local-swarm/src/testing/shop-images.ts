@@ -17,8 +17,8 @@ const PROGRAMS = {
 };
 
 /**
- * Builds images that replace the public ones of `examples/shop`, because test hosts cannot reach a registry. They
- * contain the same programs from this machine.
+ * Builds images that replace the public ones of `examples/shop`, because test hosts cannot reach a
+ * registry. They contain the same programs from this machine.
  */
 const IMAGES: readonly TestImageOptions[] = [
   {

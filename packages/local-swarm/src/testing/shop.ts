@@ -68,7 +68,10 @@ export class Shop {
     await this.#docker(["stack", "rm", "shop"]);
   }
 
-  /** Resolves when nothing of the stack is left on the hosts, except for its volume, which Docker keeps. */
+  /**
+   * Resolves when nothing of the stack is left on the hosts, except for its volume, which Docker
+   * keeps.
+   */
   async isGone(before: readonly Traces[]): Promise<void> {
     const { swarm } = this.#options;
     await this.#wait("the stack to leave nothing but its volume", async () => {
@@ -118,7 +121,8 @@ export class Shop {
   }
 
   /**
-   * Sends a request from another machine to the published port of this one. @throws if the response is not successful.
+   * Sends a request from another machine to the published port of this one.
+   * @throws if the response is not successful.
    */
   async ask(machine: Machine, path: string, body?: string): Promise<Record<string, unknown>> {
     const url = `http://${machine.host.address}:${PORT}${path}`;
@@ -131,7 +135,9 @@ export class Shop {
   }
 
   /**
-   * Sends requests to all machines round-robin until the promise is settled. Resolves to the number of answers. @throws if
+   * Sends requests to all machines round-robin until the promise is settled. Resolves to the number
+   * of answers.
+   * @throws if
    * one does not answer.
    */
   async askUntil(done: Promise<unknown>): Promise<number> {
@@ -157,7 +163,8 @@ export class Shop {
     await writeFile(join(this.#folder, "database-password.txt"), randomBytes(16).toString("hex"));
     const data = join(this.#options.directory, "shop-data");
     await mkdir(data);
-    // Replaces stack.shared.yaml. Test hosts share the files of this machine, so they need no NFS server.
+    // Replaces stack.shared.yaml. Test hosts share the files of this machine, so they need no NFS
+    // server.
     const options = { type: "none", o: "bind", device: data };
     const volumes = { data: { driver_opts: options } };
     const { services = {} } = this.#options;

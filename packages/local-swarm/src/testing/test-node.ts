@@ -7,7 +7,10 @@ import { LocalNode, type LocalNodeOptions } from "../index.ts";
 const APP = resolve(import.meta.dirname, "../../../../apps/swarm-node");
 const MAIN = join(APP, "src/main.ts");
 
-/** The command of `swarm-node` in this repository: its sources, or the built file that `WAGGLE_BUILT_PROGRAM` names. */
+/**
+ * The command of `swarm-node` in this repository: its sources, or the built file that
+ * `WAGGLE_BUILT_PROGRAM` names.
+ */
 export function swarmNodeProgram(): readonly [string, ...string[]] {
   const built = process.env["WAGGLE_BUILT_PROGRAM"];
   return [
@@ -17,14 +20,16 @@ export function swarmNodeProgram(): readonly [string, ...string[]] {
 }
 
 /**
- * Builds `swarm-node` into a folder, so that a later build does not disturb it. With `WAGGLE_BUILT_PROGRAM`, copies that
- * build instead. Resolves to the file that starts the program. Needs Linux.
+ * Builds `swarm-node` into a folder, so that a later build does not disturb it. With
+ * `WAGGLE_BUILT_PROGRAM`, copies that build instead. Resolves to the file that starts the program.
+ * Needs Linux.
  */
 export async function installProgram(folder: string): Promise<string> {
   const built = process.env["WAGGLE_BUILT_PROGRAM"];
   const app = built === undefined ? APP : resolve(built, "../..");
-  for (const name of ["bin", "package.json", ...(built === undefined ? [] : ["bundle"])])
+  for (const name of ["bin", "package.json", ...(built === undefined ? [] : ["bundle"])]) {
     await cp(join(app, name), join(folder, name), { recursive: true });
+  }
   if (built === undefined) {
     const env = { ...process.env, WAGGLE_BUNDLE_FOLDER: join(folder, "bundle") };
     // The first build installs libraries, so two builds must not run at the same time.

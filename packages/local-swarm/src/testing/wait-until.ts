@@ -19,8 +19,9 @@ export interface WaitOptions {
 }
 
 /**
- * Calls `probe` until it returns a value, and returns this value. After the timeout, throws an error with the expected
- * condition and the last observation: an error, or the result of `describe`.
+ * Calls `probe` until it returns a value, and returns this value. After the timeout, throws an
+ * error with the expected condition and the last observation: an error, or the result of
+ * `describe`.
  */
 export async function waitUntil<T>(
   what: string,

@@ -27,9 +27,10 @@ export interface AdmissionRequest {
 }
 
 /**
- * Opens the firewalls between the swarm and all addresses that the machine may take, and runs `enter`. Then closes them for
- * those that it has not taken.
- * @param enter - Joins the swarm. If it changes an existing node's address, it calls `reopen` to update the firewalls.
+ * Opens the firewalls between the swarm and all addresses that the machine may take, and runs
+ * `enter`. Then closes them for those that it has not taken.
+ * @param enter - Joins the swarm. If it changes an existing node's address, it calls `reopen` to
+ *   update the firewalls.
  */
 export async function admit(
   { login, nodeId, nodeAddress, addresses, advertiseAddr, listenAddr, openPorts }: AdmissionRequest,
@@ -63,7 +64,8 @@ export async function admit(
       peers.map((peer) => (peer.node?.ID === id ? { ...peer, login } : peer)),
     );
     await firewalls.open(changes);
-    // For a new node, remove only rules for addresses that this command admitted. The rules of a machine that is joining concurrently look stale until it has joined.
+    // For a new node, remove only rules for addresses that this command admitted. The rules of a
+    // machine that is joining concurrently look stale until it has joined.
     await firewalls.close(changes, nodeId === "" ? admitted : undefined);
   };
   await open();
@@ -87,8 +89,9 @@ export async function removeStaleRules(manager: Client, session: Session): Promi
 /** Removes all rules of Waggle from a machine. */
 export async function removeRules(login: RemoteShell, session: Session): Promise<void> {
   try {
-    for (const firewall of login.isRoot ? await readFirewalls(login) : [])
+    for (const firewall of login.isRoot ? await readFirewalls(login) : []) {
       await changeFirewall({ login, firewall, action: "remove", entries: firewall.own }, session);
+    }
   } catch (error) {
     session.signal.throwIfAborted();
     session.say(`Warning: rules of Waggle may be left in the firewall. ${messageOf(error)}`);

@@ -14,13 +14,17 @@ if command -v ufw; then shown=$(${SHOW_UFW}); mark ufw; fi
 if [ -d /run/firewalld ] && firewall-cmd --state 2>/dev/null; then shown=$(${SHOW_FIREWALLD}); mark firewalld; fi`;
 
 /**
- * A shell snippet that takes a file lock. ufw reads its rules before it takes its own lock, so one of two calls at the same time loses its change. Only root can open
- * this file.
+ * A shell snippet that takes a file lock. ufw reads its rules before it takes its own lock, so one
+ * of two calls at the same time loses its change. Only root can open this file.
  */
 const ACQUIRE_LOCK =
   "if [ -r /etc/ufw/before.rules ] && command -v flock; then exec 9</etc/ufw/before.rules; flock 9; fi";
 
-/** Reads the machine's firewalls, which needs root. Finds ufw even while it is off, and firewalld only while it runs. @throws MachineFailure */
+/**
+ * Reads the machine's firewalls, which needs root. Finds ufw even while it is off, and firewalld
+ * only while it runs.
+ * @throws MachineFailure
+ */
 export async function readFirewalls(login: RemoteShell): Promise<Firewall[]> {
   const output = await run(login, SHOW);
   return Object.entries({ ufw: readUfw, firewalld: readFirewalld }).flatMap(([name, read]) => {

@@ -6,21 +6,33 @@ import { DEVICES, type Firewall, type Rule } from "./rules.ts";
 export const SHOW_FIREWALLD =
   "firewall-cmd --get-default-zone; echo ---; firewall-cmd --list-all-zones; echo ---; firewall-cmd --permanent --list-all-zones";
 
-/** Rules have no comments, so this priority marks those of Waggle. It also puts them after the user's rules that deny. */
+/**
+ * Rules have no comments, so this priority marks those of Waggle. It also puts them after the
+ * user's rules that deny.
+ */
 const OWN_RULE = 'rule priority="2377"';
 
-/** The interfaces to trust. firewalld rejects the outbound traffic of tasks unless their bridges are trusted. The table `waggle` still isolates them. */
+/**
+ * The interfaces to trust. firewalld rejects the outbound traffic of tasks unless their bridges are
+ * trusted. The table `waggle` still isolates them.
+ */
 const TRUSTED = Object.values(DEVICES).map((device) => `trusted interface=${device}`);
 
 interface Zone {
   readonly name: string;
-  /** Whether it filters the packets of an interface. Zones of only sources are often lists of banned addresses. */
+  /**
+   * Whether it filters the packets of an interface. Zones of only sources are often lists of banned
+   * addresses.
+   */
   readonly filters: boolean;
   /** The entries that Waggle added. */
   readonly entries: readonly string[];
 }
 
-/** Parses the state of firewalld. An entry is a zone, a space, and what follows `--add-` in an option of `firewall-cmd`. */
+/**
+ * Parses the state of firewalld. An entry is a zone, a space, and what follows `--add-` in an
+ * option of `firewall-cmd`.
+ */
 export function readFirewalld(shown: string): Firewall {
   const [defaultZone = "", ...listings] = shown.split(/^---$/m);
   const [running = [], saved = []] = listings.map(readZones);
@@ -70,7 +82,10 @@ function richRulesOf({ source, ports, protocol }: Rule): string[] {
   );
 }
 
-/** Changes both the running and the saved rules. A reload would drop rules that the user has not saved. */
+/**
+ * Changes both the running and the saved rules. A reload would drop rules that the user has not
+ * saved.
+ */
 function commandsTo(action: "add" | "remove", entries: readonly string[]): string[] {
   const calls = new Map<string, string>();
   for (const entry of entries) {

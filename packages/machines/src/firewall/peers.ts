@@ -32,12 +32,18 @@ async function resolvePeer(node: NodeJson): Promise<Peer> {
   return { node, addresses: [advertised, ...others].filter(isAddress), ports: portsOf(node) };
 }
 
-/** Whether the text is a specific IP address. Nodes choose their addresses, and these become part of commands for root. To ufw, `0.0.0.0` and `::` can mean all. */
+/**
+ * Whether the text is a specific IP address. Nodes choose their addresses, and these become part of
+ * commands for root. To ufw, `0.0.0.0` and `::` can mean all.
+ */
 export function isAddress(text: string | undefined): text is string {
   return text !== undefined && isIP(text) !== 0 && !/%|^[0.:]+$/.test(text);
 }
 
-/** Whether to check the node's machine for a firewall. Managers are checked even without the label, because a firewall enabled later would make joins fail. */
+/**
+ * Whether to check the node's machine for a firewall. Managers are checked even without the label,
+ * because a firewall enabled later would make joins fail.
+ */
 export function mayHaveFirewall(node: NodeJson): boolean {
   return hasFirewall(node) || (isManager(node) && isReady(node));
 }
@@ -58,8 +64,9 @@ export async function findSources(login: RemoteShell, peers: readonly Peer[]): P
 }
 
 /**
- * Returns a node's additional source addresses. A node with a floating address sends from another one. A private address counts only if some node advertises a private one, and likewise for public addresses:
- * in the network of another provider, the machine's private address can be a stranger's.
+ * Returns a node's additional source addresses. A node with a floating address sends from another
+ * one. A private address counts only if some node advertises a private one, and likewise for public
+ * addresses: in the network of another provider, the machine's private address can be a stranger's.
  */
 export function otherSources(
   candidates: readonly string[],

@@ -12,8 +12,8 @@ import { TUNNEL_PORT_DEFAULT } from "./rules.ts";
 import { firewallsIn, type Machine, SwarmFirewalls } from "./swarm-firewalls.ts";
 
 /**
- * Lets managers without a quorum into each other's firewalls, as is needed when one has a new address. There is no list of
- * nodes then, so it asks each machine of the context.
+ * Lets managers without a quorum into each other's firewalls, as is needed when one has a new
+ * address. There is no list of nodes then, so it asks each machine of the context.
  * @param own - The manager that the command names.
  */
 export async function reconnectManagers(
@@ -45,7 +45,8 @@ export async function reconnectManagers(
       ...(firewallsIn(facts).length > 0 && { login: await RemoteShell.open(ssh, facts, session) }),
     });
   }
-  // Only a leader reports the tunnel port, so assume the default. If it differs, a later step of `machine add` adds its rules.
+  // Only a leader reports the tunnel port, so assume the default. If it differs, a later step of
+  // `machine add` adds its rules.
   const firewalls = new SwarmFirewalls(session, TUNNEL_PORT_DEFAULT, openPorts);
   if (!(await firewalls.open(await firewalls.compare([...machines.values()])))) return;
   const elected = waitFor(

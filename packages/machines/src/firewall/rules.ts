@@ -22,7 +22,10 @@ export interface Rule {
 
 export interface FirewallRequirements {
   readonly rules: readonly Rule[];
-  /** The UDP port of overlay networks. Their packets pass the firewall again when they leave WireGuard. */
+  /**
+   * The UDP port of overlay networks. Their packets pass the firewall again when they leave
+   * WireGuard.
+   */
   readonly tunnelPort: number;
 }
 
@@ -40,14 +43,19 @@ export interface Firewall {
   commandsTo(action: "add" | "remove", entries: readonly string[]): string[];
 }
 
-/** The devices of WireGuard, and the bridges of overlay networks. `+` stands for the rest of a name. */
+/**
+ * The devices of WireGuard, and the bridges of overlay networks. `+` stands for the rest of a name.
+ */
 export const DEVICES = { tunnels: "wgle-+", bridges: "wgl-+" } as const;
 
 export const TUNNEL_PORT_DEFAULT = 4789;
 const RELAY_PORT = 4789;
 const WIREGUARD_PORT = 4788;
 
-/** Returns a node's ports, or the defaults if there is no node or the managers run an earlier release. */
+/**
+ * Returns a node's ports, or the defaults if there is no node or the managers run an earlier
+ * release.
+ */
 export function portsOf(node: NodeJson | undefined): Ports {
   // Managers on an older release have no description of a node that has never connected.
   const description = node?.Description;

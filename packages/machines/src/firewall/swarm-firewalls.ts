@@ -15,10 +15,15 @@ export function firewallsIn({ programs }: MachineFacts): string[] {
   return ["ufw", "firewalld"].filter((name) => programs.includes(name));
 }
 
-/** A peer whose firewall can be changed. Without `login`, its SSH address comes from its node label. */
+/**
+ * A peer whose firewall can be changed. Without `login`, its SSH address comes from its node label.
+ */
 export type Machine = Peer & { readonly login?: RemoteShell };
 
-/** Reconciles the swarm's firewalls with its nodes during one command. A failure on one machine causes a warning, and does not block the others. */
+/**
+ * Reconciles the swarm's firewalls with its nodes during one command. A failure on one machine
+ * causes a warning, and does not block the others.
+ */
 export class SwarmFirewalls {
   readonly #tunnelPort: number;
   readonly #session: Session;
@@ -47,7 +52,10 @@ export class SwarmFirewalls {
     return found.flat().filter(({ entries }) => entries.length > 0);
   }
 
-  /** Shows the missing rules, and adds them if the user agrees. Resolves to whether it has tried that. */
+  /**
+   * Shows the missing rules, and adds them if the user agrees. Resolves to whether it has tried
+   * that.
+   */
   async open(changes: readonly FirewallChange[]): Promise<boolean> {
     const additions = changes.filter(({ action }) => action === "add");
     if (additions.length === 0) return false;
@@ -58,10 +66,11 @@ export class SwarmFirewalls {
     }
     this.#mayOpen ??= (await this.#session.confirm?.("Add these rules?")) ?? false;
     if (this.#mayOpen) await this.#apply(additions);
-    else
+    else {
       this.#sayOnce(
         "Warning: the rules were not added, so other nodes and the clients of routes may get no answer. To add them, run this command again with --open-ports.",
       );
+    }
     return this.#mayOpen;
   }
 
@@ -88,8 +97,9 @@ export class SwarmFirewalls {
     // Rules without a source stay: a node that restarts may not have reported all its ports yet.
     const sources = new Set([undefined, ...needs.rules.map(({ source }) => source)]);
     return firewalls.flatMap((firewall): FirewallChange[] => {
-      if (firewall.warning !== undefined)
+      if (firewall.warning !== undefined) {
         this.#sayOnce(`Warning: ${firewall.name} on ${address.destination}: ${firewall.warning}`);
+      }
       const missing = firewall.entriesFor(needs).filter((entry) => !firewall.has(entry));
       const needless = firewall.own.filter((entry) => !sources.has(sourceOf(entry)));
       return [
@@ -135,7 +145,10 @@ export class SwarmFirewalls {
   }
 }
 
-/** Gathers a machine's facts, or returns `undefined` if it has no firewall. @throws MachineFailure, also if it is not the node's. */
+/**
+ * Gathers a machine's facts, or returns `undefined` if it has no firewall.
+ * @throws MachineFailure, also if it is not the node's.
+ */
 async function gatherFactsIfFirewalled(
   ssh: Ssh,
   node: NodeJson,

@@ -7,8 +7,8 @@ const NO_IPV6 =
   "it drops all IPv6, which encrypted networks use inside of their tunnels. Set IPV6=yes in /etc/default/ufw, and run `ufw reload`.";
 
 /**
- * Parses the state of ufw. Waggle's rules have the comment `waggle`. A new rule would replace one of the user that differs only in its action or
- * comment, so such a rule counts as present.
+ * Parses the state of ufw. Waggle's rules have the comment `waggle`. A new rule would replace one
+ * of the user that differs only in its action or comment, so such a rule counts as present.
  */
 export function readUfw(shown: string): Firewall {
   const entries = (pattern: RegExp): string[] =>

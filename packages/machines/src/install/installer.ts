@@ -9,9 +9,14 @@ import { markedValues } from "./machine-facts.ts";
 
 /** The files of `swarm-node`. */
 export interface Release {
-  /** The version and a digest of the files, because two builds of a checkout have the same version. */
+  /**
+   * The version and a digest of the files, because two builds of a checkout have the same version.
+   */
   readonly name: string;
-  /** The input of {@link UNPACK}: a JSON list of paths and their contents in Base64, compressed with gzip. */
+  /**
+   * The input of {@link UNPACK}: a JSON list of paths and their contents in Base64, compressed with
+   * gzip.
+   */
   readonly archive: Uint8Array;
 }
 
@@ -23,8 +28,8 @@ export interface InstallOptions {
 }
 
 /**
- * A program for `node -e` that writes an archive into the folder that its argument names, so that a machine needs no
- * other tool. The folder gets its name when it is complete and on disk.
+ * A program for `node -e` that writes an archive into the folder that its argument names, so that a
+ * machine needs no other tool. The folder gets its name when it is complete and on disk.
  */
 export const UNPACK: string = [
   'const fs = require("fs"), path = require("path"), folder = process.argv[1], partial = folder + "." + process.pid;',
@@ -90,8 +95,9 @@ export class Installer {
       if (login.isRoot && !facts.groups.includes(result.gid ?? 0)) await ssh.logOut();
       return result;
     } catch (error) {
-      if (node === stagedNodeOf(login))
+      if (node === stagedNodeOf(login)) {
         await login.run(`rm -f ${quote(node)}`).catch(() => undefined);
+      }
       throw error;
     }
   }

@@ -13,7 +13,10 @@ export interface MachineFacts {
   readonly home: string;
   /** The ids of the groups of this login. */
   readonly groups: readonly number[];
-  /** How the user gets the rights of root: by being root, by sudo without or with a password, or not at all. */
+  /**
+   * How the user gets the rights of root: by being root, by sudo without or with a password, or not
+   * at all.
+   */
   readonly rights: "root" | "sudo" | "password" | "none";
   /** The owner of the node that `machine add` installed, if there is one. */
   readonly installed: "root" | "user" | undefined;
@@ -23,7 +26,10 @@ export interface MachineFacts {
   readonly distribution?: string;
   /** All working Node.js installations. */
   readonly nodes: readonly NodeJsInstallation[];
-  /** The probed programs that exist. `wireguard` stands for the kernel's module. A firewall counts only while it is on. */
+  /**
+   * The probed programs that exist. `wireguard` stands for the kernel's module. A firewall counts
+   * only while it is on.
+   */
   readonly programs: readonly string[];
   /** The machine's address in this connection. */
   readonly address: string;
@@ -31,7 +37,10 @@ export interface MachineFacts {
   readonly interfaces: readonly { readonly name: string; readonly address: string }[];
 }
 
-/** The script that gathers the facts. Version managers add their Node.js to the PATH only in an interactive shell, so their folders are searched too. */
+/**
+ * The script that gathers the facts. Version managers add their Node.js to the PATH only in an
+ * interactive shell, so their folders are searched too.
+ */
 const SCRIPT = String.raw`{
 say() { printf '\n${LINE_MARK}%s %s\n' "$1" "$2"; }
 say user "$(id -un)"; say groups "$(id -G)"; say home "$HOME"; say connection "$SSH_CONNECTION"

@@ -9,7 +9,9 @@ import { type Session, withProgress } from "../session.ts";
 
 export type Architecture = "x64" | "arm64";
 
-/** A release of the Node project, with the SHA-256 of its `.tar.gz` for Linux on each architecture. */
+/**
+ * A release of the Node project, with the SHA-256 of its `.tar.gz` for Linux on each architecture.
+ */
 export interface NodeRelease {
   readonly version: string;
   readonly sha256: Readonly<Record<Architecture, string>>;
@@ -26,7 +28,9 @@ export const NODE_RELEASE: NodeRelease = {
 
 type Io = Pick<Session, "env" | "signal" | "say">;
 
-/** Returns the archive's URL. The mirror variable is the one that version managers and node-gyp use. */
+/**
+ * Returns the archive's URL. The mirror variable is the one that version managers and node-gyp use.
+ */
 export function nodeUrl(
   version: string,
   architecture: Architecture,
@@ -43,7 +47,10 @@ export function sha256Of(bytes: Uint8Array): string {
   return createHash("sha256").update(bytes).digest("hex");
 }
 
-/** The archive from the user's cache, or else from the network. @throws if it has another checksum, or cannot be downloaded. */
+/**
+ * The archive from the user's cache, or else from the network.
+ * @throws if it has another checksum, or cannot be downloaded.
+ */
 export async function downloadNode(
   { version, sha256 }: NodeRelease,
   architecture: Architecture,
@@ -63,11 +70,12 @@ export async function downloadNode(
       cause: error,
     });
   });
-  if (sha256Of(archive) !== sha256[architecture])
+  if (sha256Of(archive) !== sha256[architecture]) {
     throw new MachineError(
       "no-node-program",
       `${url} does not have the checksum of that release, and was not used`,
     );
+  }
   // Caching is best effort: after a failure, the next command downloads the archive again.
   await mkdir(dirname(file), { recursive: true })
     .then(() => writeFileAtomically(file, (partial) => writeFile(partial, archive)))

@@ -29,12 +29,18 @@ export function compareVersions(a: string, b: string): number {
   return a.localeCompare(b, "en", { numeric: true });
 }
 
-/** The staging path of a new Node.js binary. `machine setup` moves it to its final path, unless it refuses the machine. */
+/**
+ * The staging path of a new Node.js binary. `machine setup` moves it to its final path, unless it
+ * refuses the machine.
+ */
 export function stagedNodeOf({ prefix }: Pick<RemoteShell, "prefix">): string {
   return `${prefix}/lib/waggle/bin/node.new`;
 }
 
-/** The newest Node.js on the machine that can run Waggle. On a tie, the one that Waggle installed wins. */
+/**
+ * The newest Node.js on the machine that can run Waggle. On a tie, the one that Waggle installed
+ * wins.
+ */
 export function newestNode({ facts }: Pick<RemoteShell, "facts">): NodeJsInstallation | undefined {
   return facts.nodes
     .filter(({ version }) => compareVersions(version, OLDEST) >= 0)
@@ -55,29 +61,35 @@ export class NodeJsProvisioner {
     this.#release = release;
   }
 
-  /** Resolves to the path of the Node.js binary that the machine should use. @throws MachineFailure if there is none. */
+  /**
+   * Resolves to the path of the Node.js binary that the machine should use.
+   * @throws MachineFailure if there is none.
+   */
   async provide(login: RemoteShell): Promise<string> {
     const { facts, ssh, prefix } = login;
     const architecture = ARCHITECTURES[facts.platform];
     const own = facts.nodes.find(({ path }) => path === `${prefix}/lib/waggle/bin/node`);
     if (this.#file !== undefined) {
       const program = await this.#once(this.#file, (file) => this.#read(file));
-      if (program.architecture !== (architecture ?? program.architecture))
+      if (program.architecture !== (architecture ?? program.architecture)) {
         throw new MachineFailure(
           ssh.address,
           `it needs Node for ${architecture}, and ${this.#file} is for ${program.architecture}. It was not changed.`,
         );
+      }
       return own?.version === program.version ? own.path : this.#send(login, program);
     }
     const [major] = this.#release.version.split(".");
     if (
       own?.version.startsWith(`${major}.`) &&
       compareVersions(own.version, this.#release.version) >= 0
-    )
+    ) {
       return own.path;
+    }
     try {
-      if (architecture === undefined)
+      if (architecture === undefined) {
         throw new MachineError("no-node-program", `Waggle has no Node for ${facts.platform}`);
+      }
       const program = await this.#once(architecture, async () =>
         readNodeArchive(await downloadNode(this.#release, architecture, this.#session)),
       );
@@ -98,13 +110,15 @@ export class NodeJsProvisioner {
     try {
       const archive = await readFile(file);
       const program = await readNodeArchive(archive);
-      if (compareVersions(program.version, OLDEST) < 0)
+      if (compareVersions(program.version, OLDEST) < 0) {
         throw new MachineError("no-node-program", `Node ${program.version} is too old`);
+      }
       const sha256 = sha256Of(archive);
-      if (!Object.values(this.#release.sha256).includes(sha256))
+      if (!Object.values(this.#release.sha256).includes(sha256)) {
         this.#session.say(
           `Waggle does not know the checksum of ${file}. Its SHA-256 is ${sha256}.`,
         );
+      }
       return program;
     } catch (cause) {
       const example = nodeUrl(this.#release.version, "x64", this.#session);
@@ -118,8 +132,9 @@ export class NodeJsProvisioner {
     this.#session.say(`Sending Node ${version} to ${login.ssh.address.destination} (${total}).`);
     let sent = 0;
     function* chunks(): Generator<Uint8Array> {
-      for (; sent < packed.length; sent += CHUNK_BYTES)
+      for (; sent < packed.length; sent += CHUNK_BYTES) {
         yield packed.subarray(sent, sent + CHUNK_BYTES);
+      }
     }
     const [file, folder] = [quote(staged), quote(dirname(staged))];
     const write = `mkdir -p ${folder} && rm -f ${file} && gzip -dc >${file} && chmod 755 ${file}`;

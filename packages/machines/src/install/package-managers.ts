@@ -3,10 +3,16 @@ import { PACKAGE_LOCK_WAIT_MS } from "../limits.ts";
 import type { MachineFacts } from "./machine-facts.ts";
 
 export interface PackageManager {
-  /** The command that refreshes the package lists. It fails if any one source does, so the installation is attempted regardless. */
+  /**
+   * The command that refreshes the package lists. It fails if any one source does, so the
+   * installation is attempted regardless.
+   */
   readonly update?: string;
   readonly install: (packages: readonly string[]) => string[];
-  /** Package names that differ from the program name. Without `dockerd`, the distribution has no Docker. */
+  /**
+   * Package names that differ from the program name. Without `dockerd`, the distribution has no
+   * Docker.
+   */
   readonly packages: Readonly<Record<string, string | undefined>>;
 }
 
@@ -16,7 +22,8 @@ const APT: PackageManager = {
     const install = "apt-get install --yes --no-remove";
     const tools = packages.filter((name) => name !== "docker.io");
     return [
-      // Docker needs what it recommends, such as AppArmor's parser. But wireguard-tools recommends a kernel.
+      // Docker needs what it recommends, such as AppArmor's parser. But wireguard-tools recommends
+      // a kernel.
       ...(packages.includes("docker.io") ? [`${install} docker.io`] : []),
       ...(tools.length > 0 ? [`${install} --no-install-recommends ${tools.join(" ")}`] : []),
     ];
@@ -29,7 +36,10 @@ const APK: PackageManager = {
   packages: { dockerd: "docker", ip: "iproute2", conntrack: "conntrack-tools" },
 };
 
-/** The Docker package of each dnf distribution. RHEL and its rebuilds have none. There, the name `docker` would install Podman. */
+/**
+ * The Docker package of each dnf distribution. RHEL and its rebuilds have none. There, the name
+ * `docker` would install Podman.
+ */
 const DOCKER_OF_DNF = new Map([
   ["fedora", "moby-engine"],
   ["azurelinux", "moby-engine"],
@@ -53,8 +63,9 @@ export function packageManagerOf({
 }
 
 /**
- * Defines `unattended COMMAND…`, which asks nothing, and restarts no service. A new server often updates itself, so it also waits
- * for locks. The option of apt for that covers only one of its three locks, and no exit code tells them from other failures.
+ * Defines `unattended COMMAND…`, which asks nothing, and restarts no service. A new server often
+ * updates itself, so it also waits for locks. The option of apt for that covers only one of its
+ * three locks, and no exit code tells them from other failures.
  */
 export function defineUnattended(): string {
   return `export LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1

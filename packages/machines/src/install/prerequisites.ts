@@ -7,7 +7,10 @@ import type { MachineFacts } from "./machine-facts.ts";
 
 const COMMON_PACKAGES: PackageManager["packages"] = { nft: "nftables", wg: "wireguard-tools" };
 
-/** A shell snippet that starts Docker. Only Debian and its relatives start a service when they install it. */
+/**
+ * A shell snippet that starts Docker. Only Debian and its relatives start a service when they
+ * install it.
+ */
 const START_DOCKER =
   "if [ -d /run/systemd/system ]; then systemctl enable --now docker; elif command -v rc-update; then rc-update add docker && rc-service docker start; fi";
 
@@ -28,7 +31,9 @@ interface Plan {
   readonly needsOtherDocker: boolean;
 }
 
-/** Determines which programs a node running as root lacks on the machine, and how to install them. */
+/**
+ * Determines which programs a node running as root lacks on the machine, and how to install them.
+ */
 export function planPrograms(
   facts: Pick<MachineFacts, "programs" | "distribution">,
   encrypts: boolean,
@@ -57,18 +62,22 @@ export function planPrograms(
   return { names, command: manager && [...update, ...steps].join("; "), script, needsOtherDocker };
 }
 
-/** Installs the missing programs from the distribution, if the user agrees. Resolves to whether it did. */
+/**
+ * Installs the missing programs from the distribution, if the user agrees. Resolves to whether it
+ * did.
+ */
 export async function offerPrograms(
   login: RemoteShell,
   { encrypts, install }: { readonly encrypts: boolean; readonly install?: boolean | undefined },
   session: Session,
 ): Promise<boolean> {
   const { names, command, script, needsOtherDocker } = planPrograms(login.facts, encrypts);
-  if (login.isRoot && needsOtherDocker)
+  if (login.isRoot && needsOtherDocker) {
     session.say(
       `Warning: ${login.ssh.address.destination} lacks Docker, and Waggle knows no package of it in that distribution.` +
         " Install docker-ce from Docker's own repository. Podman cannot replace it.",
     );
+  }
   if (!login.isRoot || names.length === 0) return false;
   const lacks = `${login.ssh.address.destination} lacks ${names.join(", ")}.`;
   if (command === undefined) {

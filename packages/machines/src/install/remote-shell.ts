@@ -9,7 +9,10 @@ const PASSWORD_VARIABLE = "WAGGLE_SUDO_PASSWORD";
 /** The last password that sudo accepted during a command. It is tried first on the next machine. */
 const passwords = new WeakMap<Session, string>();
 
-/** Runs one script as the user who owns the machine's node. Resolves to its output. @throws MachineFailure */
+/**
+ * Runs one script as the user who owns the machine's node. Resolves to its output.
+ * @throws MachineFailure
+ */
 export async function runAsOwner(ssh: Ssh, script: string, session: Session): Promise<string> {
   const login = await RemoteShell.open(ssh, await gatherFacts(ssh, session.signal), session);
   return login.run(script);
@@ -34,7 +37,11 @@ export class RemoteShell {
     this.#session = session;
   }
 
-  /** Opens a shell, and prompts for the sudo password if necessary. An installed node keeps its owner. @throws MachineFailure */
+  /**
+   * Opens a shell, and prompts for the sudo password if necessary. An installed node keeps its
+   * owner.
+   * @throws MachineFailure
+   */
   static async open(
     ssh: Ssh,
     facts: MachineFacts,
@@ -56,7 +63,8 @@ export class RemoteShell {
     onOutput?: (output: string) => void,
   ): Promise<string> {
     const password = this.#password;
-    // With -k, sudo reads the password even if it remembers one. So the password never reaches the script.
+    // With -k, sudo reads the password even if it remembers one. So the password never reaches the
+    // script.
     const sudo = password === undefined ? "sudo -n -H" : "sudo -S -k -p '' -H";
     const needsSudo = this.isRoot && this.facts.rights !== "root";
     const line = `cd / && exec ${needsSudo ? sudo : ""} sh -c ${quote(script)}`;

@@ -1,10 +1,16 @@
 import { MachineFailure } from "@waggle/client/internal/machines";
 import type { RemoteShell } from "./remote-shell.ts";
 
-/** Tests whether SELinux denies executable memory, as Debian's policy does by default. Fedora's allows executable memory. */
+/**
+ * Tests whether SELinux denies executable memory, as Debian's policy does by default. Fedora's
+ * allows executable memory.
+ */
 const FORBIDS_NODE = `PATH=$PATH:/usr/sbin; [ "$(getenforce)" = Enforcing ] && getsebool allow_execmem | grep -q 'off$'`;
 
-/** Explains a crash of Node, if SELinux denies it the memory for compiled code. Node itself prints only its stack. */
+/**
+ * Explains a crash of Node, if SELinux denies it the memory for compiled code. Node itself prints
+ * only its stack.
+ */
 export async function seLinuxFailure(login: RemoteShell): Promise<MachineFailure | undefined> {
   const message =
     "its policy of SELinux forbids executable memory, which Node needs. The node was not changed. To allow that for" +

@@ -23,12 +23,18 @@ export async function findAddresses(ssh: Ssh, facts: MachineFacts): Promise<Addr
   return { inner, outer: dialed === inner ? undefined : dialed };
 }
 
-/** The address of a swarm's first node: a public one if it has one, because the next machine may be at another provider. */
+/**
+ * The address of a swarm's first node: a public one if it has one, because the next machine may be
+ * at another provider.
+ */
 export function firstNodeAdvertiseAddress({ inner, outer }: Addresses): string | undefined {
   return [inner, outer].find((ip) => ip !== undefined && isPublicAddress(ip)) ?? inner;
 }
 
-/** The addresses that a joining node tries in order. `undefined` means auto-detection: the source address of its connection to a manager. */
+/**
+ * The addresses that a joining node tries in order. `undefined` means auto-detection: the source
+ * address of its connection to a manager.
+ */
 export function joinAddresses(
   { inner = "", outer }: Addresses,
   managers: readonly string[],
@@ -38,7 +44,9 @@ export function joinAddresses(
   return crossesNat ? [outer, undefined] : [undefined, outer];
 }
 
-/** The IP address that a value of `--advertise-addr` stands for, as far as this machine can tell. */
+/**
+ * The IP address that a value of `--advertise-addr` stands for, as far as this machine can tell.
+ */
 export async function resolveAddress(given: string, { interfaces }: MachineFacts): Promise<string> {
   const host = hostOf(given);
   return interfaces.find(({ name }) => name === host)?.address ?? (await lookUp(host)) ?? host;

@@ -31,8 +31,9 @@ export async function changeNodeAddress(
   { installer, manager, session }: AddressChangeDependencies,
 ): Promise<void> {
   if (given === undefined) {
-    if (listenAddr !== undefined)
+    if (listenAddr !== undefined) {
       session.say("The node keeps its addresses. To change them, add --advertise-addr.");
+    }
     return;
   }
   const { NodeID: id, NodeAddr: before } = (await fetchNodeInfo(login.ssh, session)).Swarm;
@@ -49,25 +50,29 @@ export async function changeNodeAddress(
   const listen = listenAddr ?? `${isOwn ? own : isIPv6(ip) ? "[::]" : "0.0.0.0"}:${port}`;
   const options = [`--advertise-addr=${given}`, `--listen-addr=${listen}`];
   const { isForeign } = await installer.install(login, () => ({ members: undefined, options }));
-  if (isForeign)
+  if (isForeign) {
     throw new MachineError(
       "foreign-node",
       `the node stays at ${before}. Restart it yourself with ${options.join(" ")}.`,
     );
+  }
   const hasMoved = await waitFor({ signal: session.signal, timeoutMs: NODE_WAIT_MS }, async () => {
     const node = await manager.nodes.inspect(id).catch(() => undefined);
     return (node && isReady(node) && hosts.includes(node.Status.Addr ?? "")) === true || undefined;
   });
-  if (hasMoved === undefined)
+  if (hasMoved === undefined) {
     throw new MachineError(
       "network",
       `the swarm does not reach the node at ${given}. To go back, run this command with --advertise-addr ${before}.`,
     );
+  }
 }
 
 /**
- * Changes the address of the swarm's only node if a joining machine needs that. The first machine had to choose its address before a second one existed. If the second one reaches it only at its private
- * address, it moves there. It moves to a public one only on request, because the traffic of tasks may not be encrypted.
+ * Changes the address of the swarm's only node if a joining machine needs that. The first machine
+ * had to choose its address before a second one existed. If the second one reaches it only at its
+ * private address, it moves there. It moves to a public one only on request, because the traffic of
+ * tasks may not be encrypted.
  */
 export async function ensureOnlyNodeReachable(
   node: NodeJson,
@@ -85,11 +90,12 @@ export async function ensureOnlyNodeReachable(
   const other = host === outer ? inner : outer;
   if (other === undefined || !(await canConnect(other, port))) return;
   const found = `This machine reaches ${nameOf(node)} at ${other}, but not at ${host}.`;
-  if (isPublicAddress(other) || host !== outer)
+  if (isPublicAddress(other) || host !== outer) {
     throw new MachineError(
       "not-joined",
       `the machine has not joined. ${found} First run: swarm-node machine add ${ssh.address.url} --advertise-addr ${other}`,
     );
+  }
   session.say(found);
   await changeNodeAddress(
     await RemoteShell.open(ssh, facts, session),

@@ -1,6 +1,9 @@
 import type { Client, NodeJson } from "@waggle/client";
 
-/** Describes each application cluster (see `x-cluster`) that has a member on this node and is already missing another member. */
+/**
+ * Describes each application cluster (see `x-cluster`) that has a member on this node and is
+ * already missing another member.
+ */
 export async function findDegradedClusters(
   client: Pick<Client, "nodes">,
   node: NodeJson,

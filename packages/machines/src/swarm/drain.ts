@@ -29,14 +29,18 @@ export async function awaitMoves(client: Client, node: NodeJson, session: Sessio
   }
 }
 
-/** What services would lose with the node: their quorum, their data, or their only eligible node. One line each. */
+/**
+ * What services would lose with the node: their quorum, their data, or their only eligible node.
+ * One line each.
+ */
 export async function findLosses(client: Client, node: NodeJson): Promise<string[]> {
   const volumes = await listVolumesAtRisk(client, node);
-  if (volumes.length > 0)
+  if (volumes.length > 0) {
     return [
       ...(await findDegradedClusters(client, node)),
       ...volumes.map((volume) => lossOf(volume, node)),
     ];
+  }
   const { Problems: problems } = await client.plan({ Action: "drain", Node: node.ID });
   // `awaitPoints` waits for the recovery points that are moving.
   return problems
@@ -46,13 +50,15 @@ export async function findLosses(client: Client, node: NodeJson): Promise<string
 
 function lossOf(volume: PinnedVolumeJson, { ID: id }: NodeJson): string {
   const { Name: name } = volume;
-  if (name.includes(":"))
+  if (name.includes(":")) {
     return `It has the files of ${name}. Copy them to another node, and run: swarm-node volume release ${name}`;
+  }
   const copy = volume.Standby?.Copy;
   const [move, failover] = [`volume move ${name} NODE`, `volume failover ${name}`];
   if (copy === undefined) return `It has the volume ${name}. Run: swarm-node ${move}`;
-  if (isStranded(volume) && copy.Node.ID === id)
+  if (isStranded(volume) && copy.Node.ID === id) {
     return `It has the only copy of the volume ${name} (${ageOf(copy)}), whose node is lost. Run: swarm-node ${failover}, and then: swarm-node ${move}`;
+  }
   return `It has the volume ${name}, with a standby copy on ${copy.Node.Hostname} (${ageOf(copy)}). Run: swarm-node ${isStranded(volume) ? failover : move}`;
 }
 
@@ -72,7 +78,9 @@ function ageOf({ AgeMs: ms }: StandbyCopyJson): string {
   return ms < 120_000 ? `${Math.round(ms / 1_000)} s old` : `${Math.round(ms / 60_000)} min old`;
 }
 
-/** Resolves when the node's tasks have ended. With `awaitsOthers`, their replacements must run too. */
+/**
+ * Resolves when the node's tasks have ended. With `awaitsOthers`, their replacements must run too.
+ */
 export async function drain(
   client: Client,
   node: NodeJson,

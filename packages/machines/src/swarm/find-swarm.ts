@@ -7,7 +7,10 @@ import { MachineError } from "../errors.ts";
 export type FoundSwarm =
   | { readonly type: "serving"; readonly nodes: readonly NodeJson[]; readonly encrypts: boolean }
   | { readonly type: "none" }
-  /** No manager is available, so no second swarm may be created. The added machine is in the context, and may be the one to repair. */
+  /**
+   * No manager is available, so no second swarm may be created. The added machine is in the
+   * context, and may be the one to repair.
+   */
   | { readonly type: "unknown"; readonly error: Error };
 
 /**
@@ -30,8 +33,9 @@ export async function findSwarm(
   } catch (cause) {
     signal.throwIfAborted();
     const others = managers.filter(({ address }) => address.url !== added.url);
-    if ((await Promise.all(others.map((ssh) => isBare(ssh, signal)))).every(Boolean))
+    if ((await Promise.all(others.map((ssh) => isBare(ssh, signal)))).every(Boolean)) {
       return { type: "none" };
+    }
     const message = `${added.url} cannot join, because no manager of the context serves. For a new swarm, name another --context. If it is a manager with a new address, first run \`swarm-node context add NAME ${added.url}\`.\n${messageOf(cause)}`;
     const error = new MachineError("unreachable", message, { cause });
     if (others.length === managers.length) throw error;

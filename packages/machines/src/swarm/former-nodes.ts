@@ -33,7 +33,10 @@ export function listVolumes({ volumes }: Pick<Client, "volumes">): Promise<Pinne
   });
 }
 
-/** The volumes whose data would be lost with the node: its own, and those of which it has the only copy. */
+/**
+ * The volumes whose data would be lost with the node: its own, and those of which it has the only
+ * copy.
+ */
 export async function listVolumesAtRisk(
   client: Pick<Client, "volumes">,
   { ID }: NodeJson,
@@ -51,8 +54,9 @@ export function isStranded({ Node: node }: PinnedVolumeJson): boolean {
 }
 
 /**
- * Demotes and removes the former nodes of a machine, so that it can join at their address. A node that still runs is another
- * machine. One with pinned volumes stays too, because only the user knows where their data is. Resolves to these volumes.
+ * Demotes and removes the former nodes of a machine, so that it can join at their address. A node
+ * that still runs is another machine. One with pinned volumes stays too, because only the user
+ * knows where their data is. Resolves to these volumes.
  */
 export async function retireFormerNodes(
   client: Client,

@@ -41,11 +41,15 @@ export async function createSwarm(
     ...(encrypts && { EncryptNetworks: true }),
     ...besideDocker?.init,
   });
-  if (encrypts)
+  if (encrypts) {
     say("The swarm encrypts the traffic of tasks between its machines, on UDP port 4788.");
+  }
 }
 
-/** Joins the node to the swarm. The join token is sent only over SSH. A join that fails changes nothing, so the next address can be tried. */
+/**
+ * Joins the node to the swarm. The join token is sent only over SSH. A join that fails changes
+ * nothing, so the next address can be tried.
+ */
 export async function joinSwarm(
   machine: JoiningMachine,
   manager: Client,
@@ -55,12 +59,13 @@ export async function joinSwarm(
   const managers = managerAddresses(await manager.nodes.list());
   const isManager = role === undefined ? managers.length < MANAGERS_WANTED : role === "manager";
   const { JoinTokens: tokens, DataPathPort: port } = await manager.swarm.inspect();
-  if (port === besideDocker?.port)
+  if (port === besideDocker?.port) {
     throw new MachineError(
       "not-joined",
       `the machine is in a Docker Swarm, whose networks use UDP port ${port}, as this swarm's do. It has not joined.` +
         " Let it leave that swarm, or begin a new swarm with this machine, under another --context.",
     );
+  }
   const isChosen = (advertiseAddr ?? listenAddr) !== undefined;
   const failures = new Set<string>();
   const join = async (address: string | undefined): Promise<boolean> => {

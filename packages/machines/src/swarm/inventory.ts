@@ -50,8 +50,9 @@ export function fetchNodeInfo(ssh: Ssh, { signal }: Session): Promise<InfoJson> 
 }
 
 /**
- * Finds the machine of each node. It tries `given`, the machines of the context, and the node's label. Earlier releases wrote no
- * label, so it then tries the node's name and address with the context's user. An address counts only if this node responds there.
+ * Finds the machine of each node. It tries `given`, the machines of the context, and the node's
+ * label. Earlier releases wrote no label, so it then tries the node's name and address with the
+ * context's user. An address counts only if this node responds there.
  */
 export async function findMembers(
   nodes: readonly NodeJson[],
@@ -108,7 +109,10 @@ function guessAddresses(user: string, node: NodeJson): SshAddress[] {
   return hosts.map((host) => readSshAddress(user + host));
 }
 
-/** Parses a name as an SSH address if it has `@` or `ssh:`. @throws ContextError if that is malformed. */
+/**
+ * Parses a name as an SSH address if it has `@` or `ssh:`.
+ * @throws ContextError if that is malformed.
+ */
 export function addressIn(name: string): SshAddress | undefined {
   return /@|^ssh:/.test(name) ? readSshAddress(name) : undefined;
 }

@@ -4,7 +4,10 @@ import { DRAIN_WAIT_MS } from "../limits.ts";
 import { type Session, withProgress } from "../session.ts";
 import { listVolumes } from "./former-nodes.ts";
 
-/** Waits while the managers move recovery points off a drained node, as long as they make progress. Warns about other data left behind. Resolves to the remaining recovery points, one line each. */
+/**
+ * Waits while the managers move recovery points off a drained node, as long as they make progress.
+ * Warns about other data left behind. Resolves to the remaining recovery points, one line each.
+ */
 export async function awaitPoints(
   client: Pick<Client, "nodes" | "volumes">,
   node: NodeJson,
@@ -44,7 +47,9 @@ export async function awaitPoints(
   return lines.length > 0 ? lines : findPoints(client, node);
 }
 
-/** Finds the recovery points on a node. Managers of earlier releases neither move nor report them. */
+/**
+ * Finds the recovery points on a node. Managers of earlier releases neither move nor report them.
+ */
 async function findPoints(client: Pick<Client, "volumes">, { ID }: NodeJson): Promise<string[]> {
   return (await listVolumes(client))
     .filter(

@@ -22,7 +22,8 @@ export function isReady({ Spec, Status, ManagerStatus }: NodeJson): boolean {
 }
 
 /**
- * Whether the node is ready at its current address. A node that has moved stays ready at its former address for a while.
+ * Whether the node is ready at its current address. A node that has moved stays ready at its former
+ * address for a while.
  * @param own - The address that the node itself reports.
  */
 export function isReadyAt(node: NodeJson, own: string): boolean {
@@ -36,11 +37,12 @@ export function awaitReady(ssh: Ssh, manager: Client, session: Session): Promise
     const ready = await waitFor({ signal: session.signal, timeoutMs: NODE_WAIT_MS }, async () => {
       // Query the node too, because the manager's view may be stale after a restart.
       const { LocalNodeState: state, NodeAddr: address } = (await machine.info()).Swarm;
-      if (state === "locked")
+      if (state === "locked") {
         throw new MachineError(
           "locked",
           `its node is locked. Run \`swarm-node --context ${ssh.address.url} unlock\`.`,
         );
+      }
       if (state !== "active") return undefined;
       const node = await manager.nodes.inspect(id).catch(() => undefined);
       return node !== undefined && isReadyAt(node, address) ? node : undefined;

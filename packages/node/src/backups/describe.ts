@@ -46,14 +46,17 @@ function describeState(restored: RestoreJson, options: Options): string {
     `${dryRun ? "Removes:" : "Removed:"}   ${removed.join(", ") || "no nodes"}`,
     "",
   ];
-  if (dryRun)
+  if (dryRun) {
     return `${lines.join("\n")}\nNothing changed. To restore it, leave out --dry-run on a node that is in no swarm.\n`;
-  if (!withoutNodes && workers > 0)
+  }
+  if (!withoutNodes && workers > 0) {
     lines.push(
       `If this address is new to the workers, restart them once with \`--peer-addr ${address}\`.`,
     );
-  if (restored.Autolock)
+  }
+  if (restored.Autolock) {
     lines.push("Autolock is on, with the key of that time. `swarm-node unlock-key` prints it.");
+  }
   lines.push(
     "To add nodes, run `swarm-node join-token worker` or `swarm-node join-token manager` here.",
   );

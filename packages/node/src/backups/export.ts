@@ -9,7 +9,9 @@ export function isUnknownRoute(error: unknown): boolean {
   return hasReason(error, "unknown-route");
 }
 
-/** The archive of `swarm-node volume export`. `say` gets lines with the progress and the warnings. */
+/**
+ * The archive of `swarm-node volume export`. `say` gets lines with the progress and the warnings.
+ */
 export async function* exportVolume(
   { volumes }: { readonly volumes: Pick<Client["volumes"], "export" | "exportTogether"> },
   name: string,
@@ -33,6 +35,7 @@ export async function* exportVolume(
     if (!isUnknownRoute(error) || wantsOtherCopy) throw error;
     say(INCONSISTENT_EXPORT_WARNING);
   }
-  // Fall back to the plain export: either the manager runs an earlier release, or no data arrived and this request reports why.
+  // Fall back to the plain export: either the manager runs an earlier release, or no data arrived
+  // and this request reports why.
   if (!hasBegun) yield* volumes.export(name, { onWarning, signal: options.signal });
 }

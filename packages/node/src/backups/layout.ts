@@ -1,6 +1,7 @@
 /*
- * A backup with volumes has the parts of a backup with layers, then an empty part and VOLUMES. For each volume follow its
- * name, the parts of its tar archive, and an empty part. Another empty part ends the backup.
+ * A backup with volumes has the parts of a backup with layers, then an empty part and VOLUMES. For
+ * each volume follow its name, the parts of its tar archive, and an empty part. Another empty part
+ * ends the backup.
  */
 export const EMPTY: Uint8Array = new Uint8Array();
 export const VOLUMES = "volumes";
@@ -11,7 +12,11 @@ const TAR_MAGIC = "ustar";
 const TAR_MAGIC_AT = 257;
 const PLAIN_PART_BLOCKS = 2_048;
 
-/** Splits unencrypted data into frames: before each file of a tar archive, and after each MiB of a file. An unchanged file then has the same frames in every backup, at any offset, so tools such as restic can deduplicate it. */
+/**
+ * Splits unencrypted data into frames: before each file of a tar archive, and after each MiB of a
+ * file. An unchanged file then has the same frames in every backup, at any offset, so tools such as
+ * restic can deduplicate it.
+ */
 export async function* plainParts(
   chunks: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<{ plain: Buffer }> {

@@ -1,6 +1,8 @@
 import type { RestoreOptions } from "@waggle/client";
 
-/** Options of `restoreSwarm`. The timeout applies to the state and the images, not to the volumes. */
+/**
+ * Options of `restoreSwarm`. The timeout applies to the state and the images, not to the volumes.
+ */
 export interface RestoreSwarmOptions extends RestoreOptions {
   /** The node to restore the volumes to. Default: the node that the client is connected to. */
   readonly node?: string | undefined;

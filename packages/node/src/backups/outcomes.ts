@@ -44,11 +44,12 @@ export function outcomeWithoutBackup(volume: PinnedVolumeJson): Outcome {
       return { State: "waiting", Detail: detail, Choices: choicesOf(volume) };
     }
   }
-  if (node === undefined)
+  if (node === undefined) {
     return {
       State: "unused",
       Detail: `it has no pin. The nodes have ${copies.map(copyText).join("; ") || "no copy"}`,
     };
+  }
   if (lacksData(volume)) {
     const detail = `not in the backup. Its tasks start without the data after \`swarm-node volume release ${name}\``;
     return { State: "missing", Detail: detail, Choices: choicesOf(volume) };
@@ -57,7 +58,10 @@ export function outcomeWithoutBackup(volume: PinnedVolumeJson): Outcome {
   return { State: "kept", Detail: `node ${nameOf(node)} keeps its own data${unused}` };
 }
 
-/** The outcomes of the volumes that are not in the backup. Host paths are listed only if their data is lost. */
+/**
+ * The outcomes of the volumes that are not in the backup. Host paths are listed only if their data
+ * is lost.
+ */
 export function outcomesOfOthers(volumes: readonly PinnedVolumeJson[]): VolumeOutcome[] {
   const isWorthALine = (volume: PinnedVolumeJson): boolean => {
     if (pathOfPin(volume.Name) !== undefined) return lacksData(volume);

@@ -1,10 +1,16 @@
 import { SectionReader } from "../membership/backup/backup-blobs.ts";
 import { damaged } from "../membership/backup/frames.ts";
 
-/** The decrypted parts of a backup, in the order of the file. Several readers consume it in sequence, so none may close it. */
+/**
+ * The decrypted parts of a backup, in the order of the file. Several readers consume it in
+ * sequence, so none may close it.
+ */
 export type BackupParts = AsyncGenerator<Buffer, void>;
 
-/** Lets `use` read `source` without closing it. If `source` fails, rejects with that error rather than with the resulting upload error. */
+/**
+ * Lets `use` read `source` without closing it. If `source` fails, rejects with that error rather
+ * than with the resulting upload error.
+ */
 export async function withBorrowedParts<T>(
   source: BackupParts,
   use: (data: AsyncIterable<Buffer>) => Promise<T>,
@@ -30,7 +36,10 @@ export async function drainParts(parts: BackupParts): Promise<void> {
   }
 }
 
-/** Yields each volume of a backup. It skips what the caller has not read of an archive, and so checks the whole file. */
+/**
+ * Yields each volume of a backup. It skips what the caller has not read of an archive, and so
+ * checks the whole file.
+ */
 export async function* readVolumeArchives(
   parts: BackupParts,
 ): AsyncGenerator<{ name: string; archive: BackupParts }> {

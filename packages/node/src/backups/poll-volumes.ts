@@ -4,12 +4,15 @@ import { nameOf } from "./restore-choices.ts";
 import type { RestoreSwarmOptions } from "./options.ts";
 
 const POLL_MS = 500;
-/** How long to wait for the nodes' reports. The managers mark a worker as down if it has not connected after 30 seconds. */
+/**
+ * How long to wait for the nodes' reports. The managers mark a worker as down if it has not
+ * connected after 30 seconds.
+ */
 const NODE_REPORTS_TIMEOUT_MS = 35_000;
 
 /**
- * Lists the volumes with the copies that the nodes have now. After a restore, workers need some seconds to connect. So this
- * waits until all nodes have responded, or until the time is over.
+ * Lists the volumes with the copies that the nodes have now. After a restore, workers need some
+ * seconds to connect. So this waits until all nodes have responded, or until the time is over.
  */
 export async function pollVolumeCopies(
   client: Client,
@@ -24,7 +27,8 @@ export async function pollVolumeCopies(
   let hasNotified = false;
   for (let pausedMs = 0; ; pausedMs += POLL_MS) {
     const volumes = await client.volumes.list({ all: true, size: true, signal });
-    // Listing takes seconds while a node is unresponsive, so the sum of the pauses alone is not a reliable deadline.
+    // Listing takes seconds while a node is unresponsive, so the sum of the pauses alone is not a
+    // reliable deadline.
     const isLate = Math.max(pausedMs, performance.now() - startMs) >= NODE_REPORTS_TIMEOUT_MS;
     if (dryRun || isLate || !volumes.some(isUnsettled)) return volumes;
     const workers = volumes
@@ -46,14 +50,17 @@ function awaitsNodeReports(
   { force }: RestoreSwarmOptions,
 ): boolean {
   const { Node: node, SilentNodes: silent, Copies: copies = [] } = volume;
-  // Until this node's agent has connected, the managers only have the report of the lost machine that it replaces.
+  // Until this node's agent has connected, the managers only have the report of the lost machine
+  // that it replaces.
   if (node?.ID === selfId && node.State === "unknown") return true;
   if (silent === undefined || (force === true && volume.AwaitsBackup !== undefined)) return false;
   if (silent.length > 0) return true;
   const newer = copies.filter(({ MayBeNewer }) => MayBeNewer === true);
   // Keep polling until each copy has been measured, which takes longer for a large volume.
-  if (newer.length > 0)
+  if (newer.length > 0) {
     return newer.some(({ ChangedAt, Empty, Bytes }) => (ChangedAt ?? Empty ?? Bytes) === undefined);
-  // No node has newer data, so the leader is about to unblock the volume, unless it awaits a backup.
+  }
+  // No node has newer data, so the leader is about to unblock the volume, unless it awaits a
+  // backup.
   return volume.AwaitsBackup === undefined;
 }

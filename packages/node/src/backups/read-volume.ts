@@ -12,14 +12,15 @@ export interface VolumeOfBackup {
   /** The id of the swarm that made the backup. */
   readonly swarmId: string;
   /**
-   * The tar archive, to be read once. Its parts can be trusted only when it has ended: if the file was changed or cut
-   * anywhere, it throws NodeError `invalid-argument` in place of its last part.
+   * The tar archive, to be read once. Its parts can be trusted only when it has ended: if the file
+   * was changed or cut anywhere, it throws NodeError `invalid-argument` in place of its last part.
    */
   readonly archive: AsyncIterable<Uint8Array>;
 }
 
 /**
- * Reads a backup file up to the volume of this name. A caller that does not read the archive closes the file itself.
+ * Reads a backup file up to the volume of this name. A caller that does not read the archive closes
+ * the file itself.
  * @param key - The key in its user-facing format.
  * @throws NodeError `wrong-key`; `invalid-argument` if the file is damaged, or lacks the volume.
  */
@@ -37,8 +38,9 @@ export async function readVolumeOfBackup(
     await drainParts(stateParts(firstPart, parts));
     const otherNames: string[] = [];
     for await (const volume of readVolumeArchives(parts)) {
-      if (volume.name === name)
+      if (volume.name === name) {
         return { atMs, swarmId, archive: withholdEndUntilVerified(volume.archive, parts) };
+      }
       otherNames.push(volume.name);
     }
     throw lacksVolume(name, otherNames);
@@ -48,7 +50,10 @@ export async function readVolumeOfBackup(
   }
 }
 
-/** Holds the last part of the archive back until the rest of the file is read, because the checksum is at its end. */
+/**
+ * Holds the last part of the archive back until the rest of the file is read, because the checksum
+ * is at its end.
+ */
 async function* withholdEndUntilVerified(archive: BackupParts, file: BackupParts): BackupParts {
   try {
     let heldBack: Buffer | undefined;

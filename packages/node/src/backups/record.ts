@@ -2,7 +2,9 @@ import type { Client } from "@waggle/client";
 import { messageOf } from "../base/errors.ts";
 import { isUnknownRoute } from "./export.ts";
 
-/** Records a completed backup in the swarm. Never rejects, because the backup is valid either way. */
+/**
+ * Records a completed backup in the swarm. Never rejects, because the backup is valid either way.
+ */
 export async function recordBackup(
   { swarm }: { readonly swarm: Pick<Client["swarm"], "recordBackup"> },
   options: { readonly withVolumes: boolean; readonly signal?: AbortSignal | undefined },

@@ -39,7 +39,10 @@ export function newerThanBackup(
   );
 }
 
-/** One choice for each copy of the volume, and for the backup if it can be used. Old copies come last. */
+/**
+ * One choice for each copy of the volume, and for the backup if it can be used. Old copies come
+ * last.
+ */
 export function choicesOf(volume: PinnedVolumeJson, backupAtMs?: number): RestoreChoice[] {
   const { Name: name, Copies: copies = [], Standby: standby } = volume;
   const old = copies.filter((copy) => isOldCopy(volume, copy));
@@ -51,21 +54,24 @@ export function choicesOf(volume: PinnedVolumeJson, backupAtMs?: number): Restor
   });
   const choices = copies.filter((copy) => !old.includes(copy)).map(choiceOf);
   const found = foundStandbyOf(volume);
-  if (found !== undefined)
+  if (found !== undefined) {
     choices.push({
       Data: `a point of the standby copy on node ${nameOf(found.Node)}, as \`swarm-node volume history ${name}\` lists them`,
       Command: `swarm-node volume restore ${name} latest`,
     });
-  if (standby?.Copy !== undefined)
+  }
+  if (standby?.Copy !== undefined) {
     choices.push({
       Data: `the standby copy on node ${nameOf(standby.Copy.Node)}, made ${formatTimestamp(Date.parse(standby.Copy.Time))}`,
       Command: `swarm-node volume failover ${name}`,
     });
-  if (backupAtMs !== undefined)
+  }
+  if (backupAtMs !== undefined) {
     choices.push({
       Data: `the backup, made ${formatTimestamp(backupAtMs)}`,
       Command: "swarm-node restore FILE --force",
     });
+  }
   return [...choices, ...old.map(choiceOf)];
 }
 
@@ -83,13 +89,17 @@ export function nodeReportProblem(
   newer: readonly VolumeCopyJson[],
   silent: readonly VolumeNodeJson[] = [],
 ): string | undefined {
-  if (newer.length > 0)
+  if (newer.length > 0) {
     return `node ${newer.map(({ Node }) => nameOf(Node)).join(", ")} may have newer data`;
+  }
   if (silent.length === 0) return undefined;
   return `node ${silent.map(nameOf).join(", ")} does not answer, and may have newer data. Start it, or remove it with \`swarm-node node rm --force NODE\``;
 }
 
-/** The command-line argument that names a node: its id if the host name is ambiguous or not shell-safe. */
+/**
+ * The command-line argument that names a node: its id if the host name is ambiguous or not
+ * shell-safe.
+ */
 function argumentOf({ ID, Hostname }: VolumeNodeJson, copies: readonly VolumeCopyJson[]): string {
   const isUnique = copies.filter(({ Node }) => Node.Hostname === Hostname).length === 1;
   return isUnique && /^\w[\w.-]*$/.test(Hostname) ? Hostname : ID;
@@ -99,7 +109,10 @@ function formatTimestamp(unixMs: number): string {
   return new Date(unixMs).toISOString().replace(/\.\d+/, "");
 }
 
-/** A standby copy that a node has, and the restored state does not know of. It was begun after the backup, or by another swarm. */
+/**
+ * A standby copy that a node has, and the restored state does not know of. It was begun after the
+ * backup, or by another swarm.
+ */
 export function foundStandbyOf({ OtherStores }: PinnedVolumeJson): OtherStoreJson | undefined {
   return OtherStores?.find(({ Until }) => Until === undefined);
 }

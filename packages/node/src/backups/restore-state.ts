@@ -21,7 +21,10 @@ export async function* stateParts(first: Buffer, rest: BackupParts): BackupParts
   }
 }
 
-/** Sends the node a backup without the volumes. The node first leaves an empty swarm, such as `machine add` creates. */
+/**
+ * Sends the node a backup without the volumes. The node first leaves an empty swarm, such as
+ * `machine add` creates.
+ */
 export async function restoreState(
   client: Client,
   { swarmId, ...header }: BackupHeader,
@@ -45,12 +48,14 @@ export async function restoreState(
       awaitVolumes: hasVolumes ? true : undefined,
     }),
   );
-  // Keep the node's own labels: one of them is its SSH destination, and the value in the backup refers to the lost machine.
-  if (former?.labels !== undefined)
+  // Keep the node's own labels: one of them is its SSH destination, and the value in the backup
+  // refers to the lost machine.
+  if (former?.labels !== undefined) {
     await client.nodes.update(restored.NodeID, (spec) => ({
       ...spec,
       Labels: { ...spec.Labels, ...former.labels },
     }));
+  }
   return restored;
 }
 
@@ -60,7 +65,10 @@ interface FormerNode {
   readonly labels: NodeSpecJson["Labels"];
 }
 
-/** Leaves the swarm if it is empty and this is its only node. Otherwise changes nothing, and resolves to `undefined`. */
+/**
+ * Leaves the swarm if it is empty and this is its only node. Otherwise changes nothing, and
+ * resolves to `undefined`.
+ */
 async function leaveEmptySwarm(
   client: Client,
   { dryRun, say }: RestoreSwarmOptions,

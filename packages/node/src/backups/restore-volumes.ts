@@ -72,17 +72,21 @@ async function restoreVolume(
     return dryRun && outcome.State === "kept" ? { ...outcome, State: "intact" } : outcome;
   }
   const staleReason = force ? undefined : whyBackupMayBeStale(volume, header);
-  if (staleReason !== undefined)
+  if (staleReason !== undefined) {
     return {
       State: "waiting",
       Detail: staleReason,
       Choices: choicesOf(volume, header.createdAtMs),
     };
+  }
   if (dryRun) return { State: "intact", Detail: "would be restored" };
   return importVolume(restore, volume, archive);
 }
 
-/** Inspects a volume once any running import has finished. The managers continue the import of an interrupted command, and only its result shows whether the volume has data. */
+/**
+ * Inspects a volume once any running import has finished. The managers continue the import of an
+ * interrupted command, and only its result shows whether the volume has data.
+ */
 async function inspectAfterImport(
   { client: { volumes }, signal }: VolumeRestore,
   name: string,
@@ -113,7 +117,8 @@ async function importVolume(
     if (!lacksData(await volumes.inspect(name))) throw new Error("it has got other data meanwhile");
   }
   try {
-    // Send `alone` only for a volume of a cluster member: managers of earlier releases reject the parameter.
+    // Send `alone` only for a volume of a cluster member: managers of earlier releases reject the
+    // parameter.
     const alone =
       (force && (await volumes.inspect(name)).ClusterVolumes !== undefined) || undefined;
     const options = { node, replace: force, alone, signal };
@@ -142,11 +147,14 @@ function whyBackupMayBeStale(
   const ofNodes = nodeReportProblem(newerThanBackup(volume, createdAtMs), volume.SilentNodes);
   if (ofNodes !== undefined) return ofNodes;
   const found = standby?.Copy ?? foundStandbyOf(volume);
-  if (found !== undefined)
+  if (found !== undefined) {
     return `the standby copy on node ${found.Node.Hostname} may be newer: \`swarm-node volume failover ${name}\``;
-  if (awaited === undefined)
+  }
+  if (awaited === undefined) {
     return isBlocked === true ? "another node may have newer data" : undefined;
-  // Accept only the awaited backup, because the other volumes of the same services may have been restored from it.
+  }
+  // Accept only the awaited backup, because the other volumes of the same services may have been
+  // restored from it.
   const isAwaitedBackup = Date.parse(awaited) === Math.floor(createdAtMs);
   return isAwaitedBackup ? undefined : `it waits for the backup of ${awaited}`;
 }

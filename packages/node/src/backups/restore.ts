@@ -9,14 +9,17 @@ import { drainParts } from "./parts.ts";
 import { restoreState, stateParts } from "./restore-state.ts";
 import { restoreVolumes } from "./restore-volumes.ts";
 
-/** The result of a restore. The fields of the state are absent if the swarm ran already. `Volumes` is absent if neither the backup nor the swarm has volumes. */
+/**
+ * The result of a restore. The fields of the state are absent if the swarm ran already. `Volumes`
+ * is absent if neither the backup nor the swarm has volumes.
+ */
 export type SwarmRestoreResult = (RestoreJson | { readonly NodeID?: undefined }) & {
   readonly Volumes?: readonly VolumeOutcome[];
 };
 
 /**
- * Restores the state, and then imports the volumes whose machines are lost. If the backup's swarm runs already, it only
- * imports those volumes. So the same call continues an interrupted restore.
+ * Restores the state, and then imports the volumes whose machines are lost. If the backup's swarm
+ * runs already, it only imports those volumes. So the same call continues an interrupted restore.
  */
 export async function restoreSwarm(
   client: Client,

@@ -24,7 +24,10 @@ export interface BackUpAllOptions {
   readonly say: (line: string) => void;
 }
 
-/** The bytes of a backup with the state, the stored images and the pinned volumes. After an error, the output is truncated. */
+/**
+ * The bytes of a backup with the state, the stored images and the pinned volumes. After an error,
+ * the output is truncated.
+ */
 export async function* backUpAll(
   client: Client,
   options: BackUpAllOptions,
@@ -50,14 +53,16 @@ export async function* backUpAll(
     yield* [EMPTY, Buffer.from(VOLUMES)];
     // Listed after the state snapshot, so that the list covers every volume in the snapshot.
     const volumes = await client.volumes.list({ all: true, signal });
-    for (const names of groupsToSave(volumes, options))
+    for (const names of groupsToSave(volumes, options)) {
       for await (const { name, archive } of exportArchives(client, names, options)) {
         yield Buffer.from(name);
         yield* stored(archive);
         yield EMPTY;
       }
-    for (const line of await findOmissions(client, volumes, options))
+    }
+    for (const line of await findOmissions(client, volumes, options)) {
       say(`Not in the backup: ${line}`);
+    }
     yield EMPTY;
   }
   yield* sealBackup({ ...header, swarmId }, key, parts());
@@ -81,10 +86,12 @@ function groupsToSave(
 }
 
 function requireReadable({ Name: name, Node: node, Blocked: isBlocked }: PinnedVolumeJson): void {
-  if (isBlocked === true)
+  if (isBlocked === true) {
     throw volumeBackupError([name], "it is blocked; see `swarm-node volume ls`");
-  if (node?.State === "down" || node?.State === "removed")
+  }
+  if (node?.State === "down" || node?.State === "removed") {
     throw volumeBackupError([name], `its node ${node.Hostname || node.ID} is ${node.State}`);
+  }
 }
 
 /** Yields the volumes' archives. Each must be consumed before the next. */
@@ -117,11 +124,12 @@ async function* exportArchives(
     while (note?.Name !== undefined) {
       const { Name: name, Consistent: isConsistent, Warning: warning } = note;
       if (warning !== undefined) say(`Warning: ${warning}`);
-      if (isConsistent !== true && !asIs)
+      if (isConsistent !== true && !asIs) {
         throw volumeBackupError(
           names,
           `containers use it, and its node cannot make a consistent copy. --as-is ${name} takes the files as they are`,
         );
+      }
       say(`${name}: saving${isConsistent === true ? "" : " the files as they are"}`);
       yield { name, archive: untilNextVolume() };
     }

@@ -17,8 +17,9 @@ export interface Host {
 }
 
 /**
- * Interfaces of containers and virtual machines. Other machines cannot reach their addresses. Docker names its bridges
- * `br-` and twelve digits of an id. A bridge such as `br-lan` belongs to the machine.
+ * Interfaces of containers and virtual machines. Other machines cannot reach their addresses.
+ * Docker names its bridges `br-` and twelve digits of an id. A bridge such as `br-lan` belongs to
+ * the machine.
  */
 const CONTAINER_INTERFACE = /^(docker|br-[0-9a-f]{12}$|veth|virbr|cni)/;
 
@@ -43,7 +44,10 @@ export function isLoopback(address: string): boolean {
   return /^(::ffff:)?127\.|^::1$/i.test(address);
 }
 
-/** Whether a node's advertised host is an IP address that is on none of its interfaces. Without hairpin NAT, the node cannot connect to that address itself. */
+/**
+ * Whether a node's advertised host is an IP address that is on none of its interfaces. Without
+ * hairpin NAT, the node cannot connect to that address itself.
+ */
 export function isBehindNat(advertised: string, host: Pick<Host, "addresses">): boolean {
   if (isIP(advertised) === 0 || isLoopback(advertised)) return false;
   return !host.addresses().some(({ address }) => address === advertised);
@@ -54,7 +58,9 @@ export function isUnspecified(address: string): boolean {
   return address === "0.0.0.0" || (isIP(address) === 6 && /^[0:]+$/.test(address));
 }
 
-/** Whether `@waggle/host-network` created this network device. A user's `wglan` is not one of them. */
+/**
+ * Whether `@waggle/host-network` created this network device. A user's `wglan` is not one of them.
+ */
 export function isWaggleDevice(name: string): boolean {
   return /^wgl[ex]?-/.test(name);
 }

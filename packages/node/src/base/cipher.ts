@@ -4,14 +4,20 @@ const CIPHER = "aes-256-gcm";
 const TAG_BYTES = 16;
 export const NONCE_BYTES = 12;
 
-/** Returns the encrypted bytes, followed by their tag. The tag covers `extra` too. Never use a nonce twice with one key. */
+/**
+ * Returns the encrypted bytes, followed by their tag. The tag covers `extra` too. Never use a nonce
+ * twice with one key.
+ */
 export function encrypt(plain: Uint8Array, key: Buffer, nonce: Buffer, extra?: Buffer): Buffer {
   const cipher = createCipheriv(CIPHER, key, nonce);
   if (extra !== undefined) cipher.setAAD(extra);
   return Buffer.concat([cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
 }
 
-/** Decrypts the output of `encrypt`. Returns `undefined` if the key or the nonce is wrong, or the bytes were changed. */
+/**
+ * Decrypts the output of `encrypt`. Returns `undefined` if the key or the nonce is wrong, or the
+ * bytes were changed.
+ */
 export function decrypt(
   sealed: Buffer,
   key: Buffer,

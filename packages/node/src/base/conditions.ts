@@ -3,7 +3,9 @@ import type { Logger } from "./logger.ts";
 
 /** The problems that the parts of this node have now. The agent reports them to the managers. */
 export interface Conditions {
-  /** Replaces the conditions of one component. An empty list means that the component is healthy. */
+  /**
+   * Replaces the conditions of one component. An empty list means that the component is healthy.
+   */
   set(source: string, conditions: readonly NodeCondition[]): void;
   all(): readonly NodeCondition[];
   /** Sets the callback for changes, replacing any previous one. */

@@ -2,12 +2,15 @@
  * Causes of a {@link NodeError}.
  *
  * - `invalid-argument`: the request is invalid. Nothing changed.
- * - `already-member`, `not-member`, `not-manager`: the node's membership or role does not allow it. Nothing changed.
+ * - `already-member`, `not-member`, `not-manager`: the node's membership or role does not allow it.
+ *   Nothing changed.
  * - `bad-token`: the join token is invalid or outdated. Nothing changed.
  * - `locked`, `wrong-key`: this manager needs the unlock key, or got another one. Nothing changed.
  * - `wrong-clock`: the clock of this machine or of the leader is wrong. Nothing changed.
- * - `last-manager`: leaving would end the swarm or its quorum. Nothing changed; `--force` overrides it.
- * - `timeout`, `unavailable`: the other node did not respond, or has no leader. Nothing changed on this node; a retry can help.
+ * - `last-manager`: leaving would end the swarm or its quorum. Nothing changed; `--force` overrides
+ *   it.
+ * - `timeout`, `unavailable`: the other node did not respond, or has no leader. Nothing changed on
+ *   this node; a retry can help.
  * - `unimplemented`: not supported. Nothing changed.
  * - `damaged`: a file in the data directory is invalid. Nothing changed.
  * - `protocol`: another node sent an invalid message. The connection was closed.

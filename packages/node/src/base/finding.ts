@@ -1,6 +1,8 @@
 /** The result of one check of `swarm-node doctor`. */
 export interface Finding {
-  /** `fault`: something does not work. `warning`: it works, but is at risk, or could not be checked. */
+  /**
+   * `fault`: something does not work. `warning`: it works, but is at risk, or could not be checked.
+   */
   readonly level: "ok" | "warning" | "fault";
   /** A stable name of the check, for scripts, such as `vxlan-port`. */
   readonly check: string;

@@ -1,7 +1,9 @@
 /**
- * Aborts `controller` when `signal` is aborted, with the same reason. Returns a function that removes the listener.
+ * Aborts `controller` when `signal` is aborted, with the same reason. Returns a function that
+ * removes the listener.
  *
- * The node itself uses the function of `@waggle/swarm-state/internal`. This one is for commands that load no other package.
+ * The node itself uses the function of `@waggle/swarm-state/internal`. This one is for commands
+ * that load no other package.
  */
 export function forwardAbort(
   signal: AbortSignal | undefined,

@@ -41,7 +41,10 @@ export function seconds(timeMs: number | undefined): number | undefined {
   return timeMs === undefined ? undefined : timeMs / 1_000;
 }
 
-/** Builds a histogram's samples. `counts` has one number for each of the ascending `bounds`, and one for larger values. */
+/**
+ * Builds a histogram's samples. `counts` has one number for each of the ascending `bounds`, and one
+ * for larger values.
+ */
 export function histogramSamples(
   bounds: readonly number[],
   { counts, sum }: { readonly counts: readonly number[]; readonly sum: number },
@@ -94,7 +97,10 @@ export class MetricsRegistry implements Metrics {
   readonly #totals = new Map<string, { value: number }>();
   readonly #observers: Readonly<Record<string, (value: number) => void>>;
 
-  /** @param observers - Callbacks by histogram name. Each also receives the values that its histogram observes. */
+  /**
+   * @param observers - Callbacks by histogram name. Each also receives the values that its
+   *   histogram observes.
+   */
   constructor(observers: Readonly<Record<string, (value: number) => void>> = {}) {
     this.#observers = observers;
   }

@@ -14,7 +14,10 @@ import type { Host } from "./addresses.ts";
 import type { Clock } from "./clock.ts";
 import type { NodeSetup, DataDirectoryHistory } from "./setup.ts";
 
-/** Everything that a node uses of its machine. `system/` is the real one, `testing/` a simulated one. */
+/**
+ * Everything that a node uses of its machine. `system/` is the real one, `testing/` a simulated
+ * one.
+ */
 export interface Platform {
   readonly clock: Clock;
   readonly random: Random;
@@ -25,11 +28,16 @@ export interface Platform {
   readonly machine: Machine;
   /** Default: the leader reaches no ACME CA, and sends no alerts. */
   readonly web?: WebPort;
-  /** Waits for an `import()`, or for work in another thread. A simulation stops its clock meanwhile. */
+  /**
+   * Waits for an `import()`, or for work in another thread. A simulation stops its clock meanwhile.
+   */
   readonly load: <T>(code: Promise<T>) => Promise<T>;
 }
 
-/** The node's source of randomness. Nonces and salts do not use it, since they do not affect behaviour. */
+/**
+ * The node's source of randomness. Nonces and salts do not use it, since they do not affect
+ * behaviour.
+ */
 export interface Random extends Entropy {
   /** A number from 0 to less than 1. Not for secrets. */
   readonly next: () => number;
@@ -39,7 +47,10 @@ export interface Random extends Entropy {
 export interface Disk {
   /** Rejects with `EFBIG` if the file is larger than `bytesMax`. */
   read(path: string, bytesMax?: number): Promise<string>;
-  /** Replaces a file atomically and syncs it. Only its owner can read it. A crash can leave `PATH.new` behind. */
+  /**
+   * Replaces a file atomically and syncs it. Only its owner can read it. A crash can leave
+   * `PATH.new` behind.
+   */
   replace(path: string, text: string): Promise<void>;
   /** Removes a file, or a folder with its content, if it exists. */
   remove(path: string): Promise<void>;
@@ -71,11 +82,17 @@ export interface NetworkPort extends Host {
   probe(address: Address): Promise<void>;
 }
 
-/** DNS and HTTP outside the swarm, for the certificates of routes and for alerts. Errors have the `code` of the system. */
+/**
+ * DNS and HTTP outside the swarm, for the certificates of routes and for alerts. Errors have the
+ * `code` of the system.
+ */
 export interface WebPort {
   /** The addresses in the A and AAAA records of a name. */
   resolve(host: string, signal: AbortSignal): Promise<readonly string[]>;
-  /** Sends an HTTP request. Follows no redirect, and rejects beyond `bytesMax`; with 0, it reads no body. Without `trustedRoots`, it trusts the public ones. */
+  /**
+   * Sends an HTTP request. Follows no redirect, and rejects beyond `bytesMax`; with 0, it reads no
+   * body. Without `trustedRoots`, it trusts the public ones.
+   */
   request(
     request: AcmeRequest & {
       readonly trustedRoots?: string | undefined;
@@ -88,7 +105,10 @@ type ExecutorContext = NodeSetup & { readonly platform: Platform };
 
 export interface ExecutorPort {
   create(context: ExecutorContext, options: ExecutorOptions): readonly Executor[];
-  /** Removes the containers of a node that has left its swarm, and their networks in the Docker Engine. Never rejects. */
+  /**
+   * Removes the containers of a node that has left its swarm, and their networks in the Docker
+   * Engine. Never rejects.
+   */
   removeContainers(context: ExecutorContext, nodeId: string): Promise<void>;
 }
 
@@ -108,12 +128,18 @@ export interface HostNetworkPort {
   routes(): Pick<NodeDescription, "hostRoutes" | "ipv6HostRoutes">;
   startNameStandIn(options: FallbackDnsOptions): void;
   openRelay(options: RelayOptions): Promise<Relay>;
-  /** Delays new connections while a relay is replaced. Needs the same privileges and programs as overlay networks. */
+  /**
+   * Delays new connections while a relay is replaced. Needs the same privileges and programs as
+   * overlay networks.
+   */
   readonly pauseConnections?: RelayOptions["pauseConnections"];
   claimPorts(): PortClaims;
   /** Opens a TCP connection to a task of this node, and closes it. Default: all tasks listen. */
   readonly probeTask?: NetworkPort["probe"];
-  /** Sends a GET to a task of this node, with the headers that a relay would add for `url`. Default: all tasks respond with 200. */
+  /**
+   * Sends a GET to a task of this node, with the headers that a relay would add for `url`. Default:
+   * all tasks respond with 200.
+   */
   readonly askTask?: (
     address: Address,
     request: { readonly url: string; readonly isH2c: boolean; readonly signal: AbortSignal },
@@ -140,7 +166,10 @@ export interface PortClaims {
 
 export interface Machine {
   facts(): MachineFacts;
-  /** Measures the machine's load. Of the disks that contain `folders`, reports the one with the least free space. */
+  /**
+   * Measures the machine's load. Of the disks that contain `folders`, reports the one with the
+   * least free space.
+   */
   load(folders?: readonly string[]): Promise<MachineLoad>;
   /** Whether the machine shuts down, so that no task will survive. Never rejects. */
   isStopping(): Promise<boolean>;
@@ -148,7 +177,10 @@ export interface Machine {
   readonly usableMemoryBytes?: () => number;
   /** An id that changes with each boot. Default: that of the system. */
   readonly bootId?: () => Promise<string>;
-  /** Opens the record of the nodes that have used this data directory. If absent, their leftovers are not removed. */
+  /**
+   * Opens the record of the nodes that have used this data directory. If absent, their leftovers
+   * are not removed.
+   */
   openTenancy?(
     context: Pick<NodeSetup, "dataDirectory" | "engineSocket" | "lateEngine" | "logger">,
   ): Promise<DataDirectoryHistory>;

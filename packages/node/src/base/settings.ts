@@ -1,4 +1,7 @@
-/** The dashboard's listen address. It is loopback only, because the dashboard has no TLS and its token controls the swarm. */
+/**
+ * The dashboard's listen address. It is loopback only, because the dashboard has no TLS and its
+ * token controls the swarm.
+ */
 export const DASHBOARD_HOST = "127.0.0.1";
 export const DEFAULT_DASHBOARD_PORT = 7377;
 
@@ -18,14 +21,17 @@ export const DEFAULT_USER_PORT = 7376;
 export const DEFAULT_HTTPS_DASHBOARD_PORT = 7443;
 
 /**
- * Where a manager listens while the swarm has users. An address is `none`, a port, or a host with an optional port. The default
- * host is that of the node's listen address.
+ * Where a manager listens while the swarm has users. An address is `none`, a port, or a host with
+ * an optional port. The default host is that of the node's listen address.
  */
 export interface UserSettings {
   /** For the Engine API over mutual TLS. */
   readonly address?: string | undefined;
   /** For the dashboard over HTTPS, if the node has a dashboard. */
   readonly dashboardAddress?: string | undefined;
-  /** Host names and IP addresses at which users reach this machine. Invitations and links have the first. */
+  /**
+   * Host names and IP addresses at which users reach this machine. Invitations and links have the
+   * first.
+   */
   readonly publicNames?: readonly string[] | undefined;
 }

@@ -12,7 +12,10 @@ export interface NodeSetup {
   readonly dataDirectory: string;
   /** `--listen-addr` of `run`, as `host:port` with an IP address. Port 0: any free port. */
   readonly listenAddress: string | undefined;
-  /** `--advertise-addr` of `run`: the address at which other nodes reach this one, as typed by the user. */
+  /**
+   * `--advertise-addr` of `run`: the address at which other nodes reach this one, as typed by the
+   * user.
+   */
   readonly advertiseAddress?: string | undefined;
   /** Current addresses of other nodes, as `host:port`, if the known ones may be outdated. */
   readonly peerAddresses?: readonly string[] | undefined;
@@ -24,13 +27,21 @@ export interface NodeSetup {
   readonly enginePorts: () => EnginePorts;
   /** The Docker Engine's Unix socket. `undefined`: there was none at the start. */
   readonly engineSocket: string | undefined;
-  /** A Docker Engine that may start later; used if there is no `engineSocket`. Default: the node runs no containers. */
+  /**
+   * A Docker Engine that may start later; used if there is no `engineSocket`. Default: the node
+   * runs no containers.
+   */
   readonly lateEngine?: LateEngine | undefined;
-  /** The node's own API sockets. A container that mounts any of them, or the Engine's socket, is connected to the first in this list. Default: none. */
+  /**
+   * The node's own API sockets. A container that mounts any of them, or the Engine's socket, is
+   * connected to the first in this list. Default: none.
+   */
   readonly apiSockets?: readonly string[] | undefined;
   /** Labels of the machine, which constraints can use as `engine.labels.…`. Default: none. */
   readonly labels?: Labels | undefined;
-  /** What the node offers to tasks besides processors and memory, such as GPUs. Default: nothing. */
+  /**
+   * What the node offers to tasks besides processors and memory, such as GPUs. Default: nothing.
+   */
   readonly genericResources?: readonly GenericResource[] | undefined;
   /** The ports on which the node serves routes. 0: any free port. Default: 80 and 443. */
   readonly routePorts?:
@@ -40,26 +51,46 @@ export interface NodeSetup {
   readonly tasksWhenRemoved?: "stop" | "keep" | undefined;
   /** Which tasks start again after a reboot, while no manager can be reached. Default: `none`. */
   readonly resumeTasks?: ResumeTasks | undefined;
-  /** Whether secrets are kept on the disk, for a reboot without managers. Not on a manager with autolock. Default: no. */
+  /**
+   * Whether secrets are kept on the disk, for a reboot without managers. Not on a manager with
+   * autolock. Default: no.
+   */
   readonly storesSecrets?: boolean | undefined;
-  /** The node reports a condition when a disk's free space falls below this percentage of its size, counting at most one terabyte. Default: 0 (never). */
+  /**
+   * The node reports a condition when a disk's free space falls below this percentage of its size,
+   * counting at most one terabyte. Default: 0 (never).
+   */
   readonly diskWarningPercent?: number | undefined;
-  /** Whether to postpone all steps after which the earlier release could not run this node again. Default: no. */
+  /**
+   * Whether to postpone all steps after which the earlier release could not run this node again.
+   * Default: no.
+   */
   readonly holdsUpgrade?: boolean | undefined;
   /** Time without the leader after which a manager may start an election. Default: 500. */
   readonly electionTimeoutMs?: number | undefined;
-  /** Whether the node may use overlay networks. Otherwise it works as it does without root. Default: yes. */
+  /**
+   * Whether the node may use overlay networks. Otherwise it works as it does without root. Default:
+   * yes.
+   */
   readonly usesOverlay?: boolean | undefined;
-  /** Whether the tasks are to stop with the node. Its relay then ends with its process. Default: no. */
+  /**
+   * Whether the tasks are to stop with the node. Its relay then ends with its process. Default: no.
+   */
   readonly stopsTasks?: boolean | undefined;
   readonly program: NodeProgram;
   readonly logger: Logger;
   readonly conditions: Conditions;
   /** Cleans up after earlier nodes that used this data directory. Default: no clean-up. */
   readonly tenancy?: DataDirectoryHistory | undefined;
-  /** Called when the managers reject this node because another process, at `address`, uses the same node id. */
+  /**
+   * Called when the managers reject this node because another process, at `address`, uses the same
+   * node id.
+   */
   readonly onCopyRefused?: (address: string) => void;
-  /** Called when the member should start again at the machine's new address, unless it has `stopped` by then. */
+  /**
+   * Called when the member should start again at the machine's new address, unless it has `stopped`
+   * by then.
+   */
   readonly onNewAddress?: (stopped: AbortSignal) => void;
   /** Called with the state of each manager that starts on this node, before it applies its log. */
   readonly onStore?: ((store: Pick<SwarmStore, "view" | "subscribe">) => void) | undefined;
@@ -68,7 +99,8 @@ export interface NodeSetup {
 }
 
 /**
- * Records which nodes have used the data directory, and cleans up what earlier ones left on this machine. No method rejects.
+ * Records which nodes have used the data directory, and cleans up what earlier ones left on this
+ * machine. No method rejects.
  */
 export interface DataDirectoryHistory {
   /** Removes the leftovers of earlier nodes. Call it if this node has no identity yet. */
@@ -84,9 +116,14 @@ export interface DataDirectoryHistory {
   close(): Promise<void>;
 }
 
-/** The program that contains the node. A bundled program must describe itself, because this package's files are not in it. */
+/**
+ * The program that contains the node. A bundled program must describe itself, because this
+ * package's files are not in it.
+ */
 export interface NodeProgram {
-  /** Shown in `docker version` and `docker node ls`. A running relay of another version is replaced. */
+  /**
+   * Shown in `docker version` and `docker node ls`. A running relay of another version is replaced.
+   */
   readonly version: string;
   /** A command that calls `runRelay` of `@waggle/relay/server`. Default: that package's own. */
   readonly relay?: readonly [string, ...string[]] | undefined;

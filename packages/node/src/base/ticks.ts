@@ -5,7 +5,11 @@ import { LARGE_SWARM_NODES, LARGE_SWARM_TICK_MS, TICK_MS } from "./limits.ts";
 /** Timers for periodic checks. They do not keep the process alive. */
 export type Ticks = Pick<Clock, "setTimer">;
 
-/** Creates a timer that periodic checks share, to minimize wake-ups of an idle node. A delay that is a multiple of `TICK_MS` fires on a tick, up to one tick early or late. Any other delay gets its own timer. */
+/**
+ * Creates a timer that periodic checks share, to minimize wake-ups of an idle node. A delay that is
+ * a multiple of `TICK_MS` fires on a tick, up to one tick early or late. Any other delay gets its
+ * own timer.
+ */
 export function createTicks(clock: Pick<Clock, "setTimer">, swarmSize: () => number): Ticks {
   const waiting = new Set<{ leftMs: number; readonly call: () => void }>();
   let isTicking = false;

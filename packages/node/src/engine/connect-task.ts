@@ -5,7 +5,10 @@ import { PROTOCOLS } from "../peer/network/protocols.ts";
 import type { NodeState } from "../membership/node-state.ts";
 import { createRemoteAccess } from "../protocols/task-access/client.ts";
 
-/** Reaches a task from this manager, on any node. @throws TaskAccessError `unavailable`, `unimplemented` */
+/**
+ * Reaches a task from this manager, on any node.
+ * @throws TaskAccessError `unavailable`, `unimplemented`
+ */
 export function connectTask({ member }: NodeState, task: Task, signal: AbortSignal): TaskAccess {
   const node = member?.manager?.store.view().get("node", task.nodeId);
   if (member === undefined || node?.description === undefined || node.status.state === "down") {

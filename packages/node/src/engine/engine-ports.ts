@@ -22,7 +22,8 @@ import { createSwarmPort } from "./swarm-port.ts";
 export function createEnginePorts(context: NodeContext, state: NodeState): EnginePorts {
   const manager = () => (state.member?.isDemoted() === true ? undefined : state.member?.manager);
   const { clock, machine } = context.platform;
-  // Read once, because the headers of every response need some of these facts and the system calls are slow.
+  // Read once, because the headers of every response need some of these facts and the system calls
+  // are slow.
   const facts = machine.facts();
   const usage = createUsageClient(clock);
   return {
@@ -77,8 +78,9 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
     checkPath: async (from, to) => {
       const { checkPath } = await import("../protocols/doctor/check-path.ts");
       const [network, view] = [state.member?.network, manager()?.store.view()];
-      if (network === undefined || view === undefined)
+      if (network === undefined || view === undefined) {
         throw new NodeError("unavailable", "this node is no longer a manager");
+      }
       return checkPath({ name: context.hostname, view, network }, [from, to]);
     },
     logRequest: (entry) => context.logger.info("request of a user", entry),

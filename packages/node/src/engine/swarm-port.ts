@@ -223,7 +223,8 @@ async function restore(
 async function leave(context: NodeContext, state: NodeState, force: boolean): Promise<void> {
   const { member, locked, copy } = state;
   if (copy !== undefined) {
-    // Delete only local files: the membership and the containers with this node id may belong to the original node.
+    // Delete only local files: the membership and the containers with this node id may belong to
+    // the original node.
     await deleteMemberData(context.platform.disk, context.dataDirectory);
     copy.stop();
     state.copy = undefined;

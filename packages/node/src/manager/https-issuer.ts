@@ -25,17 +25,22 @@ export function httpsIssuer(
   { clock, random, network, web = NO_WEB }: Pick<Platform, "clock" | "random" | "network" | "web">,
   node: Pick<Identity, "advertiseAddress"> & { readonly httpPort?: number | undefined },
 ): IssuerPort {
-  // Without hairpin NAT, this node cannot connect to its own public address, although the CA can. Use loopback instead.
+  // Without hairpin NAT, this node cannot connect to its own public address, although the CA can.
+  // Use loopback instead.
   const reachable = (host: string): Address =>
     host === parseAddress(node.advertiseAddress).host && isBehindNat(host, network)
       ? { host: LOOPBACK, port: node.httpPort ?? 80 }
       : { host, port: 80 };
   const bytesMax = ACME_ANSWER_BYTES_MAX;
   let last: { readonly accountUrl: string | undefined; readonly cache: AcmeCache } | undefined;
-  /** Registering an account (no URL yet) resets the cache, so configuring the CA again refetches its ACME directory. */
+  /**
+   * Registering an account (no URL yet) resets the cache, so configuring the CA again refetches its
+   * ACME directory.
+   */
   const cacheOf = (accountUrl: string | undefined): AcmeCache => {
-    if (accountUrl === undefined || last?.accountUrl !== accountUrl)
+    if (accountUrl === undefined || last?.accountUrl !== accountUrl) {
       last = { accountUrl, cache: createAcmeCache(() => clock.now()) };
+    }
     return last.cache;
   };
   return {

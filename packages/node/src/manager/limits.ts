@@ -1,31 +1,52 @@
-/** Maximum nodes from the swarm state that a manager uses as gossip seeds if it reaches no other manager. */
+/**
+ * Maximum nodes from the swarm state that a manager uses as gossip seeds if it reaches no other
+ * manager.
+ */
 export const GOSSIP_SEEDS_MAX = 16;
 
 /** How long a running manager applies entries before yielding to the event loop. */
 export const APPLY_SLICE_MS = 5;
 
-/** Timeout for the other managers to report their last log positions, before a recovery from a lost quorum. */
+/**
+ * Timeout for the other managers to report their last log positions, before a recovery from a lost
+ * quorum.
+ */
 export const LOG_POSITION_TIMEOUT_MS = 3_000;
 
 /** Bytes of a segment of the Raft log. A manager needs this much free space to start. */
 export const LOG_SEGMENT_BYTES = 4 * 1024 * 1024;
 
-/** Bytes of new entries that trigger a snapshot. If the state is larger, the entries must reach the size of the state. */
+/**
+ * Bytes of new entries that trigger a snapshot. If the state is larger, the entries must reach the
+ * size of the state.
+ */
 export const SNAPSHOT_INTERVAL_BYTES = 8 * 1024 * 1024;
 
-/** Minimum bytes of a task in a snapshot, used to estimate the state's size. A growing state postpones the next snapshot, and a shrinking one advances it. */
+/**
+ * Minimum bytes of a task in a snapshot, used to estimate the state's size. A growing state
+ * postpones the next snapshot, and a shrinking one advances it.
+ */
 export const TASK_BYTES_MIN = 500;
 
-/** Bytes of trailing entries that are retained after compaction, for managers that are slightly behind. */
+/**
+ * Bytes of trailing entries that are retained after compaction, for managers that are slightly
+ * behind.
+ */
 export const LOG_TRAILING_BYTES = 2 * 1024 * 1024;
 
-/** On a machine with less memory than this, `SNAPSHOT_INTERVAL_BYTES` and `LOG_TRAILING_BYTES` shrink proportionally, because those entries are also held in memory. */
+/**
+ * On a machine with less memory than this, `SNAPSHOT_INTERVAL_BYTES` and `LOG_TRAILING_BYTES`
+ * shrink proportionally, because those entries are also held in memory.
+ */
 export const LOG_MEMORY_BYTES = 4_000_000_000;
 
 /** Bytes of entries that are copied at a time when the log of an earlier release is encrypted. */
 export const LOG_COPY_BYTES = 4 * 1024 * 1024;
 
-/** Bytes of a segment while the log of an earlier release is copied. Larger ones take longer to prepare. */
+/**
+ * Bytes of a segment while the log of an earlier release is copied. Larger ones take longer to
+ * prepare.
+ */
 export const LOG_COPY_SEGMENT_BYTES = 1024 * 1024;
 
 /** Suspicions in the response to `GET /swarm/gossip`. */

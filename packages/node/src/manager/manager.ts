@@ -65,7 +65,10 @@ export type ManagerIdentity = Identity & {
 
 /** Whether this node creates the swarm, and with which settings. */
 export interface NewSwarm {
-  /** Creates a Raft group with only this node, unless a log exists. Only then the other fields are used. */
+  /**
+   * Creates a Raft group with only this node, unless a log exists. Only then the other fields are
+   * used.
+   */
   readonly isFirst: boolean;
   readonly availability: Availability;
   readonly newCluster?: NewClusterSettings | undefined;
@@ -92,7 +95,10 @@ export interface StartManagerOptions extends Context, NewSwarm {
   readonly network: NodeNetwork;
   readonly gossip: GossipPort &
     Pick<GossipNetwork, "addressOf" | "summary" | "suspicions" | "loads">;
-  /** Called with the managers and their addresses when they change, to store them for the next start. */
+  /**
+   * Called with the managers and their addresses when they change, to store them for the next
+   * start.
+   */
   readonly onManagersChanged: (managers: readonly KnownManager[]) => void;
   /** Called when this node was removed from the Raft group, or its log failed. */
   readonly onEnded: (reason: EndReason) => void;
@@ -133,7 +139,8 @@ export interface RunningManager extends Omit<Manager, "acceptSession" | "answer"
 
 /**
  * Opens the Raft log, restores the state and joins the group.
- * @throws an error of the log if it is damaged or lost, or cannot be written. Nothing is running then.
+ * @throws an error of the log if it is damaged or lost, or cannot be written. Nothing is running
+ *   then.
  */
 export async function startManager(options: StartManagerOptions): Promise<RunningManager> {
   const { identity, network, gossip, platform, logger } = options;
@@ -275,7 +282,8 @@ async function startRaft(
   const id = toRaftNodeId(raftId);
   const memoryBytes = platform.machine.usableMemoryBytes?.() ?? Infinity;
   const logShare = Math.min(1, memoryBytes / LOG_MEMORY_BYTES);
-  // No time slicing until a leader is known: the local log is replayed in one go, so that nothing reads an older state than before the restart.
+  // No time slicing until a leader is known: the local log is replayed in one go, so that nothing
+  // reads an older state than before the restart.
   let applySliceMs = Infinity;
   const raft = await createRaftNode({
     id,
@@ -335,8 +343,9 @@ function knownNodes(store: SwarmStore): ReturnType<RunningManager["knownNodes"]>
   const found: { readonly id: string; readonly address: string }[] = [];
   for (const { id, description, status } of store.view().list("node")) {
     if (found.length === GOSSIP_SEEDS_MAX) break;
-    if (description !== undefined && status.state !== "down")
+    if (description !== undefined && status.state !== "down") {
       found.push({ id, address: description.address });
+    }
   }
   return found;
 }

@@ -34,7 +34,10 @@ export interface ServeManagerOptions {
 export interface ManagerService {
   /** Stops serving agents, other managers' calls, and joining nodes. */
   endCalls(): void;
-  /** Stops serving Raft. Call it after Raft has stopped: a removed member must be reachable until the others know of its removal. */
+  /**
+   * Stops serving Raft. Call it after Raft has stopped: a removed member must be reachable until
+   * the others know of its removal.
+   */
   endRaft(): void;
 }
 
@@ -116,7 +119,10 @@ function managerServer(
   };
 }
 
-/** Checks that the state lists the peer as a manager; a certificate alone is not enough. The caller retries, because this manager may be behind. */
+/**
+ * Checks that the state lists the peer as a manager; a certificate alone is not enough. The caller
+ * retries, because this manager may be behind.
+ */
 function assertManager(view: View, { nodeId }: Peer): void {
   const node = view.get("node", nodeId);
   if (node?.manager !== undefined || node?.spec.role === "manager") return;

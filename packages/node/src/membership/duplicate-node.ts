@@ -6,7 +6,10 @@ import type { NodeContext } from "../base/context.ts";
 import { resumeSwarm } from "./resume-swarm.ts";
 import { findOriginal } from "./find-original.ts";
 
-/** Continues the stored membership, unless another process runs with it. That is checked before gossip and Raft start. */
+/**
+ * Continues the stored membership, unless another process runs with it. That is checked before
+ * gossip and Raft start.
+ */
 export async function resumeUnlessDuplicate(
   context: NodeContext,
   state: NodeState,
@@ -17,7 +20,10 @@ export async function resumeUnlessDuplicate(
   else state.copy = becomeDuplicate(context, identity, address);
 }
 
-/** Ends the member, because the managers know that another process runs as its node at `address`. Never rejects. */
+/**
+ * Ends the member, because the managers know that another process runs as its node at `address`.
+ * Never rejects.
+ */
 export async function stopAsDuplicate(
   context: NodeContext,
   state: NodeState,

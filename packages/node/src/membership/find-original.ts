@@ -10,8 +10,9 @@ import { PROTOCOLS } from "../peer/network/protocols.ts";
 import { HOLDER_CALLS, identify } from "../protocols/holder/calls.ts";
 
 /**
- * Returns the address at which another process runs with this identity, if there is one. It asks at the identity's own
- * address, and all managers, of which the first to respond decides. Call it before the node's port is open. Never rejects.
+ * Returns the address at which another process runs with this identity, if there is one. It asks at
+ * the identity's own address, and all managers, of which the first to respond decides. Call it
+ * before the node's port is open. Never rejects.
  */
 export async function findOriginal(
   context: NodeContext,
@@ -36,7 +37,10 @@ export async function findOriginal(
   }
 }
 
-/** Starts concurrent queries for another process with this identity. Each promise resolves to its address, or to `null` if there is none, and rejects without a valid response. */
+/**
+ * Starts concurrent queries for another process with this identity. Each promise resolves to its
+ * address, or to `null` if there is none, and rejects without a valid response.
+ */
 function startHolderQueries(
   network: NodeNetwork,
   identity: Identity,

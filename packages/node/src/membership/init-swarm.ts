@@ -10,7 +10,10 @@ import type { MemberOptions, NodeContext } from "../base/context.ts";
 import { deleteMemberData, undoOnFailure } from "../member-files.ts";
 import { type Member, startMember } from "./member.ts";
 
-/** Creates a swarm with this node as its first manager. @throws NodeError or ControlError; nothing changed then. */
+/**
+ * Creates a swarm with this node as its first manager.
+ * @throws NodeError or ControlError; nothing changed then.
+ */
 export async function initSwarm(
   context: NodeContext,
   options: MemberOptions & { readonly newCluster?: NewClusterSettings | undefined },

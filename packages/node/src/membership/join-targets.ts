@@ -17,7 +17,10 @@ export interface JoinTarget {
   readonly ip: string;
 }
 
-/** Resolves the managers' addresses. @throws NodeError `invalid-argument` if one is invalid or does not resolve. */
+/**
+ * Resolves the managers' addresses.
+ * @throws NodeError `invalid-argument` if one is invalid or does not resolve.
+ */
 export async function resolveJoinTargets(
   texts: readonly string[],
   host: Host,
@@ -34,7 +37,8 @@ export async function resolveJoinTargets(
 }
 
 /**
- * Refuses a join if this node listens on loopback but a manager is on another machine, which could not reach it.
+ * Refuses a join if this node listens on loopback but a manager is on another machine, which could
+ * not reach it.
  * @param advertise - The advertised address of this node.
  * @throws NodeError `invalid-argument`
  */

@@ -17,9 +17,11 @@ export interface LeaveGossipOptions extends AgentStopOptions {
 }
 
 /**
- * Sends a gossip leave message if that is beneficial. Without one, the other nodes declare this one dead and stop sending it traffic.
+ * Sends a gossip leave message if that is beneficial. Without one, the other nodes declare this one
+ * dead and stop sending it traffic.
  *
- * Managers replace the tasks of a node that has left, unless they have recorded its restart. If no manager is reachable, the other nodes expect a node that has left to return.
+ * Managers replace the tasks of a node that has left, unless they have recorded its restart. If no
+ * manager is reachable, the other nodes expect a node that has left to return.
  */
 export async function leaveGossip(
   gossip: GossipNetwork,

@@ -20,8 +20,8 @@ const NOT_RUNNING =
   " its copy of the swarm's state.";
 
 /**
- * Removes a manager from the Raft group before it leaves the swarm, if the other managers respond in time. Does nothing
- * for workers.
+ * Removes a manager from the Raft group before it leaves the swarm, if the other managers respond
+ * in time. Does nothing for workers.
  * @throws NodeError `last-manager` for a manager without `force`. Nothing changed then.
  */
 export async function stepDown(
@@ -63,7 +63,10 @@ export async function leaveSwarm(context: NodeContext, member: Member): Promise<
   await deleteMemberData(context.platform.disk, context.dataDirectory);
 }
 
-/** Demotes this manager, and waits until the Raft group has removed it. It must keep running until then: with two managers, the other has no quorum without it. */
+/**
+ * Demotes this manager, and waits until the Raft group has removed it. It must keep running until
+ * then: with two managers, the other has no quorum without it.
+ */
 async function demoteUntilRemoved(
   member: Member,
   manager: RunningManager,

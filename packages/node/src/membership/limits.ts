@@ -1,10 +1,13 @@
 /**
- * Time for the other managers to remove one that leaves. After it the node leaves anyway, and they still count it as a
- * manager.
+ * Time for the other managers to remove one that leaves. After it the node leaves anyway, and they
+ * still count it as a manager.
  */
 export const STEP_DOWN_TIMEOUT_MS = 5_000;
 
-/** Time in which a leader and a majority of the managers have to respond, or the quorum counts as lost. */
+/**
+ * Time in which a leader and a majority of the managers have to respond, or the quorum counts as
+ * lost.
+ */
 export const QUORUM_WAIT_MS = 5_000;
 
 /** Delay before a node tries again to complete its promotion, or to change its unlock key. */
@@ -19,7 +22,10 @@ export const BACKUP_FRAME_BYTES_MAX = 16_777_216;
 /** How often a restore checks whether its node is ready for the volumes. */
 export const RESTORED_CHECK_MS = 100;
 
-/** Up to this size of the swarm, a new node enters the gossip through all managers simultaneously. Above it, through one. */
+/**
+ * Up to this size of the swarm, a new node enters the gossip through all managers simultaneously.
+ * Above it, through one.
+ */
 export const SMALL_SWARM_NODES_MAX = 8;
 
 /** How often a member checks that its machine still has its address. */

@@ -6,7 +6,8 @@ import { witnessFilePath } from "../member-files.ts";
 /**
  * Why the manager of a node does not run.
  *
- * - `lost-log`: its log is missing, incomplete or damaged. It must not vote with its Raft id, and rejoins with a new one.
+ * - `lost-log`: its log is missing, incomplete or damaged. It must not vote with its Raft id, and
+ *   rejoins with a new one.
  * - `disk`: its log cannot be read or written now. It tries again.
  * - `other`: it failed for a reason that another attempt would meet again.
  */
@@ -64,7 +65,10 @@ export function describeOutage(
   }
 }
 
-/** The repair advice. It never suggests a quorum recovery, which on this node would drop committed changes. */
+/**
+ * The repair advice. It never suggests a quorum recovery, which on this node would drop committed
+ * changes.
+ */
 function repairAdvice(
   { nodeId, manager, managers, credentials }: Identity,
   dataDirectory: string,

@@ -33,8 +33,8 @@ export interface ManagerRoleOptions extends Pick<StartManagerOptions, "network" 
 }
 
 /**
- * Runs the manager of this node while it has that role: starts it after a promotion, and ends it after a demotion. While
- * the manager cannot use its log, the node runs without it.
+ * Runs the manager of this node while it has that role: starts it after a promotion, and ends it
+ * after a demotion. While the manager cannot use its log, the node runs without it.
  */
 export class ManagerRole {
   manager: RunningManager | undefined;
@@ -55,7 +55,10 @@ export class ManagerRole {
     options.signal.addEventListener("abort", () => this.#cancelRetry?.(), { once: true });
   }
 
-  /** Starts the manager if the identity has manager keys. An unusable log fails the creation of a new swarm; otherwise it is recorded as an outage. */
+  /**
+   * Starts the manager if the identity has manager keys. An unusable log fails the creation of a
+   * new swarm; otherwise it is recorded as an outage.
+   */
   async start(newSwarm: NewSwarm): Promise<void> {
     const { context, identity, network, gossip } = this.#options;
     if (identity.current.manager === undefined) return;
@@ -94,20 +97,28 @@ export class ManagerRole {
     this.#setOutage(undefined);
   }
 
-  /** Whether this manager knows that it was removed from the Raft group. It may still be running. */
+  /**
+   * Whether this manager knows that it was removed from the Raft group. It may still be running.
+   */
   isDemoted(): boolean {
     const { current } = this.#options.identity;
     return current.manager !== undefined && (this.#isRemoved || this.#certifiedRole() === "worker");
   }
 
-  /** Handles the end of the Raft member: a removed manager continues as a worker, and a failure becomes an outage. */
+  /**
+   * Handles the end of the Raft member: a removed manager continues as a worker, and a failure
+   * becomes an outage.
+   */
   ended(reason: EndReason): void {
     if (reason !== "removed") this.#setOutage(outageOf(reason.error));
     else if (this.#options.identity.current.manager !== undefined) this.#isRemoved = true;
     this.check();
   }
 
-  /** Schedules a reconciliation of the running role with the identity, after any join or leave in progress. Call it after each identity change. */
+  /**
+   * Schedules a reconciliation of the running role with the identity, after any join or leave in
+   * progress. Call it after each identity change.
+   */
   check(): void {
     const { context, signal } = this.#options;
     if (this.#isQueued) return;
@@ -171,8 +182,9 @@ export class ManagerRole {
   }
 
   /**
-   * Asks the other managers to remove this node's member from the Raft group, until they have done it. That needs a quorum
-   * without this node. So it runs outside the queue of membership changes, where it would delay a stop or a leave.
+   * Asks the other managers to remove this node's member from the Raft group, until they have done
+   * it. That needs a quorum without this node. So it runs outside the queue of membership changes,
+   * where it would delay a stop or a leave.
    */
   async #retire(): Promise<void> {
     if (this.#retiring !== undefined) return;
@@ -189,7 +201,8 @@ export class ManagerRole {
         this.check();
         return;
       } catch (error) {
-        // Log only the code: the message of a leaderless manager contains advice that is wrong for this node.
+        // Log only the code: the message of a leaderless manager contains advice that is wrong for
+        // this node.
         context.logger.debug("cannot rejoin the Raft group yet", { code: codeOf(error) });
         await sleep(context.platform.clock, ROLE_RETRY_MS, signal);
       }
@@ -197,8 +210,9 @@ export class ManagerRole {
   }
 
   /**
-   * Replaces the Raft id after the group has removed it. Until then nothing was changed, so an operator could still put the
-   * log back. After a crash before the deletion, the old log does not fit the new key, and counts as lost again.
+   * Replaces the Raft id after the group has removed it. Until then nothing was changed, so an
+   * operator could still put the log back. After a crash before the deletion, the old log does not
+   * fit the new key, and counts as lost again.
    */
   async #replaceRaftId({ trust, managers }: AuthorityResponse): Promise<void> {
     const { context, identity } = this.#options;
@@ -268,7 +282,9 @@ export class ManagerRole {
     context.logger.info("this node is no longer a manager");
   }
 
-  /** Deletes the logs and blobs of a former manager, also after a demotion that a crash interrupted. */
+  /**
+   * Deletes the logs and blobs of a former manager, also after a demotion that a crash interrupted.
+   */
   async #deleteState(): Promise<void> {
     const { context, identity } = this.#options;
     if (identity.stored.manager !== undefined) await identity.update({});
@@ -283,7 +299,8 @@ export class ManagerRole {
     if (keys === undefined) {
       const { trust, managers } = await callAnyManager(otherManagers(), async (other) => {
         const answer = await other.refresh({});
-        // The group has a member for this node that no longer exists. It was added again from a log that had its removal.
+        // The group has a member for this node that no longer exists. It was added again from a log
+        // that had its removal.
         return answer.trust.isRaftMember ? other["retire-member"](null) : answer;
       });
       identity.adoptTrust(trust);
@@ -320,8 +337,9 @@ export class ManagerRole {
       if (
         restored ||
         changes.some(({ object }) => object.kind === "cluster" || object.id === nodeId)
-      )
+      ) {
         read();
+      }
     });
     read();
   }

@@ -239,18 +239,24 @@ export class Member {
     return this.#role?.isDemoted() === true;
   }
 
-  /** Withdraws from external load balancers. Call it before a stop that ends the routes of this node. Resolves when load balancers have had time to notice. */
+  /**
+   * Withdraws from external load balancers. Call it before a stop that ends the routes of this
+   * node. Resolves when load balancers have had time to notice.
+   */
   async withdraw(): Promise<void> {
     await this.#traffic?.withdraw();
   }
 
-  /** Stops the member. `leave-running` is for a restart. `stop` is for leaving the swarm: it stops the tasks and notifies the other nodes. */
+  /**
+   * Stops the member. `leave-running` is for a restart. `stop` is for leaving the swarm: it stops
+   * the tasks and notifies the other nodes.
+   */
   async stop(options: AgentStopOptions): Promise<void> {
     this.#stopped.abort();
     await this.attachments?.close();
     await this.#agent?.stop(options);
     await this.#traffic?.close({ keep: options.tasks === "leave-running" });
-    if (this.#gossip !== undefined)
+    if (this.#gossip !== undefined) {
       await leaveGossip(this.#gossip, {
         ...options,
         isRestartRecorded: this.#isRestartRecorded,
@@ -259,6 +265,7 @@ export class Member {
         clock: this.network.clock,
         logger: this.#context.logger,
       });
+    }
     await this.#role?.stop();
     this.#gossip?.stop();
     await this.#knownPeers?.close();
@@ -365,7 +372,8 @@ export class Member {
         if (this.#removal === undefined && stopsTasks) void this.attachments?.disconnectAll();
         this.#removal = event.reason;
       } else if (event.type === "session:lost" && !event.opened) {
-        // The swarm may have changed to certificates, or to gossip keys without which moved managers cannot be found.
+        // The swarm may have changed to certificates, or to gossip keys without which moved
+        // managers cannot be found.
         const hasHints = (this.#context.peerAddresses ?? []).length > 0;
         if (hasHints || dialsWithSharedKeys(this.identity)) this.#renewer.refreshTrust();
       } else if (event.type === "restart:recorded") {
@@ -376,13 +384,16 @@ export class Member {
     });
   }
 
-  /** Waits until the first manager has created the swarm's objects, its CA and its own certificate. */
+  /**
+   * Waits until the first manager has created the swarm's objects, its CA and its own certificate.
+   */
   async #untilCertified(): Promise<void> {
     const certified = new Promise<void>((resolve) =>
       this.#identity.subscribe(({ credentials }) => credentials && resolve()),
     );
-    if ((await orTimeout(this.network.clock, JOIN_TIMEOUT_MS, certified)) === "timeout")
+    if ((await orTimeout(this.network.clock, JOIN_TIMEOUT_MS, certified)) === "timeout") {
       throw new NodeError("timeout", "the new swarm was not ready in time");
+    }
   }
 
   #ownManager(): AuthorityClient[] {

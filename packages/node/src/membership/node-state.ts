@@ -4,8 +4,9 @@ import type { LockedIdentity } from "../base/identity/identity-file.ts";
 import type { Member } from "./member.ts";
 
 /**
- * A node whose identity another process holds. It takes no part in the swarm until it is restarted. It does not take over
- * when the original is offline: that may be only a reboot, and the copy of a manager lacks what the original has acknowledged.
+ * A node whose identity another process holds. It takes no part in the swarm until it is restarted.
+ * It does not take over when the original is offline: that may be only a reboot, and the copy of a
+ * manager lacks what the original has acknowledged.
  */
 export interface DuplicateNode {
   /** The problem, described for users. */
@@ -18,11 +19,16 @@ export interface NodeState {
   member: Member | undefined;
   /** Present instead of `member` while a manager waits for the unlock key. */
   locked: LockedIdentity | undefined;
-  /** Present instead of `member` if another process runs with the identity in the data directory. */
+  /**
+   * Present instead of `member` if another process runs with the identity in the data directory.
+   */
   copy?: DuplicateNode | undefined;
   /** A problem, described for users. Empty if there is none. */
   error: string;
-  /** Runs a change of membership that a user requested. @throws NodeError `unavailable` during another such change. */
+  /**
+   * Runs a change of membership that a user requested.
+   * @throws NodeError `unavailable` during another such change.
+   */
   exclusively<T>(change: () => Promise<T>): Promise<T>;
   /** Queues `change` behind all other membership changes. For changes that no user requested. */
   inTurn<T>(change: () => Promise<T>): Promise<T>;

@@ -46,11 +46,13 @@ export class PeerAddresses {
   }
 
   /**
-   * Where to look for the gossip network. If all managers have new addresses, they find each other through a worker, or
-   * through the addresses that the user gave. Without managers, a worker needs the `stored` ones.
+   * Where to look for the gossip network. If all managers have new addresses, they find each other
+   * through a worker, or through the addresses that the user gave. Without managers, a worker needs
+   * the `stored` ones.
    *
-   * Each seed costs both sides a TLS handshake and the list of all members. So a new node of a large swarm tries one first.
-   * All try the same one, which then knows each node that has joined just before.
+   * Each seed costs both sides a TLS handshake and the list of all members. So a new node of a
+   * large swarm tries one first. All try the same one, which then knows each node that has joined
+   * just before.
    */
   seeds(stored: readonly Address[]): readonly Address[] {
     const { nodeId: ownId, given, managers, nodes } = this.#sources;

@@ -39,9 +39,9 @@ export function requireSurvivor(member: Member | undefined): SurvivingManager {
 }
 
 /**
- * Checks for up to 5 s whether a majority of the managers works, with or without this one. A manager without others may
- * recover anyway, to get a new address. Of several managers that are left, only one with the latest log may recover,
- * since the others then lose theirs.
+ * Checks for up to 5 s whether a majority of the managers works, with or without this one. A
+ * manager without others may recover anyway, to get a new address. Of several managers that are
+ * left, only one with the latest log may recover, since the others then lose theirs.
  * @throws NodeError `already-member`
  */
 export async function assertQuorumLost(

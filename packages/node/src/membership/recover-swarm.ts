@@ -14,8 +14,9 @@ import type { SurvivingManager } from "./plan-recovery.ts";
 import { replaceMember } from "./restart-member.ts";
 
 /**
- * Makes this manager the only one of its swarm, after most managers were lost. It stops, gets a new Raft id and a new log
- * with the state of the old one, and starts again. The tasks on this node run on meanwhile.
+ * Makes this manager the only one of its swarm, after most managers were lost. It stops, gets a new
+ * Raft id and a new log with the state of the old one, and starts again. The tasks on this node run
+ * on meanwhile.
  * @returns The directory of the old log, which is kept until the next recovery.
  * @throws NodeError
  */
@@ -53,8 +54,9 @@ export async function recoverSwarm(
 }
 
 /**
- * Stores a new log, and the identity that names it. Replacing the identity file is the commit point: a crash before it leaves
- * the old state in use, one after it the new state. The old log gets a copy of the identity that belongs to it.
+ * Stores a new log, and the identity that names it. Replacing the identity file is the commit
+ * point: a crash before it leaves the old state in use, one after it the new state. The old log
+ * gets a copy of the identity that belongs to it.
  * @returns The new identity. If it rejects, the old one is still in use.
  */
 export async function storeRecovered(
@@ -92,7 +94,8 @@ export async function storeRecovered(
   try {
     await writeIdentity(disk, dataDirectory, identity);
   } catch (error) {
-    // The file may have been replaced before the error. A restart would use what is on disk, so use that here too.
+    // The file may have been replaced before the error. A restart would use what is on disk, so use
+    // that here too.
     const stored = await readIdentity(disk, dataDirectory);
     const inUse = stored && unlockIdentity(stored, manager.unlockKey);
     if (inUse?.manager?.raftId !== raftId) throw error;

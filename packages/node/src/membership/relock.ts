@@ -14,8 +14,9 @@ export interface RelockOptions {
 }
 
 /**
- * Encrypts a manager's identity with the swarm's unlock key, or decrypts it if there is none. The log gets a new key too, so
- * that an earlier copy of the identity does not open later entries. After a crash at any step, the next call continues.
+ * Encrypts a manager's identity with the swarm's unlock key, or decrypts it if there is none. The
+ * log gets a new key too, so that an earlier copy of the identity does not open later entries.
+ * After a crash at any step, the next call continues.
  */
 export async function relock(options: RelockOptions): Promise<void> {
   const { dataDirectory, identity } = options;

@@ -5,7 +5,10 @@ import type { Member } from "./member.ts";
 import type { NodeState } from "./node-state.ts";
 import { resumeSwarm } from "./resume-swarm.ts";
 
-/** Restarts the member, unless `stopped` is aborted while the restart is queued. Its tasks keep running. Never rejects. */
+/**
+ * Restarts the member, unless `stopped` is aborted while the restart is queued. Its tasks keep
+ * running. Never rejects.
+ */
 export async function restartMember(
   context: NodeContext,
   state: NodeState,

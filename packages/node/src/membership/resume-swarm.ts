@@ -14,8 +14,10 @@ import { followAddress } from "./address/follow.ts";
 import { type Member, startMember } from "./member.ts";
 
 /**
- * Continues the stored membership after a restart, at the same address unless the user gave another one, or the machine has a new one.
- * @throws NodeError `invalid-argument` if a manager would get an address that the others do not know.
+ * Continues the stored membership after a restart, at the same address unless the user gave another
+ * one, or the machine has a new one.
+ * @throws NodeError `invalid-argument` if a manager would get an address that the others do not
+ *   know.
  */
 export async function resumeSwarm(context: NodeContext, stored: Identity): Promise<Member> {
   const { disk, network: host } = context.platform;
@@ -28,8 +30,8 @@ export async function resumeSwarm(context: NodeContext, stored: Identity): Promi
 }
 
 /**
- * Applies the addresses that the user gave for this start. With an advertised address, a manager may move too: it announces
- * its new address by gossip, and the others store it.
+ * Applies the addresses that the user gave for this start. With an advertised address, a manager
+ * may move too: it announces its new address by gossip, and the others store it.
  * @throws NodeError `invalid-argument`
  */
 export async function resolveStartAddresses(
@@ -45,7 +47,8 @@ export async function resolveStartAddresses(
     { started, listenAddress: "", advertiseAddress },
     host,
   );
-  // The interface of the node's address may be down. That is no reason to listen on all others from now on.
+  // The interface of the node's address may be down. That is no reason to listen on all others from
+  // now on.
   if (started === undefined && advertise.host === stored.host) return identity;
   const listening = listen.port === 0 ? { ...listen, port: stored.port } : listen;
   const addresses = memberAddresses(listening, advertise);
@@ -56,7 +59,8 @@ export async function resolveStartAddresses(
 }
 
 /**
- * Applies a changed listen address. Without `--advertise-addr`, a manager may move only if its old address is gone from this machine, as after the restoration of a backup on another one.
+ * Applies a changed listen address. Without `--advertise-addr`, a manager may move only if its old
+ * address is gone from this machine, as after the restoration of a backup on another one.
  * @throws NodeError `invalid-argument`
  */
 export function applyListenAddress(

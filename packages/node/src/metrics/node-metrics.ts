@@ -7,7 +7,9 @@ import { createSpaceMeter } from "../system/disk-space.ts";
 
 type Context = Pick<NodeContext, "hostname" | "program" | "dataDirectory">;
 
-/** Returns a function that lists the metrics of the node and of all parts that it runs at that time. */
+/**
+ * Returns a function that lists the metrics of the node and of all parts that it runs at that time.
+ */
 export function nodeMetrics(context: Context, state: NodeState): () => Promise<MetricFamily[]> {
   const disk = diskMetrics(context.dataDirectory);
   const own = [...membershipMetrics(context, state), ...processMetrics()];

@@ -19,7 +19,10 @@ import {
 
 const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-/** Prometheus' text format, in pieces. Yields to the event loop after each: a swarm can have many thousand services. */
+/**
+ * Prometheus' text format, in pieces. Yields to the event loop after each: a swarm can have many
+ * thousand services.
+ */
 async function* writeMetrics(families: Iterable<MetricFamily>): AsyncGenerator<string> {
   let piece = "";
   let endsAtMs = performance.now() + METRICS_SLICE_MS;
@@ -69,7 +72,10 @@ export interface MetricsServer {
   close(): void;
 }
 
-/** Serves `GET /metrics` and nothing else. @throws NodeError `invalid-argument` if it cannot listen. */
+/**
+ * Serves `GET /metrics` and nothing else.
+ * @throws NodeError `invalid-argument` if it cannot listen.
+ */
 export async function serveMetrics(options: MetricsServerOptions): Promise<MetricsServer> {
   const { families, logger } = options;
   const address = await resolveListenAddress(
@@ -83,11 +89,11 @@ export async function serveMetrics(options: MetricsServerOptions): Promise<Metri
     response: ServerResponse,
   ): Promise<void> => {
     response.setHeader("Content-Type", CONTENT_TYPE);
-    if (url.split("?")[0] !== endpoints.getMetrics.path)
+    if (url.split("?")[0] !== endpoints.getMetrics.path) {
       response.writeHead(404).end("The metrics are at /metrics.\n");
-    else if (method !== "GET" && method !== "HEAD")
+    } else if (method !== "GET" && method !== "HEAD") {
       response.writeHead(405, { Allow: "GET, HEAD" }).end();
-    else await pipeline(writeMetrics(await families()), response);
+    } else await pipeline(writeMetrics(await families()), response);
   };
   const timeouts = {
     requestTimeout: METRICS_REQUEST_TIMEOUT_MS,

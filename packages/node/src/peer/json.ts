@@ -1,7 +1,10 @@
 import type * as z from "zod";
 import { NodeError } from "../base/errors.ts";
 
-/** Reads a JSON message of another node. `what` names it in the error. @throws NodeError `protocol` */
+/**
+ * Reads a JSON message of another node. `what` names it in the error.
+ * @throws NodeError `protocol`
+ */
 export function decodeJson<T>(
   frame: Uint8Array,
   schema: z.ZodType<T>,

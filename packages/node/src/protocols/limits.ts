@@ -1,31 +1,48 @@
 /** Time for a complete join, as in Docker. */
 export const JOIN_TIMEOUT_MS = 20_000;
 
-/** Maximum concurrent joins through one manager. Beyond it, the oldest connection without a valid token is closed, or else the new one. */
+/**
+ * Maximum concurrent joins through one manager. Beyond it, the oldest connection without a valid
+ * token is closed, or else the new one.
+ */
 export const CONCURRENT_JOINS_MAX = 128;
 
 /** Bytes of one message of the join protocol. */
 export const JOIN_MESSAGE_BYTES_MAX = 1024 * 1024;
 
-/** Log streams that a node serves at the same time: one for each task and reader. More are refused. */
+/**
+ * Log streams that a node serves at the same time: one for each task and reader. More are refused.
+ */
 export const LOG_STREAMS_MAX = 2_048;
 
 /** Time for the client of a log stream to send its request. After it the connection is closed. */
 export const LOG_REQUEST_TIMEOUT_MS = 10_000;
 
-/** Bytes of one frame of a log stream: many lines, or a single long one. Larger ones close the stream. */
+/**
+ * Bytes of one frame of a log stream: many lines, or a single long one. Larger ones close the
+ * stream.
+ */
 export const LOG_FRAME_BYTES_MAX = 2 * 1024 * 1024;
 
 /** Bytes of lines from which a frame is sent without waiting for more lines. */
 export const LOG_BATCH_BYTES = 32 * 1024;
 
-/** Frames of a log stream that the reader has not processed yet. After these, the node with the task waits. */
+/**
+ * Frames of a log stream that the reader has not processed yet. After these, the node with the task
+ * waits.
+ */
 export const LOG_FRAMES_IN_FLIGHT_MAX = 128;
 
-/** Time for a connection to a node whose logs are searched. After it, the search names the node and continues without it. */
+/**
+ * Time for a connection to a node whose logs are searched. After it, the search names the node and
+ * continues without it.
+ */
 export const LOG_SEARCH_DIAL_MS = 4_000;
 
-/** Delay between the connections of a log search. Simultaneous handshakes with all nodes would stall the manager. */
+/**
+ * Delay between the connections of a log search. Simultaneous handshakes with all nodes would stall
+ * the manager.
+ */
 export const LOG_SEARCH_DIAL_GAP_MS = 3;
 
 /** Time after which a node that searches sends what it has found, or a keepalive. */
@@ -37,22 +54,37 @@ export const LOG_SEARCH_SILENCE_MS = 10_000;
 /** Time for a node to delete its retained logs. */
 export const LOG_PRUNE_MS_MAX = 20_000;
 
-/** Delay before a log that is followed is opened again, after a restart of its node or a lost connection. */
+/**
+ * Delay before a log that is followed is opened again, after a restart of its node or a lost
+ * connection.
+ */
 export const LOG_RESUME_DELAY_MS = 500;
 
 /** Bytes of a line for managers that read one line per frame. Longer lines are split for them. */
 export const LOG_SINGLE_LINE_BYTES_MAX = 64 * 1024;
 
-/** Maximum clock skew between a joining node and its manager. Certificates are backdated by one hour. */
+/**
+ * Maximum clock skew between a joining node and its manager. Certificates are backdated by one
+ * hour.
+ */
 export const CLOCK_DIFFERENCE_MS_MAX = 3_000_000;
 
-/** How often a node compares its certificate with the clock. One long timer would be wrong after the clock was set. */
+/**
+ * How often a node compares its certificate with the clock. One long timer would be wrong after the
+ * clock was set.
+ */
 export const CERTIFICATE_CHECK_MS = 10_000;
 
-/** Time before the end of its certificate at which a manager without a leader gets a provisional one. */
+/**
+ * Time before the end of its certificate at which a manager without a leader gets a provisional
+ * one.
+ */
 export const PROVISIONAL_MARGIN_MS = 300_000;
 
-/** Time per node of the swarm over which workers spread their renewals after a root rotation: 50 a second. */
+/**
+ * Time per node of the swarm over which workers spread their renewals after a root rotation: 50 a
+ * second.
+ */
 export const RENEWAL_SPREAD_MS_PER_NODE = 20;
 
 /** First delay after a failed renewal. It doubles with each failure. */
@@ -61,23 +93,41 @@ export const RENEWAL_RETRY_MS_MIN = 100;
 /** Longest delay after a failed renewal. */
 export const RENEWAL_RETRY_MS_MAX = 8_000;
 
-/** Longest delay between renewals of a node whose clock is so wrong that each new certificate is due immediately. */
+/**
+ * Longest delay between renewals of a node whose clock is so wrong that each new certificate is due
+ * immediately.
+ */
 export const WRONG_CLOCK_RENEWAL_MS_MAX = 1_800_000;
 
-/** Time for one manager to respond to a call about an attached container. Then the next manager is asked. */
+/**
+ * Time for one manager to respond to a call about an attached container. Then the next manager is
+ * asked.
+ */
 export const ATTACH_CALL_TIMEOUT_MS = 10_000;
 
-/** How long `docker run --network` waits until the network is set up on its node, and how often it checks. */
+/**
+ * How long `docker run --network` waits until the network is set up on its node, and how often it
+ * checks.
+ */
 export const ATTACH_NETWORK_TIMEOUT_MS = 30_000;
 export const ATTACH_NETWORK_POLL_MS = 20;
 
-/** How long a node that leaves the swarm waits for the managers to free the addresses of its attached containers. */
+/**
+ * How long a node that leaves the swarm waits for the managers to free the addresses of its
+ * attached containers.
+ */
 export const DETACH_TIMEOUT_MS = 3_000;
 
-/** Networks that a node has left, whose names it still shows in containers and events. The oldest ones are forgotten. */
+/**
+ * Networks that a node has left, whose names it still shows in containers and events. The oldest
+ * ones are forgotten.
+ */
 export const FORMER_NETWORKS_MAX = 1_000;
 
-/** Commands of `docker exec` and copies of `docker cp` that one node serves at the same time. More are refused. */
+/**
+ * Commands of `docker exec` and copies of `docker cp` that one node serves at the same time. More
+ * are refused.
+ */
 export const ACCESS_REQUESTS_MAX = 256;
 
 /** Time that `doctor` waits for the response of a node, a manager or a Docker Engine. */
@@ -98,13 +148,19 @@ export const DOCTOR_PROBES_MAX = 64;
 /** Maximum firewall chains per node for which `doctor network` prints commands. */
 export const DOCTOR_CHAINS_MAX = 8;
 
-/** Redirects to the leader that a joining node follows. After more, the join through this manager fails. */
+/**
+ * Redirects to the leader that a joining node follows. After more, the join through this manager
+ * fails.
+ */
 export const JOIN_REDIRECTS_MAX = 5;
 
 /** Time in which a node must report the CPU and memory of its tasks. It may need two samples. */
 export const USAGE_RESPONSE_TIMEOUT_MS = 5_000;
 
-/** Delay between a manager's connections for usage reports. Many concurrent handshakes would delay its other work. */
+/**
+ * Delay between a manager's connections for usage reports. Many concurrent handshakes would delay
+ * its other work.
+ */
 export const USAGE_DIAL_GAP_MS = 3;
 
 /** Time for a node to measure or delete a volume. The manager may set a shorter deadline. */

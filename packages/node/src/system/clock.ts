@@ -1,12 +1,15 @@
 import { uptime } from "node:os";
 import type { Clock } from "../base/clock.ts";
 
-/** A suspension makes the wall clock jump. The uptime costs three system calls, so it is read only after a jump of this size. */
+/**
+ * A suspension makes the wall clock jump. The uptime costs three system calls, so it is read only
+ * after a jump of this size.
+ */
 const JUMP_MS = 1_000;
 
 /**
- * Returns milliseconds that only grow, and include the time while the machine was suspended. `performance.now()` stands
- * still then.
+ * Returns milliseconds that only grow, and include the time while the machine was suspended.
+ * `performance.now()` stands still then.
  */
 export function createMonotonicClock(
   awakeMs: () => number = () => performance.now(),

@@ -5,8 +5,9 @@ import type { MachineLoad } from "../base/platform.ts";
 type Space = MachineLoad["Disk"];
 
 /**
- * Returns a function that measures the file systems of folders, and resolves to the one with the least free space. A disk
- * that takes longer than `waitMs` gives no result. Only one measurement runs at a time, because each blocks a thread that the Raft log needs.
+ * Returns a function that measures the file systems of folders, and resolves to the one with the
+ * least free space. A disk that takes longer than `waitMs` gives no result. Only one measurement
+ * runs at a time, because each blocks a thread that the Raft log needs.
  */
 export function createSpaceMeter(waitMs: number): (folders: readonly string[]) => Promise<Space> {
   let reading: Promise<Space> | undefined;

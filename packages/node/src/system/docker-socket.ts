@@ -32,7 +32,8 @@ export function behindNode(path: string): string {
 }
 
 /**
- * Takes the usual socket, and takes it again whenever the Engine creates a new one. Returns a function that gives it back.
+ * Takes the usual socket, and takes it again whenever the Engine creates a new one. Returns a
+ * function that gives it back.
  * @throws NodeError. The Engine has its socket then.
  */
 export async function takeDockerSocket(options: DockerSocketOptions): Promise<() => Promise<void>> {
@@ -55,8 +56,9 @@ export async function takeDockerSocket(options: DockerSocketOptions): Promise<()
 }
 
 /**
- * Undoes all that {@link takeDockerSocket} did for the node at `socketPath`, or for any node. It also ends the proxy socket,
- * which otherwise stays for containers of `docker run` that have mounted it.
+ * Undoes all that {@link takeDockerSocket} did for the node at `socketPath`, or for any node. It
+ * also ends the proxy socket, which otherwise stays for containers of `docker run` that have
+ * mounted it.
  */
 export async function restoreDockerSocket(socketPath?: string): Promise<void> {
   const prefix = socketPath === undefined ? PROXY_SOCKET_PREFIX : proxySocketPath(socketPath);
@@ -68,8 +70,9 @@ export async function restoreDockerSocket(socketPath?: string): Promise<void> {
 }
 
 async function lock(): Promise<() => Promise<void>> {
-  if (process.platform !== "linux" || process.getuid?.() !== 0)
+  if (process.platform !== "linux" || process.getuid?.() !== 0) {
     throw cannotTake("that needs root on Linux");
+  }
   await ensureSharedFolder().catch((cause: unknown) => {
     throw cannotTake(messageOf(cause), cause);
   });
@@ -86,8 +89,9 @@ async function keepTaken(
   let lastReason: string | undefined;
   while (await sleep(DOCKER_SOCKET_CHECK_MS, true, { signal }).catch(() => false)) {
     const reason = await take(proxySocket, options).then(() => undefined, messageOf);
-    if (reason !== undefined && reason !== lastReason)
+    if (reason !== undefined && reason !== lastReason) {
       options.logger.warn(`could not make ${DEFAULT_DOCKER_SOCKET} lead to this node`, { reason });
+    }
     lastReason = reason;
   }
 }
@@ -101,8 +105,9 @@ async function take(proxySocket: string, options: DockerSocketOptions): Promise<
   const holder = readProxyTarget();
   if (holder === proxySocket) return;
   const found = await lstat(DEFAULT_DOCKER_SOCKET).catch(() => undefined);
-  if (found !== undefined && holder === undefined)
+  if (found !== undefined && holder === undefined) {
     await replace(MOVED_ENGINE_SOCKET, (path) => link(DEFAULT_DOCKER_SOCKET, path));
+  }
   // Relative, so that it also works in a container that mounts /run elsewhere.
   await replace(DEFAULT_DOCKER_SOCKET, (path) =>
     symlink(relative(dirname(DEFAULT_DOCKER_SOCKET), proxySocket), path),
@@ -124,7 +129,8 @@ async function replace(path: string, create: (path: string) => Promise<void>): P
   const next = `${path}.new`;
   await rm(next, { force: true });
   await create(next);
-  // `rename` does nothing if both paths are hard links to the same file, so remove the temporary path.
+  // `rename` does nothing if both paths are hard links to the same file, so remove the temporary
+  // path.
   await rename(next, path).finally(() => rm(next, { force: true }));
 }
 

@@ -8,8 +8,8 @@ import { engineSocketOf } from "../base/setup.ts";
 import { oomScoreOfTasks } from "./memory-tuning.ts";
 
 /**
- * A placeholder for the Docker executor on a node whose Docker Engine may start later. Until then it supports no task,
- * and reports no problem.
+ * A placeholder for the Docker executor on a node whose Docker Engine may start later. Until then
+ * it supports no task, and reports no problem.
  * @param create Called at most once, while the agent runs.
  */
 export function lateExecutor(
@@ -83,7 +83,8 @@ export const systemExecutors: ExecutorPort = {
     });
     return docker === undefined ? [processes] : [processes, docker];
   },
-  // No later agent would know these containers, and their networks' subnets would conflict with those of the next swarm.
+  // No later agent would know these containers, and their networks' subnets would conflict with
+  // those of the next swarm.
   removeContainers: async (context, nodeId) => {
     const socketPath = engineSocketOf(context);
     if (socketPath === undefined) return;

@@ -25,8 +25,9 @@ export interface EngineSearch {
 }
 
 /**
- * Finds the socket of this machine's Docker Engine. The usual one comes first, so that a node stays with its containers
- * when a user changes the context. A node's socket is never taken for an Engine.
+ * Finds the socket of this machine's Docker Engine. The usual one comes first, so that a node stays
+ * with its containers when a user changes the context. A node's socket is never taken for an
+ * Engine.
  */
 export async function findEngine(search: EngineSearch): Promise<string | undefined> {
   const { env, ownSocket = "", usualSocket = behindNode(USUAL_ENGINE_SOCKET) } = search;
@@ -36,8 +37,9 @@ export async function findEngine(search: EngineSearch): Promise<string | undefin
   const isFile = (await lstat(usualSocket).catch(() => undefined))?.isSocket() === true;
   // An Engine that systemd is starting accepts connections, and responds later.
   if (usual === "engine" || (usual === "silent" && isFile)) return usualSocket;
-  for (const path of await otherSockets(env))
+  for (const path of await otherSockets(env)) {
     if (!isOwn(path) && (await probe(path)) === "engine") return path;
+  }
   // The node then reports that this Engine is down, or that its user may not use it.
   return usual === "closed" && isFile ? usualSocket : undefined;
 }
@@ -87,7 +89,8 @@ export async function contextHost(env: Variables): Promise<string> {
 
 /** Detects which kind of server listens on a socket. */
 function probe(socketPath: string): Promise<"engine" | "node" | "silent" | "closed"> {
-  // Fast path: a node without an Engine probes every few seconds, and an HTTP request costs a hundred times more than this check.
+  // Fast path: a node without an Engine probes every few seconds, and an HTTP request costs a
+  // hundred times more than this check.
   if (!existsSync(socketPath)) return Promise.resolve("closed");
   return new Promise((answer) => {
     const signal = AbortSignal.timeout(ENGINE_PROBE_MS);

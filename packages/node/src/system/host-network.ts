@@ -22,7 +22,10 @@ export const systemHostNetwork: HostNetworkPort = {
   tcpSockets: readTcpSockets,
 };
 
-/** Removes the devices and rules that an ended node left on this machine. Resolves to false, and logs why, if it failed. */
+/**
+ * Removes the devices and rules that an ended node left on this machine. Resolves to false, and
+ * logs why, if it failed.
+ */
 export function removeLeftoverNetworks(logger: Logger = silentLogger): Promise<boolean> {
   return removeOverlayNetworks({ platform: { hostNetwork: systemHostNetwork }, logger });
 }

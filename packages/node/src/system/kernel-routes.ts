@@ -11,14 +11,19 @@ import {
 import { isWaggleDevice } from "../base/addresses.ts";
 import { ROUTE_TABLE_BYTES_MAX } from "../task-networks/limits.ts";
 
-/** Routes with shorter prefixes are ignored: they merely override the default route, as with VPNs. */
+/**
+ * Routes with shorter prefixes are ignored: they merely override the default route, as with VPNs.
+ */
 const PREFIX_LENGTH_MIN = 8;
 /** Flags of IPv6 routes that lead to no other machine: `RTF_REJECT`, `RTF_ANYCAST`, `RTF_LOCAL`. */
 const NON_FORWARDING_FLAGS = 0x200 | 0x10_0000 | 0x8000_0000;
 /** The IPv6 addresses that networks can have: `2000::/3` and `fc00::/7`. */
 const UNICAST = /^([23][0-9a-f]|f[cd])[0-9a-f]{2}:/;
 
-/** The IPv4 subnets and routes of this machine, without those of the swarm's networks. Only for Linux. */
+/**
+ * The IPv4 subnets and routes of this machine, without those of the swarm's networks. Only for
+ * Linux.
+ */
 export function readKernelRoutes(): readonly HostRoute[] {
   try {
     const subnets = Object.entries(networkInterfaces()).flatMap(([device, addresses = []]) =>
@@ -87,8 +92,9 @@ export function selectRoutes(routes: readonly HostRoute[]): readonly HostRoute[]
   for (const route of routes.toSorted((a, b) => Number(b.isDirect) - Number(a.isDirect))) {
     const isWanted =
       route.device !== "lo" && !isWaggleDevice(route.device) && !bySubnet.has(route.subnet);
-    if (isWanted && Number(route.subnet.split("/")[1]) >= PREFIX_LENGTH_MIN)
+    if (isWanted && Number(route.subnet.split("/")[1]) >= PREFIX_LENGTH_MIN) {
       bySubnet.set(route.subnet, route);
+    }
   }
   return [...bySubnet.values()].slice(0, HOST_ROUTES_MAX);
 }
@@ -99,8 +105,9 @@ function readRouteTable(path: string): string {
   const file = openSync(path, "r");
   try {
     let length = 0;
-    for (let read = 1; read > 0 && length < buffer.length; length += read)
+    for (let read = 1; read > 0 && length < buffer.length; length += read) {
       read = readSync(file, buffer, length, buffer.length - length, null);
+    }
     return buffer.toString("utf8", 0, length);
   } finally {
     closeSync(file);

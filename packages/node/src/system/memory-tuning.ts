@@ -13,8 +13,12 @@ import {
 
 const OOM_SCORE_FILE = "/proc/self/oom_score_adj";
 
-// V8 reads these flags at each decision, so they also work after the start. None of them limits the heap.
-/** The young generation keeps its size, and a full collection comes when the heap has grown by a third. */
+// V8 reads these flags at each decision, so they also work after the start. None of them limits the
+// heap.
+/**
+ * The young generation keeps its size, and a full collection comes when the heap has grown by a
+ * third.
+ */
 const COMPACT_HEAP = "--semi-space-growth-factor=1 --optimize-for-size";
 const RELAXED_HEAP = "--semi-space-growth-factor=2 --no-optimize-for-size";
 /** A relaxed heap whose young generation is large enough. */
@@ -22,13 +26,17 @@ const GROWN_HEAP = "--semi-space-growth-factor=1 --no-optimize-for-size";
 /** Only code that runs very often is compiled. Node 20 lacks these flags. */
 const LATE_COMPILERS = "--invocation-count-for-maglev=5000 --invocation-count-for-turbofan=20000";
 
-/** Sizes the heap of a process that runs only a node, and protects the process from the kernel's OOM killer. */
+/**
+ * Sizes the heap of a process that runs only a node, and protects the process from the kernel's OOM
+ * killer.
+ */
 export async function fitProcessToMemory(memoryBytes?: number): Promise<void> {
   lowerOomScore();
   // Client commands load this file too, and must start fast.
   const v8 = await import("node:v8");
   memoryBytes ??= (await import("@waggle/relay/internal")).memoryBytes();
-  // V8 counts dead buffers as used until its background thread frees them. Copying an image would cause a full GC per 32 MB.
+  // V8 counts dead buffers as used until its background thread frees them. Copying an image would
+  // cause a full GC per 32 MB.
   v8.setFlagsFromString(`--no-concurrent-array-buffer-sweeping ${COMPACT_HEAP}`);
   if (memoryBytes > SMALL_MACHINE_BYTES) adaptHeapToLoad(v8);
   else {
@@ -37,7 +45,11 @@ export async function fitProcessToMemory(memoryBytes?: number): Promise<void> {
   }
 }
 
-/** Switches between a compact heap, which needs more garbage collections, and a relaxed one while the process is busy or has a large state. Collections trigger the checks, so an idle process needs no timer. */
+/**
+ * Switches between a compact heap, which needs more garbage collections, and a relaxed one while
+ * the process is busy or has a large state. Collections trigger the checks, so an idle process
+ * needs no timer.
+ */
 export function adaptHeapToLoad(
   v8: Pick<typeof V8, "getHeapSpaceStatistics" | "getHeapStatistics" | "setFlagsFromString">,
   onCollection = (call: () => void): void => new PerformanceObserver(call).observe({ type: "gc" }),
@@ -75,7 +87,10 @@ export function adaptHeapToLoad(
   });
 }
 
-/** Lowers this process's OOM score. The relay and the other helpers inherit the score. A score that the operator has set stays. */
+/**
+ * Lowers this process's OOM score. The relay and the other helpers inherit the score. A score that
+ * the operator has set stays.
+ */
 export function lowerOomScore(file: string = OOM_SCORE_FILE): void {
   try {
     if (readOomScore(file) === 0) writeFileSync(file, String(OOM_SCORE_OF_NODE));
@@ -84,7 +99,10 @@ export function lowerOomScore(file: string = OOM_SCORE_FILE): void {
   }
 }
 
-/** The OOM score at which the kernel ends a task before this process. `undefined` if the system has no such scores. */
+/**
+ * The OOM score at which the kernel ends a task before this process. `undefined` if the system has
+ * no such scores.
+ */
 export function oomScoreOfTasks(file: string = OOM_SCORE_FILE): number | undefined {
   const own = readOomScore(file);
   return own === undefined ? undefined : Math.min(Math.max(0, own + OOM_SCORE_GAP), 1_000);

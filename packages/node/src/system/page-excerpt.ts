@@ -14,8 +14,8 @@ const ENTITIES: Readonly<Record<string, string>> = {
 };
 
 /**
- * The start of a page's visible text, as one line that is safe for a terminal. Empty if the body is no text. Also resolves
- * if the body breaks off, as at the deadline of its request.
+ * The start of a page's visible text, as one line that is safe for a terminal. Empty if the body is
+ * no text. Also resolves if the body breaks off, as at the deadline of its request.
  */
 export function readExcerpt(body: Readable, headers: IncomingHttpHeaders): Promise<string> {
   const { "content-encoding": encoding, "content-type": type = "text" } = headers;

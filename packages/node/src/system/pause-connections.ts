@@ -4,8 +4,9 @@ import { CONNECTIONS_PAUSE_MS_MAX } from "../task-networks/limits.ts";
 const TABLE = "inet waggle_pause";
 
 /**
- * Drops the first packet of each new TCP connection to these ports. Clients send it again after a second, so they are late but
- * not refused. The kernel ends the pause by itself if this process dies. Resolves to a function that ends it earlier.
+ * Drops the first packet of each new TCP connection to these ports. Clients send it again after a
+ * second, so they are late but not refused. The kernel ends the pause by itself if this process
+ * dies. Resolves to a function that ends it earlier.
  */
 export async function pauseConnections(ports: readonly number[]): Promise<() => Promise<unknown>> {
   const run = (...commands: string[]): Promise<unknown> =>

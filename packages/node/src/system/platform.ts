@@ -27,7 +27,10 @@ import { systemWeb } from "./web.ts";
 
 const ANSWER_TIMEOUT_MS = 2_000;
 
-/** Whether systemd stops the node because it shuts the machine down. The tasks then end too. Never rejects. */
+/**
+ * Whether systemd stops the node because it shuts the machine down. The tasks then end too. Never
+ * rejects.
+ */
 export function isMachineStopping(env: NodeJS.ProcessEnv): Promise<boolean> {
   if (env["INVOCATION_ID"] === undefined) return Promise.resolve(false);
   return new Promise((resolve) => {
@@ -57,13 +60,17 @@ function createLoadMeter(): Machine["load"] {
   };
   return (folders = []) => {
     const atMs = performance.now();
-    if (last === undefined || atMs - last.atMs >= LOAD_SAMPLE_MS)
+    if (last === undefined || atMs - last.atMs >= LOAD_SAMPLE_MS) {
       last = { atMs, load: measure(folders) };
+    }
     return last.load;
   };
 }
 
-/** Reads the cumulative CPU times. Prefers `/proc/stat`, because on Linux `cpus()` blocks while it reads each core's frequency. */
+/**
+ * Reads the cumulative CPU times. Prefers `/proc/stat`, because on Linux `cpus()` blocks while it
+ * reads each core's frequency.
+ */
 async function processorTimes(): Promise<{ readonly idle: number; readonly total: number }> {
   const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
   const line = /^cpu +(.+)/.exec(await readFile("/proc/stat", "latin1").catch(() => ""))?.[1];

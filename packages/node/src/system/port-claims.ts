@@ -11,23 +11,28 @@ import { LOCAL_PORT_MAX, LOCAL_PORT_MIN } from "../task-networks/limits.ts";
 const PORT_COUNT = (LOCAL_PORT_MAX + 1 - LOCAL_PORT_MIN) / 2;
 
 /**
- * Chooses ports on which other processes will listen later. Until then, the system regards such a port as free. So the
- * ports are outside its ephemeral range, and each has a lock: a UDP socket on the next, odd port. Other nodes on this
- * machine cannot bind that one, whichever user runs them, and the system frees it when this process ends.
+ * Chooses ports on which other processes will listen later. Until then, the system regards such a
+ * port as free. So the ports are outside its ephemeral range, and each has a lock: a UDP socket on
+ * the next, odd port. Other nodes on this machine cannot bind that one, whichever user runs them,
+ * and the system frees it when this process ends.
  */
 export class LockedPorts implements PortClaims {
   readonly #locks = new Map<number, Socket>();
   #next: number;
   #isClosed = false;
 
-  /** `first` is the first port to try. By default it is random, so that nodes seldom try the same ports. */
+  /**
+   * `first` is the first port to try. By default it is random, so that nodes seldom try the same
+   * ports.
+   */
   constructor(first = LOCAL_PORT_MIN + 2 * randomInt(PORT_COUNT)) {
     this.#next = first;
   }
 
   /**
-   * Claims a port that is free for TCP and UDP. Ports are allocated round-robin, because late packets and closed connections of
-   * the previous task can disturb the next one. @throws if there is none.
+   * Claims a port that is free for TCP and UDP. Ports are allocated round-robin, because late
+   * packets and closed connections of the previous task can disturb the next one.
+   * @throws if there is none.
    */
   async claimFree(): Promise<number> {
     for (let tried = 0; tried < PORT_COUNT; tried++) {
@@ -43,7 +48,10 @@ export class LockedPorts implements PortClaims {
     throw new Error(`this machine has no free port from ${LOCAL_PORT_MIN} to ${LOCAL_PORT_MAX}`);
   }
 
-  /** Claims a port that was chosen earlier. Ports of earlier releases are outside the range, and get no lock. */
+  /**
+   * Claims a port that was chosen earlier. Ports of earlier releases are outside the range, and get
+   * no lock.
+   */
   keep(port: number): void {
     const isInRange = port >= LOCAL_PORT_MIN && port <= LOCAL_PORT_MAX;
     if (isInRange && !this.#isClosed && !this.#locks.has(port)) void this.#lock(port);
@@ -67,9 +75,11 @@ export class LockedPorts implements PortClaims {
 }
 
 async function isFree(port: number): Promise<boolean> {
-  // On macOS, a TCP port is in use only for the same address. `undefined` is all addresses, with IPv6 if there is any.
-  for (const host of [LOOPBACK, "0.0.0.0", undefined])
+  // On macOS, a TCP port is in use only for the same address. `undefined` is all addresses, with
+  // IPv6 if there is any.
+  for (const host of [LOOPBACK, "0.0.0.0", undefined]) {
     if (!(await isFreeForTcp(port, host))) return false;
+  }
   const socket = createSocket("udp4");
   const isBound = await bind(socket, port);
   await once(socket.close(), "close");

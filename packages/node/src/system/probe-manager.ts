@@ -12,7 +12,10 @@ export type ManagerProbe = { readonly address: string } & (
   | {
       readonly type: "answered";
       readonly roundTripMs: number;
-      /** How far this machine's clock is ahead of the manager's. The error is at most half the round trip. */
+      /**
+       * How far this machine's clock is ahead of the manager's. The error is at most half the round
+       * trip.
+       */
       readonly aheadMs: number;
       /** Its root certificate and its own chain, as PEM. Neither is verified. */
       readonly root: string;
@@ -20,7 +23,10 @@ export type ManagerProbe = { readonly address: string } & (
     }
 );
 
-/** Sends the first message of the join protocol, which needs no certificate and no token. So it works without a node. */
+/**
+ * Sends the first message of the join protocol, which needs no certificate and no token. So it
+ * works without a node.
+ */
 export async function probeManager(address: string): Promise<ManagerProbe> {
   const to = parseAddress(address);
   const error = await systemNetwork.probe(to).then(() => undefined, codeOf);

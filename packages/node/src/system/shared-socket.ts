@@ -8,7 +8,10 @@ import { messageOf, NodeError } from "../base/errors.ts";
 /** The default data directory of root. */
 export const SYSTEM_DATA_DIRECTORY = "/var/lib/waggle";
 
-/** The folder for the sockets of nodes running as root. Unlike a data directory, other users can enter it. */
+/**
+ * The folder for the sockets of nodes running as root. Unlike a data directory, other users can
+ * enter it.
+ */
 export const SHARED_FOLDER = "/run/waggle";
 
 /** Who may use the API of a node that root runs, unless `--socket-group` names another group. */
@@ -35,19 +38,22 @@ export function shortName(path: string): string {
  */
 export async function ensureSharedFolder(): Promise<void> {
   // Whatever the umask is.
-  if ((await mkdir(SHARED_FOLDER, { recursive: true })) !== undefined)
+  if ((await mkdir(SHARED_FOLDER, { recursive: true })) !== undefined) {
     await chmod(SHARED_FOLDER, 0o755);
+  }
 }
 
 /**
- * Lets the members of a group use a socket. Without a group, root gives it to `docker`, if that exists.
+ * Lets the members of a group use a socket. Without a group, root gives it to `docker`, if that
+ * exists.
  * @throws NodeError `invalid-argument`
  */
 export async function grantGroupAccess(path: string, group: string | undefined): Promise<void> {
   try {
     // Node cannot look up a group, which may be in a directory service.
-    if (group !== undefined || isRoot())
+    if (group !== undefined || isRoot()) {
       await promisify(execFile)("chgrp", ["--", group ?? DEFAULT_GROUP, path], { timeout: 30_000 });
+    }
   } catch (cause) {
     if (group !== undefined) {
       const reason = messageOf(cause).trim().split("\n").at(-1);

@@ -3,8 +3,10 @@ import { codeOf, NodeError } from "../base/errors.ts";
 import { SOCKET_PATH_BYTES_MAX } from "../base/limits.ts";
 
 /**
- * Checks that no other node listens on the socket. A socket that a crashed node left behind is free.
- * @throws NodeError `invalid-argument` if the path is too long, `unavailable` if another node listens on it.
+ * Checks that no other node listens on the socket. A socket that a crashed node left behind is
+ * free.
+ * @throws NodeError `invalid-argument` if the path is too long, `unavailable` if another node
+ *   listens on it.
  */
 export async function assertSocketFree(path: string): Promise<void> {
   if (Buffer.byteLength(path) > SOCKET_PATH_BYTES_MAX) {

@@ -1,10 +1,14 @@
 import { type IncomingMessage, request as plainRequest } from "node:http";
 import type { WebPort } from "../base/platform.ts";
 
-/** The real DNS and HTTP client. Only a leader with routes or alerts uses it, so its modules are loaded late. */
+/**
+ * The real DNS and HTTP client. Only a leader with routes or alerts uses it, so its modules are
+ * loaded late.
+ */
 export const systemWeb: WebPort = {
   resolve: async (host, signal) => {
-    // Not `lookup`: that takes a thread that the Raft log needs, and reads `/etc/hosts`, which the CA does not see.
+    // Not `lookup`: that takes a thread that the Raft log needs, and reads `/etc/hosts`, which the
+    // CA does not see.
     const { Resolver } = await import("node:dns/promises");
     const resolver = new Resolver();
     signal.throwIfAborted();
@@ -43,7 +47,10 @@ function noneIfMissing(error: NodeJS.ErrnoException): string[] {
   throw error;
 }
 
-/** Rethrows the first underlying error. If all addresses of a name fail, Node's own error has no message. */
+/**
+ * Rethrows the first underlying error. If all addresses of a name fail, Node's own error has no
+ * message.
+ */
 function firstError(error: unknown): never {
   throw error instanceof AggregateError ? error.errors[0] : error;
 }

@@ -68,7 +68,10 @@ export class NetworkMetrics {
   }
 }
 
-/** Reads the kernel's counters by device name. A synchronous read is safe, because `/proc` involves no disk. */
+/**
+ * Reads the kernel's counters by device name. A synchronous read is safe, because `/proc` involves
+ * no disk.
+ */
 function readDevices(): Map<string, string[]> {
   const lines = readFileSync("/proc/net/dev", "latin1").split("\n");
   return new Map(

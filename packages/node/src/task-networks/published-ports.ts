@@ -10,8 +10,8 @@ export interface PublishedPortsOptions {
 }
 
 /**
- * Gives each published port either to the relay or to the overlay networks. Both open a socket on it, so one must close
- * it before the other can begin.
+ * Gives each published port either to the relay or to the overlay networks. Both open a socket on
+ * it, so one must close it before the other can begin.
  */
 export class PublishedPorts {
   readonly #options: PublishedPortsOptions;
@@ -29,8 +29,8 @@ export class PublishedPorts {
   }
 
   /**
-   * Passes an update on to the overlay networks, without what belongs to the relay. With a complete update, `listeners`
-   * are complete too, and the caller has given them to the relay.
+   * Passes an update on to the overlay networks, without what belongs to the relay. With a complete
+   * update, `listeners` are complete too, and the caller has given them to the relay.
    */
   update(update: NetworkUpdate, listeners: Required<Changes<Listener>>): void {
     const { complete, changed } = update;
@@ -58,7 +58,10 @@ export class PublishedPorts {
     if (keys.size > 0) void this.#handOver([...keys]);
   }
 
-  /** Moves ports between the relay and the overlay networks. Each step reads `#wanted` again, because it may have changed meanwhile. */
+  /**
+   * Moves ports between the relay and the overlay networks. Each step reads `#wanted` again,
+   * because it may have changed meanwhile.
+   */
   async #handOver(keys: readonly string[]): Promise<void> {
     const { overlay, applyToRelay } = this.#options;
     const closed = keys.filter((key) => !this.#wanted.has(key));
@@ -83,8 +86,9 @@ export class PublishedPorts {
       ? [...this.#services.keys()]
       : [...removed, ...services.map(dependencyKey)];
     for (const key of outdated) {
-      for (const port of this.#services.get(key)?.ports ?? [])
+      for (const port of this.#services.get(key)?.ports ?? []) {
         this.#serviceOfPort.delete(portKey(port));
+      }
       this.#services.delete(key);
     }
     for (const service of services) {

@@ -11,7 +11,10 @@ import {
 } from "../base/metrics-registry.ts";
 import { routeOfId } from "./relay/sites.ts";
 
-/** Collects metrics from the relay's processes. While none runs, counters are omitted, since 0 would look like a reset. */
+/**
+ * Collects metrics from the relay's processes. While none runs, counters are omitted, since 0 would
+ * look like a reset.
+ */
 export async function relayMetrics(
   relay: Pick<Relay, "stats" | "problems">,
   clock: Clock,

@@ -14,8 +14,9 @@ import { Readiness, type ReadinessOptions } from "./readiness/readiness.ts";
 import { type RunningRelay, startNodeRelay } from "./relay/start-node-relay.ts";
 
 /**
- * The pipeline that applies network updates on a node. First, readiness decides which tasks get traffic. Then each port goes
- * to the kernel's overlay networks, or to the relay if the kernel cannot serve it.
+ * The pipeline that applies network updates on a node. First, readiness decides which tasks get
+ * traffic. Then each port goes to the kernel's overlay networks, or to the relay if the kernel
+ * cannot serve it.
  */
 export class TaskTraffic {
   /** `undefined` before `open`. */
@@ -70,11 +71,12 @@ export class TaskTraffic {
       applyToRelay: (change) => relay.routing.apply(change),
     }));
     // Most hosts have no IPv6 address, and then need no process for the relay.
-    if (hasOverlay && relay.host === "::")
+    if (hasOverlay && relay.host === "::") {
       this.#stopIpv6Watch = whenHostHasIpv6(context, () => {
         const published = relay.routing.serveIpv6();
         if (published) ports.update({ complete: false, changed: [], removed: [] }, published);
       });
+    }
     return { networks, relay };
   }
 
@@ -91,15 +93,19 @@ export class TaskTraffic {
     else if (event.type === "session:opened") this.relay?.routing.setLeaving(this.#isWithdrawn);
   }
 
-  /** Fails the health check, and gives a load balancer that uses it time to notice. Call it before the relay or the machine stops. */
+  /**
+   * Fails the health check, and gives a load balancer that uses it time to notice. Call it before
+   * the relay or the machine stops.
+   */
   async withdraw(): Promise<void> {
     const { clock } = this.#context.platform;
     if (this.relay === undefined) return;
     this.#isWithdrawn = true;
     this.relay.routing.setLeaving(true);
     const stats = await orTimeout(clock, METRICS_COLLECT_TIMEOUT_MS, this.relay.relay.stats());
-    if (stats !== "timeout" && (stats.healthChecksTotal ?? 0) > 0)
+    if (stats !== "timeout" && (stats.healthChecksTotal ?? 0) > 0) {
       await sleep(clock, BALANCER_NOTICE_MS);
+    }
   }
 
   /** Call it when the agent has started. */
@@ -137,8 +143,8 @@ export class TaskTraffic {
 }
 
 /**
- * Calls `onFound` once, as soon as this host has an IPv6 address that other networks can reach. That may be immediately, or
- * only after a router has advertised one. Returns a cancel function.
+ * Calls `onFound` once, as soon as this host has an IPv6 address that other networks can reach.
+ * That may be immediately, or only after a router has advertised one. Returns a cancel function.
  */
 function whenHostHasIpv6({ platform, ticks }: NodeContext, onFound: () => void): () => void {
   let cancel: (() => void) | undefined;
@@ -150,7 +156,10 @@ function whenHostHasIpv6({ platform, ticks }: NodeContext, onFound: () => void):
   return () => cancel?.();
 }
 
-/** Whether other networks can reach this IPv6 address. Excludes link-local, loopback and overlay addresses. */
+/**
+ * Whether other networks can reach this IPv6 address. Excludes link-local, loopback and overlay
+ * addresses.
+ */
 function isReachableIpv6({ interfaceName, address }: HostAddress): boolean {
   const isInternal = /^lo\d*$/.test(interfaceName) || isWaggleDevice(interfaceName);
   return isIPv6(address) && !/^fe80:/i.test(address) && !isInternal;

@@ -53,8 +53,9 @@ export class CertificateChannels {
   }
 
   setCredentials({ certificate = "", key = "", roots }: TlsCredentials): void {
-    if (this.#parse(certificate)[0]?.checkPrivateKey(createPrivateKey(key)) === false)
+    if (this.#parse(certificate)[0]?.checkPrivateKey(createPrivateKey(key)) === false) {
       throw new TransportError("invalid-argument", "the key does not belong to the certificate");
+    }
     this.#chain = certificate;
     this.#roots = this.#parse(roots.join(""));
   }

@@ -17,7 +17,10 @@ export class SimulatedDisk {
   isFull = false;
   /** While it is set, only reading works. */
   isReadOnly = false;
-  /** The free bytes of a second disk of 100 GB at `/data`, which the node only measures. `undefined`: it hangs. */
+  /**
+   * The free bytes of a second disk of 100 GB at `/data`, which the node only measures.
+   * `undefined`: it hangs.
+   */
   freeDataBytes: number | undefined = 100e9;
   /** Whether the disk with the data of tasks is read-only. */
   isDataReadOnly = false;
@@ -126,8 +129,9 @@ function filesOn(files: Vfs): Files {
     },
     remove: async (path) => {
       const folder = dirname(path);
-      for (const name of await files.list(folder))
+      for (const name of await files.list(folder)) {
         if (`${folder}/${name}/`.startsWith(`${path}/`)) await files.remove(`${folder}/${name}`);
+      }
     },
     list: async (folder) => [
       ...new Set((await files.list(folder)).map((name) => name.replace(/\/.*/, ""))),
@@ -157,7 +161,10 @@ function memoryFiles(
   };
 }
 
-/** Wraps the file system without locking, because a `FaultVfs` has only one lock and a recovery opens two logs. */
+/**
+ * Wraps the file system without locking, because a `FaultVfs` has only one lock and a recovery
+ * opens two logs.
+ */
 function logFilesOn(files: Vfs): Vfs {
   return {
     makeDirectory: (path) => files.makeDirectory(path),

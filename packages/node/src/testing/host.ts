@@ -156,7 +156,10 @@ export class SimulatedHost {
     return state ? (state.member?.identity ?? state.locked)?.nodeId : this.#lastNodeId;
   }
 
-  /** Changes the membership without HTTP. @throws NodeError `unavailable` if the node does not run. */
+  /**
+   * Changes the membership without HTTP.
+   * @throws NodeError `unavailable` if the node does not run.
+   */
   get membership(): SwarmPort {
     return this.#running().api.ports.swarm;
   }
@@ -216,7 +219,9 @@ export class SimulatedHost {
     if (node === this.#node) this.#end();
   }
 
-  /** Kills the node. `power` also loses data that was not synced, ends all tasks, and tells nobody. */
+  /**
+   * Kills the node. `power` also loses data that was not synced, ends all tasks, and tells nobody.
+   */
   crash(kind: "process" | "power"): void {
     this.#deps.time.record(this.name, `crash: ${kind}`);
     if (kind === "power") this.#deps.network.setSilent(this, true);
@@ -229,7 +234,10 @@ export class SimulatedHost {
     this.tables.routes.clear();
   }
 
-  /** Gives the machine an unused IP address in place of its own, as DHCP may. Nothing responds at the former one. */
+  /**
+   * Gives the machine an unused IP address in place of its own, as DHCP may. Nothing responds at
+   * the former one.
+   */
   changeAddress(ip: string): void {
     const { time, network } = this.#deps;
     time.record(this.name, `new address: ${ip}`);
@@ -238,7 +246,9 @@ export class SimulatedHost {
     network.setSilent(this, !this.isStarted);
   }
 
-  /** Makes the node's timers late by this time, as a shortage of CPU does. 0 or a restart ends it. */
+  /**
+   * Makes the node's timers late by this time, as a shortage of CPU does. 0 or a restart ends it.
+   */
   starve(lagMs: number): void {
     if (this.#process !== undefined) this.#process.lagMs = lagMs;
   }
@@ -304,8 +314,9 @@ export class SimulatedHost {
     const withErrors = (_name: string, value: unknown): unknown =>
       value instanceof Error ? messageOf(value) : value;
     const log: Logger["info"] = (message, fields = {}) => {
-      if (!process.isOver)
+      if (!process.isOver) {
         this.#deps.time.record(this.name, `${message} ${JSON.stringify(fields, withErrors)}`);
+      }
     };
     return { debug: () => undefined, info: log, warn: log, error: log };
   }

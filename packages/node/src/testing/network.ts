@@ -69,7 +69,10 @@ export class SimulatedNetwork {
     this.#latencies.set(`${from.ip}>${to.ip}`, latencyMs);
   }
 
-  /** Loses this share of the packets in one direction until `heal`. Frames arrive late. For all packets, use `cut`. */
+  /**
+   * Loses this share of the packets in one direction until `heal`. Frames arrive late. For all
+   * packets, use `cut`.
+   */
   lose(from: Endpoint, to: Endpoint, share: number): void {
     this.#losses.set(`${from.ip}>${to.ip}`, Math.min(share, 0.99));
   }

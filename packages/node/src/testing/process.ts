@@ -1,7 +1,10 @@
 import type { Clock } from "../base/clock.ts";
 import type { VirtualTime } from "./time.ts";
 
-/** One run of a node. After its end, none of its timers fires, and no call to its machine has an effect or returns. */
+/**
+ * One run of a node. After its end, none of its timers fires, and no call to its machine has an
+ * effect or returns.
+ */
 export class SimulatedProcess {
   readonly clock: Clock;
   /** Its timers are late by this time, unless they have no delay. Default: 0. */

@@ -21,14 +21,20 @@ export interface MountedVolume {
   readonly readOnly: boolean;
 }
 
-/** The program of a task has started, has ended by itself or after the stop signal, or was killed. @sealed */
+/**
+ * The program of a task has started, has ended by itself or after the stop signal, or was killed.
+ * @sealed
+ */
 export interface ProgramEvent {
   readonly type: "start" | "exit" | "kill";
   readonly task: Task;
   readonly volumes: readonly MountedVolume[];
 }
 
-/** Chooses a task's behaviour at random, except where `SIMULATED_RUN_MS`, `SIMULATED_EXIT_CODE` and `SIMULATED_STOP_MS` fix it. `SIMULATED_START_MS` delays its becoming healthy. */
+/**
+ * Chooses a task's behaviour at random, except where `SIMULATED_RUN_MS`, `SIMULATED_EXIT_CODE` and
+ * `SIMULATED_STOP_MS` fix it. `SIMULATED_START_MS` delays its becoming healthy.
+ */
 export function randomTaskBehavior(task: Task, random: Random, isTroubled: boolean): TaskBehavior {
   const given = (name: string): number | undefined => {
     const entry = task.spec.container.env.find((each) => each.startsWith(`SIMULATED_${name}=`));

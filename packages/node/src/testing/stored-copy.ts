@@ -62,7 +62,10 @@ export function historyOf(copy: StoredFiles): StoreHistory {
   };
 }
 
-/** The points that stay when a new copy replaces `last`. They reach back at least `keepMs` from `last`. */
+/**
+ * The points that stay when a new copy replaces `last`. They reach back at least `keepMs` from
+ * `last`.
+ */
 export function pointsAfter(last: StoredFiles | undefined, keepMs: number): StoredPoint[] {
   if (last === undefined) return [];
   const { files, id, atMs = 0, name, origin, moment, damage } = last;

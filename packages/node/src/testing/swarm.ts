@@ -7,7 +7,9 @@ import { SimulatedNetwork } from "./network.ts";
 import type { ProgramEvent } from "./programs.ts";
 import { VirtualTime } from "./time.ts";
 
-/** `skip` wakes the hosts after each hour, but at most this often, and lets them run for this time. */
+/**
+ * `skip` wakes the hosts after each hour, but at most this often, and lets them run for this time.
+ */
 const HOUR_MS = 3_600_000;
 const WAKES_MAX = 24;
 const AWAKE_MS = 2_500;
@@ -27,7 +29,10 @@ export interface SimulatedSwarmOptions {
   readonly isTroubled?: () => boolean;
   /** Called for each entry that a manager applies, with the state after it. */
   readonly onApplied?: (event: ChangeEvent, view: View) => void;
-  /** Called when the program of a task starts or ends. It can then read and write `host.tasks.volumes.contents`. */
+  /**
+   * Called when the program of a task starts or ends. It can then read and write
+   * `host.tasks.volumes.contents`.
+   */
   readonly onProgram?: (host: SimulatedHost, event: ProgramEvent) => void;
   /** Responds to the requests of alerts with an HTTP status. Default: the leader sends none. */
   readonly onWebhook?: CallWebhook | undefined;
@@ -98,7 +103,9 @@ export class SimulatedSwarm extends VirtualTime {
     await host.membership.init({ ...AS_STARTED, forceNewCluster: false });
   }
 
-  /** Starts the host's node if necessary, and joins it through a manager: by default, the leader. */
+  /**
+   * Starts the host's node if necessary, and joins it through a manager: by default, the leader.
+   */
   async join(host: SimulatedHost, role: NodeRole, manager = this.leader): Promise<void> {
     if (manager === undefined) throw new NodeError("unavailable", "the swarm has no leader");
     const { [role]: joinToken } = await manager.membership.joinTokens();
@@ -116,13 +123,19 @@ export class SimulatedSwarm extends VirtualTime {
     }
   }
 
-  /** Suspends all hosts for this time, which passes immediately. Their clocks advance, and their timers do not. */
+  /**
+   * Suspends all hosts for this time, which passes immediately. Their clocks advance, and their
+   * timers do not.
+   */
   suspend(ms: number): void {
     this.record("all hosts", `suspended for ${Math.round(ms)} ms`);
     this.#skippedMs += ms;
   }
 
-  /** Lets a long time pass quickly. The first 30 s run as usual. Then the hosts are suspended, and wake up to 24 times. */
+  /**
+   * Lets a long time pass quickly. The first 30 s run as usual. Then the hosts are suspended, and
+   * wake up to 24 times.
+   */
   async skip(ms: number): Promise<void> {
     await this.advance(Math.min(ms, FIRST_AWAKE_MS));
     const restMs = ms - FIRST_AWAKE_MS;
@@ -135,13 +148,17 @@ export class SimulatedSwarm extends VirtualTime {
   }
 }
 
-/** Creates the hosts, and joins them to a swarm. It needs no clean-up: it has no real timers, sockets or files. */
+/**
+ * Creates the hosts, and joins them to a swarm. It needs no clean-up: it has no real timers,
+ * sockets or files.
+ */
 export async function createSimulatedSwarm(
   options: SimulatedSwarmOptions = {},
 ): Promise<SimulatedSwarm> {
   const { managers = 1, workers = 0 } = options;
-  if (managers < 1 && workers > 0)
+  if (managers < 1 && workers > 0) {
     throw new NodeError("invalid-argument", "workers need a manager to join");
+  }
   const swarm = new SimulatedSwarm(options);
   for (let at = 0; at < managers + workers; at += 1) {
     const host = swarm.addHost();

@@ -66,7 +66,9 @@ export interface AgentSide {
 /** The time until an agent hears of a new volume. */
 const EVENT_MS = 20;
 
-/** Runs the tasks of one host. They continue while the agent is restarted, and end with the power. */
+/**
+ * Runs the tasks of one host. They continue while the agent is restarted, and end with the power.
+ */
 export class SimulatedTasks {
   readonly volumes: SimulatedVolumes;
   readonly #options: TasksOptions;
@@ -93,7 +95,10 @@ export class SimulatedTasks {
     return [...this.#processes].flatMap(([id, { end }]) => (end === undefined ? [id] : []));
   }
 
-  /** Whether the agent has this secret in its memory. Only an agent that has had a task can be asked. */
+  /**
+   * Whether the agent has this secret in its memory. Only an agent that has had a task can be
+   * asked.
+   */
   async holdsSecret(id: string): Promise<boolean> {
     const asked = new AbortController();
     const content = this.#files?.get("secret", id, { signal: asked.signal });
@@ -109,8 +114,9 @@ export class SimulatedTasks {
     signal: AbortSignal = new AbortController().signal,
   ): Promise<Uint8Array> {
     const parts: Uint8Array[] = [];
-    for await (const part of (await this.#artifacts?.openBlob(artifact, digest, signal)) ?? [])
+    for await (const part of (await this.#artifacts?.openBlob(artifact, digest, signal)) ?? []) {
       parts.push(part);
+    }
     return Buffer.concat(parts);
   }
 
@@ -124,14 +130,18 @@ export class SimulatedTasks {
     for (const process of this.#processes.values()) this.#finish(process, "interrupted");
   }
 
-  /** The Docker Engine does not respond for this time. After `kill`, it ends all containers when it starts again. */
+  /**
+   * The Docker Engine does not respond for this time. After `kill`, it ends all containers when it
+   * starts again.
+   */
   stopEngine(kind: "freeze" | "kill", durationMs: number): void {
     this.#engineOutages += 1;
     this.#options.setTimer(durationMs, () => {
       this.#engineOutages -= 1;
       if (kind === "freeze") return;
-      for (const process of this.#processes.values())
+      for (const process of this.#processes.values()) {
         if (!isProcess(process.task)) this.#finish(process, { exitCode: 255 });
+      }
     });
   }
 
@@ -139,11 +149,15 @@ export class SimulatedTasks {
     return this.#engineOutages > 0;
   }
 
-  /** Removes the containers that do not run, as `docker system prune` does. With `volumes`, it then removes the volumes that no container uses. */
+  /**
+   * Removes the containers that do not run, as `docker system prune` does. With `volumes`, it then
+   * removes the volumes that no container uses.
+   */
   prune({ volumes = false }: { readonly volumes?: boolean } = {}): void {
     const running = this.running();
-    for (const task of this.#prepared.values())
+    for (const task of this.#prepared.values()) {
       if (!isProcess(task) && !running.includes(task.id)) this.#remove(task.id);
+    }
     const used = [...this.#prepared.values()].flatMap((task) => volumesOf(task));
     if (volumes) this.volumes.prune(used.map(({ name }) => name));
   }
@@ -217,11 +231,13 @@ export class SimulatedTasks {
         this.#maybeFail("image-unavailable", 0.03);
         this.#maybeFail("temporary", 0.1);
         if (this.#isUnlucky(0.03)) await this.#sleep(20_000, signal);
-        for (const { id: secretId } of task.spec.container.secrets ?? [])
+        for (const { id: secretId } of task.spec.container.secrets ?? []) {
           await context?.files.get("secret", secretId, { signal });
+        }
         // The Engine keeps the image of a container.
-        for (const digest of this.#prepared.has(id) ? [] : artifactsOf(task.spec.container))
+        for (const digest of this.#prepared.has(id) ? [] : artifactsOf(task.spec.container)) {
           await this.#download(digest, signal);
+        }
         await networks?.join(task, { signal });
         await call(() => this.#prepare(task));
         onVolumes?.(keptVolumesOf(task));
@@ -288,10 +304,12 @@ export class SimulatedTasks {
   /** As a Docker Engine does, it creates the volumes that are missing. */
   #prepare(task: Task): void {
     const { contents } = this.volumes;
-    if (task.requiredVolumes?.some((name) => !contents.has(name)) === true)
+    if (task.requiredVolumes?.some((name) => !contents.has(name)) === true) {
       throw new ExecutorError("start-failed", "simulated: a pinned volume has vanished");
-    if (this.volumes.hasLeft(task))
+    }
+    if (this.volumes.hasLeft(task)) {
       throw new ExecutorError("start-failed", "simulated: a pinned volume has moved away");
+    }
     for (const { name } of volumesOf(task)) contents.set(name, contents.get(name) ?? "");
     this.#prepared.set(task.id, task);
   }

@@ -39,7 +39,10 @@ export class VirtualTime {
     return new Promise((resolve) => this.setTimer(delayMs, resolve));
   }
 
-  /** Awaits real asynchronous work while virtual time stands still. The result arrives as a scheduled event, which keeps the run deterministic. */
+  /**
+   * Awaits real asynchronous work while virtual time stands still. The result arrives as a
+   * scheduled event, which keeps the run deterministic.
+   */
   waitFor<T>(work: Promise<T>): Promise<T> {
     this.#loading.push(work.catch(() => undefined));
     return this.sleep(0).then(() => work);

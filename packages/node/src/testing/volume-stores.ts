@@ -60,7 +60,9 @@ export interface StoreHost {
 export class SimulatedStores {
   /** The latest complete copy of each copy store, by store id. */
   readonly copies: Map<string, StoredFiles> = new Map<string, StoredFiles>();
-  /** How many earlier recovery points of each copy store fit on the disk. Older ones are evicted. */
+  /**
+   * How many earlier recovery points of each copy store fit on the disk. Older ones are evicted.
+   */
   roomForPoints = Infinity;
   /** The pause that a copy of a volume in use needs. */
   pauseMs = 10;
@@ -93,7 +95,10 @@ export class SimulatedStores {
     if (point !== undefined) point.damage ??= "unnoticed";
   }
 
-  /** Whether this volume's containers are paused, waiting for the other copies of the same coordinated snapshot to pause theirs. */
+  /**
+   * Whether this volume's containers are paused, waiting for the other copies of the same
+   * coordinated snapshot to pause theirs.
+   */
   isPaused(name: string): boolean {
     return [...this.#paused].some((names) => names.includes(name));
   }
@@ -106,7 +111,10 @@ export class SimulatedStores {
     return stored.length === 0 ? undefined : stored;
   }
 
-  /** Call it when the agent starts. It replaces the listener for changes of the inventory, and ends all reads. */
+  /**
+   * Call it when the agent starts. It replaces the listener for changes of the inventory, and ends
+   * all reads.
+   */
   watch(onChange: () => void): void {
     this.#onChange = onChange;
     this.#reads.clear();
@@ -203,12 +211,15 @@ export class SimulatedStores {
     const { name, into = stage } = stage;
     const copy = this.copies.get(storeId);
     const file = copy?.files[name];
-    if (copy === undefined || file === undefined)
+    if (copy === undefined || file === undefined) {
       throw new TaskAccessError("not-found", `the store has no volume ${name}`);
+    }
     if (check === "all" || (check === undefined && copy.damage === "noticed")) verify(copy);
-    if (copy.linked.has(name) && host.contents.get(name) !== file.content)
+    if (copy.linked.has(name) && host.contents.get(name) !== file.content) {
       throw new TaskAccessError("failed", "a file of the copy was changed");
-    // Points build on the files of the store, so the staging volume needs free disk space for its own.
+    }
+    // Points build on the files of the store, so the staging volume needs free disk space for its
+    // own.
     const hasOwnFiles = copy.earlier !== undefined && !this.isFull;
     if (!hasOwnFiles) {
       evictPoints(copy, 0, this.#now());
@@ -229,8 +240,9 @@ export class SimulatedStores {
       await host.pause(STEP_MS);
       yield Buffer.from(" ");
     }
-    if (this.copies.get(storeId) !== copy)
+    if (this.copies.get(storeId) !== copy) {
       throw new TaskAccessError("unavailable", "the copy changed while it was sent");
+    }
     const damage = wasWrittenTo(host, copy) ? "noticed" : copy.damage;
     yield Buffer.from(JSON.stringify({ ...copy, damage }));
   }
@@ -245,18 +257,21 @@ export class SimulatedStores {
       const copy = this.copies.get(storeId);
       const point = copy && pointsOf(copy).find(({ id }) => id === pointId);
       const file = point?.files[name];
-      if (point === undefined || file === undefined)
+      if (point === undefined || file === undefined) {
         throw new TaskAccessError("not-found", `the store has no point ${pointId} of ${name}`);
+      }
       for (let left = file.content.length; left > 0; left--) {
         await host.pause(STEP_MS);
-        if (!this.#reads.has(request))
+        if (!this.#reads.has(request)) {
           throw new TaskAccessError("unavailable", "a later call has taken the store");
+        }
         yield Buffer.from(" ");
       }
-      if (point.damage !== undefined)
+      if (point.damage !== undefined) {
         throw new TaskAccessError("failed", `the point ${pointId} is damaged: ${DAMAGE}`, {
           reason: "damaged",
         });
+      }
       const sent: ChangesTrailer = {
         files: { [name]: file },
         base: String(++this.#count),
@@ -268,7 +283,10 @@ export class SimulatedStores {
     }
   }
 
-  /** Yields a space for each changed byte, and then all files as JSON. Without a pause, each volume shows another instant. */
+  /**
+   * Yields a space for each changed byte, and then all files as JSON. Without a pause, each volume
+   * shows another instant.
+   */
   async *#changes(
     host: StoreHost,
     request: CopyRequest & { base: string },
@@ -279,8 +297,9 @@ export class SimulatedStores {
     const sent = this.#sent.get(storeId);
     const read = (name: string): [string, Files[string]] => {
       const content = host.contents.get(name);
-      if (content === undefined)
+      if (content === undefined) {
         throw new TaskAccessError("not-found", `there is no volume ${name}`);
+      }
       const changedAtMs = host.changedAtMsOf?.(name);
       return [name, { content, identity: String(host.birthOf(name)), changedAtMs }];
     };
@@ -300,10 +319,11 @@ export class SimulatedStores {
     const isPaused = maxPauseMs > 0 && names.some((name) => host.usersOf(name).length > 0);
     const pauseMs = isPaused ? this.pauseMs : 0;
     if (isPaused) this.pauses++;
-    if (pauseMs > maxPauseMs)
+    if (pauseMs > maxPauseMs) {
       throw new TaskAccessError("failed", `the copy needs a pause of more than ${maxPauseMs} ms`, {
         reason: "pause-too-short",
       });
+    }
     const files = Object.fromEntries(maxPauseMs > 0 ? names.map(read) : early);
     this.#paused.add(names);
     try {
@@ -337,10 +357,12 @@ export class SimulatedStores {
       progress();
     }
     await host.pause(STEP_MS);
-    if (this.#generations.get(storeId) !== generation)
+    if (this.#generations.get(storeId) !== generation) {
       throw new TaskAccessError("unavailable", "a later call has taken the store");
-    if (this.isFull)
+    }
+    if (this.isFull) {
       throw new TaskAccessError("failed", "its disk is full", { reason: "disk-full" });
+    }
     return text;
   }
 
@@ -358,9 +380,11 @@ export class SimulatedStores {
     const own = volumesIn(this.copies.get(storeId)?.files).filter(
       ({ name }) => !restored.includes(name),
     );
-    for (const { name, identity } of [...known, ...own])
-      if ((files[name]?.identity ?? identity) !== identity)
+    for (const { name, identity } of [...known, ...own]) {
+      if ((files[name]?.identity ?? identity) !== identity) {
         throw new TaskAccessError("not-found", `volume ${name} was deleted and created again`);
+      }
+    }
     const tookMs = Math.max(this.#now() - startMs - STEP_MS, 0);
     const copy = this.#commit(request, sent, nowMs + tookMs);
     await host.pause(STEP_MS);

@@ -56,7 +56,10 @@ class Contents extends Map<string, string> {
   }
 }
 
-/** The volumes of one host. They survive its crashes. A volume's content is a text, which is also its archive. */
+/**
+ * The volumes of one host. They survive its crashes. A volume's content is a text, which is also
+ * its archive.
+ */
 export class SimulatedVolumes {
   readonly #contents = new Contents();
   readonly contents: Map<string, string> = this.#contents;
@@ -65,15 +68,26 @@ export class SimulatedVolumes {
   readonly stores: SimulatedStores;
   /** Set it to `false`, and restart the node, to simulate a release without recovery points. */
   knowsPoints = true;
-  /** Set it to `false`, and restart the node, to simulate a release whose recovery points cannot move to another node. */
+  /**
+   * Set it to `false`, and restart the node, to simulate a release whose recovery points cannot
+   * move to another node.
+   */
   knowsTransfers = true;
-  /** Set it to simulate a node that copies through its Engine, and so writes straight into a volume. */
+  /**
+   * Set it to simulate a node that copies through its Engine, and so writes straight into a volume.
+   */
   obstacle: string | undefined = undefined;
-  /** Add the name of a volume to simulate that its disk is not mounted. No new task and no copy can use it then. */
+  /**
+   * Add the name of a volume to simulate that its disk is not mounted. No new task and no copy can
+   * use it then.
+   */
   readonly unmounted: Set<string> = new Set<string>();
   /** Loads an image for a move to this host. */
   loadImage: (request: ImageRequest) => Promise<void> = () => Promise.resolve();
-  /** The volumes that `write` has created. One counts as used when its content is no longer `written`. */
+  /**
+   * The volumes that `write` has created. One counts as used when its content is no longer
+   * `written`.
+   */
   readonly #copies = new Map<string, MoveAttempt & { written: string }>();
   readonly #stages = new Map<string, Stage>();
   /** The move whose staging volume became the volume. */
@@ -123,7 +137,10 @@ export class SimulatedVolumes {
     for (const moveId of this.#stages.keys()) this.#dropStage(moveId);
   }
 
-  /** What the node reports. The part of a name before `_` is taken for the stack that created the volume. */
+  /**
+   * What the node reports. The part of a name before `_` is taken for the stack that created the
+   * volume.
+   */
   inventory(identity: string): NodeVolumes {
     const names = [...this.contents.keys()].filter(isReportedVolume).sort();
     const items = names.map((name) => ({ name, identity, stack: /^(.+?)_/.exec(name)?.[1] }));
@@ -208,8 +225,9 @@ export class SimulatedVolumes {
 
   #begin(stage: Stage): void {
     const before = this.#stages.get(stage.moveId);
-    if (before !== undefined && (before.state === "swapping" || stage.attempt <= before.attempt))
+    if (before !== undefined && (before.state === "swapping" || stage.attempt <= before.attempt)) {
       throw superseded();
+    }
     this.#stages.set(stage.moveId, stage);
   }
 
@@ -247,8 +265,9 @@ export class SimulatedVolumes {
     if (stage === undefined || stage.state === "incoming") throw failed("the copy has vanished");
     if (stage.state === "swapping") return;
     const { target } = stage;
-    if (this.contents.has(target) && (!replaces || this.#arrivals.get(target) === moveId))
+    if (this.contents.has(target) && (!replaces || this.#arrivals.get(target) === moveId)) {
       throw failed("it exists");
+    }
     this.contents.set(target, this.staged.get(moveId) ?? "");
     this.#arrivals.set(target, moveId);
     this.#copies.delete(target);
@@ -264,8 +283,9 @@ export class SimulatedVolumes {
 
   #requireUnused(name: string): void {
     const content = this.contents.get(name);
-    if (content !== undefined && content !== this.#copies.get(name)?.written)
+    if (content !== undefined && content !== this.#copies.get(name)?.written) {
       throw failed("tasks have written to it");
+    }
   }
 
   #contentOf(name: string): string | undefined {
@@ -288,7 +308,9 @@ export class SimulatedVolumes {
   }
 }
 
-/** Simulates a node of an earlier release, which ignores the request fields that it does not know. */
+/**
+ * Simulates a node of an earlier release, which ignores the request fields that it does not know.
+ */
 function withoutPoints(copies: VolumeCopies): VolumeCopies {
   const unknown = { keepMs: undefined, name: undefined, restored: undefined };
   return {

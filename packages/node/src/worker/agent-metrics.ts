@@ -1,7 +1,9 @@
 import type { Agent } from "@waggle/swarm-agent";
 import { byLabel, counter, type MetricFamily, gauge } from "../base/metrics-registry.ts";
 
-/** Creates the agent's metrics. Call it as soon as the agent has started, before it has a session. */
+/**
+ * Creates the agent's metrics. Call it as soon as the agent has started, before it has a session.
+ */
 export function agentMetrics(
   agent: Pick<Agent, "subscribe" | "taskStatuses" | "aloneSinceMs">,
 ): MetricFamily[] {
@@ -24,8 +26,9 @@ export function agentMetrics(
     counter("agent_session_refusals_total", "Sessions that a manager refused", () => refusals),
     gauge("agent_tasks", "Tasks on this node by state", () => {
       const states = new Map([["running", 0]]);
-      for (const { status } of agent.taskStatuses())
+      for (const { status } of agent.taskStatuses()) {
         states.set(status.state, (states.get(status.state) ?? 0) + 1);
+      }
       return byLabel("state", states);
     }),
   ];

@@ -9,7 +9,10 @@ import { createLogServer } from "../protocols/logs/server.ts";
 import type { AccessServer } from "../protocols/task-access/server.ts";
 import { serveUsage } from "../protocols/usage/calls.ts";
 
-/** Serves the protocols with which managers reach this node. The rare ones are loaded at their first request. */
+/**
+ * Serves the protocols with which managers reach this node. The rare ones are loaded at their first
+ * request.
+ */
 export function serveAgent(
   agent: Agent,
   relay: Pick<Relay, "stats">,
@@ -33,22 +36,24 @@ export function serveAgent(
   const taskAccess = (taskId: string, signal: AbortSignal) => agent.taskAccess(taskId, { signal });
   let access: Promise<AccessServer> | undefined;
   const attachTask = agent.attachTask?.bind(agent);
-  for (const { name } of [PROTOCOLS.taskAccess, PROTOCOLS.oneOff])
+  for (const { name } of [PROTOCOLS.taskAccess, PROTOCOLS.oneOff]) {
     network.serve(name, (connection, peer) => {
       access ??= import("../protocols/task-access/server.ts").then(({ createAccessServer }) =>
         createAccessServer({ taskAccess, attachTask, clock, logger }),
       );
       access.then((accept) => accept(connection, peer?.nodeId)).catch(() => connection.destroy());
     });
+  }
 
   const open = (signal: AbortSignal) => agent.volumeAccess({ signal });
-  for (const protocol of ["volumes", "volumeFiles", "volumeCopies", "volumePoints"] as const)
+  for (const protocol of ["volumes", "volumeFiles", "volumeCopies", "volumePoints"] as const) {
     network.serve(PROTOCOLS[protocol].name, (connection) => {
       platform
         .load(import("../protocols/volumes/server.ts"))
         .then(({ serveVolume }) => serveVolume(connection, { protocol, open, clock, logger }))
         .catch(() => connection.destroy());
     });
+  }
 
   network.serve(PROTOCOLS.doctor.name, (connection) => {
     import("../protocols/doctor/serve-probes.ts")

@@ -12,7 +12,10 @@ const ADVICE = "`swarm-node df` shows what uses the disk space, and how to free 
 
 interface DiskProblem {
   readonly level: "low" | "full" | "silent" | "read-only";
-  /** The message. It contains no measurements, because each change of text is a write to the replicated state. */
+  /**
+   * The message. It contains no measurements, because each change of text is a write to the
+   * replicated state.
+   */
   readonly text: string;
 }
 
@@ -47,11 +50,11 @@ export class SpaceConditions {
       const { trouble, missed = 0 } = this.#disks.get(name) ?? {};
       const diskSpace = spaceByMount.get(name);
       if (readOnly.has(name)) this.#disks.set(name, { trouble: READ_ONLY, missed: 0 });
-      else if (diskSpace !== undefined)
+      else if (diskSpace !== undefined) {
         this.#disks.set(name, { trouble: this.#classify(diskSpace, trouble), missed: 0 });
-      else if (missed < SPACE_CHECKS_MISSED_MAX)
+      } else if (missed < SPACE_CHECKS_MISSED_MAX) {
         this.#disks.set(name, { trouble, missed: missed + 1 });
-      else if (spaceByMount.has(name)) this.#disks.set(name, { trouble: SILENT, missed: 0 });
+      } else if (spaceByMount.has(name)) this.#disks.set(name, { trouble: SILENT, missed: 0 });
       else this.#disks.delete(name);
     }
     return [...this.#disks].flatMap(([name, { trouble }]) =>
@@ -72,24 +75,31 @@ export class SpaceConditions {
       text: `${text}. ${ADVICE}`,
     });
 
-    if (lacksBytes(full))
+    if (lacksBytes(full)) {
       return trouble("full", "is full: programs that are not root have next to no space left");
-    if (lacksInodes(full))
+    }
+    if (lacksInodes(full)) {
       return trouble("full", "is full: it has next to no inodes left for new files");
+    }
     const isLarge = diskSpace.totalBytes > SPACE_COUNTED_BYTES_MAX;
     const mark = isLarge ? `${Math.round(wantedBytes / 1e9)} GB` : `${this.#percent}%`;
-    if (lacksBytes(low))
+    if (lacksBytes(low)) {
       return trouble("low", `is nearly full: its free space has fallen below ${mark}`);
-    if (lacksInodes(low))
+    }
+    if (lacksInodes(low)) {
       return trouble(
         "low",
         `is nearly full: its free inodes, of which each file needs one, have fallen below ${this.#percent}%`,
       );
+    }
     return undefined;
   }
 }
 
-/** Builds a disk's condition. Its subject includes the level, so that a full disk triggers another alert after the warning. */
+/**
+ * Builds a disk's condition. Its subject includes the level, so that a full disk triggers another
+ * alert after the warning.
+ */
 function conditionOf(mountPoint: string, { level, text }: DiskProblem): NodeCondition {
   return {
     kind: "space",

@@ -51,7 +51,10 @@ export interface StartAgentOptions extends NodeContext {
   readonly stopped: AbortSignal;
 }
 
-/** Starts the agent with its executors, and serves the output of its tasks. All nodes do this, managers too. */
+/**
+ * Starts the agent with its executors, and serves the output of its tasks. All nodes do this,
+ * managers too.
+ */
 export async function startAgent(options: StartAgentOptions): Promise<Agent> {
   const { identity, network, gossip, containerNetworks } = options;
   const local = localOptions(options, identity.current, containerNetworks, options);
@@ -70,16 +73,19 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
       runId: options.runId,
       ...options.managerPorts(),
       ...containerNetworks.describeHost(),
-      // Report the persisted identity, because the managers rely on this report and it must still hold after a crash.
+      // Report the persisted identity, because the managers rely on this report and it must still
+      // hold after a crash.
       tls: options.usesCertificates ? describeTls(identity.stored) : undefined,
       conditions: options.conditions.all(),
       failingRoutes: options.relay.routing.failingRoutes,
     }),
     onTrust: (trust, { isFirst }) => {
-      // With the shared key, any worker could impersonate a manager in a session. So a manager that still has that key trusts only its own state.
+      // With the shared key, any worker could impersonate a manager in a session. So a manager that
+      // still has that key trusts only its own state.
       const { manager, nodeKey } = identity.current;
-      if (manager === undefined || nodeKey === undefined)
+      if (manager === undefined || nodeKey === undefined) {
         identity.adoptTrust(trust, { isLatest: isFirst });
+      }
     },
     swarmSize: () => identity.current.trust?.swarmSize ?? 0,
     slowdown: (managerId) => gossip.slowdown?.(managerId) ?? 1,
@@ -97,8 +103,9 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
   options.relay.relay.subscribe(() => agent.refreshDescription());
   options.conditions.reportWith(() => agent.refreshDescription());
   identity.subscribe((now, before) => {
-    if (secretsOnDisk(options, now) !== secretsOnDisk(options, before))
+    if (secretsOnDisk(options, now) !== secretsOnDisk(options, before)) {
       void deleteStoredKey(options);
+    }
   });
   identity.onStored(() => agent.refreshDescription());
   agent.subscribe((event) => options.logger.debug("agent", { event }));
@@ -118,7 +125,10 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
   return agent;
 }
 
-/** Whether the swarm certainly has other workers. Its size is known only rounded up to a power of two. */
+/**
+ * Whether the swarm certainly has other workers. Its size is known only rounded up to a power of
+ * two.
+ */
 function hasOtherWorkers({ trust, managers, manager }: Identity): boolean {
   const nodesAtLeast = Math.floor((trust?.swarmSize ?? 0) / 2) + 1;
   return nodesAtLeast > managers.length + (manager === undefined ? 1 : 0);

@@ -1,4 +1,5 @@
-// Tasks that end while their node can reach no manager. Managers come first among the hosts, and run no tasks.
+// Tasks that end while their node can reach no manager. Managers come first among the hosts, and
+// run no tasks.
 import { defaultTaskSpec, type RestartPolicy, type ServiceSpec } from "@waggle/swarm-state";
 import { describe, expect, test } from "vitest";
 import { replicas, type Scenario, startScenario } from "../simulation/scenario.ts";
@@ -11,8 +12,9 @@ async function serve(
   spec: Partial<ServiceSpec>,
   { restart = {}, mounts }: { restart?: Partial<RestartPolicy>; mounts?: (typeof DATA)[] } = {},
 ): Promise<string[]> {
-  for (const { number, manager } of run.swarm.hosts)
+  for (const { number, manager } of run.swarm.hosts) {
     if (manager !== undefined) await run.changeNode(number, { labels: { tasks: "no" } });
+  }
   const plain = defaultTaskSpec({ image: "nginx", ...(mounts && { mounts }) });
   const placement = { ...plain.placement, constraints: ["node.labels.tasks!=no"] };
   const task = { ...plain, placement, restart: { ...plain.restart, ...restart } };

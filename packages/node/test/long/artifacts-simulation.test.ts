@@ -145,10 +145,11 @@ test("a late worker gets the blobs of its tasks and no others, also if managers 
   const worker = run.swarm.addHost();
   await run.settle(run.swarm.join(worker, "worker"));
   await run.timeUntil(() => worker.tasks.running().length === 1);
-  for (const { digest } of [image, other])
+  for (const { digest } of [image, other]) {
     await expect(run.settle(worker.tasks.readBlob(digest, other.layer.digest))).rejects.toThrow(
       "no task of this node needs it",
     );
+  }
 
   let sent = 0;
   run.swarm.network.onFrame = ({ protocol, bytes: { length } }) => {

@@ -21,7 +21,10 @@ const traces = (run: Scenario) =>
     ...volumes.staged.keys(),
   ]);
 
-/** `db` has two volumes on the manager, and `web` has one on the worker. The third host is in no swarm. */
+/**
+ * `db` has two volumes on the manager, and `web` has one on the worker. The third host is in no
+ * swarm.
+ */
 async function startShop(webRule = "node.labels.no!=web"): Promise<Scenario> {
   const run = await startScenario(1, 2);
   await run.call(NEW, ({ swarm }) => swarm.leave());
@@ -60,9 +63,10 @@ await Promise.all([
 
 async function exported(client: Client, name: string, options?: VolumeSnapshotOptions) {
   let [text, notes] = ["", {}];
-  for await (const part of client.volumes.exportTogether([name], options))
+  for await (const part of client.volumes.exportTogether([name], options)) {
     if (part instanceof Uint8Array) text += Buffer.from(part).toString();
     else notes = { ...notes, ...part };
+  }
   return { text, ...notes };
 }
 
@@ -120,8 +124,9 @@ test("an export keeps to its pause, and says when it is not consistent", async (
 test("the copy of an export is deleted when its client goes away", async () => {
   const run = await startShop();
   await run.call(MANAGER, async ({ volumes }) => {
-    for await (const part of volumes.exportTogether(["files"]))
+    for await (const part of volumes.exportTogether(["files"])) {
       if (part instanceof Uint8Array) return;
+    }
   });
   expect(traces(run)).not.toEqual([]);
   await run.timeUntil(() => traces(run).length === 0);
@@ -271,10 +276,11 @@ test("changed data that are not encrypted never become a volume, although the ch
 test("a standby copy comes before the backup, unless it was on the lost manager", async () => {
   const run = await startShop();
   const Labels = { "waggle.pin-volumes": "true", "waggle.standby.every": "1m" };
-  for (const name of ["db", "web"])
+  for (const name of ["db", "web"]) {
     await run.call(MANAGER, ({ services }) =>
       services.update(name, (spec) => ({ ...spec, Labels })),
     );
+  }
   await run.advance(30_000);
   const file = await backUp(run);
   run.kill(WORKER);
@@ -344,10 +350,11 @@ test.each([
       /copy on node host-2: last changed .* UTC, may be newer.*move rows host-2 --no-copy/,
     );
 
-    for (const name of ["rows", "log"])
+    for (const name of ["rows", "log"]) {
       await run.call(NEW, async ({ volumes }) =>
         volumes.waitForMove(await volumes.move(name, "host-2", { noCopy: true })),
       );
+    }
     await run.timeUntil(() => run.host(WORKER).tasks.running().length === 2);
     expect(dataOn(run, WORKER)["rows"]).toBe("orders of today");
   },

@@ -189,8 +189,9 @@ test("a plan says what a revision takes from a standby", async () => {
       { every: null },
       /shop_data gets no more standby copies. The last one, on node host-\d, stays/,
     ],
-  ] as const)
+  ] as const) {
     expect((await plan(shop, { spec: shop.spec(edition) })).warnings.join()).toMatch(warning);
+  }
   expect((await plan(shop, { spec: shop.spec({ keep: "30d" }) })).warnings).toEqual([]);
 });
 
@@ -213,8 +214,9 @@ test("the points of two services show one instant, also after a failed attempt",
   shop.standby.tasks.volumes.stores.isFull = true;
   await shop.submit({ spec: shop.spec({ ...edition, ...SECOND }) });
   for (let order = 1; shop.deployment?.point?.isTaken !== true; order++) {
-    if (shop.volume()?.standby?.problem)
+    if (shop.volume()?.standby?.problem) {
       for (const { tasks } of shop.run.swarm.hosts) tasks.volumes.stores.isFull = false;
+    }
     const [left, right] = [rows.tasks.volumes, uploads.tasks.volumes];
     if (!left.stores.isPaused(DATA) && !right.stores.isPaused(UPLOADS)) {
       left.contents.set(DATA, String(order));

@@ -1,4 +1,5 @@
-// What a swarm must not notice. Real nodes cannot show this, because a stall of the machine is another fault.
+// What a swarm must not notice. Real nodes cannot show this, because a stall of the machine is
+// another fault.
 import { expect, test } from "vitest";
 import { type Scenario, startScenario } from "../simulation/scenario.ts";
 import { beginShortage } from "../simulation/shortage.ts";

@@ -53,8 +53,9 @@ async function deploy(run: Scenario, Spec: StackSpecJson): Promise<void> {
 
 async function openShop(managers: number): Promise<Scenario> {
   const run = await startScenario(managers, 2);
-  for (let number = 1; number <= managers; number++)
+  for (let number = 1; number <= managers; number++) {
     await run.changeNode(number, { availability: "pause" });
+  }
   await deploy(run, shop(1));
   return run;
 }
@@ -82,7 +83,10 @@ function timerOf({ swarm }: Scenario, delayMs: number, call: () => void): () => 
   return () => void (isCancelled = true);
 }
 
-/** A client that uses the first of these managers that runs, as a context does. Without any, the laptop is gone. */
+/**
+ * A client that uses the first of these managers that runs, as a context does. Without any, the
+ * laptop is gone.
+ */
 function laptop(run: Scenario, managers: readonly number[]): Client {
   const { swarm } = run;
   return createClient({

@@ -17,8 +17,9 @@ async function pass({ run }: Bookshop, days: number): Promise<void> {
 async function exported({ run }: Bookshop, through: number, options: object): Promise<string> {
   const read = async (): Promise<string> => {
     let text = "";
-    for await (const part of run.host(through).client.volumes.exportTogether([DATA], options))
+    for await (const part of run.host(through).client.volumes.exportTogether([DATA], options)) {
       if (part instanceof Uint8Array) text += Buffer.from(part).toString();
+    }
     return text;
   };
   return run.settle(read());

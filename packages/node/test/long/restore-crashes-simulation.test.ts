@@ -5,7 +5,10 @@ import { Bookshop } from "../simulation/bookshop.ts";
 /** Shorter than each step. */
 const POLL_MS = 20;
 
-/** Changes with each step: of the move, of the rollback, and when the first volume is staged, set aside or swapped. */
+/**
+ * Changes with each step: of the move, of the rollback, and when the first volume is staged, set
+ * aside or swapped.
+ */
 function stepOf(shop: Bookshop): string {
   const { move, partialImportId } = shop.volume() ?? {};
   const isStaged = shop.home.tasks.volumes.staged.size > 0;
@@ -65,7 +68,10 @@ describe.each(["volume's node", "standby", "leader"] as const)(
       const shop = await start();
       shop.write("1");
       const mixed: string[] = [];
-      /** The data begin with the number of their revision. The API can do nothing without the database. */
+      /**
+       * The data begin with the number of their revision. The API can do nothing without the
+       * database.
+       */
       const check = (): void => {
         const programs = shop.programs();
         if (!programs.some((each) => each.startsWith("db:"))) return;

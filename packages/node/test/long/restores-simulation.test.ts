@@ -125,8 +125,9 @@ test("a restore that is refused, cancelled or damaged changes nothing", async ()
     [{ point: "now" }, "only into another volume"],
     [{ point, nodeId: standby.nodeId }, "a restore does not move it"],
     [{ point, into: "/srv/data" }, "Nothing changed|2 to 255"],
-  ] as const)
+  ] as const) {
     await expect(shop.beginRestore(request)).rejects.toThrow(new RegExp(refusal));
+  }
 
   await shop.beginRestore({ point });
   await expect(shop.beginRestore({ point })).rejects.toThrow("Wait until that has ended");
@@ -237,10 +238,11 @@ test("the role deploy needs both volumes of a restore, and the stack of a rollba
     ["shop", { ...toTest, point }],
     ["shop", { name: "test_data", into: DATA, point: "now" }],
     ["sho", { name: DATA, point }],
-  ] as const)
+  ] as const) {
     await expect(as([stack], "restoreVolume", request), JSON.stringify(request)).rejects.toThrow(
       "may not",
     );
+  }
   const rollback = { name: "shop", withData: true };
   await expect(as(["test"], "deployStack", rollback)).rejects.toThrow("may not");
   expect([...shop.view!.listBy("volume", "state", "moving")]).toEqual([]);

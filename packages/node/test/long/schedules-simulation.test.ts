@@ -1,4 +1,5 @@
-// Scheduled jobs with real cron texts, while leaders and clocks change. The checker of the state fails for a repeated time.
+// Scheduled jobs with real cron texts, while leaders and clocks change. The checker of the state
+// fails for a repeated time.
 import { createRandom } from "@waggle/simkit";
 import { expect, test } from "vitest";
 import { EPOCH_MS } from "../../src/testing/host.ts";

@@ -116,8 +116,9 @@ test.each(["down", "drained", "removed", "full"])(
     if (fault === "full") old.tasks.volumes.stores.isFull = true;
     else if (fault === "drained") await run.changeNode(old.number, { availability: "drain" });
     else run.kill(old.number);
-    if (fault === "removed")
+    if (fault === "removed") {
       await run.settle(run.control.removeNode({ id: old.nodeId!, force: true }));
+    }
     await db.until(() => db.standby !== old, 500);
     expect([db.standby.number, problemOf(db)]).toEqual([7 - old.number, ""]);
     if (fault === "down") await run.start(old.number);

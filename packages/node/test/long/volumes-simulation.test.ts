@@ -33,7 +33,10 @@ async function startDatabase(): Promise<Scenario> {
   return run;
 }
 
-/** Waits until the task runs after the move, and checks at each step that no task runs beside other data. */
+/**
+ * Waits until the task runs after the move, and checks at each step that no task runs beside other
+ * data.
+ */
 async function untilMoved(run: Scenario): Promise<void> {
   await run.timeUntil(() => {
     const hosts = hostsWithTask(run);

@@ -10,8 +10,8 @@ import {
 import { createFakeHost } from "../support/fake-host.ts";
 
 /**
- * Returns the listen address and the advertised address of a member. It gets every port that it requests, and 5000 for
- * port 0.
+ * Returns the listen address and the advertised address of a member. It gets every port that it
+ * requests, and 5000 for port 0.
  */
 async function chosen(request: Partial<AddressRequest>, host: Host = createFakeHost()) {
   const { listen, advertise } = await chooseAddresses(

@@ -16,8 +16,9 @@ const seal = (): Promise<Buffer> =>
 
 async function read(chunks: Iterable<Uint8Array>, key = KEY): Promise<string[]> {
   const found: string[] = [];
-  for await (const part of (await openBackup(Readable.from(chunks), key)).parts)
+  for await (const part of (await openBackup(Readable.from(chunks), key)).parts) {
     found.push(String(part));
+  }
   return found;
 }
 

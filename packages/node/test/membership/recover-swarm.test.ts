@@ -30,7 +30,10 @@ const secret = (name: string, number: number) => ({
   spec: { name, labels: {}, data: "c2VjcmV0" },
 });
 
-/** The log entries of a swarm with managers 1 to 3, worker 4 and two secrets. The last entry creates the second one. */
+/**
+ * The log entries of a swarm with managers 1 to 3, worker 4 and two secrets. The last entry creates
+ * the second one.
+ */
 async function swarmEntries(): Promise<readonly Entry[]> {
   const entries: { readonly index: number; readonly data: Uint8Array }[] = [];
   const store = createRecordingStore(entries);
@@ -58,7 +61,9 @@ async function swarmEntries(): Promise<readonly Entry[]> {
   }));
 }
 
-/** A data directory of manager 1, which does not know that the last entry of its log was committed. */
+/**
+ * A data directory of manager 1, which does not know that the last entry of its log was committed.
+ */
 async function survivor() {
   const dataDirectory = await mkdtemp(join(tmpdir(), "waggle-recover-"));
   onTestFinished(() => rm(dataDirectory, { recursive: true, force: true }));
@@ -99,7 +104,10 @@ async function* nothing(): AsyncGenerator<Uint8Array> {
   // An empty snapshot.
 }
 
-/** Returns what a restarted node would load: the log that the identity file names, and the state in its snapshot. */
+/**
+ * Returns what a restarted node would load: the log that the identity file names, and the state in
+ * its snapshot.
+ */
 async function restart(dataDirectory: string) {
   const identity = unlockIdentity((await readIdentity(systemDisk, dataDirectory))!);
   const log = await openLog(

@@ -1,5 +1,6 @@
-// recorded-frames.txt has the frames of each streaming call, as 8d65ee9 sent them, or the release that added the call. If both sides still send
-// these frames and understand them in the same way, then each side also works with a node of an earlier release.
+// recorded-frames.txt has the frames of each streaming call, as 8d65ee9 sent them, or the release
+// that added the call. If both sides still send these frames and understand them in the same way,
+// then each side also works with a node of an earlier release.
 import { readFileSync } from "node:fs";
 import { PassThrough, Readable } from "node:stream";
 import { text } from "node:stream/consumers";
@@ -61,7 +62,10 @@ async function partsOf(stream: AsyncIterable<Uint8Array | string>): Promise<stri
   return parts;
 }
 
-/** What happened in one call, by the side on which it happened. The order between the sides is not fixed. */
+/**
+ * What happened in one call, by the side on which it happened. The order between the sides is not
+ * fixed.
+ */
 class Recording {
   readonly manager: string[] = [];
   readonly node: string[] = [];
@@ -166,8 +170,9 @@ async function typeInto(streams: CommandStreams, input: PassThrough, recording: 
   await expect.poll(() => recording.node.join()).toContain("columns");
   input.end("typed");
   const lines: string[] = [];
-  for await (const { stream, data } of streams.output)
+  for await (const { stream, data } of streams.output) {
     lines.push(`${stream} ${Buffer.from(data).toString()}`);
+  }
   return lines;
 }
 

@@ -21,15 +21,18 @@ import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 const SERVICES_MAX = 4;
 
 /**
- * Writes of one service. Each write requires the version that its user has read, so they are committed in the order of
- * their numbers, although acknowledgements can arrive in another order.
+ * Writes of one service. Each write requires the version that its user has read, so they are
+ * committed in the order of their numbers, although acknowledgements can arrive in another order.
  */
 interface Writes {
   /** The highest number that was acknowledged or read. */
   acknowledged: number;
   /** Numbers that were not refused, also those without an answer. */
   readonly unknown: Set<number>;
-  /** Whether a removal has an unknown outcome. It requires no version, so a delayed one can follow later writes. */
+  /**
+   * Whether a removal has an unknown outcome. It requires no version, so a delayed one can follow
+   * later writes.
+   */
   mayBeRemoved: boolean;
 }
 
@@ -56,7 +59,10 @@ export class Administrator {
     this.#options = options;
   }
 
-  /** Whether no request is waiting for its answer. Managers that have crashed or stopped do not answer. */
+  /**
+   * Whether no request is waiting for its answer. Managers that have crashed or stopped do not
+   * answer.
+   */
   get isIdle(): boolean {
     const controls = new Set(this.#options.swarm.hosts.map(({ manager }) => manager?.control));
     return ![...this.#waiting.values()].some((control) => controls.has(control));
@@ -89,20 +95,22 @@ export class Administrator {
   /** Begins to move or import a volume. Never rejects. */
   async moveVolume({ mayImport = true } = {}): Promise<void> {
     const host = this.#host();
-    if (host?.manager)
+    if (host?.manager) {
       await this.#try(host.manager.control, () => this.#options.keeper.act(host, mayImport));
+    }
   }
 
   /** Gives a volume earlier data, and waits for the end. Never rejects. */
   async restoreVolume(): Promise<void> {
     const host = this.#host();
-    if (host?.manager)
+    if (host?.manager) {
       await this.#try(host.manager.control, () => this.#options.keeper.restore(host));
+    }
   }
 
   /**
-   * Makes it possible again that every service runs: all nodes are active, no update stays paused, and
-   * services have no limits that could prevent it. Returns whether nothing had to be changed.
+   * Makes it possible again that every service runs: all nodes are active, no update stays paused,
+   * and services have no limits that could prevent it. Returns whether nothing had to be changed.
    */
   async repair(): Promise<boolean> {
     const host = this.#host();
@@ -155,10 +163,11 @@ export class Administrator {
       const number = numberOf(found.spec);
       const isExpected = number === acknowledged || (number > acknowledged && unknown.has(number));
       const isRolledBack = found.updateStatus?.state.startsWith("rollback") === true;
-      if (!isExpected && !isRolledBack)
+      if (!isExpected && !isRolledBack) {
         this.#options.fail(
           `service ${id} has write ${number}, but ${acknowledged} was acknowledged`,
         );
+      }
     }
   }
 
@@ -269,7 +278,8 @@ export class Administrator {
     } catch (error) {
       writes.mayBeRemoved = mayBeRemoved || isUnknown(error);
       if (!isNotFound(error)) throw error;
-      // A deposed leader refuses by its old state. Only a read is sure to be current, so the Engine API reads first.
+      // A deposed leader refuses by its old state. Only a read is sure to be current, so the Engine
+      // API reads first.
       const found = await control.getService(id).catch((cause: unknown) => {
         if (!isNotFound(cause)) throw cause;
       });

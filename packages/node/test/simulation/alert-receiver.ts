@@ -8,7 +8,9 @@ export const ALERT_URLS = {
   heartbeat: "https://monitor.example/SECRET",
 };
 
-/** The longest time from a change until its message, with a change of leader and failed requests. */
+/**
+ * The longest time from a change until its message, with a change of leader and failed requests.
+ */
 const TOLD_MS = 240_000;
 
 interface Listed {
@@ -25,14 +27,20 @@ export interface Message {
   readonly ended: readonly Listed[];
 }
 
-/** Records alerts and heartbeats. Checks that the start and end of each alert alternate, and that only the last message is repeated. */
+/**
+ * Records alerts and heartbeats. Checks that the start and end of each alert alternate, and that
+ * only the last message is repeated.
+ */
 export class AlertReceiver {
   /** Without repetitions. */
   readonly messages: Message[] = [];
   readonly open = new Map<string, Listed>();
   repetitions = 0;
   heartbeats = 0;
-  /** The status of the next answer of the webhook. `hang`: no answer. `lose`: no answer, but the message arrives. */
+  /**
+   * The status of the next answer of the webhook. `hang`: no answer. `lose`: no answer, but the
+   * message arrives.
+   */
   answer: () => number | "hang" | "lose" = () => 200;
   readonly #fail: (text: string) => void;
 
@@ -56,8 +64,9 @@ export class AlertReceiver {
     }
     if (this.messages.some(({ id }) => id === message.id)) this.#fail(`out of order: ${json}`);
     this.messages.push(message);
-    for (const { key } of message.ended)
+    for (const { key } of message.ended) {
       if (!this.open.delete(key)) this.#fail(`${key} ends, but has not begun`);
+    }
     for (const alert of message.began) {
       if (this.open.has(alert.key)) this.#fail(`${alert.key} begins twice`);
       this.open.set(alert.key, alert);
@@ -72,7 +81,10 @@ interface Options {
   readonly count: (what: string) => void;
 }
 
-/** In an idle swarm, a service cannot run for a while. The leader may crash meanwhile. Returns what went wrong. */
+/**
+ * In an idle swarm, a service cannot run for a while. The leader may crash meanwhile. Returns what
+ * went wrong.
+ */
 export async function checkLastingProblem(options: Options): Promise<string | undefined> {
   const { swarm, random, receiver, count } = options;
   const until = async (isTrue: () => boolean): Promise<boolean> => {
@@ -106,8 +118,9 @@ export async function checkLastingProblem(options: Options): Promise<string | un
     ![...receiver.open.keys()].some((each) => each === key || each.startsWith("node/"));
   if (!(await until(isAtRest))) return `alerts stay open: ${[...receiver.open.keys()].join()}`;
   const stored = alerts()!.open.map((each) => each.key);
-  if (stored.join() !== [...receiver.open.keys()].join())
+  if (stored.join() !== [...receiver.open.keys()].join()) {
     return `the receiver does not have the open alerts ${stored.join()}`;
+  }
   const posts = receiver.messages.filter(({ began }) => began.some((each) => each.key === key));
   return posts.length === 1 ? undefined : `a problem is posted ${posts.length} times`;
 }

@@ -1,6 +1,9 @@
 import type { Change, View } from "@waggle/swarm-state";
 
-/** A task that its machine has interrupted neither begins a restart loop nor stops an update. Returns the violation. */
+/**
+ * A task that its machine has interrupted neither begins a restart loop nor stops an update.
+ * Returns the violation.
+ */
 export function checkBlame({ object }: Change, view: View): string | undefined {
   const ofLoop = object.kind === "task" ? object.restartLoop?.first : undefined;
   const blamed = object.kind === "service" ? object.updateStatus?.failure : ofLoop;

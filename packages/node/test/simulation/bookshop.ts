@@ -31,7 +31,10 @@ export interface Edition {
   readonly hasUploads?: boolean;
 }
 
-/** The stack `shop`: an API, its migration, and a database with two volumes. Only tests and migrations write to these. */
+/**
+ * The stack `shop`: an API, its migration, and a database with two volumes. Only tests and
+ * migrations write to these.
+ */
 export class Bookshop {
   readonly run: Scenario;
   /** The tasks whose programs run, by their ids. */

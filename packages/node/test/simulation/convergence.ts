@@ -128,8 +128,9 @@ function findRoleDifference(swarm: SimulatedSwarm, view: View): string | undefin
     if (
       isManager !== (member.manager?.raftStatus().role !== undefined) ||
       isManager !== (keys !== undefined)
-    )
+    ) {
       return `${name} is no ${node.spec.role}: ${member.problem}`;
+    }
     if (isManager && member.manager?.hasLeader() !== true) return `${name} has no leader`;
     if (trust?.root !== cluster?.authority?.root.certificate) return `${name} trusts another root`;
     if (isManager && keys?.unlockKey !== cluster?.keys?.unlock) return `${name} has another lock`;
@@ -149,8 +150,9 @@ export async function findSurplusSecret(swarm: SimulatedSwarm): Promise<string |
       .filter((task) => !hasEnded(task))
       .flatMap(({ spec }) => spec.container.secrets ?? []);
     for (const { id } of view.list("secret")) {
-      if (!needed.some((secret) => secret.id === id) && (await tasks.holdsSecret(id)))
+      if (!needed.some((secret) => secret.id === id) && (await tasks.holdsSecret(id))) {
         return `${name} holds the secret ${id}, and has no task that uses it`;
+      }
     }
   }
   return undefined;

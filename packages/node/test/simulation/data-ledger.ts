@@ -8,15 +8,29 @@ const LETTERS = "abcdefghijklmnopqrstuvwxyz";
 interface Account {
   /** Each confirmed write has added a letter. */
   text: string;
-  /** The contents of imports by the id of their move. One without a result may have replaced the data. */
+  /**
+   * The contents of imports by the id of their move. One without a result may have replaced the
+   * data.
+   */
   readonly imports: Map<string, string>;
-  /** By node: the index at which a user gave up its copy. Its earlier tasks may not know that yet. */
+  /**
+   * By node: the index at which a user gave up its copy. Its earlier tasks may not know that yet.
+   */
   readonly givenUp: Map<string, number>;
-  /** The volume moved after the state that a recovery brought back. Tasks may get the old copy, but `text` must survive. */
+  /**
+   * The volume moved after the state that a recovery brought back. Tasks may get the old copy, but
+   * `text` must survive.
+   */
   isAstray: boolean;
-  /** For each text that was confirmed: the numbers of the write that made it, and of the one that replaced it. */
+  /**
+   * For each text that was confirmed: the numbers of the write that made it, and of the one that
+   * replaced it.
+   */
   readonly spans: Map<string, { readonly from: number; to: number }>;
-  /** The texts from before a restore. Later writes can make them again, so they belong to no one instant. */
+  /**
+   * The texts from before a restore. Later writes can make them again, so they belong to no one
+   * instant.
+   */
   readonly earlierTexts: Set<string>;
   /** What restores and failovers have put on the disk, by the id of their group. */
   readonly arrivals: Map<string, string>;
@@ -29,7 +43,10 @@ interface Account {
   firstPin?: { readonly index: number; readonly nodeId: string };
 }
 
-/** Plays the programs that use volumes. Each must be the only writer, and must find all writes that were confirmed before. */
+/**
+ * Plays the programs that use volumes. Each must be the only writer, and must find all writes that
+ * were confirmed before.
+ */
 export class DataLedger {
   /** The hosts of the swarm, once it exists. */
   hosts: readonly SimulatedHost[] = [];
@@ -44,7 +61,9 @@ export class DataLedger {
   #recovery: { taskIds: ReadonlySet<string>; members: readonly SimulatedHost[] } | undefined;
   #index = 0;
   #writes = 0;
-  /** Whether a volume has begun to move while there was no job to show that it belongs with another. */
+  /**
+   * Whether a volume has begun to move while there was no job to show that it belongs with another.
+   */
   hasMovedAlone = false;
 
   constructor(fail: (text: string) => void) {
@@ -78,7 +97,10 @@ export class DataLedger {
     this.#accountOf(name).imports.set(moveId, text);
   }
 
-  /** Call it before a user asks for earlier data of these volumes. `stack` stands for all volumes of a rollback. */
+  /**
+   * Call it before a user asks for earlier data of these volumes. `stack` stands for all volumes of
+   * a rollback.
+   */
   expectRestore(...names: readonly string[]): void {
     for (const name of names) this.#askedFor.add(name);
   }
@@ -102,7 +124,10 @@ export class DataLedger {
     );
   }
 
-  /** Whether a move compares the volumes with a store of this host. Later damage would be that of the volumes themselves. */
+  /**
+   * Whether a move compares the volumes with a store of this host. Later damage would be that of
+   * the volumes themselves.
+   */
   isMovingTo({ nodeId }: SimulatedHost): boolean {
     const moves = [...this.#accounts.values()].flatMap(({ stored }) => stored?.move ?? []);
     return moves.some(({ toNodeId, failover }) => toNodeId === nodeId && failover === undefined);
@@ -112,7 +137,9 @@ export class DataLedger {
     return this.#recovery !== undefined;
   }
 
-  /** Call it when the entries after this index are lost, and the lost managers have left the swarm. */
+  /**
+   * Call it when the entries after this index are lost, and the lost managers have left the swarm.
+   */
   rewind(index: number): void {
     const members = this.hosts.filter(({ nodeId }) => nodeId !== undefined);
     this.#recovery = { taskIds: new Set(this.#createdAt.keys()), members };
@@ -143,13 +170,14 @@ export class DataLedger {
   onApplied({ index, changes, restored }: ChangeEvent, view: View): void {
     if (index <= this.#index) return;
     this.#index = index;
-    if (restored)
+    if (restored) {
       for (const volume of view.list("volume")) this.#accountOf(volume.name).stored = volume;
-    else
+    } else {
       for (const { type, object } of changes) {
         if (object.kind === "task" && type === "create") this.#createdAt.set(object.id, index);
         if (object.kind === "volume" && type !== "delete") this.#follow(object, view);
       }
+    }
   }
 
   /** The volume whose latest data no host has. */
@@ -161,13 +189,17 @@ export class DataLedger {
       const { text, imports } = this.#accountOf(name);
       const isLatest = (found = ""): boolean =>
         found.startsWith(text) || [...imports.values()].includes(found);
-      if (!hosts.some(({ tasks }) => isLatest(tasks.volumes.contents.get(name))))
+      if (!hosts.some(({ tasks }) => isLatest(tasks.volumes.contents.get(name)))) {
         return `no host has the confirmed writes "${text}" of volume ${name}`;
+      }
     }
     return undefined;
   }
 
-  /** Whether the volumes had these texts at one instant. A text that no program has written fits every instant. */
+  /**
+   * Whether the volumes had these texts at one instant. A text that no program has written fits
+   * every instant.
+   */
   isOneInstant(texts: readonly (readonly [name: string, text: string])[]): boolean {
     const spans = texts
       .filter(([name, text]) => !this.#accountOf(name).earlierTexts.has(text))
@@ -178,12 +210,13 @@ export class DataLedger {
   /** A volume that programs on two hosts write to. */
   findTwoWriters(): string | undefined {
     const writers = new Map<string, SimulatedHost>();
-    for (const { host, program } of this.#running.values())
+    for (const { host, program } of this.#running.values()) {
       for (const { name } of program.volumes.filter(({ readOnly }) => !readOnly)) {
         const other = writers.get(name) ?? host;
         if (other !== host) return `${other.name} and ${host.name} write to volume ${name}`;
         writers.set(name, host);
       }
+    }
     return undefined;
   }
 
@@ -196,8 +229,9 @@ export class DataLedger {
     if (nodeId !== volume.nodeId) {
       account.movedAt = this.#index;
       const isLost = view.get("node", nodeId)?.status.state !== "ready";
-      if (move?.failover ?? (isLost && move?.source?.nodeId !== nodeId))
+      if (move?.failover ?? (isLost && move?.source?.nodeId !== nodeId)) {
         account.givenUp.set(nodeId, this.#index);
+      }
     }
     const hasArrived = !volume.move && !volume.failure && volume.nodeId === move?.toNodeId;
     const goesBack = (move?.failover ?? move?.restore) !== undefined;
@@ -206,36 +240,50 @@ export class DataLedger {
     if (imported !== undefined && !account.isAstray) account.text = imported;
   }
 
-  /** The user has given up the later writes. `StandbyChecker` and `OutcomeChecker` check what has arrived. */
+  /**
+   * The user has given up the later writes. `StandbyChecker` and `OutcomeChecker` check what has
+   * arrived.
+   */
   #goBack({ name, nodeId }: Volume, { id, groupId = id, restore }: VolumeMove): void {
-    if (restore !== undefined && !this.#askedFor.has(restore.stack === undefined ? name : "stack"))
+    if (
+      restore !== undefined &&
+      !this.#askedFor.has(restore.stack === undefined ? name : "stack")
+    ) {
       this.#fail(`volume ${name} has got older data, although no command has chosen them`);
+    }
     const account = this.#accountOf(name);
     const host = this.hosts.find((each) => each.nodeId === nodeId);
     account.text = host?.tasks.volumes.contents.get(name) ?? "";
     account.arrivals.set(groupId, account.text);
-    if (/[^a-z\d]/i.test(account.text))
+    if (/[^a-z\d]/i.test(account.text)) {
       this.#fail(`volume ${name} has got the damaged data "${account.text}"`);
-    if (restore !== undefined)
+    }
+    if (restore !== undefined) {
       for (const text of account.spans.keys()) account.earlierTexts.add(text);
+    }
     account.spans.clear();
   }
 
-  /** No service starts on older data unasked. `#write` checks that too, but not for a volume that a recovery has led astray. */
+  /**
+   * No service starts on older data unasked. `#write` checks that too, but not for a volume that a
+   * recovery has led astray.
+   */
   #checkNewest({ name: where, tasks }: SimulatedHost, { task, volumes }: ProgramEvent): void {
     for (const { name } of volumes) {
-      if (tasks.volumes.unmounted.has(name))
+      if (tasks.volumes.unmounted.has(name)) {
         this.#fail(`task ${task.id} starts on ${where} without the disk of volume ${name}`);
+      }
       const { isAstray, isChosen, text } = this.#accountOf(name);
       if (!isAstray || isChosen || this.#recovery?.taskIds.has(task.id) !== false) continue;
       const found = tasks.volumes.contents.get(name) ?? "";
       const holder = this.#recovery.members.find(
         (host) => host.tasks.volumes.contents.get(name) === text,
       );
-      if (holder !== undefined && found !== text && text.startsWith(found))
+      if (holder !== undefined && found !== text && text.startsWith(found)) {
         this.#fail(
           `task ${task.id} starts on "${found}" in volume ${name}, but ${holder.name} has "${text}"`,
         );
+      }
     }
   }
 
@@ -244,8 +292,9 @@ export class DataLedger {
       if (readOnly || name === SHARED_VOLUME) continue;
       for (const [id, other] of this.#running) {
         const writes = other.program.volumes.some((each) => each.name === name && !each.readOnly);
-        if (writes && other.host === host)
+        if (writes && other.host === host) {
           this.#fail(`two writers of volume ${name} on ${host.name}: tasks ${id} and ${task.id}`);
+        }
       }
     }
   }
@@ -275,7 +324,10 @@ export class DataLedger {
     }
   }
 
-  /** Only the node knows the image. If it is lost before its first report, the managers know of no data, and choose another node. */
+  /**
+   * Only the node knows the image. If it is lost before its first report, the managers know of no
+   * data, and choose another node.
+   */
   #isUnreported({ stored, firstPin }: Account, task: ProgramEvent["task"]): boolean {
     if (stored?.isCreated !== true || firstPin === undefined) return true;
     return task.nodeId !== firstPin.nodeId && (this.#createdAt.get(task.id) ?? 0) < firstPin.index;

@@ -108,7 +108,10 @@ export class Database {
     return this.#writes.findLastIndex((each) => each <= atMs);
   }
 
-  /** Lets the tasks write until the condition holds. Checks after each step that the recorded copy is whole. */
+  /**
+   * Lets the tasks write until the condition holds. Checks after each step that the recorded copy
+   * is whole.
+   */
   until(isTrue: () => boolean | undefined, stepMs = 100): Promise<number> {
     return this.run.timeUntil(() => {
       this.#checkCopy();
@@ -157,8 +160,9 @@ export class Database {
     const { files } = host.tasks.volumes.stores.copies.get(copy.storeId) ?? {};
     const number = numberIn(NAMES.map((name) => files?.[name]?.content));
     // The time of a copy does not include the way of its answer.
-    if (!(number >= this.numberAt(copy.atMs - 200)))
+    if (!(number >= this.numberAt(copy.atMs - 200))) {
       throw new Error(`the copy has write ${number}, and is older than shown`);
+    }
   }
 
   #hostOf(id: string | undefined): SimulatedHost {
@@ -167,7 +171,8 @@ export class Database {
 }
 
 function numberIn([data, log]: readonly (string | undefined)[]): number {
-  if (data === undefined || data !== log)
+  if (data === undefined || data !== log) {
     throw new Error(`data has "${data}", and log has "${log}"`);
+  }
   return data === "" ? -1 : Number.parseInt(data, 36);
 }

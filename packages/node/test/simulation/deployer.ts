@@ -75,7 +75,10 @@ export class Deployer {
     await run();
   }
 
-  /** Lets a deployment end, and then deploys the last spec without its flaw. Returns whether that was not necessary. */
+  /**
+   * Lets a deployment end, and then deploys the last spec without its flaw. Returns whether that
+   * was not necessary.
+   */
   async repair(manager: RunningManager): Promise<boolean> {
     if (this.#wish === undefined) return true;
     const [stack] = await manager.control.listStacks();
@@ -166,14 +169,16 @@ export class Deployer {
       this.#count("store an image");
       for (const { digest, blobs } of [EARLIER_IMAGE, IMAGE]) {
         const bases = artifacts.basesOf([EARLIER_IMAGE.digest]);
-        for (const blob of blobs)
+        for (const blob of blobs) {
           await artifacts.upload(blob, bases.unpack(pack(blob.bytes, bases.index([]))));
+        }
         await artifacts.create(digest);
       }
     }
     const request = { digest: IMAGE.digest };
-    if (wish.hasStoredImage && this.#isAda)
+    if (wish.hasStoredImage && this.#isAda) {
       await control.writeAs({ caller: ADA, method: "shareArtifact", request });
+    }
     return this.#submit(control, { name, spec: specOf(wish), ...options });
   }
 

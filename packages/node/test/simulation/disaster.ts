@@ -19,8 +19,9 @@ export interface DisasterOptions {
 }
 
 /**
- * A healthy swarm loses its managers, and the last seconds of its state, in which a volume may have moved. It is recovered
- * from a manager that was cut off, or restored from a backup. The volumes of the managers' hosts survive.
+ * A healthy swarm loses its managers, and the last seconds of its state, in which a volume may have
+ * moved. It is recovered from a manager that was cut off, or restored from a backup. The volumes of
+ * the managers' hosts survive.
  */
 export async function loseManagers(options: DisasterOptions): Promise<void> {
   const { swarm, random, administrator, ledger, count } = options;

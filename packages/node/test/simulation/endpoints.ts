@@ -2,7 +2,10 @@ import { clusterOf, type View } from "@waggle/swarm-state";
 import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 import { hasEnded, isWanted } from "./facts.ts";
 
-/** Each host must balance over exactly the running tasks of its networks, and have all routes. Independent of the dispatcher. */
+/**
+ * Each host must balance over exactly the running tasks of its networks, and have all routes.
+ * Independent of the dispatcher.
+ */
 export function findEndpointDifference(swarm: SimulatedSwarm, view: View): string | undefined {
   for (const host of swarm.hosts) {
     const [wanted, found] = [endpointsInState(swarm, view, host), endpointsOnHost(host)];
@@ -16,14 +19,18 @@ export function findEndpointDifference(swarm: SimulatedSwarm, view: View): strin
   return undefined;
 }
 
-/** A swarm that encrypts has no other network on any host. Each host has the current keys of its peers. */
+/**
+ * A swarm that encrypts has no other network on any host. Each host has the current keys of its
+ * peers.
+ */
 function findEncryptionGap(
   swarm: SimulatedSwarm,
   view: View,
   { tables, nodeId = "" }: SimulatedHost,
 ): string | undefined {
   const encryptsAll = clusterOf(view)?.spec.encryptNetworks === true;
-  // A host keeps a network that it has left for its ended tasks. Without members, that sends and accepts nothing.
+  // A host keeps a network that it has left for its ended tasks. Without members, that sends and
+  // accepts nothing.
   const used = [
     ...(view.get("node", nodeId)?.addresses ?? []),
     ...[...tables.members.values()].flatMap(({ addresses }) => addresses),
@@ -36,8 +43,9 @@ function findEncryptionGap(
     tables.networks.get(networkId)?.encrypted === true;
   for (const { id, host, hostKey, addresses, ready } of tables.members.values()) {
     const key = swarm.hosts.find(({ ip }) => ip === host)?.tables.wireGuardKey;
-    if (ready && key !== undefined && hostKey !== key && addresses.some(isEncrypted))
+    if (ready && key !== undefined && hostKey !== key && addresses.some(isEncrypted)) {
       return `lacks the key for member ${id} on ${host}`;
+    }
   }
   return undefined;
 }

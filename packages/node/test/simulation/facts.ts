@@ -1,6 +1,7 @@
 import { type Node, type Service, type Task, taskStateRank, type View } from "@waggle/swarm-state";
 
-// What the checkers know of tasks, nodes and services. Independent of the planners, so that it can contradict them.
+// What the checkers know of tasks, nodes and services. Independent of the planners, so that it can
+// contradict them.
 
 export function hasEnded({ status }: Task): boolean {
   return taskStateRank(status.state) > taskStateRank("running");
@@ -16,7 +17,10 @@ export function isWanted({ desiredState }: Task): boolean {
   return desiredState === "running" || desiredState === "ready";
 }
 
-/** Constraints of the simulated services have the form `node.labels.KEY==VALUE` or `node.labels.KEY!=VALUE`. */
+/**
+ * Constraints of the simulated services have the form `node.labels.KEY==VALUE` or
+ * `node.labels.KEY!=VALUE`.
+ */
 export function isAllowedOn({ spec }: Pick<Node, "spec">, { placement }: Task["spec"]): boolean {
   return placement.constraints.every((constraint) => {
     const [, key = "", operator, value] =
@@ -37,7 +41,10 @@ export function replicasOf(view: View, { spec }: Service): number {
   return [...view.list("node")].filter((node) => isAllowedOn(node, spec.task)).length;
 }
 
-/** Whether the task was created from this spec. Each simulated update changes the environment or `forceUpdate`. */
+/**
+ * Whether the task was created from this spec. Each simulated update changes the environment or
+ * `forceUpdate`.
+ */
 export function hasSpecOf(task: Task, { spec }: Service): boolean {
   const textOf = ({ container, forceUpdate }: Task["spec"]): string =>
     JSON.stringify([container.env, forceUpdate]);

@@ -48,7 +48,10 @@ export function chooseCuts(
   return { ...cuts, kind: `cut of a ${cuts.kind} (${direction})` };
 }
 
-/** Lost nodes get no new tasks, and lose their old ones. All others keep theirs, whatever gossip says. Expects one task for each host. */
+/**
+ * Lost nodes get no new tasks, and lose their old ones. All others keep theirs, whatever gossip
+ * says. Expects one task for each host.
+ */
 export async function checkCuts(swarm: SimulatedSwarm, { links, lost }: Cuts): Promise<void> {
   const others = swarm.hosts.filter((host) => !lost.includes(host));
   const running = () => others.flatMap(({ tasks }) => tasks.running());
@@ -58,8 +61,9 @@ export async function checkCuts(swarm: SimulatedSwarm, { links, lost }: Cuts): P
   const { client } = others[0]!;
   for (const { ID, Status } of await swarm.settle(client.nodes.list())) {
     const host = lost.find(({ nodeId }) => nodeId === ID);
-    if (host !== undefined && Status.State === "ready")
+    if (host !== undefined && Status.State === "ready") {
       throw new Error(`${host.name} cannot get tasks, but is ready`);
+    }
   }
   const endMs = swarm.nowMs + REPLACED_WITHIN_MS;
   while (running().length < swarm.hosts.length) {

@@ -76,8 +76,9 @@ test.each([
   const formerId = raftIdOf(run);
   run.kill(2);
   const files = run.host(2).disk.byHand();
-  for (const name of await files.list(DATA_DIRECTORY))
+  for (const name of await files.list(DATA_DIRECTORY)) {
     if (lost.test(name)) await files.remove(`${DATA_DIRECTORY}/${name}`);
+  }
   await run.start(2);
   await run.converge();
   expect(raftIdOf(run)).not.toBe(formerId);

@@ -10,7 +10,10 @@ interface Attempt {
   isExcused: boolean;
 }
 
-/** Checks that deployments take turns, and that a migration neither starts after its rollback nor is stopped half way. */
+/**
+ * Checks that deployments take turns, and that a migration neither starts after its rollback nor is
+ * stopped half way.
+ */
 export class MigrationChecker {
   readonly #fail: (text: string) => void;
   readonly #attempts = new Map<string, Attempt>();
@@ -32,24 +35,27 @@ export class MigrationChecker {
       return;
     }
     const isNext = before?.state === "deploying" && latest.number > before.number;
-    if (isNext && latest.rollbackTo === undefined && latest.isForced !== true)
+    if (isNext && latest.rollbackTo === undefined && latest.isForced !== true) {
       this.#fail(`deployment ${latest.number} did not wait for the one before it`);
+    }
     for (const attempt of this.#attempts.values()) {
       const node = view.get("node", attempt.task.nodeId);
       const isLost = attempt.task.nodeId !== "" && node?.status.state !== "ready";
       const isForced = latest.isForced === true && latest.number > attempt.number;
       attempt.isExcused ||= isLost || isForced || node?.spec.availability === "drain";
     }
-    for (const { object } of changes)
+    for (const { object } of changes) {
       if (object.kind === "task" && object.service.name === MIGRATION) this.#take(object, latest);
+    }
   }
 
   onProgram({ type, task }: ProgramEvent): void {
     const attempt = this.#attempts.get(task.id);
     if (type !== "start" || attempt === undefined || attempt.isExcused) return;
     const { number = 0, rollbackTo, state } = this.#latest ?? {};
-    if (number > attempt.number && rollbackTo !== undefined && state === "deployed")
+    if (number > attempt.number && rollbackTo !== undefined && state === "deployed") {
       this.#fail(`task ${task.id} of a migration starts after rollback ${number}`);
+    }
   }
 
   #take(task: Task, { number, rollbackTo }: Deployment): void {
@@ -59,10 +65,12 @@ export class MigrationChecker {
     attempt.task = task;
     this.#attempts.set(task.id, attempt);
     if (attempt.isExcused || was === task.desiredState) return;
-    if (task.desiredState === "running" && rollbackTo !== undefined)
+    if (task.desiredState === "running" && rollbackTo !== undefined) {
       this.#fail(`rollback ${number} lets task ${task.id} of a migration start`);
+    }
     const isOfLater = number > attempt.number && task.stopCause?.startsWith("node-") !== true;
-    if (was === "running" && task.status.state === "running" && isOfLater)
+    if (was === "running" && task.status.state === "running" && isOfLater) {
       this.#fail(`deployment ${number} stops task ${task.id} of a migration half way`);
+    }
   }
 }

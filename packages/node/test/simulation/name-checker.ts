@@ -3,7 +3,10 @@ import { followsCompose } from "@waggle/swarm-state/internal";
 import type { SimulatedHost } from "../../src/testing/index.ts";
 import { hasEnded, isWanted } from "./facts.ts";
 
-/** Checks that a task of a Compose project finds itself under its service's name when its program starts. */
+/**
+ * Checks that a task of a Compose project finds itself under its service's name when its program
+ * starts.
+ */
 export class NameChecker {
   readonly #fail: (text: string) => void;
   #view: View | undefined;
@@ -25,7 +28,8 @@ export class NameChecker {
     const hasService = this.#view?.get("service", serviceId) !== undefined;
     if (!isCurrent || !hasService || addresses === undefined || !followsCompose(service)) return;
     const names = tables.services.get(serviceId)?.addresses.flatMap((each) => each.names) ?? [];
-    if (tables.members.get(id)?.replica === undefined || !names.includes(service.name))
+    if (tables.members.get(id)?.replica === undefined || !names.includes(service.name)) {
       this.#fail(`task ${id} has started on ${name} without its name ${service.name}`);
+    }
   }
 }

@@ -34,7 +34,10 @@ interface Options {
   readonly count: (what: string) => void;
 }
 
-/** Runs one command of the shop. Unlike the real client, it attaches again and again, and often vanishes. */
+/**
+ * Runs one command of the shop. Unlike the real client, it attaches again and again, and often
+ * vanishes.
+ */
 export async function runOneOff(options: Options, control: FullControlApi): Promise<void> {
   const { swarm, random, checker, count } = options;
   const env = [`SIMULATED_RUN_MS=${random.pick([100, 2_000, 600_000])}`];

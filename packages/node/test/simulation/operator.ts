@@ -85,8 +85,9 @@ export class Operator {
       host.isRunning && host.membership.status().state === "locked";
     const unlockOne = async (host: SimulatedHost): Promise<void> => {
       count("unlock");
-      for (const key of unlockKeys)
+      for (const key of unlockKeys) {
         if (isLocked(host)) await this.#try(() => host.membership.unlock!(formatUnlockKey(key)));
+      }
     };
     await Promise.all(swarm.hosts.filter(isLocked).map(unlockOne));
   }

@@ -15,8 +15,8 @@ export interface OutageOptions {
 }
 
 /**
- * Switches off all managers of a healthy swarm, while tasks crash and workers restart or reboot. Checks which tasks return,
- * and resolves with the ids of those that run.
+ * Switches off all managers of a healthy swarm, while tasks crash and workers restart or reboot.
+ * Checks which tasks return, and resolves with the ids of those that run.
  */
 export async function runWithoutManagers(options: OutageOptions): Promise<string[]> {
   const { swarm, random, count, fail } = options;
@@ -68,8 +68,9 @@ function mustRun(
   const isEncrypted = task.addresses?.some(
     ({ networkId }) => tables.networks.get(networkId)?.encrypted,
   );
-  if (wasRebooted && (resumeTasks === "none" || container.secrets?.length || isEncrypted))
+  if (wasRebooted && (resumeTasks === "none" || container.secrets?.length || isEncrypted)) {
     return false;
+  }
   const mayRunTwice =
     task.slot === 0 || (task.isOneOfMany === true && localVolumesOf(task).length === 0);
   return mayRunTwice || resumeTasks === "all" || !wasStopped;

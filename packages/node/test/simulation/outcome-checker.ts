@@ -3,7 +3,10 @@ import type { SimulatedHost } from "../../src/testing/index.ts";
 import type { DataLedger } from "./data-ledger.ts";
 import { SHOP } from "./shop.ts";
 
-/** Checks that success means what it says: the volumes have the data that the answer names. It looks at the disks of the hosts. */
+/**
+ * Checks that success means what it says: the volumes have the data that the answer names. It looks
+ * at the disks of the hosts.
+ */
 export class OutcomeChecker {
   readonly #ledger: DataLedger;
   readonly #fail: (text: string) => void;
@@ -15,12 +18,16 @@ export class OutcomeChecker {
     this.#fail = fail;
   }
 
-  /** Call it when the client has reported the success of a restore or a failover. `wanted` is the text that the user has chosen. */
+  /**
+   * Call it when the client has reported the success of a restore or a failover. `wanted` is the
+   * text that the user has chosen.
+   */
   expectArrival(name: string, groupId: string, wanted?: string): void {
     const found = this.#ledger.arrivalOf(name, groupId);
     if (found === undefined) this.#fail(`success was reported, but volume ${name} got no data`);
-    else if (found !== (wanted ?? found))
+    else if (found !== (wanted ?? found)) {
       this.#fail(`success was reported, but volume ${name} got "${found}", not "${wanted}"`);
+    }
   }
 
   /** Call it after the ledger has seen the entry. */
@@ -42,8 +49,9 @@ export class OutcomeChecker {
     const isTaken = (volume: string): boolean =>
       pointsOn(this.#ledger.hosts).some((each) => each.name === name && volume in each.files);
     const missing = point?.isTaken === true ? point.volumes.find((v) => !isTaken(v)) : undefined;
-    if (missing !== undefined)
+    if (missing !== undefined) {
       this.#fail(`deployment ${number} goes on, but no host has its point of volume ${missing}`);
+    }
   }
 
   #checkData({ data }: Deployment): void {

@@ -1,7 +1,10 @@
 import { Readable } from "node:stream";
 import { compressForLink, encodeDelta, readIndex } from "@waggle/client/internal/packing";
 
-/** A packed upload for the bases that have these pieces. It is not compressed, since that would take real time. */
+/**
+ * A packed upload for the bases that have these pieces. It is not compressed, since that would take
+ * real time.
+ */
 export async function* pack(
   bytes: Uint8Array,
   pieces: AsyncIterable<Uint8Array>,

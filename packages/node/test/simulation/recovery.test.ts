@@ -4,7 +4,10 @@ import { expect, test } from "vitest";
 import { DATA_DIRECTORY } from "../../src/testing/index.ts";
 import { replicas, type Scenario, startScenario } from "./scenario.ts";
 
-/** No manager knows that the others will not return, so none may offer a command that splits the swarm. */
+/**
+ * No manager knows that the others will not return, so none may offer a command that splits the
+ * swarm.
+ */
 const REMEDY = /^(?!.*force-new-cluster).*permanently lost, see `swarm-node init --help`/;
 /** The request of that command. */
 const FORCE_NEW_CLUSTER = {

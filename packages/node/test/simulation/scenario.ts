@@ -125,8 +125,9 @@ export class Scenario {
   async write(through: number, ...readers: number[]): Promise<void> {
     const Labels = { mark: String(this.swarm.nowMs) };
     await this.call(through, ({ swarm }) => swarm.update((spec) => ({ ...spec, Labels })));
-    for (const reader of readers)
+    for (const reader of readers) {
       expect((await this.call(reader, ({ swarm }) => swarm.inspect())).Spec.Labels).toEqual(Labels);
+    }
   }
 
   /** Waits until a new global service runs on this many hosts, which proves a session of each. */
@@ -179,7 +180,10 @@ export class Scenario {
   }
 }
 
-/** Starts a swarm for the current test. The test fails if the checker of the state finds a violation. */
+/**
+ * Starts a swarm for the current test. The test fails if the checker of the state finds a
+ * violation.
+ */
 export async function startScenario(
   managers: number,
   workers: number,
@@ -197,8 +201,9 @@ export async function startScenario(
     ...listeners,
     onApplied: (event, view) => {
       checker.onApplied(event, view);
-      for (const { object } of event.changes)
+      for (const { object } of event.changes) {
         if (object.kind === "node" && object.status.state === "down") everDown.add(object.id);
+      }
     },
   });
   onTestFinished(() => {

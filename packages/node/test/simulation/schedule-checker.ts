@@ -1,6 +1,9 @@
 import type { Change, View } from "@waggle/swarm-state";
 
-/** Checks in every committed entry that no time of a schedule starts two runs, and that tasks belong to runs. */
+/**
+ * Checks in every committed entry that no time of a schedule starts two runs, and that tasks belong
+ * to runs.
+ */
 export class ScheduleChecker {
   readonly #fail: (text: string) => void;
   /** The run that each time has started, by job and time. */

@@ -123,8 +123,9 @@ function withTask(spec: ServiceSpec, change: Partial<ServiceSpec["task"]>): Serv
 /** The spec with another number of replicas or completions. */
 export function scaled(spec: ServiceSpec, random: Random): ServiceSpec {
   const mode = drawMode(random, spec.mode.type);
-  if (mode.type !== "replicated-job" || spec.mode.type !== "replicated-job")
+  if (mode.type !== "replicated-job" || spec.mode.type !== "replicated-job") {
     return { ...spec, mode };
+  }
   // Active tasks of a job continue when fewer are allowed, which the checker does not follow.
   return { ...spec, mode: { ...mode, maxConcurrent: spec.mode.maxConcurrent } };
 }
@@ -144,7 +145,10 @@ export function constrained(spec: ServiceSpec, random: Random): ServiceSpec {
   return withTask(spec, { placement: { ...spec.task.placement, constraints } });
 }
 
-/** Whether all replicas run although tasks have failed and nodes are few, and the service then comes to rest. */
+/**
+ * Whether all replicas run although tasks have failed and nodes are few, and the service then comes
+ * to rest.
+ */
 export function isUnlimited({ mode, task, labels }: ServiceSpec): boolean {
   if (mode.type.endsWith("job")) return labels[SCHEDULE_LABEL] !== EACH_MINUTE;
   const { restart, placement } = task;

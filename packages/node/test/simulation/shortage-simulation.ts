@@ -1,4 +1,5 @@
-// Slow nodes keep their tasks, and failed ones lose them in time. Users change nothing here, so each move has a known cause.
+// Slow nodes keep their tasks, and failed ones lose them in time. Users change nothing here, so
+// each move has a known cause.
 import { createRandom, type Random } from "@waggle/simkit";
 import { createSimulatedSwarm, type SimulatedSwarm } from "../../src/testing/index.ts";
 import { findDifference } from "./convergence.ts";
@@ -7,7 +8,10 @@ import { beginShortage } from "./shortage.ts";
 import { StateChecker } from "./state-checker.ts";
 import type { SwarmOutcome } from "./swarm-simulation.ts";
 
-/** The share of swarms that are large enough for batches and local suspicions. They take much longer. */
+/**
+ * The share of swarms that are large enough for batches and local suspicions. They take much
+ * longer.
+ */
 const LARGE_SHARE = 0.04;
 const CONVERGENCE_MS = 240_000;
 /** After a shortage, the leader may still mark a node as down within this time. */
@@ -95,8 +99,9 @@ class Run {
     if (hasPartition) {
       this.#count("partition");
       const side = some();
-      for (const a of hosts)
+      for (const a of hosts) {
         for (const b of hosts) if (side.includes(a) !== side.includes(b)) network.cut(a, b);
+      }
       await swarm.advance(random.range(1_000, 25_000));
     }
     end();
@@ -125,7 +130,10 @@ class Run {
   }
 }
 
-/** Runs one seed: any share of a swarm is suddenly short of CPU, with lost packets, partitions and failed workers. */
+/**
+ * Runs one seed: any share of a swarm is suddenly short of CPU, with lost packets, partitions and
+ * failed workers.
+ */
 export async function runShortageSeed(seed: number): Promise<SwarmOutcome> {
   const random = createRandom(seed).fork("shortage");
   const violations: string[] = [];

@@ -1,6 +1,9 @@
 import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 
-/** Makes the timers of these hosts late by `lagMs`, and what they receive by up to twice as much. Returns the end of that. */
+/**
+ * Makes the timers of these hosts late by `lagMs`, and what they receive by up to twice as much.
+ * Returns the end of that.
+ */
 export function beginShortage(
   { hosts, network }: SimulatedSwarm,
   slow: readonly SimulatedHost[],

@@ -8,14 +8,20 @@ import {
 import { isOneOff } from "@waggle/swarm-state/internal";
 import { MEMBERS, MIGRATION, SEED, SHOP } from "./shop.ts";
 
-/** Checks in every committed entry the order in which a stack's services run and go, and that its set-up runs once. */
+/**
+ * Checks in every committed entry the order in which a stack's services run and go, and that its
+ * set-up runs once.
+ */
 export class StackChecker {
   readonly #fail: (text: string) => void;
   /** `specVersion` by service. */
   readonly #versions = new Map<string, number>();
   /** The deployments that have started the job. */
   readonly #runs = new Set<string>();
-  /** The variables of `shop_api` in the deployment that last started the job, until that service gets new tasks. */
+  /**
+   * The variables of `shop_api` in the deployment that last started the job, until that service
+   * gets new tasks.
+   */
   #preparedFor: string | undefined;
   /** The tasks that have been healthy members of the cluster. */
   readonly #served = new Set<string>();
@@ -30,8 +36,9 @@ export class StackChecker {
     this.#index = index;
     if (restored) this.#restart(view);
     for (const { type, object } of restored ? [] : changes) {
-      if (object.kind === "task" && type === "create" && object.service.name === SEED)
+      if (object.kind === "task" && type === "create" && object.service.name === SEED) {
         this.#checkSeed(view, object);
+      }
       if (object.kind === "task" && MEMBERS.includes(object.service.name)) this.#checkCluster(view);
       if (object.kind === "service" && type === "delete") this.#checkStopOrder(view, object);
       if (object.kind !== "service" || !(STACK_LABEL in object.spec.labels)) continue;
@@ -47,8 +54,9 @@ export class StackChecker {
     const replaced = MEMBERS.filter((name) => {
       const tasks = [...view.tasksOfService(view.byName("service", name)?.id ?? "")];
       const running = tasks.filter(({ status }) => status.state === "running");
-      for (const { id, desiredState } of running)
+      for (const { id, desiredState } of running) {
         if (desiredState === "running") this.#served.add(id);
+      }
       const isStopped = ({ id, nodeId, stopCause }: Task) =>
         this.#served.has(id) &&
         stopCause === "update" &&
@@ -75,12 +83,14 @@ export class StackChecker {
     const stack = view.byName("stack", SHOP);
     if (stack?.isRemoving !== true) return;
     const { services = [] } = view.get("revision", stack.deployment.revisionId)?.spec ?? {};
-    for (const { spec: user, dependsOn } of services)
+    for (const { spec: user, dependsOn } of services) {
       if (
         dependsOn.some(({ service }) => service === spec.name) &&
         view.byName("service", user.name)
-      )
+      ) {
         this.#fail(`${spec.name} was removed before ${user.name}`);
+      }
+    }
   }
 
   /** A recovery and a restore can bring back an earlier state. */

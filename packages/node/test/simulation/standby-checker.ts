@@ -2,14 +2,18 @@ import { type ChangeEvent, STANDBY_EVERY_LABEL, type View, type Volume } from "@
 import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 import type { DataLedger } from "./data-ledger.ts";
 
-/** Checks what standby copies and failovers promise, against the stores and volumes of the hosts. */
+/**
+ * Checks what standby copies and failovers promise, against the stores and volumes of the hosts.
+ */
 export class StandbyChecker {
   readonly #ledger: DataLedger;
   readonly #fail: (text: string) => void;
   readonly #volumes = new Map<string, Volume>();
   /** By volume: the content of its store when the copy was recorded. */
   readonly #shown = new Map<string, string>();
-  /** By volume: what restores have brought since that record. A later copy builds on one of these. */
+  /**
+   * By volume: what restores have brought since that record. A later copy builds on one of these.
+   */
   readonly #restored = new Map<string, string[]>();
   /** The data that a failover or a restore has replaced. They stay on their host. */
   #left: { readonly host: SimulatedHost; readonly name: string; readonly text: string }[] = [];
@@ -44,18 +48,21 @@ export class StandbyChecker {
       if (copy === undefined || this.#hostOf(copy.nodeId) === undefined) continue;
       const files = this.#filesOf(volume);
       const texts = Object.entries(files).map(([each, { content }]) => [each, content] as const);
-      if (files[name] === undefined || copy.isLost === true)
+      if (files[name] === undefined || copy.isLost === true) {
         this.#fail(`the standby copy of ${name} has vanished`);
-      else if (!this.#ledger.isOneInstant(texts))
+      } else if (!this.#ledger.isOneInstant(texts)) {
         this.#fail(`a standby copy shows several instants: ${texts.join(" ")}`);
+      }
     }
-    for (const { host, name, text } of this.isOutdated ? [] : this.#left)
+    for (const { host, name, text } of this.isOutdated ? [] : this.#left) {
       if (
         ![...host.tasks.volumes.contents].some(
           ([each, found]) => each.startsWith(name) && found.startsWith(text),
         )
-      )
+      ) {
         this.#fail(`${host.name} has lost the data "${text}" that were replaced in volume ${name}`);
+      }
+    }
   }
 
   /** Call it when a user deletes the old copies on this host. */
@@ -74,16 +81,18 @@ export class StandbyChecker {
       const isPossible = usable.length > 1 && usable.some(({ nodeId }) => nodeId === volume.nodeId);
       const view = swarm.leader!.manager!.store.view();
       const isAsked = services.some((name) => asks(view, name));
-      if (isAsked && standby?.state === "fresh" && this.#copyOf(volume)?.damage !== undefined)
+      if (isAsked && standby?.state === "fresh" && this.#copyOf(volume)?.damage !== undefined) {
         return `the standby copy of ${volume.name} is still damaged`;
+      }
       if (
         isAsked &&
         volume.isCreated &&
         standby?.state !== "local" &&
         standby?.state !== "fresh" &&
         (isPossible || !standby?.problem)
-      )
+      ) {
         return `the standby of ${volume.name} is not fresh: ${JSON.stringify(standby)}`;
+      }
     }
     return undefined;
   }
@@ -92,17 +101,19 @@ export class StandbyChecker {
     const { name, nodeId, move, standby } = volume;
     const isRestored = before.move?.restore !== undefined && volume.sinceMs !== before.sinceMs;
     const hasArrived = (nodeId !== before.nodeId || isRestored) && nodeId === before.move?.toNodeId;
-    if (move?.replaces === true && move.restore === undefined)
+    if (move?.replaces === true && move.restore === undefined) {
       this.#left = this.#left.filter(
         (each) => each.name !== name || each.host.nodeId !== move.toNodeId,
       );
+    }
     if (standby?.copy !== undefined && standby.copy.atMs !== before.standby?.copy?.atMs) {
       this.#shown.set(name, this.#filesOf(volume)[name]?.content ?? "");
       this.#restored.delete(name);
     }
     if (hasArrived && isRestored) this.#noteRestore(before, volume);
-    if (before.standby?.copy && !standby?.copy && standby?.settings && !hasArrived)
+    if (before.standby?.copy && !standby?.copy && standby?.settings && !hasArrived) {
       this.#fail(`volume ${name} has lost the record of its standby copy`);
+    }
     if (!hasArrived || before.move.failover === undefined || !before.move.source) return;
     this.failovers += 1;
     const [found, shown = ""] = [
@@ -110,8 +121,9 @@ export class StandbyChecker {
       this.#shown.get(name),
     ];
     const starts = [shown, ...(this.#restored.get(name) ?? [])];
-    if (found !== undefined && !starts.some((start) => found.startsWith(start)))
+    if (found !== undefined && !starts.some((start) => found.startsWith(start))) {
       this.#fail(`a failover of ${name} brought "${found}", but the copy had "${shown}"`);
+    }
     const host = this.#hostOf(before.nodeId);
     const text = host?.tasks.volumes.contents.get(name);
     if (host !== undefined && text !== undefined) this.#left.push({ host, name, text });
@@ -124,8 +136,9 @@ export class StandbyChecker {
     this.#restored.set(name, [...(this.#restored.get(name) ?? []), found]);
     const host = this.#hostOf(before.nodeId);
     const isInDoubt = ![undefined, before.move?.id].includes(before.partialImportId);
-    if (host !== undefined && !isInDoubt)
+    if (host !== undefined && !isInDoubt) {
       this.#left.push({ host, name, text: this.#ledger.textOf(name) });
+    }
   }
 
   #copyOf({ standby: { copy } = {} }: Volume) {

@@ -18,9 +18,15 @@ export class StateChecker {
   readonly #tasks = new Map<string, Task>();
   readonly #nodes = new Map<string, Node>();
   readonly #services = new Map<string, Service>();
-  /** By service: replicas whose running task was stopped by the current update, until the new one has started. */
+  /**
+   * By service: replicas whose running task was stopped by the current update, until the new one
+   * has started.
+   */
   readonly #updating = new Map<string, Set<string>>();
-  /** Tasks that were created beside the one they replace. A later update of the service may have another order. */
+  /**
+   * Tasks that were created beside the one they replace. A later update of the service may have
+   * another order.
+   */
   readonly #startedFirst = new Set<string>();
   readonly #schedules = new ScheduleChecker((text) => this.#fail(text));
   readonly #record: (what: string) => void;
@@ -51,8 +57,9 @@ export class StateChecker {
     if (changes.length === 0 || !changes.every(isOfStandby)) this.changes += 1;
     for (const change of changes) this.#take(change);
     for (const change of changes) this.#schedules.take(change, view);
-    for (const text of changes.flatMap((change) => checkBlame(change, view) ?? []))
+    for (const text of changes.flatMap((change) => checkBlame(change, view) ?? [])) {
       this.#fail(text);
+    }
     // An entry is one transaction, so rules between objects hold after all of its changes.
     for (const { type, object } of changes) {
       if (object.kind === "task" && type !== "delete") this.#checkPlace(object);
@@ -62,8 +69,9 @@ export class StateChecker {
   /** A recovery and a restore change the state outside of the log. */
   #restart(view: View): void {
     this.#schedules.restart();
-    for (const objects of [this.#tasks, this.#nodes, this.#services, this.#updating])
+    for (const objects of [this.#tasks, this.#nodes, this.#services, this.#updating]) {
       objects.clear();
+    }
     for (const task of view.list("task")) keep(this.#tasks, task, false);
     for (const node of view.list("node")) keep(this.#nodes, node, false);
     for (const service of view.list("service")) keep(this.#services, service, false);
@@ -118,8 +126,9 @@ export class StateChecker {
     const siblings = current.filter(
       (other) => other.desiredState === "running" && isSameReplica(other, task),
     );
-    if (startsFirst && siblings.length > 1 && task.status.state === "new")
+    if (startsFirst && siblings.length > 1 && task.status.state === "new") {
       this.#startedFirst.add(task.id);
+    }
     const beside = siblings.filter(({ id }) => this.#startedFirst.has(id)).length;
     if (siblings.length > (startsFirst ? 3 : 1 + Math.min(beside, 1))) {
       this.#fail(
@@ -137,7 +146,8 @@ export class StateChecker {
       ({ serviceId, jobIteration }) => serviceId === id && jobIteration === jobStatus?.iteration,
     );
     const completed = ofRun.filter(({ status }) => status.state === "complete");
-    // A lost node can report late that its task completed. The replacement then still waits, and is about to be stopped.
+    // A lost node can report late that its task completed. The replacement then still waits, and is
+    // about to be stopped.
     const active = ofRun.filter(
       (task) => current.includes(task) && !completed.some((other) => isSameReplica(other, task)),
     );
@@ -174,7 +184,9 @@ export class StateChecker {
     }
   }
 
-  /** Checks that an update stops at most `parallelism` running tasks before their successors run. */
+  /**
+   * Checks that an update stops at most `parallelism` running tasks before their successors run.
+   */
   #followUpdate(before: Task | undefined, task: Task): void {
     const service = this.#services.get(task.serviceId);
     if (service === undefined || service.jobStatus !== undefined) return;
@@ -182,12 +194,18 @@ export class StateChecker {
     this.#updating.set(service.id, busy);
     if (task.desiredState === "remove") busy.delete(replicaOf(task));
     if (hasSpecOf(task, service)) {
-      if (taskStateRank(task.status.state) >= taskStateRank("running"))
+      if (taskStateRank(task.status.state) >= taskStateRank("running")) {
         busy.delete(replicaOf(task));
+      }
       return;
     }
-    if (before?.status.state !== "running" || !isWanted(before) || task.desiredState !== "shutdown")
+    if (
+      before?.status.state !== "running" ||
+      !isWanted(before) ||
+      task.desiredState !== "shutdown"
+    ) {
       return;
+    }
     if (hasEnded(task) || task.stopCause === "volume" || !this.#isGood(task)) return;
     const hasSuccessor = [...this.#tasks.values()].some(
       (other) =>

@@ -31,7 +31,9 @@ const CONVERGENCE_MS = 240_000;
 /** After that, the state must come to rest for this time, within the time for new keys. */
 const QUIET_MS = 10_000;
 const NEW_KEYS_MS = 120_000;
-/** A node whose disk was full stores its networks again only after this time. A reboot needs them. */
+/**
+ * A node whose disk was full stores its networks again only after this time. A reboot needs them.
+ */
 const STORE_RETRY_MS = 30_000;
 /** The share of runs with a webhook. Their check takes minutes of virtual time. */
 const ALERTS_SHARE = 0.1;
@@ -113,10 +115,12 @@ class Run {
       );
       this.#runOneOffs();
       void this.#repeat(5_000, () => this.#administrator.use((api) => this.#variables.act(api)));
-      if (this.#random.chance(0.6))
+      if (this.#random.chance(0.6)) {
         void this.#repeat(5_000, () => this.#administrator.moveVolume());
-      if (this.#random.chance(0.6))
+      }
+      if (this.#random.chance(0.6)) {
         void this.#repeat(5_000, () => this.#administrator.restoreVolume());
+      }
       void this.#repeat(5_000, () => this.#troublemaker.harmData());
     }
     void this.#repeat(2_500, () => this.#troublemaker.act());
@@ -175,10 +179,11 @@ class Run {
       checker: this.#state.oneOffs,
       count: this.#count,
     };
-    if (random.chance(0.5))
+    if (random.chance(0.5)) {
       void this.#repeat(4_000, () =>
         this.#administrator.use((control) => runOneOff(options, control)),
       );
+    }
   }
 
   /** The trouble finds a stack that has data, or one that is still being deployed. */
@@ -206,8 +211,9 @@ class Run {
     if (standbys.failovers > 0) this.#count("a failover has ended");
     if (standbys.restores > 0) this.#count("a restore has ended");
     const endMs = this.#swarm.nowMs + CONVERGENCE_MS;
-    while (this.#swarm.nowMs < endMs && (await standbys.findLate(this.#swarm)) !== undefined)
+    while (this.#swarm.nowMs < endMs && (await standbys.findLate(this.#swarm)) !== undefined) {
       await this.#advance(REPAIR_INTERVAL_MS);
+    }
     for (let round = 0; round < 3; round++) {
       const late = await standbys.findLate(this.#swarm);
       if (late !== undefined) throw new Violation(late);
@@ -279,8 +285,8 @@ class Run {
   }
 
   /**
-   * Users fix what keeps services from running, until all of them run. Before they have nothing left to fix, and all
-   * requests are answered, the swarm will still change.
+   * Users fix what keeps services from running, until all of them run. Before they have nothing
+   * left to fix, and all requests are answered, the swarm will still change.
    */
   async #converge(): Promise<void> {
     const endMs = this.#swarm.nowMs + CONVERGENCE_MS;
@@ -369,12 +375,14 @@ export async function runSwarmSeed(seed: number): Promise<SwarmOutcome> {
       for (const each of [stacks, ledger, migrations, names]) each.onApplied(event, view);
       state.outcomes.onApplied(event);
       for (const { object } of event.changes) {
-        if (object.kind === "cluster" && object.keys?.unlock !== undefined)
+        if (object.kind === "cluster" && object.keys?.unlock !== undefined) {
           state.unlockKeys.add(object.keys.unlock);
+        }
         const conditions = object.kind === "node" ? object.description?.conditions : [];
         const alarm = conditions?.find(({ kind }) => kind === "identity");
-        if (alarm !== undefined)
+        if (alarm !== undefined) {
           fail(`no node has a copy, but ${object.id} says: ${alarm.message}`);
+        }
       }
     },
   });

@@ -120,7 +120,9 @@ export class Troublemaker {
     await this.#startLater(host);
   }
 
-  /** Nothing protects a volume without a container, so this spares the hosts with the latest data. */
+  /**
+   * Nothing protects a volume without a container, so this spares the hosts with the latest data.
+   */
   #pruneVolumes(host: SimulatedHost): void {
     const { ledger, standbys } = this.#options;
     if (ledger.dependsOn(host)) return;

@@ -2,7 +2,9 @@ import type { FullControlApi } from "@waggle/swarm-manager";
 import type { View } from "@waggle/swarm-state";
 import { SHOP } from "./shop.ts";
 
-/** Colleagues who store variables of one stack at the same time, while others deploy and remove it. */
+/**
+ * Colleagues who store variables of one stack at the same time, while others deploy and remove it.
+ */
 export class VariableSetter {
   readonly #confirmed: string[] = [];
   #count = 0;

@@ -19,7 +19,10 @@ export interface VolumeKeeperOptions {
   readonly count: (what: string) => void;
 }
 
-/** An administrator who moves, imports, restores and fails over volumes. The argument `via` is the host of any manager. */
+/**
+ * An administrator who moves, imports, restores and fails over volumes. The argument `via` is the
+ * host of any manager.
+ */
 export class VolumeKeeper {
   readonly #options: VolumeKeeperOptions;
   /** The volumes for which a copy was chosen after a recovery. */
@@ -31,9 +34,11 @@ export class VolumeKeeper {
   constructor(options: VolumeKeeperOptions) {
     this.#options = options;
     const { swarm, random } = options;
-    if (random.chance(0.3))
-      for (const { tasks } of swarm.hosts)
+    if (random.chance(0.3)) {
+      for (const { tasks } of swarm.hosts) {
         if (random.chance(0.5)) tasks.volumes.obstacle = "it has no GNU tar";
+      }
+    }
   }
 
   /** A move to the volume's own node cancels the one in progress. */
@@ -65,7 +70,10 @@ export class VolumeKeeper {
     }
   }
 
-  /** Restores a point, or undoes a restore. It uses the client, because that decides what counts as success. */
+  /**
+   * Restores a point, or undoes a restore. It uses the client, because that decides what counts as
+   * success.
+   */
   async restore(via: SimulatedHost): Promise<void> {
     const { swarm, random, ledger, outcomes, count } = this.#options;
     const { control } = via.manager!;
@@ -101,12 +109,17 @@ export class VolumeKeeper {
     if (random.chance(0.15)) void cancel().catch(() => undefined);
     await client.waitForMove(begun);
     count("a restore has reported success");
-    for (const [at, each] of names.entries())
-      if (at === 0 || ledger.arrivalOf(each, groupIdOf(begun)) !== undefined)
+    for (const [at, each] of names.entries()) {
+      if (at === 0 || ledger.arrivalOf(each, groupIdOf(begun)) !== undefined) {
         outcomes.expectArrival(each, groupIdOf(begun), wanted[at]);
+      }
+    }
   }
 
-  /** Takes the documented ways out for volumes whose node is gone. Returns whether no volume needs that, or moves. */
+  /**
+   * Takes the documented ways out for volumes whose node is gone. Returns whether no volume needs
+   * that, or moves.
+   */
   async repair(via: SimulatedHost): Promise<boolean> {
     if (via.manager === undefined) return false;
     const { control } = via.manager;
@@ -122,12 +135,15 @@ export class VolumeKeeper {
     // A user has nothing to choose from until the nodes have been asked.
     const isAsking = (volume: Volume): boolean =>
       unconfirmedSince(volume) !== undefined && volume.survey === undefined;
-    for (const volume of open)
+    for (const volume of open) {
       if (!volume.move && !isAsking(volume)) await this.#rescue(via, control, volume, nodes);
+    }
     return open.length === 0 && (await this.#reunite(control, volumes));
   }
 
-  /** The backup needs both of its volumes on one node. Returns whether they were not moved for that. */
+  /**
+   * The backup needs both of its volumes on one node. Returns whether they were not moved for that.
+   */
   async #reunite(control: FullControlApi, volumes: readonly Volume[]): Promise<boolean> {
     const [data, backups] = ["shop_data", "shop_backups"].map((name) =>
       volumes.find((volume) => volume.name === name),
@@ -155,9 +171,9 @@ export class VolumeKeeper {
     if (loss !== undefined) throw new Error(loss);
     const holder = nodes.find(({ id }) => hosts.some((host) => host.nodeId === id));
     count(holder === undefined ? "import a lost volume" : "use a volume of a rejoined node");
-    if (holder === undefined)
+    if (holder === undefined) {
       await this.#import(via, name, nodes.find(({ id }) => id === nodeId) ?? nodes[0]!, text);
-    else await control.moveVolume({ name, nodeId: holder.id, withoutCopy: true });
+    } else await control.moveVolume({ name, nodeId: holder.id, withoutCopy: true });
     if (ledger.isAstray(name)) this.#rescued.add(name);
   }
 
@@ -172,9 +188,11 @@ export class VolumeKeeper {
     const access = connectVolumes(member.network, node, timeout.signal);
     const options = { moveId: uploadId, attempt: 0, labels: {} };
     const archive = Readable.from([Buffer.from(text)]);
-    if (access.files && !(await access.files.obstacle()))
+    if (access.files && !(await access.files.obstacle())) {
       await access.files.stage(name, archive, options);
-    else await access.write(stagingVolumeName(uploadId), archive, { ...options, replaces: false });
+    } else {
+      await access.write(stagingVolumeName(uploadId), archive, { ...options, replaces: false });
+    }
     ledger.expectImport(name, uploadId, text);
     await manager.control.moveVolume({ name, nodeId: node.id, replace: true, uploadId });
   }

@@ -80,7 +80,9 @@ function urlOf(module: string): string {
   return new URL(`../../${path}`, import.meta.url).href;
 }
 
-/** Runs the code in a process that was fitted to this memory, and returns the number that it prints. */
+/**
+ * Runs the code in a process that was fitted to this memory, and returns the number that it prints.
+ */
 async function runFitted(memoryBytes: number, code: string): Promise<number> {
   const script = `import { getHeapSpaceStatistics } from "node:v8";
     import { fitProcessToMemory } from "${urlOf("system/own-memory")}";

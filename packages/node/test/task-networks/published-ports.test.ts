@@ -16,8 +16,9 @@ function open(): { readonly ports: PublishedPorts; readonly steps: string[] } {
       update: ({ changed }) => {
         applied = applied.then(async () => {
           await setImmediate();
-          for (const item of changed)
+          for (const item of changed) {
             steps.push(item.kind === "endpoint" ? `kernel has ${item.ports.length}` : item.id);
+          }
         });
       },
       applied: () => applied,

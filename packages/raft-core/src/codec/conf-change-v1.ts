@@ -14,13 +14,18 @@ const FIELDS = 4;
 
 /** The older form of a membership change: one node, in one step. */
 export interface ConfChangeV1 extends ConfChangeSingle {
-  /** The application's id for the change, up to 64 bits; the core does not read it. 0 when there is none. */
+  /**
+   * The application's id for the change, up to 64 bits; the core does not read it. 0 when there is
+   * none.
+   */
   readonly id: bigint;
   /** Application data; the core does not read it. */
   readonly context: Uint8Array;
 }
 
-/** Encodes a change of one member as raftpb ConfChange: the data of an entry of kind `conf-change`. */
+/**
+ * Encodes a change of one member as raftpb ConfChange: the data of an entry of kind `conf-change`.
+ */
 export function encodeConfChangeV1(
   { id, type, node, context }: ConfChangeV1,
   { profile, ids }: WireFormat = STANDARD,
@@ -37,7 +42,8 @@ export function encodeConfChangeV1(
 }
 
 /**
- * The inverse of {@link encodeConfChangeV1}. Absent fields are 0 or empty. The context is a view of `bytes`.
+ * The inverse of {@link encodeConfChangeV1}. Absent fields are 0 or empty. The context is a view of
+ * `bytes`.
  * @throws CodecError for malformed input.
  */
 export function decodeConfChangeV1(

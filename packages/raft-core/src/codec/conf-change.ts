@@ -25,8 +25,8 @@ const TRANSITIONS: readonly ConfChange["transition"][] = [
 ];
 
 /**
- * Encodes a membership change as raftpb ConfChangeV2: the data of an entry of kind `conf-change-v2`. Both profiles
- * write the same bytes.
+ * Encodes a membership change as raftpb ConfChangeV2: the data of an entry of kind
+ * `conf-change-v2`. Both profiles write the same bytes.
  */
 export function encodeConfChange(
   { transition, changes, context }: ConfChange,
@@ -50,7 +50,8 @@ function singleSize(node: NodeId, ids: WideIds | undefined): number {
 }
 
 /**
- * Decodes the output of {@link encodeConfChange}. Empty input means "leave the joint configuration". The context is a view of `bytes`.
+ * Decodes the output of {@link encodeConfChange}. Empty input means "leave the joint
+ * configuration". The context is a view of `bytes`.
  * @throws CodecError for malformed input.
  */
 export function decodeConfChange(bytes: Uint8Array, { ids }: WireFormat = STANDARD): ConfChange {
@@ -85,7 +86,8 @@ function readSingle(reader: WireReader, ids: WideIds | undefined): ConfChangeSin
 }
 
 /**
- * The membership change that an entry holds; undefined for a normal entry. @throws CodecError when it cannot be
+ * The membership change that an entry holds; undefined for a normal entry.
+ * @throws CodecError when it cannot be
  * decoded.
  */
 export function confChangeOf(

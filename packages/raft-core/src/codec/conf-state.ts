@@ -6,7 +6,9 @@ import { WireReader, checkListLimit } from "./reader.ts";
 import { idSize, readId, type WideIds, wireId, writeId } from "./wide-ids.ts";
 import { writeUint } from "./write.ts";
 
-/** Tags of the id lists when every id is a field of its own. Packed lists have wire type 2 instead. */
+/**
+ * Tags of the id lists when every id is a field of its own. Packed lists have wire type 2 instead.
+ */
 const VOTERS = 0x08;
 const LEARNERS = 0x10;
 const VOTERS_OUTGOING = 0x18;
@@ -66,7 +68,8 @@ export function confStateDraft(): ConfStateDraft {
 }
 
 /**
- * The inverse of {@link encodeConfState}. Lists keep their order and may be packed. @throws CodecError for malformed input.
+ * The inverse of {@link encodeConfState}. Lists keep their order and may be packed.
+ * @throws CodecError for malformed input.
  */
 export function decodeConfState(bytes: Uint8Array, { ids }: WireFormat = STANDARD): ConfState {
   const state = confStateDraft();

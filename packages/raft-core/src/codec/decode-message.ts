@@ -13,14 +13,14 @@ import { readId, type WideIds } from "./wide-ids.ts";
 import { ABSENT } from "./write.ts";
 
 /**
- * The highest field number that is checked for its wire type. Later fields (`vote`, `responses`, unknown ones) are
- * skipped: members do not use them.
+ * The highest field number that is checked for its wire type. Later fields (`vote`, `responses`,
+ * unknown ones) are skipped: members do not use them.
  */
 const FIELDS = 12;
 
 /**
- * A raftpb Message while it is decoded. When a field is repeated, the last value counts; entries and snapshot parts add
- * up.
+ * A raftpb Message while it is decoded. When a field is repeated, the last value counts; entries
+ * and snapshot parts add up.
  */
 class Fields {
   type = 0;
@@ -39,9 +39,9 @@ class Fields {
 }
 
 /**
- * The inverse of {@link encodeMessage}. Unknown fields are skipped; absent ones are 0 or empty. The core, not the
- * codec, checks whether the values make sense. Data and contexts are views of `bytes`, which must not be changed
- * afterwards.
+ * The inverse of {@link encodeMessage}. Unknown fields are skipped; absent ones are 0 or empty. The
+ * core, not the codec, checks whether the values make sense. Data and contexts are views of
+ * `bytes`, which must not be changed afterwards.
  * @throws CodecError for anything that is not a message between members.
  */
 export function decodeMessage(bytes: Uint8Array, { ids }: WireFormat = STANDARD): Message {
@@ -106,7 +106,10 @@ function readPriority(reader: WireReader): number {
   return priority;
 }
 
-/** Creates each kind of message in one place, so that all messages of a kind have the same object shape. */
+/**
+ * Creates each kind of message in one place, so that all messages of a kind have the same object
+ * shape.
+ */
 function messageOf(fields: Fields): Message {
   const { from, to, term } = fields;
   const type = MESSAGE_TYPES[fields.type];
@@ -165,8 +168,9 @@ function snapshotOf({ snapshot }: Fields): Snapshot {
 
 function readContextOf({ entries }: Fields): Uint8Array {
   const [only, more] = entries;
-  if (only === undefined || more !== undefined)
+  if (only === undefined || more !== undefined) {
     throw new CodecError("missing-field", "a read has exactly one entry");
+  }
   return only.data;
 }
 

@@ -39,8 +39,9 @@ export function encodeMessageInto(
     format.profile === "gogo"
       ? writeGogoMessage(target, offset, message, ids)
       : writeBody(target, writeEnvelope(target, offset, message, ids), message, ids);
-  if (end > target.byteLength)
+  if (end > target.byteLength) {
     throw new RangeError(`insufficient buffer space for ${end - offset} bytes`);
+  }
   return end;
 }
 

@@ -3,12 +3,16 @@ import { encodeMessageInto, encodedMessageSize } from "./encode-message.ts";
 import { STANDARD, type WireFormat } from "./format.ts";
 import { ENCODER_BLOCK_BYTES } from "./limits.ts";
 
-/** An encoder that packs small messages into shared buffers, because allocating a buffer takes longer than filling it. @sealed */
+/**
+ * An encoder that packs small messages into shared buffers, because allocating a buffer takes
+ * longer than filling it.
+ * @sealed
+ */
 export interface MessageEncoder {
   /**
-   * Encodes a message as raftpb into bytes that are never written again. Small messages share a block of
-   * `ENCODER_BLOCK_BYTES`, and each keeps the whole block in memory. Use one encoder for messages that are released
-   * together, such as the queue to one peer.
+   * Encodes a message as raftpb into bytes that are never written again. Small messages share a
+   * block of `ENCODER_BLOCK_BYTES`, and each keeps the whole block in memory. Use one encoder for
+   * messages that are released together, such as the queue to one peer.
    */
   encode(message: Message): Uint8Array;
 }

@@ -7,7 +7,10 @@ import { snapshotSize, writeSnapshot } from "./snapshot.ts";
 import { idSize, type WideIds, wireId, writeId } from "./wide-ids.ts";
 import { ABSENT, blockSize, bytesSize, varintSize, writeBytes, writeUint } from "./write.ts";
 
-/** All fields of a message in profile `gogo`, which also writes fields that have no meaning for the kind of message. */
+/**
+ * All fields of a message in profile `gogo`, which also writes fields that have no meaning for the
+ * kind of message.
+ */
 interface FullFields {
   readonly logTerm: number;
   readonly index: number;
@@ -60,8 +63,9 @@ function read(context: Uint8Array): Entry {
 export function gogoMessageSize(message: Message, ids: WideIds | undefined): number {
   const { logTerm, index, entries, commit, ...rest } = fieldsOf(message);
   let size = 6 + idSize(wireId(message.to, ids)) + idSize(wireId(message.from, ids));
-  for (const number of [message.term, logTerm, index, commit, rest.rejectHint])
+  for (const number of [message.term, logTerm, index, commit, rest.rejectHint]) {
     size += 1 + varintSize(number);
+  }
   size += entriesSize(entries, true);
   if (rest.snapshot !== undefined) size += blockSize(snapshotSize(rest.snapshot, ids));
   return size + 2 + bytesSize(rest.context) + prioritySize(rest.priority);

@@ -22,7 +22,10 @@ export function encodeHardState(
   return bytes;
 }
 
-/** The inverse of {@link encodeHardState}. Absent fields are 0. @throws CodecError for malformed input. */
+/**
+ * The inverse of {@link encodeHardState}. Absent fields are 0.
+ * @throws CodecError for malformed input.
+ */
 export function decodeHardState(bytes: Uint8Array, { ids }: WireFormat = STANDARD): HardState {
   const reader = new WireReader(bytes);
   let term = 0;

@@ -16,16 +16,17 @@ const LARGE_SHIFT = 28;
 const FIELD_NUMBER_MAX = 2 ** 29 - 1;
 
 /**
- * Reads protobuf from start to end. To read a nested message, read up to its end and then call `close`, which throws
- * when a field crossed that end. A field that crosses the end of `bytes` throws immediately.
+ * Reads protobuf from start to end. To read a nested message, read up to its end and then call
+ * `close`, which throws when a field crossed that end. A field that crosses the end of `bytes`
+ * throws immediately.
  */
 export class WireReader {
   readonly bytes: Uint8Array;
   /** Offset of the next byte to read. */
   at = 0;
   /**
-   * Cached `bytes.buffer`, which is slow to get. Filled on first use: a small array has no buffer before it is asked
-   * for.
+   * Cached `bytes.buffer`, which is slow to get. Filled on first use: a small array has no buffer
+   * before it is asked for.
    */
   #buffer: ArrayBufferLike | undefined = undefined;
 
@@ -33,7 +34,10 @@ export class WireReader {
     this.bytes = bytes;
   }
 
-  /** Reads a number of up to 64 bits; above 2^53 - 1 it is not exact. Use it for tags and skipped fields. */
+  /**
+   * Reads a number of up to 64 bits; above 2^53 - 1 it is not exact. Use it for tags and skipped
+   * fields.
+   */
   varint(): number {
     const { bytes } = this;
     let at = this.at;
@@ -98,11 +102,12 @@ export class WireReader {
 
   /** Ends a nested message. @throws CodecError `truncated` when reading did not stop at its end. */
   close(end: number): void {
-    if (this.at !== end)
+    if (this.at !== end) {
       throw new CodecError(
         "truncated",
         `a field goes beyond its message: to byte ${this.at}, not ${end}`,
       );
+    }
   }
 
   /** Reads a bytes field as a view, without a copy. */
@@ -116,13 +121,18 @@ export class WireReader {
     return new Uint8Array(this.#buffer, this.bytes.byteOffset + start, end - start);
   }
 
-  /** Skips an unknown field, which has a number greater than `known`. A smaller number here means a wrong wire type. */
+  /**
+   * Skips an unknown field, which has a number greater than `known`. A smaller number here means a
+   * wrong wire type.
+   */
   skip(tag: number, known: number): void {
     const number = Math.floor(tag / 8);
-    if (number === 0 || number > FIELD_NUMBER_MAX)
+    if (number === 0 || number > FIELD_NUMBER_MAX) {
       throw new CodecError("wire-type", `field number ${number}`);
-    if (number <= known)
+    }
+    if (number <= known) {
       throw new CodecError("wire-type", `field ${number} has wire type ${tag % 8}`);
+    }
     this.#skipValue(tag, 0);
   }
 
@@ -149,12 +159,14 @@ export class WireReader {
   }
 
   #skipGroup(endTag: number, depth: number): void {
-    if (depth > GROUP_DEPTH_MAX)
+    if (depth > GROUP_DEPTH_MAX) {
       throw new CodecError("limit", `groups more than ${GROUP_DEPTH_MAX} deep`);
+    }
     for (let tag = this.varint(); tag !== endTag; tag = this.varint()) {
       const number = Math.floor(tag / 8);
-      if (number === 0 || number > FIELD_NUMBER_MAX)
+      if (number === 0 || number > FIELD_NUMBER_MAX) {
         throw new CodecError("wire-type", `field number ${number}`);
+      }
       this.#skipValue(tag, depth);
     }
   }

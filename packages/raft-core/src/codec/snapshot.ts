@@ -88,7 +88,8 @@ export function snapshotDraft(): SnapshotDraft {
 }
 
 /**
- * The inverse of {@link encodeSnapshotMetadata}. Absent fields are 0 or empty. @throws CodecError for malformed input.
+ * The inverse of {@link encodeSnapshotMetadata}. Absent fields are 0 or empty.
+ * @throws CodecError for malformed input.
  */
 export function decodeSnapshotMetadata(
   bytes: Uint8Array,
@@ -100,7 +101,8 @@ export function decodeSnapshotMetadata(
 }
 
 /**
- * The inverse of {@link encodeSnapshot}. Absent fields are 0 or empty. The data are a view of `bytes`.
+ * The inverse of {@link encodeSnapshot}. Absent fields are 0 or empty. The data are a view of
+ * `bytes`.
  * @throws CodecError for malformed input.
  */
 export function decodeSnapshot(bytes: Uint8Array, { ids }: WireFormat = STANDARD): Snapshot {

@@ -6,13 +6,17 @@ import { varintSize, writeUint } from "./write.ts";
 const CONTINUATION_BIT = 0x80n;
 
 /**
- * Maps node ids to 64-bit ids on the wire, such as etcd's; ids in the core are safe integers. Both functions must be
- * each other's inverse and always return the same result for the same id. Never called with 0 (no node).
+ * Maps node ids to 64-bit ids on the wire, such as etcd's; ids in the core are safe integers. Both
+ * functions must be each other's inverse and always return the same result for the same id. Never
+ * called with 0 (no node).
  */
 export interface WideIds {
   /** Returns the wire id of a node, from 1 to 2^64 - 1. */
   toWire(id: NodeId): bigint;
-  /** Returns the node id for a wire id, or undefined for an unknown id: decoding then fails with CodecError `unknown-value`. */
+  /**
+   * Returns the node id for a wire id, or undefined for an unknown id: decoding then fails with
+   * CodecError `unknown-value`.
+   */
   fromWire(wire: bigint): NodeId | undefined;
 }
 
@@ -26,7 +30,8 @@ export interface WideIdTable extends WideIds {
 }
 
 /**
- * Creates a table of ids. Its `toWire` throws a RangeError for a node that is not in it. @throws RangeError as `add`
+ * Creates a table of ids. Its `toWire` throws a RangeError for a node that is not in it.
+ * @throws RangeError as `add`
  * does.
  */
 export function createWideIdTable(pairs: Iterable<readonly [NodeId, bigint]> = []): WideIdTable {
@@ -35,8 +40,9 @@ export function createWideIdTable(pairs: Iterable<readonly [NodeId, bigint]> = [
   const table: WideIdTable = {
     add(id, wire) {
       checkedWire(wire);
-      if ((wires.get(id) ?? wire) !== wire || (ids.get(wire) ?? id) !== id)
+      if ((wires.get(id) ?? wire) !== wire || (ids.get(wire) ?? id) !== id) {
         throw new RangeError(`${id} or ${wire} is taken`);
+      }
       wires.set(id, wire);
       ids.set(wire, id);
     },
@@ -51,7 +57,10 @@ export function createWideIdTable(pairs: Iterable<readonly [NodeId, bigint]> = [
   return table;
 }
 
-/** The id of a node on the wire. @throws RangeError when it does not fit 64 bits, and whatever `toWire` throws. */
+/**
+ * The id of a node on the wire.
+ * @throws RangeError when it does not fit 64 bits, and whatever `toWire` throws.
+ */
 export function wireId(id: NodeId, ids: WideIds | undefined): number | bigint {
   return ids === undefined || id === NO_NODE ? id : checkedWire(ids.toWire(id));
 }
@@ -81,13 +90,17 @@ export function writeId(
   target[offset] = tag;
   let at = offset + 1;
   let rest = id;
-  for (; rest >= CONTINUATION_BIT; rest /= CONTINUATION_BIT)
+  for (; rest >= CONTINUATION_BIT; rest /= CONTINUATION_BIT) {
     target[at++] = Number((rest % CONTINUATION_BIT) | CONTINUATION_BIT);
+  }
   target[at++] = Number(rest);
   return at;
 }
 
-/** Reads a node id. @throws CodecError `unsafe-integer` without `ids`, `unknown-value` with them. */
+/**
+ * Reads a node id.
+ * @throws CodecError `unsafe-integer` without `ids`, `unknown-value` with them.
+ */
 export function readId(reader: WireReader, ids: WideIds | undefined): NodeId {
   if (ids === undefined) return reader.uint() as NodeId;
   const wire = readWide(reader);
@@ -103,7 +116,8 @@ export function readWide(reader: WireReader): bigint {
   const start = reader.at;
   reader.varint();
   let value = 0n;
-  for (let at = reader.at - 1; at >= start; at -= 1)
+  for (let at = reader.at - 1; at >= start; at -= 1) {
     value = value * CONTINUATION_BIT + BigInt((reader.bytes[at] ?? 0) & 0x7f);
+  }
   return value;
 }

@@ -6,8 +6,8 @@ const CONTINUATION_BIT = 0x80;
 const LOOP_BYTES_MAX = 24;
 
 /**
- * A bytes field that is present but empty. Any other empty array means an absent field. Raft treats both alike; the
- * distinction is needed to encode a decoded message again without changes.
+ * A bytes field that is present but empty. Any other empty array means an absent field. Raft treats
+ * both alike; the distinction is needed to encode a decoded message again without changes.
  */
 export const PRESENT_EMPTY: Uint8Array = new Uint8Array(0);
 
@@ -24,8 +24,13 @@ export function varintSize(value: number): number {
 
 function largeVarintSize(value: number): number {
   let size = LARGE_VARINT_BYTES_MIN;
-  for (let rest = Math.floor(value / 2 ** 35); rest > 0; rest = Math.floor(rest / CONTINUATION_BIT))
+  for (
+    let rest = Math.floor(value / 2 ** 35);
+    rest > 0;
+    rest = Math.floor(rest / CONTINUATION_BIT)
+  ) {
     size += 1;
+  }
   return size;
 }
 
@@ -53,7 +58,10 @@ function writeLargeVarint(target: Uint8Array, offset: number, value: number): nu
   return at;
 }
 
-/** Writes a varint field with a one-byte tag, even when the number is 0; returns the offset after it. */
+/**
+ * Writes a varint field with a one-byte tag, even when the number is 0; returns the offset after
+ * it.
+ */
 export function writeUint(target: Uint8Array, offset: number, tag: number, value: number): number {
   target[offset] = tag;
   return writeVarint(target, offset + 1, value);

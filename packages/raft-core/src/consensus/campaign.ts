@@ -7,7 +7,8 @@ import { type CoreState, isPromotable } from "./state.ts";
 import { becomeCandidate, becomePreCandidate } from "./transitions.ts";
 
 /**
- * `pre`: a pre-vote; `plain`: an election; `transfer`: an election that the leader requested, which overrides leases.
+ * `pre`: a pre-vote; `plain`: an election; `transfer`: an election that the leader requested, which
+ * overrides leases.
  */
 export type CampaignKind = "pre" | "plain" | "transfer";
 
@@ -35,7 +36,9 @@ export function obstacleToCampaign(state: CoreState): Obstacle | undefined {
   return undefined;
 }
 
-/** Requests votes from all voters. This node's own vote counts like any other: once it is durable. */
+/**
+ * Requests votes from all voters. This node's own vote counts like any other: once it is durable.
+ */
 export function campaign(state: CoreState, kind: CampaignKind): void {
   if (kind === "pre") becomePreCandidate(state);
   else becomeCandidate(state);

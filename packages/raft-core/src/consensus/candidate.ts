@@ -22,8 +22,9 @@ export function stepCandidate(state: CoreState, message: Message): void {
       if (state.role === "candidate") countVote(state, message);
       return;
     case "pre-vote-response":
-      if (state.role === "pre-candidate" && answersThisRound(state, message))
+      if (state.role === "pre-candidate" && answersThisRound(state, message)) {
         countVote(state, message);
+      }
       return;
     case "propose":
       forwardProposal(state, message);
@@ -39,7 +40,10 @@ export function stepCandidate(state: CoreState, message: Message): void {
   }
 }
 
-/** Whether a response belongs to the current election round. A granted pre-vote carries the requested term, so a grant from an earlier round does not count. */
+/**
+ * Whether a response belongs to the current election round. A granted pre-vote carries the
+ * requested term, so a grant from an earlier round does not count.
+ */
 function answersThisRound(state: CoreState, { reject, term }: VoteResponse): boolean {
   return reject || term === state.term + 1;
 }

@@ -5,8 +5,9 @@ import { releasePostponedReads } from "./serve-read.ts";
 import type { CoreState } from "./state.ts";
 
 /**
- * Commits what a quorum has stored, if the last such entry is of the current term. Entries of earlier terms are
- * committed only along with one of the current term (Raft paper, 5.4.2). True when the commit index moved.
+ * Commits what a quorum has stored, if the last such entry is of the current term. Entries of
+ * earlier terms are committed only along with one of the current term (Raft paper, 5.4.2). True
+ * when the commit index moved.
  */
 export function maybeCommit(state: CoreState): boolean {
   const quorum = jointIndex(state.configuration, (id) => state.progress.get(id)?.match ?? 0);
@@ -18,7 +19,9 @@ export function maybeCommit(state: CoreState): boolean {
   return true;
 }
 
-/** Commits what a quorum has stored and sends the new commit index to all peers. True when it moved. */
+/**
+ * Commits what a quorum has stored and sends the new commit index to all peers. True when it moved.
+ */
 export function advanceCommit(state: CoreState): boolean {
   if (!maybeCommit(state)) return false;
   releasePostponedReads(state);

@@ -5,8 +5,8 @@ import { dropProposal } from "./propose.ts";
 import type { CoreState } from "./state.ts";
 
 /**
- * True when there is a leader to forward to, other than the sender of the request. The request keeps its original
- * sender.
+ * True when there is a leader to forward to, other than the sender of the request. The request
+ * keeps its original sender.
  */
 function canForward(
   { leader }: CoreState,
@@ -17,7 +17,9 @@ function canForward(
 
 type Obstacle = "no-leader" | "not-forwarded";
 
-/** Forwards a proposal to the leader. Returns why it was dropped; undefined when it was forwarded. */
+/**
+ * Forwards a proposal to the leader. Returns why it was dropped; undefined when it was forwarded.
+ */
 export function forwardProposal(state: CoreState, message: ProposeMessage): Obstacle | undefined {
   const obstacle = obstacleTo(state, message);
   if (obstacle === undefined) send(state, { ...message, to: state.leader });

@@ -27,7 +27,8 @@ export function stepLeader(state: CoreState, message: Message): void {
       handleRead(state, message);
       return;
     case "transfer-leader":
-      // As in etcd's raft, a transfer request in the leader's own name cancels the current transfer.
+      // As in etcd's raft, a transfer request in the leader's own name cancels the current
+      // transfer.
       if (message.from === state.id) abortTransfer(state, "superseded");
       startTransfer(state, message.from);
       return;

@@ -12,8 +12,8 @@ export function envelope(
 }
 
 /**
- * True for messages that may leave only after the disk write, because they promise that something is durable. A vote
- * request is one of them: it states the candidate's term, vote and log.
+ * True for messages that may leave only after the disk write, because they promise that something
+ * is durable. A vote request is one of them: it states the candidate's term, vote and log.
  */
 function waitsForDisk(message: Message): boolean {
   switch (message.type) {

@@ -29,10 +29,11 @@ export function changeRefusal(state: CoreState, change: ConfChange): RaftError |
       `an earlier change may stand up to entry ${index}, applied is ${applied}`,
     );
   }
-  // An empty change can only leave a joint configuration. With a `joint-*` transition it would enter one with two equal
-  // halves.
-  if (!isJoint(configuration) && change.changes.length === 0)
+  // An empty change can only leave a joint configuration. With a `joint-*` transition it would
+  // enter one with two equal halves.
+  if (!isJoint(configuration) && change.changes.length === 0) {
     return new RaftError({ code: "not-joint" }, "there is no joint configuration to leave");
+  }
   try {
     applyChange(configuration, change);
     return undefined;
@@ -71,28 +72,34 @@ type LeaderDropReason = Extract<
   "not-a-member" | "transfer-in-progress" | "uncommitted-limit"
 >;
 
-/** Why the leader refuses a proposal of this size now; undefined when it accepts it. Changes nothing. */
+/**
+ * Why the leader refuses a proposal of this size now; undefined when it accepts it. Changes
+ * nothing.
+ */
 function proposalRefusal(
   state: CoreState,
   bytes: number,
 ): (ProposalRejection & { readonly details: { readonly code: LeaderDropReason } }) | undefined {
   const { progress, id, transferee, uncommittedBytes: waitingBytes } = state;
   const { maxUncommittedBytes: maxBytes } = state.options;
-  if (!progress.has(id))
+  if (!progress.has(id)) {
     return { details: { code: "not-a-member" }, why: "this node was removed from the group" };
-  if (transferee !== NO_NODE)
+  }
+  if (transferee !== NO_NODE) {
     return {
       details: { code: "transfer-in-progress", transferee },
       why: `leadership goes to ${transferee}`,
     };
-  // When nothing else waits, a proposal of any size is accepted; otherwise a large one could never be made. The core's
-  // own proposals have size 0 and are always accepted.
+  }
+  // When nothing else waits, a proposal of any size is accepted; otherwise a large one could never
+  // be made. The core's own proposals have size 0 and are always accepted.
   const limited = waitingBytes > 0 && bytes > 0;
-  if (limited && waitingBytes + bytes > maxBytes)
+  if (limited && waitingBytes + bytes > maxBytes) {
     return {
       details: { code: "uncommitted-limit", bytes, waitingBytes, maxBytes },
       why: `${bytes} bytes on top of ${waitingBytes} that wait for their commit, at most ${maxBytes}`,
     };
+  }
   return undefined;
 }
 
@@ -106,8 +113,8 @@ export function proposeLocal(
     dropProposal(state, refusal.details.code);
     return refusal;
   }
-  // Count the appended size, because that is subtracted on apply: the empty entry that replaces a refused change is
-  // smaller.
+  // Count the appended size, because that is subtracted on apply: the empty entry that replaces a
+  // refused change is smaller.
   state.uncommittedBytes += entriesBytes(appendDrafts(state, drafts));
   return undefined;
 }
@@ -122,8 +129,8 @@ function appendDrafts(state: CoreState, drafts: readonly EntryDraft[]): readonly
 }
 
 /**
- * Replaces a membership change that is not allowed now by an empty entry. The member that forwarded it sees that
- * nothing changed.
+ * Replaces a membership change that is not allowed now by an empty entry. The member that forwarded
+ * it sees that nothing changed.
  */
 function allowedDraft(state: CoreState, draft: EntryDraft, index: LogIndex): EntryDraft {
   const change = confChangeOf(draft, state.options.wireFormat);
@@ -138,15 +145,18 @@ function allowedDraft(state: CoreState, draft: EntryDraft, index: LogIndex): Ent
   return { kind: "normal", data: new Uint8Array(0) };
 }
 
-/** Proposes to leave a joint configuration, if this is to happen automatically. Called after each apply. */
+/**
+ * Proposes to leave a joint configuration, if this is to happen automatically. Called after each
+ * apply.
+ */
 export function proposeAutoLeave(state: CoreState): void {
   if (state.role !== "leader" || !state.configuration.autoLeave) return;
   if (state.log.applied < state.pendingChangeIndex) return;
   const { confState, options } = state;
   const refusal = proposalRefusal(state, 0);
-  if (refusal === undefined)
+  if (refusal === undefined) {
     appendDrafts(state, [{ kind: "conf-change-v2", data: new Uint8Array(0) }]);
-  else dropProposal(state, refusal.details.code);
+  } else dropProposal(state, refusal.details.code);
   const outcome = refusal === undefined ? "proposed" : "dropped";
   options.trace?.({ type: "auto-leave", confState, outcome });
 }

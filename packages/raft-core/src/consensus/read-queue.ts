@@ -13,8 +13,9 @@ export interface ConfirmedRead extends ReadRequest {
 }
 
 /**
- * Reads that wait until a quorum has answered a later heartbeat. The leader numbers them. The callers' own bytes cannot
- * identify a read: they may repeat, and an old response must not confirm a new read.
+ * Reads that wait until a quorum has answered a later heartbeat. The leader numbers them. The
+ * callers' own bytes cannot identify a read: they may repeat, and an old response must not confirm
+ * a new read.
  */
 export class ReadQueue {
   #postponed: ReadRequest[] = [];

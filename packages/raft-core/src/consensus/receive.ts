@@ -33,7 +33,8 @@ export function answerStaleLeader(state: CoreState, to: NodeId): void {
 export function receiveAppend(state: CoreState, message: AppendMessage): void {
   const { log } = state;
   if (message.index < log.committed) {
-    // Committed entries match the leader's log. Acknowledge them, so that the leader need not search for the match.
+    // Committed entries match the leader's log. Acknowledge them, so that the leader need not
+    // search for the match.
     acknowledge(state, message.from, log.committed);
     return;
   }
@@ -82,8 +83,8 @@ function restoreSnapshot(state: CoreState, { snapshot }: SnapshotMessage): boole
   const { log } = state;
   const { index, term, confState } = snapshot.metadata;
   if (index <= log.committed) return false;
-  // The snapshot need not list this node. A new member may get one from before it was added; the entries after it then
-  // contain that change.
+  // The snapshot need not list this node. A new member may get one from before it was added; the
+  // entries after it then contain that change.
   if (log.matches(index, term)) {
     // The log already has all entries of the snapshot: only the commit index moves.
     traceSnapshot(state, snapshot.metadata, "snapshot-known");

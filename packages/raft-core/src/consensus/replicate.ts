@@ -9,8 +9,9 @@ import type { CoreState, WaitingAppend } from "./state.ts";
 import { peerStatus } from "./status.ts";
 
 /**
- * Sends the next entries to a peer, or a snapshot, unless the peer is paused. An empty append, which only carries the
- * commit index, is sent only with `sendIfEmpty`. True when something was sent.
+ * Sends the next entries to a peer, or a snapshot, unless the peer is paused. An empty append,
+ * which only carries the commit index, is sent only with `sendIfEmpty`. True when something was
+ * sent.
  */
 export function maybeSendAppend(state: CoreState, to: NodeId, sendIfEmpty: boolean): boolean {
   const peer = state.progress.get(to);
@@ -42,7 +43,8 @@ export function maybeSendAppend(state: CoreState, to: NodeId, sendIfEmpty: boole
 }
 
 function sendSnapshot(state: CoreState, to: NodeId, peer: Progress): boolean {
-  // Send no snapshot to a silent peer: it would only block the transfer. Try again when the peer answers.
+  // Send no snapshot to a silent peer: it would only block the transfer. Try again when the peer
+  // answers.
   const { trace } = state.options;
   if (!peer.recentlyActive) {
     trace?.({ type: "snapshot-deferred", to });
@@ -107,8 +109,8 @@ function queueAppend(state: CoreState, append: AppendMessage, bytes: number): vo
 }
 
 /**
- * Adds a page and the commit index to the append that waits for a replicating peer. False when the page does not follow
- * that append, or when both together are too large for one message.
+ * Adds a page and the commit index to the append that waits for a replicating peer. False when the
+ * page does not follow that append, or when both together are too large for one message.
  */
 function joinWaiting(
   state: CoreState,
@@ -121,8 +123,8 @@ function joinWaiting(
   if (peer.state !== "replicate" || message.term !== state.term) return false;
   const last = message.index + message.entries.length;
   if (last !== peer.next - 1 || bytes + page.bytes > options.maxBytesPerAppend) return false;
-  // The peer left `replicate` and came back since this append was queued. That cleared its in-flight window, so the
-  // append is no longer counted there and must not grow.
+  // The peer left `replicate` and came back since this append was queued. That cleared its
+  // in-flight window, so the append is no longer counted there and must not grow.
   if (message.entries.length > 0 && peer.inflights.last !== last) return false;
   if (message.entries.length === 0) peer.sent(page.entries.length, page.bytes);
   else peer.sentMore(page.entries.length, page.bytes);

@@ -24,7 +24,8 @@ function handleRefusal(state: CoreState, peer: Progress, message: AppendResponse
   const { from, index, logTerm: hintTerm } = message;
   let hint = message.rejectHint;
   trace?.({ type: "append-refused", from, index, hint, hintTerm });
-  // The peer named a term. Skip this log's entries of later terms, which the peer cannot have (thesis, 5.3 note).
+  // The peer named a term. Skip this log's entries of later terms, which the peer cannot have
+  // (thesis, 5.3 note).
   if (message.logTerm > 0) hint = state.log.findConflict(hint, message.logTerm).index;
   if (!peer.refuse(message.index, hint)) return;
   trace?.({ type: "peer-decreased", peer: peerStatus(state, from, peer) });
@@ -37,8 +38,9 @@ function handleAcknowledgement(state: CoreState, peer: Progress, message: Append
   const reached = peer.acknowledge(index) || (peer.match === index && peer.state === "probe");
   if (!reached) return;
   leaveWaitingState(state, peer, message);
-  if (!advanceCommit(state) && from !== state.id && peer.canBumpCommit(state.log.committed))
+  if (!advanceCommit(state) && from !== state.id && peer.canBumpCommit(state.log.committed)) {
     maybeSendAppend(state, from, true);
+  }
   if (from !== state.id) fillWindow(state, from);
   continueTransfer(state, from);
 }
@@ -73,8 +75,9 @@ export function handleHeartbeatResponse(
 ): void {
   peer.recentlyActive = true;
   peer.resume();
-  if (peer.match < state.log.lastIndex || peer.state === "probe")
+  if (peer.match < state.log.lastIndex || peer.state === "probe") {
     maybeSendAppend(state, message.from, true);
+  }
   const round = decodeRound(message.context) ?? 0;
   if (round === 0) return;
   state.reads.acknowledge(message.from, round);

@@ -19,7 +19,10 @@ export function releasePostponedReads(state: CoreState): void {
   if (waits) broadcastHeartbeat(state);
 }
 
-/** Whether the leader has committed an entry in its term. Until then, it may not know every committed entry (thesis, 6.4). */
+/**
+ * Whether the leader has committed an entry in its term. Until then, it may not know every
+ * committed entry (thesis, 6.4).
+ */
 function hasCommittedInTerm({ log, term }: CoreState): boolean {
   return log.termAt(log.committed) === term;
 }
@@ -43,8 +46,9 @@ function admit(state: CoreState, request: ReadRequest): boolean {
 }
 
 /**
- * True while the leader holds a lease: a quorum answered since the last quorum check, and its members elect no other leader within an election timeout. There is no lease during a transfer, because its election ignores leases. Without a lease, a round of
- * heartbeats confirms the read.
+ * True while the leader holds a lease: a quorum answered since the last quorum check, and its
+ * members elect no other leader within an election timeout. There is no lease during a transfer,
+ * because its election ignores leases. Without a lease, a round of heartbeats confirms the read.
  */
 function holdsLease(state: CoreState): boolean {
   return state.transferee === NO_NODE && isQuorumActive(state);
@@ -58,7 +62,7 @@ export function answerConfirmedReads(state: CoreState): void {
 
 function answer(state: CoreState, { from, context }: ReadRequest, index: LogIndex): void {
   if (from === state.id) state.readStates.push({ index, context });
-  else if (state.progress.has(from))
+  else if (state.progress.has(from)) {
     send(state, { ...envelope(state, from), type: "read-index-response", index, context });
-  else state.options.trace?.({ type: "read-refused", from, reason: "not-a-member" });
+  } else state.options.trace?.({ type: "read-refused", from, reason: "not-a-member" });
 }

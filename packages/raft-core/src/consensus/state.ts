@@ -9,7 +9,10 @@ import type { InflightLimits } from "../raft.ts";
 import type { ReadState, Role } from "../ready.ts";
 import type { ReadQueue } from "./read-queue.ts";
 
-/** The whole state of one member. The functions in this folder work on it; it never leaves the package. */
+/**
+ * The whole state of one member. The functions in this folder work on it; it never leaves the
+ * package.
+ */
 export interface CoreState {
   readonly id: NodeId;
   readonly options: ResolvedOptions;
@@ -27,8 +30,8 @@ export interface CoreState {
   /** `configuration` in the form for snapshots and status. */
   confState: ConfState;
   /**
-   * Set while a received snapshot is being installed: the members as of the applied entries, which the driver may still
-   * be applying. `configuration` already holds the members of the snapshot.
+   * Set while a received snapshot is being installed: the members as of the applied entries, which
+   * the driver may still be applying. `configuration` already holds the members of the snapshot.
    */
   supersededConfiguration: Configuration | undefined;
   /** One per member, ascending by id; used on the leader only. */

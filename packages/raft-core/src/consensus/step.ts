@@ -48,8 +48,8 @@ function handleLaterTerm(state: CoreState, message: Message): boolean {
       if (message.type === "vote") enterTerm(state, message, NO_NODE);
       return true;
     case "pre-vote-response":
-      // A granted pre-vote names the requested term, which no node has entered yet. A refusal names a later term that
-      // its sender is in.
+      // A granted pre-vote names the requested term, which no node has entered yet. A refusal names
+      // a later term that its sender is in.
       if (message.reject) enterTerm(state, message, NO_NODE);
       return true;
     case "append":
@@ -89,8 +89,8 @@ function answerEarlierTerm(state: CoreState, message: Message): void {
   switch (message.type) {
     case "append":
     case "heartbeat":
-      // Without this answer, a leader that was cut off and a member with a later term would wait for each other
-      // forever.
+      // Without this answer, a leader that was cut off and a member with a later term would wait
+      // for each other forever.
       if (checkQuorum || preVote) answerStaleLeader(state, message.from);
       else traceTerm(state, message, "earlier-term");
       return;

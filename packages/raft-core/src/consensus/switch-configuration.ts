@@ -17,12 +17,15 @@ export function switchConfiguration(state: CoreState, configuration: Configurati
     if (state.options.stepDownOnRemoval) becomeFollower(state, state.term, NO_NODE);
     return;
   }
-  // A smaller quorum may already have stored more than is committed. New peers are sent an append immediately.
-  if (!advanceCommit(state))
+  // A smaller quorum may already have stored more than is committed. New peers are sent an append
+  // immediately.
+  if (!advanceCommit(state)) {
     for (const id of state.progress.keys()) maybeSendAppend(state, id, false);
+  }
   answerConfirmedReads(state);
-  if (state.transferee !== NO_NODE && !isVoter(configuration, state.transferee))
+  if (state.transferee !== NO_NODE && !isVoter(configuration, state.transferee)) {
     abortTransfer(state);
+  }
 }
 
 /** Replaces the configuration; members that stay keep their progress. */
@@ -31,9 +34,9 @@ export function installConfiguration(state: CoreState, configuration: Configurat
   const progress: CoreState["progress"] = new Map();
   for (const id of membersOf(configuration)) {
     const known = state.progress.get(id);
-    // A new peer counts as active until the next quorum check; otherwise that check could depose the leader immediately. No
-    // entry counts as matching, not even for a leader that was removed and added again: the end of its own log may not
-    // be durable yet.
+    // A new peer counts as active until the next quorum check; otherwise that check could depose
+    // the leader immediately. No entry counts as matching, not even for a leader that was removed
+    // and added again: the end of its own log may not be durable yet.
     const fresh = {
       match: 0 as LogIndex,
       next: Math.max(last, 1) as LogIndex,
@@ -44,6 +47,7 @@ export function installConfiguration(state: CoreState, configuration: Configurat
   state.configuration = configuration;
   state.confState = confStateOf(configuration);
   state.progress = progress;
-  for (const id of state.inflightLimits.keys())
+  for (const id of state.inflightLimits.keys()) {
     if (!progress.has(id)) state.inflightLimits.delete(id);
+  }
 }

@@ -13,14 +13,16 @@ export function forwardTransfer(state: CoreState, to: NodeId): boolean {
     send(state, { ...envelope(state, leader), from: to, type: "transfer-leader" });
     return true;
   }
-  if (role === "follower")
+  if (role === "follower") {
     state.options.trace?.({ type: "transfer-ignored", to, term, reason: "no-leader" });
+  }
   return false;
 }
 
 /**
- * Starts a leadership transfer to `to` (thesis, 3.10). It ends after one election timeout at the latest. A repeated
- * call for the same node changes nothing. Returns why the transfer is refused; undefined when it runs.
+ * Starts a leadership transfer to `to` (thesis, 3.10). It ends after one election timeout at the
+ * latest. A repeated call for the same node changes nothing. Returns why the transfer is refused;
+ * undefined when it runs.
  */
 export function startTransfer(state: CoreState, to: NodeId): UnsupportedTransfer | undefined {
   const reason = transferObstacle(state, to);
@@ -49,8 +51,9 @@ function transferObstacle(state: CoreState, to: NodeId): UnsupportedTransfer | u
 }
 
 /**
- * The voter that can take over soonest. Prefers peers that answered recently, then those in state `replicate`, then the
- * longest matching log, then the lowest id. Undefined when no other voter stays.
+ * The voter that can take over soonest. Prefers peers that answered recently, then those in state
+ * `replicate`, then the longest matching log, then the lowest id. Undefined when no other voter
+ * stays.
  */
 export function bestTransferee({ configuration, progress, id }: CoreState): NodeId | undefined {
   let best: { readonly node: NodeId; readonly peer: Progress } | undefined;
@@ -71,8 +74,9 @@ function isBetter(one: Progress, other: Progress): boolean {
 /** Asks the transferee to campaign once it has acknowledged the whole log. */
 export function continueTransfer(state: CoreState, from: NodeId): void {
   if (from !== state.transferee) return;
-  if (state.progress.get(from)?.match === state.log.lastIndex)
+  if (state.progress.get(from)?.match === state.log.lastIndex) {
     sendTimeoutNow(state, from, "caught-up");
+  }
 }
 
 /** Ends the current transfer, if any. */

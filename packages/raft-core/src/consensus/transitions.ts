@@ -68,7 +68,9 @@ export function becomePreCandidate(state: CoreState): void {
   enter(state, "pre-candidate");
 }
 
-/** Enters the next term as a candidate that votes for itself. The vote counts once it is durable. */
+/**
+ * Enters the next term as a candidate that votes for itself. The vote counts once it is durable.
+ */
 export function becomeCandidate(state: CoreState): void {
   assert(state.role !== "leader", "a leader does not campaign");
   reset(state, (state.term + 1) as Term);
@@ -85,8 +87,8 @@ export function becomeLeader(state: CoreState): void {
   assert(own !== undefined, "a leader is a member");
   own.becomeReplicate();
   own.recentlyActive = true;
-  // The log may contain an unapplied membership change, which only a scan could find. So allow no new change until
-  // everything is applied.
+  // The log may contain an unapplied membership change, which only a scan could find. So allow no
+  // new change until everything is applied.
   state.pendingChangeIndex = state.log.lastIndex;
   state.role = "leader";
   appendLocal(state, [{ kind: "normal", data: new Uint8Array(0) }]);

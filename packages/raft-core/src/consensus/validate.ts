@@ -18,8 +18,9 @@ import { decodeRound } from "./read-round.ts";
 import type { CoreState } from "./state.ts";
 
 /**
- * Refuses messages that no correct peer sends, before any state changes; all later code relies on that. Late, repeated
- * and reordered messages pass. @throws RaftError `invalid-message`.
+ * Refuses messages that no correct peer sends, before any state changes; all later code relies on
+ * that. Late, repeated and reordered messages pass.
+ * @throws RaftError `invalid-message`.
  */
 export function checkMessage(state: CoreState, message: Message): void {
   const fault =
@@ -32,8 +33,8 @@ export function checkMessage(state: CoreState, message: Message): void {
 }
 
 /**
- * True for a response from a node that is not a member, perhaps because it was removed. Such a response is ignored, its
- * term included.
+ * True for a response from a node that is not a member, perhaps because it was removed. Such a
+ * response is ignored, its term included.
  */
 export function isNonMemberResponse(state: CoreState, { type, from }: Message): boolean {
   switch (type) {
@@ -119,19 +120,23 @@ function appendFault(message: AppendMessage, format: WireFormat): string | undef
   if (position !== undefined) return position;
   const commit = commitFault(message.commit);
   if (commit !== undefined) return commit;
-  if (message.logTerm > message.term)
+  if (message.logTerm > message.term) {
     return `a position of term ${message.logTerm}, newer than its sender's ${message.term}`;
+  }
   let { index, logTerm: term }: { index: number; logTerm: number } = message;
   for (const entry of message.entries) {
-    if (entry.index !== index + 1 || !isCounter(entry.index))
+    if (entry.index !== index + 1 || !isCounter(entry.index)) {
       return `entries with a gap: ${entry.index} after ${index}`;
-    if (!isCounter(entry.term) || entry.term < term || entry.term === 0)
+    }
+    if (!isCounter(entry.term) || entry.term < term || entry.term === 0) {
       return `terms go back: ${entry.term} after ${term}`;
+    }
     index = entry.index;
     term = entry.term;
   }
-  if (term > message.term)
+  if (term > message.term) {
     return `an entry of term ${term}, newer than its sender's ${message.term}`;
+  }
   return changesFault(message.entries, format);
 }
 
@@ -157,13 +162,17 @@ function snapshotFault({ snapshot, term }: SnapshotMessage): string | undefined 
   const position = positionFault(metadata.index, metadata.term);
   if (position !== undefined) return position;
   if (metadata.index === 0) return "a snapshot of nothing";
-  if (metadata.term > term)
+  if (metadata.term > term) {
     return `a snapshot of term ${metadata.term}, newer than its sender's ${term}`;
+  }
   if (metadata.confState.voters.length === 0) return "a snapshot without voters";
   return confStateFault(metadata.confState);
 }
 
-/** Returns how a message contradicts this node's state, if it does. Messages from earlier terms are not checked, since they are not trusted anyway. */
+/**
+ * Returns how a message contradicts this node's state, if it does. Messages from earlier terms are
+ * not checked, since they are not trusted anyway.
+ */
 function stateFault(state: CoreState, message: Message): string | undefined {
   if (message.term < state.term) return undefined;
   const leads = state.role === "leader" && message.term === state.term;

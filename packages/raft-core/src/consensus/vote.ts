@@ -6,8 +6,8 @@ import { envelope, send } from "./outbox.ts";
 import type { CoreState } from "./state.ts";
 
 /**
- * Answers a vote request of the current term, or a pre-vote for a later one. Learners vote too: a learner may have been
- * promoted without knowing it yet. Its vote counts only where it is a voter.
+ * Answers a vote request of the current term, or a pre-vote for a later one. Learners vote too: a
+ * learner may have been promoted without knowing it yet. Its vote counts only where it is a voter.
  */
 export function answerVote(state: CoreState, message: VoteMessage): void {
   const pre = message.type === "pre-vote";
@@ -39,7 +39,12 @@ function whyRefused(state: CoreState, message: VoteMessage): VoteRefusal | undef
   return isOutranked(state, message) ? "priority" : undefined;
 }
 
-/** True when this node should lead instead of the candidate: both logs are equal, this node has the higher priority, and it may campaign itself. Refusing a vote is always safe. It cannot block elections either: in any live quorum, the member with the most up-to-date log and, among equals, the highest priority is never outranked. */
+/**
+ * True when this node should lead instead of the candidate: both logs are equal, this node has the
+ * higher priority, and it may campaign itself. Refusing a vote is always safe. It cannot block
+ * elections either: in any live quorum, the member with the most up-to-date log and, among equals,
+ * the highest priority is never outranked.
+ */
 function isOutranked(state: CoreState, message: VoteMessage): boolean {
   if (message.transfer || message.priority >= state.priority) return false;
   const { lastIndex, lastTerm } = state.log;
@@ -47,13 +52,18 @@ function isOutranked(state: CoreState, message: VoteMessage): boolean {
   return obstacleToCampaign(state) === undefined;
 }
 
-/** Refuses a pre-vote for an earlier term; the candidate learns the current one from the response. */
+/**
+ * Refuses a pre-vote for an earlier term; the candidate learns the current one from the response.
+ */
 export function refuseEarlierPreVote(state: CoreState, message: VoteMessage): void {
   traceAnswer(state, message, "earlier-term");
   send(state, { ...envelope(state, message.from), type: "pre-vote-response", reject: true });
 }
 
-/** Traces a vote request that is ignored because this node heard from a leader recently (thesis, 4.2.3). */
+/**
+ * Traces a vote request that is ignored because this node heard from a leader recently (thesis,
+ * 4.2.3).
+ */
 export function ignoreForLease(state: CoreState, message: VoteMessage): void {
   const { trace, electionTicks } = state.options;
   const remainingTicks = electionTicks - state.electionElapsed;

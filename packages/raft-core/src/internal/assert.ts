@@ -1,8 +1,8 @@
 const BRAND = Symbol.for("@waggle/raft-core.InvariantError");
 
 /**
- * A bug in this package, never a fault of its environment. The state can no longer be trusted: stop using the core and
- * create a new one from the store. Do not retry.
+ * A bug in this package, never a fault of its environment. The state can no longer be trusted: stop
+ * using the core and create a new one from the store. Do not retry.
  */
 export class InvariantError extends Error {
   override readonly name = "InvariantError";

@@ -24,9 +24,15 @@ export const EMPTY_PAGE: EntryPage = { entries: [], bytes: 0 };
 
 /** How a log returns committed entries, and where it reports what it does. */
 export interface LogSettings {
-  /** Limit for the bytes of entries that are returned for applying but not applied yet; default none. */
+  /**
+   * Limit for the bytes of entries that are returned for applying but not applied yet; default
+   * none.
+   */
   readonly applyingBytesMax?: number;
-  /** Default false: committed entries may be returned for applying before they are durable on this node. */
+  /**
+   * Default false: committed entries may be returned for applying before they are durable on this
+   * node.
+   */
   readonly durableOnly?: boolean;
   readonly trace?: RaftTracer | undefined;
 }
@@ -47,13 +53,14 @@ export interface LogStart extends LogSettings {
 }
 
 /**
- * The log in memory: the entries after the anchor, and which of them are durable, committed and applied. Always:
- * applied ≤ applying ≤ committed ≤ lastIndex, and anchor ≤ committed.
+ * The log in memory: the entries after the anchor, and which of them are durable, committed and
+ * applied. Always: applied ≤ applying ≤ committed ≤ lastIndex, and anchor ≤ committed.
  */
 export class RaftLog {
   #anchor: LogAnchor;
   /**
-   * Entries after `#base`. Those up to the anchor are compacted; `compact` removes them once there are enough of them.
+   * Entries after `#base`. Those up to the anchor are compacted; `compact` removes them once there
+   * are enough of them.
    */
   #entries: Entry[];
   #base: LogIndex;
@@ -111,7 +118,9 @@ export class RaftLog {
     return this.#snapshot;
   }
 
-  /** The term at an index; undefined (not 0) when the index is compacted or after the last entry. */
+  /**
+   * The term at an index; undefined (not 0) when the index is compacted or after the last entry.
+   */
   termAt(at: LogIndex): Term | undefined {
     if (at <= this.#anchor.index) return at === this.#anchor.index ? this.#anchor.term : undefined;
     return at > this.lastIndex ? undefined : this.#entries[at - this.#base - 1]?.term;
@@ -121,12 +130,17 @@ export class RaftLog {
     return this.termAt(at) === term;
   }
 
-  /** True when a log that ends at (`at`, `term`) is at least as up to date as this one (Raft paper, 5.4.1). */
+  /**
+   * True when a log that ends at (`at`, `term`) is at least as up to date as this one (Raft paper,
+   * 5.4.1).
+   */
   isUpToDate(at: LogIndex, term: Term): boolean {
     return term > this.lastTerm || (term === this.lastTerm && at >= this.lastIndex);
   }
 
-  /** Entries from `from` on: up to `bytesMax`, but at least one. Undefined when `from` is compacted. */
+  /**
+   * Entries from `from` on: up to `bytesMax`, but at least one. Undefined when `from` is compacted.
+   */
   entriesFrom(from: LogIndex, bytesMax: number): EntryPage | undefined {
     if (from <= this.#anchor.index) return undefined;
     if (this.#cachedPage?.from !== from || this.#cachedPage.bytesMax !== bytesMax) {
@@ -152,7 +166,10 @@ export class RaftLog {
     return { entries: this.#entries.slice(start, end), bytes };
   }
 
-  /** The next committed entries to apply, up to the byte limit; none while a snapshot is being installed. */
+  /**
+   * The next committed entries to apply, up to the byte limit; none while a snapshot is being
+   * installed.
+   */
   nextCommitted(): EntryPage {
     if (!this.hasNextCommitted) return EMPTY_PAGE;
     const bytesMax = this.#applyingBytesMax - this.#applyingBytes;
@@ -175,11 +192,15 @@ export class RaftLog {
     assert(to >= this.#applying && to <= this.#committed, "applying beyond the commit");
     this.#applying = to;
     this.#applyingBytes += bytes;
-    // A page that was cut short means that the limit is reached, even if a smaller entry would still fit.
+    // A page that was cut short means that the limit is reached, even if a smaller entry would
+    // still fit.
     this.#applyingPaused = this.#applyingBytes >= this.#applyingBytesMax || to < this.#appliable;
   }
 
-  /** True when a committed membership change is not applied yet, or a snapshot, which may contain one, is being installed. */
+  /**
+   * True when a committed membership change is not applied yet, or a snapshot, which may contain
+   * one, is being installed.
+   */
   hasUnappliedChange(): boolean {
     if (this.unstable.snapshot !== undefined) return true;
     const start = this.#applied - this.#base;
@@ -216,9 +237,9 @@ export class RaftLog {
   }
 
   /**
-   * Appends a leader's entries after (`previous`, `previousTerm`). Returns the last index that now matches the leader's
-   * log; undefined when the log has no such position. Entries that are already present stay, and so do entries after
-   * them.
+   * Appends a leader's entries after (`previous`, `previousTerm`). Returns the last index that now
+   * matches the leader's log; undefined when the log has no such position. Entries that are already
+   * present stay, and so do entries after them.
    */
   appendMatching(
     previous: LogIndex,
@@ -240,8 +261,8 @@ export class RaftLog {
   }
 
   /**
-   * The last position up to `at` with a term of at most `term`: the first candidate for a match of two logs. Its term
-   * is undefined if the position is compacted or after the last entry.
+   * The last position up to `at` with a term of at most `term`: the first candidate for a match of
+   * two logs. Its term is undefined if the position is compacted or after the last entry.
    */
   findConflict(at: LogIndex, term: Term): { index: LogIndex; term: Term | undefined } {
     for (let position = at; position > 0; position = index(position - 1)) {
@@ -257,7 +278,10 @@ export class RaftLog {
     this.#committed = to;
   }
 
-  /** Records that entries up to and including `to` are applied. `bytes` is their size when they were returned for applying. */
+  /**
+   * Records that entries up to and including `to` are applied. `bytes` is their size when they were
+   * returned for applying.
+   */
   appliedTo(to: LogIndex, bytes = 0): void {
     this.#applyingBytes = Math.max(0, this.#applyingBytes - bytes);
     this.#applyingPaused = this.#applyingBytes >= this.#applyingBytesMax;
@@ -267,7 +291,10 @@ export class RaftLog {
     this.#applying = index(Math.max(this.#applying, to));
   }
 
-  /** Records that the write that ended at (`at`, `term`) is durable. Ignored when other entries have replaced those since. */
+  /**
+   * Records that the write that ended at (`at`, `term`) is durable. Ignored when other entries have
+   * replaced those since.
+   */
   durableTo(at: LogIndex, term: Term): void {
     const ignored = this.#whyNotDurable(at, term);
     if (ignored === undefined) this.unstable.durable(at);
@@ -333,10 +360,12 @@ export class RaftLog {
     const term = this.termAt(through);
     assert(term !== undefined, "compaction beyond the end");
     this.#anchor = { index: through, term };
-    // The snapshot covers these entries. They need not be written, reported as durable, or kept in memory.
+    // The snapshot covers these entries. They need not be written, reported as durable, or kept in
+    // memory.
     this.unstable.durable(through);
     this.#cachedPage = undefined;
-    // Copy the array only when at least half of it is compacted, so that a copy never moves more entries than it frees.
+    // Copy the array only when at least half of it is compacted, so that a copy never moves more
+    // entries than it frees.
     const dead = through - this.#base;
     if (dead * 2 < this.#entries.length) return;
     this.#entries = this.#entries.slice(dead);

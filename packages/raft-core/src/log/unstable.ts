@@ -38,7 +38,9 @@ export class Unstable {
     this.#unwrittenFrom = index(Math.min(this.#unwrittenFrom, first));
   }
 
-  /** Records that the snapshot and all entries up to and including `last` were returned for writing. */
+  /**
+   * Records that the snapshot and all entries up to and including `last` were returned for writing.
+   */
   writing(last: LogIndex): void {
     this.#unwrittenFrom = index(Math.max(this.#unwrittenFrom, last + 1));
     this.#snapshotWriting = this.#snapshot !== undefined;

@@ -26,7 +26,10 @@ interface Draft {
   readonly learnersNext: Set<NodeId>;
 }
 
-/** Classifies a membership change. Several changes enter a joint configuration; an empty list leaves it. */
+/**
+ * Classifies a membership change. Several changes enter a joint configuration; an empty list leaves
+ * it.
+ */
 export function changeKind(change: ConfChange): ChangeKind {
   if (change.transition !== "auto") return "enter-joint";
   if (change.changes.length === 0) return "leave-joint";
@@ -34,7 +37,8 @@ export function changeKind(change: ConfChange): ChangeKind {
 }
 
 /**
- * The configuration after `change`. Depends on the arguments only, so that all members get the same result.
+ * The configuration after `change`. Depends on the arguments only, so that all members get the same
+ * result.
  * @throws RaftError `unsupported-change`, `joint-configuration`, `not-joint`.
  */
 export function applyChange(configuration: Configuration, change: ConfChange): Configuration {
@@ -50,7 +54,8 @@ export function applyChange(configuration: Configuration, change: ConfChange): C
 }
 
 /**
- * Applies changes that add or remove at most one voter. @throws RaftError `unsupported-change`, `joint-configuration`.
+ * Applies changes that add or remove at most one voter.
+ * @throws RaftError `unsupported-change`, `joint-configuration`.
  */
 export function applySimpleChange(
   configuration: Configuration,
@@ -58,8 +63,9 @@ export function applySimpleChange(
 ): Configuration {
   if (isJoint(configuration)) throw stillJoint();
   const next = applyAll({ ...configuration, outgoing: new Set<NodeId>() }, changes);
-  if (symmetricDifferenceSize(next.incoming, configuration.incoming) > 1)
+  if (symmetricDifferenceSize(next.incoming, configuration.incoming) > 1) {
     throw refused("several-voters", "more than one voter changes without a joint configuration");
+  }
   return checked({ ...next, autoLeave: false });
 }
 
@@ -88,8 +94,9 @@ export function enterJoint(
 
 /** Leaves a joint configuration: the incoming half decides alone. @throws RaftError `not-joint`. */
 export function leaveJoint(configuration: Configuration): Configuration {
-  if (!isJoint(configuration))
+  if (!isJoint(configuration)) {
     throw new RaftError({ code: "not-joint" }, "no joint configuration to leave");
+  }
   const learners = new Set([...configuration.learners, ...configuration.learnersNext]);
   return checked({
     incoming: configuration.incoming,
@@ -104,28 +111,33 @@ function checked(next: Configuration): Configuration {
   const fault = configurationFault(next);
   if (fault !== undefined) throw refused("contradiction", fault);
   const count = membersOf(next).length;
-  if (count > MEMBERS_MAX)
+  if (count > MEMBERS_MAX) {
     throw refused("too-many-members", `${count} members, at most ${MEMBERS_MAX}`);
+  }
   return next;
 }
 
 /**
- * Refuses changes that are invalid in every configuration, such as unknown types from untyped callers.
+ * Refuses changes that are invalid in every configuration, such as unknown types from untyped
+ * callers.
  * @throws RaftError `unsupported-change`.
  */
 export function checkChange({ transition, changes }: ConfChange): void {
-  if (!TRANSITIONS.has(transition))
+  if (!TRANSITIONS.has(transition)) {
     throw refused("unknown-type", `no transition is called ${transition}`);
+  }
   checkChanges(changes);
 }
 
 function checkChanges(changes: readonly ConfChangeSingle[]): void {
-  if (changes.length > CHANGES_MAX)
+  if (changes.length > CHANGES_MAX) {
     throw refused("too-many-changes", `${changes.length} changes at once, at most ${CHANGES_MAX}`);
+  }
   for (const { type, node } of changes) {
     if (!TYPES.has(type)) throw refused("unknown-type", `no change is called ${type}`);
-    if (node !== NO_NODE && !isMemberId(node))
+    if (node !== NO_NODE && !isMemberId(node)) {
       throw refused("not-a-node-id", `not a node id: ${node}`);
+    }
   }
 }
 

@@ -61,8 +61,9 @@ export function configurationFault(configuration: Configuration): string | undef
   const { incoming, outgoing, learners, learnersNext, autoLeave } = configuration;
   const members = incoming.size + outgoing.size + learners.size + learnersNext.size;
   if (incoming.size === 0 && (members > 0 || autoLeave)) return "no voters";
-  for (const id of learners)
+  for (const id of learners) {
     if (incoming.has(id) || outgoing.has(id)) return `${id} is voter and learner`;
+  }
   for (const id of learnersNext) {
     if (!outgoing.has(id)) return `${id} is to become a learner and is no outgoing voter`;
     if (incoming.has(id)) return `${id} is to become a learner and is an incoming voter`;

@@ -5,12 +5,15 @@ import type { InflightLimits } from "../raft.ts";
 const INITIAL_SLOTS = 4;
 
 /**
- * The window of appends to one peer that are sent but not acknowledged. A ring buffer that grows on demand, because
- * most windows stay far below their limits.
+ * The window of appends to one peer that are sent but not acknowledged. A ring buffer that grows on
+ * demand, because most windows stay far below their limits.
  */
 export class Inflights {
   #limits: InflightLimits;
-  /** The last index and the bytes of each append. The oldest is in slot `#first`; the ring wraps around. */
+  /**
+   * The last index and the bytes of each append. The oldest is in slot `#first`; the ring wraps
+   * around.
+   */
   #lasts: LogIndex[] = [];
   #sizes: number[] = [];
   #first = 0;
@@ -29,7 +32,10 @@ export class Inflights {
     return this.#bytes;
   }
 
-  /** Whether the window is full. One append may exceed the byte limit; the next one then has to wait. */
+  /**
+   * Whether the window is full. One append may exceed the byte limit; the next one then has to
+   * wait.
+   */
   get full(): boolean {
     return this.#count >= this.#limits.appends || this.#bytes >= this.#limits.bytes;
   }
@@ -40,8 +46,8 @@ export class Inflights {
   }
 
   /**
-   * Changes the limits. Appends in flight stay in the window. If they exceed the new limits, it is full until enough of them are
-   * acknowledged.
+   * Changes the limits. Appends in flight stay in the window. If they exceed the new limits, it is
+   * full until enough of them are acknowledged.
    */
   setLimits(limits: InflightLimits): void {
     this.#limits = limits;

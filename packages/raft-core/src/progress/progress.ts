@@ -80,7 +80,10 @@ export class Progress {
     this.#sentCommit = at;
   }
 
-  /** The snapshot did not arrive. Forget its index, so that probing starts after the last matching entry. */
+  /**
+   * The snapshot did not arrive. Forget its index, so that probing starts after the last matching
+   * entry.
+   */
   snapshotFailed(): void {
     this.#pendingSnapshot = index(0);
   }
@@ -96,7 +99,8 @@ export class Progress {
       this.#next = index(this.#next + entryCount);
       this.inflights.add(index(this.#next - 1), bytes);
     }
-    // Also after an empty append: while the window is full, each heartbeat response allows one append.
+    // Also after an empty append: while the window is full, each heartbeat response allows one
+    // append.
     this.#flowPaused = this.inflights.full;
   }
 
@@ -108,7 +112,10 @@ export class Progress {
     this.#flowPaused = this.inflights.full;
   }
 
-  /** Resizes the in-flight window. No new entries are sent while a smaller window is exceeded; a larger one takes effect immediately. */
+  /**
+   * Resizes the in-flight window. No new entries are sent while a smaller window is exceeded; a
+   * larger one takes effect immediately.
+   */
   setInflightLimits(limits: InflightLimits): void {
     this.inflights.setLimits(limits);
     if (this.#state === "replicate") this.#flowPaused = this.inflights.full;
@@ -133,12 +140,12 @@ export class Progress {
   }
 
   /**
-   * Handles a refusal of the append after `rejected`; `hint` is the next position to try. False when the refusal is
-   * outdated, or comes from a peer that lost acknowledged entries.
+   * Handles a refusal of the append after `rejected`; `hint` is the next position to try. False
+   * when the refusal is outdated, or comes from a peer that lost acknowledged entries.
    */
   refuse(rejected: LogIndex, hint: LogIndex): boolean {
-    // Entries up to `match` are never sent again. Accepting this refusal would send the same append again, and the peer
-    // would refuse it again, forever.
+    // Entries up to `match` are never sent again. Accepting this refusal would send the same append
+    // again, and the peer would refuse it again, forever.
     if (rejected <= this.#match) return false;
     if (this.#state === "replicate") {
       this.#next = index(this.#match + 1);

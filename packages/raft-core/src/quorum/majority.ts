@@ -9,8 +9,8 @@ export function majorityOf(count: number): number {
 }
 
 /**
- * The largest index that a majority of `voters` has acknowledged. Infinity when there are no voters, so that the empty
- * half of a configuration never limits the other one.
+ * The largest index that a majority of `voters` has acknowledged. Infinity when there are no
+ * voters, so that the empty half of a configuration never limits the other one.
  */
 export function majorityIndex(
   voters: ReadonlySet<NodeId>,
@@ -24,7 +24,10 @@ export function majorityIndex(
   return largest[needed - 1] ?? 0;
 }
 
-/** Inserts into a descending list of at most `countMax` numbers. Faster than sorting, because groups are small. */
+/**
+ * Inserts into a descending list of at most `countMax` numbers. Faster than sorting, because groups
+ * are small.
+ */
 function insertDescending(list: number[], value: number, countMax: number): void {
   if (list.length < countMax) list.push(value);
   else if (value <= (list[countMax - 1] ?? 0)) return;

@@ -88,8 +88,9 @@ describe.each(formats)("an encoder, $profile", (format) => {
       fc.property(messages, (all) => {
         const encoder = createMessageEncoder(format);
         const encoded = all.map((message) => encoder.encode(message));
-        for (const [at, bytes] of encoded.entries())
+        for (const [at, bytes] of encoded.entries()) {
           expect(Buffer.compare(bytes, encodeMessage(all[at]!, format))).toBe(0);
+        }
       }),
       { seed: SEED },
     );

@@ -32,7 +32,9 @@ export function plainSnapshot({ data, metadata }: Snapshot): object {
 
 const ZEROS = { term: 0, logTerm: 0, index: 0, commit: 0, reject: false, rejectHint: 0, vote: 0 };
 
-/** A message as an object of raftpb: the fields that the standard profile writes, or all numbers. */
+/**
+ * A message as an object of raftpb: the fields that the standard profile writes, or all numbers.
+ */
 export function plainMessage(message: Message, full: boolean): object {
   const { to, from, term } = message;
   return {

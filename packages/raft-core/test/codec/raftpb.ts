@@ -77,7 +77,10 @@ message ConfChangeV2 {
 }
 `;
 
-/** protobufjs without Long, so that numbers of 64 bits are numbers: the faster way, and the one that ours compares to. */
+/**
+ * protobufjs without Long, so that numbers of 64 bits are numbers: the faster way, and the one that
+ * ours compares to.
+ */
 function parsed(): protobuf.Root {
   protobuf.util.Long = undefined as never;
   protobuf.configure();

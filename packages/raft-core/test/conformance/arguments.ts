@@ -13,8 +13,9 @@ export function valueOf(test: Case, key: string): string | undefined {
 
 export function parseWhole(test: Case, text: string): number {
   const value = Number(text);
-  if (!/^\d+$/u.test(text) || !Number.isSafeInteger(value))
+  if (!/^\d+$/u.test(text) || !Number.isSafeInteger(value)) {
     throw new DataDrivenError(test.line, `not a number: ${text}`);
+  }
   return value;
 }
 

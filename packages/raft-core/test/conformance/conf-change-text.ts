@@ -17,8 +17,9 @@ export function parseChanges(text: string): readonly ConfChangeSingle[] | string
     const digits = token.slice(1);
     const node = Number(digits);
     // 0 is let in: it stands for a change that was taken back.
-    if (type === undefined || !/^\d+$/u.test(digits) || !Number.isSafeInteger(node))
+    if (type === undefined || !/^\d+$/u.test(digits) || !Number.isSafeInteger(node)) {
       return `unknown input: ${token}`;
+    }
     changes.push({ type, node: node as NodeId });
   }
   return changes;

@@ -10,7 +10,10 @@ import { describeConfiguration } from "./describe.ts";
 
 const REFUSED = new Set(["unsupported-change", "joint-configuration", "not-joint"]);
 
-/** This package's words for a refused change, and the reference's where they do not depend on the command. */
+/**
+ * This package's words for a refused change, and the reference's where they do not depend on the
+ * command.
+ */
 const REFUSALS: Readonly<Record<string, string>> = {
   "no voters to start from": "can't make a zero-voter config joint",
   "no joint configuration to leave": "can't leave a non-joint config",
@@ -40,8 +43,9 @@ class Group {
     try {
       return this.#handle(test);
     } catch (error) {
-      if (isRaftError(error) && REFUSED.has(error.code))
+      if (isRaftError(error) && REFUSED.has(error.code)) {
         return `${refusalText(test.command, error.message)}\n`;
+      }
       throw error;
     } finally {
       this.#lastIndex += 1;
@@ -70,8 +74,9 @@ class Group {
     this.#configuration = configuration;
     const fresh = Math.max(this.#lastIndex, 1);
     // Who was taken out and put in again within one command starts anew.
-    for (const { type, node } of changes)
+    for (const { type, node } of changes) {
       if (type === "remove" && !configuration.outgoing.has(node)) this.#next.delete(node);
+    }
     const members = membersOf(configuration);
     this.#next = new Map(members.map((id) => [id, this.#next.get(id) ?? fresh]));
     const peers = members.map((id) => {
@@ -83,7 +88,8 @@ class Group {
 }
 
 function refusalText(command: string, message: string): string {
-  if (message === "a joint configuration must be left first")
+  if (message === "a joint configuration must be left first") {
     return JOINT_REFUSALS[command] ?? message;
+  }
   return REFUSALS[message] ?? message;
 }

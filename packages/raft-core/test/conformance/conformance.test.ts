@@ -7,7 +7,10 @@ import { quote } from "./quote.ts";
 import { runFile } from "./run-file.ts";
 
 const repository = join(import.meta.dirname, "../../../..");
-/** etcd raft's own files are not part of this project: name their folder, or put them beside the repository. */
+/**
+ * etcd raft's own files are not part of this project: name their folder, or put them beside the
+ * repository.
+ */
 const folder =
   process.env["RAFT_CONFORMANCE_DIR"] ?? join(repository, "../shared/conformance/etcd-raft");
 const files = existsSync(folder)
@@ -16,10 +19,11 @@ const files = existsSync(folder)
     )
   : [];
 
-for (const file of files)
+for (const file of files) {
   test.each(MODES)(`the reference's ${file} %s`, (_how, mode) => {
     expect(runFile(readFileSync(join(folder, file), "utf8"), mode)).toBeUndefined();
   });
+}
 
 describe("the grammar of data-driven files", () => {
   test("a case has a directive, an input and an expected output", () => {

@@ -93,8 +93,9 @@ class Reader {
   #case(first: string): Case {
     const line = this.#next;
     let directive = first;
-    while (directive.endsWith("\\"))
+    while (directive.endsWith("\\")) {
       directive = `${directive.slice(0, -1)} ${(this.#take() ?? "").trim()}`;
+    }
     const { command, args } = parseDirective(directive, line);
     const input: string[] = [];
     for (;;) {
@@ -130,8 +131,9 @@ class Reader {
         this.#next += 1;
         const lines = this.#next - begin;
         const after = this.#take();
-        if (after !== undefined && after.trim() !== "")
+        if (after !== undefined && after.trim() !== "") {
           throw new DataDrivenError(this.#next, "no blank line after an expectation");
+        }
         return { expected, lines };
       }
       expected += `${line}\n`;

@@ -100,7 +100,8 @@ export function describePeer(peer: PeerStatus): string {
   if (peer.paused) parts.push("paused");
   if (peer.pendingSnapshot > 0) parts.push(`pendingSnap=${peer.pendingSnapshot}`);
   if (!peer.recentlyActive) parts.push("inactive");
-  if (peer.inflightAppends > 0)
+  if (peer.inflightAppends > 0) {
     parts.push(`inflight=${peer.inflightAppends}${peer.inflightFull ? "[full]" : ""}`);
+  }
   return parts.join(" ");
 }

@@ -44,8 +44,9 @@ function mismatch(voters: readonly NodeId[], values: readonly string[]): string 
 
 /** What has to give the same result did not: a fault of the quorum code, not of the file. */
 function agree(result: unknown, other: unknown, how: string): void {
-  if (other !== result)
+  if (other !== result) {
     throw new Error(`${String(other)} <-- via ${how}, in place of ${String(result)}`);
+  }
 }
 
 function questionOf(test: Case): Question {

@@ -31,8 +31,9 @@ test("runs the files of all folders and subfolders in order, except hidden and l
   write("a/zero.txt", "# nothing but a comment\n");
   write("b/crlf.txt", GOOD.replaceAll("\n", "\r\n"));
   write("b/no-end.txt", GOOD.trimEnd());
-  for (const skipped of [".hidden.txt", "#draft.txt#", "vote.txt~", ".git/vote.txt", "README.md"])
+  for (const skipped of [".hidden.txt", "#draft.txt#", "vote.txt~", ".git/vote.txt", "README.md"]) {
     write(`a/${skipped}`, "nonsense\n----\nyes\n");
+  }
   expect(run("a", "b")).toBe(STATUS.passed);
   expect(lines).toEqual([
     `PASS ${join(folder, "a/deep/er/vote.txt")}`,

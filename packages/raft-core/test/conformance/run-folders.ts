@@ -13,7 +13,9 @@ export interface Place {
   readonly complain: (line: string) => void;
 }
 
-/** Runs the data-driven files in the folders that `names` say, and below. Returns a {@link STATUS}. */
+/**
+ * Runs the data-driven files in the folders that `names` say, and below. Returns a {@link STATUS}.
+ */
 export function runFolders(names: readonly string[], place: Place): number {
   if (names.length === 0) {
     place.complain("usage: conformance DIR [DIR…]");
@@ -31,7 +33,10 @@ export function runFolders(names: readonly string[], place: Place): number {
   return runAll(files, place.print);
 }
 
-/** The data-driven files in `folder` and below, sorted; without what is hidden, and what editors leave behind. */
+/**
+ * The data-driven files in `folder` and below, sorted; without what is hidden, and what editors
+ * leave behind.
+ */
 export function filesIn(folder: string): readonly string[] {
   return readdirSync(folder, { withFileTypes: true })
     .filter(({ name }) => !/^[.#]/u.test(name))

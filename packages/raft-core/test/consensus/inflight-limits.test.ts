@@ -75,8 +75,9 @@ describe("in-flight limits of one peer", () => {
     single.core.setInflightLimits(TWO, { appends: 1 });
     single.core.setInflightLimits(nodeId(9), { appends: 1 });
     const context = new Uint8Array(0);
-    for (const type of ["remove", "add-voter"] as const)
+    for (const type of ["remove", "add-voter"] as const) {
       single.core.applyConfChange({ transition: "auto", changes: [{ type, node: TWO }], context });
+    }
     acknowledged(single.run(), 2);
     propose(single, 5);
     expect(peer(single)).toMatchObject({ inflightAppends: 4 });

@@ -6,8 +6,8 @@ import { Group, bytes } from "../group/group.ts";
 import { Single } from "../paper/single.ts";
 
 /**
- * Members with these priorities, in the order of their ids. Their election timeouts must differ, because without pre-vote
- * a vote request restarts them.
+ * Members with these priorities, in the order of their ids. Their election timeouts must differ,
+ * because without pre-vote a vote request restarts them.
  */
 function ranked(priorities: readonly number[], options = {}): Group {
   const random = createRandom(1);

@@ -4,7 +4,8 @@ import { nodeId } from "../../src/index.ts";
 import type { ConfChange } from "../../src/index.ts";
 import { Single } from "../paper/single.ts";
 
-// Guards against adding the size of a refused change but subtracting that of the empty entry that replaces it.
+// Guards against adding the size of a refused change but subtracting that of the empty entry that
+// replaces it.
 test("a refused membership change does not count as uncommitted bytes", () => {
   const single = new Single([1], { maxUncommittedBytes: 40 });
   single.core.campaign();

@@ -17,15 +17,19 @@ const answered = ({ readies }: Single): string[] =>
 const responses = (single: Single): unknown[] =>
   single.take().filter(({ type }) => type === "read-index-response");
 
-/** Node 1 leads these members and has committed an entry of its term. The test sends the peers' messages. */
+/**
+ * Node 1 leads these members and has committed an entry of its term. The test sends the peers'
+ * messages.
+ */
 function leading(of: Parameters<typeof members>[0], options: Partial<RaftOptions> = {}): Single {
   const single = new Single([], { initial: stored([1], { members: members(of) }), ...options });
   single.core.campaign();
   single.run();
   const peers = single.core.status().confState;
   const others = new Set([...peers.voters, ...peers.votersOutgoing].filter((id) => id !== 1));
-  for (const id of others)
+  for (const id of others) {
     if (single.core.status().role !== "leader") single.from(id, "vote-response");
+  }
   for (const id of others) single.ack(id);
   expect(single.core.status()).toMatchObject({ role: "leader", commit: 2 });
   single.take();

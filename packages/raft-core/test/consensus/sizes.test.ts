@@ -149,23 +149,26 @@ describe("the count of uncommitted and in-flight data", () => {
             const { applied, lastIndex } = state.log;
             const waiting = entriesBytes(between(node, applied, lastIndex));
             expect(state.uncommittedBytes).toBeLessThanOrEqual(waiting);
-            for (const { match, next, inflights } of state.progress.values())
+            for (const { match, next, inflights } of state.progress.values()) {
               expect(inflights.bytes).toBeLessThanOrEqual(
                 entriesBytes(between(node, match, next - 1)),
               );
+            }
           }
           // A peer in state `probe` needs a heartbeat, and small windows need several rounds.
-          for (let round = 0; round < 40; round += 1)
+          for (let round = 0; round < 40; round += 1) {
             for (const id of [2, 3]) {
               node.from(id, "heartbeat-response");
               take(node, { type: "acknowledge", peer: id, share: 1 });
               node.settle();
             }
+          }
           const peers = node.core.status().peers.map(({ match }) => match);
           expect(new Set(peers)).toEqual(new Set([node.state.log.lastIndex]));
           expect(node.state.uncommittedBytes).toBe(0);
-          for (const { inflights } of node.state.progress.values())
+          for (const { inflights } of node.state.progress.values()) {
             expect(inflights).toMatchObject({ count: 0, bytes: 0 });
+          }
         }),
         { seed: 1, numRuns: 150 },
       );

@@ -120,7 +120,7 @@ describe("a group", () => {
     group.core(1).proposeConfChange(change("v4 v5 r2 l3"));
     group.settle();
     group.tick(5);
-    for (const id of [1, 3, 4, 5])
+    for (const id of [1, 3, 4, 5]) {
       expect(group.core(id).status().confState).toEqual({
         voters: [1, 4, 5],
         learners: [3],
@@ -128,6 +128,7 @@ describe("a group", () => {
         learnersNext: [],
         autoLeave: false,
       });
+    }
     group.core(3).campaign();
     expect(group.core(3).status().role).toBe("follower");
   });

@@ -32,8 +32,9 @@ function write(disk: Disk, { hardState, entries, snapshot }: Ready): void {
     disk.entries = [];
   }
   const [first] = entries;
-  if (first !== undefined)
+  if (first !== undefined) {
     disk.entries = [...disk.entries.filter(({ index }) => index < first.index), ...entries];
+  }
   if (hardState !== undefined) disk.hardState = hardState;
 }
 
@@ -72,7 +73,9 @@ export class Group {
     return member;
   }
 
-  /** Starts a member again with nothing but its disk; its state machine starts from the snapshot. */
+  /**
+   * Starts a member again with nothing but its disk; its state machine starts from the snapshot.
+   */
   restart(id: number): Member {
     return this.add(id, this.member(id).disk);
   }
@@ -83,7 +86,10 @@ export class Group {
     return this;
   }
 
-  /** The terms of a member's log from index 1 on, as the paper draws them; what is compacted is left out. */
+  /**
+   * The terms of a member's log from index 1 on, as the paper draws them; what is compacted is left
+   * out.
+   */
   terms(id: number): number[] {
     const { snapshot, entries } = this.member(id).disk;
     const base = snapshot?.index === 1 ? [snapshot.term] : [];

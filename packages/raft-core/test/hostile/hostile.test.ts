@@ -106,7 +106,7 @@ const options = fc
 function win(victim: Victim): void {
   victim.core.campaign();
   victim.settle();
-  for (const type of ["pre-vote-response", "vote-response"] as const)
+  for (const type of ["pre-vote-response", "vote-response"] as const) {
     for (const from of [2, 3]) {
       const { role, term } = victim.core.status();
       if (role === "leader" || role === "follower") return;
@@ -117,6 +117,7 @@ function win(victim: Victim): void {
       });
       victim.settle();
     }
+  }
 }
 
 /** False for a message that was refused. */

@@ -13,7 +13,10 @@ import { openRaftCore } from "../../src/core.ts";
 import { aimedAt } from "./message.ts";
 import type { HostileMessage } from "./message.ts";
 
-/** One member whose peers may send anything, with a driver that may be interrupted between its duties. */
+/**
+ * One member whose peers may send anything, with a driver that may be interrupted between its
+ * duties.
+ */
 export class Victim {
   readonly core: RaftCore;
   readonly termAt: (index: number) => number | undefined;
@@ -93,8 +96,9 @@ export class Victim {
     if (request === undefined) return;
     if (request.type === "storage-apply") this.#apply(request.entries);
     else if (request.snapshot !== undefined) this.#confState = request.snapshot.metadata.confState;
-    for (const response of request.responses)
+    for (const response of request.responses) {
       if (response.to === this.core.id) this.core.stepLocal(response as LocalMessage);
+    }
   }
 
   #apply(entries: readonly Entry[]): void {

@@ -21,7 +21,10 @@ class Observer {
     this.group = group;
   }
 
-  /** How many terms had a leader, and how many entries were committed: a quiet run would prove nothing. */
+  /**
+   * How many terms had a leader, and how many entries were committed: a quiet run would prove
+   * nothing.
+   */
   get seen(): { readonly leaders: number; readonly committed: number } {
     return { leaders: this.#leaderOf.size, committed: this.#committed.size };
   }
@@ -57,38 +60,42 @@ class Observer {
   /** If two logs contain an entry with the same index and term, they are equal up to that index. */
   #logMatching(): void {
     const logs = [...this.group.members.keys()].map((id) => this.#log(id));
-    for (const a of logs)
+    for (const a of logs) {
       for (const b of logs) {
         const same = a.findLastIndex(({ term }, at) => b[at]?.term === term);
         expect(a.slice(0, same + 1)).toEqual(b.slice(0, same + 1));
       }
+    }
   }
 
   /** What is committed in a term is in the logs of the leaders of all higher terms. */
   #leaderCompleteness(): void {
     for (const [id, { core }] of this.group.members) {
       const { commit } = core.status();
-      for (const entry of this.#log(id))
+      for (const entry of this.#log(id)) {
         if (entry.index <= commit) {
           expect(this.#committed.get(entry.index) ?? entry).toEqual(entry);
           this.#committed.set(entry.index, entry);
         }
+      }
     }
     const newest = Math.max(0, ...this.#leaderOf.keys());
     const leader = this.#leaderOf.get(newest);
     if (leader === undefined || !this.group.leaders.includes(leader)) return;
     const log = this.#log(leader);
-    for (const entry of this.#committed.values())
+    for (const entry of this.#committed.values()) {
       if (entry.term < newest) expect(log[entry.index - 2]).toEqual(entry);
+    }
   }
 
   /** If a server has applied an entry at an index, no other one applies a different entry there. */
   #stateMachineSafety(): void {
-    for (const { applied } of this.group.members.values())
+    for (const { applied } of this.group.members.values()) {
       for (const entry of applied) {
         expect(this.#applied.get(entry.index) ?? entry).toEqual(entry);
         this.#applied.set(entry.index, entry);
       }
+    }
   }
 
   #log(id: number): Log {

@@ -117,7 +117,10 @@ const STEPS = {
     log.append(entries);
     naive.append(entries);
   },
-  /** Another leader's entries: some that are here already, then others, from anywhere after the commit. */
+  /**
+   * Another leader's entries: some that are here already, then others, from anywhere after the
+   * commit.
+   */
   receive(pair: Pair, step: Step): void {
     const { log, naive } = pair;
     const previous = Math.max(naive.anchor.index, naive.last - step.a);
@@ -151,8 +154,9 @@ const STEPS = {
     log.durableTo(write.index, write.term);
     const here = naive.at(write.index);
     if (here?.durable !== false || here.entry.term !== write.term) return;
-    for (const marked of naive.marked)
+    for (const marked of naive.marked) {
       if (marked.entry.index <= write.index) marked.written = marked.durable = true;
+    }
   },
   commit({ log, naive }: Pair, { a }: Step): void {
     const to = Math.min(naive.committed + a, naive.last);
@@ -191,7 +195,9 @@ const STEPS = {
     naive.anchor = { index: through, term: naive.termAt(through)! };
     naive.marked = naive.marked.filter(({ entry }) => entry.index > through);
   },
-  /** A snapshot takes the place of everything; what was handed out before continues being applied. */
+  /**
+   * A snapshot takes the place of everything; what was handed out before continues being applied.
+   */
   restore(pair: Pair, { a, size }: Step): void {
     const { log, naive } = pair;
     if (size % 4 > 0) return;
@@ -249,16 +255,17 @@ function compare({ log, naive }: Pair, { a, b, size }: Step): void {
         .some(({ index: at, kind }) => at <= naive.committed && kind !== "normal"),
   });
   const from = naive.anchor.index + a;
-  for (let at = Math.max(0, naive.anchor.index - 2); at <= naive.last + 2; at += 1)
+  for (let at = Math.max(0, naive.anchor.index - 2); at <= naive.last + 2; at += 1) {
     expect(log.termAt(index(at)), `term at ${at}`).toBe(naive.termAt(at));
+  }
   const cost = (entry: Entry): number => entry.data.byteLength + 24;
   const page = prefix(naive.from(from), cost, size * b);
-  if (from > naive.anchor.index)
+  if (from > naive.anchor.index) {
     expect(log.entriesFrom(index(from), size * b)).toEqual({
       entries: page,
       bytes: page.reduce((sum, entry) => sum + cost(entry), 0),
     });
-  else expect(log.entriesFrom(index(from), size * b)).toBeUndefined();
+  } else expect(log.entriesFrom(index(from), size * b)).toBeUndefined();
   // Taken last, so that the next step would find it out of date.
   all();
 }

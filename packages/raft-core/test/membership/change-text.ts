@@ -3,7 +3,10 @@ import type { ConfChange, ConfChangeSingle, ConfState } from "../../src/index.ts
 
 const TYPES = { v: "add-voter", l: "add-learner", r: "remove", u: "update" } as const;
 
-/** A change of the members from words such as `v4 r2 l3`: voter, remove, learner; `u` changes nothing. */
+/**
+ * A change of the members from words such as `v4 r2 l3`: voter, remove, learner; `u` changes
+ * nothing.
+ */
 export function change(text = "", transition: ConfChange["transition"] = "auto"): ConfChange {
   const changes = text
     .split(" ")

@@ -35,7 +35,9 @@ function tried(configuration: Configuration, what: ConfChange): Configuration | 
   }
 }
 
-/** Takes a sequence of changes on a configuration and its twin, and shows each step that both took. */
+/**
+ * Takes a sequence of changes on a configuration and its twin, and shows each step that both took.
+ */
 function walk(
   changes: readonly ConfChange[],
   step: (next: Configuration, twins: { readonly before: Twin; readonly after: Twin }) => void,
@@ -143,11 +145,12 @@ describe("the choice between a simple and a joint change", () => {
     expect(changeKind(what)).toBe(kind);
     expect(changeKind({ ...what, context: Uint8Array.of(1) })).toBe(kind);
     const from = members({ voters: [1, 2, 3] });
-    if (kind === "enter-joint")
+    if (kind === "enter-joint") {
       expect(confStateOf(applyChange(configurationOf(from), what))).toMatchObject({
         votersOutgoing: [1, 2, 3],
         autoLeave,
       });
+    }
   });
 });
 
@@ -155,7 +158,8 @@ describe("a leading core", () => {
   const settled = (twin: Twin): Twin => (twin.autoLeave ? changedTwin(twin, change())! : twin);
 
   test("proposes exactly the valid changes, and all members reach the same configuration", () => {
-    // Node 1 leads throughout, so it is never changed; the others start empty and are there from the beginning.
+    // Node 1 leads throughout, so it is never changed; the others start empty and are there from
+    // the beginning.
     const changes = fc.array(anyChange(2, 5), { minLength: 1, maxLength: 8 });
     fc.assert(
       fc.property(changes, (list) => {
@@ -164,7 +168,8 @@ describe("a leading core", () => {
         group.elect(1);
         let twin = twinOf([1]);
         for (const what of list) {
-          // A change of nothing that would enter a joint configuration could be applied, but is not proposed.
+          // A change of nothing that would enter a joint configuration could be applied, but is not
+          // proposed.
           const idle = what.changes.length === 0 && !twin.joint;
           const after = idle ? undefined : changedTwin(twin, what);
           expect(accepted(group, what)).toBe(after !== undefined);

@@ -1,7 +1,9 @@
 import type { ConfChange, ConfState } from "../../src/index.ts";
 import { members } from "./change-text.ts";
 
-/** What one node is: a voter of the incoming half, of the outgoing half, a learner, a learner to be. */
+/**
+ * What one node is: a voter of the incoming half, of the outgoing half, a learner, a learner to be.
+ */
 interface Part {
   incoming: boolean;
   outgoing: boolean;
@@ -10,8 +12,8 @@ interface Part {
 }
 
 /**
- * Members of a group written down node by node, and changes of them taken word for word from the rules: slow and simple,
- * to compare the real ones with.
+ * Members of a group written down node by node, and changes of them taken word for word from the
+ * rules: slow and simple, to compare the real ones with.
  */
 export interface Twin {
   readonly parts: ReadonlyMap<number, Part>;
@@ -85,7 +87,10 @@ function decides(twin: Twin, nodes: ReadonlySet<number>): boolean {
   });
 }
 
-/** Two sets of nodes without a common one, of which one decides by the rules of `a` and the other by those of `b`. */
+/**
+ * Two sets of nodes without a common one, of which one decides by the rules of `a` and the other by
+ * those of `b`.
+ */
 export function disjointQuorums(a: Twin, b: Twin): readonly number[] | undefined {
   const ids = [...new Set([...a.parts.keys(), ...b.parts.keys()])];
   for (let bits = 0; bits < 2 ** ids.length; bits += 1) {

@@ -125,7 +125,10 @@ describe("faults in handing out entries for applying", () => {
   const applying = (node: Asynchronous): number[][] =>
     node.applies.map((request) => request.entries.map(({ index }) => index));
 
-  /** Entries of a hundred bytes: two stay below 250, whatever else is counted; the third goes beyond. */
+  /**
+   * Entries of a hundred bytes: two stay below 250, whatever else is counted; the third goes
+   * beyond.
+   */
   const hundreds = (from: number, to: number): object[] =>
     entries(from, to).map((one) => ({ ...one, data: new Uint8Array(100) }));
 

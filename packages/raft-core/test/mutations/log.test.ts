@@ -95,7 +95,8 @@ describe("faults in tracking unstable entries", () => {
 
   test("a write without entries does not report the last index", () => {
     const node = new Asynchronous().from(2, "append", append(2, 1, 1, entry(2, 2)));
-    // The answer of the first write comes in a later term; that of the second one has to count instead.
+    // The answer of the first write comes in a later term; that of the second one has to count
+    // instead.
     node.from(3, "heartbeat", { term: 3 });
     expect(node.appends).toMatchObject([{ entries: [{ index: 2 }] }, { entries: [] }]);
     node.write().write().from(3, "heartbeat", { commit: 2 });

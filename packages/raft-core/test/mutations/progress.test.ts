@@ -158,7 +158,8 @@ describe("faults in the in-flight window", () => {
 describe("faults in sending the commit index", () => {
   test("the commit index of a heartbeat is not recorded", () => {
     const single = new Single().lead().ack(2).ack(3).propose("x");
-    // The commit of 3 goes out in an append to node 3; the heartbeat after it names 2, which it surely has.
+    // The commit of 3 goes out in an append to node 3; the heartbeat after it names 2, which it
+    // surely has.
     single.ack(2).tick().take();
     single.ack(3);
     expect(single.take()).toMatchObject([{ type: "append", to: 3, entries: [], commit: 3 }]);

@@ -1,6 +1,6 @@
 /**
- * Commits each fault in a copy of the package and runs its tests there: `mutations [THEME…]`. Exit status 0 only when
- * every fault is caught by the test that is named after it.
+ * Commits each fault in a copy of the package and runs its tests there: `mutations [THEME…]`. Exit
+ * status 0 only when every fault is caught by the test that is named after it.
  */
 import { spawn } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -22,8 +22,9 @@ interface Work {
 /** A copy of the package, in which the source may be broken. */
 function copyPackage(): string {
   const copy = mkdtempSync(join(tmpdir(), "raft-core-mutations-"));
-  for (const part of ["src", "test", "package.json"])
+  for (const part of ["src", "test", "package.json"]) {
     cpSync(join(home, part), join(copy, part), { recursive: true });
+  }
   symlinkSync(join(repository, "node_modules"), join(copy, "node_modules"));
   return copy;
 }
@@ -62,7 +63,10 @@ function readResult(path: string): readonly string[] | undefined {
   return tests.filter(({ status }) => status === "failed").map(({ title }) => title);
 }
 
-/** Puts the fault into the copy; returns what undoes it. Undefined when the source no longer has its place. */
+/**
+ * Puts the fault into the copy; returns what undoes it. Undefined when the source no longer has its
+ * place.
+ */
 function commitFault(copy: string, { edits }: Fault): (() => void) | undefined {
   const originals = new Map<string, string>();
   const undo = (): void => {
@@ -97,9 +101,11 @@ async function prove(copy: string, { theme, fault }: Work): Promise<boolean> {
   undo();
   const killer = failed?.find((title) => title.startsWith(fault.name));
   if (killer !== undefined) console.log(`killed by ${theme}.test.ts: ${killer}`);
-  else if (failed === undefined)
+  else if (failed === undefined) {
     console.log(`SURVIVED ${theme}: ${fault.name}: nothing ran with it`);
-  else console.log(`SURVIVED ${theme}: ${fault.name} (other tests that failed: ${failed.length})`);
+  } else {
+    console.log(`SURVIVED ${theme}: ${fault.name} (other tests that failed: ${failed.length})`);
+  }
   return killer !== undefined;
 }
 
@@ -112,8 +118,9 @@ async function inCopies<T>(
   let held = 0;
   const worker = async (): Promise<void> => {
     const copy = copyPackage();
-    for (let item = queue.shift(); item !== undefined; item = queue.shift())
+    for (let item = queue.shift(); item !== undefined; item = queue.shift()) {
       if (await job(copy, item)) held += 1;
+    }
     rmSync(copy, { recursive: true });
   };
   await Promise.all(Array.from({ length: Math.min(WORKERS_MAX, availableParallelism()) }, worker));

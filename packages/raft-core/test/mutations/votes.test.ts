@@ -291,8 +291,9 @@ describe("faults in starting a campaign", () => {
   test("the election timeout is not random", () => {
     const campaignsAfter = (random: number): number => {
       const single = new Single([1, 2, 3], { random: () => random });
-      for (let ticks = 1; ; ticks += 1)
+      for (let ticks = 1; ; ticks += 1) {
         if (single.tick().core.status().role === "candidate") return ticks;
+      }
     };
     const drawn = Array.from({ length: 100 }, (_, at) => campaignsAfter(at / 100));
     expect(new Set(drawn)).toEqual(new Set([10, 11, 12, 13, 14, 15, 16, 17, 18, 19]));

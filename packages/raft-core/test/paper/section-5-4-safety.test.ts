@@ -40,7 +40,10 @@ describe("5.4.2, Figure 8: why a leader does not count replicas of entries of ea
     return group;
   }
 
-  /** Up to (c): S1 leads again and brings its entry of term 2 to a majority; its entry of term 4 reaches nobody. */
+  /**
+   * Up to (c): S1 leads again and brings its entry of term 2 to a majority; its entry of term 4
+   * reaches nobody.
+   */
   function untilC(): Group {
     const group = five();
     const everybody = [1, 2, 3, 4, 5];
@@ -51,7 +54,8 @@ describe("5.4.2, Figure 8: why a leader does not count replicas of entries of ea
     among(group, [3, 4, 5], () => false).elect(5);
     expect(group.core(5).status()).toMatchObject({ role: "leader", term: 3 });
     expect(logs(group)).toEqual([[1, 2], [1, 2], [1], [1], [1, 3]]);
-    // (c) S5 crashes. S1 starts again; its first election fails in term 3, in which S3 and S4 have voted.
+    // (c) S5 crashes. S1 starts again; its first election fails in term 3, in which S3 and S4 have
+    // voted.
     group.restart(1);
     // What holds its entry of term 4 is lost, unless S3 refuses it anyway.
     const passes = ({ to, entries }: AppendMessage): boolean =>
@@ -63,7 +67,8 @@ describe("5.4.2, Figure 8: why a leader does not count replicas of entries of ea
     group.elect(1);
     expect(group.core(1).status()).toMatchObject({ role: "leader", term: 4 });
     expect(logs(group)).toEqual([[1, 2, 4], [1, 2], [1, 2], [1], [1, 3]]);
-    // S2 acknowledges what it holds, as it would to a heartbeat of the paper, which is an empty append.
+    // S2 acknowledges what it holds, as it would to a heartbeat of the paper, which is an empty
+    // append.
     const heartbeat = { type: "append", from: 1, to: 2, term: 4, index: 2, logTerm: 2 };
     group.core(2).step({ ...heartbeat, entries: [], commit: 1 } as never);
     group.settle();
@@ -78,7 +83,8 @@ describe("5.4.2, Figure 8: why a leader does not count replicas of entries of ea
 
   test("(d) it can be overwritten: S5 wins and replaces it everywhere", () => {
     const group = untilC();
-    // S1 crashes. S5 starts again; its first election falls into term 4, in which the others have voted for S1.
+    // S1 crashes. S5 starts again; its first election falls into term 4, in which the others have
+    // voted for S1.
     group.restart(5);
     among(group, [2, 3, 4, 5]).elect(5);
     group.elect(5);

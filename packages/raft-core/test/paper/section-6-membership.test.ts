@@ -7,7 +7,8 @@ import { stored } from "./stored.ts";
 
 describe("Figure 10: switching directly from one configuration to another is unsafe", () => {
   test("two disjoint majorities could decide, so the core refuses it", () => {
-    // Three members are to become five: 1 and 2 are a majority of the old ones, 3, 4 and 5 of the new ones.
+    // Three members are to become five: 1 and 2 are a majority of the old ones, 3, 4 and 5 of the
+    // new ones.
     const single = new Single().lead().ack(2);
     const joint = single.core.applyConfChange(change("v4 v5"));
     expect(joint).toEqual(
@@ -32,8 +33,9 @@ describe("Figure 10: switching directly from one configuration to another is uns
 function jointGroup(voters: readonly number[], votersOutgoing: readonly number[]): Group {
   const group = new Group([], { preVote: false, checkQuorum: false });
   const both = members({ voters, votersOutgoing });
-  for (const id of new Set([...voters, ...votersOutgoing]))
+  for (const id of new Set([...voters, ...votersOutgoing])) {
     group.add(id, stored([1], { members: both }));
+  }
   return group;
 }
 
@@ -103,8 +105,9 @@ describe("Figure 11: the timeline of a change by joint consensus", () => {
     const group = begin();
     group.core(1).proposeConfChange(change("r2 v4 v5"));
     group.settle();
-    for (const id of [1, 3, 4, 5])
+    for (const id of [1, 3, 4, 5]) {
       expect(confState(group, id)).toEqual(members({ voters: [1, 3, 4, 5] }));
+    }
   });
 
   test("a new leader completes the change of a crashed leader", () => {
@@ -117,8 +120,9 @@ describe("Figure 11: the timeline of a change by joint consensus", () => {
     group.cut(1).tick(60);
     group.cut().tick(5);
     expect(group.leaders).toHaveLength(1);
-    for (const id of [1, 3, 4, 5])
+    for (const id of [1, 3, 4, 5]) {
       expect(confState(group, id)).toEqual(members({ voters: [1, 3, 4, 5] }));
+    }
   });
 });
 

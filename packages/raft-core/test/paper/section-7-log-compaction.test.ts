@@ -170,9 +170,10 @@ describe("7: snapshots", () => {
       [9, 2, 4],
       [4, 2, 5],
       [4, 1, 4],
-    ] as const)
+    ] as const) {
       expect(() =>
         single.core.compact({ index, term, confState } as never, through as never),
       ).toThrow(expect.objectContaining({ code: "invalid-argument" }));
+    }
   });
 });

@@ -4,8 +4,9 @@ import { Group } from "../group/group.ts";
 import { members } from "../membership/change-text.ts";
 
 /**
- * What a member has on its disk. `terms` are those of its entries from index 1 on, as the paper draws a log; the first
- * stands for the state in which the group began, and is committed and applied.
+ * What a member has on its disk. `terms` are those of its entries from index 1 on, as the paper
+ * draws a log; the first stands for the state in which the group began, and is committed and
+ * applied.
  */
 export function stored(
   terms: readonly number[],
@@ -39,8 +40,8 @@ export function stored(
 }
 
 /**
- * A group as a figure draws it: the log of each member by its terms, all in `term`, nothing committed but the start. The
- * rules of the paper alone hold: no pre-vote, no lease.
+ * A group as a figure draws it: the log of each member by its terms, all in `term`, nothing
+ * committed but the start. The rules of the paper alone hold: no pre-vote, no lease.
  */
 export function drawn(
   logs: Readonly<Record<number, readonly number[]>>,
@@ -48,7 +49,8 @@ export function drawn(
 ): Group {
   const group = new Group([], { preVote: false, checkQuorum: false, ...options });
   const voters = Object.keys(logs).map(Number);
-  for (const [id, terms] of Object.entries(logs))
+  for (const [id, terms] of Object.entries(logs)) {
     group.add(Number(id), stored(terms, { term: of, members: members({ voters }) }));
+  }
   return group;
 }

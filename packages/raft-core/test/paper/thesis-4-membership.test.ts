@@ -76,9 +76,11 @@ describe("4.1 of the thesis, figures 4.2 and 4.3: why one member at a time is sa
   test.each([1, 2, 3, 4, 5])(
     "any majority of %i overlaps any majority of one more member",
     (count) => {
-      for (const before of majorities(count))
-        for (const after of majorities(count + 1))
+      for (const before of majorities(count)) {
+        for (const after of majorities(count + 1)) {
           expect(before.some((id) => after.includes(id))).toBe(true);
+        }
+      }
     },
   );
 

@@ -18,8 +18,9 @@ export const EMPTY_APP: AppState = { index: 0, hash: 1, confState: undefined };
 /** The state after one more entry; a change of the members takes effect in the core. */
 export function applyEntry(world: World, core: RaftCore, app: AppState, entry: Entry): AppState {
   const { index, term, data } = entry;
-  if (index !== app.index + 1)
+  if (index !== app.index + 1) {
     throw new Violation(`${core.id} applies ${index} after ${app.index}`);
+  }
   const change = confChangeOf(entry);
   const hash = hashBytes(hashNumber(hashNumber(app.hash, index), term), data);
   if (change === undefined) return { index, hash, confState: app.confState };
@@ -52,16 +53,20 @@ function countChange(
 ): void {
   const { id } = core;
   const [old, now] = [membersIn(before), membersIn(after)];
-  if (before.votersOutgoing.length === 0 && after.votersOutgoing.length > 0)
+  if (before.votersOutgoing.length === 0 && after.votersOutgoing.length > 0) {
     count(coverage, "joint entered");
-  if (before.votersOutgoing.length > 0 && after.votersOutgoing.length === 0)
+  }
+  if (before.votersOutgoing.length > 0 && after.votersOutgoing.length === 0) {
     count(coverage, before.autoLeave ? "joint left" : "joint left explicitly");
-  for (const node of now)
+  }
+  for (const node of now) {
     if (!old.has(node)) {
       count(coverage, after.learners.includes(node) ? "learner added" : "member added");
       if (everMembers.has(node)) count(coverage, "member added again");
-    } else if (before.learners.includes(node) && after.voters.includes(node))
+    } else if (before.learners.includes(node) && after.voters.includes(node)) {
       count(coverage, "learner promoted");
+    }
+  }
   for (const node of old) if (!now.has(node)) count(coverage, "member removed");
   const demoted = [...before.voters, ...before.votersOutgoing].some(
     (node) => after.learners.includes(node) || after.learnersNext.includes(node),

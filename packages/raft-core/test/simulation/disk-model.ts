@@ -17,7 +17,10 @@ interface Content {
 /** What is written together: the snapshot first, then entries, the hard state last. */
 export type Write = Pick<Ready, "hardState" | "snapshot" | "entries" | "mustSync">;
 
-/** A store as drivers have it: writes in order, a sync only when asked for, and a crash may take what was not synced. */
+/**
+ * A store as drivers have it: writes in order, a sync only when asked for, and a crash may take
+ * what was not synced.
+ */
 export class DiskModel {
   #synced: Content;
   /** Done, and not synced. */
@@ -63,7 +66,9 @@ export class DiskModel {
     return done;
   }
 
-  /** A snapshot of the own state, and fewer entries; synced. Returns what has become durable by it. */
+  /**
+   * A snapshot of the own state, and fewer entries; synced. Returns what has become durable by it.
+   */
   compact(snapshot: SnapshotMetadata, through: LogIndex): readonly Write[] {
     const done = this.#sync();
     const entries = this.#synced.entries.filter(({ index }) => index > through);
@@ -71,7 +76,10 @@ export class DiskModel {
     return done;
   }
 
-  /** The process dies: of what was not synced the first part survives, and the write under way is lost, done, or torn. */
+  /**
+   * The process dies: of what was not synced the first part survives, and the write under way is
+   * lost, done, or torn.
+   */
   crash(random: Random): "lost" | "whole" | "torn" {
     const writing = this.#writing;
     this.#writing = undefined;
@@ -89,8 +97,9 @@ export class DiskModel {
 
 /** The first part of a write. */
 function torn(write: Write, random: Random): Write {
-  if (write.snapshot !== undefined && random.chance(0.5))
+  if (write.snapshot !== undefined && random.chance(0.5)) {
     return { ...write, snapshot: undefined, entries: [], hardState: undefined };
+  }
   const entries = write.entries.slice(0, random.integer(write.entries.length + 1));
   return { ...write, entries, hardState: undefined };
 }

@@ -14,7 +14,8 @@ export function hashNumber(start: number, value: number): number {
 
 export function hashText(start: number, text: string): number {
   let hash = start;
-  for (let at = 0; at < text.length; at += 1)
+  for (let at = 0; at < text.length; at += 1) {
     hash = Math.imul(hash ^ text.charCodeAt(at), PRIME) >>> 0;
+  }
   return hash;
 }

@@ -28,7 +28,10 @@ import { traceReady } from "./trace.ts";
 import { TICK_MS } from "./world.ts";
 import type { World } from "./world.ts";
 
-/** A driver of one core, the way the real one works: send, write, send, apply, advance; or two threads of its own. */
+/**
+ * A driver of one core, the way the real one works: send, write, send, apply, advance; or two
+ * threads of its own.
+ */
 export class Member {
   readonly id: NodeId;
   #settings: MemberSettings = {};
@@ -168,7 +171,9 @@ export class Member {
     });
   }
 
-  /** Calls the core, then handles the effects. RaftErrors of local calls are what a user would see. */
+  /**
+   * Calls the core, then handles the effects. RaftErrors of local calls are what a user would see.
+   */
   call(run: (core: RaftCore) => void): boolean {
     if (this.#core === undefined || this.#process.isPaused) return false;
     let accepted = true;
@@ -217,9 +222,9 @@ export class Member {
   #pump(): void {
     const core = this.#core;
     if (core === undefined) return;
-    if (this.#settings.asyncStorageWrites === true)
+    if (this.#settings.asyncStorageWrites === true) {
       while (core.hasReady()) this.#beginAsync(core.ready());
-    else if (!this.#busy && core.hasReady()) this.#begin(core.ready());
+    } else if (!this.#busy && core.hasReady()) this.#begin(core.ready());
     this.#world.checkers.observe(this.id);
   }
 
@@ -228,8 +233,9 @@ export class Member {
     const { snapshot, entries, committedEntries } = ready;
     if (snapshot !== undefined) this.#snapshots.set(snapshot.metadata.index, decodeApp(snapshot));
     checkers.wrote(this.id, snapshot, entries);
-    if (committedEntries.length > 0)
+    if (committedEntries.length > 0) {
       checkers.applies(this.id, committedEntries, this.#applyingBytes);
+    }
     if (trace !== undefined) traceReady(trace, this.id, ready);
     for (const { index, context } of ready.readStates) this.#finishRead(index, context);
     for (const message of ready.messages) this.#send(message);

@@ -1,6 +1,9 @@
 import type { World } from "./world.ts";
 
-/** The process of a member: it dies, and it may stall and then continue with all that came meanwhile. */
+/**
+ * The process of a member: it dies, and it may stall and then continue with all that came
+ * meanwhile.
+ */
 export class Process {
   readonly #world: Pick<World, "schedule">;
   /** Tells what was begun in an earlier life. */

@@ -190,7 +190,8 @@ function drawSettings(
     stepDownOnRemoval: random.chance(0.5),
     maxInflightAppends: random.pick([1, 3, 256]),
     priority: random.integer(3),
-    // Without either, a member in a later term waits for ever for others that have a lease: one of both is everybody's.
+    // Without either, a member in a later term waits for ever for others that have a lease: one of
+    // both is everybody's.
     preVote: group.preVote === true || random.chance(0.5),
     checkQuorum: group.preVote === true ? random.chance(0.5) : group.checkQuorum === true,
   };
@@ -261,8 +262,8 @@ function leases(base: Profile): Profile {
 }
 
 /**
- * Leaders are cut off with few others while they are given proposals, again and again, and some disks lag behind: logs
- * fork, and what was overwritten comes back.
+ * Leaders are cut off with few others while they are given proposals, again and again, and some
+ * disks lag behind: logs fork, and what was overwritten comes back.
  */
 function contested(base: Profile, random: Random): Profile {
   return {
@@ -279,8 +280,8 @@ function contested(base: Profile, random: Random): Profile {
 }
 
 /**
- * Leaders that are cut off with a few followers, or that still hear but are not heard, continue leading and are asked for
- * reads, while the others have a new one; answers from before come late.
+ * Leaders that are cut off with a few followers, or that still hear but are not heard, continue
+ * leading and are asked for reads, while the others have a new one; answers from before come late.
  */
 function staleLeaders(base: Profile, random: Random): Profile {
   return {

@@ -35,7 +35,10 @@ export interface RunFacts {
   readonly coverage: Coverage;
 }
 
-/** Runs one seed: a group under faults, then in a healthy world. The same seed gives the same run, to the bit. */
+/**
+ * Runs one seed: a group under faults, then in a healthy world. The same seed gives the same run,
+ * to the bit.
+ */
 export function runRaftSeed(seed: number): SeedResult {
   return new Simulation(seed, undefined).run();
 }

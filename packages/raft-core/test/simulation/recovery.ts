@@ -11,8 +11,9 @@ const REST_TICKS_MAX = 600;
 const STEP_TICKS = 5;
 
 /**
- * Liveness: once the faults have stopped, a leader emerges and stays, whatever is proposed again and again succeeds, all
- * members come to the same state, reads are answered, leadership can be handed over, and a dead leader is replaced.
+ * Liveness: once the faults have stopped, a leader emerges and stays, whatever is proposed again
+ * and again succeeds, all members come to the same state, reads are answered, leadership can be
+ * handed over, and a dead leader is replaced.
  */
 export class Recovery {
   readonly #world: World;
@@ -52,7 +53,10 @@ export class Recovery {
     }
   }
 
-  /** An operator stops who was removed once all know of it, and keeps all others running, joiners too. */
+  /**
+   * An operator stops who was removed once all know of it, and keeps all others running, joiners
+   * too.
+   */
   #stopRemoved(): void {
     const { index, confState } = this.#group.newest();
     const current = membersIn(confState);
@@ -135,21 +139,24 @@ export class Recovery {
     const ticks = 3 * options.electionTicks;
     const before = this.#group.network.counts().sent;
     this.#pass(ticks);
-    if (leader!.state?.role !== "leader" || leader!.state.term !== term)
+    if (leader!.state?.role !== "leader" || leader!.state.term !== term) {
       throw new Violation(`liveness: ${leader!.id} loses leadership in a healthy group`);
+    }
     const sent = this.#group.network.counts().sent - before;
     // A heartbeat and its answer per peer and tick of the leader, whose clock may be fast.
     const expected = 2 * (leader!.state.progress.size - 1) * (2 * ticks + 1);
-    if (sent > expected)
+    if (sent > expected) {
       throw new Violation(`liveness: ${sent} messages at rest in ${ticks} ticks`);
+    }
   }
 
   #answerReads(): void {
     const members = this.#group.current();
     for (const member of members) member.read();
     this.#pass(3);
-    for (const { id, readsWaiting } of members)
+    for (const { id, readsWaiting } of members) {
       if (readsWaiting > 0) throw new Violation(`liveness: a read of ${id} is not answered`);
+    }
   }
 
   /** To a voter that is named, or to whom the leader chooses. */
@@ -165,8 +172,9 @@ export class Recovery {
     this.#pass(options.electionTicks);
     const [next] = this.#group.leaders();
     const isMeant = to === undefined ? next?.id !== leader!.id : next?.id === to;
-    if (next?.state?.term !== term + 1 || !isMeant)
+    if (next?.state?.term !== term + 1 || !isMeant) {
       throw new Violation(`liveness: ${leader!.id} cannot hand over to ${to ?? "anybody"}`);
+    }
     this.#comeToRest("after a transfer");
   }
 

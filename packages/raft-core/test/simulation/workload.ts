@@ -39,8 +39,9 @@ export class Workload {
     const accepted = target.call((core) => {
       core.propose(data);
     });
-    if (accepted && transfers)
+    if (accepted && transfers) {
       throw new Violation(`${target.id} takes a proposal while it hands over leadership`);
+    }
   }
 
   read(): void {
@@ -83,8 +84,9 @@ export class Workload {
     const change = anywhere || !keepsMajority(confState, drawn) ? harmless(drawn) : drawn;
     trace?.(NOBODY, `change ${change.transition} ${JSON.stringify(change.changes)}`);
     // Whoever is to join runs already, and waits to be told.
-    for (const { node } of change.changes)
+    for (const { node } of change.changes) {
       if (!this.#group.members.has(node)) this.#group.add(node);
+    }
     const target = anywhere ? this.#group.any() : leader;
     const accepted = target.call((core) => {
       if (!anywhere) core.proposeConfChange(change);
@@ -97,8 +99,9 @@ export class Workload {
   #draw(now: ConfState, leader: NodeId): ConfChange {
     const { random } = this.#world;
     const joint = now.votersOutgoing.length > 0;
-    if (joint && random.chance(0.5))
+    if (joint && random.chance(0.5)) {
       return { transition: "auto", changes: [], context: NO_CONTEXT };
+    }
     const wanted = random.chance(0.6) ? 1 : 2 + random.integer(2);
     const changes: ConfChangeSingle[] = [];
     if (random.chance(0.15)) changes.push({ type: "remove", node: leader });
@@ -116,8 +119,9 @@ export class Workload {
     const outside = [...members.keys()].filter((id) => !current.has(id));
     const joins = current.size < 8 && random.chance(current.size <= profile.size ? 0.6 : 0.3);
     const isTaken = (node: NodeId): boolean => taken.some((change) => change.node === node);
-    if (joins && hasCapacity && !isTaken(fresh) && random.chance(0.7))
+    if (joins && hasCapacity && !isTaken(fresh) && random.chance(0.7)) {
       return { type: random.chance(0.5) ? "add-voter" : "add-learner", node: fresh };
+    }
     if (joins && outside.length > 0) {
       // Also one that was a member before, and comes back with its old log.
       const node = random.pick(outside);
@@ -137,8 +141,9 @@ export class Workload {
 }
 
 /**
- * True when the voters that stay are a majority of the current ones. Else a group can be stuck: those who go know of it
- * and cannot lead any more, but have the longer logs and give no vote to those who stay and do not know of it yet.
+ * True when the voters that stay are a majority of the current ones. Else a group can be stuck:
+ * those who go know of it and cannot lead any more, but have the longer logs and give no vote to
+ * those who stay and do not know of it yet.
  */
 function keepsMajority({ voters, votersOutgoing }: ConfState, { changes }: ConfChange): boolean {
   const goes = (voter: NodeId): boolean =>

@@ -48,14 +48,16 @@ export function ownDirectives(host: Host): Readonly<Record<string, Command>> {
     },
     "report-snapshot": (test) => {
       const outcome = valueOf(test, "outcome");
-      if (outcome !== "finished" && outcome !== "failed")
+      if (outcome !== "finished" && outcome !== "failed") {
         throw new DataDrivenError(test.line, "outcome: neither finished nor failed");
+      }
       host.nodeAt(test, 0).core.reportSnapshot(idAt(test, 1), outcome);
     },
     restart: (test) => {
       const node = host.nodeAt(test, 0);
-      if (node.appendWork.length + node.applyWork.length > 0)
+      if (node.appendWork.length + node.applyWork.length > 0) {
         throw new CommandError("work waits: process it, or crash");
+      }
       startAgain(host, test, node);
     },
     "set-inflight": (test) => {
@@ -109,7 +111,10 @@ function startAgain({ network }: Host, test: Case, node: Node): void {
   network.nodes.set(node.id, new Node({ ...start, options, kept }));
 }
 
-/** What was not written is lost, and so is whatever the node and its threads had to say to each other. */
+/**
+ * What was not written is lost, and so is whatever the node and its threads had to say to each
+ * other.
+ */
 function crash(host: Host, test: Case): void {
   const { inFlight, nodes } = host.network;
   const node = host.nodeAt(test, 0);
@@ -120,8 +125,8 @@ function crash(host: Host, test: Case): void {
 }
 
 /**
- * All messages to a node, each `duplicate` times, or in the order that `reorder` gives: positions from 1, of which some
- * may be left out or named twice.
+ * All messages to a node, each `duplicate` times, or in the order that `reorder` gives: positions
+ * from 1, of which some may be left out or named twice.
  */
 function deliverMixed({ network, nodeAt }: Host, test: Case): void {
   const node = nodeAt(test, 0);

@@ -1,4 +1,7 @@
-/** Writes what the core does now into our own transcripts: `rewrite [FILE…]`. The diff is to be read line by line. */
+/**
+ * Writes what the core does now into our own transcripts: `rewrite [FILE…]`. The diff is to be read
+ * line by line.
+ */
 import { readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseCases, rewriteCases } from "../conformance/datadriven.ts";

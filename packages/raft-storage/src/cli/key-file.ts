@@ -5,22 +5,27 @@ import { createKeyProvider, type KeyProvider } from "../file/keys/provider.ts";
 import { KEY_FILE_BYTES_MAX } from "../limits.ts";
 import { type RaftLogArguments, type RaftLogDependencies, UsageError } from "./command.ts";
 
-/** Reads keys from a file with lines "ID BASE64". The last one is the current key. @throws UsageError */
+/**
+ * Reads keys from a file with lines "ID BASE64". The last one is the current key.
+ * @throws UsageError
+ */
 export async function readKeyFile(vfs: Vfs, path: string): Promise<KeyProvider> {
   const file = await vfs.open(path, "read");
   const bytes = await readFully(file, 0, KEY_FILE_BYTES_MAX + 1).finally(() => file.close());
-  if (bytes.byteLength > KEY_FILE_BYTES_MAX)
+  if (bytes.byteLength > KEY_FILE_BYTES_MAX) {
     throw new UsageError(
       `${path} is too large: a file of keys has at most ${KEY_FILE_BYTES_MAX} bytes`,
     );
+  }
   const keys: Record<string, Uint8Array> = {};
   let current: string | undefined;
   for (const line of Buffer.from(bytes).toString("utf8").split("\n")) {
     if (line.trim() === "") continue;
     const [id = "", encoded = ""] = line.trim().split(/\s+/);
     const key = new Uint8Array(Buffer.from(encoded, "base64"));
-    if (key.byteLength !== 32)
+    if (key.byteLength !== 32) {
       throw new UsageError(`${path}: key '${id}' must be 32 bytes in base64`);
+    }
     keys[id] = key;
     current = id;
   }

@@ -13,7 +13,10 @@ import { openLogLocation } from "./key-file.ts";
 
 const NOT_DONE = 2;
 
-/** Deletes the end of a log. @throws RaftStoreError `locked`, `corrupt`; UsageError if nothing valid would remain. */
+/**
+ * Deletes the end of a log.
+ * @throws RaftStoreError `locked`, `corrupt`; UsageError if nothing valid would remain.
+ */
 export async function truncate(args: RaftLogArguments, deps: RaftLogDependencies): Promise<number> {
   const { after = "" } = args;
   if (/^\d{1,15}$/.test(after)) return truncateEntries(args, deps, Number(after));
@@ -24,7 +27,8 @@ export async function truncate(args: RaftLogArguments, deps: RaftLogDependencies
   return truncateFile(args, deps, { name, offset: Number(offsetText) });
 }
 
-// Appends the last kept entry again, which replaces it and everything after it. No data is overwritten.
+// Appends the last kept entry again, which replaces it and everything after it. No data is
+// overwritten.
 async function truncateEntries(
   args: RaftLogArguments,
   deps: RaftLogDependencies,
@@ -42,8 +46,9 @@ async function truncateEntries(
   }
   const commit = hardState?.commit ?? 0;
   out(`deletes ${last - index} entries, ${index + 1} to ${last}`);
-  if (commit > index)
+  if (commit > index) {
     out(`warning: entries up to ${commit} are committed, and clients may rely on them`);
+  }
   if (!yes) return notDone(err);
   const store = await openFileStore({ directory, vfs, ...(provider && { keyProvider: provider }) });
   try {
@@ -122,7 +127,8 @@ function isBefore({ segment, offset }: WalkedRecord, cut: SegmentPosition): bool
   return segment.name < cut.name || (segment.name === cut.name && offset < cut.offset);
 }
 
-// Checks that the truncation point is at the boundary of an intact record and leaves at least one record.
+// Checks that the truncation point is at the boundary of an intact record and leaves at least one
+// record.
 function checkCut(records: readonly WalkedRecord[], cut: SegmentPosition): void {
   const inFile = records.filter(({ segment }) => segment.name === cut.name);
   const places = [

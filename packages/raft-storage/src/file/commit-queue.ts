@@ -17,7 +17,10 @@ type Job =
       readonly reject: (error: unknown) => void;
     };
 
-/** Serializes store operations. Queued appends are committed together (group commit); every other operation runs on its own. */
+/**
+ * Serializes store operations. Queued appends are committed together (group commit); every other
+ * operation runs on its own.
+ */
 export class CommitQueue {
   readonly #commit: (group: readonly QueuedBatch[]) => Promise<void> | undefined;
   readonly #yieldToEventLoop: Vfs["turn"];
@@ -26,8 +29,10 @@ export class CommitQueue {
   #failure: RaftStoreError | undefined;
 
   /**
-   * `commit` returns undefined if it completed synchronously; if it throws, the group is rejected. The second argument yields to the event loop, so that further appends can share the next sync. It also lets a leader's messages leave before a blocking write,
-   * so that the disks of all members work at the same time.
+   * `commit` returns undefined if it completed synchronously; if it throws, the group is rejected.
+   * The second argument yields to the event loop, so that further appends can share the next sync.
+   * It also lets a leader's messages leave before a blocking write, so that the disks of all
+   * members work at the same time.
    */
   constructor(
     commit: (group: readonly QueuedBatch[]) => Promise<void> | undefined,
@@ -101,7 +106,8 @@ export class CommitQueue {
   #commitGroup(): Promise<void> | undefined {
     const group = this.#takeGroup();
     const refuse = (error: unknown): void => {
-      // Waiting appends were created under the assumption that this group is written, so they must fail too.
+      // Waiting appends were created under the assumption that this group is written, so they must
+      // fail too.
       for (const { reject } of [...group, ...this.#takeAppends()]) reject(error);
     };
     try {

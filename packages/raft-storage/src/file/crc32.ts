@@ -6,7 +6,11 @@ import { crc32 as crc32InScript } from "../internal/crc32.ts";
 /** Computes a CRC-32. `value` is the CRC-32 of the preceding bytes. */
 export type Crc32 = (bytes: Uint8Array, value?: number) => number;
 
-/** Selects the fastest CRC-32 implementation. Prefers the optional package `@node-rs/crc32`, which uses CPU instructions and is three times as fast as Node's zlib, but has no build for some platforms. Falls back to zlib, or to JavaScript before Node 20.15, whose zlib has no CRC-32. */
+/**
+ * Selects the fastest CRC-32 implementation. Prefers the optional package `@node-rs/crc32`, which
+ * uses CPU instructions and is three times as fast as Node's zlib, but has no build for some
+ * platforms. Falls back to zlib, or to JavaScript before Node 20.15, whose zlib has no CRC-32.
+ */
 export function selectCrc32(
   load: (name: string) => unknown,
   platform: { readonly crc32?: Crc32 } = zlib,
@@ -19,5 +23,6 @@ export function selectCrc32(
   }
 }
 
-// `createRequire` throws in a CommonJS bundle, which has no `import.meta`. That must count as a missing package.
+// `createRequire` throws in a CommonJS bundle, which has no `import.meta`. That must count as a
+// missing package.
 export const crc32: Crc32 = selectCrc32((name) => createRequire(import.meta.url)(name));

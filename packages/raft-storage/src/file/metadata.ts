@@ -15,7 +15,10 @@ interface MetadataLocation {
   readonly directory: string;
 }
 
-/** Reads the metadata file. Returns undefined if there is no file. @throws RaftStoreError `corrupt`; disk errors. */
+/**
+ * Reads the metadata file. Returns undefined if there is no file.
+ * @throws RaftStoreError `corrupt`; disk errors.
+ */
 export async function readMetadataFile({
   vfs,
   directory,

@@ -38,8 +38,9 @@ export function temporaryName(kind: "log" | "snapshot", tag: string): string {
 
 export function classify(name: string): NamedFile {
   const sequence = SEGMENT.exec(name)?.[1];
-  if (sequence !== undefined)
+  if (sequence !== undefined) {
     return { type: "segment", name, sequence: Number.parseInt(sequence, 16) };
+  }
   const snapshot = SNAPSHOT.exec(name);
   if (snapshot !== null) return { type: "snapshot", name, metadata: metadataOf(snapshot) };
   if (TEMPORARY.test(name)) return { type: "temporary", name };

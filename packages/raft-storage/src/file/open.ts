@@ -25,10 +25,11 @@ import { IoModeSelector } from "./vfs/io-mode.ts";
 import { checkReached, type WalPosition, readWitness, Witness } from "./witness.ts";
 
 /**
- * Opens the store in a directory and locks the directory until `close()`. An incomplete write at the end of the log is
- * removed and reported. Any other damage rejects the call and changes nothing.
- * @throws RaftStoreError `locked`, `corrupt` (with file and offset), `log-lost`, `wrong-key`, `disk-full`,
- * `failed`, `invalid-argument`.
+ * Opens the store in a directory and locks the directory until `close()`. An incomplete write at
+ * the end of the log is removed and reported. Any other damage rejects the call and changes
+ * nothing.
+ * @throws RaftStoreError `locked`, `corrupt` (with file and offset), `log-lost`, `wrong-key`,
+ *   `disk-full`, `failed`, `invalid-argument`.
  */
 export async function openFileStore(options: FileStoreOptions): Promise<FileRaftStore> {
   const resolved = resolveOptions(options);
@@ -57,7 +58,8 @@ export async function openFileStore(options: FileStoreOptions): Promise<FileRaft
   }
 }
 
-// Checks that the log directory exists. Runs before it would be created, so that the missing directory can still be moved into place.
+// Checks that the log directory exists. Runs before it would be created, so that the missing
+// directory can still be moved into place.
 async function checkExists({ vfs, directory }: ResolvedOptions): Promise<void> {
   const names = await vfs.list(directory).catch((error: unknown) => {
     if (systemCode(error) !== "ENOENT") throw error;
@@ -130,7 +132,8 @@ async function openLog(
   const log = new SegmentLog({ vfs, directory, keys, preallocator, segments, writer });
   if (keys === undefined || recovered.end === undefined) return log;
   try {
-    // An encrypted segment must not be continued by another process, because nonces could repeat; see keys/cipher.ts.
+    // An encrypted segment must not be continued by another process, because nonces could repeat;
+    // see keys/cipher.ts.
     const { hardState, snapshot } = recovered.state;
     await log.begin(startBody(hardState, snapshot));
     return log;
@@ -147,8 +150,9 @@ async function openEnd(
 ): Promise<SegmentWriter> {
   const file = await vfs.open(path, "update");
   try {
-    // Records that were written but not synced before a crash may be in the page cache only. If their sync failed, a
-    // later sync does not write them, although it succeeds. So write them again.
+    // Records that were written but not synced before a crash may be in the page cache only. If
+    // their sync failed, a later sync does not write them, although it succeeds. So write them
+    // again.
     await rewriteRange(file, end.durable, end.offset);
     if (end.torn) await fillWithZeros(file, end.offset, end.fileBytes);
     await file.sync();
@@ -182,7 +186,8 @@ async function createFirstSegment(
   }
 }
 
-// Reports a full disk during preallocation. Other errors recur when the segment is needed, and are thrown then.
+// Reports a full disk during preallocation. Other errors recur when the segment is needed, and are
+// thrown then.
 function reportDiskFull({ onDiskFull, directory }: ResolvedOptions, cause: unknown): void {
   if (!isOutOfSpace(cause)) return;
   const message =

@@ -28,36 +28,48 @@ export interface FileStoreOptions {
   /** Created if missing. Only this store may use it. */
   readonly directory: string;
   /**
-   * A file outside of `directory`, in which the store records the end position of its log. If the log is later missing,
-   * truncated or an older copy, the open rejects with `log-lost`. Created if missing. Default: none.
+   * A file outside of `directory`, in which the store records the end position of its log. If the
+   * log is later missing, truncated or an older copy, the open rejects with `log-lost`. Created if
+   * missing. Default: none.
    */
   readonly witnessFile?: string;
-  /** Whether to reject with `log-lost` if there is no log, instead of creating one. Default false. */
+  /**
+   * Whether to reject with `log-lost` if there is no log, instead of creating one. Default false.
+   */
   readonly mustExist?: boolean;
-  /** Size of a log segment in bytes, 4 KiB to 1 GiB, a multiple of 8. Default {@link SEGMENT_BYTES_DEFAULT}. */
+  /**
+   * Size of a log segment in bytes, 4 KiB to 1 GiB, a multiple of 8. Default
+   * {@link SEGMENT_BYTES_DEFAULT}.
+   */
   readonly segmentBytes?: number;
-  /** Number of snapshots to keep, including the newest, 1 to 64. Default {@link SNAPSHOTS_MAX_DEFAULT}. */
+  /**
+   * Number of snapshots to keep, including the newest, 1 to 64. Default
+   * {@link SNAPSHOTS_MAX_DEFAULT}.
+   */
   readonly snapshotsMax?: number;
   /**
-   * Maximum age of older snapshots in milliseconds, 0 or more. Checked at open and when a snapshot is saved or
-   * installed. Default {@link SNAPSHOT_AGE_MS_MAX_DEFAULT}.
+   * Maximum age of older snapshots in milliseconds, 0 or more. Checked at open and when a snapshot
+   * is saved or installed. Default {@link SNAPSHOT_AGE_MS_MAX_DEFAULT}.
    */
   readonly snapshotAgeMsMax?: number;
   /** Milliseconds since 1970, for the age of snapshots. Default: the system clock. */
   readonly nowMs?: () => number;
   /** Called once, before the open resolves. If it throws, the open rejects. Default: ignored. */
   readonly onRecovery?: (report: RecoveryReport) => void;
-  /** Whether appends use synchronous or thread-pool I/O. Default `auto`, which balances speed against a responsive event loop. */
+  /**
+   * Whether appends use synchronous or thread-pool I/O. Default `auto`, which balances speed
+   * against a responsive event loop.
+   */
   readonly diskCalls?: DiskCalls;
   /**
-   * Milliseconds without an append until the end of the log is marked as synced. 0 disables the mark, for tests that must not
-   * depend on time. Default {@link IDLE_MARK_MS_DEFAULT}.
+   * Milliseconds without an append until the end of the log is marked as synced. 0 disables the
+   * mark, for tests that must not depend on time. Default {@link IDLE_MARK_MS_DEFAULT}.
    */
   readonly idleMarkMs?: number;
   /**
-   * Called when the disk has no space for the next segment. Appends continue in the rest of the current one. When that
-   * is full, they are rejected with `disk-full`. Called again for each failed attempt. Its errors become warnings
-   * of the process. Default: ignored.
+   * Called when the disk has no space for the next segment. Appends continue in the rest of the
+   * current one. When that is full, they are rejected with `disk-full`. Called again for each
+   * failed attempt. Its errors become warnings of the process. Default: ignored.
    */
   readonly onDiskFull?: (error: RaftStoreError) => void;
   /** Enables encryption. Existing data stays unencrypted until it is compacted. Default: none. */
@@ -113,7 +125,8 @@ export function resolveOptions(options: FileStoreOptions): ResolvedOptions {
   };
 }
 
-// Wraps the clock to validate its results. The time goes into snapshot headers, and an invalid one makes the header unreadable.
+// Wraps the clock to validate its results. The time goes into snapshot headers, and an invalid one
+// makes the header unreadable.
 function checkedTime(nowMs: () => number): () => number {
   return () => {
     const time = nowMs();

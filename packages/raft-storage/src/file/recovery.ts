@@ -109,7 +109,11 @@ class LogReader {
     return undefined;
   }
 
-  /** Returns the end of the log, excluding a last record that refers to a missing snapshot file. The file is written before the record, so this happens only when a save was rolled back on a full disk that had no space even to invalidate the record. */
+  /**
+   * Returns the end of the log, excluding a last record that refers to a missing snapshot file. The
+   * file is written before the record, so this happens only when a save was rolled back on a full
+   * disk that had no space even to invalidate the record.
+   */
   withoutMissingSnapshot(end: LogEnd | undefined, names: ReadonlySet<string>): LogEnd | undefined {
     const { snapshot } = this.replay;
     if (end === undefined || this.#last === undefined || snapshot === undefined) return end;
@@ -149,7 +153,8 @@ function formatIntactPart({ segments, records, entries }: IntactPart): string {
   return `${segments} whole segments, ${records} records, ${range}`;
 }
 
-// Lists the snapshot files up to the current snapshot. Newer files were never installed and are skipped.
+// Lists the snapshot files up to the current snapshot. Newer files were never installed and are
+// skipped.
 async function readSnapshots(
   { vfs, directory }: LogLocation,
   found: { readonly files: readonly NamedFile[]; readonly state: StoredState },

@@ -55,10 +55,11 @@ export interface FileStoreDependencies {
 /** A store on disk. @sealed */
 export interface FileRaftStore extends RaftStore {
   /**
-   * Wraps all data keys with the provider's current key, and uses a new data key for new data. Appends continue
-   * meanwhile. After it resolves, the provider's previous key is no longer needed. Existing data keeps its data key.
-   * @throws RaftStoreError `wrong-key` if the provider fails (nothing changes), `invalid-argument` without a provider,
-   * `too-large`, `disk-full`.
+   * Wraps all data keys with the provider's current key, and uses a new data key for new data.
+   * Appends continue meanwhile. After it resolves, the provider's previous key is no longer needed.
+   * Existing data keeps its data key.
+   * @throws RaftStoreError `wrong-key` if the provider fails (nothing changes), `invalid-argument`
+   *   without a provider, `too-large`, `disk-full`.
    */
   rotateKeys(): Promise<void>;
 }
@@ -128,8 +129,8 @@ export class FileStore implements FileRaftStore {
     options: { readonly truncateLog: boolean },
   ): Promise<void> {
     this.#checkOpen();
-    // Later calls wait for a snapshot that replaces the log. A snapshot of this member's own state joins the queue only
-    // after it is written, so that appends continue.
+    // Later calls wait for a snapshot that replaces the log. A snapshot of this member's own state
+    // joins the queue only after it is written, so that appends continue.
     if (options.truncateLog) {
       await this.#exclusive(async () => {
         checkSnapshot(this.#bounds, metadata, options);
@@ -264,7 +265,9 @@ export class FileStore implements FileRaftStore {
     }
   }
 
-  // Completes the batches of a group commit. A new term or vote first waits until the witness file is durable: such changes are rare, and unlike lost entries, a lost vote cannot be detected by the leader.
+  // Completes the batches of a group commit. A new term or vote first waits until the witness file
+  // is durable: such changes are rare, and unlike lost entries, a lost vote cannot be detected by
+  // the leader.
   #committed(accepted: readonly QueuedBatch[]): Promise<void> | undefined {
     const witness = this.#witness;
     if (witness !== undefined && accepted.some(({ batch }) => this.#changesVote(batch))) {
@@ -290,7 +293,8 @@ export class FileStore implements FileRaftStore {
     this.#markWhenIdle();
   }
 
-  // Schedules a sync mark for when the log is idle. One timer is reused, because a timer per append would cost more than the append's other work.
+  // Schedules a sync mark for when the log is idle. One timer is reused, because a timer per append
+  // would cost more than the append's other work.
   #markWhenIdle(): void {
     const { idleMarkMs } = this.#options;
     this.#commits += 1;
@@ -338,8 +342,9 @@ export class FileStore implements FileRaftStore {
     }
   }
 
-  // Makes a written snapshot the current one. The record that refers to the snapshot is written last; before that, the file has no effect. If there is no space
-  // for the record, the writer keeps the file and can publish it later.
+  // Makes a written snapshot the current one. The record that refers to the snapshot is written
+  // last; before that, the file has no effect. If there is no space for the record, the writer
+  // keeps the file and can publish it later.
   async #publishSnapshot(
     written: SnapshotWriter,
     options: { readonly truncateLog: boolean },

@@ -15,7 +15,10 @@ export interface WalPosition {
   readonly offset: number;
 }
 
-/** Reads the witness file. Returns undefined if it is missing or invalid: its first write may have been interrupted. */
+/**
+ * Reads the witness file. Returns undefined if it is missing or invalid: its first write may have
+ * been interrupted.
+ */
 export async function readWitness(vfs: Vfs, path: string): Promise<WalPosition | undefined> {
   const file = await openExisting(vfs, path, "read");
   if (file === undefined) return undefined;
@@ -37,7 +40,11 @@ export function checkReached(directory: string, end: WalPosition, reached: WalPo
   );
 }
 
-/** Maintains the witness file, which records the durable end of the log outside the log directory, so that a lost log can be detected. It is written after the log, so it is never ahead of an intact log. A failed write is ignored, since it only makes the file lag. */
+/**
+ * Maintains the witness file, which records the durable end of the log outside the log directory,
+ * so that a lost log can be detected. It is written after the log, so it is never ahead of an
+ * intact log. A failed write is ignored, since it only makes the file lag.
+ */
 export class Witness {
   readonly #file: VfsFile;
   #latest: WalPosition;
@@ -66,7 +73,10 @@ export class Witness {
     return new Witness(file, end);
   }
 
-  /** Records the end position in the background, without a sync. This survives a process crash, but not a power loss. */
+  /**
+   * Records the end position in the background, without a sync. This survives a process crash, but
+   * not a power loss.
+   */
   note(end: WalPosition): void {
     if (!isBefore(this.#latest, end)) return;
     this.#latest = end;

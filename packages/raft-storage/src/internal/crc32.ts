@@ -5,7 +5,10 @@ const TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
   return value;
 });
 
-/** Computes the same CRC-32 as `zlib.crc32`, in plain JavaScript. `value` is the CRC-32 of the preceding bytes. */
+/**
+ * Computes the same CRC-32 as `zlib.crc32`, in plain JavaScript. `value` is the CRC-32 of the
+ * preceding bytes.
+ */
 export function crc32(bytes: Uint8Array, value = 0): number {
   let crc = ~value;
   for (const byte of bytes) crc = (crc >>> 8) ^ (TABLE[(crc ^ byte) & 0xff] ?? 0);

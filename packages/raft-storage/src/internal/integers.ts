@@ -1,6 +1,6 @@
 /**
- * Little-endian unsigned integers. Reads beyond the end return zeros, and writes beyond it do nothing; callers check
- * lengths first. Faster than creating a `DataView` for small records.
+ * Little-endian unsigned integers. Reads beyond the end return zeros, and writes beyond it do
+ * nothing; callers check lengths first. Faster than creating a `DataView` for small records.
  */
 export function readU16(bytes: Uint8Array, at: number): number {
   return (bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8);

@@ -11,13 +11,19 @@ export interface LogBounds {
   snapshot: SnapshotMetadata | undefined;
 }
 
-/** Returns the state at open, unless it was already released. @throws RaftStoreError `invalid-argument`. */
+/**
+ * Returns the state at open, unless it was already released.
+ * @throws RaftStoreError `invalid-argument`.
+ */
 export function initialState(initial: StoredState | undefined): StoredState {
   if (initial !== undefined) return initial;
   throw invalid("what was there at open is gone: ask before the first write");
 }
 
-/** Throws if a batch could not be read back as it was meant. @throws RaftStoreError `invalid-argument`. */
+/**
+ * Throws if a batch could not be read back as it was meant.
+ * @throws RaftStoreError `invalid-argument`.
+ */
 export function checkContent({ entries, hardState }: AppendBatch): void {
   for (const { index, term, data } of entries) {
     if (!isBytes(data)) {
@@ -65,7 +71,10 @@ export function lastAfter(bounds: LogBounds, batch: AppendBatch): number {
   return batch.entries.at(-1)?.index ?? bounds.last;
 }
 
-/** Throws if a snapshot cannot replace the current one. @throws RaftStoreError `stale-snapshot`, `too-large`, `gap`. */
+/**
+ * Throws if a snapshot cannot replace the current one.
+ * @throws RaftStoreError `stale-snapshot`, `too-large`, `gap`.
+ */
 export function checkSnapshot(
   bounds: LogBounds,
   metadata: SnapshotMetadata,
@@ -91,7 +100,8 @@ export function checkSnapshot(
 }
 
 /**
- * Throws if a snapshot could not be installed after receiving it. @throws RaftStoreError like {@link checkSnapshot}.
+ * Throws if a snapshot could not be installed after receiving it.
+ * @throws RaftStoreError like {@link checkSnapshot}.
  */
 export function checkStage(bounds: LogBounds, metadata: SnapshotMetadata, identity: string): void {
   if (identity === "" || identity.length > STAGE_IDENTITY_LENGTH_MAX) {

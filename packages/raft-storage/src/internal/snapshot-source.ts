@@ -3,8 +3,8 @@ import { isBytes, typeNameOf } from "./is-bytes.ts";
 import { withResolvers } from "./with-resolvers.ts";
 
 /**
- * Yields a snapshot's chunks. Errors of their source get a code of their own, to distinguish them from disk errors.
- * Ends as soon as the signal aborts, even if the source hangs.
+ * Yields a snapshot's chunks. Errors of their source get a code of their own, to distinguish them
+ * from disk errors. Ends as soon as the signal aborts, even if the source hangs.
  * @throws RaftStoreError `snapshot-source`, `closed`.
  */
 export async function* readSource(
@@ -36,7 +36,8 @@ function iteratorOf(chunks: AsyncIterable<Uint8Array>): AsyncIterator<Uint8Array
   }
 }
 
-// Creates the error for a chunk that is not a Uint8Array. The types cannot prevent this, because a Node stream yields `any`.
+// Creates the error for a chunk that is not a Uint8Array. The types cannot prevent this, because a
+// Node stream yields `any`.
 function notBytes(chunk: unknown): RaftStoreError {
   const message = `the snapshot's source gave a chunk of the type ${typeNameOf(chunk)}. The snapshot was not stored. Yield only Uint8Arrays`;
   return new RaftStoreError("snapshot-source", message);

@@ -23,8 +23,8 @@ interface Slot<Sink> {
 }
 
 /**
- * Snapshots that are being received: one incomplete, and one complete that waits for its installation. Calls run in
- * order.
+ * Snapshots that are being received: one incomplete, and one complete that waits for its
+ * installation. Calls run in order.
  */
 export class Staging<Sink extends StageSink> {
   readonly #create: (metadata: SnapshotMetadata) => Promise<Sink>;

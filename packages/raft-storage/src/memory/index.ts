@@ -1,5 +1,6 @@
 /**
- * A store in memory, with the same behaviour and limits as the file store. It does not survive its process.
+ * A store in memory, with the same behaviour and limits as the file store. It does not survive its
+ * process.
  * @packageDocumentation
  */
 export type { MemoryStoreOptions } from "./options.ts";

@@ -4,7 +4,10 @@ import { invalid } from "../errors.ts";
 
 /** Options of {@link createMemoryStore}. */
 export interface MemoryStoreOptions {
-  /** Maximum size of entries and snapshot together. Above it, calls are refused with `disk-full`. Default 1 GiB. */
+  /**
+   * Maximum size of entries and snapshot together. Above it, calls are refused with `disk-full`.
+   * Default 1 GiB.
+   */
   readonly bytesMax?: number;
   /**
    * Initial content, for example `initial()` of an earlier store. With it, the store has no methods
@@ -14,8 +17,8 @@ export interface MemoryStoreOptions {
   /** Data of the snapshot in `initial`. Default: none. */
   readonly initialSnapshot?: Uint8Array;
   /**
-   * Awaited before each append takes effect, to simulate latency or errors. If it throws, the store fails permanently,
-   * as after a failed sync. Default: nothing.
+   * Awaited before each append takes effect, to simulate latency or errors. If it throws, the store
+   * fails permanently, as after a failed sync. Default: nothing.
    */
   readonly beforeAppend?: () => Promise<void> | void;
 }

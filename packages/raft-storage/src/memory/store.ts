@@ -25,7 +25,10 @@ import type {
 } from "../store.ts";
 import { memoryBytesMax, type MemoryStoreOptions } from "./options.ts";
 
-/** Creates a store in memory. It behaves like a durable store, but loses everything when the process ends. */
+/**
+ * Creates a store in memory. It behaves like a durable store, but loses everything when the process
+ * ends.
+ */
 export function createMemoryStore(options: MemoryStoreOptions = {}): RaftStore {
   return new MemoryStore(options);
 }
@@ -60,7 +63,8 @@ class MemoryStore implements RaftStore {
     this.#entryBytes = bytesOf(this.#entries);
     this.#snapshotData = options.initialSnapshot ?? new Uint8Array(0);
     this.#bounds = { snapshot, last: this.#entries.at(-1)?.index ?? snapshot?.index ?? 0 };
-    // `initial` carries a log over from another store, but not its metadata. Omit the metadata methods, so that the metadata does not appear to be lost.
+    // `initial` carries a log over from another store, but not its metadata. Omit the metadata
+    // methods, so that the metadata does not appear to be lost.
     if (options.initial !== undefined) return;
     let metadata: Uint8Array | undefined;
     this.readMetadata = () => this.#enqueue(() => Promise.resolve(metadata?.slice()));

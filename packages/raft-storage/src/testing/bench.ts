@@ -21,7 +21,10 @@ export interface AppendBenchResult {
   readonly p99Ms: number;
 }
 
-/** Appends to a store durably, one append after the other, for the given time. Continues the existing log. */
+/**
+ * Appends to a store durably, one append after the other, for the given time. Continues the
+ * existing log.
+ */
 export async function benchAppends(
   store: RaftStore,
   first: number,

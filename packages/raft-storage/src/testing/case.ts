@@ -8,8 +8,8 @@ export interface StoreUnderTest {
   /** Opens a new, empty store. */
   open(): Promise<RaftStore>;
   /**
-   * Closes a store and opens another one with the same data. Undefined if the store does not survive closing; then skip
-   * the cases with `needsReopen`.
+   * Closes a store and opens another one with the same data. Undefined if the store does not
+   * survive closing; then skip the cases with `needsReopen`.
    */
   readonly reopen?: ((store: RaftStore) => Promise<RaftStore>) | undefined;
 }

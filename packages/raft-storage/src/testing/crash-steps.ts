@@ -77,7 +77,10 @@ function hard(termNumber: number, commit: number): HardState {
   return { term: term(termNumber), vote: nodeId(1), commit: logIndex(commit) };
 }
 
-/** Calls of every kind, large compared to segments of 4 KiB. The first seven can be made concurrently. */
+/**
+ * Calls of every kind, large compared to segments of 4 KiB. The first seven can be made
+ * concurrently.
+ */
 export const fixedSteps: readonly CrashStep[] = [
   appendStep({ hardState: hard(1, 0), entries: entriesOf(1, 2, 1), sync: true }),
   appendStep({ entries: [entryAt(3, 1, 900)], sync: true }),
@@ -139,8 +142,9 @@ function randomStep(random: () => number, model: StoreModel): CrashStep {
   if (kind < 0.1 && floor > 0) return compactStep(1 + below(floor));
   if (kind < 0.13) return snapshotStep(last + 1 + below(20), true);
   if (kind < 0.16) return stagedStep(last + 1 + below(20));
-  if (kind < 0.24)
+  if (kind < 0.24) {
     return appendStep({ hardState: hard(termNumber, last), entries: [], sync: random() < 0.5 });
+  }
   // Some replace the end of the log.
   const start = kind < 0.4 && last > floor ? floor + 1 + below(last - floor) : last + 1;
   const entries = Array.from({ length: 1 + below(4) }, (_, at) =>

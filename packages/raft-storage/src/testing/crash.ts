@@ -16,7 +16,10 @@ import { randomOf } from "./seeded.ts";
 
 /** How the cases access a store that uses a {@link Vfs}. */
 export interface CrashSubject {
-  /** Opens the store with the content of the file system. It must not depend on time, and segments should be small. */
+  /**
+   * Opens the store with the content of the file system. It must not depend on time, and segments
+   * should be small.
+   */
   open(vfs: Vfs): Promise<RaftStore>;
 }
 
@@ -179,14 +182,17 @@ async function diskFull(subject: CrashSubject): Promise<void> {
 }
 
 /**
- * The disk is full for one operation only. Appends that are queued behind the failed one would fit, but must fail too,
- * because they build on it.
+ * The disk is full for one operation only. Appends that are queued behind the failed one would fit,
+ * but must fail too, because they build on it.
  */
 async function diskFullOnce(subject: CrashSubject): Promise<void> {
   for (let point = 1; await fullAt(subject, point); point += 1);
 }
 
-/** Fails write or create number `point` with ENOSPC and checks the store. Returns false if the steps need fewer such operations. */
+/**
+ * Fails write or create number `point` with ENOSPC and checks the store. Returns false if the steps
+ * need fewer such operations.
+ */
 async function fullAt(subject: CrashSubject, point: number): Promise<boolean> {
   const steps = fixedSteps.slice(0, CONCURRENT_STEPS);
   const waiting = [...steps];
@@ -219,8 +225,8 @@ async function fullAt(subject: CrashSubject, point: number): Promise<boolean> {
 }
 
 /**
- * The disk fails once, at any operation, and then works again: data that was lost must not count as stored. The power
- * fails soon afterwards, or not at all.
+ * The disk fails once, at any operation, and then works again: data that was lost must not count as
+ * stored. The power fails soon afterwards, or not at all.
  */
 async function failsOnce(subject: CrashSubject): Promise<void> {
   const models = modelsOf(fixedSteps);
@@ -264,8 +270,8 @@ const GENERATIONS = 4;
 const STEPS_MAX = 30;
 
 /**
- * Random calls, a crash at a random operation, and recovery, four times. Everything depends on the seed. Rejects like a
- * {@link CrashCase}.
+ * Random calls, a crash at a random operation, and recovery, four times. Everything depends on the
+ * seed. Rejects like a {@link CrashCase}.
  */
 export async function runCrashSeed(subject: CrashSubject, seed: number): Promise<void> {
   const random = randomOf(seed);

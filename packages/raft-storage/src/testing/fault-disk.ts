@@ -6,7 +6,10 @@ export interface DataLossModel {
   readonly random: () => number;
   /** Each sector survives or is lost independently, but never in part. */
   readonly sectorBytes: number;
-  /** Whether renames, creations and deletions survive in order up to some point, or in any combination. */
+  /**
+   * Whether renames, creations and deletions survive in order up to some point, or in any
+   * combination.
+   */
   readonly names: "in-order" | "any";
 }
 
@@ -55,7 +58,8 @@ export class DiskFile {
   }
 
   /**
-   * A failed sync: some sectors are written. The others never will be, although reads still return their new content.
+   * A failed sync: some sectors are written. The others never will be, although reads still return
+   * their new content.
    */
   failSync(losses: DataLossModel): void {
     for (const write of this.#pending.splice(0)) {

@@ -18,35 +18,44 @@ export type VfsFault = "EIO" | "ENOSPC" | "short-write" | "crash";
 
 /** Which failures occur, and what survives a power loss. */
 export interface FaultVfsOptions {
-  /** Random numbers in [0, 1). They decide which unsynced sectors and names survive a power loss. */
+  /**
+   * Random numbers in [0, 1). They decide which unsynced sectors and names survive a power loss.
+   */
   readonly random: () => number;
   /** Bytes that survive or are lost together, 512 (default) or 4 096. */
   readonly sectorBytes?: number;
-  /** Whether changes of names survive a power loss `in-order` up to some point (default), or in `any` combination. */
+  /**
+   * Whether changes of names survive a power loss `in-order` up to some point (default), or in
+   * `any` combination.
+   */
   readonly names?: "in-order" | "any";
-  /** Called before each operation; `count` is the number of the operation, starting at 1. Default: no failures. */
+  /**
+   * Called before each operation; `count` is the number of the operation, starting at 1. Default:
+   * no failures.
+   */
   readonly fault?: (operation: VfsOperation, path: string, count: number) => VfsFault | undefined;
   /** Awaited before each operation, to simulate a slow disk. Default: no delay. */
   readonly delay?: (operation: VfsOperation, path: string) => Promise<void>;
 }
 
 /**
- * An in-memory file system that tracks what is synced. After a power loss, any unsynced sectors may survive, in any
- * order, and unsynced changes of names as configured. A failed sync loses sectors permanently, although reads still
- * return their new content and the next sync succeeds, as on Linux.
+ * An in-memory file system that tracks what is synced. After a power loss, any unsynced sectors may
+ * survive, in any order, and unsynced changes of names as configured. A failed sync loses sectors
+ * permanently, although reads still return their new content and the next sync succeeds, as on
+ * Linux.
  * @sealed
  */
 export interface FaultVfs extends Vfs {
   /** Number of operations so far. */
   readonly operationCount: number;
   /**
-   * Simulates a power loss, if there was none yet. All further operations of this object reject. Returns the file
-   * system after the restart.
+   * Simulates a power loss, if there was none yet. All further operations of this object reject.
+   * Returns the file system after the restart.
    */
   reboot(options: FaultVfsOptions): FaultVfs;
   /**
-   * Simulates the end of the process without a power loss: written data can still be read, and unsynced data is still
-   * unsynced.
+   * Simulates the end of the process without a power loss: written data can still be read, and
+   * unsynced data is still unsynced.
    */
   restart(options: FaultVfsOptions): FaultVfs;
   /** Changes one stored byte, to simulate damage. */
@@ -104,8 +113,9 @@ class FaultInjector implements FaultVfs {
 
   async lock(directory: string): Promise<() => Promise<void>> {
     await Promise.resolve();
-    if (this.#locked)
+    if (this.#locked) {
       throw new RaftStoreError("locked", `${directory} is held`, { file: directory });
+    }
     this.#locked = true;
     return () => {
       this.#locked = false;

@@ -1,6 +1,6 @@
 /**
- * Compliance tests and a benchmark for any {@link RaftStore}. For stores that use a {@link Vfs}, also crash tests and a
- * simulated file system with failures. Works with any test framework.
+ * Compliance tests and a benchmark for any {@link RaftStore}. For stores that use a {@link Vfs},
+ * also crash tests and a simulated file system with failures. Works with any test framework.
  * @packageDocumentation
  */
 export type { AppendBenchOptions, AppendBenchResult } from "./bench.ts";

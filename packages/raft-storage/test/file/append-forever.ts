@@ -1,5 +1,5 @@
-// Appends entries to the store in the given directory and prints each index once it is durable, until it is killed. When
-// nobody does, it ends by itself.
+// Appends entries to the store in the given directory and prints each index once it is durable,
+// until it is killed. When nobody does, it ends by itself.
 import { logIndex, nodeId, term } from "@waggle/raft-core";
 import { openFileStore } from "../../src/file/index.ts";
 

@@ -7,7 +7,10 @@ import { randomOf } from "../../src/testing/seeded.ts";
 const child = new URL("./append-forever.ts", import.meta.url).pathname;
 const APPENDS_MAX = 60;
 
-/** Lets a process append until `count` appends were acknowledged, kills it, and resolves with the last acknowledged. */
+/**
+ * Lets a process append until `count` appends were acknowledged, kills it, and resolves with the
+ * last acknowledged.
+ */
 async function appendAndKill(directory: string, count: number): Promise<number> {
   const appending = spawn(process.execPath, ["--conditions=@waggle/source", child, directory], {
     stdio: ["ignore", "pipe", "inherit"],
@@ -24,7 +27,10 @@ async function appendAndKill(directory: string, count: number): Promise<number> 
   return acknowledged;
 }
 
-/** What a store holds must be all that was acknowledged, without a gap, unchanged, and with the hard state beside it. */
+/**
+ * What a store holds must be all that was acknowledged, without a gap, unchanged, and with the hard
+ * state beside it.
+ */
 async function check(directory: string, acknowledged: number): Promise<number> {
   const store = await openFileStore({ directory });
   const { entries, hardState } = store.initial();
@@ -40,7 +46,10 @@ async function check(directory: string, acknowledged: number): Promise<number> {
   return entries.length;
 }
 
-/** Kills a process that appends, again and again on the same store; resolves with the entries that it holds in the end. */
+/**
+ * Kills a process that appends, again and again on the same store; resolves with the entries that
+ * it holds in the end.
+ */
 export async function killRounds(
   directory: string,
   options: { readonly rounds: number; readonly seed: number; readonly onRound?: () => void },

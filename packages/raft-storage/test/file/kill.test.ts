@@ -2,7 +2,8 @@ import { expect, it } from "vitest";
 import { withDirectory } from "../directory.ts";
 import { killRounds } from "./kill-rounds.ts";
 
-// Ten processes are started one after the other, which takes long where others want the processor, too.
+// Ten processes are started one after the other, which takes long where others want the processor,
+// too.
 it(
   "a store whose process is killed 10 times holds every acknowledged entry",
   { timeout: 60_000 },

@@ -241,7 +241,8 @@ describe("file store", () => {
       for (const name of names) {
         const path = join(directory, name);
         const original = await readFile(path);
-        // The header, and the second record or the metadata; the last bytes before a torn tail are another case.
+        // The header, and the second record or the metadata; the last bytes before a torn tail are
+        // another case.
         for (const offset of name.endsWith(".snap") ? [3, 30, 40] : [3, 20, 70, 200]) {
           const damaged = Buffer.from(original);
           damaged[offset]! ^= 0xff;

@@ -5,8 +5,9 @@ import { complianceCases } from "../../src/testing/index.ts";
 
 describe("memory store", () => {
   for (const testCase of complianceCases) {
-    if (!testCase.needsReopen)
+    if (!testCase.needsReopen) {
       it(testCase.name, () => testCase.run({ open: () => Promise.resolve(createMemoryStore()) }));
+    }
   }
 
   it("refuses data above its limit with disk-full, and continues", async () => {

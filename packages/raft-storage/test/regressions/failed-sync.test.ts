@@ -11,8 +11,8 @@ function indexesOf(entries: readonly Entry[]): readonly number[] {
   return entries.map(({ index }) => index);
 }
 
-// The page cache forgets, after a sync that failed, that it did not write (PostgreSQL's fsyncgate, 2018): pages read as
-// written, and later syncs succeed without them.
+// The page cache forgets, after a sync that failed, that it did not write (PostgreSQL's fsyncgate,
+// 2018): pages read as written, and later syncs succeed without them.
 describe("a process that restarts after a failed sync", () => {
   it("does not rely on data that is only in the cache, so later writes survive a power loss", async () => {
     for (let seed = 1; seed <= SEEDS; seed += 1) {

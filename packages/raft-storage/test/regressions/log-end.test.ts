@@ -111,7 +111,8 @@ describe("an invalid log", () => {
   it("is refused for a record longer than its file (etcd-io/etcd 14127)", async () => {
     const disk = await written(3);
     const bytes = await read(disk, segmentAt(1));
-    // The length of the second record, behind the segment's header and the record that it begins with.
+    // The length of the second record, behind the segment's header and the record that it begins
+    // with.
     await replace(disk, segmentAt(1), bytes.fill(0xff, 96, 100));
     await expect(openOn(disk)).rejects.toMatchObject({ code: "corrupt", offset: 96 });
   });

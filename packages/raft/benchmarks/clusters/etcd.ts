@@ -51,7 +51,10 @@ export async function etcdctl(ports: readonly number[], args: readonly string[])
   return stdout;
 }
 
-/** Starts three members of etcd with its defaults, and waits for a leader. With `https`, they encrypt among themselves. */
+/**
+ * Starts three members of etcd with its defaults, and waits for a leader. With `https`, they
+ * encrypt among themselves.
+ */
 export async function startEtcd(
   directory: string,
   peers: "http" | "https" = "http",

@@ -58,7 +58,10 @@ export class MemberProcess {
     if (this.#child.connected) this.#child.send(message);
   }
 
-  /** Has the member, which must lead, add another one; one at a time. @throws RangeError with what it answered. */
+  /**
+   * Has the member, which must lead, add another one; one at a time.
+   * @throws RangeError with what it answered.
+   */
   addMember(id: number): Promise<void> {
     return new Promise((resolve, reject) => {
       const listen = (message: FromMember): void => {

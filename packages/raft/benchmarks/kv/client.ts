@@ -102,10 +102,11 @@ export class KeyValueClient {
   #begin(bytes: number, take: Take): readonly [Buffer, number] {
     this.#lastId = (this.#lastId + 1) >>> 0;
     if (this.#isOpen) this.#waiting.set(this.#lastId, take);
-    else
+    else {
       queueMicrotask(() => {
         take(broken);
       });
+    }
     const buffer = this.#outbox.reserve(bytes);
     const at = this.#outbox.position;
     buffer.writeUInt32BE(bytes - 4, at);

@@ -17,7 +17,9 @@ export class Outbox {
     this.#socket = socket;
   }
 
-  /** Where the next `bytes` bytes go, from {@link position} on; they leave at the end of the turn. */
+  /**
+   * Where the next `bytes` bytes go, from {@link position} on; they leave at the end of the turn.
+   */
   reserve(bytes: number): Buffer {
     if (this.#length + bytes > this.#buffer.byteLength) {
       const larger = Math.max(2 * this.#buffer.byteLength, this.#length + bytes);

@@ -1,7 +1,8 @@
 import { viewOf } from "./view.ts";
 
 /**
- * How clients talk to a member, over TCP, pipelined: answers come in any order, each with the id of its request.
+ * How clients talk to a member, over TCP, pipelined: answers come in any order, each with the id of
+ * its request.
  *
  * ```
  * request   length u32 | id u32 | operation u8 | body      length counts what follows it; integers are big endian
@@ -82,7 +83,10 @@ export function encodeSwap(
   return bytes;
 }
 
-/** Reads operation and body of a put or a swap. Undefined for anything else, which must never reach the log. */
+/**
+ * Reads operation and body of a put or a swap. Undefined for anything else, which must never reach
+ * the log.
+ */
 export function decodeChange(bytes: Uint8Array): Change | undefined {
   const operation = bytes[0];
   if (bytes.byteLength < 3) return undefined;

@@ -16,7 +16,10 @@ export interface KeyValueServer {
   close(): Promise<void>;
 }
 
-/** Serves clients from a member: changes on the leader, reads that see every earlier change on any member. */
+/**
+ * Serves clients from a member: changes on the leader, reads that see every earlier change on any
+ * member.
+ */
 export async function serveClients(
   node: RaftNode<ChangeResult>,
   stateMachine: KeyValueStateMachine,

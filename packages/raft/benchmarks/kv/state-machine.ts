@@ -7,7 +7,9 @@ const CHUNK_BYTES = 262_144;
 /** What a change answers. */
 export interface ChangeResult {
   readonly status: Status;
-  /** With `mismatch`: what the key holds, one character a byte; undefined when there is no such key. */
+  /**
+   * With `mismatch`: what the key holds, one character a byte; undefined when there is no such key.
+   */
   readonly present?: string | undefined;
 }
 
@@ -20,8 +22,9 @@ interface Shard {
 const done: ChangeResult = { status: Status.done };
 
 /**
- * Keys and values in memory, as strings of one character a byte: those are on the JavaScript heap, which moves and frees
- * them one by one. A snapshot takes hold of the shards and copies nothing; a shard is copied when it changes after that.
+ * Keys and values in memory, as strings of one character a byte: those are on the JavaScript heap,
+ * which moves and frees them one by one. A snapshot takes hold of the shards and copies nothing; a
+ * shard is copied when it changes after that.
  */
 export class KeyValueStateMachine implements StateMachine {
   #shards: Shard[] = emptyShards();

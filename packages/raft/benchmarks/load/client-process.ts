@@ -1,4 +1,5 @@
-// The clients of a benchmark, as one process apart from all members. Its order comes as JSON, its report leaves as JSON.
+// The clients of a benchmark, as one process apart from all members. Its order comes as JSON, its
+// report leaves as JSON.
 import type { LoadOrder } from "./order.ts";
 import type { Target } from "./target.ts";
 import { applyLoad } from "./apply-load.ts";

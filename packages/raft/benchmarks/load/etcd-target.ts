@@ -11,7 +11,10 @@ function varint(value: number): readonly number[] {
   return value < 128 ? [value] : [(value & 127) | 128, ...varint(value >> 7)];
 }
 
-/** gRPC's prefix, then fields 1 and 2 of bytes: a `PutRequest`, or a `RangeRequest` without the second. */
+/**
+ * gRPC's prefix, then fields 1 and 2 of bytes: a `PutRequest`, or a `RangeRequest` without the
+ * second.
+ */
 function encode(key: Uint8Array, value: Uint8Array | undefined): Uint8Array {
   const head = [0x0a, ...varint(key.byteLength)];
   const middle = value === undefined ? [] : [0x12, ...varint(value.byteLength)];
@@ -29,8 +32,9 @@ function encode(key: Uint8Array, value: Uint8Array | undefined): Uint8Array {
 }
 
 /**
- * A connection to a member of etcd: its gRPC service over HTTP/2, with messages that are written by hand, which takes less of
- * the machine than a general gRPC library, and so leaves more of it to etcd.
+ * A connection to a member of etcd: its gRPC service over HTTP/2, with messages that are written by
+ * hand, which takes less of the machine than a general gRPC library, and so leaves more of it to
+ * etcd.
  */
 export async function openEtcdTarget(port: number): Promise<WatchingTarget> {
   const session = connect(`http://127.0.0.1:${port}`, {

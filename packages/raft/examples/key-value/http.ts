@@ -8,7 +8,10 @@ import { encode, type Result, type Store } from "./store.ts";
 
 const VALUE_BYTES_MAX = 65_536;
 
-/** Serves `GET`, `PUT` and `DELETE /KEY`, and the members at `GET /`. It has no authentication, so only on loopback. */
+/**
+ * Serves `GET`, `PUT` and `DELETE /KEY`, and the members at `GET /`. It has no authentication, so
+ * only on loopback.
+ */
 export async function serve(node: RaftNode<Result>, store: Store, port: number): Promise<Server> {
   async function answer(request: IncomingMessage): Promise<[status: number, body: object]> {
     const { method, url = "/", headers } = request;

@@ -6,7 +6,10 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { nodeId } from "@waggle/raft";
 
-/** Makes a voter of each member that gossip has found. It removes none: a member that seems dead may come back. */
+/**
+ * Makes a voter of each member that gossip has found. It removes none: a member that seems dead may
+ * come back.
+ */
 export async function addMembers(
   node: RaftNode,
   gossip: SwimDriver,
@@ -26,8 +29,9 @@ export async function addMembers(
 }
 
 /**
- * Exports all values once a second to a folder that the members share. A leader that was frozen may write once more, with
- * old values. So the fencing token is the name of the file, and readers take the one with the highest number.
+ * Exports all values once a second to a folder that the members share. A leader that was frozen may
+ * write once more, with old values. So the fencing token is the name of the file, and readers take
+ * the one with the highest number.
  */
 export async function exportValues(
   store: Store,

@@ -6,8 +6,9 @@ import { BACKUP_BLOCK_BYTES_MAX } from "../limits.ts";
 import { viewOf } from "../network/frames.ts";
 
 /**
- * A backup is the line `raft-backup/1`, and then blocks of `u32 length, u32 checksum, data`, little-endian. The checksum is
- * the CRC-32 of the data of all blocks so far. The first block is this header as JSON. The others are the snapshot.
+ * A backup is the line `raft-backup/1`, and then blocks of `u32 length, u32 checksum, data`,
+ * little-endian. The checksum is the CRC-32 of the data of all blocks so far. The first block is
+ * this header as JSON. The others are the snapshot.
  */
 export type BackupHeader = Pick<SnapshotReader, "metadata" | "byteLength">;
 
@@ -35,7 +36,10 @@ export async function* encodeBackup(snapshot: SnapshotReader): AsyncGenerator<Ui
   }
 }
 
-/** Reads a backup, and passes on only verified data. All methods throw `invalid-argument`, and errors of the source. */
+/**
+ * Reads a backup, and passes on only verified data. All methods throw `invalid-argument`, and
+ * errors of the source.
+ */
 export class BackupDecoder {
   readonly #source: AsyncIterator<unknown> | Iterator<unknown>;
   #unread: Uint8Array = new Uint8Array(0);
@@ -59,8 +63,9 @@ export class BackupDecoder {
   /** The next part of the snapshot; undefined at its end. */
   async next(): Promise<Uint8Array | undefined> {
     if (this.#missingBytes === 0) {
-      if (await this.#hasMore())
+      if (await this.#hasMore()) {
         throw invalidBackupError("has data after its end; use another copy");
+      }
       return undefined;
     }
     const data = await this.#block();

@@ -3,8 +3,8 @@ import type { SnapshotReader } from "@waggle/raft-storage";
 import { BackupDecoder } from "./format.ts";
 
 /**
- * Passes the snapshot in a backup to `use`. Resolves only if the whole backup is intact, even if `use` ignores an error or
- * stops early. Closes the stream.
+ * Passes the snapshot in a backup to `use`. Resolves only if the whole backup is intact, even if
+ * `use` ignores an error or stops early. Closes the stream.
  */
 export async function readBackup(
   backup: unknown,

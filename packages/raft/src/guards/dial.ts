@@ -5,7 +5,10 @@ import { isCode } from "../internal/is-code.ts";
 import { logOnce } from "./observers.ts";
 import { checkMethods } from "../arguments.ts";
 
-/** Wraps `dial` to distinguish a faulty transport from a peer that is down, which is normal and logged only at debug level. */
+/**
+ * Wraps `dial` to distinguish a faulty transport from a peer that is down, which is normal and
+ * logged only at debug level.
+ */
 export function guardDial(transport: RaftTransport, logger: RaftLogger): Dial {
   const report = logOnce(
     logger,
@@ -16,8 +19,12 @@ export function guardDial(transport: RaftTransport, logger: RaftLogger): Dial {
     try {
       const connection = await transport.dial(...call);
       checkMethods("connection", connection, ["send", "close", "destroy"]);
-      if (Symbol.asyncIterator in Object(connection.frames) && "then" in Object(connection.closed))
+      if (
+        Symbol.asyncIterator in Object(connection.frames) &&
+        "then" in Object(connection.closed)
+      ) {
         return connection;
+      }
       connection.destroy();
       throw invalidArgument(
         "a connection needs the async iterable `frames` and the promise `closed`",

@@ -1,6 +1,9 @@
 import { isRaftNodeError, RaftNodeError } from "../errors.ts";
 
-/** Creates the error for a state machine that violates its contract. `what` begins with the method name. */
+/**
+ * Creates the error for a state machine that violates its contract. `what` begins with the method
+ * name.
+ */
 export function stateMachineContractError(what: string, cause?: unknown): RaftNodeError {
   return new RaftNodeError("state-machine", `the state machine's ${what}`, {
     outcome: "unknown",
@@ -8,7 +11,10 @@ export function stateMachineContractError(what: string, cause?: unknown): RaftNo
   });
 }
 
-/** Wraps an error thrown by a state machine method, unless it already describes a contract violation. */
+/**
+ * Wraps an error thrown by a state machine method, unless it already describes a contract
+ * violation.
+ */
 export function machineFailure(method: string, cause: unknown): RaftNodeError {
   if (isRaftNodeError(cause) && cause.code === "state-machine") return cause;
   return stateMachineContractError(`${method} failed: ${String(cause)}`, cause);

@@ -34,7 +34,8 @@ export class RestoreStream implements AsyncIterableIterator<Uint8Array> {
     const chunk = this.#drained === undefined ? await this.#pull() : undefined;
     if (this.#drained !== undefined) {
       await this.#drained;
-      // A late read never settles. Ending the stream would make the reader install partial state, and nobody would handle an error.
+      // A late read never settles. Ending the stream would make the reader install partial state,
+      // and nobody would handle an error.
       if (this.isPartial || this.#failure !== undefined) return new Promise(() => undefined);
     }
     this.#pendingReads -= 1;
@@ -50,7 +51,10 @@ export class RestoreStream implements AsyncIterableIterator<Uint8Array> {
     return Promise.resolve(END);
   }
 
-  /** Drains the stream, because the store verifies the checksum only at the end. Rethrows a read error even if `restore` swallowed it. */
+  /**
+   * Drains the stream, because the store verifies the checksum only at the end. Rethrows a read
+   * error even if `restore` swallowed it.
+   */
   async finish(): Promise<void> {
     this.#drained = this.#drain();
     await this.#drained;

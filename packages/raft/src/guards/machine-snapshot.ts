@@ -10,8 +10,9 @@ interface SnapshotContext {
 }
 
 /**
- * Calls `snapshot` and asks for the first chunk immediately, so that a generator begins before the next entry. Yields copies
- * of the chunks. @throws RaftNodeError `state-machine` while it is read.
+ * Calls `snapshot` and asks for the first chunk immediately, so that a generator begins before the
+ * next entry. Yields copies of the chunks.
+ * @throws RaftNodeError `state-machine` while it is read.
  */
 export function startSnapshot(
   machine: StateMachine,
@@ -77,8 +78,9 @@ async function* checkedChunks(
 
 function iterableOf(source: unknown): AsyncIterable<unknown> {
   const isObject = typeof source === "object" && source !== null && !isBytes(source);
-  if (isObject && (Symbol.asyncIterator in source || Symbol.iterator in source))
+  if (isObject && (Symbol.asyncIterator in source || Symbol.iterator in source)) {
     return source as AsyncIterable<unknown>;
+  }
   if (source instanceof Promise) source.catch(() => undefined);
   throw refusal(
     `returned the type ${typeNameOf(source)}`,

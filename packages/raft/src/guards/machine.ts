@@ -15,9 +15,13 @@ interface GuardOptions {
   readonly logger?: Pick<RaftLogger, "warn">;
 }
 
-/** Wraps a state machine, turning its contract violations into errors with the code `state-machine`. */
+/**
+ * Wraps a state machine, turning its contract violations into errors with the code `state-machine`.
+ */
 export class GuardedMachine<R = unknown> implements StateMachine<R> {
-  /** Undefined if the wrapped machine has none. The caller handles its errors and invalid results. */
+  /**
+   * Undefined if the wrapped machine has none. The caller handles its errors and invalid results.
+   */
   readonly stateHash: StateMachine["stateHash"];
   readonly #inner: StateMachine<R>;
   readonly #logger: GuardOptions["logger"];
@@ -62,9 +66,11 @@ export class GuardedMachine<R = unknown> implements StateMachine<R> {
   snapshot(): AsyncIterableIterator<Uint8Array> {
     this.#lastRestore?.assertIdle();
     const { promise, resolve } = withResolvers<undefined>();
-    // A generator function captures no state when it is called, so the state must not change while it runs.
-    if (typeNameOf(Reflect.get(this.#inner, "snapshot")).endsWith("GeneratorFunction"))
+    // A generator function captures no state when it is called, so the state must not change while
+    // it runs.
+    if (typeNameOf(Reflect.get(this.#inner, "snapshot")).endsWith("GeneratorFunction")) {
       this.#frozen = promise;
+    }
     const mayHaveState = this.#mayHaveState;
     return startSnapshot(this.#inner, {
       usedIterators: this.#usedIterators,

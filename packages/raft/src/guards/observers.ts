@@ -1,7 +1,10 @@
 import type { RaftTracer } from "@waggle/raft-core";
 import type { RaftLogger } from "../logger.ts";
 
-/** Calls a function whose result nobody needs. Its error goes to `onError`, even if the function is `async`. */
+/**
+ * Calls a function whose result nobody needs. Its error goes to `onError`, even if the function is
+ * `async`.
+ */
 export function notify<T>(
   observer: (value: T) => unknown,
   value: T,
@@ -15,7 +18,9 @@ export function notify<T>(
   }
 }
 
-/** Returns a function that logs only its first error, for failures that would repeat on every call. */
+/**
+ * Returns a function that logs only its first error, for failures that would repeat on every call.
+ */
 export function logOnce(logger: RaftLogger, message: string): (error: unknown) => void {
   let isLogged = false;
   return (error) => {
@@ -24,7 +29,10 @@ export function logOnce(logger: RaftLogger, message: string): (error: unknown) =
   };
 }
 
-/** Wraps a logger so that it never throws. Without a working logger, each kind of error is emitted once as a process warning. */
+/**
+ * Wraps a logger so that it never throws. Without a working logger, each kind of error is emitted
+ * once as a process warning.
+ */
 export function guardLogger(logger: RaftLogger | undefined, id: number): RaftLogger {
   const seen = new Set<string>();
   const warn = (message: string, error: unknown): void => {
@@ -74,7 +82,10 @@ export interface TuningCallback {
   readonly logger: RaftLogger;
 }
 
-/** Wraps a callback that returns a tuning value. Failures yield the fallback, since they are no reason to stop every member. */
+/**
+ * Wraps a callback that returns a tuning value. Failures yield the fallback, since they are no
+ * reason to stop every member.
+ */
 export function guardNumber(
   callback: () => unknown,
   { name, fallback, logger }: TuningCallback,

@@ -5,8 +5,11 @@ import { isBytes, typeNameOf } from "../internal/is-bytes.ts";
 import { storeContractError } from "./errors.ts";
 import { checkMethods } from "../arguments.ts";
 
-/** Returns the store's initial state. Also checks for missing methods, which might otherwise go unnoticed for weeks.
- * @throws RaftNodeError `invalid-argument`, `storage`. */
+/**
+ * Returns the store's initial state. Also checks for missing methods, which might otherwise go
+ * unnoticed for weeks.
+ * @throws RaftNodeError `invalid-argument`, `storage`.
+ */
 export function loadInitialState(store: RaftStore, name: string): StoredState {
   checkMethods(name, store, [
     "compact",
@@ -22,7 +25,10 @@ export function loadInitialState(store: RaftStore, name: string): StoredState {
   );
 }
 
-/** Opens the newest snapshot, which must include `index`, and closes it when `use` settles. @throws RaftNodeError `storage`. */
+/**
+ * Opens the newest snapshot, which must include `index`, and closes it when `use` settles.
+ * @throws RaftNodeError `storage`.
+ */
 export async function withSnapshot<T>(
   store: Pick<RaftStore, "openSnapshot">,
   index: number,
@@ -44,15 +50,17 @@ export async function withSnapshot<T>(
 async function* verifiedChunks(reader: SnapshotReader): AsyncGenerator<Uint8Array> {
   let bytes = 0;
   for await (const chunk of reader.chunks()) {
-    if (!isBytes(chunk))
+    if (!isBytes(chunk)) {
       throw storeContractError(`openSnapshot gave a chunk of the type ${typeNameOf(chunk)}`);
+    }
     bytes += chunk.byteLength;
     if (bytes > reader.byteLength) break;
     // The store may reuse its buffer, and the state machine may keep the chunk.
     yield Uint8Array.prototype.slice.call(chunk);
   }
-  if (bytes !== reader.byteLength)
+  if (bytes !== reader.byteLength) {
     throw storeContractError(`openSnapshot gave ${bytes} of ${reader.byteLength} bytes`);
+  }
 }
 
 /**
@@ -84,15 +92,17 @@ export async function saveAndVerifySnapshot(
     // The store wraps each error of its source, which would hide the advice in ours.
     throw given.errors[0] ?? error;
   }
-  if (!given.isComplete)
+  if (!given.isComplete) {
     throw storeContractError("saveSnapshot resolved before the end of its chunks");
+  }
   await withSnapshot(store, metadata.index, async ({ index }, stored) => {
     // A snapshot from the leader has replaced ours.
     if (index > metadata.index) return;
     let crc = 0;
     for await (const chunk of stored) crc = crc32(chunk, crc);
-    if (crc !== given.crc)
+    if (crc !== given.crc) {
       throw storeContractError("openSnapshot gave other bytes than saveSnapshot got");
+    }
   });
   return given.bytes;
 }

@@ -15,7 +15,9 @@ export type StoreSnapshotOptions = Pick<
 >;
 
 /**
- * Saves a snapshot of the state machine's current state, and resolves to its size in bytes. A restart always uses the newest snapshot, even if the log still exists, so a bad snapshot must never be stored. All checks therefore run before the chunk stream ends.
+ * Saves a snapshot of the state machine's current state, and resolves to its size in bytes. A
+ * restart always uses the newest snapshot, even if the log still exists, so a bad snapshot must
+ * never be stored. All checks therefore run before the chunk stream ends.
  * @throws RaftNodeError `state-machine`, `storage`; store errors.
  */
 export async function storeSnapshot(
@@ -93,7 +95,8 @@ async function* withTrialRestore(
   }
 }
 
-// Returns a copy of the state machine's fingerprint, because the value may be part of its mutable state.
+// Returns a copy of the state machine's fingerprint, because the value may be part of its mutable
+// state.
 function fingerprintOf(machine: StateMachine): unknown {
   try {
     return structuredClone(machine.fingerprint?.());

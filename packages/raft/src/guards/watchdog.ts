@@ -14,7 +14,11 @@ export interface Deadline {
   readonly onTimeout: (message: string) => void;
 }
 
-/** Reports a call into the application that hangs. It watches one call at a time, and calls share a timer to keep the overhead low. It counts timer periods, so that a process pause is not blamed on a call. */
+/**
+ * Reports a call into the application that hangs. It watches one call at a time, and calls share a
+ * timer to keep the overhead low. It counts timer periods, so that a process pause is not blamed on
+ * a call.
+ */
 export class Watchdog {
   readonly #deps: WatchdogDependencies;
   readonly #deadline: Deadline | undefined;
@@ -62,8 +66,9 @@ export class Watchdog {
       this.#deadline.onTimeout(message);
       return;
     }
-    if (this.#waitedMs === CALL_OVERDUE_MS)
+    if (this.#waitedMs === CALL_OVERDUE_MS) {
       this.#deps.logger.error(`${message}; the node waits for it`);
+    }
     this.#waitedMs += WATCHDOG_PERIOD_MS;
     this.#arm();
   }

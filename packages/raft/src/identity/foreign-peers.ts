@@ -12,7 +12,10 @@ export interface ForeignPeersDependencies {
   readonly leadership: { readonly leader: NodeId | undefined };
 }
 
-/** Tracks peers that belong to other Raft groups, and decides whether this member is the one with the wrong store. */
+/**
+ * Tracks peers that belong to other Raft groups, and decides whether this member is the one with
+ * the wrong store.
+ */
 export class ForeignPeers {
   readonly #deps: ForeignPeersDependencies;
   readonly #heardMs = new Map<NodeId, number>();
@@ -51,13 +54,19 @@ export class ForeignPeers {
     this.#leaderlessTicks = hasLeader ? 0 : this.#leaderlessTicks + 1;
   }
 
-  /** Whether this member was started with the wrong data directory: the reporting peer's group is the real one, and this member's store does not belong to it. Normally this takes a report from that group's leader or from a quorum, so that one peer with a stale directory cannot stop a working group. */
+  /**
+   * Whether this member was started with the wrong data directory: the reporting peer's group is
+   * the real one, and this member's store does not belong to it. Normally this takes a report from
+   * that group's leader or from a quorum, so that one peer with a stale directory cannot stop a
+   * working group.
+   */
   isMisplaced({ isLeader, record }: PeerReport): boolean {
     const { confState, options } = this.#deps;
     const { id, electionTicks } = options;
     const isExpected = id in record.marks && !(id in record.removed);
     if (hasQuorum(confState, (voter) => voter === id)) {
-      // A sole founder whose directory was wiped bootstraps a new group and serves an empty state. Stop it on any peer's report, without waiting for the old group to elect a leader.
+      // A sole founder whose directory was wiped bootstraps a new group and serves an empty state.
+      // Stop it on any peer's report, without waiting for the old group to elect a leader.
       const wasSoleFounder = record.founders?.every((founder) => founder === id) ?? true;
       return isExpected && (isLeader || wasSoleFounder);
     }

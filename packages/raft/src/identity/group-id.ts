@@ -18,7 +18,10 @@ export class GroupIdProposer {
   /** For each member, the last term in which it accepted the proposal of that term. */
   readonly #accepted = new Map<NodeId, number>();
 
-  /** Records the proposal that a member has persisted, and the term that the member was in afterwards. */
+  /**
+   * Records the proposal that a member has persisted, and the term that the member was in
+   * afterwards.
+   */
   saved(member: NodeId, { proposal }: GroupRecord, term: number): void {
     if (proposal?.term === term) this.#accepted.set(member, term);
   }

@@ -13,7 +13,10 @@ export interface IdentityWriterDependencies {
   readonly onFailed: (error: unknown) => void;
 }
 
-/** Saves the identity in the background: advancing high-water marks every few seconds, all other changes immediately. */
+/**
+ * Saves the identity in the background: advancing high-water marks every few seconds, all other
+ * changes immediately.
+ */
 export class IdentityWriter {
   readonly #deps: IdentityWriterDependencies;
   #saved: StoredIdentity;

@@ -27,9 +27,10 @@ export interface IdentityDependencies extends ForeignPeersDependencies {
 /**
  * Rejects peers from other Raft groups, and stops this member if it has lost a part of its log.
  *
- * Each connection begins with the sender's report, which has the high-water marks of all members (the highest log position that each is known to have persisted).
- * So a member that is below its own mark learns it before it can answer a request for its vote.
- * Only the member itself compares, because a peer's view of it may always be out of date.
+ * Each connection begins with the sender's report, which has the high-water marks of all members
+ * (the highest log position that each is known to have persisted). So a member that is below its
+ * own mark learns it before it can answer a request for its vote. Only the member itself compares,
+ * because a peer's view of it may always be out of date.
  */
 export class Identity {
   readonly foreignPeers: ForeignPeers;
@@ -89,7 +90,8 @@ export class Identity {
   receive(peer: NodeId, report: PeerReport): boolean {
     if (!this.admits(peer, report)) return false;
     const { record: theirs, isPersistent, term } = report;
-    // A peer that once stored the group id and now lacks it has lost its store. It stops when it receives this member's report.
+    // A peer that once stored the group id and now lacks it has lost its store. It stops when it
+    // receives this member's report.
     const lacksId = isPersistent && theirs.groupId === undefined;
     if (lacksId && this.record.marks[peer]?.hasGroupId === true) return false;
     this.foreignPeers.delete(peer);
@@ -144,7 +146,8 @@ export class Identity {
     if (!isEmpty && mark.hasGroupId && this.isPersistent && this.record.groupId === undefined) {
       this.#deps.fail(wrongStore(id, `its store has no group id, but ${known} one`));
     } else if (mark.index > lastIndex) {
-      // Persist a commit index beyond the log, so that the next start fails with `log-lost` even if the store cannot save metadata.
+      // Persist a commit index beyond the log, so that the next start fails with `log-lost` even if
+      // the store cannot save metadata.
       const commit = logIndex(mark.index);
       this.#deps.writer.write(hardStateWrite(id, { term, vote, commit }), true);
       const found = isEmpty ? "is empty" : `ends at entry ${lastIndex}`;
@@ -165,7 +168,8 @@ export class Identity {
     }
   }
 
-  // Stops this member and persists the reason, because after a restart it might reach only peers that are unaware of the loss.
+  // Stops this member and persists the reason, because after a restart it might reach only peers
+  // that are unaware of the loss.
   #stopPermanently(loss: string): void {
     const { id } = this.#deps.core;
     this.#current = { ...this.#current, owner: id, loss };

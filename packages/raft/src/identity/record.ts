@@ -4,7 +4,10 @@ import { FORMER_MEMBERS_MAX } from "../limits.ts";
 /** The highest position that a member has made durable. An intact store never falls below it. */
 export interface HighWaterMark {
   readonly term: number;
-  /** The index of a committed entry. Uncommitted entries do not count, because they may be overwritten. */
+  /**
+   * The index of a committed entry. Uncommitted entries do not count, because they may be
+   * overwritten.
+   */
   readonly index: number;
   readonly hasGroupId: boolean;
 }
@@ -23,7 +26,10 @@ export interface GroupRecord {
   readonly proposal?: GroupIdProposal | undefined;
   /** `core.bootstrap.voters`, in ascending order. */
   readonly founders?: readonly NodeId[] | undefined;
-  /** The highest log position that each member is known to have persisted (its high-water mark), by member ID. */
+  /**
+   * The highest log position that each member is known to have persisted (its high-water mark), by
+   * member ID.
+   */
   readonly marks: Readonly<Record<string, HighWaterMark>>;
   /** Removed members by ID, each with a log index at which it had been removed. */
   readonly removed: Readonly<Record<string, number>>;
@@ -51,7 +57,10 @@ export function mergeMembers(
   return { ...record, marks: Object.fromEntries(marks), removed: Object.fromEntries(removed) };
 }
 
-/** Describes the evidence that two records belong to different groups, or returns undefined if there is none. */
+/**
+ * Describes the evidence that two records belong to different groups, or returns undefined if there
+ * is none.
+ */
 export function describeMismatch(own: GroupRecord, other: GroupRecord): string | undefined {
   if (own.groupId !== undefined && own.groupId === other.groupId) return undefined;
   const [ours, theirs] = [own.founders?.join(", "), other.founders?.join(", ")];

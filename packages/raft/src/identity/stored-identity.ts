@@ -18,7 +18,9 @@ export interface StoredIdentity {
 
 const VERSION = 1;
 
-/** Whether a store has the optional methods for metadata. Without them, a member has no group id. */
+/**
+ * Whether a store has the optional methods for metadata. Without them, a member has no group id.
+ */
 export function hasMetadata(store: RaftStore): boolean {
   return store.readMetadata !== undefined && store.writeMetadata !== undefined;
 }
@@ -55,9 +57,11 @@ export async function loadIdentity(
     if (owner === id) throw logLost(id, "its store has metadata, but no log");
     return { record: EMPTY_RECORD };
   }
-  // This member's own mark is derived from the log, which `raft-log truncate` may have shortened on purpose.
+  // This member's own mark is derived from the log, which `raft-log truncate` may have shortened on
+  // purpose.
   const { [id]: mark, ...marks } = record.marks;
-  // A new member may start from a copy of another member's store: it has cast no votes and acknowledged no entries that the copy could lack.
+  // A new member may start from a copy of another member's store: it has cast no votes and
+  // acknowledged no entries that the copy could lack.
   const isNew =
     mark === undefined && !(id in record.removed) && !snapshot.confState.voters.includes(id);
   if (owner === undefined || owner === id || isNew) return { owner, record: { ...record, marks } };

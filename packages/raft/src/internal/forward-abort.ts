@@ -1,5 +1,6 @@
 /**
- * Aborts `controller` when `signal` is aborted, with the same reason. Returns a function that removes the listener.
+ * Aborts `controller` when `signal` is aborted, with the same reason. Returns a function that
+ * removes the listener.
  *
  * Used instead of `AbortSignal.any`, which leaks memory in each call on Node 20.
  */

@@ -1,7 +1,8 @@
 import { withResolvers } from "./with-resolvers.ts";
 
 /**
- * Returns the result of `work`, or rejects as soon as the signal aborts. Then the result is ignored.
+ * Returns the result of `work`, or rejects as soon as the signal aborts. Then the result is
+ * ignored.
  * @param toError - Converts the signal's reason. Default: rejects with the reason itself.
  */
 export async function orAborted<T>(

@@ -8,7 +8,10 @@ export interface AddressBook {
   /** The member that owns the book. */
   readonly id: NodeId;
   readonly get: (id: number) => Address | undefined;
-  /** Sets a member's address, effective from the next dial. A full book evicts the least recently set address. */
+  /**
+   * Sets a member's address, effective from the next dial. A full book evicts the least recently
+   * set address.
+   */
   readonly set: (id: number, address: Address) => void;
   readonly delete: (id: number) => void;
   readonly entries: () => readonly (readonly [NodeId, Address])[];
@@ -16,8 +19,8 @@ export interface AddressBook {
 
 /**
  * Creates the address book of a member.
- * @param known - Addresses by member id. One running member is enough to learn the others. The owner's entry is the address
- * that it announces; default: the one it listens on.
+ * @param known - Addresses by member id. One running member is enough to learn the others. The
+ *   owner's entry is the address that it announces; default: the one it listens on.
  */
 export function createAddressBook(
   id: NodeId,

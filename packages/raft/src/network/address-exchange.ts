@@ -7,7 +7,10 @@ import { orAborted } from "../internal/or-aborted.ts";
 import { ADDRESSES_MAX, DIAL_TIMEOUT_MS } from "../limits.ts";
 import { malformed } from "./frames.ts";
 
-/** The dialer sends one frame, and the listener answers with one: JSON of {@link AddressBookMessage}. */
+/**
+ * The dialer sends one frame, and the listener answers with one: JSON of
+ * {@link AddressBookMessage}.
+ */
 export const ADDRESS_PROTOCOL = "raft-addresses/1";
 
 interface AddressBookMessage {
@@ -24,7 +27,10 @@ export interface ExchangeDependencies {
   readonly onReceived: () => void;
 }
 
-/** Exchanges address books with other members. A member's own address replaces its entry. Addresses that it reports for others may be stale, so they only fill gaps and serve as fallbacks. */
+/**
+ * Exchanges address books with other members. A member's own address replaces its entry. Addresses
+ * that it reports for others may be stale, so they only fill gaps and serve as fallbacks.
+ */
 export class AddressExchange {
   readonly #book: AddressBook;
   /** Reported addresses that differ from those in the book. */
@@ -53,11 +59,15 @@ export class AddressExchange {
     if (id === this.#book.id) return;
     const known = this.#book.get(id);
     if (known === undefined) this.#book.set(id, address);
-    else if (known.host !== address.host || known.port !== address.port)
+    else if (known.host !== address.host || known.port !== address.port) {
       this.#unverified.set(id, address);
+    }
   }
 
-  /** Tries a member's fallback address, if one was reported. If the member is there, its response corrects the book. */
+  /**
+   * Tries a member's fallback address, if one was reported. If the member is there, its response
+   * corrects the book.
+   */
   search(peer: NodeId): void {
     const address = this.#unverified.get(peer);
     if (address !== undefined) this.#dial(peer, address);

@@ -5,7 +5,10 @@ import { RaftNodeError } from "../errors.ts";
 import { isCode } from "../internal/is-code.ts";
 import { type AddressBook, createAddressBook } from "./address-book.ts";
 
-/** Keeps the addresses of the other members in a file, as JSON: `{ "2": { "host": "10.0.0.2", "port": 7000 } }`. */
+/**
+ * Keeps the addresses of the other members in a file, as JSON:
+ * `{ "2": { "host": "10.0.0.2", "port": 7000 } }`.
+ */
 export class AddressFile {
   readonly #path: string;
   readonly #book: AddressBook;

@@ -4,7 +4,10 @@ import type { TlsConnection } from "@waggle/transport/tls";
 import type { PeerConnection } from "./connection.ts";
 import { protocolError } from "./frames.ts";
 
-/** Restricts a connection to the member named in its certificate. Without TLS, no member is accepted. */
+/**
+ * Restricts a connection to the member named in its certificate. Without TLS, no member is
+ * accepted.
+ */
 export function withCertificateCheck(
   connection: Connection & Partial<Pick<TlsConnection, "peer">>,
   nameOf: (id: NodeId) => string,

@@ -2,14 +2,23 @@ import type { Message, NodeId } from "@waggle/raft-core";
 import type { Clock } from "../clock.ts";
 import { COMMIT_NOTICE_DELAY_MS } from "../limits.ts";
 
-/** Delays the empty appends that announce a new commit index. A leader sends one to each peer after each commit, and each gets a response. The next append also carries the commit index and replaces a delayed one, which halves the messages for consecutive writes. After an idle period another append is unlikely, so a single write is announced immediately. Raft tolerates late or lost messages. */
+/**
+ * Delays the empty appends that announce a new commit index. A leader sends one to each peer after
+ * each commit, and each gets a response. The next append also carries the commit index and replaces
+ * a delayed one, which halves the messages for consecutive writes. After an idle period another
+ * append is unlikely, so a single write is announced immediately. Raft tolerates late or lost
+ * messages.
+ */
 export class CommitCoalescer {
   readonly #clock: Clock;
   readonly #send: (message: Message) => void;
   readonly #delayed = new Map<NodeId, Message>();
   #awaitedIndex = 0;
   #lastNoticeMs = -Infinity;
-  /** Whether the newest entries followed an idle period: more than `COMMIT_NOTICE_DELAY_MS` after the last commit notice. */
+  /**
+   * Whether the newest entries followed an idle period: more than `COMMIT_NOTICE_DELAY_MS` after
+   * the last commit notice.
+   */
   #hasPaused = false;
   #cancelTimer: (() => void) | undefined;
 

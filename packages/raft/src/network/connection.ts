@@ -1,6 +1,9 @@
 import type { NodeId } from "@waggle/raft-core";
 
-/** An ordered, reliable stream of frames between two authenticated members. Connections of `@waggle/transport` fit. */
+/**
+ * An ordered, reliable stream of frames between two authenticated members. Connections of
+ * `@waggle/transport` fit.
+ */
 export interface PeerConnection {
   readonly protocol: string;
   /** Queues one frame. Await it for back-pressure. */
@@ -14,13 +17,16 @@ export interface PeerConnection {
   /** Resolves when the connection is closed. Never rejects. */
   readonly closed: Promise<unknown>;
   /**
-   * Throws unless the other side has proved to be this member. Called for an inbound connection, with the id that it
-   * names. Must not be async. Default: the claimed ID is trusted.
+   * Throws unless the other side has proved to be this member. Called for an inbound connection,
+   * with the id that it names. Must not be async. Default: the claimed ID is trusted.
    */
   checkMember?(id: NodeId): undefined;
 }
 
-/** The protocol for messages between members: a hello frame, then frames with length-prefixed raftpb messages. */
+/**
+ * The protocol for messages between members: a hello frame, then frames with length-prefixed raftpb
+ * messages.
+ */
 export const RAFT_PROTOCOL = "raft/1";
 
 /** The protocol for the transfer of one snapshot. */

@@ -39,7 +39,10 @@ const APPENDED = 1;
 const NOT_LEADER = 2;
 const OVERLOADED = 3;
 
-/** Serves a proposal-forwarding connection on the leader. @throws RaftNodeError `protocol`; errors of the connection. */
+/**
+ * Serves a proposal-forwarding connection on the leader.
+ * @throws RaftNodeError `protocol`; errors of the connection.
+ */
 export async function serveForwarding(
   connection: PeerConnection,
   frames: AsyncIterator<Uint8Array>,
@@ -78,7 +81,10 @@ export class ForwardLink {
     });
   }
 
-  /** Whether the leader understands the protocol, and the previous request was passed to the network. */
+  /**
+   * Whether the leader understands the protocol, and the previous request was passed to the
+   * network.
+   */
   get isReady(): boolean {
     return this.#isReady && !this.#stop.signal.aborted;
   }

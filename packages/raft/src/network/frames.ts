@@ -67,7 +67,8 @@ export function encodeMessages(messages: readonly Uint8Array[]): Uint8Array {
 }
 
 /**
- * Decodes all messages of a frame. Do not modify the frame afterwards. @throws RaftNodeError `protocol`, CodecError.
+ * Decodes all messages of a frame. Do not modify the frame afterwards.
+ * @throws RaftNodeError `protocol`, CodecError.
  */
 export function decodeMessages(received: Uint8Array): readonly Message[] {
   return splitFrame(received).map((bytes) => decodeMessage(bytes));
@@ -76,7 +77,8 @@ export function decodeMessages(received: Uint8Array): readonly Message[] {
 /** The reverse of {@link encodeMessages}. @throws RaftNodeError `protocol`. */
 export function splitFrame(received: Uint8Array): readonly Uint8Array[] {
   if (received.byteLength > FRAME_BYTES_MAX) throw malformed("the frame is too long");
-  // The log keeps views of this copy. The transport may reuse its buffer, or it may be a part of a large one.
+  // The log keeps views of this copy. The transport may reuse its buffer, or it may be a part of a
+  // large one.
   const frame = new Uint8Array(received);
   const view = viewOf(frame);
   const messages: Uint8Array[] = [];

@@ -31,7 +31,10 @@ export interface InboundDependencies {
     ResolvedOptions,
     "id" | "formerIds" | "clock" | "logger" | "limits" | "recorder"
   >;
-  /** Handles a frame of messages. Resolves when the node can accept more. @throws if the messages are invalid. */
+  /**
+   * Handles a frame of messages. Resolves when the node can accept more.
+   * @throws if the messages are invalid.
+   */
   readonly onMessages: (frame: InboundFrame) => Promise<void>;
   /** Returns the non-member notice for a peer that is not a member; undefined for a member. */
   readonly nonMemberNoticeFor: (peer: NodeId) => NonMemberNotice | undefined;
@@ -134,7 +137,8 @@ export class Inbound {
     }
   }
 
-  // Enforces the per-peer connection limit by closing the oldest: a member that dials again has lost its earlier connections.
+  // Enforces the per-peer connection limit by closing the oldest: a member that dials again has
+  // lost its earlier connections.
   #evictOldestConnection(connection: PeerConnection, from: NodeId): void {
     this.#connections.set(connection, from);
     const own = [...this.#connections].filter(([, peer]) => peer === from);
@@ -146,13 +150,15 @@ export class Inbound {
     if (groupId !== undefined && groupId !== (this.#deps.reports.groupId ?? groupId)) {
       throw protocolError("the peer belongs to another group");
     }
-    if (to !== id)
+    if (to !== id) {
       throw protocolError(
         `a peer connected to node ${to}, but this is node ${id}; check the addresses`,
       );
+    }
   }
 
-  // Turns away a peer from a group that this node formerly belonged to. None of its messages may reach the current group.
+  // Turns away a peer from a group that this node formerly belonged to. None of its messages may
+  // reach the current group.
   async #dismiss(connection: PeerConnection, from: NodeId): Promise<void> {
     const notice = this.#deps.nonMemberNoticeFor(from);
     if (notice === undefined || connection.protocol !== RAFT_PROTOCOL) return;
@@ -174,15 +180,19 @@ export class Inbound {
       case FORWARD_PROTOCOL:
         await serveForwarding(connection, frames, (data, term, onAnswer) => {
           // A removed member would never see the result.
-          if (this.#deps.nonMemberNoticeFor(from) === undefined)
+          if (this.#deps.nonMemberNoticeFor(from) === undefined) {
             this.#deps.offer(data, term, onAnswer);
-          else onAnswer("not-leader");
+          } else onAnswer("not-leader");
         });
         return;
       case MEMBERS_PROTOCOL: {
         // A removed member may not change the membership.
-        if (this.#memberService === undefined || this.#deps.nonMemberNoticeFor(from) !== undefined)
+        if (
+          this.#memberService === undefined ||
+          this.#deps.nonMemberNoticeFor(from) !== undefined
+        ) {
           return;
+        }
         const { clock } = this.#deps.options;
         await serveMemberRequest(
           connection,
@@ -216,7 +226,8 @@ export class Inbound {
         const report = unwrapReport(all[0]);
         const wasAdmitted = caller.isAdmitted;
         this.#admit(caller, report);
-        // Respond with this node's report on the same connection: this node may never dial the peer, or may have a different address for its id.
+        // Respond with this node's report on the same connection: this node may never dial the
+        // peer, or may have a different address for its id.
         if (caller.report !== undefined && !(wasAdmitted && caller.isAdmitted)) {
           await connection.send(this.#deps.reports.current);
         }
@@ -230,7 +241,8 @@ export class Inbound {
     }
   }
 
-  // Decides whether to accept a peer's messages. A rejected peer stays connected until it has received this node's report, and then disconnects.
+  // Decides whether to accept a peer's messages. A rejected peer stays connected until it has
+  // received this node's report, and then disconnects.
   #admit(caller: MessagePeer, report: PeerReport | undefined): void {
     const { reports } = this.#deps;
     caller.report = report ?? caller.report;
@@ -241,12 +253,15 @@ export class Inbound {
     }
   }
 
-  // Notifies a peer if it is not a member. Its messages are still handled, because it may be a new leader whose addition is not yet known here. A peer that disconnects on this notice thus still delivers one frame per connection.
+  // Notifies a peer if it is not a member. Its messages are still handled, because it may be a new
+  // leader whose addition is not yet known here. A peer that disconnects on this notice thus still
+  // delivers one frame per connection.
   #notifyIfNonMember(caller: MessagePeer): void {
     if (!caller.isAdmitted) return;
     const notice = this.#deps.nonMemberNoticeFor(caller.from);
-    if (notice === undefined || notice.index <= caller.noticeIndex || caller.isSendingNotice)
+    if (notice === undefined || notice.index <= caller.noticeIndex || caller.isSendingNotice) {
       return;
+    }
     void this.#sendNotice(caller, notice);
   }
 
@@ -262,7 +277,8 @@ export class Inbound {
   }
 }
 
-// Checks a message's sender against its connection. A transfer request names the future leader as sender; a read request may be forwarded.
+// Checks a message's sender against its connection. A transfer request names the future leader as
+// sender; a read request may be forwarded.
 function checkSender({ type, from: name }: Message, from: NodeId): void {
   const mayForward = type === "transfer-leader" || type === "read-index";
   if ((name === from || mayForward) && type !== "snapshot") return;

@@ -5,7 +5,10 @@ import { type Lane, laneOf } from "./lanes.ts";
 
 type PeerLanes = Readonly<Record<Lane, PeerLink>>;
 
-/** Outgoing connections: one link per peer and lane (`bulk` for entries, `prompt` for latency-sensitive messages). A link connects when it has a message to send. */
+/**
+ * Outgoing connections: one link per peer and lane (`bulk` for entries, `prompt` for
+ * latency-sensitive messages). A link connects when it has a message to send.
+ */
 export class PeerLinks {
   readonly coalescer: CommitCoalescer;
   readonly #deps: LinkDependencies;
@@ -33,7 +36,9 @@ export class PeerLinks {
     this.coalescer.send(message);
   }
 
-  /** Asks a peer whether this node is a member. The peer responds only if this node is not a member. */
+  /**
+   * Asks a peer whether this node is a member. The peer responds only if this node is not a member.
+   */
   probeMembership(peer: NodeId): void {
     this.#linksTo(peer).prompt.probeMembership();
   }

@@ -13,7 +13,8 @@ export type MemberCall = { readonly id: NodeId; readonly context: Uint8Array } &
 );
 
 /**
- * A connection of `raft-members/1` carries one call. Closing the connection aborts the call. Frames after the hello frame:
+ * A connection of `raft-members/1` carries one call. Closing the connection aborts the call. Frames
+ * after the hello frame:
  *
  * ```
  * ready     u8 1                         to the dialer, which sends no request before it
@@ -51,7 +52,10 @@ export function checkedCall<C extends MemberCall>(call: C): C {
   return { ...call, context: copyBytes("the context", call.context, 0, MEMBER_CONTEXT_BYTES_MAX) };
 }
 
-/** Serves a forwarded membership change on the leader. Throws if the request is invalid or the connection breaks. */
+/**
+ * Serves a forwarded membership change on the leader. Throws if the request is invalid or the
+ * connection breaks.
+ */
 export async function serveMemberRequest(
   connection: PeerConnection,
   nextFrame: () => Promise<IteratorResult<Uint8Array>>,
@@ -72,7 +76,10 @@ export async function serveMemberRequest(
   await connection.send(encodeJson(response));
 }
 
-/** Forwards a membership change, after the ready frame. Returns the leader's error if it sent one, and throws if there was no response. */
+/**
+ * Forwards a membership change, after the ready frame. Returns the leader's error if it sent one,
+ * and throws if there was no response.
+ */
 export async function sendMemberRequest(
   connection: PeerConnection,
   frames: AsyncIterator<Uint8Array>,

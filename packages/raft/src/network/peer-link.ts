@@ -34,8 +34,8 @@ export interface LinkDependencies {
 }
 
 /**
- * Opens a connection and sends the hello frame. Ends after a timeout or when `stop` aborts. Removes its listeners from
- * `stop`, because a peer that is down is dialled repeatedly.
+ * Opens a connection and sends the hello frame. Ends after a timeout or when `stop` aborts. Removes
+ * its listeners from `stop`, because a peer that is down is dialled repeatedly.
  */
 export async function dialPeer(
   { options, reports }: Pick<LinkDependencies, "options" | "reports">,
@@ -69,7 +69,8 @@ export async function dialPeer(
   }
 }
 
-// Waits for a dial, and enforces the timeout even if the dial ignores its signal. Closes a connection that arrives too late.
+// Waits for a dial, and enforces the timeout even if the dial ignores its signal. Closes a
+// connection that arrives too late.
 function dialUntil(dialing: Promise<PeerConnection>, signal: AbortSignal): Promise<PeerConnection> {
   dialing.then(
     (connection) => {
@@ -81,8 +82,8 @@ function dialUntil(dialing: Promise<PeerConnection>, signal: AbortSignal): Promi
 }
 
 /**
- * Messages to one peer in one lane. Connects when there is something to send. If that fails, it drops the queue: Raft
- * repeats what matters.
+ * Messages to one peer in one lane. Connects when there is something to send. If that fails, it
+ * drops the queue: Raft repeats what matters.
  */
 export class PeerLink {
   readonly peer: NodeId;
@@ -123,7 +124,10 @@ export class PeerLink {
     this.#running ??= this.#run();
   }
 
-  /** Sends a frame without messages. The peer answers only if it does not count this node as a member. */
+  /**
+   * Sends a frame without messages. The peer answers only if it does not count this node as a
+   * member.
+   */
   probeMembership(): void {
     if (this.#closing || this.#isBackingOff) return;
     this.#isProbeDue = true;
@@ -182,7 +186,8 @@ export class PeerLink {
     return connection;
   }
 
-  // Reads the peer's responses. They are rare, but a closed connection is only detected while reading.
+  // Reads the peer's responses. They are rare, but a closed connection is only detected while
+  // reading.
   async #readResponses(connection: PeerConnection): Promise<void> {
     const { reports, onNonMemberNotice } = this.#deps;
     try {
@@ -246,7 +251,10 @@ export class PeerLink {
   }
 }
 
-/** Reads the peer's first frame. Closes a connection that sends none in time, because it counts against the connection limit. */
+/**
+ * Reads the peer's first frame. Closes a connection that sends none in time, because it counts
+ * against the connection limit.
+ */
 export async function firstFrame(
   connection: PeerConnection,
   frames: AsyncIterator<Uint8Array>,

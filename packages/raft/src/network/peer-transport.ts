@@ -17,13 +17,14 @@ export interface PeerTransportOptions {
   /** The address to listen on. With port 0, the system chooses a port. */
   readonly listen: Address;
   /**
-   * Returns a peer's current address. Called before every dial, so addresses may change at any time. Return undefined
-   * if the address is unknown; then the peer counts as unreachable.
+   * Returns a peer's current address. Called before every dial, so addresses may change at any
+   * time. Return undefined if the address is unknown; then the peer counts as unreachable.
    */
   readonly resolve: (peer: NodeId) => Address | undefined | Promise<Address | undefined>;
   /**
-   * For a TLS transport: returns the DNS name that the certificate of a member must have, such as `member-2`. Both sides
-   * of each connection check it. Default: whoever the transport admits can act as any member.
+   * For a TLS transport: returns the DNS name that the certificate of a member must have, such as
+   * `member-2`. Both sides of each connection check it. Default: whoever the transport admits can
+   * act as any member.
    */
   readonly certificateName?: ((id: NodeId) => string) | undefined;
 }
@@ -33,8 +34,8 @@ export interface BookTransportOptions extends Omit<PeerTransportOptions, "resolv
   /** The transport adds the addresses that it learns. */
   readonly addresses: AddressBook;
   /**
-   * A file that keeps the book, so that a restart needs no addresses. It may be in the directory of the log. At the start,
-   * it fills the gaps of the book. Default: none.
+   * A file that keeps the book, so that a restart needs no addresses. It may be in the directory of
+   * the log. At the start, it fills the gaps of the book. Default: none.
    */
   readonly addressFile?: string | undefined;
   /** Default: the system clock. */
@@ -111,8 +112,8 @@ async function dialMember(
 }
 
 /**
- * Exchanges books with all known members at the start and when an address is missing, and with each member that is dialled.
- * A member that has moved hears no leader, so it dials the others.
+ * Exchanges books with all known members at the start and when an address is missing, and with each
+ * member that is dialled. A member that has moved hears no leader, so it dials the others.
  */
 function createBookTransport(options: BookTransportOptions): PeerTransport {
   const { listen, addresses: book, addressFile, clock = systemClock } = options;
@@ -130,7 +131,10 @@ function createBookTransport(options: BookTransportOptions): PeerTransport {
     },
   });
   const inner = createPeerTransport({ ...options, resolve: book.get });
-  /** This member's own entry, if it came from the listener. It is valid only while the listener is open. */
+  /**
+   * This member's own entry, if it came from the listener. It is valid only while the listener is
+   * open.
+   */
   let listened: Address | undefined;
   return {
     get address() {

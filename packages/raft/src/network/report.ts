@@ -5,12 +5,13 @@ import type { LogPosition } from "../recovery.ts";
 import { type Hello, malformed } from "./frames.ts";
 
 /**
- * The status report that a member sends to its peers alongside Raft messages, as JSON. Later releases may add fields.
+ * The status report that a member sends to its peers alongside Raft messages, as JSON. Later
+ * releases may add fields.
  *
  * The dialer of `raft/1` puts it before its first message, and before the next one after each
  * change. It travels as the context of a `read-index-response` of term 1. That term has no leader,
- * so no real message looks like this, and earlier releases ignore it. The listener answers the first
- * report, and each frame that it refuses, with its own report as a frame of plain JSON.
+ * so no real message looks like this, and earlier releases ignore it. The listener answers the
+ * first report, and each frame that it refuses, with its own report as a frame of plain JSON.
  */
 export interface PeerReport {
   readonly term: number;
@@ -44,13 +45,19 @@ export function wrapReport({ from, to }: Hello, context: Uint8Array): Message {
   return { type: "read-index-response", from, to, term: REPORT_TERM, index: logIndex(0), context };
 }
 
-/** Extracts the report from its carrier message. Returns undefined for any other message. @throws RaftNodeError `protocol`. */
+/**
+ * Extracts the report from its carrier message. Returns undefined for any other message.
+ * @throws RaftNodeError `protocol`.
+ */
 export function unwrapReport(message: Message | undefined): PeerReport | undefined {
   const isReport = message?.type === "read-index-response" && message.term === REPORT_TERM;
   return isReport ? decodeReport(message.context) : undefined;
 }
 
-/** Decodes a report frame. Returns undefined for a frame of another kind. @throws RaftNodeError `protocol`. */
+/**
+ * Decodes a report frame. Returns undefined for a frame of another kind.
+ * @throws RaftNodeError `protocol`.
+ */
 export function decodeReport(bytes: Uint8Array): PeerReport | undefined {
   if (bytes[0] !== OPENING_BRACE) return undefined;
   const report = decodeJson(bytes);

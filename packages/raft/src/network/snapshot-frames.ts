@@ -21,8 +21,8 @@ export interface SnapshotOffer {
 }
 
 /**
- * Why a snapshot is refused: another transfer is running, the member knows a later term, the snapshot is too large, the
- * disk is full, the checksum does not match, or the store failed.
+ * Why a snapshot is refused: another transfer is running, the member knows a later term, the
+ * snapshot is too large, the disk is full, the checksum does not match, or the store failed.
  */
 export type SnapshotRefusal = (typeof REFUSALS)[number];
 
@@ -52,8 +52,9 @@ export function encodeSnapshotOffer({ byteLength, message }: SnapshotOffer): Uin
 export function decodeSnapshotOffer(frame: Uint8Array): SnapshotOffer {
   if (frame.byteLength < OFFER_BYTES) throw malformed("the snapshot offer is incomplete");
   const message = decodeMessage(new Uint8Array(frame.subarray(OFFER_BYTES)));
-  if (message.type !== "snapshot")
+  if (message.type !== "snapshot") {
     throw malformed(`expected a snapshot message, got ${message.type}`);
+  }
   return { byteLength: getU64(viewOf(frame), 0), message };
 }
 
@@ -93,7 +94,8 @@ export function encodeSnapshotDigest(crc32: number): Uint8Array {
 
 /** @throws RaftNodeError `protocol`. */
 export function decodeSnapshotDigest(frame: Uint8Array): number {
-  if (frame.byteLength !== 4)
+  if (frame.byteLength !== 4) {
     throw malformed("expected the digest of the snapshot; its length differs from the offer");
+  }
   return viewOf(frame).getUint32(0, true);
 }

@@ -20,13 +20,18 @@ export interface SnapshotReceiverDependencies {
   readonly options: Pick<ResolvedOptions, "clock" | "logger" | "limits" | "recorder">;
   readonly snapshots: {
     /**
-     * Decides whether the data is `wanted`. `held`: the member already has it, and Raft was informed. @throws
+     * Decides whether the data is `wanted`. `held`: the member already has it, and Raft was
+     * informed.
+     * @throws
      * RaftError.
      */
     check(message: SnapshotMessage): "wanted" | "held" | "stale";
     /** @throws RaftStoreError. */
     stage(metadata: SnapshotMetadata, identity: string): Promise<SnapshotStage>;
-    /** Passes a complete snapshot to Raft. Returns whether the member now has this state or a later one. */
+    /**
+     * Passes a complete snapshot to Raft. Returns whether the member now has this state or a later
+     * one.
+     */
     accept(message: SnapshotMessage, stage: SnapshotStage): Promise<boolean>;
   };
 }
@@ -50,8 +55,8 @@ interface Source {
 }
 
 /**
- * Receives one snapshot at a time and writes it to disk as it arrives. It reads the next frame after the previous one
- * is written, which slows the sender down to the speed of the disk.
+ * Receives one snapshot at a time and writes it to disk as it arrives. It reads the next frame
+ * after the previous one is written, which slows the sender down to the speed of the disk.
  *
  * ```
  * offered ──wanted, space left──► receiving ──digest matches──► installing ──► accepted
@@ -76,8 +81,9 @@ export class SnapshotReceiver {
     });
     try {
       const offer = decodeSnapshotOffer(await nextFrame(frames));
-      if (offer.message.from !== from)
+      if (offer.message.from !== from) {
         throw protocolError("the sender of the snapshot does not match the connection");
+      }
       const reason = await this.#handleOffer(offer, { connection, frames, stall });
       if (reason === undefined) {
         await connection.send(encodeSnapshotResponse({ type: "taken" }));
@@ -118,7 +124,8 @@ export class SnapshotReceiver {
     }
   }
 
-  // Decides whether an offer may replace the running transfer. A sender that reconnects has lost its earlier connection. A sender with a later term is the new leader.
+  // Decides whether an offer may replace the running transfer. A sender that reconnects has lost
+  // its earlier connection. A sender with a later term is the new leader.
   async #admit(
     { from, term }: SnapshotMessage,
     connection: PeerConnection,
@@ -160,8 +167,9 @@ export class SnapshotReceiver {
         if (chunk.byteLength === 0 || stage.byteLength + chunk.byteLength > byteLength) {
           throw protocolError("the length of the snapshot differs from the offer");
         }
-        if (transfer.phase === "superseded")
+        if (transfer.phase === "superseded") {
           throw protocolError("a newer transfer replaced this one");
+        }
         await stage.write(chunk);
         stall.progressed(chunk.byteLength);
         record.moved(chunk.byteLength);
@@ -199,7 +207,8 @@ async function nextFrame(frames: Frames): Promise<Uint8Array> {
   return next.value;
 }
 
-// The refusal to send for an error of the store or the sender. Undefined for other errors, which close the connection.
+// The refusal to send for an error of the store or the sender. Undefined for other errors, which
+// close the connection.
 function refusalOf(error: unknown): SnapshotRefusal | undefined {
   if (isCode(error, "disk-full")) return "disk-full";
   if (isCode(error, "checksum")) return "checksum";

@@ -31,9 +31,10 @@ interface Supervision {
 }
 
 /**
- * Sends the newest snapshot to peers that are too far behind, each over its own connection. Every transfer ends with
- * `onDone`, because Raft waits for it. After a failure, Raft tries again, and the peer continues where it stopped. A
- * refusal is reported with a delay, because Raft would retry immediately.
+ * Sends the newest snapshot to peers that are too far behind, each over its own connection. Every
+ * transfer ends with `onDone`, because Raft waits for it. After a failure, Raft tries again, and
+ * the peer continues where it stopped. A refusal is reported with a delay, because Raft would retry
+ * immediately.
  */
 export class SnapshotSender {
   readonly #deps: SnapshotSenderDependencies;
@@ -93,7 +94,8 @@ export class SnapshotSender {
     this.#delayedReports.set(peer, cancel);
   }
 
-  // Sends one snapshot, with a timeout so that a hung disk or peer cannot prevent the report to Raft.
+  // Sends one snapshot, with a timeout so that a hung disk or peer cannot prevent the report to
+  // Raft.
   async #transfer(message: SnapshotMessage): Promise<"finished"> {
     const controller = new AbortController();
     const stall = new StallTimer(this.#deps.options.clock, () => {
@@ -113,8 +115,9 @@ export class SnapshotSender {
 
   async #readAndSend(message: SnapshotMessage, watch: Supervision): Promise<void> {
     const reader = await this.#deps.store.openSnapshot();
-    if (reader === undefined)
+    if (reader === undefined) {
       throw new RaftNodeError("stopped", "the store has no snapshot to send");
+    }
     try {
       const target = { protocol: SNAPSHOT_PROTOCOL, stop: watch.signal };
       const connection = await dialPeer(this.#deps, message.to, target);
@@ -137,8 +140,8 @@ export class SnapshotSender {
     reader: SnapshotReader,
     { message, watch }: { readonly message: SnapshotMessage; readonly watch: Supervision },
   ): Promise<void> {
-    // The store may have a newer snapshot than the one that the core knows. The message must describe the one that is
-    // sent.
+    // The store may have a newer snapshot than the one that the core knows. The message must
+    // describe the one that is sent.
     const snapshot = { ...message.snapshot, metadata: reader.metadata };
     const offer = { byteLength: reader.byteLength, message: { ...message, snapshot } };
     const responses = connection.frames[Symbol.asyncIterator]();
@@ -154,7 +157,8 @@ export class SnapshotSender {
       byteLength: reader.byteLength,
       doneBytes: offset,
     });
-    // The signal is aborted at the end of every transfer, so this records any unfinished one as failed.
+    // The signal is aborted at the end of every transfer, so this records any unfinished one as
+    // failed.
     watch.signal.addEventListener("abort", () => record.end("failed"), { once: true });
     const finalResponse = readResponse(responses).then((again) => {
       if (again !== undefined) throw protocolError("the peer requested the data twice");
@@ -182,7 +186,8 @@ export class SnapshotSender {
 }
 
 /**
- * Returns the offset from which the peer wants data, or undefined if it has accepted the snapshot. @throws
+ * Returns the offset from which the peer wants data, or undefined if it has accepted the snapshot.
+ * @throws
  * RaftNodeError.
  */
 async function readResponse(responses: AsyncIterator<Uint8Array>): Promise<number | undefined> {
@@ -199,7 +204,8 @@ async function readResponse(responses: AsyncIterator<Uint8Array>): Promise<numbe
   }
 }
 
-// Sends the snapshot from an offset. Earlier data is read too, because the returned digest covers the whole snapshot.
+// Sends the snapshot from an offset. Earlier data is read too, because the returned digest covers
+// the whole snapshot.
 async function sendFrom(
   offset: number,
   reader: SnapshotReader,

@@ -1,7 +1,10 @@
 import type { Clock } from "../clock.ts";
 import { SNAPSHOT_PROGRESS_BYTES, SNAPSHOT_STALL_MS } from "../limits.ts";
 
-/** Supervises a snapshot transfer. Calls `onStall` once if there is too little progress for too long. */
+/**
+ * Supervises a snapshot transfer. Calls `onStall` once if there is too little progress for too
+ * long.
+ */
 export class StallTimer {
   readonly #clock: Clock;
   readonly #onStall: () => void;

@@ -8,7 +8,9 @@ import { Watchdog } from "../guards/watchdog.ts";
 import { APPLY_BATCH_BYTES, APPLY_BATCH_ENTRIES_MAX, APPLY_SLICE_MS } from "../limits.ts";
 import { StateHashes } from "./state-hashes.ts";
 
-/** Index of the snapshot from which every group starts. It is the empty state and is never restored. */
+/**
+ * Index of the snapshot from which every group starts. It is the empty state and is never restored.
+ */
 export const EMPTY_STATE_INDEX = 1;
 
 /** An applied entry and its result. */
@@ -37,7 +39,10 @@ export interface ApplierDependencies {
   readonly store: Pick<RaftStore, "openSnapshot">;
   readonly onApplied: (applied: AppliedBatch) => void;
   readonly onRestored: (metadata: SnapshotMetadata) => void;
-  /** Called when the state machine failed or the snapshot could not be read. Then nothing more is applied. */
+  /**
+   * Called when the state machine failed or the snapshot could not be read. Then nothing more is
+   * applied.
+   */
   readonly onFailed: (error: unknown) => void;
 }
 
@@ -45,7 +50,10 @@ type Job =
   | { readonly type: "entries"; readonly entries: readonly Entry[]; readonly confState: ConfState }
   | { readonly type: "restore"; readonly metadata: SnapshotMetadata };
 
-/** Feeds the state machine independently of the main loop, so that a slow one does not delay heartbeats. */
+/**
+ * Feeds the state machine independently of the main loop, so that a slow one does not delay
+ * heartbeats.
+ */
 export class Applier {
   readonly hashes: StateHashes;
   readonly #deps: ApplierDependencies;
@@ -141,7 +149,8 @@ export class Applier {
 
   async #applyEntries(job: Job & { readonly type: "entries" }): Promise<void> {
     const { confState } = job;
-    // The restored snapshot may be newer than requested, and may include entries that are still queued.
+    // The restored snapshot may be newer than requested, and may include entries that are still
+    // queued.
     const entries = job.entries.filter(({ index }) => index > this.#applied);
     const own = entries.filter(({ kind, data }) => kind === "normal" && data.byteLength > 0);
     const outcomes: unknown[] = [];
@@ -193,8 +202,8 @@ export class Applier {
 }
 
 /**
- * Restores the state machine from the store's newest snapshot, which is at least as new as `metadata`. Returns its
- * metadata.
+ * Restores the state machine from the store's newest snapshot, which is at least as new as
+ * `metadata`. Returns its metadata.
  * @throws RaftNodeError `state-machine`, `storage`; RaftStoreError.
  */
 export async function restoreNewest(
@@ -221,7 +230,10 @@ function* batchesOf(entries: readonly Entry[]): Generator<readonly Entry[]> {
   if (batch.length > 0) yield batch;
 }
 
-/** Copies entry data. The proposer's own data keeps its representation (a Buffer, or a whole ArrayBuffer), because applications may rely on it. */
+/**
+ * Copies entry data. The proposer's own data keeps its representation (a Buffer, or a whole
+ * ArrayBuffer), because applications may rely on it.
+ */
 function copyOf(data: Uint8Array): Uint8Array {
   if (data instanceof Buffer) return Buffer.from(data);
   if (data.byteLength === data.buffer.byteLength) return data.slice();

@@ -5,7 +5,10 @@ import type { ProposalResult } from "./proposals.ts";
 import { crc32 } from "../internal/crc32.ts";
 import { UNANSWERED_ENTRIES_MAX } from "../limits.ts";
 
-/** The outcome of an attempt. `unknown`: it may have been applied. Any other string means that it was not applied and never will be. */
+/**
+ * The outcome of an attempt. `unknown`: it may have been applied. Any other string means that it
+ * was not applied and never will be.
+ */
 export type AttemptOutcome = ProposalResult | "unknown" | "lost" | Exclude<ForwardResponse, number>;
 
 /** A proposal that was sent to the leader of a term. */
@@ -25,19 +28,24 @@ interface RecentEntry extends Pick<AppliedResult, "index" | "term" | "result"> {
 }
 
 /**
- * Determines the outcome of proposals sent to the leader, from the entries that this node applies. An attempt can only become an entry of
- * its term. Terms in the log never decrease, so the first applied entry of a later term decides it:
+ * Determines the outcome of proposals sent to the leader, from the entries that this node applies.
+ * An attempt can only become an entry of its term. Terms in the log never decrease, so the first
+ * applied entry of a later term decides it:
  *
  * - With the leader's response, its index is known. If that entry was not applied, it is lost.
- * - Without a response, it is lost if no entry of its term with the same checksum was applied since it was sent.
- *   Otherwise the outcome is unknown, because that entry may be an equal proposal of someone else.
+ * - Without a response, it is lost if no entry of its term with the same checksum was applied since
+ *   it was sent. Otherwise the outcome is unknown, because that entry may be an equal proposal of
+ *   someone else.
  */
 export class SubmitAttempts {
   /** Attempts that await the leader's response, by ID, oldest first. */
   readonly #unanswered = new Map<number, Attempt>();
   /** Attempts with a known log position, keyed by {@link keyOf}. */
   readonly #placed = new Map<string, Attempt>();
-  /** Entries applied since the oldest unanswered attempt, by index. An entry can arrive before the leader's response. */
+  /**
+   * Entries applied since the oldest unanswered attempt, by index. An entry can arrive before the
+   * leader's response.
+   */
   readonly #recent = new Map<number, RecentEntry>();
   #appliedTerm = 0;
 
@@ -86,7 +94,10 @@ export class SubmitAttempts {
     }
   }
 
-  /** Called when a snapshot replaced the entries up to this index. It is unknown whether it includes an attempt. */
+  /**
+   * Called when a snapshot replaced the entries up to this index. It is unknown whether it includes
+   * an attempt.
+   */
   restored(through: number): void {
     for (const attempt of [...this.#unanswered.values(), ...this.#placed.values()]) {
       if ((attempt.place?.index ?? 0) <= through) this.#decide(attempt, "unknown");

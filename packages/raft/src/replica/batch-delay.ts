@@ -9,8 +9,9 @@ export interface BatchDelayDependencies {
 }
 
 /**
- * Lets calls wait for the previous batch, as in Nagle's algorithm. A batch costs the same messages and syncs for any
- * number of calls, so a busy member needs less CPU with few large ones. A slow batch delays the next one only briefly.
+ * Lets calls wait for the previous batch, as in Nagle's algorithm. A batch costs the same messages
+ * and syncs for any number of calls, so a busy member needs less CPU with few large ones. A slow
+ * batch delays the next one only briefly.
  */
 export class BatchDelay {
   readonly #deps: BatchDelayDependencies;

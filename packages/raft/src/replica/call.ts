@@ -3,7 +3,10 @@ import type { Replica } from "./replica.ts";
 import { RaftNodeError } from "../errors.ts";
 import { removedError, stoppedError } from "./call-errors.ts";
 
-/** Throws if a call cannot continue. @throws RaftNodeError `not-a-member`, `stopped`, `aborted` (refused). */
+/**
+ * Throws if a call cannot continue.
+ * @throws RaftNodeError `not-a-member`, `stopped`, `aborted` (refused).
+ */
 export function checkCall(
   replica: Pick<Replica, "state" | "failure">,
   { signal }: CallOptions,

@@ -20,9 +20,9 @@ export interface ReplicationProgress {
 export type CatchUpState = "waiting" | "next-round" | "caught-up" | "stalled" | "too-slow";
 
 /**
- * Decides whether a learner has caught up (Raft thesis, 4.2.1). A round replicates the entries that the leader had at
- * the start of the round. Once a round takes less than an election timeout, the learner as a voter cannot delay the
- * group for longer than that.
+ * Decides whether a learner has caught up (Raft thesis, 4.2.1). A round replicates the entries that
+ * the leader had at the start of the round. Once a round takes less than an election timeout, the
+ * learner as a voter cannot delay the group for longer than that.
  */
 export class CatchUpRounds {
   readonly #roundMsMax: number;
@@ -51,7 +51,8 @@ export class CatchUpRounds {
       this.#progressedMs = nowMs;
     }
     if (this.#round === 0) return this.#begin(progress);
-    // Also require a message from the learner during this round: in an idle group, its log can be complete although it is down.
+    // Also require a message from the learner during this round: in an idle group, its log can be
+    // complete although it is down.
     if (match < this.#target || heardMs <= this.#startedMs) {
       return nowMs - this.#progressedMs > CATCH_UP_STALL_MS ? "stalled" : "waiting";
     }
@@ -68,7 +69,8 @@ export class CatchUpRounds {
 }
 
 /**
- * Resolves once a learner has caught up. @throws RaftNodeError `not-caught-up`, `not-leader`, `unsupported-change`, …
+ * Resolves once a learner has caught up.
+ * @throws RaftNodeError `not-caught-up`, `not-leader`, `unsupported-change`, …
  */
 export async function untilCaughtUp(
   replica: Replica,

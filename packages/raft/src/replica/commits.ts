@@ -35,7 +35,10 @@ export interface CommitHandlerDependencies extends ProposeDependencies {
   readonly writer: StorageWriter;
 }
 
-/** Passes committed entries and installed snapshots to the applier. Their membership changes take effect immediately. */
+/**
+ * Passes committed entries and installed snapshots to the applier. Their membership changes take
+ * effect immediately.
+ */
 export class CommitHandler {
   readonly removalDetector: RemovalDetector;
   readonly #replica: CommitHandlerDependencies;
@@ -88,7 +91,10 @@ export class CommitHandler {
     return this.#durableTerm;
   }
 
-  /** Whether a remaining member has persisted the current membership, so that removed members may shut down. */
+  /**
+   * Whether a remaining member has persisted the current membership, so that removed members may
+   * shut down.
+   */
   get areMembersSettled(): boolean {
     const { isRemoved, isStillNeeded } = this.removalDetector;
     return isRemoved ? !isStillNeeded : this.#durableMembers.areDurable;
@@ -109,13 +115,14 @@ export class CommitHandler {
     }
     const last = committedEntries.at(-1);
     if (last === undefined) return;
-    // This is the member's first committed entry. Report it immediately, so that peers can detect a later loss of its log.
+    // This is the member's first committed entry. Report it immediately, so that peers can detect a
+    // later loss of its log.
     if (this.#queuedIndex <= EMPTY_STATE_INDEX) this.#replica.reports.push();
     this.#queuedIndex = last.index;
     if (committedEntries.some(({ kind }) => kind !== "normal")) this.#durableMembers.changed();
     applier.apply(committedEntries, this.#confState);
-    // For Raft, queued entries count as applied: membership changes are applied immediately, and the applier keeps the
-    // order.
+    // For Raft, queued entries count as applied: membership changes are applied immediately, and
+    // the applier keeps the order.
     for (const request of storage) {
       if (request.type !== "storage-apply") continue;
       for (const response of request.responses) core.stepLocal(response);
@@ -129,7 +136,10 @@ export class CommitHandler {
     if (request.snapshot !== undefined) this.#restore(request.snapshot.metadata);
   }
 
-  /** Returns the notice for a peer that is not a member. There is none until the current membership is durable. */
+  /**
+   * Returns the notice for a peer that is not a member. There is none until the current membership
+   * is durable.
+   */
   nonMemberNoticeFor(peer: NodeId): NonMemberNotice | undefined {
     return this.#durableMembers.areDurable
       ? this.removalDetector.nonMemberNoticeFor(peer, this.#queuedIndex)

@@ -31,8 +31,9 @@ export function compareStates(
       agreedIndex = Math.max(agreedIndex ?? 0, index);
     }
     // A member that replays its log must not be cleared by a state from before the difference.
-    if (index >= (difference?.index ?? 0))
+    if (index >= (difference?.index ?? 0)) {
       difference = updateDifference(difference, round, confState.voters);
+    }
   }
   return { agreedIndex, difference };
 }

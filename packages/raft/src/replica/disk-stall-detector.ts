@@ -12,9 +12,9 @@ export interface DiskStallDetectorDependencies {
 }
 
 /**
- * Detects a stalled disk. A leader with a stalled disk still sends heartbeats and replicates, and the others can commit
- * without its disk. But it cannot apply entries, so no caller gets a result. Therefore it transfers leadership, and
- * retries until another member takes over.
+ * Detects a stalled disk. A leader with a stalled disk still sends heartbeats and replicates, and
+ * the others can commit without its disk. But it cannot apply entries, so no caller gets a result.
+ * Therefore it transfers leadership, and retries until another member takes over.
  */
 export class DiskStallDetector {
   readonly #deps: DiskStallDetectorDependencies;
@@ -44,7 +44,8 @@ export class DiskStallDetector {
       return;
     }
     if (!this.#isSuspect) {
-      // After a pause of the process, timers run before the disk's completions are handled. So check a second time.
+      // After a pause of the process, timers run before the disk's completions are handled. So
+      // check a second time.
       this.#isSuspect = true;
       return;
     }
@@ -56,7 +57,8 @@ export class DiskStallDetector {
     this.#transferLeadership();
   }
 
-  // Starts a leadership transfer without waiting for proposals in flight, because they are blocked by the stalled disk.
+  // Starts a leadership transfer without waiting for proposals in flight, because they are blocked
+  // by the stalled disk.
   #transferLeadership(): void {
     const { core, options } = this.#deps;
     const { role, transferee } = core.status();

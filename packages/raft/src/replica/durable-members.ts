@@ -8,9 +8,9 @@ export interface DurableMembersDependencies {
 }
 
 /**
- * Ensures that a crash does not restore the members from before a change. The commit index, which determines them, is
- * usually synced only together with other data. If it were lost, this node might need the vote of a member that was
- * removed and has already stopped.
+ * Ensures that a crash does not restore the members from before a change. The commit index, which
+ * determines them, is usually synced only together with other data. If it were lost, this node
+ * might need the vote of a member that was removed and has already stopped.
  */
 export class DurableMembers {
   readonly #deps: DurableMembersDependencies;

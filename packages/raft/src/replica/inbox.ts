@@ -44,7 +44,9 @@ export class Inbox {
     return clock.now() - this.heardMs(peer) <= electionTicks * tickMs;
   }
 
-  /** Time of the last message from a peer, by the node's clock; minus infinity if there was none. */
+  /**
+   * Time of the last message from a peer, by the node's clock; minus infinity if there was none.
+   */
   heardMs(peer: NodeId): number {
     return this.#heardMs.get(peer) ?? -Infinity;
   }
@@ -54,7 +56,10 @@ export class Inbox {
     this.#bytes = 0;
   }
 
-  /** Handles a frame of messages, and resolves when the node can accept more. @throws RaftError if a message is invalid. */
+  /**
+   * Handles a frame of messages, and resolves when the node can accept more.
+   * @throws RaftError if a message is invalid.
+   */
   async receive({ from, messages, byteLength }: InboundFrame): Promise<void> {
     const replica = this.#replica;
     const { limits, clock } = replica.options;
@@ -73,7 +78,10 @@ export class Inbox {
     }
   }
 
-  /** Passes a message to the core. An invalid message is the peer's fault. Other errors are bugs or failures of this node. */
+  /**
+   * Passes a message to the core. An invalid message is the peer's fault. Other errors are bugs or
+   * failures of this node.
+   */
   step(message: Message): void {
     const replica = this.#replica;
     try {
@@ -91,16 +99,19 @@ export class Inbox {
 
   #admit(message: Message): void {
     if (this.#replica.state !== "running" || this.#exceedsBacklog(message)) return;
-    // Only a member with a log becomes a voter, so one that receives a vote request without a log has lost it.
+    // Only a member with a log becomes a voter, so one that receives a vote request without a log
+    // has lost it.
     const asksForVote = message.type === "vote" || message.type === "pre-vote";
     if (asksForVote && this.#replica.core.status().lastIndex === 0) return;
     if (this.#replica.lease?.intercept(message) === true) return;
     this.step(message);
-    // Leaders send appends only to members, so this node was a member as of the leader's commit index.
+    // Leaders send appends only to members, so this node was a member as of the leader's commit
+    // index.
     if (message.type === "append") this.#replica.commits.removalDetector.joinedBy(message.commit);
   }
 
-  // Whether to drop an append because of the write or apply backlog. The write limit also covers empty appends, because their responses queue behind disk writes.
+  // Whether to drop an append because of the write or apply backlog. The write limit also covers
+  // empty appends, because their responses queue behind disk writes.
   #exceedsBacklog(message: Message): boolean {
     if (message.type !== "append") return false;
     const { writer, applier, options } = this.#replica;

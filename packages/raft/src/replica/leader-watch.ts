@@ -64,7 +64,8 @@ export class LeaderWatch {
         await work({ signal: tenure.signal, token });
         await this.#until(hasEnded, { signal });
       } catch (error) {
-        // The core steps down a moment before the event reports it, and calls are refused from then on.
+        // The core steps down a moment before the event reports it, and calls are refused from then
+        // on.
         if (core.status().role !== "leader") await this.#until(hasEnded, { signal });
         if (tenure.signal.aborted) continue;
         tenure.abort();
@@ -89,8 +90,8 @@ export class LeaderWatch {
   }
 
   /**
-   * Calls `onDone` once, within the event that makes the condition true, or at the timeout, an abort or the node's end.
-   * Returns a cancel function.
+   * Calls `onDone` once, within the event that makes the condition true, or at the timeout, an
+   * abort or the node's end. Returns a cancel function.
    */
   #watch(condition: () => boolean, options: ReadOptions, onDone: () => void): () => void {
     const { signal, timeoutMs = Infinity } = options;

@@ -26,7 +26,10 @@ export class Leadership {
     return this.#leader === NO_NODE ? undefined : this.#leader;
   }
 
-  /** Whether this node is the leader and has applied all entries of earlier terms. Then it knows the latest members. */
+  /**
+   * Whether this node is the leader and has applied all entries of earlier terms. Then it knows the
+   * latest members.
+   */
   get isEstablished(): boolean {
     return this.#isEstablished;
   }
@@ -36,7 +39,10 @@ export class Leadership {
     return this.#term;
   }
 
-  /** Throws if this node is not the leader. @throws RaftNodeError `not-leader`, with the leader if known. */
+  /**
+   * Throws if this node is not the leader.
+   * @throws RaftNodeError `not-leader`, with the leader if known.
+   */
   check(): void {
     if (this.#deps.core.status().role === "leader") return;
     const { leader } = this;

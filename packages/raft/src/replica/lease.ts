@@ -26,8 +26,9 @@ interface Round {
 }
 
 /**
- * The leader lease, which allows reads without a heartbeat round (thesis, 6.4.1). A member that gets a heartbeat promises not to vote for some time.
- * A leader whose round a quorum has answered relies on that for half as long, counted from the start of the round.
+ * The leader lease, which allows reads without a heartbeat round (thesis, 6.4.1). A member that
+ * gets a heartbeat promises not to vote for some time. A leader whose round a quorum has answered
+ * relies on that for half as long, counted from the start of the round.
  *
  * The core's own lease is not used: it counts ticks, which stand still while a process is frozen.
  */
@@ -38,15 +39,21 @@ export class Lease {
   #requested: Round | undefined;
   #confirmed: Round | undefined;
   #roundCount = 0;
-  /** The last term in which this node requested a leadership transfer. There is no lease for the rest of that term: the transfer's election ignores the promise not to vote, and may start at any later time. */
+  /**
+   * The last term in which this node requested a leadership transfer. There is no lease for the
+   * rest of that term: the transfer's election ignores the promise not to vote, and may start at
+   * any later time.
+   */
   #transferTerm = 0;
 
   constructor(deps: LeaseDependencies) {
     const { clock, electionTicks, tickMs } = deps.options;
     this.#deps = deps;
-    // A member also refrains from campaigning for this long. Its first tick may come immediately after the heartbeat.
+    // A member also refrains from campaigning for this long. Its first tick may come immediately
+    // after the heartbeat.
     this.#promiseMs = (electionTicks - 1) * tickMs;
-    // Assume a fresh promise not to vote: this member may have received a heartbeat just before it restarted.
+    // Assume a fresh promise not to vote: this member may have received a heartbeat just before it
+    // restarted.
     this.#promisedAtMs = clock.now();
   }
 
@@ -58,8 +65,9 @@ export class Lease {
     const ageOf = (round: Round | undefined): number =>
       round?.term === term && round.confState === confState ? nowMs - round.startedMs : Infinity;
     const leaseMs = this.#promiseMs / 2;
-    if (ageOf(this.#requested) >= leaseMs / 2)
+    if (ageOf(this.#requested) >= leaseMs / 2) {
       this.#startRound({ startedMs: nowMs, term, confState });
+    }
     return ageOf(this.#confirmed) < leaseMs ? commit : undefined;
   }
 

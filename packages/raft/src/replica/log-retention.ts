@@ -7,14 +7,15 @@ const ENTRY_BYTES = 64;
 const MARK_BYTES = 65_536;
 
 /**
- * Decides how much of the log to keep for members that are alive and behind. Otherwise, under load, a member that
- * receives a snapshot would miss the entries that follow, and would need the next snapshot, endlessly. A member that is
- * more than {@link LOG_HOLD_BYTES_MAX} behind gets a snapshot.
+ * Decides how much of the log to keep for members that are alive and behind. Otherwise, under load,
+ * a member that receives a snapshot would miss the entries that follow, and would need the next
+ * snapshot, endlessly. A member that is more than {@link LOG_HOLD_BYTES_MAX} behind gets a
+ * snapshot.
  */
 export class LogRetention {
   /**
-   * Total size of applied entries at each snapshot and every {@link MARK_BYTES}, in ascending order. Used to estimate
-   * the size of a part of the log.
+   * Total size of applied entries at each snapshot and every {@link MARK_BYTES}, in ascending
+   * order. Used to estimate the size of a part of the log.
    */
   #marks: { readonly index: number; readonly bytes: number }[] = [];
   #bytes = 0;
@@ -25,7 +26,9 @@ export class LogRetention {
     if (this.#bytes - (this.#marks.at(-1)?.bytes ?? 0) >= MARK_BYTES) this.mark(index);
   }
 
-  /** Returns an index after which the applied entries have at most this size; 0 if all together do. */
+  /**
+   * Returns an index after which the applied entries have at most this size; 0 if all together do.
+   */
   startOfLast(bytesMax: number): number {
     if (this.#bytes <= bytesMax) return 0;
     return this.#marks.find(({ bytes }) => this.#bytes - bytes <= bytesMax)?.index ?? 0;
@@ -36,7 +39,10 @@ export class LogRetention {
     this.#marks.push({ index, bytes: this.#bytes });
   }
 
-  /** Returns the index up to which the log may be deleted. `wanted`: the index if no member were behind. */
+  /**
+   * Returns the index up to which the log may be deleted. `wanted`: the index if no member were
+   * behind.
+   */
   deletableUpTo(
     wanted: number,
     log: { readonly firstIndex: LogIndex; readonly behind: readonly PeerStatus[] },
@@ -52,7 +58,8 @@ export class LogRetention {
     return through;
   }
 
-  // Estimates the log size after an index. It counts from the last mark at or before the index, so it overestimates slightly.
+  // Estimates the log size after an index. It counts from the last mark at or before the index, so
+  // it overestimates slightly.
   #bytesAfter(index: number): number {
     const mark = this.#marks.findLast((other) => other.index <= index);
     return this.#bytes - (mark?.bytes ?? 0);

@@ -6,13 +6,17 @@ import { hardStateWrite } from "./storage-writer.ts";
 /** A log loss revealed by a message from the leader. */
 interface LostLog {
   readonly error: RaftNodeError;
-  /** Stores the leader's commit index, so that {@link checkLogComplete} finds the loss before the next start can vote. */
+  /**
+   * Stores the leader's commit index, so that {@link checkLogComplete} finds the loss before the
+   * next start can vote.
+   */
   readonly record: StorageAppend;
 }
 
 /**
- * Detects log loss from a heartbeat. A leader sends no commit index above the entries that a member has acknowledged. So if a heartbeat has one that is
- * beyond the log, the member has lost entries, and perhaps a vote.
+ * Detects log loss from a heartbeat. A leader sends no commit index above the entries that a member
+ * has acknowledged. So if a heartbeat has one that is beyond the log, the member has lost entries,
+ * and perhaps a vote.
  */
 export function findLostLog(status: RaftStatus, message: Message): LostLog | undefined {
   const { id, term, vote, lastIndex } = status;

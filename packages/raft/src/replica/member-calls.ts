@@ -33,7 +33,10 @@ export async function runMemberCall(
   }
 }
 
-/** Whether the call removes the leader of a two-voter group, which should then transfer leadership first. Otherwise the remaining voter would have no quorum if it missed the commit of the removal. */
+/**
+ * Whether the call removes the leader of a two-voter group, which should then transfer leadership
+ * first. Otherwise the remaining voter would have no quorum if it missed the commit of the removal.
+ */
 export function needsHandover(replica: Replica, { type, id }: MemberCall): boolean {
   const isOwnRemoval = type === "remove" && id === replica.core.id;
   return isOwnRemoval && replica.confState.voters.length === 2 && hasSuccessor(replica);

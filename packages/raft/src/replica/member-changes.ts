@@ -20,7 +20,10 @@ export async function addLearner(
   );
 }
 
-/** Plans the addition of a learner. The ID of a removed member is rejected, because the new node would find that removal and stop. */
+/**
+ * Plans the addition of a learner. The ID of a removed member is rejected, because the new node
+ * would find that removal and stop.
+ */
 export function planLearner(replica: Replica, { id, context }: NewMember): MembershipChangePlan {
   if (id in replica.identity.record.removed) {
     const message = `member ${id} was removed, and an id cannot be used again. Nothing has changed. Start the member with a new id and an empty store`;
@@ -45,7 +48,10 @@ export async function promoteMember(
   });
 }
 
-/** Checks again whether a learner can become a voter, because another change may have happened meanwhile. */
+/**
+ * Checks again whether a learner can become a voter, because another change may have happened
+ * meanwhile.
+ */
 export function checkLearner(replica: Replica, id: NodeId): void {
   if (!replica.confState.learners.includes(id)) {
     throw new RaftNodeError("unsupported-change", `node ${id} is no longer a learner`);
@@ -79,7 +85,8 @@ export async function demoteMember(
       throw new RaftNodeError("unsupported-change", `node ${id} is not a member`);
     }
     checkQuorumWithout(replica, id, "demoted");
-    // If the other voter missed the commit, it would still need this node's vote, which this node would refuse forever if its own log is longer.
+    // If the other voter missed the commit, it would still need this node's vote, which this node
+    // would refuse forever if its own log is longer.
     if (id === replica.core.id && voters.length === 2) {
       const message = "the leader of two voters cannot be demoted; transfer leadership first";
       throw new RaftNodeError("unsupported-change", message);
@@ -100,7 +107,8 @@ function checkQuorumWithout(replica: Replica, id: NodeId, fate: "removed" | "dem
 }
 
 /**
- * Throws if too few of these voters are alive for a quorum. @throws RaftNodeError `quorum-at-risk`, with the numbers.
+ * Throws if too few of these voters are alive for a quorum.
+ * @throws RaftNodeError `quorum-at-risk`, with the numbers.
  */
 export function checkQuorum(replica: Replica, voters: readonly NodeId[], when: string): void {
   const alive = voters.filter((voter) => replica.inbox.isAlive(voter)).length;
@@ -116,9 +124,9 @@ export function checkQuorum(replica: Replica, voters: readonly NodeId[], when: s
 export type MembershipChangePlan = Pick<ConfChange, "changes" | "context">;
 
 /**
- * Proposes the change that `plan` returns, once no other change is in flight. Waits until it is applied and a joint
- * configuration is left. `plan` is called only on an established leader, which knows all earlier changes and which
- * members are alive.
+ * Proposes the change that `plan` returns, once no other change is in flight. Waits until it is
+ * applied and a joint configuration is left. `plan` is called only on an established leader, which
+ * knows all earlier changes and which members are alive.
  */
 export async function changeMembers(
   replica: Replica,
@@ -165,7 +173,10 @@ function tryPropose(replica: Replica, plan: MembershipChangePlan): Promise<unkno
   }
 }
 
-/** Waits until the joint configuration is left, which the leader does automatically. Once it is entered, the change is certain. */
+/**
+ * Waits until the joint configuration is left, which the leader does automatically. Once it is
+ * entered, the change is certain.
+ */
 async function untilJointConfigLeft(replica: Replica): Promise<void> {
   while (isJoint(replica.confState)) {
     if (replica.state !== "running" || replica.core.status().role !== "leader") {
@@ -176,7 +187,10 @@ async function untilJointConfigLeft(replica: Replica): Promise<void> {
   }
 }
 
-/** Waits until a remaining member has persisted the change, because the caller may shut down a removed member as soon as the call resolves. */
+/**
+ * Waits until a remaining member has persisted the change, because the caller may shut down a
+ * removed member as soon as the call resolves.
+ */
 async function untilSettled(replica: Replica): Promise<void> {
   const { clock } = replica.options;
   const deadlineMs = clock.now() + CHANGE_TIMEOUT_MS;

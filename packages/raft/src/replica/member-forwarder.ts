@@ -30,7 +30,10 @@ interface Attempt {
   outcome: MemberResult | RaftNodeError | undefined;
 }
 
-/** Forwards membership changes to the leader. A call is sent again only after a refusal, so it cannot undo a later one. */
+/**
+ * Forwards membership changes to the leader. A call is sent again only after a refusal, so it
+ * cannot undo a later one.
+ */
 export class MemberForwarder {
   readonly #replica: Replica;
   #attempts = 0;
@@ -52,7 +55,8 @@ export class MemberForwarder {
         await transferLeadership(replica);
         continue;
       }
-      // A call made on the leader is valid only during its leadership, and is never forwarded to the next leader.
+      // A call made on the leader is valid only during its leadership, and is never forwarded to
+      // the next leader.
       if (leader === id || !forwardMemberChanges) return runMemberCall(replica, call, options);
       if (leader !== NO_NODE && clock.now() >= dialAtMs && this.#attempts < FORWARDED_CHANGES_MAX) {
         const outcome = await this.#attempt(leader, { ...call, term }, options);
@@ -91,7 +95,8 @@ export class MemberForwarder {
       while (this.#isPending(attempt) && isFollowing() && clock.now() < deadlineMs) {
         await orAborted(replica.turn(), signal, abortedInFlight);
       }
-      // The change itself may have removed this node or the leader, just before the response arrives.
+      // The change itself may have removed this node or the leader, just before the response
+      // arrives.
       if (attempt.isSent) await waitWithTimeout(clock, electionTicks * tickMs, exchange);
       return attempt.outcome ?? failure();
     } finally {

@@ -1,6 +1,8 @@
 import type { ConfState, NodeId } from "@waggle/raft-core";
 
-/** All members that receive the log: voters of both configurations, learners, and future learners. */
+/**
+ * All members that receive the log: voters of both configurations, learners, and future learners.
+ */
 export function membersOf(confState: ConfState): ReadonlySet<NodeId> {
   return new Set([
     ...confState.voters,
@@ -15,7 +17,9 @@ export function quorumOf(voterCount: number): number {
   return Math.floor(voterCount / 2) + 1;
 }
 
-/** Whether the voters that meet a condition are a quorum, in both halves of a joint configuration. */
+/**
+ * Whether the voters that meet a condition are a quorum, in both halves of a joint configuration.
+ */
 export function hasQuorum(
   { voters, votersOutgoing }: ConfState,
   condition: (voter: NodeId) => boolean,

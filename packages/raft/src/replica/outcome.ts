@@ -7,9 +7,10 @@ import { logIndex } from "@waggle/raft-core";
 type OutcomeDependencies = Pick<Replica, "applier" | "core" | "turn">;
 
 /**
- * Determines whether the entry of a term is committed at an index. After a read in a later term, all entries of earlier
- * terms that can be committed are committed, because the leader has committed an entry of its own term (Raft paper,
- * 5.4.2 and 8). While the proposal's term lasts, the read is repeated.
+ * Determines whether the entry of a term is committed at an index. After a read in a later term,
+ * all entries of earlier terms that can be committed are committed, because the leader has
+ * committed an entry of its own term (Raft paper, 5.4.2 and 8). While the proposal's term lasts,
+ * the read is repeated.
  */
 export async function outcomeOf(
   deps: OutcomeDependencies,

@@ -30,9 +30,9 @@ interface PendingProposal {
 }
 
 /**
- * The proposals of this node. They are queued until Raft accepts them, all in one batch. Then they are identified by
- * term and index until the entry at that index is applied. A proposal that its caller aborted after that still counts
- * towards the limits, because it still uses log and disk.
+ * The proposals of this node. They are queued until Raft accepts them, all in one batch. Then they
+ * are identified by term and index until the entry at that index is applied. A proposal that its
+ * caller aborted after that still counts towards the limits, because it still uses log and disk.
  */
 export class Proposals {
   readonly #limits: RaftNodeLimits;
@@ -68,7 +68,10 @@ export class Proposals {
     return this.#inFlight.size > 0;
   }
 
-  /** Refuses new proposals (`transfer-in-progress`) until `release`. Resolves when those in flight are complete. */
+  /**
+   * Refuses new proposals (`transfer-in-progress`) until `release`. Resolves when those in flight
+   * are complete.
+   */
   hold(): Promise<undefined> {
     if (!this.#isHeld) this.#idle = withResolvers();
     this.#isHeld = true;
@@ -80,7 +83,9 @@ export class Proposals {
     this.#isHeld = false;
   }
 
-  /** Queues a proposal. The promise settles exactly once. `onPlaced` is called if Raft accepts it. */
+  /**
+   * Queues a proposal. The promise settles exactly once. `onPlaced` is called if Raft accepts it.
+   */
   add(
     data: Uint8Array,
     signal: AbortSignal | undefined,
@@ -110,8 +115,8 @@ export class Proposals {
   }
 
   /**
-   * Passes all queued proposals to `take`, which returns the position of the first one. If it throws, all of them are
-   * refused.
+   * Passes all queued proposals to `take`, which returns the position of the first one. If it
+   * throws, all of them are refused.
    */
   flush(take: (data: readonly Uint8Array[]) => EntryPosition): void {
     const waiting = this.#waiting.filter(({ isSettled }) => !isSettled());
@@ -133,7 +138,10 @@ export class Proposals {
     }
   }
 
-  /** Called when the group has committed entries up to this index. They may not be durable on this node yet. */
+  /**
+   * Called when the group has committed entries up to this index. They may not be durable on this
+   * node yet.
+   */
   committed(through: LogIndex): void {
     const isLater = ({ place }: PendingProposal): boolean =>
       place !== undefined && place.index > through;
@@ -142,7 +150,10 @@ export class Proposals {
     for (const { proposedMs } of committed) this.#recorder.committed(proposedMs);
   }
 
-  /** Called when an entry was applied. A proposal of this node with the same index and another term was overwritten. */
+  /**
+   * Called when an entry was applied. A proposal of this node with the same index and another term
+   * was overwritten.
+   */
   applied(place: { readonly index: LogIndex; readonly term: Term }, result: unknown): void {
     const pending = this.#inFlight.get(place.index);
     if (pending === undefined) return;
@@ -156,7 +167,10 @@ export class Proposals {
     }
   }
 
-  /** Settles the proposals not known to be committed. Their outcome is unknown, since another leader may still commit them. */
+  /**
+   * Settles the proposals not known to be committed. Their outcome is unknown, since another leader
+   * may still commit them.
+   */
   onLeadershipLost(after: number): void {
     this.#uncommitted = [];
     this.#rejectWhere((index) => index > after);

@@ -30,7 +30,8 @@ export function propose(
   onPlaced?: (place: EntryPosition) => void,
 ): Promise<ProposalResult> {
   const { leadership, applier } = replica;
-  // Check only the cached leader, because this runs for every proposal. If it is stale, the core rejects the proposal later.
+  // Check only the cached leader, because this runs for every proposal. If it is stale, the core
+  // rejects the proposal later.
   if (leadership.leader !== replica.core.id) leadership.check();
   if (applier.isFull(replica.options.limits)) {
     const reason = `the state machine is too slow: ${applier.queuedEntries} entries (${applier.queuedBytes} bytes) wait to be applied`;
@@ -41,7 +42,10 @@ export function propose(
   return applied;
 }
 
-/** Creates the handler for proposals from `submit`. Each gets a log position in the given term, or is rejected. */
+/**
+ * Creates the handler for proposals from `submit`. Each gets a log position in the given term, or
+ * is rejected.
+ */
 export function createProposalHandler(
   replica: ProposeDependencies,
   origin: "self" | "peer",
@@ -63,7 +67,10 @@ export function createProposalHandler(
   };
 }
 
-/** Calls `append`, which proposes to the core, and returns the position of the first new entry. @throws RaftNodeError. */
+/**
+ * Calls `append`, which proposes to the core, and returns the position of the first new entry.
+ * @throws RaftNodeError.
+ */
 export function appendAndLocate(core: RaftCore, append: () => void): EntryPosition {
   const { lastIndex, term } = core.status();
   try {

@@ -23,8 +23,8 @@ export interface ReadRequest {
 const CONTEXT_BYTES = 16;
 
 /**
- * Linearizable reads. All waiting reads share one ReadIndex request to the leader. An unanswered request is repeated
- * with a new id after an election timeout and after each leader change.
+ * Linearizable reads. All waiting reads share one ReadIndex request to the leader. An unanswered
+ * request is repeated with a new id after an election timeout and after each leader change.
  */
 export class Reads {
   readonly #nonce: number;
@@ -84,7 +84,8 @@ export class Reads {
   }
 
   /**
-   * Sends one request for all waiting reads. If `send` returns false because no leader is known, they continue to wait.
+   * Sends one request for all waiting reads. If `send` returns false because no leader is known,
+   * they continue to wait.
    */
   flush(send: (context: Uint8Array) => boolean): void {
     this.#waiting = this.#waiting.filter(({ isSettled }) => !isSettled());

@@ -13,7 +13,10 @@ export interface ReceivedSnapshotsDependencies {
   readonly store: Pick<RaftStore, "stageSnapshot" | "installSnapshot">;
   readonly core: Pick<RaftCore, "status">;
   readonly isRunning: () => boolean;
-  /** Passes a message to Raft and schedules the main loop. @throws RaftError if the message is invalid. */
+  /**
+   * Passes a message to Raft and schedules the main loop.
+   * @throws RaftError if the message is invalid.
+   */
   readonly step: (message: Message) => void;
   readonly onFailed: (error: unknown) => void;
 }
@@ -27,7 +30,9 @@ interface PendingSnapshot {
   isClaimed: boolean;
 }
 
-/** Holds a snapshot that was received and stored, until the main loop installs it. One at a time. */
+/**
+ * Holds a snapshot that was received and stored, until the main loop installs it. One at a time.
+ */
 export class ReceivedSnapshots {
   readonly #deps: ReceivedSnapshotsDependencies;
   readonly #stopped = withResolvers<undefined>();
@@ -84,7 +89,8 @@ export class ReceivedSnapshots {
   }
 
   /**
-   * Makes the requested snapshot the store's newest one, which replaces the log. Waits for space if the disk is full.
+   * Makes the requested snapshot the store's newest one, which replaces the log. Waits for space if
+   * the disk is full.
    */
   async install(metadata: SnapshotMetadata): Promise<void> {
     const waiting = this.#waiting;

@@ -9,25 +9,29 @@ export interface RemovalDetectorDependencies {
   readonly electionTicks: number;
   /** Whether the node knows a leader and heard from it recently. */
   readonly hearsLeader: () => boolean;
-  /** Asks a peer whether this node is a member. The peer responds only if this node is not a member. */
+  /**
+   * Asks a peer whether this node is a member. The peer responds only if this node is not a member.
+   */
   readonly probeMembership: (peer: NodeId) => void;
   /** Called once, when the node was removed by this entry or an earlier one, and may stop. */
   readonly onRemoved: (index: LogIndex) => void;
 }
 
 /**
- * Detects that this node was removed from its group. Normally the node finds the removal in its own log. A node that was
- * partitioned at that time receives no more entries, so it probes the other members. A peer that does not count it as a member
- * responds with a non-member notice (a verdict), which carries the index of the last entry that the peer has applied.
+ * Detects that this node was removed from its group. Normally the node finds the removal in its own
+ * log. A node that was partitioned at that time receives no more entries, so it probes the other
+ * members. A peer that does not count it as a member responds with a non-member notice (a verdict),
+ * which carries the index of the last entry that the peer has applied.
  *
- * The peer may not have applied the addition of this node yet. A verdict therefore counts only if its index is not below that
- * of an entry at which this node was a member. Then the node was removed in between. That is final, because ids are never
- * reused. The rule holds for every term, during a joint change (whose members are those of both halves) and after a
- * snapshot, because all nodes take their members from committed entries, in the same order. A joining node that does not know
- * of its own addition accepts only verdicts of peers that have seen it removed.
+ * The peer may not have applied the addition of this node yet. A verdict therefore counts only if
+ * its index is not below that of an entry at which this node was a member. Then the node was
+ * removed in between. That is final, because ids are never reused. The rule holds for every term,
+ * during a joint change (whose members are those of both halves) and after a snapshot, because all
+ * nodes take their members from committed entries, in the same order. A joining node that does not
+ * know of its own addition accepts only verdicts of peers that have seen it removed.
  *
- * A learner must have seen the removal too. It may have been added by mistake with the log of another group, whose indexes
- * say nothing about this one.
+ * A learner must have seen the removal too. It may have been added by mistake with the log of
+ * another group, whose indexes say nothing about this one.
  */
 export class RemovalDetector {
   readonly #deps: RemovalDetectorDependencies;
@@ -71,8 +75,8 @@ export class RemovalDetector {
   }
 
   /**
-   * Whether some other voter has not yet confirmed the removal. Until then that voter may need this node's vote to elect a
-   * leader.
+   * Whether some other voter has not yet confirmed the removal. Until then that voter may need this
+   * node's vote to elect a leader.
    */
   get isUnconfirmed(): boolean {
     const { voters, votersOutgoing } = this.#confState;
@@ -80,15 +84,18 @@ export class RemovalDetector {
   }
 
   /**
-   * The response to a peer's probe; undefined if the peer is a member. `index` is the last entry that is applied here. Also
-   * undefined while this node does not know of its own addition.
+   * The response to a peer's probe; undefined if the peer is a member. `index` is the last entry
+   * that is applied here. Also undefined while this node does not know of its own addition.
    */
   nonMemberNoticeFor(peer: NodeId, index: LogIndex): NonMemberNotice | undefined {
     if (this.#joinedBy === undefined || this.#members.has(peer)) return undefined;
     return { index, wasRemoved: this.#removedMembers.has(peer) };
   }
 
-  /** Whether a learner appears to have another group's log: it reported that this node is not a member at an index where it was one. */
+  /**
+   * Whether a learner appears to have another group's log: it reported that this node is not a
+   * member at an index where it was one.
+   */
   isForeignLearner(peer: NodeId): boolean {
     return this.#foreignLearners.has(peer);
   }
@@ -108,8 +115,9 @@ export class RemovalDetector {
     this.#confState = confState;
     this.#members = membersOf(confState);
     for (const member of before) if (!this.#members.has(member)) this.#removedMembers.add(member);
-    for (const peer of this.#foreignLearners)
+    for (const peer of this.#foreignLearners) {
       if (!this.#members.has(peer)) this.#foreignLearners.delete(peer);
+    }
     for (const oldest of this.#removedMembers) {
       if (this.#removedMembers.size <= FORMER_MEMBERS_MAX) break;
       this.#removedMembers.delete(oldest);
@@ -132,8 +140,8 @@ export class RemovalDetector {
   }
 
   /**
-   * Once per election timeout, probes the members if no leader is heard or this node was removed. Vote requests are not enough:
-   * all voters that the node knows may have been removed, too.
+   * Once per election timeout, probes the members if no leader is heard or this node was removed.
+   * Vote requests are not enough: all voters that the node knows may have been removed, too.
    */
   tick(): void {
     this.#ticks += 1;

@@ -7,9 +7,9 @@ import { changeMembers, checkLearner, checkQuorum, planLearner } from "./member-
 import { membersOf } from "./members.ts";
 
 /**
- * Replaces a voter. The new node first becomes a learner. Once it has caught up, a single change makes it a voter and
- * removes the old one. So the number of voters never changes, and after a failure the group has either the old voters
- * or the new ones.
+ * Replaces a voter. The new node first becomes a learner. Once it has caught up, a single change
+ * makes it a voter and removes the old one. So the number of voters never changes, and after a
+ * failure the group has either the old voters or the new ones.
  */
 export async function replaceMember(
   replica: Replica,

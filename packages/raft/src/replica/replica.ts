@@ -48,9 +48,10 @@ export interface ReplicaDependencies {
 }
 
 /**
- * Connects the Raft core to the network, the store and the state machine. One loop takes the core's effects in batches and passes them on without waiting: to
- * the network, to the storage writer, which reports when data is durable, and to the applier. Everything else only
- * passes input to the core and schedules this loop.
+ * Connects the Raft core to the network, the store and the state machine. One loop takes the core's
+ * effects in batches and passes them on without waiting: to the network, to the storage writer,
+ * which reports when data is durable, and to the applier. Everything else only passes input to the
+ * core and schedules this loop.
  */
 export class Replica {
   readonly options: ResolvedOptions;
@@ -189,7 +190,10 @@ export class Replica {
     return this.#iterationEnd.promise;
   }
 
-  /** Schedules the main loop for the end of this event-loop iteration, so that input arriving until then is batched. */
+  /**
+   * Schedules the main loop for the end of this event-loop iteration, so that input arriving until
+   * then is batched.
+   */
   schedule(): void {
     if (this.#scheduled || this.#state !== "running") return;
     this.#scheduled = true;
@@ -212,7 +216,10 @@ export class Replica {
     this.#iterationEnd.resolve(undefined);
   }
 
-  /** Stops the node after an error of the store or the state machine, because it can no longer uphold Raft's guarantees. */
+  /**
+   * Stops the node after an error of the store or the state machine, because it can no longer
+   * uphold Raft's guarantees.
+   */
   fail(error: unknown): void {
     if (this.#state !== "running") return;
     this.#failure = error;
@@ -247,11 +254,13 @@ export class Replica {
     ended.resolve(undefined);
   }
 
-  // Passes queued calls to the core just before each Ready, so that all proposals of this iteration share one append.
+  // Passes queued calls to the core just before each Ready, so that all proposals of this iteration
+  // share one append.
   #flush(): void {
     if (this.#state !== "running") return;
     this.submissions.flush();
-    // A node that has lost leadership does not delay proposals. They are rejected immediately, so that none is carried over into a later term.
+    // A node that has lost leadership does not delay proposals. They are rejected immediately, so
+    // that none is carried over into a later term.
     const isProposing = this.proposals.hasInFlight && this.leadership.term !== undefined;
     if (this.proposals.hasWaiting && this.#proposalDelay.maySend(isProposing)) {
       this.proposals.flush((data) => appendAndLocate(this.core, () => this.core.propose(data)));
@@ -301,7 +310,10 @@ export class Replica {
     this.writer.write(request, mustSync);
   }
 
-  /** Called when this write and all earlier ones are durable, so messages that depend on it can be sent. */
+  /**
+   * Called when this write and all earlier ones are durable, so messages that depend on it can be
+   * sent.
+   */
   #onWritten(request: StorageAppend): void {
     this.#feed(() => {
       // First, so that a restore is queued before Raft continues with later entries.

@@ -83,7 +83,10 @@ export class Reports implements ReportExchange {
     return true;
   }
 
-  /** Refreshes the report and sends it in this iteration of the main loop, even if there is no other message. */
+  /**
+   * Refreshes the report and sends it in this iteration of the main loop, even if there is no other
+   * message.
+   */
   push(): void {
     this.#builtAtMs = -Infinity;
     if (this.#isPushDue) return;
@@ -101,7 +104,8 @@ export class Reports implements ReportExchange {
     if (leadership.leader !== undefined) return;
     // A member that has missed the commit of a change would ask the old voters forever.
     core.learnCommit(logIndex(this.#membersAt.index), term(this.#membersAt.term));
-    // A founder with an empty log may have been wiped. Contact the other voters once, so that any that remember its log can stop it before it helps to elect a leader.
+    // A founder with an empty log may have been wiped. Contact the other voters once, so that any
+    // that remember its log can stop it before it helps to elect a leader.
     const { lastIndex, confState } = core.status();
     if (this.#hasGreeted || lastIndex !== EMPTY_STATE_INDEX) return;
     this.#hasGreeted = true;

@@ -75,8 +75,9 @@ export class Snapshotter {
   /** Asks for a snapshot that includes an applied entry. Repeat the call while it is `pending`. */
   request(index: number): "taken" | "pending" | "disk-full" {
     if (index <= this.#newestIndex) return "taken";
-    if (this.#rejectedSnapshot !== undefined && index <= this.#rejectedSnapshot.index)
+    if (this.#rejectedSnapshot !== undefined && index <= this.#rejectedSnapshot.index) {
       throw this.#rejectedSnapshot.error;
+    }
     if (this.#deps.options.clock.now() < this.#waitsUntilMs) return "disk-full";
     this.#wantedIndex = Math.max(this.#wantedIndex, index);
     if (this.#position !== undefined && this.#isIdleAt(this.#position)) this.#start(this.#position);
@@ -94,7 +95,8 @@ export class Snapshotter {
     await this.#running;
   }
 
-  // Estimates the bytes that count towards the next snapshot. One is due when log and snapshot together are about twice the state, so released bytes count twice.
+  // Estimates the bytes that count towards the next snapshot. One is due when log and snapshot
+  // together are about twice the state, so released bytes count twice.
   #staleBytes(): number {
     return this.#dataBytes + 2 * this.#deps.options.releasedBytes();
   }
@@ -108,7 +110,8 @@ export class Snapshotter {
     const { options } = this.#deps;
     if (this.#running !== undefined || options.clock.now() < this.#waitsUntilMs) return;
     if (position.index <= this.#newestIndex) return;
-    // After a restart, a removed member must find its removal in the log, which a snapshot would replace.
+    // After a restart, a removed member must find its removal in the log, which a snapshot would
+    // replace.
     if (!membersOf(position.confState).has(this.#deps.core.id)) return;
     this.#logRetention.mark(position.index);
     const call = "the state machine's snapshot, or the store's work on it,";
@@ -118,7 +121,8 @@ export class Snapshotter {
     });
   }
 
-  // Checks whether another snapshot is already due. Large entries may have been applied during the last one, and no further entry may follow.
+  // Checks whether another snapshot is already due. Large entries may have been applied during the
+  // last one, and no further entry may follow.
   #catchUp(taken: SnapshotMetadata): void {
     const position = this.#position;
     if (this.#isStopped || position === undefined || position === taken) return;
@@ -146,7 +150,8 @@ export class Snapshotter {
       this.#newestBytes = await storeSnapshot(store, position, options);
       this.#staleBytesBefore = staleBytes;
       options.recorder.snapshotTaken(position.index, startedMs);
-      // A newer snapshot from the leader may have arrived meanwhile. Then the core has already moved on.
+      // A newer snapshot from the leader may have arrived meanwhile. Then the core has already
+      // moved on.
       if (position.index <= this.#newestIndex) return;
       this.#newestIndex = position.index;
       const through = this.#compactable(

@@ -24,7 +24,9 @@ export interface StateCheckDependencies {
  */
 export class StateCheck {
   readonly #deps: StateCheckDependencies;
-  /** The last report of each peer. It may arrive before the roles are known, and is not repeated. */
+  /**
+   * The last report of each peer. It may arrive before the roles are known, and is not repeated.
+   */
   readonly #reports = new Map<NodeId, StateReport>();
   #status: StateCheckStatus = { agreedIndex: undefined, difference: undefined };
   #hasUpdates = false;
@@ -54,7 +56,8 @@ export class StateCheck {
       return;
     }
     this.#hasUpdates ||= applier.hashes.recent !== recent;
-    // Re-evaluate an open difference even without new hashes: a timeout or a membership change can affect it.
+    // Re-evaluate an open difference even without new hashes: a timeout or a membership change can
+    // affect it.
     const isOpen = this.#undecidedSinceMs !== undefined || this.#status.difference !== undefined;
     if (this.#hasUpdates || isOpen) this.#compare(nowMs);
   }

@@ -13,7 +13,10 @@ export interface StorageWriterDependencies {
   readonly store: Pick<RaftStore, "append">;
   /** Installs a received snapshot, which then replaces the log. */
   readonly install: (metadata: SnapshotMetadata) => Promise<void>;
-  /** Called in order of the requests when a request and all earlier ones are complete. Its responses can be sent. */
+  /**
+   * Called in order of the requests when a request and all earlier ones are complete. Its responses
+   * can be sent.
+   */
   readonly onDone: (request: StorageAppend) => void;
   readonly onFailed: (error: unknown) => void;
 }
@@ -25,12 +28,13 @@ interface Job extends AppendRecord {
 }
 
 /**
- * Raft's storage thread (thesis, 10.2.1). It accepts requests without waiting for the disk, so that heartbeats, votes
- * and replication continue, and reports them in order. Requests during a sync share the next one. Only a snapshot is
- * installed alone, after all earlier requests and before all later ones.
+ * Raft's storage thread (thesis, 10.2.1). It accepts requests without waiting for the disk, so that
+ * heartbeats, votes and replication continue, and reports them in order. Requests during a sync
+ * share the next one. Only a snapshot is installed alone, after all earlier requests and before all
+ * later ones.
  *
- * If the disk is full, it waits and then repeats the failed request and all later ones in the same order. None of them
- * was reported, so nobody relies on the state in between.
+ * If the disk is full, it waits and then repeats the failed request and all later ones in the same
+ * order. None of them was reported, so nobody relies on the state in between.
  */
 export class StorageWriter {
   readonly #deps: StorageWriterDependencies;
@@ -42,7 +46,10 @@ export class StorageWriter {
   /** The most recently started write replaces the log. */
   #isInstalling = false;
   #isStopped = false;
-  /** The first write that failed because the disk is full. The store gets nothing more until the retry. */
+  /**
+   * The first write that failed because the disk is full. The store gets nothing more until the
+   * retry.
+   */
   #refused: Job | undefined;
   #inFlight = 0;
   #isRetryDue = false;
@@ -73,8 +80,9 @@ export class StorageWriter {
   }
 
   /**
-   * Requests a write. `sync` is false if the data may be lost in a crash. Its responses then depend only on earlier
-   * requests, which complete first. A commit index alone is written with the next request, or by {@link flush}.
+   * Requests a write. `sync` is false if the data may be lost in a crash. Its responses then depend
+   * only on earlier requests, which complete first. A commit index alone is written with the next
+   * request, or by {@link flush}.
    */
   write(request: StorageAppend, sync: boolean): void {
     const { from, hardState, entries, snapshot, responses } = request;

@@ -30,7 +30,10 @@ interface Submission extends ReadRequest {
   attempt: Attempt | undefined;
 }
 
-/** Calls of `submit`. Each is sent to the leader, and sent again only when that attempt is known to be lost. */
+/**
+ * Calls of `submit`. Each is sent to the leader, and sent again only when that attempt is known to
+ * be lost.
+ */
 export class Submissions {
   readonly #deps: SubmissionsDependencies;
   readonly #attempts = new SubmitAttempts();

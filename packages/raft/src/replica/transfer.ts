@@ -12,9 +12,9 @@ export function hasSuccessor(replica: Replica): boolean {
 }
 
 /**
- * Transfers leadership and waits up to `timeoutMs` until the other member is the leader. Without `to`, the core
- * chooses. A leader first completes proposals in flight, for at most half of that time, so that fewer callers get an
- * unknown outcome.
+ * Transfers leadership and waits up to `timeoutMs` until the other member is the leader. Without
+ * `to`, the core chooses. A leader first completes proposals in flight, for at most half of that
+ * time, so that fewer callers get an unknown outcome.
  */
 export async function transferLeadership(
   replica: Replica,
@@ -25,8 +25,9 @@ export async function transferLeadership(
   const deadlineMs = clock.now() + timeoutMs;
   const idle = replica.proposals.hold();
   try {
-    if (replica.leadership.leader === replica.core.id)
+    if (replica.leadership.leader === replica.core.id) {
       await waitWithTimeout(clock, timeoutMs / 2, idle);
+    }
     return await transfer(replica, to, deadlineMs - clock.now());
   } finally {
     replica.proposals.release();

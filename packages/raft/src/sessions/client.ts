@@ -5,29 +5,44 @@ import { encodeEnvelope } from "./envelope.ts";
 /** Accepts proposals: the leader's node, or your own connection to it. */
 export type Proposer = Pick<RaftNode, "propose">;
 
-/** A command of a session. It can be proposed repeatedly, on any leader, and is applied once. @sealed */
+/**
+ * A command of a session. It can be proposed repeatedly, on any leader, and is applied once.
+ * @sealed
+ */
 export interface SessionCommand {
   readonly sequence: number;
-  /** The bytes to propose, for clients that do not use a {@link RaftNode}. Pass the result to {@link answered}. */
+  /**
+   * The bytes to propose, for clients that do not use a {@link RaftNode}. Pass the result to
+   * {@link answered}.
+   */
   readonly bytes: Uint8Array;
   /**
-   * Proposes the command. Resolves to the state machine's result from the first time it was applied. After an unknown
-   * outcome, call it again on any member.
-   * @throws RaftNodeError like `RaftNode.propose`; RaftSessionError if the group decided not to apply it.
+   * Proposes the command. Resolves to the state machine's result from the first time it was
+   * applied. After an unknown outcome, call it again on any member.
+   * @throws RaftNodeError like `RaftNode.propose`; RaftSessionError if the group decided not to
+   *   apply it.
    */
   propose(node: Proposer, options?: CallOptions): Promise<unknown>;
   /**
-   * Reports that the client has the result, so that the group can forget it. Returns the result. Pass undefined to give
-   * up the command, applied or not: a command without a response prevents the group from forgetting all later results.
+   * Reports that the client has the result, so that the group can forget it. Returns the result.
+   * Pass undefined to give up the command, applied or not: a command without a response prevents
+   * the group from forgetting all later results.
    * @throws RaftSessionError.
    */
   answered(result: unknown): unknown;
 }
 
-/** Numbers the commands of one client. Use it in one process only. It has no data that must survive a restart. @sealed */
+/**
+ * Numbers the commands of one client. Use it in one process only. It has no data that must survive
+ * a restart.
+ * @sealed
+ */
 export interface Session {
   readonly id: number;
-  /** Number of commands since the first one without a response. The group keeps their results, up to its limit. */
+  /**
+   * Number of commands since the first one without a response. The group keeps their results, up to
+   * its limit.
+   */
   readonly open: number;
   command(data: Uint8Array): SessionCommand;
   /** Ends the session, once no command is in flight. */
@@ -35,8 +50,8 @@ export interface Session {
 }
 
 /**
- * Opens a session in a group whose state machines use {@link withSessions}. After an unknown outcome, open another one:
- * an unused session is forgotten after some time.
+ * Opens a session in a group whose state machines use {@link withSessions}. After an unknown
+ * outcome, open another one: an unused session is forgotten after some time.
  * @throws RaftNodeError like `RaftNode.propose`.
  */
 export async function openSession(node: Proposer, options?: CallOptions): Promise<Session> {

@@ -8,7 +8,8 @@
  * end        u8 3, u64 session                                       ends the session
  * ```
  *
- * `answered`: the client has the results of all commands up to this sequence; the group forgets them.
+ * `answered`: the client has the results of all commands up to this sequence; the group forgets
+ * them.
  */
 export type Envelope =
   | { readonly type: "plain"; readonly data: Uint8Array }
@@ -61,8 +62,9 @@ export function decodeEnvelope(bytes: Uint8Array): Envelope | undefined {
       const session = safeAt(view, 1);
       const sequence = safeAt(view, 9);
       const answered = safeAt(view, 17);
-      if (session === undefined || sequence === undefined || answered === undefined)
+      if (session === undefined || sequence === undefined || answered === undefined) {
         return undefined;
+      }
       if (sequence === 0 || answered >= sequence) return undefined;
       return { type: "command", session, sequence, answered, data: bytes.subarray(COMMAND_BYTES) };
     }

@@ -1,5 +1,6 @@
 /**
- * Client sessions for a Raft group: a command that is proposed again after an unknown outcome is applied once.
+ * Client sessions for a Raft group: a command that is proposed again after an unknown outcome is
+ * applied once.
  * @packageDocumentation
  */
 export { openSession, plainEntry } from "./client.ts";

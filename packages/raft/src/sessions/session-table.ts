@@ -1,7 +1,9 @@
 import type { Envelope } from "./envelope.ts";
 import type { RaftSessionErrorCode } from "./errors.ts";
 
-/** Limits of a session table. They must be the same on every member, or their states would differ. */
+/**
+ * Limits of a session table. They must be the same on every member, or their states would differ.
+ */
 export interface SessionLimits {
   readonly sessionsMax: number;
   readonly resultsPerSessionMax: number;
@@ -15,9 +17,15 @@ export type CommandDecision =
   | { readonly type: "refuse"; readonly code: RaftSessionErrorCode };
 
 interface Session {
-  /** The client has acknowledged the results of all commands up to this sequence number, so they are discarded. */
+  /**
+   * The client has acknowledged the results of all commands up to this sequence number, so they are
+   * discarded.
+   */
   answered: number;
-  /** Results that the client has not acknowledged yet, by sequence. Stored as JSON, so that callers cannot modify them. */
+  /**
+   * Results that the client has not acknowledged yet, by sequence. Stored as JSON, so that callers
+   * cannot modify them.
+   */
   readonly results: Map<number, string>;
 }
 
@@ -30,7 +38,10 @@ export interface SavedSession {
 
 const NO_RESULT_YET = "null";
 
-/** All open sessions, least recently used first (a Map keeps the insertion order). Only log entries change it. */
+/**
+ * All open sessions, least recently used first (a Map keeps the insertion order). Only log entries
+ * change it.
+ */
 export class SessionTable {
   readonly #limits: SessionLimits;
   readonly #sessions = new Map<number, Session>();
@@ -65,12 +76,16 @@ export class SessionTable {
     if (results.size >= this.#limits.resultsPerSessionMax) {
       return { type: "refuse", code: "session-full" };
     }
-    // Reserve a result slot now, because later commands in the batch are checked against the limit before this result exists.
+    // Reserve a result slot now, because later commands in the batch are checked against the limit
+    // before this result exists.
     results.set(command.sequence, NO_RESULT_YET);
     return { type: "apply" };
   }
 
-  /** Stores the result of an applied command, unless the client acknowledged it or its session ended meanwhile. */
+  /**
+   * Stores the result of an applied command, unless the client acknowledged it or its session ended
+   * meanwhile.
+   */
   storeResult(
     { session: id, sequence }: { session: number; sequence: number },
     result: string,

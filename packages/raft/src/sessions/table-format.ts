@@ -2,7 +2,8 @@ import type { SavedSession } from "./session-table.ts";
 import { RaftSessionError } from "./errors.ts";
 
 /**
- * A snapshot with sessions: the table, then the data of the inner state machine. All numbers are little-endian.
+ * A snapshot with sessions: the table, then the data of the inner state machine. All numbers are
+ * little-endian.
  *
  * ```
  * "wgs2"                    magic and version
@@ -20,7 +21,10 @@ type StoredRecord =
   | { readonly session: number; readonly answered: number }
   | { readonly sequence: number; readonly result: unknown };
 
-/** Yields the session table, followed by `rest`. The caller has already captured `rest`, and the table does not change meanwhile. */
+/**
+ * Yields the session table, followed by `rest`. The caller has already captured `rest`, and the
+ * table does not change meanwhile.
+ */
 export async function* joinTable(
   saved: readonly SavedSession[],
   rest: AsyncIterableIterator<Uint8Array>,

@@ -22,17 +22,19 @@ interface Step {
 }
 
 /**
- * Adds client sessions to a state machine (Raft thesis, 6.3): a command that a client proposes again after an unknown
- * outcome is applied once, and the client gets the first result. With this wrapper, every proposal must be a session
- * command (see {@link openSession}) or a {@link plainEntry}.
+ * Adds client sessions to a state machine (Raft thesis, 6.3): a command that a client proposes
+ * again after an unknown outcome is applied once, and the client gets the first result. With this
+ * wrapper, every proposal must be a session command (see {@link openSession}) or a
+ * {@link plainEntry}.
  *
- * Results of commands are part of the replicated state, so they are converted to JSON; values that JSON cannot
- * represent become null. Keep them small, because each is stored until the client has it. Results of plain entries are
- * not converted. Snapshots start with the session table. Add the wrapper before the group's first entry: older
- * snapshots have no table.
+ * Results of commands are part of the replicated state, so they are converted to JSON; values that
+ * JSON cannot represent become null. Keep them small, because each is stored until the client has
+ * it. Results of plain entries are not converted. Snapshots start with the session table. Add the
+ * wrapper before the group's first entry: older snapshots have no table.
  */
 export function withSessions(inner: StateMachine, options: SessionOptions = {}): StateMachine {
-  // Guard the inner machine too: the node's own guard sees only this wrapper, which would hide missing results or an empty snapshot.
+  // Guard the inner machine too: the node's own guard sees only this wrapper, which would hide
+  // missing results or an empty snapshot.
   const guarded = new GuardedMachine(inner);
   const table = new SessionTable({
     sessionsMax: options.sessionsMax ?? SESSIONS_MAX_DEFAULT,
@@ -53,8 +55,8 @@ export function withSessions(inner: StateMachine, options: SessionOptions = {}):
 }
 
 /**
- * Checks each command and applies the accepted ones in one batch. If a command occurs twice in a batch, the batch is
- * split before the second one, because it needs the result of the first.
+ * Checks each command and applies the accepted ones in one batch. If a command occurs twice in a
+ * batch, the batch is split before the second one, because it needs the result of the first.
  */
 async function applyAll(
   inner: StateMachine,
@@ -124,7 +126,8 @@ function nameOf({ session, sequence }: Envelope & { readonly type: "command" }):
   return `${session}.${sequence}`;
 }
 
-// Serializes a result. It must not throw for a value that JSON cannot represent, which would stop every member, even after a restart.
+// Serializes a result. It must not throw for a value that JSON cannot represent, which would stop
+// every member, even after a restart.
 function jsonOf(result: unknown): string {
   try {
     // Inside an array, undefined becomes null.

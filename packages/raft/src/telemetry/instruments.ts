@@ -2,7 +2,10 @@ import type { RaftLogger } from "../logger.ts";
 import type { Metrics } from "../metrics.ts";
 import { notify } from "../guards/observers.ts";
 
-/** Buckets for durations: a fast disk syncs in some 100 µs, and above 5 s it counts as stalled by default. */
+/**
+ * Buckets for durations: a fast disk syncs in some 100 µs, and above 5 s it counts as stalled by
+ * default.
+ */
 const SECONDS_BUCKETS: readonly number[] = [
   0.000_1, 0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5,
   10,
@@ -11,7 +14,10 @@ const SECONDS_BUCKETS: readonly number[] = [
 /** Buckets for the entries of one write, up to the default limit of pending proposals. */
 const ENTRIES_BUCKETS: readonly number[] = [1, 4, 16, 64, 256, 1_024, 4_096, 16_384];
 
-/** Buckets for the bytes of one write: from 256 B to 16 MiB, which is a few of the largest proposals. */
+/**
+ * Buckets for the bytes of one write: from 256 B to 16 MiB, which is a few of the largest
+ * proposals.
+ */
 const BYTES_BUCKETS: readonly number[] = [
   256, 1_024, 4_096, 16_384, 65_536, 262_144, 1_048_576, 4_194_304, 16_777_216,
 ];
@@ -44,7 +50,10 @@ export type Instruments = Readonly<
   Record<keyof typeof HISTOGRAMS | keyof typeof COUNTERS, (value: number) => void>
 >;
 
-/** Registers all counters and histograms. If one throws later, the first error is logged and all are ignored. */
+/**
+ * Registers all counters and histograms. If one throws later, the first error is logged and all are
+ * ignored.
+ */
 export function createInstruments(metrics: Metrics, logger: RaftLogger): Instruments {
   const instruments: Record<string, (value: number) => void> = {};
   const add = (name: string, record: (value: number) => void): void => {

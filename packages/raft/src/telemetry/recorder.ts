@@ -23,8 +23,8 @@ export interface AppendRecord {
 }
 
 /**
- * Records events of the node as metrics and diagnostics messages. Without metrics and subscribers, it neither reads the
- * clock nor allocates memory per proposal.
+ * Records events of the node as metrics and diagnostics messages. Without metrics and subscribers,
+ * it neither reads the clock nor allocates memory per proposal.
  */
 export class Recorder {
   readonly transfers: SnapshotTransfers;
@@ -86,7 +86,8 @@ export class Recorder {
         instruments.raft_append_entries(entries);
         instruments.raft_append_bytes(bytes);
       }
-      // Count elections by the candidate's vote for itself, which is delivered as a response to the write that persists it.
+      // Count elections by the candidate's vote for itself, which is delivered as a response to the
+      // write that persists it.
       const isOwnVote = request.responses.some(
         ({ type, to }) => type === "vote-response" && to === this.#node,
       );
@@ -118,8 +119,9 @@ export class Recorder {
     const wasLeading = this.#role === "leader";
     if (role === "leader" && !wasLeading) this.#instruments?.raft_leaderships_won_total(1);
     if (role !== "leader" && wasLeading) this.#instruments?.raft_leaderships_lost_total(1);
-    if (leader !== undefined && leader !== this.#leader)
+    if (leader !== undefined && leader !== this.#leader) {
       this.#instruments?.raft_leader_changes_total(1);
+    }
     this.#role = role;
     this.#leader = leader;
   }

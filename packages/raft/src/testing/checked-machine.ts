@@ -3,7 +3,8 @@ import type { NodeId } from "@waggle/raft-core";
 import { GuardedMachine } from "../guards/machine.ts";
 
 /**
- * Checks what the members apply: the same entry at every index, in order, and nothing twice in one process lifetime.
+ * Checks what the members apply: the same entry at every index, in order, and nothing twice in one
+ * process lifetime.
  */
 export class AppliedChecker {
   /** By index: the first applied entry, and the member that applied it. */
@@ -19,7 +20,10 @@ export class AppliedChecker {
     return this.#seen.size;
   }
 
-  /** Wraps a state machine with checks. `onApplied` is called for each entry, for the history of the run. */
+  /**
+   * Wraps a state machine with checks. `onApplied` is called for each entry, for the history of the
+   * run.
+   */
   watch(
     by: NodeId,
     inner: StateMachine,
@@ -64,7 +68,8 @@ export class AppliedChecker {
   }
 }
 
-// Copies an entry, which a state machine may retain. The copy reveals a driver that reuses its bytes.
+// Copies an entry, which a state machine may retain. The copy reveals a driver that reuses its
+// bytes.
 function copied({ index, data }: AppliedEntry): AppliedEntry {
   return { index, data: new Uint8Array(data) };
 }

@@ -2,8 +2,8 @@ import type { Operation } from "#simkit";
 import { isRaftNodeError } from "../errors.ts";
 
 /**
- * The calls of clients and their results, for `checkLinearizable`. Refused calls had no effect and are left out. Calls
- * with an unknown outcome may have had an effect and have no output.
+ * The calls of clients and their results, for `checkLinearizable`. Refused calls had no effect and
+ * are left out. Calls with an unknown outcome may have had an effect and have no output.
  */
 export class ClientHistory<Input, Output> {
   readonly #nowMs: () => number;
@@ -26,7 +26,10 @@ export class ClientHistory<Input, Output> {
     return this.#operations.filter((_, at) => !this.#refused.has(at));
   }
 
-  /** Records a call now and its outcome later. Never rejects. Errors other than RaftNodeError count as unknown. */
+  /**
+   * Records a call now and its outcome later. Never rejects. Errors other than RaftNodeError count
+   * as unknown.
+   */
   async note(client: string, input: Input, call: Promise<Output>): Promise<void> {
     const at = this.#operations.length;
     const calledAt = this.#nowMs();

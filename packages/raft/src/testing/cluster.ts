@@ -18,11 +18,16 @@ const TIMEOUT_MS = 60_000;
 
 /** Options of a simulated cluster. */
 export interface TestClusterOptions<S extends StateMachine> {
-  /** Determines all random decisions: the same seed and the same calls give exactly the same run. */
+  /**
+   * Determines all random decisions: the same seed and the same calls give exactly the same run.
+   */
   readonly seed: number;
   /** Initial number of members. Their ids start at 1. Default 3. */
   readonly members?: number | undefined;
-  /** Creates a member's state machine, once per process start. Must not depend on time or randomness. */
+  /**
+   * Creates a member's state machine, once per process start. Must not depend on time or
+   * randomness.
+   */
   readonly stateMachine: (id: NodeId) => S;
   readonly core?: Omit<RaftCoreSettings, "bootstrap" | "random"> | undefined;
   readonly snapshots?: SnapshotSettings | undefined;
@@ -36,9 +41,9 @@ export interface TestClusterOptions<S extends StateMachine> {
 }
 
 /**
- * A Raft group in one process and in virtual time. Each member runs the production driver and file store on a simulated
- * disk and network. Built-in checkers verify that all members apply the same entries in order, and that each term has
- * one leader. `check` throws if they found a violation.
+ * A Raft group in one process and in virtual time. Each member runs the production driver and file
+ * store on a simulated disk and network. Built-in checkers verify that all members apply the same
+ * entries in order, and that each term has one leader. `check` throws if they found a violation.
  */
 export class TestCluster<S extends StateMachine = StateMachine> implements AsyncDisposable {
   readonly network: TestNetwork;
@@ -98,8 +103,9 @@ export class TestCluster<S extends StateMachine = StateMachine> implements Async
   }
 
   /**
-   * Starts a member's process on its existing disk, and advances time until it runs. A new id gets an empty disk, and
-   * becomes a member only after `addMember` on the leader. Rejects with store errors.
+   * Starts a member's process on its existing disk, and advances time until it runs. A new id gets
+   * an empty disk, and becomes a member only after `addMember` on the leader. Rejects with store
+   * errors.
    */
   async start(id: number): Promise<TestMember<S>> {
     return this.settle(this.launch(id));
@@ -166,7 +172,8 @@ export class TestCluster<S extends StateMachine = StateMachine> implements Async
   }
 
   /**
-   * Advances time until there is a leader that has applied an entry of its own term, and all running voters know it.
+   * Advances time until there is a leader that has applied an entry of its own term, and all
+   * running voters know it.
    */
   async elected(options: WaitOptions = {}): Promise<TestMember<S>> {
     let found: TestMember<S> | undefined;
@@ -201,7 +208,10 @@ export class TestCluster<S extends StateMachine = StateMachine> implements Async
     return this.#history.lines();
   }
 
-  /** A hash of everything that was applied, reported or recorded. Two equal runs have the same digest. */
+  /**
+   * A hash of everything that was applied, reported or recorded. Two equal runs have the same
+   * digest.
+   */
   digest(): string {
     return this.#history.digest();
   }
@@ -279,7 +289,10 @@ export interface WaitOptions {
   readonly what?: string | undefined;
 }
 
-/** Creates and starts a simulated cluster. Advance time, for example with `elected`, to let it elect a leader. */
+/**
+ * Creates and starts a simulated cluster. Advance time, for example with `elected`, to let it elect
+ * a leader.
+ */
 export async function createTestCluster<S extends StateMachine>(
   options: TestClusterOptions<S>,
 ): Promise<TestCluster<S>> {

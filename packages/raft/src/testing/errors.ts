@@ -1,7 +1,7 @@
 /**
- * Codes of {@link TestClusterError}. `unreachable` and `closed`: errors of the simulated network, for the node ·
- * `timeout`: virtual time ran out before a condition was true · `not-running`: the member does not run · `violation`: a
- * checker found violations; the message lists them.
+ * Codes of {@link TestClusterError}. `unreachable` and `closed`: errors of the simulated network,
+ * for the node · `timeout`: virtual time ran out before a condition was true · `not-running`: the
+ * member does not run · `violation`: a checker found violations; the message lists them.
  */
 export type TestClusterErrorCode =
   | "unreachable"

@@ -1,7 +1,7 @@
 /**
- * Tests your state machines in a Raft group in one process and in virtual time, with faults and checkers. It runs
- * production code on simulated disks and a simulated network. The same seed repeats a run exactly. Works with any test
- * framework.
+ * Tests your state machines in a Raft group in one process and in virtual time, with faults and
+ * checkers. It runs production code on simulated disks and a simulated network. The same seed
+ * repeats a run exactly. Works with any test framework.
  * @packageDocumentation
  */
 export { ClientHistory } from "./client-history.ts";

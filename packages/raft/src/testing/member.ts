@@ -28,7 +28,10 @@ export type CrashKind = "process" | "power";
 export interface DiskFaultOptions {
   /** Minimum and maximum duration of each operation in milliseconds. Default 0.05 to 0.5. */
   readonly latencyMs?: readonly [number, number] | undefined;
-  /** Called before each file operation. A returned error is reported to the store. Default: no errors. */
+  /**
+   * Called before each file operation. A returned error is reported to the store. Default: no
+   * errors.
+   */
   readonly fault?:
     | ((operation: VfsOperation, path: string) => "EIO" | "ENOSPC" | undefined)
     | undefined;
@@ -181,7 +184,10 @@ export class TestMember<S extends StateMachine = StateMachine> {
     this.#parts.network.setFrozen(this.id, true);
   }
 
-  /** Continues the process. As in Node's event loop, timers that are due run before it reads from the network. */
+  /**
+   * Continues the process. As in Node's event loop, timers that are due run before it reads from
+   * the network.
+   */
   thaw(): void {
     for (const run of this.#overdue ?? []) this.#parts.scheduler.schedule(0, run);
     this.#overdue = undefined;
@@ -222,7 +228,9 @@ export class TestMember<S extends StateMachine = StateMachine> {
     };
   }
 
-  /** Creates the default logger. It does not report the disk errors that a simulated crash causes. */
+  /**
+   * Creates the default logger. It does not report the disk errors that a simulated crash causes.
+   */
   #defaultLogger(life: number): RaftLogger {
     const logger = guardLogger(undefined, this.id);
     return {

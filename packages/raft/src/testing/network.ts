@@ -23,8 +23,8 @@ interface DialTarget {
 }
 
 /**
- * Ordered streams between members in virtual time. While a direction is cut, frames are held, like TCP retransmissions.
- * They arrive after it is healed, unless the connection was reset.
+ * Ordered streams between members in virtual time. While a direction is cut, frames are held, like
+ * TCP retransmissions. They arrive after it is healed, unless the connection was reset.
  */
 export class TestNetwork {
   readonly #scheduler: Scheduler;
@@ -77,7 +77,10 @@ export class TestNetwork {
     this.#slow.set(`${from}>${to}`, latencyMs);
   }
 
-  /** Calls `deliver` when a datagram arrives. It is lost if the direction is cut when it is sent or arrives. */
+  /**
+   * Calls `deliver` when a datagram arrives. It is lost if the direction is cut when it is sent or
+   * arrives.
+   */
   datagram(from: NodeId, to: NodeId, deliver: () => void): void {
     if (this.#isCut(from, to)) return;
     this.#scheduler.schedule(this.#latency(from, to), () => {

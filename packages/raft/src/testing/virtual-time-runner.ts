@@ -7,7 +7,10 @@ function drained(): Promise<undefined> {
   });
 }
 
-/** Runs promise-based code in virtual time: one event, then everything that follows from it without a delay. */
+/**
+ * Runs promise-based code in virtual time: one event, then everything that follows from it without
+ * a delay.
+ */
 export class VirtualTimeRunner {
   readonly #scheduler: Scheduler;
 
@@ -15,7 +18,9 @@ export class VirtualTimeRunner {
     this.#scheduler = scheduler;
   }
 
-  /** Advances virtual time up to `timeMs`, or until `done` returns true. Returns its last result. */
+  /**
+   * Advances virtual time up to `timeMs`, or until `done` returns true. Returns its last result.
+   */
   async until(timeMs: number, done: () => boolean): Promise<boolean> {
     await drained();
     // A separate event marks the end, so that time stops there and not at the next event.

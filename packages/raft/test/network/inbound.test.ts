@@ -152,8 +152,9 @@ describe("an inbound connection", () => {
     );
     const verdicts: number[] = [];
     const reading = (async () => {
-      for await (const frame of connection.frames)
+      for await (const frame of connection.frames) {
         verdicts.push(decodeNonMemberNotice(frame).index);
+      }
     })().catch(() => undefined);
     const probe = batch();
     await connection.send(hello);

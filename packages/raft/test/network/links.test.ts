@@ -102,7 +102,8 @@ function turns(): Promise<void> {
 }
 
 describe("a dial", () => {
-  // An abort listener on a signal that depends on others keeps both alive until one of those aborts: a leak with each dial.
+  // An abort listener on a signal that depends on others keeps both alive until one of those
+  // aborts: a leak with each dial.
   it("leaves no reference that keeps it in memory, for every outcome", async () => {
     const signals: AbortSignal[] = [];
     const outcomes = [new SlowConnection(), new RangeError("nobody answers")];

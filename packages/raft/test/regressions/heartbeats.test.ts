@@ -7,7 +7,9 @@ import { SlowLanes } from "./slow-lanes.ts";
 
 const ROUNDS = 5;
 
-/** Proposes on every member that runs, over and over, for so long; returns what was acknowledged. */
+/**
+ * Proposes on every member that runs, over and over, for so long; returns what was acknowledged.
+ */
 async function write(cluster: TestCluster, name: string, ms: number): Promise<string[]> {
   const done: string[] = [];
   for (let passed = 0; passed < ms; passed += 10) {
@@ -24,7 +26,8 @@ async function write(cluster: TestCluster, name: string, ms: number): Promise<st
 }
 
 describe("heartbeats and appends that overtake each other", () => {
-  // The leader is cut off, continues writing, and hears of the next one in the middle of that; now and then one loses power.
+  // The leader is cut off, continues writing, and hears of the next one in the middle of that; now
+  // and then one loses power.
   it.each([1, 2, 3])(
     "keep logs, leaders and state machines consistent across terms and restarts (hashicorp/raft 695, seed %i)",
     async (seed) => {

@@ -1,6 +1,9 @@
 import type { RaftTracer } from "@waggle/raft-core";
 
-/** Notes in what members send whatever breaks Log Matching (Raft paper, figure 3): one index and term, two entries. */
+/**
+ * Notes in what members send whatever breaks Log Matching (Raft paper, figure 3): one index and
+ * term, two entries.
+ */
 export class LogMatching {
   readonly violations: string[] = [];
   readonly #seen = new Map<string, string>();

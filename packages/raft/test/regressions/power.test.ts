@@ -4,7 +4,10 @@ import { Register, text } from "../register.ts";
 
 const CRASHES = 30;
 
-/** A member alone that writes and loses power, at another moment each time; what it held and what it had acknowledged. */
+/**
+ * A member alone that writes and loses power, at another moment each time; what it held and what it
+ * had acknowledged.
+ */
 async function livesOf(intervalEntries: number) {
   await using cluster = await createTestCluster({
     seed: intervalEntries,

@@ -5,8 +5,9 @@ import { decodeMessages } from "../../src/network/frames.ts";
 import { type Lane, laneOf } from "../../src/network/lanes.ts";
 
 /**
- * Makes every frame of messages wait for a random time before it leaves, in each lane for itself: heartbeats and appends
- * overtake each other, while each lane stays in order. Holds for members that are started from here on.
+ * Makes every frame of messages wait for a random time before it leaves, in each lane for itself:
+ * heartbeats and appends overtake each other, while each lane stays in order. Holds for members
+ * that are started from here on.
  */
 export class SlowLanes {
   /** How often a frame of one lane overtook one of the other. */

@@ -13,7 +13,9 @@ const settings = {
   snapshots: { intervalEntries: 20, trailingEntries: 0 },
 };
 
-/** A store whose snapshots are opened only once the gate is, except for the check after each save. */
+/**
+ * A store whose snapshots are opened only once the gate is, except for the check after each save.
+ */
 function createSlowReader(gate: Promise<undefined>): RaftStore {
   const store = createMemoryStore();
   let isCheckDue = false;

@@ -28,8 +28,9 @@ describe("a lease", () => {
     const { cluster, leader, follower, expectNoRead } = await start(5);
     const { index } = await cluster.settle(leader.node.submit(text("a")));
     cluster.partition([leader.id, follower.id]);
-    for (const { node } of [leader, follower])
+    for (const { node } of [leader, follower]) {
       expect(await cluster.settle(node.read())).toBe(index);
+    }
     await cluster.advance(225);
     await expectNoRead();
   });

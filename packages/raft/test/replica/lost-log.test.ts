@@ -6,7 +6,10 @@ import { text } from "../register.ts";
 const IDS = [1, 2, 3];
 const LOST = { code: "log-lost" };
 
-/** A write is confirmed by the leader and one follower. That follower then starts with an older copy of its store. */
+/**
+ * A write is confirmed by the leader and one follower. That follower then starts with an older copy
+ * of its store.
+ */
 async function loseConfirmedWrite(cluster: Cluster, copied: "at the start" | "before the write") {
   const first = IDS.map((id) => cluster.copyStore(id));
   const leader = await cluster.elect();

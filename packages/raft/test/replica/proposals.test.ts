@@ -86,7 +86,8 @@ it("proposals do not read the clock when there are no metrics", async () => {
   expect(looks).not.toHaveBeenCalled();
 });
 
-// Clients with short timeouts would otherwise put any number of writes before a disk that is stalled.
+// Clients with short timeouts would otherwise put any number of writes before a disk that is
+// stalled.
 it("an aborted proposal counts towards the limits until its entry is decided", async () => {
   const proposals = new Proposals({ ...limits, pendingProposalsMax: 1 }, silent);
   const giveUp = new AbortController();

@@ -233,7 +233,8 @@ describe("a removed member", () => {
     const [gone, ...others] = cluster.members.filter((member) => member !== leader);
     const call = leader.node.removeMember(gone!.id);
     call.catch(() => undefined);
-    // The leader dies with the news that the removal is committed: only who is removed has heard it.
+    // The leader dies with the news that the removal is committed: only who is removed has heard
+    // it.
     const unsubscribe = leader.node.subscribe(({ type }) => {
       if (type === "members") for (const { id } of others) cluster.network.cut(leader.id, id);
     });

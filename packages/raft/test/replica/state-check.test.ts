@@ -64,8 +64,9 @@ test("idle members agree at their applied index, and then neither hash nor write
   const { hashCalls } = leader.stateMachine;
   await cluster.advance(10_000);
   const stateCheck = { agreedIndex: applied, difference: undefined };
-  for (const { node } of cluster.members)
+  for (const { node } of cluster.members) {
     expect(node.status()).toMatchObject({ applied, stateCheck });
+  }
   expect(leader.stateMachine.hashCalls).toBe(hashCalls);
 });
 

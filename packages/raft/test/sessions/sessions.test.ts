@@ -13,7 +13,10 @@ import { decodeEnvelope, encodeEnvelope } from "../../src/sessions/envelope.ts";
 import { createTestCluster } from "../../src/testing/index.ts";
 import { Register, text } from "../register.ts";
 
-/** A group of one without Raft: what is proposed is applied, in batches of what is proposed in one turn. */
+/**
+ * A group of one without Raft: what is proposed is applied, in batches of what is proposed in one
+ * turn.
+ */
 class Line implements Proposer {
   register = new Register();
   machine;
@@ -178,7 +181,9 @@ describe("client sessions", () => {
   });
 });
 
-/** Commands, of which some are proposed again, and lives that end: what a naive model says of each. */
+/**
+ * Commands, of which some are proposed again, and lives that end: what a naive model says of each.
+ */
 const steps = fc.array(
   fc.oneof(
     fc.record({ kind: fc.constant("command" as const), session: fc.nat(2), again: fc.nat(5) }),

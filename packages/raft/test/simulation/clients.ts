@@ -132,10 +132,11 @@ async function read(
 function aborting(parts: ClientParts, random: Random) {
   const controller = new AbortController();
   const isImpatient = random.chance(0.1);
-  if (isImpatient)
+  if (isImpatient) {
     void parts.sleep(random.range(0, 300)).then(() => {
       controller.abort();
     });
+  }
   return {
     signal: controller.signal,
     abort: () => {

@@ -10,7 +10,10 @@ import { TestClusterError } from "../../src/testing/index.ts";
 import { type ClientParts, pickMember } from "./clients.ts";
 import { encodeWrite } from "./key-value-machine.ts";
 
-/** Writes in a session: again and again, on whichever member, until there is an answer. Each write must have one effect. */
+/**
+ * Writes in a session: again and again, on whichever member, until there is an answer. Each write
+ * must have one effect.
+ */
 export async function runRetryingClient(
   name: string,
   random: Random,

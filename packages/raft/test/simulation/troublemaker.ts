@@ -14,7 +14,10 @@ const MEMBERS_MAX = 6;
 
 type Parts = Pick<ClientParts, "cluster" | "sleep" | "count" | "fail" | "isOn">;
 
-/** What finds no space on a full disk: anything, or what needs a new file while the current ones have space, or snapshots. */
+/**
+ * What finds no space on a full disk: anything, or what needs a new file while the current ones
+ * have space, or snapshots.
+ */
 const fullDisks: Readonly<Record<string, (operation: VfsOperation, path: string) => boolean>> = {
   "for anything": (operation) => operation === "write" || operation === "create",
   "for new files": (operation) => operation === "create",
@@ -154,9 +157,9 @@ export class Troublemaker {
     const random = this.#random;
     const node = random.chance(0.5) ? leader.node : anyNode;
     if (trouble === "transfer") this.#watch(leader.node.transferLeadership(random.pick(voters)));
-    else if (trouble === "demote")
+    else if (trouble === "demote") {
       this.#watch(node.demoteMember(random.pick(voters)), "a member was demoted");
-    else if (trouble === "promote") this.#watch(node.promoteMember(learners[0] ?? leader.id));
+    } else if (trouble === "promote") this.#watch(node.promoteMember(learners[0] ?? leader.id));
     else if (trouble === "remove") {
       if (voters.length < 2) return;
       const id = random.pick(voters);

@@ -5,9 +5,9 @@ import { Status } from "../../benchmarks/kv/protocol.ts";
 import { nodeId, RaftNodeError, type RaftNodeErrorCode } from "../../src/index.ts";
 
 /**
- * Sends one operation to a member. Resolves with what a read found (nothing is the empty string), with true for a change that was made,
- * and with what a compare-and-set found instead. Rejects as the member's own node did: with an outcome of `unknown` also when
- * no answer comes in time.
+ * Sends one operation to a member. Resolves with what a read found (nothing is the empty string),
+ * with true for a change that was made, and with what a compare-and-set found instead. Rejects as
+ * the member's own node did: with an outcome of `unknown` also when no answer comes in time.
  */
 export function ask(
   client: KeyValueClient,

@@ -12,11 +12,14 @@ const PAUSE_MS_MAX = 20;
 /** How long a client waits for an answer, in milliseconds. */
 const PATIENCE_MS = 3_000;
 /**
- * The same for every other call: who gives up early asks a frozen member again after the others have gone on, and must get
- * no old answer when it wakes.
+ * The same for every other call: who gives up early asks a frozen member again after the others
+ * have gone on, and must get no old answer when it wakes.
  */
 const SHORT_PATIENCE_MS = 300;
-/** Characters that make a value large, so that a snapshot takes a while and trouble meets it on its way. */
+/**
+ * Characters that make a value large, so that a snapshot takes a while and trouble meets it on its
+ * way.
+ */
 const PADDING = "x".repeat(10_000);
 /** Few, so that clients get into each other's way. */
 const keys = ["k1", "k2", "k3", "k4", "k5"] as const;
@@ -31,13 +34,18 @@ export interface ClientParts {
   readonly ownKeys: Set<string>;
 }
 
-/** A client that reads at home, on one member, and writes where it takes the leader to be; one operation at a time. */
+/**
+ * A client that reads at home, on one member, and writes where it takes the leader to be; one
+ * operation at a time.
+ */
 export class Client {
   readonly #name: string;
   readonly #home: Member;
   readonly #parts: ClientParts;
   readonly #random: Random;
-  /** Apart, as the number of guesses depends on what happens, and the plan of operations must not. */
+  /**
+   * Apart, as the number of guesses depends on what happens, and the plan of operations must not.
+   */
   readonly #guesses: Random;
   readonly #connections = new Map<Member, KeyValueClient>();
   /** What it saw last under a key. */
@@ -67,8 +75,8 @@ export class Client {
   }
 
   /**
-   * Writes, and then reads all keys at home: afterwards the group is known to live, and this member to have everything. Resolves
-   * with false when that took longer than `limitMs`.
+   * Writes, and then reads all keys at home: afterwards the group is known to live, and this member
+   * to have everything. Resolves with false when that took longer than `limitMs`.
    */
   async catchUp(limitMs: number): Promise<boolean> {
     const endAt = performance.now() + limitMs;

@@ -3,7 +3,9 @@ import { join } from "node:path";
 import { Link } from "./link.ts";
 import { Member } from "./member.ts";
 
-/** Short times, so that a minute has many elections, and small files, so that it has many snapshots. */
+/**
+ * Short times, so that a minute has many elections, and small files, so that it has many snapshots.
+ */
 const settings = {
   tickMs: 30,
   electionTicks: 10,
@@ -45,8 +47,9 @@ export class Group {
     const links = new Map<string, Link>();
     for (const from of ids) {
       for (const to of ids) {
-        if (from !== to)
+        if (from !== to) {
           links.set(`${from} ${to}`, await Link.open(() => group.member(to).peerPort));
+        }
       }
     }
     const group: Group = new Group(directory, ids, links);

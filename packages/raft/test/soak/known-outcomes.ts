@@ -3,9 +3,10 @@ import type { MapInput, Operation, RegisterOutput } from "@waggle/simkit";
 export type ClientOperation = Operation<MapInput, RegisterOutput>;
 
 /**
- * The same history without unknown outcomes, which are what makes it slow to check. Since all values are different, who saw one
- * proves that its write was made, and by when; and a write that nobody saw may as well not have been made. It
- * takes that a compare-and-set which did not set says what it found: it is a read.
+ * The same history without unknown outcomes, which are what makes it slow to check. Since all
+ * values are different, who saw one proves that its write was made, and by when; and a write that
+ * nobody saw may as well not have been made. It takes that a compare-and-set which did not set says
+ * what it found: it is a read.
  */
 export function withKnownOutcomes(history: readonly ClientOperation[]): ClientOperation[] {
   const operations = history.map(asRead);

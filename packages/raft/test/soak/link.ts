@@ -1,8 +1,8 @@
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 
 /**
- * The way from one member to another, as a TCP relay: the one dials here, and is passed on to where the other listens.
- * Members answer over connections of their own, so this carries one direction.
+ * The way from one member to another, as a TCP relay: the one dials here, and is passed on to where
+ * the other listens. Members answer over connections of their own, so this carries one direction.
  */
 export class Link {
   readonly port: number;
@@ -16,7 +16,9 @@ export class Link {
     this.#passages = passages;
   }
 
-  /** `target` is asked for the port at every connect: a member that was restarted has another one. */
+  /**
+   * `target` is asked for the port at every connect: a member that was restarted has another one.
+   */
   static async open(target: () => number): Promise<Link> {
     const passages = new Set<Passage>();
     const options = { allowHalfOpen: true, noDelay: true, pauseOnConnect: true };

@@ -92,14 +92,18 @@ export class Run {
     await this.#parts.group.stop();
   }
 
-  /** What is there, read from every member, is part of the history: nothing acknowledged can be lost unseen. */
+  /**
+   * What is there, read from every member, is part of the history: nothing acknowledged can be lost
+   * unseen.
+   */
   async #catchUp(): Promise<void> {
     const { faults } = this.#parts.group;
     const first = this.#clients.filter((_, at) => at % CLIENTS_PER_MEMBER === 0);
     const whole = await Promise.all(first.map((client) => client.catchUp(RECOVERY_MS)));
     for (const [at, isWhole] of whole.entries()) {
-      if (!isWhole)
+      if (!isWhole) {
         faults.push(`member ${at + 1} did not catch up within ${RECOVERY_MS / 1_000} s`);
+      }
     }
   }
 

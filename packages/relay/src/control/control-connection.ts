@@ -49,7 +49,10 @@ export class ControlConnection {
     });
   }
 
-  /** Monitors the relay's primary process until the connection closes, and kills the relay if it is frozen. */
+  /**
+   * Monitors the relay's primary process until the connection closes, and kills the relay if it is
+   * frozen.
+   */
   watch(pid: number): void {
     const stopChecks = watchProcess({
       ping: () =>

@@ -40,8 +40,8 @@ const NO_STATS: RelayStats = {
 };
 
 /**
- * Takes control of the relay in `options.directory`. If one runs already, it continues with its state until the first
- * change. Only one process at a time may control a relay.
+ * Takes control of the relay in `options.directory`. If one runs already, it continues with its
+ * state until the first change. Only one process at a time may control a relay.
  * @throws RelayError `invalid-argument`.
  */
 export async function createRelay(options: RelayOptions): Promise<Relay> {
@@ -150,8 +150,9 @@ class Controller implements Relay {
   }
 
   #enqueue(work: () => Promise<void>): Promise<void> {
-    if (this.#closing !== undefined)
+    if (this.#closing !== undefined) {
       return Promise.reject(new RelayError("closed", "the relay was closed"));
+    }
     const done = this.#queue.then(work);
     this.#queue = done.catch(() => undefined);
     return done;
@@ -169,7 +170,10 @@ class Controller implements Relay {
     if (refusal !== undefined) throw invalid(refusal);
   }
 
-  /** Sends the request, or the whole state to a relay that does not have it. The model already has the change. */
+  /**
+   * Sends the request, or the whole state to a relay that does not have it. The model already has
+   * the change.
+   */
   async #send(request?: Request): Promise<void> {
     try {
       if (this.#isDeclared && !this.#hasState) await this.#sendAll();
@@ -244,10 +248,11 @@ class Controller implements Relay {
       if (this.#failing.update(tallies, performance.now())) this.#ports.notify();
       this.#ports.setFull(isFull);
       for (const failure of failures) this.#logger?.warn("a request failed", { ...failure });
-      if (Object.keys(leftOut).length > 0)
+      if (Object.keys(leftOut).length > 0) {
         this.#logger?.warn("further requests failed; their lines are left out", {
           byStatus: leftOut,
         });
+      }
     };
     void link.closed.then(() => {
       if (link !== this.#link) return;

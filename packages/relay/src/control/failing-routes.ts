@@ -12,7 +12,9 @@ import type { Model } from "../model.ts";
 
 type TimedTally = ResponseTally & { readonly atMs: number };
 
-/** Finds the routes whose requests mostly fail. It keeps nothing of a route without recent errors. */
+/**
+ * Finds the routes whose requests mostly fail. It keeps nothing of a route without recent errors.
+ */
 export class FailingRoutes {
   readonly #model: Model;
   /** By route, the oldest first. */
@@ -29,8 +31,9 @@ export class FailingRoutes {
 
   /** Processes a report from the relay. Returns whether the list has changed. */
   update(tallies: readonly ResponseTally[], nowMs: number): boolean {
-    for (const { route, errors } of tallies)
+    for (const { route, errors } of tallies) {
       if (errors > 0 && !this.#recent.has(route)) this.#recent.set(route, []);
+    }
     for (const tally of tallies) this.#recent.get(tally.route)?.push({ ...tally, atMs: nowMs });
     let hasChanged = false;
     for (const [id, all] of this.#recent) {
@@ -66,7 +69,10 @@ function windowOf(tallies: readonly TimedTally[], nowMs: number): TimedTally[] {
   return tallies.slice(outside + 1);
 }
 
-/** The latest tally with an error. `undefined` if there is none, or if the route has recovered since. */
+/**
+ * The latest tally with an error. `undefined` if there is none, or if the route has recovered
+ * since.
+ */
 function lastErrorOf(tallies: readonly TimedTally[], nowMs: number): TimedTally | undefined {
   const at = tallies.findLastIndex(({ errors }) => errors > 0);
   const last = tallies[at];
@@ -74,7 +80,10 @@ function lastErrorOf(tallies: readonly TimedTally[], nowMs: number): TimedTally 
   return sum(tallies.slice(at + 1), "answers") < RECOVERY_RESPONSES ? last : undefined;
 }
 
-/** Whether most requests fail. The thresholds are halved for a route that fails already, so that the result does not flap. */
+/**
+ * Whether most requests fail. The thresholds are halved for a route that fails already, so that the
+ * result does not flap.
+ */
 function mostlyFail(tallies: readonly TimedTally[], ownPath: string, wasFailing: boolean): boolean {
   const factor = wasFailing ? 0.5 : 1;
   const share = factor / 2;
@@ -82,8 +91,9 @@ function mostlyFail(tallies: readonly TimedTally[], ownPath: string, wasFailing:
   if (all < FAILING_ERRORS_MIN * factor || all <= sum(tallies, "answers") * share) return false;
   // Each client has one vote, however many requests it sends.
   const excess = new Map<string, number>();
-  for (const { client, errors, answers } of tallies)
+  for (const { client, errors, answers } of tallies) {
     excess.set(client, (excess.get(client) ?? 0) + errors - answers * share);
+  }
   const affected = [...excess.values()].filter((errors) => errors > 0).length;
   if (affected <= excess.size * share) return false;
   // A single client may be a bot that has found one broken page, or a proxy for all visitors.

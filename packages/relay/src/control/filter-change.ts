@@ -15,7 +15,10 @@ import { CERTIFICATES_MAX, LISTENERS_MAX, PEERS_MAX, ROUTES_MAX, TARGETS_MAX } f
 import type { Model } from "../model.ts";
 import type { Changes, RelayChange } from "../types.ts";
 
-/** Filters a change: drops invalid items, and new items that would exceed a limit. `refusal` gives the reason for one of the dropped items. */
+/**
+ * Filters a change: drops invalid items, and new items that would exceed a limit. `refusal` gives
+ * the reason for one of the dropped items.
+ */
 export async function filterChange(
   wanted: RelayChange,
   model: Model,
@@ -64,7 +67,10 @@ export async function filterChange(
   return { change, refusal };
 }
 
-/** Finds the certificates that TLS cannot use. Each new one takes about a millisecond, so other work runs between them. */
+/**
+ * Finds the certificates that TLS cannot use. Each new one takes about a millisecond, so other work
+ * runs between them.
+ */
 async function unusableCertificates(
   certificates: readonly HostCertificate[],
   known: ReadonlyMap<string, HostCertificate>,

@@ -7,7 +7,10 @@ import type { ControlConnection } from "./control-connection.ts";
 import type { PortsReport } from "./messages.ts";
 
 export interface HandOverOptions extends Pick<RelayOptions, "pauseConnections" | "logger"> {
-  /** The old relay, which has given up its control socket. It may be of any earlier release, so it cannot pass on its sockets. */
+  /**
+   * The old relay, which has given up its control socket. It may be of any earlier release, so it
+   * cannot pass on its sockets.
+   */
   readonly outdated: ControlConnection;
   readonly successor: ControlConnection;
   /** The open ports of the outdated relay. */
@@ -16,7 +19,10 @@ export interface HandOverOptions extends Pick<RelayOptions, "pauseConnections" |
   readonly credentials: RelayCredentials | undefined;
 }
 
-/** Moves the listening ports to a new relay. The new relay receives the rest of its state first, so that the ports are closed as briefly as possible. */
+/**
+ * Moves the listening ports to a new relay. The new relay receives the rest of its state first, so
+ * that the ports are closed as briefly as possible.
+ */
 export async function handOver(options: HandOverOptions): Promise<void> {
   const { outdated, successor, ports, state, credentials } = options;
   let resume: (() => Promise<unknown>) | undefined;
@@ -28,13 +34,17 @@ export async function handOver(options: HandOverOptions): Promise<void> {
     if (credentials !== undefined) await successor.request({ type: "credentials", credentials });
     await successor.request({ type: "apply", change: { listeners: { put: state.listeners } } });
   } finally {
-    // Close the old relay even after a failure: it has given up its control socket, so no later controller could reach it.
+    // Close the old relay even after a failure: it has given up its control socket, so no later
+    // controller could reach it.
     await outdated.close();
     await resume?.().catch(() => undefined);
   }
 }
 
-/** Pauses new connections, and waits until the old relay accepts no more. Closing a port would reset those in its accept queue. */
+/**
+ * Pauses new connections, and waits until the old relay accepts no more. Closing a port would reset
+ * those in its accept queue.
+ */
 async function pause(options: HandOverOptions): Promise<(() => Promise<unknown>) | undefined> {
   const { outdated, ports, pauseConnections, logger } = options;
   const numbers = new Set([...ports.listeners.map(({ port }) => port), ports.peerPort]);

@@ -10,7 +10,10 @@ export function sendJson(socket: Socket, message: object): void {
   socket.write(`${line}\n`);
 }
 
-/** Reads lines of JSON, and closes the socket after any other line. Only the relay's own user can reach these sockets. */
+/**
+ * Reads lines of JSON, and closes the socket after any other line. Only the relay's own user can
+ * reach these sockets.
+ */
 export function readJson(socket: Socket, receive: (message: unknown) => void): void {
   socket.on("error", () => undefined);
   const lines = createInterface({ input: socket });

@@ -47,9 +47,9 @@ export class KnownPorts {
     if (isFull) this.#fullUntilMs = performance.now() + FULL_MS;
     if (this.isFull === performance.now() < this.#fullUntilMs) return;
     this.isFull = !this.isFull;
-    if (this.isFull)
+    if (this.isFull) {
       this.#logger?.warn("the relay is full; it closes idle connections, and may refuse new ones");
-    else this.#logger?.info("the relay has capacity again");
+    } else this.#logger?.info("the relay has capacity again");
     this.notify();
   }
 
@@ -72,8 +72,9 @@ export class KnownPorts {
       this.#problems.delete(id);
       return;
     }
-    if (this.#problems.get(id)?.code !== problem.code)
+    if (this.#problems.get(id)?.code !== problem.code) {
       this.#logger?.warn(problem.message, { listenerId: id });
+    }
     this.#problems.set(id, problem);
   }
 }

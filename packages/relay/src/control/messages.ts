@@ -9,13 +9,19 @@ import type {
   RelayStats,
 } from "../types.ts";
 
-/** Increases when these messages change. `hello`, `resign` and `ping` must stay as they are: a new controller needs them to replace a relay of an earlier release. */
+/**
+ * Increases when these messages change. `hello`, `resign` and `ping` must stay as they are: a new
+ * controller needs them to replace a relay of an earlier release.
+ */
 const MESSAGES_VERSION = 4;
 
 /** The relay's Unix socket in its directory. */
 export const SOCKET_NAME = "relay.sock";
 
-/** The primary process writes its pid to this file after opening the socket, so that the controller can kill it even when it is frozen. */
+/**
+ * The primary process writes its pid to this file after opening the socket, so that the controller
+ * can kill it even when it is frozen.
+ */
 export const PID_FILE_NAME = "relay.pid";
 
 /** The file for errors of the relay's processes. */
@@ -44,7 +50,10 @@ export interface ListenerReport {
 /** From the controller to the relay. Each gets one {@link Reply}, in the same order. */
 export type Request =
   | { readonly type: "hello" }
-  /** Closes the Unix socket for a successor. When the controller disconnects, the relay closes its ports. */
+  /**
+   * Closes the Unix socket for a successor. When the controller disconnects, the relay closes its
+   * ports.
+   */
   | { readonly type: "resign" }
   | { readonly type: "stop" }
   | { readonly type: "stats" }
@@ -54,7 +63,10 @@ export type Request =
   /** The ports that a former relay had chosen, to be used again. */
   | { readonly type: "prefer"; readonly ports: PortsReport };
 
-/** From the controller to the relay. It gets a `pong` immediately, also while a request waits for a frozen worker. */
+/**
+ * From the controller to the relay. It gets a `pong` immediately, also while a request waits for a
+ * frozen worker.
+ */
 export interface Ping {
   readonly type: "ping";
 }
@@ -68,7 +80,10 @@ export interface Reply {
   readonly stats?: RelayStats;
 }
 
-/** From the relay to the controller. Changes of ports come before the reply to the request that caused them. */
+/**
+ * From the relay to the controller. Changes of ports come before the reply to the request that
+ * caused them.
+ */
 export type RelayMessage =
   | Reply
   /** Relays of earlier versions send no report. */

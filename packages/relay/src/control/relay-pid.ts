@@ -9,8 +9,9 @@ export function writeRelayPid(directory: string): void {
 }
 
 /**
- * The pid of the process that has opened the relay's socket. It is valid only while a connection to that process is open.
- * `undefined` if the file is about another socket: relays of earlier versions leave it as it is.
+ * The pid of the process that has opened the relay's socket. It is valid only while a connection to
+ * that process is open. `undefined` if the file is about another socket: relays of earlier versions
+ * leave it as it is.
  */
 export async function readRelayPid(directory: string): Promise<number | undefined> {
   try {
@@ -40,8 +41,8 @@ function pidNamespace(): string {
 }
 
 /**
- * Kills the primary process and its workers, which may be frozen too and would keep the ports. They are one process group,
- * unless the option `command` starts the relay as a child process.
+ * Kills the primary process and its workers, which may be frozen too and would keep the ports. They
+ * are one process group, unless the option `command` starts the relay as a child process.
  */
 export function killRelay(pid: number): void {
   for (const target of [-pid, pid]) {

@@ -1,4 +1,7 @@
-/** One direction of a request or an upgraded connection. It has a backlog while its receiver is slower than its sender. */
+/**
+ * One direction of a request or an upgraded connection. It has a backlog while its receiver is
+ * slower than its sender.
+ */
 export interface Flow {
   /** The network of its client. */
   readonly client: string;
@@ -7,8 +10,8 @@ export interface Flow {
 }
 
 /**
- * Limits the memory in the full buffers of one process. A backlog takes several times as much as a connection. Few
- * connections have one, so this memory is counted only while it is used.
+ * Limits the memory in the full buffers of one process. A backlog takes several times as much as a
+ * connection. Few connections have one, so this memory is counted only while it is used.
  */
 export class Backlogs {
   /** The flow that has made no progress for the longest time is first. */

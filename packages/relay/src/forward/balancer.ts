@@ -32,18 +32,20 @@ export class Balancer {
     for (const { id, pool, holdMs = 0 } of change.routes?.put ?? []) {
       const before = routes.get(id);
       const wasExpected = before?.pool === pool && before?.holdMs !== 0;
-      if (pool !== undefined && holdMs > 0 && !wasExpected)
+      if (pool !== undefined && holdMs > 0 && !wasExpected) {
         this.pools.expectTarget({ protocol: "tcp", pool });
+      }
     }
     this.#model.apply(change);
     for (const id of changedIds(change.targets)) this.pools.update(id, targets.get(id));
-    for (const id of changedIds(change.peers))
+    for (const id of changedIds(change.peers)) {
       if (!peers.has(id) || peers.get(id)?.lost === true) this.tunnels.cut(id);
+    }
   }
 
   /**
-   * Joins the client with a target of the listener's pool, or aborts it. Nothing is sent before a target has accepted,
-   * so it is safe to try the next one. Resolves with the target.
+   * Joins the client with a target of the listener's pool, or aborts it. Nothing is sent before a
+   * target has accepted, so it is safe to try the next one. Resolves with the target.
    */
   async serve(listener: Listener, client: Stream, header?: Buffer): Promise<Target | undefined> {
     this.counts.connectionsTotal++;
@@ -65,8 +67,8 @@ export class Balancer {
   }
 
   /**
-   * Connects to a target of a pool, or returns the cause of the failure. `number` counts the attempts for one client, from 1. The last gets
-   * more time.
+   * Connects to a target of a pool, or returns the cause of the failure. `number` counts the
+   * attempts for one client, from 1. The last gets more time.
    */
   async attempt(target: Target, number: number, readBytes?: number): Promise<Upstream | string> {
     const isLast = number >= Math.min(ATTEMPTS_MAX, this.pools.sizeOf(target));
@@ -86,9 +88,9 @@ export class Balancer {
   async #servePeer(tunnel: Tunnel, targetId: string): Promise<void> {
     const target = this.#model.targets.get(targetId);
     const upstream = target && (await connectToTarget(target, LAST_ATTEMPT_TIMEOUT_MS));
-    if (target && typeof upstream === "object")
+    if (target && typeof upstream === "object") {
       Stream.join(tunnel.accept(target.protocol), upstream, this.backlogs);
-    else tunnel.refuse();
+    } else tunnel.refuse();
   }
 
   async #connectViaPeer(
@@ -102,7 +104,8 @@ export class Balancer {
     const deadlineMs = performance.now() + timeoutMs;
     const reused = this.tunnels.takeIdle(peer)?.open(id, protocol);
     if (reused !== undefined && (await waitUntilOpen(reused, timeoutMs))) return reused;
-    // A healthy peer may have closed an idle tunnel, so retry on a new one. An explicit refusal is final.
+    // A healthy peer may have closed an idle tunnel, so retry on a new one. An explicit refusal is
+    // final.
     const leftMs = deadlineMs - performance.now();
     const { address: peerAddress, lost = false } = this.#model.peers.get(peer) ?? {};
     if (reused?.isBroken === false || leftMs <= 0 || lost || !peerAddress) return causeOf(reused);

@@ -4,7 +4,10 @@ import { BUFFER_BYTES_MAX } from "../limits.ts";
 import type { Address } from "../types.ts";
 import { Stream } from "./stream.ts";
 
-/** Base class of UDP streams. UDP has no backpressure, so datagrams are dropped while the other side is full. */
+/**
+ * Base class of UDP streams. UDP has no backpressure, so datagrams are dropped while the other side
+ * is full.
+ */
 export abstract class DatagramStream extends Stream {
   #isPaused = false;
 
@@ -47,8 +50,9 @@ export class TargetFlow extends DatagramStream {
   }
 
   override write(datagram: Buffer): boolean {
-    if (!this.#isClosed && this.#socket.getSendQueueSize() < BUFFER_BYTES_MAX)
+    if (!this.#isClosed && this.#socket.getSendQueueSize() < BUFFER_BYTES_MAX) {
       this.#socket.send(Buffer.from(datagram));
+    }
     return true;
   }
 

@@ -1,6 +1,7 @@
 /*
- * Reads and writes of TCP sockets without Node's streams, which saves a quarter of the CPU time per request. This is the
- * only file that uses `_handle`, which Node does not document. Without it, the streams are used.
+ * Reads and writes of TCP sockets without Node's streams, which saves a quarter of the CPU time per
+ * request. This is the only file that uses `_handle`, which Node does not document. Without it, the
+ * streams are used.
  */
 import { writeSync } from "node:fs";
 import { type OnReadOpts, Socket, type SocketConstructorOpts } from "node:net";
@@ -22,7 +23,10 @@ export function onReadOptions(receive: (chunk: Buffer) => void, bytesMax?: numbe
   };
 }
 
-/** Returns a socket for the same connection that reads like {@link onReadOptions}: servers have no option `onread`. */
+/**
+ * Returns a socket for the same connection that reads like {@link onReadOptions}: servers have no
+ * option `onread`.
+ */
 export function takeAccepted(accepted: WithHandle, receive: (chunk: Buffer) => void): Socket {
   const handle = accepted._handle;
   if (handle?.fd === undefined) return accepted.on("data", receive);
@@ -31,7 +35,10 @@ export function takeAccepted(accepted: WithHandle, receive: (chunk: Buffer) => v
   return new Socket({ handle, onread: onReadOptions(receive) } as SocketConstructorOpts);
 }
 
-/** Writes what the system takes immediately, and queues a copy of the rest. Returns false if the buffer is full. */
+/**
+ * Writes what the system takes immediately, and queues a copy of the rest. Returns false if the
+ * buffer is full.
+ */
 export function writeNow(socket: WithHandle, chunk: Buffer): boolean {
   const fd = socket._handle?.fd ?? -1;
   let written = 0;

@@ -8,8 +8,8 @@
  *                          ◄─ accept, or refuse
  *   data …, end            ◄► data …, end
  *
- * After `refuse`, or `end` in both directions, the next `open` may follow. To reset a connection, a side closes the tunnel.
- * In a UDP flow, each `data` is one datagram.
+ * After `refuse`, or `end` in both directions, the next `open` may follow. To reset a connection, a
+ * side closes the tunnel. In a UDP flow, each `data` is one datagram.
  */
 export const FRAME = { open: 1, accept: 2, refuse: 3, data: 4, end: 5 } as const;
 
@@ -25,7 +25,10 @@ export function encodeFrame(type: number, payload: Buffer = NOTHING): Buffer {
   return frame;
 }
 
-/** Splits bytes into frames. It buffers nothing: a payload is passed on in the pieces in which it arrives. */
+/**
+ * Splits bytes into frames. It buffers nothing: a payload is passed on in the pieces in which it
+ * arrives.
+ */
 export class FrameReader {
   readonly #receive: (type: number, piece: Buffer, isLast: boolean) => void;
   #header = 0;

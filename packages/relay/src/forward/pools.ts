@@ -59,14 +59,19 @@ export class Pools {
     return target?.pool === name.pool && this.#isReachable(target);
   }
 
-  /** Whether the pool has a reachable target that is not in `tried`, compared by object identity. */
+  /**
+   * Whether the pool has a reachable target that is not in `tried`, compared by object identity.
+   */
   hasTarget(name: PoolName, tried: readonly Target[]): boolean {
     return (this.#pools.get(keyOf(name))?.entries ?? []).some(
       ({ target }) => !tried.includes(target) && this.#isReachable(target),
     );
   }
 
-  /** The next target that is not in `tried`. One that has just failed is chosen only if there is no other. */
+  /**
+   * The next target that is not in `tried`. One that has just failed is chosen only if there is no
+   * other.
+   */
   choose(name: PoolName, tried: readonly string[], nowMs: number): Target | undefined {
     const pool = this.#pools.get(keyOf(name));
     if (pool === undefined) return undefined;

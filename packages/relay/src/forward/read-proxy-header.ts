@@ -19,8 +19,9 @@ const BINARY_HEAD_BYTES = 16;
 const LOCAL = 0x20;
 
 /**
- * Reads the header at the start of a connection, if it has one. The socket is then paused, and still has all other bytes.
- * Closes the connection, without a call of `done`, if the header is invalid, too large or late.
+ * Reads the header at the start of a connection, if it has one. The socket is then paused, and
+ * still has all other bytes. Closes the connection, without a call of `done`, if the header is
+ * invalid, too large or late.
  */
 export function readProxyHeader(socket: Socket, done: (header?: ProxyHeader) => void): void {
   const timer = setTimeout(() => socket.destroy(), PROXY_HEADER_TIMEOUT_MS).unref();
@@ -38,7 +39,10 @@ export function readProxyHeader(socket: Socket, done: (header?: ProxyHeader) => 
   socket.on("data", receive).once("close", () => clearTimeout(timer));
 }
 
-/** Reads version 1 or 2 from the first bytes of a connection. No valid start of HTTP or TLS looks like either. */
+/**
+ * Reads version 1 or 2 from the first bytes of a connection. No valid start of HTTP or TLS looks
+ * like either.
+ */
 export function parseProxyHeader(bytes: Buffer): ProxyHeaderResult {
   const mayStartWith = (start: Buffer): boolean =>
     bytes.subarray(0, start.length).equals(start.subarray(0, bytes.length));
@@ -50,8 +54,9 @@ function parseText(bytes: Buffer): ProxyHeaderResult {
   const end = bytes.subarray(0, TEXT_BYTES_MAX).indexOf("\r\n");
   if (end < 0) return bytes.length < TEXT_BYTES_MAX ? "incomplete" : "invalid";
   const [line, family, source] = TEXT_LINE.exec(bytes.toString("latin1", 0, end)) ?? [];
-  if (line === undefined || (source !== undefined && isIP(source) !== Number(family)))
+  if (line === undefined || (source !== undefined && isIP(source) !== Number(family))) {
     return "invalid";
+  }
   return { length: end + 2, source: family === "6" ? shortIpv6(source) : source };
 }
 
@@ -60,8 +65,9 @@ function parseBinary(bytes: Buffer): ProxyHeaderResult {
   if (bytes.length < BINARY_HEAD_BYTES) return "incomplete";
   const [command, transport] = bytes.subarray(SIGNATURE.length);
   const length = BINARY_HEAD_BYTES + bytes.readUInt16BE(BINARY_HEAD_BYTES - 2);
-  if (length > PROXY_HEADER_BYTES_MAX || (command !== LOCAL && command !== VERSION_AND_COMMAND))
+  if (length > PROXY_HEADER_BYTES_MAX || (command !== LOCAL && command !== VERSION_AND_COMMAND)) {
     return "invalid";
+  }
   if (bytes.length < length) return "incomplete";
   const addressBytes = transport === TCP_OVER.ipv4 ? 4 : transport === TCP_OVER.ipv6 ? 16 : 0;
   if (command === LOCAL || addressBytes === 0) return { length };
@@ -72,7 +78,9 @@ function parseBinary(bytes: Buffer): ProxyHeaderResult {
   return { length, source: shortIpv6(address.toString("hex").match(/.{4}/g)?.join(":")) };
 }
 
-/** Normalizes an IPv6 address to the form that sockets report, so that each client has one spelling. */
+/**
+ * Normalizes an IPv6 address to the form that sockets report, so that each client has one spelling.
+ */
 function shortIpv6(address = "::"): string {
   return new SocketAddress({ address, family: "ipv6" }).address;
 }

@@ -7,7 +7,10 @@ import { Stream } from "./stream.ts";
 export class SocketStream extends Stream {
   readonly socket: Socket;
 
-  /** Takes an accepted socket, or connects to an address. `readBytes` limits the chunks from that address. */
+  /**
+   * Takes an accepted socket, or connects to an address. `readBytes` limits the chunks from that
+   * address.
+   */
   constructor(source: Socket | Address, readBytes?: number) {
     super();
     const onData = (chunk: Buffer): void => this.onData(chunk);

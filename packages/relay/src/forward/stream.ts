@@ -2,8 +2,8 @@ import { BACKLOG_BYTES, BUFFER_BYTES_MAX } from "../limits.ts";
 import type { Backlogs, Flow } from "./backlogs.ts";
 
 /**
- * One side of a relayed connection or UDP flow. Node's `pipe` does not pass on resets, and does not keep the boundaries
- * of datagrams.
+ * One side of a relayed connection or UDP flow. Node's `pipe` does not pass on resets, and does not
+ * keep the boundaries of datagrams.
  */
 export abstract class Stream {
   #other: Stream | undefined;
@@ -16,7 +16,10 @@ export abstract class Stream {
   /** Tracks the data that this side has sent and the other has not yet consumed. */
   #flow: Flow | undefined;
 
-  /** Forwards data, the end and resets in both directions. `backlogs` counts the full buffers, and may abort both sides. */
+  /**
+   * Forwards data, the end and resets in both directions. `backlogs` counts the full buffers, and
+   * may abort both sides.
+   */
   static join(a: Stream, b: Stream, backlogs?: Backlogs): void {
     a.#backlogs = b.#backlogs = backlogs;
     a.#other = b;
@@ -33,8 +36,8 @@ export abstract class Stream {
   /** Ends both directions with an error. Data that was followed by `end` is still sent. */
   abstract abort(): void;
   /**
-   * The chunk is valid only during the call. Returns false if the buffer is full; `onDrain` is called when it is empty
-   * again.
+   * The chunk is valid only during the call. Returns false if the buffer is full; `onDrain` is
+   * called when it is empty again.
    */
   protected abstract write(chunk: Buffer): boolean;
   /** Ends this direction only. */

@@ -16,8 +16,8 @@ export interface TunnelOwner {
 }
 
 /**
- * A TLS connection between two relays; see `frames.ts`. It is used for many connections, one after the other. So a
- * client seldom waits for a handshake, and a slow client delays no other.
+ * A TLS connection between two relays; see `frames.ts`. It is used for many connections, one after
+ * the other. So a client seldom waits for a handshake, and a slow client delays no other.
  */
 export class Tunnel {
   readonly socket: Socket;
@@ -190,7 +190,8 @@ export class TunnelStream extends Stream {
 
   #release(): void {
     this.#state = "released";
-    // After this much data, the peer may have stopped reading until a slow target takes it. The next client would wait.
+    // After this much data, the peer may have stopped reading until a slow target takes it. The
+    // next client would wait.
     const mayBeBlocked = this.#isDialer && this.#sentBytes >= BUFFER_BYTES_MAX;
     this.#tunnel.release(!mayBeBlocked);
   }

@@ -66,7 +66,10 @@ export class Tunnels {
     return tunnel;
   }
 
-  /** Opens a tunnel to a peer. `undefined` without credentials. Frames are sent only after the peer's certificate was checked. */
+  /**
+   * Opens a tunnel to a peer. `undefined` without credentials. Frames are sent only after the
+   * peer's certificate was checked.
+   */
   dial(peerId: string, { host, port }: Address): Tunnel | undefined {
     if (this.#context === undefined) return undefined;
     const options = {
@@ -97,11 +100,15 @@ export class Tunnels {
     for (const { socket } of this.#byPeer.get(peerId)?.all ?? []) socket.destroy();
   }
 
-  /** Closes idle tunnels, now and whenever one becomes idle. That includes incoming ones, because only the relay that replaces this one learns of new targets. */
+  /**
+   * Closes idle tunnels, now and whenever one becomes idle. That includes incoming ones, because
+   * only the relay that replaces this one learns of new targets.
+   */
   retire(): void {
     this.#isKeeping = false;
-    for (const { all } of this.#byPeer.values())
+    for (const { all } of this.#byPeer.values()) {
       for (const tunnel of all) if (tunnel.isIdle) tunnel.socket.destroySoon();
+    }
   }
 
   #admit(socket: TLSSocket): void {
@@ -145,7 +152,8 @@ export class Tunnels {
   }
 
   #closeIdle(beforeMs: number): void {
-    for (const { idle } of this.#byPeer.values())
+    for (const { idle } of this.#byPeer.values()) {
       for (const { tunnel, sinceMs } of idle) if (sinceMs < beforeMs) tunnel.socket.destroy();
+    }
   }
 }

@@ -18,7 +18,11 @@ export class UdpFlowTable {
     return this.#all.size;
   }
 
-  /** Evicts the least recently used flow if the table is full; DNS clients, for example, use a new port per query. Returns false if that flow is still waiting for a target, because closing it would not free its sockets. */
+  /**
+   * Evicts the least recently used flow if the table is full; DNS clients, for example, use a new
+   * port per query. Returns false if that flow is still waiting for a target, because closing it
+   * would not free its sockets.
+   */
   evictIfFull(): boolean {
     if (this.#all.size < this.#max) return true;
     const [first] = this.#all;
@@ -131,8 +135,9 @@ class ClientFlow extends DatagramStream {
     if (this.#isClosed) return true;
     if (!this.#isLingering) this.#timer.refresh();
     try {
-      if (this.#socket.getSendQueueSize() < BUFFER_BYTES_MAX)
+      if (this.#socket.getSendQueueSize() < BUFFER_BYTES_MAX) {
         this.#socket.send(Buffer.from(datagram), this.#client.port, this.#client.address);
+      }
     } catch {
       // The listener was closed a moment ago.
     }

@@ -25,7 +25,10 @@ export interface FailureReport {
   readonly tallies?: readonly ResponseTally[];
 }
 
-/** Keeps the failures of one process until they are fetched. A flood with one route and cause cannot crowd out the others. */
+/**
+ * Keeps the failures of one process until they are fetched. A flood with one route and cause cannot
+ * crowd out the others.
+ */
 export class FailureLog {
   readonly tallies: ResponseTallies = new ResponseTallies();
   isFull = false;
@@ -57,8 +60,9 @@ export class FailureLog {
     const { isFull } = this;
     const report = { failures: this.#failures, leftOut: this.#leftOut, ...(isFull && { isFull }) };
     [this.#failures, this.#leftOut, this.isFull] = [[], {}, false];
-    if (performance.now() - this.#sinceMs >= FAILURE_LINES_MS)
+    if (performance.now() - this.#sinceMs >= FAILURE_LINES_MS) {
       [this.#lines, this.#sinceMs] = [new FairShareLimiter(FAILURE_LINES_MAX), performance.now()];
+    }
     const tallies = this.tallies.take();
     return tallies.length === 0 ? report : { ...report, tallies };
   }

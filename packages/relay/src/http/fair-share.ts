@@ -8,7 +8,10 @@ export class FairShareLimiter {
   readonly #slots: () => number;
   #taken = 0;
 
-  /** A key gets a slot while `weight` times the slots that it holds is less than the number of free slots. */
+  /**
+   * A key gets a slot while `weight` times the slots that it holds is less than the number of free
+   * slots.
+   */
   constructor(slots: SlotCount, weight = 1) {
     this.#slots = typeof slots === "number" ? () => slots : slots;
     this.#weight = weight;

@@ -50,7 +50,10 @@ export function withoutNamed(fields: Fields, connection: string): Fields {
   return fields.filter(([name]) => !names.has(name.toLowerCase()));
 }
 
-/** Whether an `upgrade` names a protocol that carries further requests. These would skip routes and passwords. */
+/**
+ * Whether an `upgrade` names a protocol that carries further requests. These would skip routes and
+ * passwords.
+ */
 export function carriesHttp(protocols: string): boolean {
   return /h2c|\b(?:h2|http|tls)\b/i.test(protocols);
 }
@@ -61,7 +64,10 @@ export function toHttp1(status: number, fields: Fields): string {
   return `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ""}\r\n${lines}\r\n`;
 }
 
-/** The form that `node:http2` takes. Repeats stay apart, unless Node refuses that: their different values are then joined. */
+/**
+ * The form that `node:http2` takes. Repeats stay apart, unless Node refuses that: their different
+ * values are then joined.
+ */
 export function toHttp2(fields: Fields): Record<string, string | string[]> {
   const headers = Object.create(null) as Record<string, string | string[]>;
   for (const [original, value] of fields) {
@@ -75,7 +81,9 @@ export function toHttp2(fields: Fields): Record<string, string | string[]> {
   return headers;
 }
 
-/** The forwarded fields among those that `node:http2` has received, as alternating names and values. */
+/**
+ * The forwarded fields among those that `node:http2` has received, as alternating names and values.
+ */
 export function fromHttp2(raw: readonly string[]): Fields {
   const fields: Fields = [];
   for (let at = 0; at < raw.length; at += 2) {

@@ -30,7 +30,10 @@ export class HttpProxy {
   readonly #router: Router;
   readonly #slots: FairShareLimiter;
   readonly #clients = new Set<Client>();
-  /** Callbacks for pending TLS handshakes, keyed by the connection's endpoints, which a TLS socket shares with its underlying socket. */
+  /**
+   * Callbacks for pending TLS handshakes, keyed by the connection's endpoints, which a TLS socket
+   * shares with its underlying socket.
+   */
   readonly #handshakes = new Map<string, (secure: TLSSocket) => void>();
   readonly #http1 = createHttp1((exchange, request) => this.#router.handle(exchange, request));
   readonly #http2 = createHttp2((exchange, request) => this.#router.handle(exchange, request));
@@ -45,7 +48,8 @@ export class HttpProxy {
     });
     this.#router.apply({ routes: { put: [...options.model.routes.values()] } });
     this.#slots = new FairShareLimiter(options.capacity.connections);
-    // This server does not listen. It has no certificate of its own, so a handshake for any other name fails.
+    // This server does not listen. It has no certificate of its own, so a handshake for any other
+    // name fails.
     this.#tls = createServer({
       ALPNProtocols: ["h2", "http/1.1", "http/1.0"],
       minVersion: "TLSv1.2",
@@ -100,7 +104,9 @@ export class HttpProxy {
     return true;
   }
 
-  /** Closes at most `count` connections, those that have been idle longest. Returns their number. */
+  /**
+   * Closes at most `count` connections, those that have been idle longest. Returns their number.
+   */
   closeIdle(count: number): number {
     const idle = [...this.#clients].filter(({ idleMs }) => idleMs > TICK_MS);
     const longest = idle.sort((a, b) => b.idleMs - a.idleMs).slice(0, count);
@@ -121,7 +127,10 @@ export class HttpProxy {
     for (const client of this.#clients) if (!client.isClosing) client.close();
   }
 
-  /** Counts the connection until it closes, or until the returned function is called. `undefined` at the connection limit. */
+  /**
+   * Counts the connection until it closes, or until the returned function is called. `undefined` at
+   * the connection limit.
+   */
   #acquireSlot(socket: Socket, remote: Remote): (() => void) | undefined {
     // A proxy carries many clients, so it may use all slots.
     const key = isProxy(remote, this.#model.proxies)
@@ -147,7 +156,8 @@ export class HttpProxy {
     const forget = (): void => {
       clearTimeout(timer);
       socket.off("close", forget);
-      // A new connection with the same addresses and ports may arrive before this one's `close` event.
+      // A new connection with the same addresses and ports may arrive before this one's `close`
+      // event.
       if (this.#handshakes.get(endpoints) === finish) this.#handshakes.delete(endpoints);
     };
     const finish = (secure: TLSSocket): void => {
@@ -158,7 +168,10 @@ export class HttpProxy {
     startTls(this.#tls, socket.on("close", forget));
   }
 
-  /** Accepts a connection without TLS. There is no ALPN, so the HTTP version is detected from the first bytes. gRPC clients start with HTTP/2. */
+  /**
+   * Accepts a connection without TLS. There is no ALPN, so the HTTP version is detected from the
+   * first bytes. gRPC clients start with HTTP/2.
+   */
   #acceptPlain(client: Client): void {
     const { socket } = client;
     socket.once("data", (first: Buffer) => {

@@ -21,7 +21,9 @@ export interface ResponseTally {
 
 type Source = Pick<ResponseTally, "route" | "target" | "client">;
 
-/** A sample of the responses since the last report: those for the first few clients of each route. */
+/**
+ * A sample of the responses since the last report: those for the first few clients of each route.
+ */
 export class ResponseTallies {
   readonly #byRoute = new Map<string, ResponseTally[]>();
   #size = 0;
@@ -53,8 +55,13 @@ export class ResponseTallies {
   #tallyOf({ route, target, client }: Source): ResponseTally | undefined {
     const ofRoute = this.#byRoute.get(route) ?? [];
     const known = ofRoute.find((each) => each.client === client && each.target === target);
-    if (known !== undefined || ofRoute.length >= TALLIES_PER_ROUTE_MAX || this.#size >= TALLIES_MAX)
+    if (
+      known !== undefined ||
+      ofRoute.length >= TALLIES_PER_ROUTE_MAX ||
+      this.#size >= TALLIES_MAX
+    ) {
       return known;
+    }
     const tally = { route, target, client, answers: 0, errors: 0, status: 0, paths: [] };
     this.#byRoute.set(route, [...ofRoute, tally]);
     this.#size++;

@@ -16,7 +16,10 @@ export async function bindTcp({ host, port, ipv6Only = false }: Listener): Promi
   return server;
 }
 
-/** Re-listens on a server received from another process, because Node has reduced the listen backlog for all processes that share it. */
+/**
+ * Re-listens on a server received from another process, because Node has reduced the listen backlog
+ * for all processes that share it.
+ */
 export function takeShared(received: Server): Server {
   return createServer().listen(received, BACKLOG);
 }

@@ -62,8 +62,9 @@ export class Forwarder {
     if (performance.now() - this.#checkedMs < MEMORY_CHECK_MS) return;
     this.#checkedMs = performance.now();
     const { capacity } = this;
-    if (this.#open > 0 || capacity.sockets < CONNECTIONS_MAX)
+    if (this.#open > 0 || capacity.sockets < CONNECTIONS_MAX) {
       capacity.measure(usedBytes(), this.#open);
+    }
     const excess = Math.max(
       this.#open - capacity.sockets * FULL_SHARE,
       this.#httpClients - capacity.connections() * FULL_SHARE,

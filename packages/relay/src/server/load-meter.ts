@@ -1,6 +1,9 @@
 import { performance } from "node:perf_hooks";
 
-/** Creates a function that returns the fraction of the time since its last call in which this process was busy. */
+/**
+ * Creates a function that returns the fraction of the time since its last call in which this
+ * process was busy.
+ */
 export function createLoadMeter(): () => number {
   let last = performance.eventLoopUtilization();
   return () => {

@@ -11,18 +11,25 @@ import type { Workers } from "./workers.ts";
 
 interface OpenPort {
   readonly listener: Listener;
-  /** The sockets by bound address: either the listener's address, or individual addresses instead of a wildcard address. */
+  /**
+   * The sockets by bound address: either the listener's address, or individual addresses instead of
+   * a wildcard address.
+   */
   readonly sockets: Map<string, Server | Socket>;
   readonly port: number;
 }
 
-/** Opens and closes the ports of the relay. The workers share those for TCP. Calls must not overlap. */
+/**
+ * Opens and closes the ports of the relay. The workers share those for TCP. Calls must not overlap.
+ */
 export class ListenerPorts {
   readonly #forwarder: Forwarder;
   readonly #workers: Workers;
   readonly #open = new Map<string, OpenPort>();
   readonly #problems = new Map<string, RelayProblem>();
-  /** IDs of the listeners that are bound to individual addresses instead of their wildcard address. */
+  /**
+   * IDs of the listeners that are bound to individual addresses instead of their wildcard address.
+   */
   readonly #boundPerAddress = new Set<string>();
   /** Ports that a former relay had chosen. */
   readonly #preferred = new Map<string, number | undefined>();
@@ -48,9 +55,11 @@ export class ListenerPorts {
 
   /** What a new worker needs to serve the open TCP ports. */
   *servers(): Iterable<[WorkerRequest, Server]> {
-    for (const [id, { sockets }] of this.#open)
-      for (const [host, socket] of sockets)
+    for (const [id, { sockets }] of this.#open) {
+      for (const [host, socket] of sockets) {
         if (socket instanceof Server) yield [{ type: "listen", id, host }, socket];
+      }
+    }
   }
 
   prefer({ peerPort, listeners }: PortsReport): void {
@@ -83,8 +92,9 @@ export class ListenerPorts {
       if (listener === undefined) continue;
       const preferred = listener.port === 0 ? this.#preferred.get(id) : undefined;
       if (!this.#open.has(id)) await this.#bind(listener, [preferred, listener.port]);
-      if (this.#boundPerAddress.has(id) || this.#problems.get(id)?.code === "EADDRINUSE")
+      if (this.#boundPerAddress.has(id) || this.#problems.get(id)?.code === "EADDRINUSE") {
         await this.#bindEach(listener, (addresses ??= ownAddresses()));
+      }
     }
     return ids
       .map((id) => this.#reportOf(id))
@@ -115,18 +125,25 @@ export class ListenerPorts {
     }
   }
 
-  /** Binds a port on each free address individually, because another program uses it on some addresses. The relay does not return to the wildcard address when that program exits, so that the program can restart. */
+  /**
+   * Binds a port on each free address individually, because another program uses it on some
+   * addresses. The relay does not return to the wildcard address when that program exits, so that
+   * the program can restart.
+   */
   async #bindEach(listener: Listener, addresses: readonly string[]): Promise<void> {
     const { id, port, ipv6Only = false } = listener;
     const hosts = singleAddressesOf(listener, addresses);
-    for (const host of this.#open.get(id)?.sockets.keys() ?? [])
+    for (const host of this.#open.get(id)?.sockets.keys() ?? []) {
       if (!hosts.includes(host)) await this.#removeSocket(id, host);
+    }
     let problem: RelayProblem | undefined;
     for (const host of hosts) {
       const sockets = this.#open.get(id)?.sockets;
-      // If another program has the port on all IPv4 addresses, binding IPv6 would steal its clients that try IPv6 first.
-      if (sockets?.has(host) === true || (sockets === undefined && isIPv6(host) && !ipv6Only))
+      // If another program has the port on all IPv4 addresses, binding IPv6 would steal its clients
+      // that try IPv6 first.
+      if (sockets?.has(host) === true || (sockets === undefined && isIPv6(host) && !ipv6Only)) {
         continue;
+      }
       await this.#addSocket(listener, { host, port }).catch((error: unknown) => {
         if (!isLoopback(host)) problem ??= problemOf({ ...listener, host }, error);
       });
@@ -171,8 +188,8 @@ function isSamePort(a: Listener | undefined, b: Listener | undefined): boolean {
 }
 
 /**
- * The addresses of this machine, without link-local ones. Empty except on Linux: other systems let a socket on one address
- * take the traffic of a program that listens on all.
+ * The addresses of this machine, without link-local ones. Empty except on Linux: other systems let
+ * a socket on one address take the traffic of a program that listens on all.
  */
 function ownAddresses(): readonly string[] {
   if (process.platform !== "linux") return [];
@@ -181,7 +198,10 @@ function ownAddresses(): readonly string[] {
   return [...new Set(usable)].slice(0, SINGLE_ADDRESSES_MAX);
 }
 
-/** The addresses that a listener on `0.0.0.0` or `::` stands for, those of IPv4 first. Empty for other listeners. */
+/**
+ * The addresses that a listener on `0.0.0.0` or `::` stands for, those of IPv4 first. Empty for
+ * other listeners.
+ */
 function singleAddressesOf(
   { host, ipv6Only = false }: Listener,
   addresses: readonly string[],

@@ -22,7 +22,10 @@ import { createLoadMeter } from "./load-meter.ts";
 import { ListenerPorts } from "./ports.ts";
 import { Workers } from "./workers.ts";
 
-/** Runs the primary process of a relay. It talks to the controller, opens the ports, starts workers, and forwards traffic. */
+/**
+ * Runs the primary process of a relay. It talks to the controller, opens the ports, starts workers,
+ * and forwards traffic.
+ */
 export function runPrimary(settings: RelaySettings): void {
   tuneProcess(settings);
   new Primary(settings).start();
@@ -135,8 +138,9 @@ class Primary {
     const { peerAddress } = this.#settings;
     const before = this.#ports.peerPort;
     const listeners: ListenerReport[] = await this.#ports.update(ids);
-    if (peerAddress !== undefined && this.#credentials !== undefined)
+    if (peerAddress !== undefined && this.#credentials !== undefined) {
       await this.#ports.openPeerPort(peerAddress);
+    }
     const { peerPort } = this.#ports;
     if (listeners.length === 0 && peerPort === before) return;
     const notice: RelayMessage = { type: "ports", ports: { peerPort, listeners } };
@@ -145,8 +149,9 @@ class Primary {
 
   async #maintain(): Promise<void> {
     const { directory } = this.#settings;
-    if (!existsSync(this.#server.listening ? join(directory, SOCKET_NAME) : directory))
+    if (!existsSync(this.#server.listening ? join(directory, SOCKET_NAME) : directory)) {
       this.#exit();
+    }
     await this.#enqueue(async () => {
       if (!this.#isRetired) await this.#updatePorts(this.#ports.failedIds);
     });
@@ -161,8 +166,9 @@ class Primary {
     const { capacity, failures } = this.#forwarder;
     const processes = (capacity.processes = this.#workers.size + 1);
     this.#forwarder.shedIdleConnections();
-    for (const { report } of await this.#workers.broadcast({ type: "report", processes }))
+    for (const { report } of await this.#workers.broadcast({ type: "report", processes })) {
       if (report !== undefined) failures.merge(report);
+    }
   }
 
   async #needsWorker(): Promise<boolean> {

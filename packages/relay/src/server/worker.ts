@@ -26,7 +26,10 @@ export interface WorkerReply {
   readonly report?: FailureReport;
 }
 
-/** Runs a worker process of the relay. It accepts TCP connections on the same sockets as the primary. */
+/**
+ * Runs a worker process of the relay. It accepts TCP connections on the same sockets as the
+ * primary.
+ */
 export function runWorker(command: readonly [string, ...string[]]): void {
   const forwarder = new Forwarder(command);
   const servers = new Map<string, Server>();

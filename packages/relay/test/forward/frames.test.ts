@@ -13,8 +13,9 @@ test("frames are read as they were written, however the bytes are cut", () => {
       pieces.push(piece);
       if (isLast) read.push([type, new Uint8Array(Buffer.concat(pieces.splice(0)))]);
     });
-    for (let at = 0, turn = 0; at < bytes.length; turn++)
+    for (let at = 0, turn = 0; at < bytes.length; turn++) {
       reader.push(bytes.subarray(at, (at += sizes[turn % sizes.length]!)));
+    }
     expect(read).toEqual(frames);
   });
   fc.assert(property, { seed: 1 });

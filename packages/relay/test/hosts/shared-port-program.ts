@@ -1,4 +1,5 @@
-// Runs on a host of its own. Prints who answers at each address, and the problems, while other programs have the port.
+// Runs on a host of its own. Prints who answers at each address, and the problems, while other
+// programs have the port.
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";

@@ -15,8 +15,9 @@ function read(text: string, sizes: readonly number[]): object {
   );
   const bytes = Buffer.from(text, "latin1");
   try {
-    for (let at = 0, turn = 0; at < bytes.length;)
+    for (let at = 0, turn = 0; at < bytes.length;) {
       result.used += reader.push(bytes.subarray(at, (at += sizes[turn++ % sizes.length]!)));
+    }
   } catch {
     return { ...result, used: 0, isInvalid: true };
   }

@@ -150,8 +150,9 @@ describe.for(VERSIONS)("%s", (version) => {
       "HTTP/1.1 200 OK\r\nTransfer-Encoding: gzip\r\n\r\n",
       "HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n",
       "HTTP/1.1 103 Hint\r\n\r\n".repeat(HEAD_BYTES_MAX / 10),
-    ])
+    ]) {
       expect([text, (await ask(proxy, version)).status]).toEqual([text, 502]);
+    }
     proxy.apply({ routes: { put: [{ ...SHOP, protocol: "h2c" }] } });
     expect(await ask(proxy, version)).toMatchObject({ status: 502 });
   });
@@ -182,8 +183,9 @@ test("never gives bytes behind an answer to the next client", async () => {
     socket.on("data", () => socket.write(answer("a") + answer("b"))),
   );
   const proxy = await openProxy([PLAIN], server);
-  for (let count = 0; count < 2; count++)
+  for (let count = 0; count < 2; count++) {
     expect(await ask(proxy, "plain")).toMatchObject({ body: "a" });
+  }
 });
 
 test("one key gets half of the places that others leave", () => {

@@ -18,9 +18,11 @@ function setup() {
   /** Sends the requests in each of these seconds. */
   const pass = (seconds: number, ...requests: readonly Requests[]) => {
     for (let second = 0; second < seconds; second++) {
-      for (const [client, status, count, path = "/"] of requests)
-        for (let sent = 0; sent < count; sent++)
+      for (const [client, status, count, path = "/"] of requests) {
+        for (let sent = 0; sent < count; sent++) {
           worker.tallies.count({ route: "shop", target: "t", client }, status, path);
+        }
+      }
       primary.merge(worker.take());
       routes.update(primary.take().tallies ?? [], (nowMs += 1_000));
     }

@@ -61,8 +61,9 @@ test("logs the relay's own 503 and 504, but no refusal of a client and no status
   );
   const empty = { ...PLAIN, id: "empty", host: "empty.test", pool: "empty" };
   const proxy = await openProxy([PLAIN, empty, { ...SHOP, id: "new", host: "new.test" }], server);
-  for (const host of ["shop.test", "unknown.test", "empty.test", "new.test"])
+  for (const host of ["shop.test", "unknown.test", "empty.test", "new.test"]) {
     await ask(proxy, "plain", { host });
+  }
   const slow = ask(proxy, "plain", { path: "/slow" });
   await started;
   vi.advanceTimersByTime(limits.TARGET_TIMEOUT_MS + 2_000);

@@ -58,7 +58,8 @@ test.for(["/no/such/program", "false"])(
   "refuses if the process for hashes fails: %s",
   async (program) => {
     const passwords = new BasicAuthenticator(new PasswordProcess([program]));
-    for (let count = 0; count < 2; count++)
+    for (let count = 0; count < 2; count++) {
       expect(await passwords.check(ROUTE, basic("ann:right"), "client")).toBe(REFUSALS.noCheck);
+    }
   },
 );

@@ -110,8 +110,9 @@ describe("fields of a trusted proxy", () => {
 
   test("a relay refuses an invalid subnet", async () => {
     const relay = await openRelay();
-    for (const subnet of ["10.0.0.0/33", "lb.example.com", "10.0.0.0/", ""])
+    for (const subnet of ["10.0.0.0/33", "lb.example.com", "10.0.0.0/", ""]) {
       await expect(relay.apply({ proxies: { subnets: [subnet] } })).rejects.toThrow("are invalid");
+    }
   });
 });
 
@@ -132,10 +133,11 @@ describe("the PROXY protocol", () => {
           client.pipe(socket).pipe(client);
         });
       });
-      for (const http of VERSIONS)
+      for (const http of VERSIONS) {
         expect((await ask({ ...proxy, https: port }, http)).body).toBe(
           "2001:db8:2::1 https shop.test",
         );
+      }
     }
   });
 
@@ -184,8 +186,9 @@ describe("the PROXY protocol", () => {
     fc.assert(
       fc.property(versions, address, fc.uint8Array(), (version, source, rest) => {
         const header = headerFor(version, source);
-        for (let end = 1; end < header.length; end++)
+        for (let end = 1; end < header.length; end++) {
           expect(parseProxyHeader(header.subarray(0, end))).toBe("incomplete");
+        }
         const { length } = header;
         expect(parseProxyHeader(Buffer.concat([header, rest]))).toEqual({ length, source });
       }),
@@ -207,8 +210,9 @@ describe("the PROXY protocol", () => {
       "PROXY TCP4 ::1 ::1 1 2\r\n",
       "PROXY TCP4 1.2.3.4\r\n",
       `PROXY UNKNOWN ${"a".repeat(100)}`,
-    ])
+    ]) {
       expect(parseProxyHeader(Buffer.from(invalid))).toBe("invalid");
+    }
     expect(parseProxyHeader(Buffer.from("PROP"))).toBe("absent");
   });
 });

@@ -1,4 +1,5 @@
-// Node's client is the reference for the relay's own reader of answers. `TEST_SEED` tries other input.
+// Node's client is the reference for the relay's own reader of answers. `TEST_SEED` tries other
+// input.
 import { type IncomingMessage, request } from "node:http";
 import { Duplex } from "node:stream";
 import { setImmediate } from "node:timers/promises";
@@ -20,8 +21,9 @@ interface Reading {
 function piecesOf(text: string, sizes: readonly number[]): Buffer[] {
   const bytes = Buffer.from(text, "latin1");
   const pieces: Buffer[] = [];
-  for (let at = 0; at < bytes.length;)
+  for (let at = 0; at < bytes.length;) {
     pieces.push(bytes.subarray(at, (at += sizes[pieces.length % sizes.length]!)));
+  }
   return pieces;
 }
 
@@ -39,8 +41,9 @@ function readOwn(method: string, pieces: readonly Buffer[]): { own: Reading; use
   try {
     for (const piece of pieces) used += reader.push(piece);
     if (reader.status === 101) own.end = "invalid";
-    else if (reader.state === "done" || reader.endsWithConnection)
+    else if (reader.state === "done" || reader.endsWithConnection) {
       Object.assign(own, { end: "whole", trailers: reader.fields });
+    }
   } catch {
     own.end = "invalid";
   }

@@ -52,8 +52,9 @@ test("carries HTTP, h2c and WebSockets to targets behind a peer", async () => {
   );
   const ports = portsOf(entry);
   const body = randomBytes(1_000_000).toString("hex");
-  for (const path of ["/", "/", "/h2c", "/h2c"])
+  for (const path of ["/", "/", "/h2c", "/h2c"]) {
     expect((await ask(ports, "HTTP/2", { method: "POST", path, body })).body === body).toBe(true);
+  }
   expect(await say(await openWebSocket(ports), "ping")).toBe("ping");
 });
 
@@ -87,8 +88,9 @@ test("changes of targets, routes, certificates and the controller lose no reques
   const statuses: number[] = [];
   const loading = new AbortController();
   const load = Array.from({ length: 4 }, async () => {
-    while (!loading.signal.aborted)
+    while (!loading.signal.aborted) {
       statuses.push((await askOn(session, { method: "POST", body: "text" })).status);
+    }
   });
   for (let round = 0; round < 4; round++) {
     await relay.close({ keep: true });
@@ -151,6 +153,7 @@ test("refuses invalid routes and certificates", async () => {
     [{ routes: { put: [{ ...SHOP, redirect: "a.test" }] } }, "either a pool or a redirect"],
     [{ certificates: { put: [certificate] } }, "do not match"],
     [{ acmeThumbprint: "<b>" }, "base64url"],
-  ] as const)
+  ] as const) {
     await expect(relay.apply(change)).rejects.toThrow(message);
+  }
 });

@@ -97,8 +97,9 @@ describe("the table of routes", () => {
       "//x/y/admin",
       "/admin.css",
       "/a%3Fb/...",
-    ])
+    ]) {
       expect(find(path), path).toBe("/");
+    }
     expect(["a", "%41"].map((part) => find(`/${part.repeat(5_000)}`))).toEqual(["/", "unclear"]);
     expect(["/admin//x/a%23", "/Caf%C3%A9", "/CAF%C3%89"].map(find)).toEqual([
       "/admin",
@@ -113,8 +114,9 @@ describe("the table of routes", () => {
     table.update("api", { ...SHOP, id: "api", host: "api.shop.test", path: "/v1" });
     const idOf = (host: string, path = "/") => (table.find(host, path) as Route | undefined)?.id;
     expect([idOf("a.shop.test"), idOf("api.shop.test", "/v1")]).toEqual(["all", "api"]);
-    for (const host of ["shop.test", "a.b.shop.test", ".shop.test", "api.shop.test"])
+    for (const host of ["shop.test", "a.b.shop.test", ".shop.test", "api.shop.test"]) {
       expect(idOf(host), host).toBeUndefined();
+    }
   });
 
   test("opens a path below one with a password only in its plain form", () => {
@@ -181,8 +183,9 @@ test("refuses unknown names, names without a certificate, and a host that is not
     status: 503,
     body: "This host name has no certificate for HTTPS yet.\n",
   });
-  for (const name of ["unknown.test", "fresh.test", ""])
+  for (const name of ["unknown.test", "fresh.test", ""]) {
     await expect(dialTls(proxy, name)).rejects.toThrow("handshake failure");
+  }
   expect(await askOn(await openSession(proxy), { host: "fresh.test" })).toMatchObject({
     status: 421,
   });
@@ -215,8 +218,9 @@ test(
       "other.test": 421,
       "elsewhere.test": 421,
     };
-    for (const [host, status] of Object.entries(expected))
+    for (const [host, status] of Object.entries(expected)) {
       expect((await askOn(session, { host })).status, host).toBe(status);
+    }
     expect((await ask(proxy, "plain", { host: "a.shop.test" })).headers.location).toBe(
       "https://a.shop.test/",
     );
@@ -253,8 +257,9 @@ test("answers http-01 for routed names and valid tokens, before passwords and re
   proxy.apply({ acmeThumbprint: "print" });
   expect(await challenge("a-_1")).toMatchObject({ status: 200, body: "a-_1.print" });
   expect(await challenge("a", "other.test")).toMatchObject({ status: 404 });
-  for (const token of ["", "<b>", "a/b", "a.b", "a".repeat(257)])
+  for (const token of ["", "<b>", "a/b", "a.b", "a".repeat(257)]) {
     expect(await challenge(token)).toMatchObject({ status: 404 });
+  }
 });
 
 test("passes a challenge to the target if the name's certificate is not ordered", async () => {

@@ -41,7 +41,10 @@ export interface Proxy extends Ports {
   readonly apply: (change: RelayChange) => void;
 }
 
-/** What one process of a relay does, in this process. The pool `web` has the addresses, and `shop.test` a certificate. */
+/**
+ * What one process of a relay does, in this process. The pool `web` has the addresses, and
+ * `shop.test` a certificate.
+ */
 export async function openProxy(routes: readonly Route[], ...addresses: Address[]): Promise<Proxy> {
   const forwarder = new Forwarder(markedCommand("passwords"));
   forwarder.apply({

@@ -98,8 +98,9 @@ test("answers 502 if an h2c target resets its connections during requests", asyn
   const session = await openSession(await openProxy([{ ...PLAIN, protocol: "h2c" }], server));
   const statuses = new Set<number>();
   const post = async (): Promise<void> => {
-    for (let count = 0; count < 5; count++)
+    for (let count = 0; count < 5; count++) {
       statuses.add((await askOn(session, { method: "POST", body: "x".repeat(30_000) })).status);
+    }
   };
   await Promise.all(Array.from({ length: 4 }, post));
   expect(statuses).toEqual(new Set([502]));

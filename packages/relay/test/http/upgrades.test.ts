@@ -45,8 +45,9 @@ test.for(["", "body"])(
       let text = "";
       socket.on("data", (chunk: Buffer) => {
         text += String(chunk);
-        if (text.endsWith(`\r\n\r\n${body}`))
+        if (text.endsWith(`\r\n\r\n${body}`)) {
           socket.write("HTTP/1.1 403 No\r\nContent-Length: 0\r\n\r\n");
+        }
       });
       socket.on("end", () => receive(text));
     });
@@ -63,8 +64,9 @@ test.for(["h2c", "H2C", "websocket, h2c", "h2c-14", "h2", "HTTP/2.0", "TLS/1.2"]
   "neither the client nor the target can switch to %s",
   async (protocol) => {
     const proxy = await openProxy([PLAIN], await replying(switchTo(protocol)));
-    for (const asked of [protocol, "websocket"])
+    for (const asked of [protocol, "websocket"]) {
       expect(await say(await dial(proxy.http), upgradeTo(asked))).toMatch(/^HTTP\/1.1 502 /);
+    }
   },
 );
 

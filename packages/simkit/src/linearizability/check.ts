@@ -19,11 +19,12 @@ export type LinearizabilityResult<Input, Output> =
   | { readonly kind: "undecided"; readonly partition: string };
 
 /**
- * Checks whether the operations can be put into one order, each at a moment between its call and its return, in which
- * the model gives the same outputs (Herlihy & Wing 1990). Uses the search of Wing & Gong (1993), which skips visited
- * combinations of operations and state (Lowe 2017) and checks independent partitions separately (Horn & Kroening 2015).
- * The result is exact. In the worst case, the time is exponential, especially with many operations of unknown outcome
- * in one partition.
+ * Checks whether the operations can be put into one order, each at a moment between its call and
+ * its return, in which the model gives the same outputs (Herlihy & Wing 1990). Uses the search of
+ * Wing & Gong (1993), which skips visited combinations of operations and state (Lowe 2017) and
+ * checks independent partitions separately (Horn & Kroening 2015). The result is exact. In the
+ * worst case, the time is exponential, especially with many operations of unknown outcome in one
+ * partition.
  */
 export function checkLinearizable<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,

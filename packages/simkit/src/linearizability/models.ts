@@ -41,7 +41,8 @@ export interface MapInput {
 }
 
 /**
- * Model of a map: a register per key. The empty string means that the key does not exist; writing the empty string is the same as deleting the key.
+ * Model of a map: a register per key. The empty string means that the key does not exist; writing
+ * the empty string is the same as deleting the key.
  */
 export function mapModel(): SequentialModel<string, MapInput, RegisterOutput> {
   return {
@@ -53,7 +54,10 @@ export function mapModel(): SequentialModel<string, MapInput, RegisterOutput> {
   };
 }
 
-/** Operations of a store with versioned objects. Writes contain the version that they read. @sealed */
+/**
+ * Operations of a store with versioned objects. Writes contain the version that they read.
+ * @sealed
+ */
 export type VersionedInput =
   | { readonly kind: "get"; readonly id: string }
   | { readonly kind: "create"; readonly id: string; readonly value: string }
@@ -66,8 +70,8 @@ export type VersionedInput =
   | { readonly kind: "remove"; readonly id: string; readonly version: number };
 
 /**
- * `found`: result of a get · `absent`: the object does not exist · `written`: with the new version · `removed` ·
- * `stepRefusedWrite`: the version was outdated, or the object already exists.
+ * `found`: result of a get · `absent`: the object does not exist · `written`: with the new version
+ * · `removed` · `stepRefusedWrite`: the version was outdated, or the object already exists.
  * @sealed
  */
 export type VersionedOutput =
@@ -75,7 +79,10 @@ export type VersionedOutput =
   | { readonly kind: "written"; readonly version: number }
   | { readonly kind: "absent" | "removed" | "refused" };
 
-/** `exact` is false after a write with an unknown outcome. Then any higher version is possible. @sealed */
+/**
+ * `exact` is false after a write with an unknown outcome. Then any higher version is possible.
+ * @sealed
+ */
 export interface VersionedObject {
   readonly value: string | undefined;
   readonly version: number;
@@ -83,8 +90,8 @@ export interface VersionedObject {
 }
 
 /**
- * Model of a store with versioned objects, such as that of the swarm. Versions of an object only increase, even after
- * its removal.
+ * Model of a store with versioned objects, such as that of the swarm. Versions of an object only
+ * increase, even after its removal.
  */
 export function versionedStoreModel(): SequentialModel<
   VersionedObject,
@@ -124,8 +131,8 @@ function matchesVersion({ value, version, exact }: VersionedObject, wanted: numb
 }
 
 /**
- * Checks a rejected write, which does not change the state. It is correct if the write did not match; with an inexact version, that is
- * always possible.
+ * Checks a rejected write, which does not change the state. It is correct if the write did not
+ * match; with an inexact version, that is always possible.
  */
 function stepRefusedWrite(
   state: VersionedObject,

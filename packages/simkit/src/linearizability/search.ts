@@ -19,7 +19,10 @@ export class Search<State, Input, Output> {
   readonly #taken: boolean[];
   /** All operations with a lower number have a position. */
   #floor = 0;
-  /** Highest number with a position so far. Numbers follow the order of calls, so it is close to `#floor`. */
+  /**
+   * Highest number with a position so far. Numbers follow the order of calls, so it is close to
+   * `#floor`.
+   */
   #highest = -1;
   readonly #seen = new Set<string>();
   #deepest: readonly Operation<Input, Output>[] = [];
@@ -42,7 +45,8 @@ export class Search<State, Input, Output> {
   run(): "linearizable" | "violation" | "undecided" {
     let event = this.#first;
     while (this.#open > 0) {
-      // An operation that returns here must already have a position. If not, an earlier choice was wrong.
+      // An operation that returns here must already have a position. If not, an earlier choice was
+      // wrong.
       if (event?.kind !== "call") {
         this.#noteDeepest();
         const undone = this.#undo();
@@ -63,7 +67,10 @@ export class Search<State, Input, Output> {
     return { explained: this.#deepest, stuck: this.#stuck };
   }
 
-  /** Adds an operation to the order if the model allows it and this combination was not tried before. */
+  /**
+   * Adds an operation to the order if the model allows it and this combination was not tried
+   * before.
+   */
   #take(call: TimelineEvent<Input, Output>): boolean {
     const { input, output } = call.operation;
     const after = this.#model.step(this.#state, input, output);
@@ -104,13 +111,14 @@ export class Search<State, Input, Output> {
   }
 
   /**
-   * Identifies the set of operations with a position: almost all are below the floor, so only the few others are
-   * listed.
+   * Identifies the set of operations with a position: almost all are below the floor, so only the
+   * few others are listed.
    */
   #takenKey(): string {
     let key = String(this.#floor);
-    for (let id = this.#floor + 1; id <= this.#highest; id += 1)
+    for (let id = this.#floor + 1; id <= this.#highest; id += 1) {
       if (this.#taken[id] === true) key += `,${id}`;
+    }
     return key;
   }
 
@@ -138,8 +146,9 @@ export class Search<State, Input, Output> {
     if (this.#chosen.length === this.#deepest.length && this.#stuck.length > 0) return;
     this.#deepest = this.#chosen.map(({ call }) => call.operation);
     const stuck: Operation<Input, Output>[] = [];
-    for (let event = this.#first; event?.kind === "call"; event = event.next)
+    for (let event = this.#first; event?.kind === "call"; event = event.next) {
       stuck.push(event.operation);
+    }
     this.#stuck = stuck;
   }
 }

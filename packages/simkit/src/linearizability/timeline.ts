@@ -1,8 +1,8 @@
 import type { Operation } from "./operation.ts";
 
 /**
- * A call or return of an operation, in a linked list ordered by time. Operations with an unknown outcome have no
- * return.
+ * A call or return of an operation, in a linked list ordered by time. Operations with an unknown
+ * outcome have no return.
  */
 export interface TimelineEvent<Input, Output> {
   /** Number of the operation, in the order of calls. */

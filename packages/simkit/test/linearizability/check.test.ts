@@ -63,8 +63,9 @@ const operation: fc.Arbitrary<Operation<RegisterInput, RegisterOutput>> = fc
   })
   .map(({ calledAt, took, known, value, other, did, kind }) => {
     const times = { client: "any", calledAt, returnedAt: calledAt + took };
-    if (kind === "read")
+    if (kind === "read") {
       return { ...times, input: { kind }, output: known === 0 ? undefined : value };
+    }
     const output = known === 0 ? undefined : did;
     return kind === "write"
       ? { ...times, input: { kind, value }, output }

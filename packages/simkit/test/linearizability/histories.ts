@@ -3,12 +3,13 @@ import type { Operation, RegisterInput, RegisterOutput } from "../../src/index.t
 type RegisterOperation = Operation<RegisterInput, RegisterOutput>;
 
 /**
- * Reads a picture of a register's history, a client per line: `|w1--|` writes 1, `|r1-|` reads 1, `|c12t|` sets 2 where 1
- * is expected and did (`f`: did not), `|w1-?` and all after it on the line has an unknown outcome. Columns are time.
+ * Reads a picture of a register's history, a client per line: `|w1--|` writes 1, `|r1-|` reads 1,
+ * `|c12t|` sets 2 where 1 is expected and did (`f`: did not), `|w1-?` and all after it on the line
+ * has an unknown outcome. Columns are time.
  */
 export function drawn(picture: string): RegisterOperation[] {
   const operations: RegisterOperation[] = [];
-  for (const [row, line] of picture.split("\n").entries())
+  for (const [row, line] of picture.split("\n").entries()) {
     for (const found of line.matchAll(/\|(?<what>[wrc])(?<rest>[^|?]*)(?<end>[|?])/gu)) {
       const { what, rest, end } = found.groups as { what: string; rest: string; end: string };
       const { input, output } = meaning(what, rest);
@@ -20,6 +21,7 @@ export function drawn(picture: string): RegisterOperation[] {
         returnedAt: found.index + found[0].length - 1,
       });
     }
+  }
   return operations;
 }
 
@@ -41,7 +43,10 @@ function meaning(
   }
 }
 
-/** The definition itself: tries every order of every subset that leaves out operations of unknown outcome only. */
+/**
+ * The definition itself: tries every order of every subset that leaves out operations of unknown
+ * outcome only.
+ */
 export function existsOrder(operations: readonly RegisterOperation[], initial: string): boolean {
   const go = (left: readonly RegisterOperation[], value: string): boolean => {
     if (left.every(({ output }) => output === undefined)) return true;

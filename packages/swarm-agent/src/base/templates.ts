@@ -3,7 +3,10 @@ import { unsupported } from "../errors.ts";
 
 export { taskName as taskNameOf, type TemplateNode } from "@waggle/swarm-state";
 
-/** Returns a function that expands the texts of a task's spec. It throws ExecutorError `spec-unsupported`. */
+/**
+ * Returns a function that expands the texts of a task's spec. It throws ExecutorError
+ * `spec-unsupported`.
+ */
 export function expanderOf(task: Task, node: TemplateNode): (text: string) => string {
   const expand = createExpander(task, node);
   return (text) => {

@@ -1,7 +1,10 @@
 import { forwardAbort, onAbort, sleep } from "@waggle/swarm-state/internal";
 import { type AgentClock, coalescedTimers } from "../clock.ts";
 
-/** Runs `work` after each pause of about `intervalMs`, until `signal` is aborted. Errors are ignored: the next run tries again. */
+/**
+ * Runs `work` after each pause of about `intervalMs`, until `signal` is aborted. Errors are
+ * ignored: the next run tries again.
+ */
 export async function repeat(
   { clock, intervalMs, signal }: { clock: AgentClock; intervalMs: number; signal: AbortSignal },
   work: () => unknown,
@@ -22,7 +25,9 @@ export function untilAborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => void onAbort(signal, resolve));
 }
 
-/** Runs `work` with a controller that is aborted together with `parent`, and when `work` has ended. */
+/**
+ * Runs `work` with a controller that is aborted together with `parent`, and when `work` has ended.
+ */
 export async function withScope<T>(
   parent: AbortSignal,
   work: (scope: AbortController) => Promise<T>,

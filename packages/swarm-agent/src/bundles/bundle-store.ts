@@ -28,8 +28,9 @@ export interface BundleStoreOptions {
 }
 
 /**
- * The unpacked bundles of one executor. Each layer is unpacked once, and a bundle consists of hard links to the files of its
- * layers. So a change of code neither fetches nor stores the dependencies again.
+ * The unpacked bundles of one executor. Each layer is unpacked once, and a bundle consists of hard
+ * links to the files of its layers. So a change of code neither fetches nor stores the dependencies
+ * again.
  */
 export class BundleStore {
   /** For the node's description. */
@@ -47,7 +48,10 @@ export class BundleStore {
     this.features = options.artifacts === undefined ? [] : [BUNDLES_FEATURE];
   }
 
-  /** Starts the periodic sweep of unused bundles. The first sweep is delayed, so that tasks restored from an earlier agent hold their bundles by then. */
+  /**
+   * Starts the periodic sweep of unused bundles. The first sweep is delayed, so that tasks restored
+   * from an earlier agent hold their bundles by then.
+   */
   open(): void {
     this.close();
     if (this.#options.artifacts === undefined) return;
@@ -123,11 +127,15 @@ export class BundleStore {
   async #chooseCache(signal: AbortSignal): Promise<void> {
     const { chooseDirectory, artifacts, clock } = this.#options;
     const directory = artifacts && (await chooseDirectory?.(signal));
-    if (directory !== undefined && directory !== this.#cache.directory)
+    if (directory !== undefined && directory !== this.#cache.directory) {
       this.#cache = new FolderCache(directory, clock);
+    }
   }
 
-  /** Reports progress only while bytes arrive, so that the step's deadline cancels a stalled transfer. */
+  /**
+   * Reports progress only while bytes arrive, so that the step's deadline cancels a stalled
+   * transfer.
+   */
   #report(signal: AbortSignal, report: () => void): void {
     let seen = this.#receivedBytes;
     const { clock } = this.#options;
@@ -165,6 +173,7 @@ export class BundleStore {
 async function requireSpace(folder: string, { size }: BlobReference): Promise<void> {
   const { freeBytes } = await readDiskSpace(folder);
   const lackingBytes = size + BUNDLE_DISK_RESERVE_BYTES - freeBytes;
-  if (lackingBytes > 0)
+  if (lackingBytes > 0) {
     throw new Error(`the node's disk is too full: free ${Math.ceil(lackingBytes / 1e6)} MB`);
+  }
 }

@@ -8,7 +8,8 @@ import { ignoreMissing, isAccessible } from "../system/files.ts";
 import { syncAllFileSystems, syncFileSystem } from "../system/sync.ts";
 
 /**
- * Folders that are named by a digest, and are either complete or absent. A folder's mtime records its last use.
+ * Folders that are named by a digest, and are either complete or absent. A folder's mtime records
+ * its last use.
  *
  *     HEX/files/    the content
  *     HEX/made      written before it gets its name
@@ -27,12 +28,18 @@ export class FolderCache {
     this.#clock = clock;
   }
 
-  /** The folder for a digest. Its content is in `files`; the caller may store other files beside that. */
+  /**
+   * The folder for a digest. Its content is in `files`; the caller may store other files beside
+   * that.
+   */
   folderOf(digest: string): string {
     return join(this.directory, digest.slice("sha256:".length));
   }
 
-  /** Ensures that the folder exists. If it does not, `fill` must create `files` in the folder passed to it. */
+  /**
+   * Ensures that the folder exists. If it does not, `fill` must create `files` in the folder passed
+   * to it.
+   */
   provide(
     digest: string,
     signal: AbortSignal,
@@ -56,13 +63,19 @@ export class FolderCache {
     });
   }
 
-  /** Updates the time of last use. Never rejects: a disk that has become read-only must not keep a task from starting. */
+  /**
+   * Updates the time of last use. Never rejects: a disk that has become read-only must not keep a
+   * task from starting.
+   */
   async touch(digest: string): Promise<void> {
     const now = new Date(this.#clock.now());
     await utimes(this.folderOf(digest), now, now).catch(() => undefined);
   }
 
-  /** Deletes the folders that have not been used for a day, and drafts of earlier agents. Skips those that cannot be deleted. */
+  /**
+   * Deletes the folders that have not been used for a day, and drafts of earlier agents. Skips
+   * those that cannot be deleted.
+   */
   async sweep(signal: AbortSignal): Promise<void> {
     for (const name of (await readdir(this.directory).catch(ignoreMissing)) ?? []) {
       const folder = join(this.directory, name.replace(/\.draft$/, ""));
@@ -73,7 +86,10 @@ export class FolderCache {
     }
   }
 
-  /** Schedules a background sync. One call for the whole file system is far cheaper than one for each file, and no task waits for it. */
+  /**
+   * Schedules a background sync. One call for the whole file system is far cheaper than one for
+   * each file, and no task waits for it.
+   */
   #syncSoon(folder: string): void {
     if (this.#unsynced.push(folder) > 1) return;
     const sync = async (folders: readonly string[]): Promise<void> => {
@@ -93,8 +109,9 @@ export class FolderCache {
     signal: AbortSignal,
     work: (draft: string) => Promise<void>,
   ): Promise<void> {
-    for (let other = this.#busy.get(folder); other; other = this.#busy.get(folder))
+    for (let other = this.#busy.get(folder); other; other = this.#busy.get(folder)) {
       await orAborted(other, signal);
+    }
     const done = work(`${folder}.draft`).finally(() => this.#busy.delete(folder));
     this.#busy.set(
       folder,
@@ -104,7 +121,10 @@ export class FolderCache {
   }
 }
 
-/** Whether a folder can be trusted. Files that were not synced before the machine stopped may be empty. */
+/**
+ * Whether a folder can be trusted. Files that were not synced before the machine stopped may be
+ * empty.
+ */
 async function isIntact(folder: string): Promise<boolean> {
   if (!(await isAccessible(join(folder, "files")))) return false;
   if (await isAccessible(join(folder, "synced"))) return true;
@@ -112,7 +132,9 @@ async function isIntact(folder: string): Promise<boolean> {
   return made !== undefined && made.mtimeMs > Date.now() - uptime() * 1000;
 }
 
-/** Deletes a folder. It is renamed first, so that a crash leaves no partial folder under its name. */
+/**
+ * Deletes a folder. It is renamed first, so that a crash leaves no partial folder under its name.
+ */
 async function remove(folder: string, draft: string): Promise<void> {
   await rm(draft, { recursive: true, force: true });
   await rename(folder, draft).catch(ignoreMissing);

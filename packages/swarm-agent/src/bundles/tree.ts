@@ -18,10 +18,12 @@ import type { Owner } from "../files/write-owned.ts";
 import { isRoot } from "../system/processes.ts";
 
 /**
- * Fills a new folder from a source that is not trusted. Nothing is written through a link or over another entry, and no link
- * leads out. Nobody may write the files. Everybody may read them, unless the source says that they are private.
+ * Fills a new folder from a source that is not trusted. Nothing is written through a link or over
+ * another entry, and no link leads out. Nobody may write the files. Everybody may read them, unless
+ * the source says that they are private.
  *
- * Its methods throw ExecutorError `spec-unsupported` for an entry that breaks these rules, and the errors of the system.
+ * Its methods throw ExecutorError `spec-unsupported` for an entry that breaks these rules, and the
+ * errors of the system.
  */
 export class SafeTreeWriter {
   readonly #root: string;
@@ -59,12 +61,14 @@ export class SafeTreeWriter {
   }
 
   async addLink(name: string, target: string): Promise<void> {
-    // Allow `..` only at the start of a link target: after a component that is itself a symlink, it could lead anywhere.
+    // Allow `..` only at the start of a link target: after a component that is itself a symlink, it
+    // could lead anywhere.
     const steps = /^(?:\.\.(?:\/|$))*/.exec(target)?.[0] ?? "";
     const rest = target.slice(steps.length).split("/");
     const top = posix.join(posix.dirname(name), steps);
-    if (target.startsWith("/") || rest.includes("..") || top.split("/")[0] === "..")
+    if (target.startsWith("/") || rest.includes("..") || top.split("/")[0] === "..") {
       throw unsupported(`the link ${name} leads out of the folder`);
+    }
     await this.#add(name, (path) => symlink(target, path));
   }
 
@@ -81,10 +85,12 @@ export class SafeTreeWriter {
   }
 
   async #add(name: string, create: (path: string) => Promise<void>): Promise<void> {
-    if (name.split("/").some((part) => ["", ".", ".."].includes(part)) || name.includes("\0"))
+    if (name.split("/").some((part) => ["", ".", ".."].includes(part)) || name.includes("\0")) {
       throw unsupported(`the path ${JSON.stringify(name)} is not inside the folder`);
-    if (++this.#entries > BUNDLE_FILES_MAX)
+    }
+    if (++this.#entries > BUNDLE_FILES_MAX) {
       throw unsupported(`it has more than ${BUNDLE_FILES_MAX} files`);
+    }
     await this.addFolder(posix.dirname(name));
     await create(join(this.#root, name)).catch((cause: unknown) => {
       throw systemCodeOf(cause) === "EEXIST"
@@ -107,7 +113,10 @@ async function linkOrCopy(from: string, to: string): Promise<void> {
   });
 }
 
-/** Applies the mode of an entry that is not world-readable, without write permission. When running as root, also applies its owner. */
+/**
+ * Applies the mode of an entry that is not world-readable, without write permission. When running
+ * as root, also applies its owner.
+ */
 async function keepPrivate(path: string, access: Owner | undefined, added = 0): Promise<void> {
   if (access === undefined || (access.mode & 0o004) !== 0) return;
   if (isRoot()) await chown(path, access.uid, access.gid);

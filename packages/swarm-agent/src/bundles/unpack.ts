@@ -8,24 +8,30 @@ import { unsupported } from "../errors.ts";
 import { BUNDLE_MANIFEST_BYTES_MAX } from "../limits.ts";
 import type { SafeTreeWriter } from "./tree.ts";
 
-/** Reads the manifest of a bundle. @throws ExecutorError `spec-unsupported` for another artifact. */
+/**
+ * Reads the manifest of a bundle.
+ * @throws ExecutorError `spec-unsupported` for another artifact.
+ */
 export async function readLayers(
   digest: string,
   content: AsyncIterable<Uint8Array>,
 ): Promise<readonly BlobReference[]> {
   const parts: Uint8Array[] = [];
-  for await (const chunk of verifyBlob({ digest, size: BUNDLE_MANIFEST_BYTES_MAX }, content))
+  for await (const chunk of verifyBlob({ digest, size: BUNDLE_MANIFEST_BYTES_MAX }, content)) {
     parts.push(chunk);
+  }
   const manifest: unknown = JSON.parse(Buffer.concat(parts).toString());
   const layers = listAt(manifest, "layers").map((layer) => ({
     digest: textAt(layer, "digest"),
     size: numberAt(layer, "size"),
   }));
   const isBundle = textAt(at(manifest, "config"), "mediaType") === BUNDLE_MEDIA_TYPE;
-  if (!isBundle || !layers.every((layer) => isDigest(layer.digest) && layer.size >= 0))
+  if (!isBundle || !layers.every((layer) => isDigest(layer.digest) && layer.size >= 0)) {
     throw unsupported("it is an image or another artifact, not a bundle");
-  if (layers.reduce((sum, { size }) => sum + size, 0) > BUNDLE_BYTES_MAX)
+  }
+  if (layers.reduce((sum, { size }) => sum + size, 0) > BUNDLE_BYTES_MAX) {
     throw unsupported(`it has more than ${BUNDLE_BYTES_MAX} bytes`);
+  }
   return layers;
 }
 
@@ -68,6 +74,7 @@ async function* verifyBlob(
     hash.update(chunk);
     yield chunk;
   }
-  if (`sha256:${hash.digest("hex")}` !== digest)
+  if (`sha256:${hash.digest("hex")}` !== digest) {
     throw new Error(`the content of ${digest} does not match its digest`);
+  }
 }

@@ -28,7 +28,10 @@ export class Dependencies {
     return this.#files;
   }
 
-  /** Applies the dependencies in an assignment message. Call it before the tasks of the same message are started. */
+  /**
+   * Applies the dependencies in an assignment message. Call it before the tasks of the same message
+   * are started.
+   */
   apply(assignments: Assignments): void {
     if (assignments.mode === "complete") this.#settled.abort();
     this.#store.apply(assignments, "managers");
@@ -36,13 +39,15 @@ export class Dependencies {
   }
 
   /**
-   * Restores the dependencies that the last process stored, unless a manager sends them first. Call it with `memory` at the start, and with
-   * `disk` when the node is isolated: that copy may be old, and lacks secrets. Never rejects.
+   * Restores the dependencies that the last process stored, unless a manager sends them first. Call
+   * it with `memory` at the start, and with `disk` when the node is isolated: that copy may be old,
+   * and lacks secrets. Never rejects.
    */
   restore(place: "memory" | "disk"): Promise<void> {
     this.#restored = this.#restored.then(async () => {
-      if (place === "memory")
+      if (place === "memory") {
         await sleep(this.#options.clock, RESTORE_AFTER_MS, this.#settled.signal);
+      }
       const dependencies = this.#isSettled() ? undefined : await this.#store.load(place);
       if (dependencies === undefined || this.#isSettled()) return;
       this.#settled.abort();

@@ -8,7 +8,10 @@ import { STORE_RETRY_MS } from "../limits.ts";
 import type { RecordFiles } from "../system/record-files.ts";
 import { Journal, type JournalEntry } from "./journal.ts";
 
-/** The journals. Secrets and sites (virtual hosts) have their own, so that a removed one can be erased without rewriting all network members. */
+/**
+ * The journals. Secrets and sites (virtual hosts) have their own, so that a removed one can be
+ * erased without rewriting all network members.
+ */
 export const GROUPS = ["networks", "secrets"] as const;
 export type Group = (typeof GROUPS)[number];
 
@@ -29,7 +32,10 @@ export interface DependencyCacheOptions {
   readonly logger: AgentLogger;
 }
 
-/** Keeps a copy of the dependencies in a folder. It writes in the background, one file at a time. No method rejects. */
+/**
+ * Keeps a copy of the dependencies in a folder. It writes in the background, one file at a time. No
+ * method rejects.
+ */
 export class DependencyCache {
   readonly #options: DependencyCacheOptions;
   readonly #journals: Readonly<Record<Group, Journal>>;
@@ -100,9 +106,9 @@ export class DependencyCache {
       const journal = this.#journals[group];
       const keys = this.#unwritten.get(group);
       this.#unwritten.delete(group);
-      if (keys === "all" || !journal.canAppend)
+      if (keys === "all" || !journal.canAppend) {
         await journal.replace(this.#storable([...items[group].values()]));
-      else if (keys !== undefined) await journal.append(this.#entries(group, keys));
+      } else if (keys !== undefined) await journal.append(this.#entries(group, keys));
     }
   }
 
@@ -120,7 +126,10 @@ export class DependencyCache {
     });
   }
 
-  /** Handles a failed write by deleting the stale copy. The next process would otherwise apply it over the kernel's newer state. */
+  /**
+   * Handles a failed write by deleting the stale copy. The next process would otherwise apply it
+   * over the kernel's newer state.
+   */
   async #handleWriteFailure(error: unknown): Promise<void> {
     const { place, logger, hasChanged } = this.#options;
     const message = "could not store the node's networks and secrets; it is retried";

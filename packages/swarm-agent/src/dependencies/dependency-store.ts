@@ -25,7 +25,11 @@ export interface DependencyStoreOptions {
   readonly logger: AgentLogger;
 }
 
-/** Persists the latest dependencies for the next agent process. The copy in tmpfs is complete, and does not depend on the disk. The copy on disk survives a reboot, and contains only the secrets that `secretsOnDisk` allows. */
+/**
+ * Persists the latest dependencies for the next agent process. The copy in tmpfs is complete, and
+ * does not depend on the disk. The copy on disk survives a reboot, and contains only the secrets
+ * that `secretsOnDisk` allows.
+ */
 export class DependencyStore {
   readonly #options: DependencyStoreOptions;
   readonly #items = noItems();
@@ -67,12 +71,16 @@ export class DependencyStore {
     const copy = place === "memory" ? this.#memory : this.#disk;
     const networks = await copy?.load("networks");
     const secrets = networks && (await copy?.load("secrets"));
-    // Reject a memory copy that lacks the secrets and sites, so that the disk copy, which may still have them, is tried later.
+    // Reject a memory copy that lacks the secrets and sites, so that the disk copy, which may still
+    // have them, is tried later.
     if (secrets === undefined && place === "memory") return undefined;
     return networks?.concat(secrets ?? []);
   }
 
-  /** Stores the dependencies of an assignment message. Pass `restored` for items that came from `load`. */
+  /**
+   * Stores the dependencies of an assignment message. Pass `restored` for items that came from
+   * `load`.
+   */
   apply(assignments: Assignments, source: "managers" | "restored"): void {
     const { dependencies = [] } = assignments;
     this.#applied = this.#applied.then(async () => {

@@ -13,9 +13,9 @@ const VERSION = 1;
 export type JournalEntry = Dependency | string;
 
 /**
- * A set of dependencies in the files `GENERATION/NUMBER.json` of a folder. A generation begins with a batch of all items,
- * and further batches have changes. A batch counts only if its last file exists, so a crash leaves a set that the node once
- * had. Calls must not overlap.
+ * A set of dependencies in the files `GENERATION/NUMBER.json` of a folder. A generation begins with
+ * a batch of all items, and further batches have changes. A batch counts only if its last file
+ * exists, so a crash leaves a set that the node once had. Calls must not overlap.
  */
 export class Journal {
   readonly #files: RecordFiles;
@@ -60,8 +60,9 @@ export class Journal {
       await this.#files.removeFolder(this.#generation);
       throw error;
     });
-    for (const generation of earlier)
+    for (const generation of earlier) {
       await this.#files.removeFolder(join(this.#folder, String(generation)));
+    }
     // Otherwise a power loss could bring back a removed secret.
     if (earlier.length > 0) await this.#files.sync?.(this.#folder);
     this.#remainingChars = Math.max(size, JOURNAL_CHANGES_CHARS_MIN);
@@ -112,7 +113,8 @@ export class Journal {
       const path = join(generation, `${number}.json`);
       const { more, entries } = parseFile(await this.#files.read(path), path);
       batch = batch.concat(entries);
-      // Apply the first batch file by file: applying all of it at its end would block the event loop for long.
+      // Apply the first batch file by file: applying all of it at its end would block the event
+      // loop for long.
       if (more && isComplete) continue;
       for (const entry of batch.splice(0)) {
         if (typeof entry === "string") items.delete(entry);

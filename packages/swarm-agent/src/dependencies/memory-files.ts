@@ -3,7 +3,10 @@ import { join, resolve } from "node:path";
 import { createMemoryFolder, isOwnFolder, memoryFolders } from "../files/memory-folder.ts";
 import { nodeRecordFiles, type RecordFiles } from "../system/record-files.ts";
 
-/** Identifies the agent that owns the files. The node id is not enough, since a copied directory has the same one. */
+/**
+ * Identifies the agent that owns the files. The node id is not enough, since a copied directory has
+ * the same one.
+ */
 interface Owner {
   readonly nodeId: string;
   readonly directory: string;
@@ -31,7 +34,9 @@ export function memoryFilesOf({ nodeId, directory }: Owner): RecordFiles {
   };
 }
 
-/** Removes the networks and secrets that an agent has left in memory, if it will not start again. */
+/**
+ * Removes the networks and secrets that an agent has left in memory, if it will not start again.
+ */
 export function removeAgentMemory(agent: Owner): Promise<void> {
   return memoryFilesOf(agent).removeFolder("/");
 }

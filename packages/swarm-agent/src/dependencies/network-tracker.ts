@@ -19,8 +19,8 @@ export interface NetworkTrackerOptions {
 }
 
 /**
- * Forwards network changes from the managers. Removing a network is delayed until no task on the node uses it, because
- * managers drop a task before its node has removed it.
+ * Forwards network changes from the managers. Removing a network is delayed until no task on the
+ * node uses it, because managers drop a task before its node has removed it.
  */
 export interface NetworkTracker {
   apply(update: NetworkUpdate): void;

@@ -23,7 +23,10 @@ export function hostLocationsOf(task: Task, node: TemplateNode): DataLocation[] 
   return dataMountsOf(task, node).flatMap((mount) => hostLocationOf(mount, task));
 }
 
-/** The host path behind a mount. Read-only mounts count too: without the disk, a backup task would back up an empty folder. */
+/**
+ * The host path behind a mount. Read-only mounts count too: without the disk, a backup task would
+ * back up an empty folder.
+ */
 export function hostLocationOf(mount: Omit<Mount, "target">, task?: Task): DataLocation[] {
   const isRemovable = mount.type === "bind" && mount.source.startsWith(REMOVABLE_DISKS);
   const path = isRemovable ? mount.source : dataPathOf({ ...mount, readOnly: false });

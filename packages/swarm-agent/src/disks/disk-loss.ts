@@ -8,7 +8,10 @@ export interface DiskLoss {
   readonly state: "is not mounted" | "was replaced by an empty one";
 }
 
-/** Detects a lost disk by comparing a location with its record. An emptied folder is not a loss, and neither is a copy of the disk. */
+/**
+ * Detects a lost disk by comparing a location with its record. An emptied folder is not a loss, and
+ * neither is a copy of the disk.
+ */
 export function lossOf(
   before: DiskRecord,
   now: PathStatus,
@@ -16,7 +19,8 @@ export function lossOf(
 ): DiskLoss | undefined {
   const { mountPoint } = before;
   if (now.realPath !== before.realPath) {
-    // Somebody has changed a link. It may lead to an empty folder on purpose, if the old disk is there.
+    // Somebody has changed a link. It may lead to an empty folder on purpose, if the old disk is
+    // there.
     const isRedirected = now.content === "files" || now.mountPoints.includes(mountPoint);
     return isRedirected ? undefined : { mountPoint, state: "is not mounted" };
   }
@@ -28,7 +32,10 @@ export function lossOf(
   return { mountPoint, state: "was replaced by an empty one" };
 }
 
-/** Detects a new location below the mount point of a missing disk, which would hide its files when remounted. */
+/**
+ * Detects a new location below the mount point of a missing disk, which would hide its files when
+ * remounted.
+ */
 export function lossAbove(now: PathStatus, records: DiskRecords): DiskLoss | undefined {
   const missing = [...records.values()].find(
     (record) =>

@@ -1,4 +1,5 @@
-// Records of data disks, one file per mount point. A user can delete that file to declare that the disk is gone for good.
+// Records of data disks, one file per mount point. A user can delete that file to declare that the
+// disk is gone for good.
 import { createHash } from "node:crypto";
 import { mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -28,8 +29,9 @@ export function recordFileOf(folder: string, mountPoint: string): string {
 export async function readRecords(folder: string): Promise<DiskRecords> {
   const names = (await readdir(folder).catch(ignoreMissing)) ?? [];
   const records = new Map<string, DiskRecord>();
-  for (const name of names.filter((each) => each.endsWith(".json")))
+  for (const name of names.filter((each) => each.endsWith(".json"))) {
     for (const [place, record] of await readDisk(join(folder, name))) records.set(place, record);
+  }
   return records;
 }
 

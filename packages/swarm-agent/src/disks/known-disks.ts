@@ -1,5 +1,6 @@
-// Detects missing data disks. The mount point of a missing disk is an ordinary folder, and a database would start empty in it. Nothing in that folder
-// shows the loss, since it may have stray files or an old copy. So the node remembers which mount had the data.
+// Detects missing data disks. The mount point of a missing disk is an ordinary folder, and a
+// database would start empty in it. Nothing in that folder shows the loss, since it may have stray
+// files or an old copy. So the node remembers which mount had the data.
 import { resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { createConcurrencyLimiter, repeat } from "../base/waits.ts";
@@ -53,7 +54,10 @@ export class KnownDisks {
     return this.#folder !== undefined;
   }
 
-  /** Describes a missing disk of these locations, and how to proceed without it. Records the disks that are mounted. */
+  /**
+   * Describes a missing disk of these locations, and how to proceed without it. Records the disks
+   * that are mounted.
+   */
   async findMissing(locations: readonly DataLocation[]): Promise<string | undefined> {
     for (const location of locations) {
       const missing = await this.#check(location);
@@ -62,7 +66,10 @@ export class KnownDisks {
     return undefined;
   }
 
-  /** Where the disk of a location was mounted. `undefined` for the root disk, and for a location that is not known. */
+  /**
+   * Where the disk of a location was mounted. `undefined` for the root disk, and for a location
+   * that is not known.
+   */
   async mountPointOf(name: string): Promise<string | undefined> {
     return this.#folder && (await readRecords(this.#folder)).get(name)?.mountPoint;
   }
@@ -80,8 +87,9 @@ export class KnownDisks {
     const { clock } = this.#options;
     const { signal } = this.#opened;
     void repeat({ clock, intervalMs: EMPTY_FOLDERS_CHECK_MS, signal }, async () => {
-      for (const location of [...this.#empty.values()])
+      for (const location of [...this.#empty.values()]) {
         if ((await isEmptyFolder(location.path)) !== true) await this.#check(location);
+      }
     });
   }
 
@@ -103,22 +111,28 @@ export class KnownDisks {
       return `the disk at ${loss.mountPoint} ${loss.state}${use}. To continue without that disk, delete ${file} on the node`;
     }
     const record = recordOf(status, before);
-    if (record?.hadFiles === false && status.content === "empty")
+    if (record?.hadFiles === false && status.content === "empty") {
       this.#empty.set(location.name, location);
+    }
     if (!isDeepStrictEqual(record, before)) await this.#store(location.name, record);
     return undefined;
   }
 
-  /** Saves a record. Errors are only logged, because a full disk must not block tasks; the next check retries. */
+  /**
+   * Saves a record. Errors are only logged, because a full disk must not block tasks; the next
+   * check retries.
+   */
   async #store(name: string, record: DiskRecord | undefined): Promise<void> {
     const folder = this.#folder;
     if (folder === undefined) return;
     await this.#serialize(async () => {
       const before = (await readRecords(folder)).get(name);
-      if (record !== undefined)
+      if (record !== undefined) {
         await writeRecord(recordFileOf(folder, record.mountPoint), name, record);
-      if (before !== undefined && before.mountPoint !== record?.mountPoint)
+      }
+      if (before !== undefined && before.mountPoint !== record?.mountPoint) {
         await writeRecord(recordFileOf(folder, before.mountPoint), name, undefined);
+      }
     }).catch((error: unknown) => {
       const { logger = silentLogger } = this.#options;
       logger.warn("could not record the disk of a task's data", { name, error: textOf(error) });

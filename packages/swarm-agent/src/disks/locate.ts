@@ -4,7 +4,10 @@ import { LINKS_IN_PATH_MAX } from "../limits.ts";
 import { isEmptyFolder } from "../system/files.ts";
 import { type Mount, mountAt, readMounts } from "../system/mount-table.ts";
 
-/** Network file systems. A call to one hangs while its server is unreachable, and blocks one of the few threads of this process. */
+/**
+ * Network file systems. A call to one hangs while its server is unreachable, and blocks one of the
+ * few threads of this process.
+ */
 const REMOTE_TYPE = /^(?:nfs\d?|cifs|smb3|ceph|9p|afs|lustre|fuse(?:\..*)?)$/;
 /** In-memory file systems, which are empty after a reboot. */
 const MEMORY_TYPE = /^(?:tmpfs|ramfs)$/;
@@ -17,7 +20,10 @@ export interface DiskLocation {
   readonly mountPoint: string;
   /** Whether that file system is also mounted at `/`. */
   readonly isOnRootDisk: boolean;
-  /** Identifies the file system: stable across reboots, but different after reformatting. Absent if it cannot be determined. */
+  /**
+   * Identifies the file system: stable across reboots, but different after reformatting. Absent if
+   * it cannot be determined.
+   */
   readonly identity?: string | undefined;
 }
 
@@ -46,7 +52,10 @@ export interface PathStatus extends DiskLocation {
   readonly mountPoints: readonly string[];
 }
 
-/** Finds the disk of a path, which need not exist. It needs no root, because every user may read the mount table. */
+/**
+ * Finds the disk of a path, which need not exist. It needs no root, because every user may read the
+ * mount table.
+ */
 export async function locate(machine: DiskProbe, path: string): Promise<PathStatus> {
   let mounts = await machine.mounts();
   const realPath = await followLinks(path, mounts);
@@ -79,7 +88,10 @@ export function isRemote(mounts: readonly Mount[], path: string): boolean {
   return REMOTE_TYPE.test(mountAt(mounts, path)?.type ?? "");
 }
 
-/** Resolves symlinks. Unlike `realpath`, also follows a dangling one, such as a link to a missing disk. */
+/**
+ * Resolves symlinks. Unlike `realpath`, also follows a dangling one, such as a link to a missing
+ * disk.
+ */
 export async function followLinks(path: string, mounts: readonly Mount[]): Promise<string> {
   // One call is much cheaper than one for each name, but a link could lead it to a disk that hangs.
   const mayHang = mounts.some(({ type }) => REMOTE_TYPE.test(type));

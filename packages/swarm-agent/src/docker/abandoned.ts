@@ -10,8 +10,9 @@ import { engineNetworkName } from "./networks/engine-networks.ts";
 import { type DockerExecutorOptions, SOCKET_PATH_DEFAULT } from "./options.ts";
 
 /**
- * Stops and removes the containers of a node that no agent will take over, with their secrets and the node's networks in the
- * Engine. Containers that are not tasks are only disconnected from these networks. Idempotent.
+ * Stops and removes the containers of a node that no agent will take over, with their secrets and
+ * the node's networks in the Engine. Containers that are not tasks are only disconnected from these
+ * networks. Idempotent.
  * @throws the first error of the Engine. Everything that did not fail was removed.
  */
 export async function endAbandonedContainers(options: DockerExecutorOptions): Promise<void> {
@@ -25,15 +26,18 @@ export async function endAbandonedContainers(options: DockerExecutorOptions): Pr
   const grace = { graceSeconds: ABANDONED_GRACE_SECONDS };
   // A container that fails to stop is killed when it is removed.
   await Promise.allSettled(running.map(({ id }) => stopContainer(engine, id, grace)));
-  for (const taskId of (await executor.heldTaskIds?.()) ?? [])
+  for (const taskId of (await executor.heldTaskIds?.()) ?? []) {
     await executor.discard?.(taskId).catch(recordError);
+  }
   const answer = await engine.call("GET", "/networks", { query: { filters: { label: [own] } } });
   const names = new Set(listAt(answer).map((network) => textAt(network, "Name")));
   for (const { id, endpoints } of names.size === 0 ? [] : await listPlainContainers(engine)) {
     const body = { Container: id, Force: true };
-    for (const name of endpoints.map(({ networkId }) => engineNetworkName(networkId)))
-      if (names.has(name))
+    for (const name of endpoints.map(({ networkId }) => engineNetworkName(networkId))) {
+      if (names.has(name)) {
         await engine.call("POST", `/networks/${name}/disconnect`, { body }).catch(recordError);
+      }
+    }
   }
   await executor.removeUnused?.();
   await executor.removeBundles?.();

@@ -10,7 +10,10 @@ import { LIST_INTERVAL_MS } from "./limits.ts";
 import { findClosedNetworks } from "./networks/engine-networks.ts";
 import type { DockerDependencies } from "./dependencies.ts";
 
-/** Checks the disk of the Engine's root folder without writing to it, and describes any problem. Also returns `undefined` if this process cannot see the folder. */
+/**
+ * Checks the disk of the Engine's root folder without writing to it, and describes any problem.
+ * Also returns `undefined` if this process cannot see the folder.
+ */
 async function checkRootDisk(root: string, hadProblem: boolean): Promise<string | undefined> {
   const tryWrite = async (): Promise<void> => {
     // Only root may write there, but others may ask for the free space.
@@ -22,7 +25,10 @@ async function checkRootDisk(root: string, hadProblem: boolean): Promise<string 
   return problem && `the disk of the Docker Engine (${root}) ${problem}`;
 }
 
-/** Whether the path is on an ext4 file system that has stopped writing after an error. `access` still succeeds there; only the mount table shows it. */
+/**
+ * Whether the path is on an ext4 file system that has stopped writing after an error. `access`
+ * still succeeds there; only the mount table shows it.
+ */
 async function hasFailedExt4(path: string): Promise<boolean> {
   const mounts = readMounts();
   const hasAny = mounts.some(({ options }) => options.some((each) => EXT4_STOPPED.includes(each)));
@@ -34,7 +40,10 @@ type Dependencies = Pick<
   "engine" | "watch" | "images" | "pruneImages" | "clock" | "logger"
 >;
 
-/** The problems of the Engine: it does not respond, its disk is full or read-only, or its firewall drops traffic. */
+/**
+ * The problems of the Engine: it does not respond, its disk is full or read-only, or its firewall
+ * drops traffic.
+ */
 export class EngineConditions {
   readonly #deps: Dependencies;
   #diskProblem: string | undefined;
@@ -80,7 +89,8 @@ export class EngineConditions {
       if (problem === undefined) logger.info("the disk of the Docker Engine can be written again");
       else logger.warn(problem);
       onChange();
-      // Prune now. Normally a failed container creation triggers pruning, but a node with this condition is assigned no more containers.
+      // Prune now. Normally a failed container creation triggers pruning, but a node with this
+      // condition is assigned no more containers.
       if (problem !== undefined) await pruneIfWanted(this.#deps);
     });
   }

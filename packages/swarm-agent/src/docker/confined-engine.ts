@@ -7,7 +7,11 @@ import type { EngineClient } from "./engine/client.ts";
 import { readEngineInfo } from "./engine/info.ts";
 import { seesPath } from "./engine/path-visibility.ts";
 
-/** The folder for bundles: in `directory`, or else in the Engine's own folder, if both sides can use that. @throws EngineError */
+/**
+ * The folder for bundles: in `directory`, or else in the Engine's own folder, if both sides can use
+ * that.
+ * @throws EngineError
+ */
 export async function chooseBundleFolder(
   engine: EngineClient,
   { nodeId, directory }: { readonly nodeId: string; readonly directory: string },
@@ -21,7 +25,10 @@ export async function chooseBundleFolder(
   return (await isAccessible(folder)) && (await seesPath(engine, folder)) ? folder : usual;
 }
 
-/** Deletes the bundles that a node has in the Engine's folder. Its containers must be gone. @throws EngineError */
+/**
+ * Deletes the bundles that a node has in the Engine's folder. Its containers must be gone.
+ * @throws EngineError
+ */
 export async function removeBundlesAtEngine(engine: EngineClient, nodeId: string): Promise<void> {
   const folder = await folderAtEngine(engine, nodeId, new AbortController().signal);
   if (folder !== undefined && (await isAccessible(folder))) await rm(folder, { recursive: true });
@@ -33,8 +40,9 @@ export async function assertEngineSees(
   paths: readonly string[],
 ): Promise<void> {
   for (const path of paths) {
-    if (!isAbsolute(path) || !(await isAccessible(path)) || (await seesPath(engine, path)))
+    if (!isAbsolute(path) || !(await isAccessible(path)) || (await seesPath(engine, path))) {
       continue;
+    }
     throw new ExecutorError(
       "start-failed",
       `the Docker Engine does not see ${path}, although this machine has it. It may be confined, as Ubuntu's snap is.` +

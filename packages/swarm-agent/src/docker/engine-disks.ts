@@ -21,7 +21,10 @@ interface Dependencies {
 
 type DataMount = Omit<Mount, "target">;
 
-/** Finds the folders behind the volumes and mounts of containers, and checks that their disks are mounted. */
+/**
+ * Finds the folders behind the volumes and mounts of containers, and checks that their disks are
+ * mounted.
+ */
 export class EngineDisks {
   readonly known: KnownDisks;
   readonly #deps: Dependencies;
@@ -55,7 +58,10 @@ export class EngineDisks {
     return (await this.#findMissing(mountOf(place))) !== undefined;
   }
 
-  /** Checks that the volume's disk is mounted, so that no copy uses the bare mount point. @throws TaskAccessError `failed` if the volume's disk is missing. */
+  /**
+   * Checks that the volume's disk is mounted, so that no copy uses the bare mount point.
+   * @throws TaskAccessError `failed` if the volume's disk is missing.
+   */
   async requireDiskOf(volumeName: string): Promise<void> {
     const missing = await this.#findMissing(mountOf(volumeName)).catch((cause: unknown) => {
       throw new TaskAccessError(
@@ -98,8 +104,9 @@ export class EngineDisks {
       const mountPoint = await this.known.mountPointOf(name);
       if (mountPoint === undefined) return undefined;
       // The Engine reads its volumes only when it starts.
-      if ((await isEmptyFolder(path)) === false)
+      if ((await isEmptyFolder(path)) === false) {
         return `the disk at ${mountPoint} is back with volume ${name}, but the Docker Engine has started without it. Restart the Engine`;
+      }
       // The volume had a disk of its own, and somebody has deleted the volume.
       if (!isWithin(allVolumes, mountPoint)) await this.known.forget(name);
     }

@@ -41,17 +41,26 @@ import type { OpenVolumes } from "./volume-access.ts";
 
 /** The executor for containers. */
 export interface DockerExecutor extends Executor {
-  /** Opens the networks of the swarm for the Engine's other containers. Call it at most once, and close the result. */
+  /**
+   * Opens the networks of the swarm for the Engine's other containers. Call it at most once, and
+   * close the result.
+   */
   openAttachments(options: AttachmentOptions): Promise<ContainerAttachments>;
-  /** The folder in which the Engine keeps images, containers and volumes. `undefined` while that is not known. */
+  /**
+   * The folder in which the Engine keeps images, containers and volumes. `undefined` while that is
+   * not known.
+   */
   rootFolder?(): string | undefined;
-  /** Deletes the bundles that are outside of `directory`, because the Engine does not see that. Call it after the last task. */
+  /**
+   * Deletes the bundles that are outside of `directory`, because the Engine does not see that. Call
+   * it after the last task.
+   */
   removeBundles?(): Promise<void>;
 }
 
 /**
- * Runs tasks as containers of a Docker Engine, which does not need swarm mode. Containers continue without the agent;
- * the next agent finds them by their labels.
+ * Runs tasks as containers of a Docker Engine, which does not need swarm mode. Containers continue
+ * without the agent; the next agent finds them by their labels.
  * @throws AgentError `options-invalid`. Does not call the Engine.
  */
 export function createDockerExecutor(options: DockerExecutorOptions): DockerExecutor {
@@ -144,7 +153,8 @@ async function discard(deps: DockerDependencies, ownLabel: string, taskId: strin
   try {
     const label = [ownLabel, `${TASK_LABEL}=${taskId}`];
     for (const container of await listContainers(engine, { label })) {
-      // Without the task's record, it is unknown whether its anonymous volumes must survive, so keep them for any container of a stack.
+      // Without the task's record, it is unknown whether its anonymous volumes must survive, so
+      // keep them for any container of a stack.
       const keepsVolumes = container.labels.has(STACK_LABEL);
       await removeContainer(engine, container.id, { keepsVolumes });
       await deps.engineNetworks.release(taskId, container.networks);

@@ -1,10 +1,16 @@
-/** The newest tested version of the Engine's API: 1.51, of Docker 28.3. Newer Engines support it too. */
+/**
+ * The newest tested version of the Engine's API: 1.51, of Docker 28.3. Newer Engines support it
+ * too.
+ */
 export const API_MINOR_MAX = 51;
 
 /** The oldest API version with everything that tasks need: 1.41, of Docker 20.10. */
 export const API_MINOR_MIN = 41;
 
-/** Simultaneous short calls to the Engine; the others wait. More would hardly start containers faster. */
+/**
+ * Simultaneous short calls to the Engine; the others wait. More would hardly start containers
+ * faster.
+ */
 export const CONCURRENT_CALLS_MAX = 16;
 
 /** Containers that start at the same time, for each core. */
@@ -13,7 +19,10 @@ export const CONCURRENT_STARTS_PER_CORE = 2;
 /** After this time, a start no longer delays others. */
 export const SLOW_START_MS = 2_000;
 
-/** Time limit of a short call. This includes creating a container, which may copy an image's data into a volume. */
+/**
+ * Time limit of a short call. This includes creating a container, which may copy an image's data
+ * into a volume.
+ */
 export const CALL_TIMEOUT_MS = 120_000;
 
 /** Additional time for the Engine to stop a container after the grace period. */
@@ -29,76 +38,113 @@ export const JSON_LINE_BYTES_MAX: number = 4 * 1024 * 1024;
 export const RECONNECT_MS_MIN = 100;
 export const RECONNECT_MS_MAX = 5_000;
 
-/** How long the start of an agent waits for the Engine. If the Engine responds later, the agent reports that then. */
+/**
+ * How long the start of an agent waits for the Engine. If the Engine responds later, the agent
+ * reports that then.
+ */
 export const FIRST_CONTACT_MS = 3_000;
 
 /** Interval at which the Engine gets a ping. */
 export const PING_INTERVAL_MS = 2_000;
 
-/** An Engine that responds to no call for this long is frozen. Its calls fail until it responds to a ping. */
+/**
+ * An Engine that responds to no call for this long is frozen. Its calls fail until it responds to a
+ * ping.
+ */
 export const ENGINE_SILENCE_MS = 10_000;
 
-/** Interval at which all containers are listed and compared with their tasks, in case an event was lost. */
+/**
+ * Interval at which all containers are listed and compared with their tasks, in case an event was
+ * lost.
+ */
 export const LIST_INTERVAL_MS = 30_000;
 
 /** Interval at which the labels and plugins of the Engine are read again. */
 export const INFO_INTERVAL_MS = 15_000;
 
-/** Maximum size of a log line's attributes, as the Engine writes them. Larger attributes are omitted from the line. */
+/**
+ * Maximum size of a log line's attributes, as the Engine writes them. Larger attributes are omitted
+ * from the line.
+ */
 export const LOG_ATTRIBUTES_BYTES_MAX: number = 64 * 1024;
 
-/** Delay after a failed inspection of a container. While the Engine is unreachable, its process is checked at this interval. */
+/**
+ * Delay after a failed inspection of a container. While the Engine is unreachable, its process is
+ * checked at this interval.
+ */
 export const INSPECT_RETRY_MS = 1_000;
 
 /**
- * How long a task of a job, whose container has ended while the Engine is unreachable, waits to learn its exit code. Other tasks
- * fail at the next check, so that they get no more traffic.
+ * How long a task of a job, whose container has ended while the Engine is unreachable, waits to
+ * learn its exit code. Other tasks fail at the next check, so that they get no more traffic.
  */
 export const JOB_EXIT_WAIT_MS = 60_000;
 
-/** Interval at which a container's process is checked after the agent itself has sent it a signal. */
+/**
+ * Interval at which a container's process is checked after the agent itself has sent it a signal.
+ */
 export const STOPPED_POLL_MS = 100;
 
-/** Delay after a container starts before checking that its task has not finished. The outcome of `docker restart` is known by then. */
+/**
+ * Delay after a container starts before checking that its task has not finished. The outcome of
+ * `docker restart` is known by then.
+ */
 export const STARTED_CHECK_MS = 1_000;
 
 /** Grace period of a container that runs although its task has ended. */
 export const STRAY_GRACE_SECONDS = 2;
 
-/** Minimum time between two progress reports of a pull. Each report is replicated to all managers. */
+/**
+ * Minimum time between two progress reports of a pull. Each report is replicated to all managers.
+ */
 export const PULL_PROGRESS_INTERVAL_MS = 5_000;
 
 /** A pull is cancelled if it makes no progress for this long. */
 export const PULL_SILENCE_MS = 300_000;
 
-/** Minimum age of unused images that are removed when the disk is full: one day. Only with the option `pruneImages`. */
+/**
+ * Minimum age of unused images that are removed when the disk is full: one day. Only with the
+ * option `pruneImages`.
+ */
 export const PRUNE_AGE_HOURS = 24;
 
-/** Bytes of existing log lines that are buffered while they are counted. A larger backlog is read twice. */
+/**
+ * Bytes of existing log lines that are buffered while they are counted. A larger backlog is read
+ * twice.
+ */
 export const BACKLOG_BYTES_MAX: number = 1024 * 1024;
 
 /** Approximate memory of a line besides its text. */
 export const LINE_OVERHEAD_BYTES = 200;
 
 /**
- * Lines that a container can write between the request for its existing lines and the one for new lines, which follows immediately. If it writes more, the oldest are skipped.
+ * Lines that a container can write between the request for its existing lines and the one for new
+ * lines, which follows immediately. If it writes more, the oldest are skipped.
  */
 export const RESUMED_LINES_MAX = 10_000;
 
-/** First and longest pause before the attachments of containers are compared again after a failure. */
+/**
+ * First and longest pause before the attachments of containers are compared again after a failure.
+ */
 export const ATTACHMENTS_RETRY_MS_MIN = 250;
 export const ATTACHMENTS_RETRY_MS_MAX = 10_000;
 
 /** Time for a program that changes the network inside of an attached container. */
 export const CONTAINER_NETWORK_COMMAND_MS = 30_000;
 
-/** First interval at which the Engine is asked whether a command of `docker exec` has started or ended. It doubles each time. */
+/**
+ * First interval at which the Engine is asked whether a command of `docker exec` has started or
+ * ended. It doubles each time.
+ */
 export const EXEC_POLL_MS_MIN = 10;
 
 /** Longest such interval. */
 export const EXEC_POLL_MS_MAX = 5_000;
 
-/** Bytes of a frame in the Engine's logs. Its size depends on the log driver. A larger one ends the log with an error. */
+/**
+ * Bytes of a frame in the Engine's logs. Its size depends on the log driver. A larger one ends the
+ * log with an error.
+ */
 export const LOG_FRAME_BYTES_MAX: number = 4 * 1024 * 1024;
 
 /** Time between the stop signal and SIGKILL for the containers of a node whose records are gone. */
@@ -107,10 +153,16 @@ export const ABANDONED_GRACE_SECONDS = 5;
 /** Startup timeout of the proxy process that serves the Docker socket in containers. */
 export const SOCKET_PROXY_START_MS = 60_000;
 
-/** Interval at which a task checks that process, and the process checks whether a task still needs it. */
+/**
+ * Interval at which a task checks that process, and the process checks whether a task still needs
+ * it.
+ */
 export const SOCKET_PROXY_CHECK_MS = 2_000;
 
-/** Size of one log file of a Compose service's container, unless the service or the Engine has chosen one. */
+/**
+ * Size of one log file of a Compose service's container, unless the service or the Engine has
+ * chosen one.
+ */
 export const LOG_FILE_MEGABYTES_MAX = 10;
 
 /** Log files per container. The Engine deletes the oldest. */
@@ -119,7 +171,10 @@ export const LOG_FILES_MAX = 3;
 /** Log files of one container that a search opens. It reads a log with more through the Engine. */
 export const OPEN_LOG_FILES_MAX = 100;
 
-/** Time for which a node keeps an unused image of a deployment: one of the managers' store, of a registry, or a build. */
+/**
+ * Time for which a node keeps an unused image of a deployment: one of the managers' store, of a
+ * registry, or a build.
+ */
 export const STORED_IMAGE_KEEP_MS: number = 24 * 3_600_000;
 
 /** Interval between scans for unused images. */
@@ -128,13 +183,18 @@ export const STORED_IMAGE_CHECK_MS = 3_600_000;
 /** The start of an archive for a volume that must contain the header of its first entry. */
 export const VOLUME_HEAD_BYTES: number = 16 * 1024;
 
-/** While a volume is verified, a checksum is reported after each such part, as a progress message. */
+/**
+ * While a volume is verified, a checksum is reported after each such part, as a progress message.
+ */
 export const VOLUME_CHECKSUM_STEP_BYTES: number = 512 * 1024;
 
 /** Characters that are kept of the errors of tar. */
 export const VOLUME_TAR_OUTPUT_MAX = 500;
 
-/** A complete copy that no move has taken or discarded is deleted after this time, with the next use of volumes. */
+/**
+ * A complete copy that no move has taken or discarded is deleted after this time, with the next use
+ * of volumes.
+ */
 export const VOLUME_STAGE_KEPT_MS: number = 24 * 60 * 60 * 1000;
 
 /** Interval at which the main processes of containers with traffic are checked. */
@@ -155,13 +215,19 @@ export const MEASURE_WAIT_MS = 2_000;
 /** Timeout for measuring a volume or path. */
 export const MEASURE_MS_MAX = 300_000;
 
-/** Maximum age of the cached scan that supplies a volume's modification time when a new scan is slow. */
+/**
+ * Maximum age of the cached scan that supplies a volume's modification time when a new scan is
+ * slow.
+ */
 export const CHANGE_TIME_AGE_MS_MAX = 120_000;
 
 /** Volumes and paths whose last size is cached. */
 export const MEASURED_PLACES_MAX = 1_000;
 
-/** Containers are thawed this long before the limit of their pause, so that a busy machine keeps the limit too. */
+/**
+ * Containers are thawed this long before the limit of their pause, so that a busy machine keeps the
+ * limit too.
+ */
 export const THAW_MARGIN_MS = 200;
 
 /** Interval at which a pause checks whether its containers are frozen. */
@@ -170,7 +236,9 @@ export const FREEZE_POLL_MS = 2;
 /** How long a pause waits for a command that is starting in one of its containers. */
 export const PAUSE_DELAY_MS_MAX = 10_000;
 
-/** Pauses that are remembered for each container. Health checks that failed in them do not count. */
+/**
+ * Pauses that are remembered for each container. Health checks that failed in them do not count.
+ */
 export const PAUSES_KEPT_MAX = 100;
 
 /** A container's pauses are forgotten this long after the last one. */

@@ -8,7 +8,10 @@ import { VolumeLocks } from "./volumes/locks.ts";
 /** Gives one caller access to the volumes. Aborting `signal` ends all of its calls. */
 export type OpenVolumes = (signal: AbortSignal) => VolumeAccess;
 
-/** Connects the three ways to copy a volume: through the Engine, with GNU tar, and by changed blocks. */
+/**
+ * Connects the three ways to copy a volume: through the Engine, with GNU tar, and by changed
+ * blocks.
+ */
 export function createVolumeAccess(deps: DockerDependencies, nodeId: string): OpenVolumes {
   const locks = new VolumeLocks();
   const folders = new FolderVolumes(deps, nodeId, locks);

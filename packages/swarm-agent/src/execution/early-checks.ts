@@ -3,8 +3,9 @@ import { type AgentClock, monotonicMs } from "../clock.ts";
 import { EARLY_CHECK_PAUSE_MS_MAX, EARLY_CHECK_PAUSE_MS_MIN } from "../limits.ts";
 
 /**
- * Runs a health check often, beside its regular runs, so that a starting task does not wait a whole interval. Failures
- * and errors are ignored. Resolves with true when `passes` succeeds, and with false when `signal` is aborted.
+ * Runs a health check often, beside its regular runs, so that a starting task does not wait a whole
+ * interval. Failures and errors are ignored. Resolves with true when `passes` succeeds, and with
+ * false when `signal` is aborted.
  */
 export async function checkEarly(
   passes: () => Promise<boolean>,

@@ -1,4 +1,5 @@
-// How the health checks of Compose services differ from those of Docker Swarm, for containers and processes alike.
+// How the health checks of Compose services differ from those of Docker Swarm, for containers and
+// processes alike.
 import type { HealthCheck, Task } from "@waggle/swarm-state";
 import { followsCompose, withDeadline } from "@waggle/swarm-state/internal";
 import { repeat } from "../base/waits.ts";
@@ -19,7 +20,10 @@ const NO_CHECK: HealthCheck = {
   retries: 0,
 };
 
-/** The task's effective health check. A job of a Compose project has no check: it often shares the image of a server, whose check it could never pass. */
+/**
+ * The task's effective health check. A job of a Compose project has no check: it often shares the
+ * image of a server, whose check it could never pass.
+ */
 export function checkOf({ service, spec, jobIteration }: Task): HealthCheck | undefined {
   const isComposeJob = jobIteration !== undefined && followsCompose(service);
   return isComposeJob ? NO_CHECK : spec.container.healthCheck;
@@ -36,8 +40,8 @@ interface UnhealthyStart<T> {
 }
 
 /**
- * Lets a task of a Compose service continue its start, which may be a long migration. Resolves to `undefined` if the task
- * is to be stopped: at the deadline, and immediately for other services.
+ * Lets a task of a Compose service continue its start, which may be a long migration. Resolves to
+ * `undefined` if the task is to be stopped: at the deadline, and immediately for other services.
  */
 export function tolerateUnhealthyStart<T>(
   { task, clock, output, untilChanged }: UnhealthyStart<T>,
@@ -61,7 +65,9 @@ export function tolerateUnhealthyStart<T>(
   return withDeadline(clock, SLOW_START_MS_MAX, wait, step);
 }
 
-/** Calls `report` repeatedly until `wait` has settled, so that the step does not count as hanging. */
+/**
+ * Calls `report` repeatedly until `wait` has settled, so that the step does not count as hanging.
+ */
 export function whileReporting<T>(
   clock: AgentClock,
   report: () => void,

@@ -17,7 +17,9 @@ export function readResolverOfNode(): Promise<string> {
   return readFile(RESOLVER_FILE, "utf8").catch(() => "");
 }
 
-/** As in Docker, each given list replaces that of the node, and the search domain `.` means none. */
+/**
+ * As in Docker, each given list replaces that of the node, and the search domain `.` means none.
+ */
 export function resolverSettingsOf(
   { search = [], options = [] }: Partial<NonNullable<ContainerSpec["dns"]>>,
   ofNode: string,
@@ -36,7 +38,10 @@ export function isNdots(option: string): boolean {
   return option.startsWith("ndots:");
 }
 
-/** The text of a `resolv.conf`. Without `ndots`, names of services are looked up before the search domains are tried. */
+/**
+ * The text of a `resolv.conf`. Without `ndots`, names of services are looked up before the search
+ * domains are tried.
+ */
 export function resolverText(
   servers: readonly string[],
   { search, options }: ResolverSettings,

@@ -8,7 +8,8 @@ const REALTIME_LAST = 64;
 const byName: ReadonlyMap<string, number> = new Map(Object.entries(constants.signals));
 
 /**
- * The number of a stop signal: `SIGTERM`, `TERM`, `15`, `SIGRTMIN+3` or `SIGRTMAX-3`. Empty means SIGTERM.
+ * The number of a stop signal: `SIGTERM`, `TERM`, `15`, `SIGRTMIN+3` or `SIGRTMAX-3`. Empty means
+ * SIGTERM.
  * @throws ExecutorError `spec-unsupported`.
  */
 export function signalNumber(signal: string): number {

@@ -4,8 +4,10 @@ import type { FileTemplateOptions } from "@waggle/swarm-state";
 const CALL = /\{\{\s*(env|secret|config)\s+(?:"([^"]*)"|`([^`]*)`)\s*\}\}/g;
 
 /**
- * Expands a template by the legacy rules. Earlier releases stored any template, and replaced only placeholders and single calls of `env`, `secret` and `config`.
- * So some files worked that Go refuses, such as `{{{.Task.Slot}}}`. Returns `undefined` unless the template is valid only under those rules.
+ * Expands a template by the legacy rules. Earlier releases stored any template, and replaced only
+ * placeholders and single calls of `env`, `secret` and `config`. So some files worked that Go
+ * refuses, such as `{{{.Task.Slot}}}`. Returns `undefined` unless the template is valid only under
+ * those rules.
  */
 export function expandLegacyTemplate(
   data: Buffer,

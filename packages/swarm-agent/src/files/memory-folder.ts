@@ -33,7 +33,9 @@ export async function createMemoryFolder(
   );
 }
 
-/** Whether the folder exists and belongs to this user. Any user can create folders in `/dev/shm`. */
+/**
+ * Whether the folder exists and belongs to this user. Any user can create folders in `/dev/shm`.
+ */
 export async function isOwnFolder(path: string): Promise<boolean> {
   const found = await lstat(path).catch(() => undefined);
   return found?.isDirectory() === true && found.uid === process.getuid?.();

@@ -27,7 +27,10 @@ export interface ReferencedFile {
   readonly owner: Owner;
 }
 
-/** The secrets, then the configs. Relative names are below `/run/secrets` for secrets, and below `/` for configs. */
+/**
+ * The secrets, then the configs. Relative names are below `/run/secrets` for secrets, and below `/`
+ * for configs.
+ */
 export function referencedFiles({ secrets = [], configs = [] }: ContainerSpec): ReferencedFile[] {
   return [
     ...secrets.map((reference) => referencedFile("secret", reference)),
@@ -53,7 +56,10 @@ interface Options extends StepOptions {
   readonly contents: FileContents | undefined;
 }
 
-/** The content of a file as the task gets it. @throws ExecutorError `temporary`, `spec-unsupported`. */
+/**
+ * The content of a file as the task gets it.
+ * @throws ExecutorError `temporary`, `spec-unsupported`.
+ */
 export async function readContent(file: TaskFile, options: Options): Promise<Uint8Array> {
   const { kind, reference, task, node } = file;
   const { contents } = options;
@@ -76,7 +82,9 @@ export async function readContent(file: TaskFile, options: Options): Promise<Uin
   }
 }
 
-/** @throws ExecutorError `temporary`, with advice for users, if the node does not have the content. */
+/**
+ * @throws ExecutorError `temporary`, with advice for users, if the node does not have the content.
+ */
 export async function fetchFileSpec(
   { kind, reference }: Pick<TaskFile, "kind" | "reference">,
   contents: FileContents,
@@ -93,7 +101,10 @@ export async function fetchFileSpec(
   }
 }
 
-/** Reads all secrets and configs of the task, because a template may compute the name of the one that it reads. */
+/**
+ * Reads all secrets and configs of the task, because a template may compute the name of the one
+ * that it reads.
+ */
 async function readAll(
   task: Task,
   contents: FileContents,

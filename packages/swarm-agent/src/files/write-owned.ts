@@ -10,7 +10,8 @@ export interface Owner {
 
 /**
  * Writes a file with an owner and mode. Until both are set, only this user can read it.
- * @throws ExecutorError `spec-unsupported` if the owner is not possible, `temporary` if writing fails.
+ * @throws ExecutorError `spec-unsupported` if the owner is not possible, `temporary` if writing
+ *   fails.
  */
 export async function writeOwned(path: string, content: Uint8Array, owner: Owner): Promise<void> {
   const { uid, gid, mode } = owner;
@@ -21,7 +22,8 @@ export async function writeOwned(path: string, content: Uint8Array, owner: Owner
     // If the file was missing once, the Engine may have created a folder in its place.
     await rm(path, { force: true, recursive: true });
     await writeFile(path, content, { mode: 0o600, flag: "wx" });
-    // Without root, the default owner 0 means the agent's user. Processes run as that user, and containers see it as root.
+    // Without root, the default owner 0 means the agent's user. Processes run as that user, and
+    // containers see it as root.
     if (process.getuid?.() === 0 || uid !== 0 || gid !== 0) await chown(path, uid, gid);
     await chmod(path, mode);
   } catch (cause) {

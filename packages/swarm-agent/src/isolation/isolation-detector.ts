@@ -27,14 +27,20 @@ export interface IsolationDetectorOptions {
   readonly files: RecordFiles;
   /** Empty if the system has none. */
   readonly bootId: () => Promise<string>;
-  /** Whether silence is normal: the manager is of an earlier release, or has refused this node permanently. */
+  /**
+   * Whether silence is normal: the manager is of an earlier release, or has refused this node
+   * permanently.
+   */
   readonly isSilenceExpected: () => boolean;
   readonly clock: AgentClock;
   readonly logger: AgentLogger;
   readonly emit: (event: AgentEvent) => void;
 }
 
-/** Decides whether the agent is isolated: whether it has not heard from a manager with a quorum for a while. */
+/**
+ * Decides whether the agent is isolated: whether it has not heard from a manager with a quorum for
+ * a while.
+ */
 export class IsolationDetector {
   readonly #options: IsolationDetectorOptions;
   readonly #path: string;
@@ -57,7 +63,10 @@ export class IsolationDetector {
     return this.#aloneSinceMs;
   }
 
-  /** What has happened since the last contact. Without a boot id or a record, every start counts as a reboot. */
+  /**
+   * What has happened since the last contact. Without a boot id or a record, every start counts as
+   * a reboot.
+   */
   get interruption(): "none" | "restart" | "reboot" {
     if (this.#heardAtMs !== undefined) return "none";
     return this.#bootId !== "" && this.#bootId === this.#last.bootId ? "restart" : "reboot";
@@ -74,7 +83,10 @@ export class IsolationDetector {
     this.#checkAfter(FIRST_CONTACT_CHECK_MS, 0);
   }
 
-  /** Records contact with a manager. Call it with each message that only a manager with a quorum sends. */
+  /**
+   * Records contact with a manager. Call it with each message that only a manager with a quorum
+   * sends.
+   */
   recordContact(): void {
     const sinceMs = this.#aloneSinceMs;
     this.#heardAtMs = this.#options.clock.now();
@@ -86,7 +98,10 @@ export class IsolationDetector {
     this.#options.emit({ type: "managers:returned", sinceMs });
   }
 
-  /** Schedules the next check. Silence is counted in checks, so that a long stall of this process is not mistaken for isolation. */
+  /**
+   * Schedules the next check. Silence is counted in checks, so that a long stall of this process is
+   * not mistaken for isolation.
+   */
   #checkAfter(delayMs: number, silentMs: number): void {
     this.#timer?.cancel();
     if (this.#stopped?.aborted !== false) return;

@@ -5,7 +5,8 @@ import { localVolumesOf, restartConditionOf } from "@waggle/swarm-state/internal
  * Which tasks start again after a reboot, while no manager can be reached:
  *
  * - `none`: they all wait for the managers.
- * - `safe`: all but single replicas and tasks with a local volume. Another node may run their replacement.
+ * - `safe`: all but single replicas and tasks with a local volume. Another node may run their
+ *   replacement.
  * - `all`: those too, at the risk that two instances write.
  */
 export type ResumeTasks = "none" | "safe" | "all";
@@ -27,13 +28,15 @@ export interface OutageContext {
 export function whyWaiting(task: Task, outage: OutageContext): string | undefined {
   if (outage.resumeTasks === "all") return undefined;
   const risk = riskOf(task);
-  if (risk !== undefined && (outage.isRebooted || outage.wasFoundStopped || outage.isCutOff))
+  if (risk !== undefined && (outage.isRebooted || outage.wasFoundStopped || outage.isCutOff)) {
     return (
       `waiting for the managers: it ${risk}, and another node may run its replacement. ` +
       "If none does, run the node with --resume-tasks all"
     );
-  if (outage.isRebooted && outage.resumeTasks === "none")
+  }
+  if (outage.isRebooted && outage.resumeTasks === "none") {
     return "waiting for the managers after a reboot. To start it without them, run the node with --resume-tasks safe";
+  }
   return undefined;
 }
 

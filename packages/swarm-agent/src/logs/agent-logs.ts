@@ -64,7 +64,8 @@ export class AgentLogs implements NodeLogs {
     const held = this.#options.held().find((each) => each.task().id === taskId);
     if (held === undefined) throw new AgentError("task-unknown", `this node has no task ${taskId}`);
     const log = await held.controller().catch((error: unknown) => {
-      // No executor supports this task, so it has no output. An error would end the logs of the whole service.
+      // No executor supports this task, so it has no output. An error would end the logs of the
+      // whole service.
       if (!meansNoLog(error)) throw error;
     });
     if (log === undefined) return;
@@ -80,7 +81,10 @@ export class AgentLogs implements NodeLogs {
     for await (const line of log.logs(later)) if (matches(line)) yield line;
   }
 
-  /** Selects the logs to search. A task that is being removed may already have a retained log, and is included only once. */
+  /**
+   * Selects the logs to search. A task that is being removed may already have a retained log, and
+   * is included only once.
+   */
   async #select(
     search: LogSearch,
     signal: AbortSignal,
@@ -97,17 +101,20 @@ export class AgentLogs implements NodeLogs {
         taken.has(task.id) || task.createdAtMs > (except?.createdAfterMs ?? Infinity);
       const isPermitted = rights?.stacks.some(({ name }) => name === origin.stack) ?? true;
       taken.add(task.id);
-      if (isPermitted && !isExcepted && hasLog(task) && selectsLog(search, origin))
+      if (isPermitted && !isExcepted && hasLog(task) && selectsLog(search, origin)) {
         sources.push(heldSource(held, store, signal));
+      }
     }
     if (store === undefined) return sources;
     const kept = await store.list().catch((error: unknown) => {
       problems.add(`retained logs: ${textOf(error)}`);
       return [];
     });
-    for (const log of filterPermittedLogs(kept, rights))
-      if (!taken.has(log.name) && selectsLog(search, log.origin))
+    for (const log of filterPermittedLogs(kept, rights)) {
+      if (!taken.has(log.name) && selectsLog(search, log.origin)) {
         sources.push(retainedSource(store, log));
+      }
+    }
     return sources;
   }
 }

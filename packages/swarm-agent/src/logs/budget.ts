@@ -54,7 +54,10 @@ export function continuesLoop(
   );
 }
 
-/** Yields the logs to evict: the expired ones, and then repeatedly one from the service that uses the most disk space. */
+/**
+ * Yields the logs to evict: the expired ones, and then repeatedly one from the service that uses
+ * the most disk space.
+ */
 export function* logsToEvict(
   logs: readonly RetainedLog[],
   budget: number,
@@ -91,7 +94,10 @@ export function* logsToEvict(
   }
 }
 
-/** Sorts logs by retention priority: the latest first failure, the latest other log, earlier first failures, and then the rest from newest to oldest. */
+/**
+ * Sorts logs by retention priority: the latest first failure, the latest other log, earlier first
+ * failures, and then the rest from newest to oldest.
+ */
 function byRetentionPriority(logs: readonly RetainedLog[]): RetainedLog[] {
   const sorted = logs.toSorted((a, b) => b.keptAtMs - a.keptAtMs);
   const causes = sorted.filter((log) => log.isFirstFailure);

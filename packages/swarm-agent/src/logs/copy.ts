@@ -1,4 +1,5 @@
-// Copies a finished task's log for retention. If disk space or time is short, only its head and tail are kept.
+// Copies a finished task's log for retention. If disk space or time is short, only its head and
+// tail are kept.
 import type { FileHandle } from "node:fs/promises";
 import type { Controller, LogOptions } from "../executor.ts";
 import { KEPT_LAST_LINES, SCAN_BYTES, SCAN_DECODED_BYTES } from "./limits.ts";
@@ -27,7 +28,10 @@ export async function* copyLog(
   }
 }
 
-/** Yields the log files in chunks, each valid until the next is read. Omitting the middle may truncate two records, which readers skip. */
+/**
+ * Yields the log files in chunks, each valid until the next is read. Omitting the middle may
+ * truncate two records, which readers skip.
+ */
 async function* copyFiles(files: readonly FileHandle[], { bytesMax, isLate }: CopyOptions) {
   const parts = await Promise.all(
     files.map(async (file) => ({ file, size: (await file.stat()).size })),

@@ -14,15 +14,18 @@ const ANCHOR_BYTES = { min: 4, max: 7 };
 /** A byte is rare if it occurs at most `rareCount` times in this many bytes. */
 const SAMPLE = { bytes: 4_096, rareCount: 100 };
 
-/** The byte sequence that every record containing this text includes, unless the record is split or base64-encoded. */
+/**
+ * The byte sequence that every record containing this text includes, unless the record is split or
+ * base64-encoded.
+ */
 export function needleOf(text: string): Buffer {
   const [longest = ""] = text.split(AMBIGUOUS).sort((a, b) => b.length - a.length);
   return Buffer.from(JSON.stringify(longest).slice(1, -1)).subarray(0, LOG_SEARCH_TEXT_BYTES_MAX);
 }
 
 /**
- * Returns a function that finds the start of the next record which may belong to a line with the needle, or else the end
- * of the data. So a search decodes few records.
+ * Returns a function that finds the start of the next record which may belong to a line with the
+ * needle, or else the end of the data. So a search decodes few records.
  */
 export function createRecordFinder(data: Buffer, needle: Buffer): (from: number) => number {
   const last = data.lastIndexOf(NEWLINE, -2) + 1;
@@ -35,8 +38,9 @@ export function createRecordFinder(data: Buffer, needle: Buffer): (from: number)
   let opaque = -1;
   return (from) => {
     if (match < from) match = orEnd(data.indexOf(needle, from));
-    if (opaque < from)
+    if (opaque < from) {
       opaque = orEnd(isOfProcess ? data.indexOf(BASE64_FIELD, from) : findPiece(data, from));
+    }
     const next = Math.min(match, opaque);
     return next === data.length ? next : data.lastIndexOf(NEWLINE, next) + 1;
   };
@@ -52,7 +56,10 @@ function findPiece(data: Buffer, from: number): number {
   return -1;
 }
 
-/** Returns an offset before which the needle does not occur. Looking for its rarest byte is several times faster. */
+/**
+ * Returns an offset before which the needle does not occur. Looking for its rarest byte is several
+ * times faster.
+ */
 function skipByRareByte(data: Buffer, needle: Buffer): number {
   const counts = new Uint16Array(256);
   for (const byte of data.subarray(0, SAMPLE.bytes)) counts[byte] = (counts[byte] ?? 0) + 1;

@@ -21,7 +21,10 @@ export const KEPT_RESERVE_BYTES: number = 16 * 1024 * 1024;
 /** Retained logs of a node. */
 export const KEPT_LOGS_MAX = 10_000;
 
-/** Logs that are copied at the same time. Each may use an equal share of the budget; a longer one loses its middle. */
+/**
+ * Logs that are copied at the same time. Each may use an equal share of the budget; a longer one
+ * loses its middle.
+ */
 export const KEPT_COPIES_MAX = 4;
 
 /** Time between two checks of the age and the budget of retained logs. */
@@ -30,7 +33,10 @@ export const KEPT_CHECK_INTERVAL_MS = 60_000;
 /** Bytes of the first line of a retained log, which describes it. */
 export const KEPT_HEADER_BYTES_MAX = 4_096;
 
-/** Time for which the files of an ended task wait for the copy of its log. After half of it, the copy skips to the end. */
+/**
+ * Time for which the files of an ended task wait for the copy of its log. After half of it, the
+ * copy skips to the end.
+ */
 export const KEEP_MS_MAX = 20_000;
 
 /** Timeout for retaining a task's log before its volume is replaced or deleted. */
@@ -51,20 +57,31 @@ export const SCAN_BYTES: number = 1024 * 1024;
 /** Bytes of records that are decoded without a pause. */
 export const SCAN_DECODED_BYTES: number = 64 * 1024;
 
-/** Longest record of a log file: JSON needs up to six bytes to escape one byte. A longer one counts as damaged. */
+/**
+ * Longest record of a log file: JSON needs up to six bytes to escape one byte. A longer one counts
+ * as damaged.
+ */
 export const SCAN_RECORD_BYTES_MAX: number = 8 * LOG_LINE_BYTES_MAX;
 
 /** Reads of log files at the same time. Node.js has four threads for files, and Raft needs one. */
 export const SCAN_READS_MAX = 2;
 
-/** Timeout for the next chunk of a log. The search then reports the task, and continues without it. */
+/**
+ * Timeout for the next chunk of a log. The search then reports the task, and continues without it.
+ */
 export const SEARCH_STEP_MS_MAX = 20_000;
 
-/** The largest tail that a node selects itself. For a larger one it sends all lines, and the manager selects. */
+/**
+ * The largest tail that a node selects itself. For a larger one it sends all lines, and the manager
+ * selects.
+ */
 export const SEARCH_TAIL_MAX = 20_000;
 
 /** Estimated bytes per line, for the first read at the end of a log. */
 export const SEARCH_TAIL_LINE_BYTES = 2_048;
 
-/** By how much a node's clock may be behind the leader's, before lines of its retained logs come out of order. */
+/**
+ * By how much a node's clock may be behind the leader's, before lines of its retained logs come out
+ * of order.
+ */
 export const SEARCH_CLOCK_SKEW_MS = 5_000;

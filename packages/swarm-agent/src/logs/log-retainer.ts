@@ -14,12 +14,18 @@ import {
 import { type HeldTask, meansNoLog } from "./sources.ts";
 import type { RetainedLogStore } from "./store.ts";
 
-/** Whether the task has a log. The output of a one-off command, such as the dump of a database, belongs only to its client. */
+/**
+ * Whether the task has a log. The output of a one-off command, such as the dump of a database,
+ * belongs only to its client.
+ */
 export function hasLog({ service, spec }: Task): boolean {
   return !isOneOff(service) && spec.logDriver?.name !== "none";
 }
 
-/** Copies the log of an ended task before its executor deletes it. The methods never reject, and have a deadline. */
+/**
+ * Copies the log of an ended task before its executor deletes it. The methods never reject, and
+ * have a deadline.
+ */
 export class LogRetainer {
   readonly #store: RetainedLogStore;
   readonly #clock: AgentClock;
@@ -44,8 +50,9 @@ export class LogRetainer {
 
   /** Retains a task's log before the task is removed. Implements `keepLog` of `Executor.open`. */
   async retainEarly(held: HeldTask | undefined): Promise<void> {
-    if (held !== undefined && hasEnded({ status: held.status() }))
+    if (held !== undefined && hasEnded({ status: held.status() })) {
       await this.#keep(held, KEEP_EARLY_MS_MAX);
+    }
   }
 
   async beforeReset(held: HeldTask): Promise<void> {

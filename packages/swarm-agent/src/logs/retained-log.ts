@@ -1,4 +1,5 @@
-// A retained log is one file. Its first line is a header in JSON, and the others are the records of `records.ts`.
+// A retained log is one file. Its first line is a header in JSON, and the others are the records of
+// `records.ts`.
 import { open } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogOrigin } from "@waggle/swarm-state";

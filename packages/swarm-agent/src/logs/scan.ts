@@ -20,7 +20,8 @@ export function createMatcher(filter: LineFilter): (line: LogLine) => boolean {
 }
 
 /**
- * Yields the matching lines of the files of one log, and closes the files. Each read yields, also without a match.
+ * Yields the matching lines of the files of one log, and closes the files. Each read yields, also
+ * without a match.
  * @param start - Bytes to skip in each file.
  */
 export async function* scanFiles(
@@ -55,7 +56,10 @@ async function* scanFile(file: FileHandle, scanner: Scanner, start: number) {
 const limitReads = createConcurrencyLimiter(SCAN_READS_MAX);
 const spareBuffers: WeakRef<Buffer>[] = [];
 
-/** Reads into a pooled buffer. All logs share a few buffers, so a log that waits for its reader holds none. */
+/**
+ * Reads into a pooled buffer. All logs share a few buffers, so a log that waits for its reader
+ * holds none.
+ */
 function withBytes<T>(
   file: FileHandle,
   position: number,
@@ -109,7 +113,10 @@ class Scanner {
     return this.#joiner.rest().filter(this.#matches);
   }
 
-  /** Whether all records in the data precede the searched period. Pieces of a split line are inconclusive, because they carry the time of its start. */
+  /**
+   * Whether all records in the data precede the searched period. Pieces of a split line are
+   * inconclusive, because they carry the time of its start.
+   */
   #isTooOld(data: Buffer): boolean {
     if (this.#sinceMs === 0 || this.#joiner.isInLine) return false;
     const last = decodeRecord(data.toString("utf8", data.lastIndexOf(NEWLINE, -2) + 1));

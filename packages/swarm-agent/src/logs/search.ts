@@ -17,7 +17,10 @@ export interface LogSource {
   read(filter: LineFilter, start?: number): AsyncGenerator<readonly LogLine[]>;
 }
 
-/** Searches the logs and merges the matches. With `tail`, the logs are read twice, so that no lines wait in memory. */
+/**
+ * Searches the logs and merges the matches. With `tail`, the logs are read twice, so that no lines
+ * wait in memory.
+ */
 export async function* searchSources(
   all: readonly LogSource[],
   search: LineFilter & Pick<LogSearch, "tail">,
@@ -37,7 +40,10 @@ interface Cursor {
 
 const timeOf = (cursor?: Cursor): number => cursor?.lines[0]?.timestampMs ?? Infinity;
 
-/** Merges logs by timestamp. Each is opened only when the merge reaches its start: a crash loop leaves thousands, but few overlap. */
+/**
+ * Merges logs by timestamp. Each is opened only when the merge reaches its start: a crash loop
+ * leaves thousands, but few overlap.
+ */
 async function* merge(sources: readonly LogSource[], filter: LineFilter) {
   const waiting = sources.toSorted((a, b) => b.fromMs - a.fromMs);
   let open: Cursor[] = [];
@@ -56,8 +62,9 @@ async function* merge(sources: readonly LogSource[], filter: LineFilter) {
         await fill(first);
       } else if (waiting.length > 0) {
         const due = waiting.splice(waiting.findLastIndex(({ fromMs }) => fromMs > nextMs) + 1);
-        for (const each of due)
+        for (const each of due) {
           open.push({ origin: each.origin, batches: each.read(filter), lines: [] });
+        }
         await Promise.all(open.map(fill));
       } else return;
     }

@@ -60,7 +60,10 @@ export function heldSource(
   };
 }
 
-/** Reads a task's log, and falls back to the retained log if the task was removed just before, which makes the read empty or fail. */
+/**
+ * Reads a task's log, and falls back to the retained log if the task was removed just before, which
+ * makes the read empty or fail.
+ */
 export async function* withRetainedFallback<T>(
   held: AsyncIterable<T>,
   findKept: () => Promise<AsyncIterable<T> | undefined>,
@@ -105,7 +108,10 @@ interface Guard {
   readonly problems: Set<string>;
 }
 
-/** Wraps a source so that a failure or hang is recorded in `problems`, and the other logs are still read. */
+/**
+ * Wraps a source so that a failure or hang is recorded in `problems`, and the other logs are still
+ * read.
+ */
 export function withFailureReporting(
   source: LogSource,
   { clock, signal, problems }: Guard,
@@ -115,8 +121,9 @@ export function withFailureReporting(
     try {
       while (!signal.aborted) {
         const next = await orTimeout(clock, SEARCH_STEP_MS_MAX, batches.next());
-        if (next === "timeout")
+        if (next === "timeout") {
           throw new ExecutorError("temporary", "its disk or the Docker Engine does not answer");
+        }
         if (next.done === true) return;
         yield next.value;
       }
@@ -129,7 +136,10 @@ export function withFailureReporting(
   return { ...source, read };
 }
 
-/** Applies a user's log permissions. Reusing the name of a removed stack gives no access to its logs. */
+/**
+ * Applies a user's log permissions. Reusing the name of a removed stack gives no access to its
+ * logs.
+ */
 export function filterPermittedLogs(
   logs: readonly RetainedLog[],
   rights: LogRights | undefined,
@@ -137,7 +147,8 @@ export function filterPermittedLogs(
   if (rights === undefined) return logs;
   const since = new Map<unknown, number>(rights.stacks.map(({ name, sinceMs }) => [name, sinceMs]));
   const services = new Set(rights.serviceIds);
-  for (const { origin, keptAtMs } of logs)
+  for (const { origin, keptAtMs } of logs) {
     if (keptAtMs >= (since.get(origin.stack) ?? Infinity)) services.add(origin.serviceId);
+  }
   return logs.filter(({ origin }) => since.has(origin.stack) && services.has(origin.serviceId));
 }

@@ -25,7 +25,10 @@ const OWN_FILE = /^[\da-z]{25}(?:\.\d+)?(?:\.new)?$/;
 /** Yields the records of a log, in about this many bytes. */
 type Content = (bytesMax: number) => AsyncIterable<Uint8Array | string>;
 
-/** The folder with the retained logs of a node. The files are its only state, so a user may delete them. */
+/**
+ * The folder with the retained logs of a node. The files are its only state, so a user may delete
+ * them.
+ */
 export class RetainedLogStore {
   readonly #folder: string;
   readonly #clock: AgentClock;
@@ -46,8 +49,9 @@ export class RetainedLogStore {
   async list(): Promise<RetainedLog[]> {
     if (!this.#isLoaded) {
       const loaded = this.#exclusively(async () => this.#isLoaded || this.#load());
-      if ((await orTimeout(this.#clock, SEARCH_STEP_MS_MAX, loaded)) === "timeout")
+      if ((await orTimeout(this.#clock, SEARCH_STEP_MS_MAX, loaded)) === "timeout") {
         throw new AgentError("directory-unusable", "the disk is too slow");
+      }
     }
     return [...this.#logs.values()];
   }

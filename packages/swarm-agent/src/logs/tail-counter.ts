@@ -1,7 +1,9 @@
 import type { LogLine } from "../executor.ts";
 import { SEARCH_TAIL_MAX } from "./limits.ts";
 
-/** Counts the lines of a log tail, including all lines that share the timestamp of its first line. */
+/**
+ * Counts the lines of a log tail, including all lines that share the timestamp of its first line.
+ */
 export class TailCounter {
   sinceMs: number;
   count = 0;

@@ -31,7 +31,10 @@ interface MarkedProcess {
   readonly taskId: string;
 }
 
-/** Ids of the nodes with a task that still writes its output to a deleted file in this executor's `directory`. Only on Linux. */
+/**
+ * Ids of the nodes with a task that still writes its output to a deleted file in this executor's
+ * `directory`. Only on Linux.
+ */
 export async function findAbandonedNodes(directory: string): Promise<readonly string[]> {
   const nodeIds = new Set<string>();
   const ownMounts = await readProcLink("self", "ns/mnt");
@@ -46,8 +49,9 @@ export async function findAbandonedNodes(directory: string): Promise<readonly st
 }
 
 /**
- * Stops all processes of the node's tasks, and removes their control groups, network namespaces and secrets. It uses no stored
- * pid: a process gets a signal right after its environment was read. Finds processes only on Linux. Idempotent.
+ * Stops all processes of the node's tasks, and removes their control groups, network namespaces and
+ * secrets. It uses no stored pid: a process gets a signal right after its environment was read.
+ * Finds processes only on Linux. Idempotent.
  * @throws ExecutorError `temporary` if something is left. Everything else was removed.
  */
 export async function endAbandonedProcesses(options: AbandonedProcesses): Promise<void> {
@@ -71,11 +75,14 @@ export async function endAbandonedProcesses(options: AbandonedProcesses): Promis
       errors.push(error);
     }
   }
-  if (errors.length > 0)
+  if (errors.length > 0) {
     throw new ExecutorError("temporary", `could not remove all tasks: ${String(errors[0])}`);
+  }
 }
 
-/** Adds the ids of the tasks that it finds to `taskIds`. Returns whether all processes have ended. */
+/**
+ * Adds the ids of the tasks that it finds to `taskIds`. Returns whether all processes have ended.
+ */
 async function endProcesses(
   nodeId: string,
   clock: AgentClock,

@@ -23,13 +23,21 @@ export interface ProcessBundles {
   readonly task: Task;
   /** Where the task sees the bundle that is its working directory, if it has one. */
   readonly folder: string | undefined;
-  /** Fetches and prepares the bundles. Idempotent. @throws ExecutorError `temporary`, `spec-unsupported`. */
+  /**
+   * Fetches and prepares the bundles. Idempotent.
+   * @throws ExecutorError `temporary`, `spec-unsupported`.
+   */
   provide(options: StepOptions): Promise<void>;
   /** Releases the bundles. Call it when the task has ended. Idempotent. */
   release(): Promise<void>;
 }
 
-/** Reserves the bundles of a process task. On a node running as root, such a task defaults to an unprivileged user, who cannot read the data directory. It therefore gets the bundle as a mount, or as a copy if the node cannot mount. A non-root node cannot switch users, so its tasks use the stored bundle directly. */
+/**
+ * Reserves the bundles of a process task. On a node running as root, such a task defaults to an
+ * unprivileged user, who cannot read the data directory. It therefore gets the bundle as a mount,
+ * or as a copy if the node cannot mount. A non-root node cannot switch users, so its tasks use the
+ * stored bundle directly.
+ */
 export function holdBundles(
   store: BundleStore,
   task: Task,
@@ -53,8 +61,9 @@ export function holdBundles(
     folder: isCopied ? join(bundleCopyPath(files), "files") : (own?.target ?? stored),
     provide: async (options) => {
       await store.provide(task.id, options);
-      if (isCopied)
+      if (isCopied) {
         await copy(stored, files).catch(failAs("temporary", "could not copy the bundle"));
+      }
     },
     release: async () => {
       if (isCopied) await removeBundleCopy(files);
@@ -65,8 +74,9 @@ export function holdBundles(
 
 /** Deletes the task's copy of its bundle. Idempotent. */
 export async function removeBundleCopy(files: TaskFiles): Promise<void> {
-  if (await isOwnFolder(bundleCopyPath(files)))
+  if (await isOwnFolder(bundleCopyPath(files))) {
     await rm(bundleCopyPath(files), { recursive: true, force: true });
+  }
 }
 
 async function copy(stored: string, files: TaskFiles): Promise<void> {
@@ -79,7 +89,10 @@ async function copy(stored: string, files: TaskFiles): Promise<void> {
   await parent.addFolder("complete");
 }
 
-/** The path of the bundle copy. It is derived from the task's folder, so that a later agent finds it without a record. */
+/**
+ * The path of the bundle copy. It is derived from the task's folder, so that a later agent finds it
+ * without a record.
+ */
 function bundleCopyPath({ directory }: TaskFiles): string {
   return `/var/tmp/waggle-bundle-${createHash("sha256").update(directory).digest("hex").slice(0, 24)}`;
 }

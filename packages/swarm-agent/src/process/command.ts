@@ -27,8 +27,9 @@ export async function resolveCommand(command: string, cwd: string, path: string)
 }
 
 /**
- * Like {@link resolveCommand}, for a task with its own files at `targets`. These cannot be checked before it starts. If
- * they may contain the command, it is returned unchanged, and the task's shell finds it.
+ * Like {@link resolveCommand}, for a task with its own files at `targets`. These cannot be checked
+ * before it starts. If they may contain the command, it is returned unchanged, and the task's shell
+ * finds it.
  */
 export async function resolveTaskCommand(
   command: string,

@@ -51,7 +51,10 @@ export interface ProcessControllerOptions {
   readonly limits: ProcessLimits;
   readonly mounts: ProcessMounts;
   readonly bundles?: ProcessBundles | undefined;
-  /** Resolves the command, its environment and its working directory. Rejects if that is not possible. */
+  /**
+   * Resolves the command, its environment and its working directory. Rejects if that is not
+   * possible.
+   */
   readonly plan: (task: Task) => Promise<LaunchSpec>;
   readonly onHeld?: (() => Promise<void>) | undefined;
   /** Checks the task before anything is created. @throws ExecutorError `spec-unsupported`. */
@@ -60,7 +63,10 @@ export interface ProcessControllerOptions {
   readonly stopGracePeriodMs: number;
 }
 
-/** Creates the controller of one process. Its state is in the task's folder, so that a later agent can continue. */
+/**
+ * Creates the controller of one process. Its state is in the task's folder, so that a later agent
+ * can continue.
+ */
 export async function openProcessController(
   options: ProcessControllerOptions,
 ): Promise<Controller> {
@@ -113,8 +119,8 @@ class ProcessController implements Controller {
     this.#assertUsable();
     let state = await this.#observe();
     if (!isLaunched(state)) state = await this.#untilLaunched(signal);
-    // If the shell did not start in time, start another one. The file `shim` ensures that only one of them runs the
-    // command.
+    // If the shell did not start in time, start another one. The file `shim` ensures that only one
+    // of them runs the command.
     if (state.kind === "never-started" || state.kind === "launching") {
       await this.#options.bundles?.provide(options);
       const planned = await this.#options.plan(this.#options.task);
@@ -321,7 +327,10 @@ class ProcessController implements Controller {
     return state;
   }
 
-  /** Returns the state of a task that is to be stopped. If its shell has not started yet, prevents it from starting later unnoticed. */
+  /**
+   * Returns the state of a task that is to be stopped. If its shell has not started yet, prevents
+   * it from starting later unnoticed.
+   */
   async #launchedOrNever(signal: AbortSignal): Promise<ProcessState> {
     let state = await this.#observe();
     if (!isLaunched(state)) state = await this.#untilLaunched(signal);
@@ -337,12 +346,18 @@ class ProcessController implements Controller {
     });
   }
 
-  /** Checks the state until `done` returns true or the time is over. Rejects when `signal` is aborted. */
+  /**
+   * Checks the state until `done` returns true or the time is over. Rejects when `signal` is
+   * aborted.
+   */
   async #untilState(
     done: (state: ProcessState) => boolean,
     options: {
       readonly signal: AbortSignal;
-      /** Poll interval, for changes that cause no file event. Default: only the slow poll of the folder watch. */
+      /**
+       * Poll interval, for changes that cause no file event. Default: only the slow poll of the
+       * folder watch.
+       */
       readonly pollMs?: number;
       readonly timeoutMs?: number;
     },
@@ -388,7 +403,10 @@ class ProcessController implements Controller {
     this.#output = new OutputWatch({ directory: files.output, clock, collect });
   }
 
-  /** Releases the task's resources. Call it after the task has ended, and before its end is reported: managers may then assign its addresses again. */
+  /**
+   * Releases the task's resources. Call it after the task has ended, and before its end is
+   * reported: managers may then assign its addresses again.
+   */
   async #cleanUp(): Promise<void> {
     if (this.#outputEnded) return;
     this.#health?.close();

@@ -12,7 +12,10 @@ import { removeNamespace } from "./network/namespace.ts";
 import { observeProcess, signalGroup } from "./process-state.ts";
 import type { TaskFiles } from "./task-files.ts";
 
-/** Kills a task by its id, and deletes its network and folder. @throws ExecutorError `temporary`. */
+/**
+ * Kills a task by its id, and deletes its network and folder.
+ * @throws ExecutorError `temporary`.
+ */
 export async function discardProcess(
   taskId: string,
   files: TaskFiles,

@@ -3,7 +3,9 @@ import { expanderOf, type TemplateNode } from "../base/templates.ts";
 import { unsupported } from "../errors.ts";
 import { resourceVariables } from "../execution/resource-variables.ts";
 
-/** Variables that tasks inherit from the node unless their spec sets them. No others are passed on. */
+/**
+ * Variables that tasks inherit from the node unless their spec sets them. No others are passed on.
+ */
 export const INHERITED_VARIABLES: readonly string[] = [
   "PATH",
   "HOME",
@@ -20,7 +22,8 @@ export const INHERITED_VARIABLES: readonly string[] = [
 export const PATH_DEFAULT = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /**
- * The environment of a task: inherited variables, then the task's ids and ports, then the variables of the spec.
+ * The environment of a task: inherited variables, then the task's ids and ports, then the variables
+ * of the spec.
  * @throws ExecutorError `spec-unsupported` for an invalid entry.
  */
 export function environmentOf(
@@ -62,8 +65,8 @@ export function environmentOf(
 }
 
 /**
- * Separates variables with names that a shell does not support, e.g. `a.b`. These are set with `env` in front of the
- * command.
+ * Separates variables with names that a shell does not support, e.g. `a.b`. These are set with
+ * `env` in front of the command.
  */
 export function splitForShell(environment: Readonly<Record<string, string>>): {
   readonly shell: Record<string, string>;

@@ -44,7 +44,10 @@ import { type ProcessUser, resolveUser } from "./user.ts";
 /** Number of the capability that allows mounts. */
 const CAP_SYS_ADMIN = 21n;
 
-/** Finds what this node can do for processes, without starting a program. `path` has the format of `PATH`. */
+/**
+ * Finds what this node can do for processes, without starting a program. `path` has the format of
+ * `PATH`.
+ */
 async function findFeatures(path: string): Promise<readonly ProcessFeature[]> {
   if (process.platform !== "linux") return ["process-files"];
   const has = (...programs: readonly string[]): Promise<boolean> =>
@@ -100,8 +103,8 @@ function checkSpec(task: Task, features: readonly ProcessFeature[]): void {
 }
 
 /**
- * Runs tasks with the image `process` as processes of the node, each in its own session. They continue without the
- * agent. The next agent takes them over and still gets their exit codes.
+ * Runs tasks with the image `process` as processes of the node, each in its own session. They
+ * continue without the agent. The next agent takes them over and still gets their exit codes.
  * @throws AgentError `options-invalid`.
  * @throws ExecutorError `platform-unsupported` on Windows.
  */
@@ -278,7 +281,8 @@ async function planLaunch(
   return {
     argv: [program, ...argv.slice(1)],
     environment,
-    // The working directory may exist only in the task's mount namespace, so the command prefix changes into it.
+    // The working directory may exist only in the task's mount namespace, so the command prefix
+    // changes into it.
     cwd: enterMounts.length === 0 ? cwd : "/",
     enter: [...setScore, ...setHostname, ...enterMounts, ...setUlimits, ...become],
     uid,

@@ -9,7 +9,8 @@ const OWN_EXIT_CODE_MAX = 128;
 
 /**
  * Exit code and reason of a process that has ended.
- * @throws ExecutorError `interrupted` if the machine's shutdown may have ended it, by a signal or as if it had completed.
+ * @throws ExecutorError `interrupted` if the machine's shutdown may have ended it, by a signal or
+ *   as if it had completed.
  */
 export async function readExit(
   { task, files }: { readonly task: Task; readonly files: TaskFiles },
@@ -23,6 +24,7 @@ export async function readExit(
 
 /** @throws ExecutorError `interrupted` if the machine has booted since the start of the process. */
 export async function requireSameBoot(files: TaskFiles): Promise<void> {
-  if ((await files.launchedInBoot()) !== (await files.table.bootId()))
+  if ((await files.launchedInBoot()) !== (await files.table.bootId())) {
     throw interrupted("this machine");
+  }
 }

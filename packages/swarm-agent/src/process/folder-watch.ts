@@ -10,7 +10,10 @@ export interface FolderWatch {
   subscribe(listener: () => void): () => void;
   /** Calls all listeners now. */
   poke(): void;
-  /** Pauses the poll while the task's shell is a child of this process. Call the result when that child has ended. */
+  /**
+   * Pauses the poll while the task's shell is a child of this process. Call the result when that
+   * child has ended.
+   */
   awaitChild(): () => void;
   close(): void;
 }
@@ -25,7 +28,8 @@ export function watchFolder(files: TaskFiles, clock: AgentClock): FolderWatch {
   let isClosed = false;
   const schedule = (): void => {
     timer = clock.setTimer(LIVENESS_POLL_MS, () => {
-      // Wake the listeners only if the command is not running, because their checks are much more expensive.
+      // Wake the listeners only if the command is not running, because their checks are much more
+      // expensive.
       findMainPid(files).then((pid) => pid ?? poke(), poke);
       schedule();
     });
@@ -54,7 +58,8 @@ export function watchFolder(files: TaskFiles, clock: AgentClock): FolderWatch {
   };
 }
 
-// File watchers are limited by the system. Without one, the poll alone finds all changes, but later.
+// File watchers are limited by the system. Without one, the poll alone finds all changes, but
+// later.
 function openWatcher(directory: string, poke: () => void): FSWatcher | undefined {
   try {
     const watcher = watch(directory, { persistent: false }, poke);

@@ -3,7 +3,10 @@ import { PROGRAM_TIMEOUT_MS } from "../limits.ts";
 import { readBootId, readProcNow } from "../system/processes.ts";
 import { ProgramError, runProgram } from "../system/run-program.ts";
 
-/** Identifies a process by pid and start time. The system reuses pids, but not this pair, until the next boot. */
+/**
+ * Identifies a process by pid and start time. The system reuses pids, but not this pair, until the
+ * next boot.
+ */
 export interface ProcessIdentity {
   readonly pid: number;
   /** On Linux clock ticks since boot, elsewhere the output of `ps`. Only compared as text. */
@@ -13,8 +16,9 @@ export interface ProcessIdentity {
 const PS_TIME_ZONE = "UTC0";
 
 /**
- * A shell command that puts the shell's start time into `waggle_start`. The output of `ps` must not depend on the time
- * zone, the language or the `PATH` of a task. It has no single quotes, so that it can stand between them.
+ * A shell command that puts the shell's start time into `waggle_start`. The output of `ps` must not
+ * depend on the time zone, the language or the `PATH` of a task. It has no single quotes, so that
+ * it can stand between them.
  */
 export const READ_START_TIME: string =
   'if { IFS= read -r waggle_start <"/proc/$$/stat"; } 2>/dev/null; then :; else ' +
@@ -89,7 +93,10 @@ function splitLine(line: string): { readonly pid: number; readonly rest: string 
   return pid > 1 ? { pid, rest: (match[2] ?? "").trim() } : undefined;
 }
 
-/** The fields of `/proc/PID/stat` from the third on. The name in field 2 may contain spaces and parentheses. */
+/**
+ * The fields of `/proc/PID/stat` from the third on. The name in field 2 may contain spaces and
+ * parentheses.
+ */
 export function statFields(line: string): string[] {
   return line
     .slice(line.lastIndexOf(")") + 1)

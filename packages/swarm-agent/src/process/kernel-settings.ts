@@ -5,7 +5,10 @@ import { resolveCommand } from "./command.ts";
 
 /** Arguments: the adjustment, the command. */
 const OOM_SCORE_SCRIPT = 'echo "$1" >/proc/self/oom_score_adj || exit 125; shift; exec "$@"';
-/** Best-effort variant for tasks that request no score, so that they also run where `/proc` is read-only. */
+/**
+ * Best-effort variant for tasks that request no score, so that they also run where `/proc` is
+ * read-only.
+ */
 const USUAL_OOM_SCORE_SCRIPT = 'echo "$1" 2>/dev/null >/proc/self/oom_score_adj; shift; exec "$@"';
 
 export const HOSTNAME_FILE = "/proc/sys/kernel/hostname";
@@ -19,7 +22,10 @@ const ULIMITS: ReadonlySet<string> = new Set([
   ...["nproc", "rss", "rtprio", "rttime", "sigpending", "stack"],
 ]);
 
-/** Returns a command prefix that sets the OOM score of a task. It must come before the change of the user. */
+/**
+ * Returns a command prefix that sets the OOM score of a task. It must come before the change of the
+ * user.
+ */
 export function applyOomScore(
   { oomScoreAdjust }: ContainerSpec,
   base: number | undefined,
@@ -30,7 +36,8 @@ export function applyOomScore(
 }
 
 /**
- * Returns a command prefix that sets the ulimits of a task. It must come before the change of the user.
+ * Returns a command prefix that sets the ulimits of a task. It must come before the change of the
+ * user.
  * @throws ExecutorError `spec-unsupported`.
  */
 export async function applyUlimits(
@@ -41,7 +48,10 @@ export async function applyUlimits(
   return [await resolveCommand("prlimit", "/", path), ...ulimits.map(optionOf), "--"];
 }
 
-/** Returns a command prefix that sets the host name in a new UTS namespace. It must come before the change of the user. */
+/**
+ * Returns a command prefix that sets the host name in a new UTS namespace. It must come before the
+ * change of the user.
+ */
 export async function applyHostname(hostname: string, path: string): Promise<readonly string[]> {
   if (hostname === "") return [];
   const unshare = await resolveCommand("unshare", "/", path);

@@ -15,7 +15,10 @@ export interface LaunchSpec {
   readonly argv: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   readonly cwd: string;
-  /** Command prefix that enters the task's control groups and namespaces, and changes the user. May be empty. */
+  /**
+   * Command prefix that enters the task's control groups and namespaces, and changes the user. May
+   * be empty.
+   */
   readonly enter: readonly string[];
   /** The user to which `enter` changes, if any. */
   readonly uid?: number | undefined;
@@ -23,13 +26,16 @@ export interface LaunchSpec {
   readonly keepsOutput: boolean;
   /** The open mount namespace of the task. The shell gets it as `NAMESPACE_FD`. */
   readonly namespaceFd?: number | undefined;
-  /** Only for a one-off command: starts the shell with the streams of the client, instead of the files of the log. */
+  /**
+   * Only for a one-off command: starts the shell with the streams of the client, instead of the
+   * files of the log.
+   */
   readonly startAttached?: (shell: Invocation, onExit: () => void) => Promise<void>;
 }
 
 /**
- * Starts the task's shell in its own session, so that it survives the agent and its terminal. Resolves when the process
- * exists. `onExit` is called when it ends while this agent runs.
+ * Starts the task's shell in its own session, so that it survives the agent and its terminal.
+ * Resolves when the process exists. `onExit` is called when it ends while this agent runs.
  * @throws ExecutorError `start-failed`.
  */
 export async function launch(
@@ -75,23 +81,29 @@ export async function launch(
   }
 }
 
-/** The file descriptor in which the task's shell keeps the task's mount namespace open, if it has one. */
+/**
+ * The file descriptor in which the task's shell keeps the task's mount namespace open, if it has
+ * one.
+ */
 export const NAMESPACE_FD = 4;
 
 /**
  * The shell script that starts the command of a task. Arguments: the task's folder, the command.
  *
- * The shell continues without the agent, waits for the command and saves its exit code. It writes these files:
+ * The shell continues without the agent, waits for the command and saves its exit code. It writes
+ * these files:
  *
  *     shim   its own pid and start time, before anything else; fails if the file exists, so that a task cannot start twice
  *     pid    pid and start time of the command
  *     exit   the exit code
  *
- * Each file is written in a single write and ends with a line feed; without it the file is incomplete. Only the
- * command gets the stop signal. Others may send signals to the process group, which also reach the shell, so it traps them;
- * the command does not inherit these traps. The command runs in the foreground, since shells make background commands
- * ignore SIGINT. The shell would report a command that was ended by a signal in the task's output, so it has no output of
- * its own. When the command has ended, the remaining processes of its group are killed, as in a container.
+ * Each file is written in a single write and ends with a line feed; without it the file is
+ * incomplete. Only the command gets the stop signal. Others may send signals to the process group,
+ * which also reach the shell, so it traps them; the command does not inherit these traps. The
+ * command runs in the foreground, since shells make background commands ignore SIGINT. The shell
+ * would report a command that was ended by a signal in the task's output, so it has no output of
+ * its own. When the command has ended, the remaining processes of its group are killed, as in a
+ * container.
  */
 export const SHIM_SCRIPT: string = String.raw`
 waggle_dir=$1; shift

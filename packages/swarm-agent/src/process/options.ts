@@ -13,27 +13,33 @@ export interface ProcessExecutorOptions {
   readonly defaultWorkingDirectory?: string;
   /** The value of `{{.Node.Hostname}}`. Default: the machine's hostname. */
   readonly nodeHostname?: string;
-  /** Environment from which tasks inherit basic variables such as PATH and HOME. Default: the agent's own. */
+  /**
+   * Environment from which tasks inherit basic variables such as PATH and HOME. Default: the
+   * agent's own.
+   */
   readonly nodeEnvironment?: Readonly<Record<string, string | undefined>>;
   /** Grace period of tasks whose spec has an invalid one. Milliseconds, default 10 000. */
   readonly stopGracePeriodMs?: number;
   /**
-   * Overlay networks. Each task with addresses gets a network namespace, which requires Linux and root. Default: none;
-   * such tasks are refused.
+   * Overlay networks. Each task with addresses gets a network namespace, which requires Linux and
+   * root. Default: none; such tasks are refused.
    */
   readonly networks?: TaskNetworks;
-  /** Ports and addresses of processes with networks. Default: none; tasks with `relayNetworkIds` are refused. */
+  /**
+   * Ports and addresses of processes with networks. Default: none; tasks with `relayNetworkIds` are
+   * refused.
+   */
   readonly relay?: TaskRelay | undefined;
   /** Bundles. Default: none; tasks with them are refused. */
   readonly artifacts?: ArtifactSource | undefined;
   /**
-   * Awaited when a new task is in `heldTaskIds`, before anything of it exists outside of `directory`. Store these ids
-   * elsewhere, for `endAbandonedProcesses`.
+   * Awaited when a new task is in `heldTaskIds`, before anything of it exists outside of
+   * `directory`. Store these ids elsewhere, for `endAbandonedProcesses`.
    */
   readonly onHeld?: (() => Promise<void>) | undefined;
   /**
-   * The `oom_score_adj` of tasks whose spec has none, from 0 to 1000. Positive scores of specs are mapped to the range above
-   * it. Needs Linux. Default: such tasks inherit the agent's score.
+   * The `oom_score_adj` of tasks whose spec has none, from 0 to 1000. Positive scores of specs are
+   * mapped to the range above it. Needs Linux. Default: such tasks inherit the agent's score.
    */
   readonly oomScoreBase?: number | undefined;
   /** Default: the system clock. */

@@ -10,8 +10,9 @@ export interface OutputWatchOptions {
 }
 
 /**
- * Copies a task's output into its log soon after it was written. File system events are enabled only while there is nothing
- * to copy, because a task that writes continuously would cause one event per write. A slow poll finds output whose event was lost.
+ * Copies a task's output into its log soon after it was written. File system events are enabled
+ * only while there is nothing to copy, because a task that writes continuously would cause one
+ * event per write. A slow poll finds output whose event was lost.
  */
 export class OutputWatch {
   readonly #options: OutputWatchOptions;
@@ -52,7 +53,8 @@ export class OutputWatch {
     if ((await this.#attempt()) && this.#listening()) this.#scheduleCollect();
   }
 
-  // Tries to copy the output. A full disk must not fail the task: the output stays in its file until space is available.
+  // Tries to copy the output. A full disk must not fail the task: the output stays in its file
+  // until space is available.
   #attempt(): Promise<boolean> {
     return this.#options.collect().catch(() => false);
   }

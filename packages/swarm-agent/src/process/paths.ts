@@ -17,7 +17,10 @@ export function isWithin(path: string, folder: string): boolean {
   return path === folder || path.startsWith(folder === "/" ? "/" : `${folder}/`);
 }
 
-/** Resolves `path` as a process does whose root folder is `root`. The result is relative to that root too. */
+/**
+ * Resolves `path` as a process does whose root folder is `root`. The result is relative to that
+ * root too.
+ */
 export async function resolveInRoot(root: string, path: string): Promise<ResolvedPath> {
   const namesOf = (text: string): string[] => text.split("/").filter((name) => name !== "");
   const missing = namesOf(path);

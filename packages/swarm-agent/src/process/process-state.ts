@@ -55,8 +55,9 @@ export async function signalMain(files: TaskFiles, signal: number): Promise<void
 }
 
 /**
- * Sends a signal to the process group of a running task. The group's id is the shell's pid. The system cannot reuse it
- * while the shell or the command lives, which is checked first. Does nothing if the group does not exist.
+ * Sends a signal to the process group of a running task. The group's id is the shell's pid. The
+ * system cannot reuse it while the shell or the command lives, which is checked first. Does nothing
+ * if the group does not exist.
  */
 export async function signalGroup(files: TaskFiles, signal: number): Promise<void> {
   const { table } = files;

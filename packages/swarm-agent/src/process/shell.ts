@@ -4,10 +4,16 @@ import { once } from "node:events";
 import { onAbort, withResolvers } from "@waggle/swarm-state/internal";
 import { COMMAND_OUTPUT_CHARS_MAX } from "./limits.ts";
 
-/** A running shell that takes one command at a time. It saves entering a task's namespace or user for each command. */
+/**
+ * A running shell that takes one command at a time. It saves entering a task's namespace or user
+ * for each command.
+ */
 export interface Shell {
   readonly pid: number;
-  /** Resolves to the output of a line of shell. @throws Error with the output if it fails, or if the shell has ended. */
+  /**
+   * Resolves to the output of a line of shell.
+   * @throws Error with the output if it fails, or if the shell has ended.
+   */
   run(line: string): Promise<string>;
   /** Kills the shell. Idempotent. */
   close(): void;
@@ -27,7 +33,10 @@ export function quote(...words: readonly string[]): string {
   return words.map((word) => `'${word.replaceAll("'", `'\\''`)}'`).join(" ");
 }
 
-/** Resolves when the shell takes commands. @throws Error with the output of the prefix if that fails. */
+/**
+ * Resolves when the shell takes commands.
+ * @throws Error with the output of the prefix if that fails.
+ */
 export async function openShell({ enter, path, signal }: ShellOptions): Promise<Shell> {
   const env = { PATH: path, LC_ALL: "C" };
   const child = await startHelper([...enter, "/bin/sh"], { env, signal });
@@ -62,9 +71,11 @@ export async function openShell({ enter, path, signal }: ShellOptions): Promise<
 }
 
 /**
- * Starts a helper program in `/`, and kills it when `signal` is aborted. Resolves before any later event of the child.
+ * Starts a helper program in `/`, and kills it when `signal` is aborted. Resolves before any later
+ * event of the child.
  *
- * The option `signal` of `spawn` is not used: it emits an error at any time, which ends the node if there is no listener yet.
+ * The option `signal` of `spawn` is not used: it emits an error at any time, which ends the node if
+ * there is no listener yet.
  * @throws the system's error, or the reason of `signal`.
  */
 export async function startHelper(

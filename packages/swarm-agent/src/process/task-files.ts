@@ -42,14 +42,17 @@ export interface TaskFiles {
   launchedInBoot(): Promise<string | undefined>;
   putLaunch(bootId: string): Promise<void>;
   /**
-   * Makes a shell that has not started yet exit immediately, and marks the task as ended. Returns false if the shell was
-   * faster.
+   * Makes a shell that has not started yet exit immediately, and marks the task as ended. Returns
+   * false if the shell was faster.
    */
   forbidLaunch(): Promise<boolean>;
   shim(): Promise<ProcessIdentity | undefined>;
   main(): Promise<ProcessIdentity | undefined>;
   exitCode(): Promise<number | undefined>;
-  /** Records that the task is being killed. Never rejects, like `putExitReason`: a task must end on a full disk too. If the write fails, the value is kept only in memory. */
+  /**
+   * Records that the task is being killed. Never rejects, like `putExitReason`: a task must end on
+   * a full disk too. If the write fails, the value is kept only in memory.
+   */
   putKilled(): Promise<void>;
   wasKilled(): Promise<boolean>;
   /** Empty if the task has no resource limits. */
@@ -57,7 +60,10 @@ export interface TaskFiles {
   putGroups(groups: readonly string[]): Promise<void>;
   exitReason(): Promise<string | undefined>;
   putExitReason(reason: string): Promise<void>;
-  /** Deletes the traces of a process that has ended, except its output. Other objects for this folder are outdated then. */
+  /**
+   * Deletes the traces of a process that has ended, except its output. Other objects for this
+   * folder are outdated then.
+   */
   reset(): Promise<void>;
   remove(): Promise<void>;
 }
@@ -135,11 +141,14 @@ export function createTaskFiles(directory: string, table: ProcessTable): TaskFil
 }
 
 async function removeRunFiles(directory: string): Promise<void> {
-  for (const name of ["killed", "reason", "pid", "shim", "launch", "exit"])
+  for (const name of ["killed", "reason", "pid", "shim", "launch", "exit"]) {
     await rm(join(directory, name), { force: true });
+  }
 }
 
-/** Reads a small file without its last line feed. `undefined` if it does not exist or is incomplete. */
+/**
+ * Reads a small file without its last line feed. `undefined` if it does not exist or is incomplete.
+ */
 async function readLines(path: string): Promise<string | undefined> {
   const file = await open(path, "r").catch(ignoreMissing);
   if (file === undefined) return undefined;

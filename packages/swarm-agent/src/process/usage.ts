@@ -21,8 +21,9 @@ interface ProcessSource {
 /**
  * Returns a function that finds the processes of a session. They may have ended or left it since.
  *
- * A process enters a session only when it is created, or by starting its own. So each one is read once, and the cost of
- * a call follows the new processes, not all of the machine. Calls at the same time share one pass.
+ * A process enters a session only when it is created, or by starting its own. So each one is read
+ * once, and the cost of a call follows the new processes, not all of the machine. Calls at the same
+ * time share one pass.
  */
 export function createSessionIndex(source: ProcessSource): (id: number) => Promise<number[]> {
   let known = { pids: [] as readonly number[], lastPid: 0, atMs: -Infinity };
@@ -35,8 +36,9 @@ export function createSessionIndex(source: ProcessSource): (id: number) => Promi
     const lastPid = await source.lastPid();
     const pids = await source.list(lastPid);
     const isFresh = atMs - known.atMs < SESSION_INDEX_FRESH_MS;
-    if (!isFresh || pids !== known.pids)
+    if (!isFresh || pids !== known.pids) {
       await index(pids, (pid) => isFresh && !isAssignedBetween(pid, known.lastPid, lastPid));
+    }
     known = { pids, lastPid, atMs };
   };
 
@@ -64,7 +66,10 @@ function isAssignedBetween(pid: number, after: number, last: number): boolean {
   return after <= last ? pid > after && pid <= last : pid > after || pid <= last;
 }
 
-/** Linux counts CPU time for programs in hundredths of a second, on all architectures that Node supports. */
+/**
+ * Linux counts CPU time for programs in hundredths of a second, on all architectures that Node
+ * supports.
+ */
 const TICK_MS = 10;
 
 function readLastPid(): number {
@@ -73,11 +78,14 @@ function readLastPid(): number {
 
 let listed = { lastPid: 0, pids: [] as readonly number[] };
 
-/** Lists the pids. The list is cached until a new process is created, so it may include exited ones. */
+/**
+ * Lists the pids. The list is cached until a new process is created, so it may include exited ones.
+ */
 async function listPids(lastPid: number): Promise<readonly number[]> {
   // Some sandboxes always report 0.
-  if (lastPid === 0 || lastPid !== listed.lastPid)
+  if (lastPid === 0 || lastPid !== listed.lastPid) {
     listed = { lastPid, pids: (await readdir("/proc")).map(Number).filter(Number.isInteger) };
+  }
   return listed.pids;
 }
 
@@ -89,8 +97,8 @@ const membersOf = createSessionIndex({
 });
 
 /**
- * Adds up the processes of a session, as each task has one. Pages that they share count for each of them. Rejects on a
- * system without `/proc`.
+ * Adds up the processes of a session, as each task has one. Pages that they share count for each of
+ * them. Rejects on a system without `/proc`.
  */
 export async function readSessionUsage(sessionId: number): Promise<UsageReading | undefined> {
   let total: UsageReading | undefined;

@@ -21,8 +21,9 @@ export type PrivilegeSpec = Pick<
 >;
 
 /**
- * Resolves the user of a task: `NAME`, `UID`, `NAME:GROUP` or `UID:GID`, with the names of this node. Only a node that runs as root
- * can use other users than its own, add groups, or drop capabilities.
+ * Resolves the user of a task: `NAME`, `UID`, `NAME:GROUP` or `UID:GID`, with the names of this
+ * node. Only a node that runs as root can use other users than its own, add groups, or drop
+ * capabilities.
  * @throws ExecutorError `spec-unsupported`, `temporary`.
  */
 export async function resolveUser(rights: PrivilegeSpec, path: string): Promise<ProcessUser> {
@@ -96,7 +97,10 @@ async function usualGroups(other: OtherUser | undefined): Promise<readonly strin
   return gids.trim().split(" ");
 }
 
-/** The options that drop capabilities. A process inherits the node's, so adding one only exempts it from being dropped. */
+/**
+ * The options that drop capabilities. A process inherits the node's, so adding one only exempts it
+ * from being dropped.
+ */
 function capabilityOptions({
   capabilityAdd = [],
   capabilityDrop = [],
@@ -142,8 +146,9 @@ async function lookUp(database: "passwd" | "group", key: string): Promise<readon
     return entry.trim().split(":");
   } catch (error) {
     // A directory service that does not respond may still have the entry.
-    if (error instanceof ProgramTimeoutError)
+    if (error instanceof ProgramTimeoutError) {
       throw new ExecutorError("temporary", error.message, { cause: error });
+    }
     return [];
   }
 }

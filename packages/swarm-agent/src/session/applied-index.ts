@@ -11,8 +11,9 @@ export class AppliedIndex {
   }
 
   /**
-   * Whether to take assignments from a manager that has applied the log up to `index`. An older state is accepted only when
-   * the agent comes back to it after trying the other managers. The swarm was then restored from an older copy.
+   * Whether to take assignments from a manager that has applied the log up to `index`. An older
+   * state is accepted only when the agent comes back to it after trying the other managers. The
+   * swarm was then restored from an older copy.
    */
   accepts({ nodeId }: ManagerPeer, index: number = this.#index): boolean {
     if (index < this.#index && !this.#passedOver.has(nodeId)) {

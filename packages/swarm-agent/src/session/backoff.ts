@@ -9,8 +9,9 @@ import {
 } from "../limits.ts";
 
 /**
- * The delay before the next attempt. The first retry is immediate, so that nodes reconnect quickly when their manager
- * dies. After that the delay doubles, with jitter, so that many nodes do not connect at the same time.
+ * The delay before the next attempt. The first retry is immediate, so that nodes reconnect quickly
+ * when their manager dies. After that the delay doubles, with jitter, so that many nodes do not
+ * connect at the same time.
  */
 export function reconnectDelayMs(
   failuresInARow: number,
@@ -22,14 +23,20 @@ export function reconnectDelayMs(
   return full * (0.5 + random() / 2);
 }
 
-/** The extra reconnect delay of a large swarm in a long outage. If attempts arrived faster than handshakes complete, all would time out, and the overload would persist. */
+/**
+ * The extra reconnect delay of a large swarm in a long outage. If attempts arrived faster than
+ * handshakes complete, all would time out, and the overload would persist.
+ */
 export function outageDelayMs(absentMs: number, swarmSize: number, random: () => number): number {
   const spreadMs = Math.min(swarmSize * OUTAGE_SPREAD_MS_PER_NODE, OUTAGE_SPREAD_MS_MAX);
   if (absentMs < OUTAGE_AFTER_MS || spreadMs <= SESSION_BACKOFF_MS_MAX) return 0;
   return random() * (spreadMs - SESSION_BACKOFF_MS_MAX);
 }
 
-/** A random delay, so that the agents of a lost manager do not all connect to the others simultaneously. */
+/**
+ * A random delay, so that the agents of a lost manager do not all connect to the others
+ * simultaneously.
+ */
 export function reconnectSpreadMs(swarmSize: number, random: () => number): number {
   const spreadMs = Math.min(swarmSize * RECONNECT_SPREAD_MS_PER_NODE, SESSION_BACKOFF_MS_MAX);
   return spreadMs === 0 ? 0 : random() * spreadMs;

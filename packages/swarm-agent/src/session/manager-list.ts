@@ -4,9 +4,15 @@ import { MANAGERS_MAX } from "../limits.ts";
 /** The known managers, and which of them failed recently. */
 export interface ManagerList {
   current(): readonly ManagerPeer[];
-  /** Replaces the list by one that a manager sent. An empty one is ignored. Returns whether the list changed. */
+  /**
+   * Replaces the list by one that a manager sent. An empty one is ignored. Returns whether the list
+   * changed.
+   */
   replace(managers: readonly ManagerPeer[]): boolean;
-  /** Returns a random manager that has not failed since the last success. If all have failed, returns any of them. */
+  /**
+   * Returns a random manager that has not failed since the last success. If all have failed,
+   * returns any of them.
+   */
   pick(random: () => number): ManagerPeer | undefined;
   /** Whether `pick` has a manager that has not failed yet. */
   hasUntried(): boolean;

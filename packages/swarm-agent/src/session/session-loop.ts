@@ -72,7 +72,10 @@ export class SessionLoop {
   readonly #stopped = new AbortController();
   #session: Session | undefined;
   #current: Attempt | undefined;
-  /** An attempt with another manager while the current one is silent. It replaces the current one if it is accepted. */
+  /**
+   * An attempt with another manager while the current one is silent. It replaces the current one if
+   * it is accepted.
+   */
   #alternative: Attempt | undefined;
   readonly #heartbeats: HeartbeatMonitor;
   readonly #applied = new AppliedIndex();
@@ -117,7 +120,10 @@ export class SessionLoop {
     if (this.#current?.manager.nodeId === nodeId) this.#current.abandon.abort();
   }
 
-  /** Whether silence from the manager is currently normal. Managers of earlier releases send no heartbeats, and only acknowledge reports. */
+  /**
+   * Whether silence from the manager is currently normal. Managers of earlier releases send no
+   * heartbeats, and only acknowledge reports.
+   */
   isSilenceExpected(): boolean {
     return (
       this.#hasFullAssignments && !this.#hasHeartbeats && this.#options.reporter.pending() === 0
@@ -160,7 +166,8 @@ export class SessionLoop {
       if (stopped()) return;
       const startedAtMs = monotonicMs(clock);
       const outcome = await this.#attempt();
-      // Losing a stable session resets the exponential backoff. Only the random reconnect spread applies.
+      // Losing a stable session resets the exponential backoff. Only the random reconnect spread
+      // applies.
       const wasOpen = outcome?.kind === "lost" && outcome.opened;
       const stable = wasOpen && monotonicMs(clock) - startedAtMs >= SESSION_STABLE_MS;
       if (stable) absentSinceMs = monotonicMs(clock);

@@ -45,7 +45,8 @@ export async function runSession(options: SessionOptions): Promise<SessionOutcom
   }
 }
 
-// Connects to the manager until `signal` is aborted, even if `dial` ignores it. A connection that opens too late is closed.
+// Connects to the manager until `signal` is aborted, even if `dial` ignores it. A connection that
+// opens too late is closed.
 async function dialWithin(
   { dial, manager, signal: ended }: SessionOptions,
   signal: AbortSignal,
@@ -132,8 +133,9 @@ export class Session {
         return;
       default:
         if (!this.#opened) throw protocolError(`${message.type} before accepted`);
-        if (message.type === "status-acknowledged" && message.heartbeat === true)
+        if (message.type === "status-acknowledged" && message.heartbeat === true) {
           this.#sendHeartbeat();
+        }
         this.#options.onMessage(this, message);
     }
   }
@@ -159,9 +161,15 @@ function protocolError(what: string): AgentError {
   return new AgentError("session-protocol", `the manager violated the session protocol: ${what}`);
 }
 
-/** An ordered, reliable stream of frames to a manager. A `Connection` of `@waggle/transport` implements it. */
+/**
+ * An ordered, reliable stream of frames to a manager. A `Connection` of `@waggle/transport`
+ * implements it.
+ */
 export interface SessionConnection {
-  /** Queues a frame. Resolves when it was passed to the network, rejects if the connection is closed. */
+  /**
+   * Queues a frame. Resolves when it was passed to the network, rejects if the connection is
+   * closed.
+   */
   send(frame: Uint8Array): Promise<void>;
   /** Received frames. Ends when the connection closes, throws when it fails. */
   readonly frames: AsyncIterable<Uint8Array>;

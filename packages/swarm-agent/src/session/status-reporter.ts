@@ -9,8 +9,8 @@ import {
 } from "../limits.ts";
 
 /**
- * Delay of the states before `starting`. Managers decide nothing by them, and each report is a write on all managers. A task
- * that is prepared within this time needs no such report.
+ * Delay of the states before `starting`. Managers decide nothing by them, and each report is a
+ * write on all managers. A task that is prepared within this time needs no such report.
  */
 const PREPARATION_DELAY_MS = 500;
 
@@ -22,8 +22,9 @@ export interface ReportSink {
 }
 
 /**
- * Keeps the latest status of each task until a manager has acknowledged it. Collects statuses for a short time and
- * sends them as numbered reports. Statuses that a session did not acknowledge are sent again in the next session.
+ * Keeps the latest status of each task until a manager has acknowledged it. Collects statuses for a
+ * short time and sends them as numbered reports. Statuses that a session did not acknowledge are
+ * sent again in the next session.
  */
 export class StatusReporter {
   readonly #clock: AgentClock;
@@ -89,7 +90,11 @@ export class StatusReporter {
     if (this.#timer === undefined) this.flush();
   }
 
-  /** Suspends reports until `resume`. A manager without a quorum would commit a task's exit later, when the task is already running again. Managers discard the reports of a lost session, so a session with an unacknowledged exit is abandoned. */
+  /**
+   * Suspends reports until `resume`. A manager without a quorum would commit a task's exit later,
+   * when the task is already running again. Managers discard the reports of a lost session, so a
+   * session with an unacknowledged exit is abandoned.
+   */
   pause(): void {
     this.#isPaused = true;
     const statuses = this.#inFlight.flatMap(({ sent }) => [...sent.values()]);

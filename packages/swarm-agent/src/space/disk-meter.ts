@@ -21,7 +21,10 @@ import {
 import { listEngineUses, listTaskUses, type UsageItem } from "./usage-sources.ts";
 import { DiskUsageScanner } from "./usage-scanner.ts";
 
-/** Measures the disks of a node. Both calls have a timeout, in case a disk or the Docker Engine hangs. */
+/**
+ * Measures the disks of a node. Both calls have a timeout, in case a disk or the Docker Engine
+ * hangs.
+ */
 export interface DiskMeter {
   /** Returns the size and free space of each disk. Scans no folders, so it is cheap. */
   disks(): Promise<readonly NodeDisk[]>;
@@ -109,7 +112,9 @@ class Meter implements DiskMeter {
     this.#found = await findDisks(paths, mounts, this.#found);
   }
 
-  /** Measures a disk. Empty if this process cannot see it, as with an Engine in a virtual machine. */
+  /**
+   * Measures a disk. Empty if this process cannot see it, as with an Engine in a virtual machine.
+   */
   async #measure(disk: FoundDisk): Promise<NodeDisk[]> {
     const { mountPoint, isReadOnly } = disk;
     const reading =
@@ -133,8 +138,9 @@ class Meter implements DiskMeter {
       try {
         return toReported(await this.#options.machine.readDiskSpace(path, type));
       } catch (error) {
-        if (!["ENOENT", "ENOTDIR", "EACCES", "EPERM"].includes(systemCodeOf(error) ?? ""))
+        if (!["ENOENT", "ENOTDIR", "EACCES", "EPERM"].includes(systemCodeOf(error) ?? "")) {
           reading = "failed";
+        }
       }
     }
     return reading;

@@ -10,7 +10,10 @@ import type { WatchedPath } from "./find-disks.ts";
 const SYSTEM_CONTAINERD = /^(?:\/var)?\/run\/containerd\/containerd\.sock$/;
 const UPPER_LAYER = /^upperdir=(\/.*)\/io\.containerd\.snapshotter\./;
 
-/** Where a Docker Engine keeps its data. It remembers that while the Engine is unreachable, as with a full disk. */
+/**
+ * Where a Docker Engine keeps its data. It remembers that while the Engine is unreachable, as with
+ * a full disk.
+ */
 export class EngineFolders {
   root: string | undefined;
   /** With the image store of containerd, this is usually outside of `root`. */
@@ -25,14 +28,18 @@ export class EngineFolders {
 
   /** Updates the Engine's folders if the cached ones are old. Never rejects. */
   async refresh(engine: EngineClient, mounts: readonly Mount[]): Promise<void> {
-    if (monotonicMs(this.#clock) - this.#askedAtMs >= ENGINE_FOLDERS_AGE_MS)
+    if (monotonicMs(this.#clock) - this.#askedAtMs >= ENGINE_FOLDERS_AGE_MS) {
       await this.#queryEngine(engine);
+    }
     if (this.root === undefined) return;
     this.#seenImages = storeOfContainers(this.root, mounts) ?? this.#seenImages;
     this.images = this.#seenImages ?? this.images;
   }
 
-  /** The folders that may each have a disk of their own. The Engine mounts volumes of other drivers below its root. */
+  /**
+   * The folders that may each have a disk of their own. The Engine mounts volumes of other drivers
+   * below its root.
+   */
   all(mounts: readonly Mount[], writtenVolumes: ReadonlySet<string>): WatchedPath[] {
     const { root, images } = this;
     if (root === undefined || images === undefined) return [];
@@ -64,7 +71,10 @@ export class EngineFolders {
   }
 }
 
-/** Finds containerd's image store from the mounts of running containers. The Engine does not report it. */
+/**
+ * Finds containerd's image store from the mounts of running containers. The Engine does not report
+ * it.
+ */
 function storeOfContainers(root: string, mounts: readonly Mount[]): string | undefined {
   return mounts
     .filter(({ directory }) => isWithin(directory, root))
@@ -73,8 +83,9 @@ function storeOfContainers(root: string, mounts: readonly Mount[]): string | und
 
 async function configuredStore(info: unknown, root: string): Promise<string> {
   if (!listAt(info, "DriverStatus").flat().includes("io.containerd.snapshotter.v1")) return root;
-  if (!SYSTEM_CONTAINERD.test(textAt(info, "Containerd", "Address")))
+  if (!SYSTEM_CONTAINERD.test(textAt(info, "Containerd", "Address"))) {
     return join(root, "containerd");
+  }
   const settings = await readFile("/etc/containerd/config.toml", "utf8").catch(() => "");
   return /^root\s*=\s*["'](\/.*?)["']/m.exec(settings)?.[1] ?? "/var/lib/containerd";
 }

@@ -26,7 +26,10 @@ export interface WatchedPath {
   readonly isWritten: boolean | "maybe";
 }
 
-/** The paths of the host to which tasks may write. Ended tasks count too, because a full disk ends tasks. */
+/**
+ * The paths of the host to which tasks may write. Ended tasks count too, because a full disk ends
+ * tasks.
+ */
 export function writablePathsOf(tasks: readonly Task[], node: TemplateNode): string[] {
   return [...new Set(allDataMounts(tasks, node).flatMap((mount) => dataPathOf(mount) ?? []))];
 }
@@ -59,7 +62,8 @@ export function mountPointsBelow(folders: readonly string[], mounts: readonly Mo
 }
 
 /**
- * The file systems of these paths, each once, except those that are meant to be read-only. It touches no remote one.
+ * The file systems of these paths, each once, except those that are meant to be read-only. It
+ * touches no remote one.
  * @param earlier The last result. A path in it was writable once.
  */
 export async function findDisks(
@@ -92,7 +96,10 @@ export async function findDisks(
   return [...disks.values()];
 }
 
-/** Where the file system of a path was first mounted as a whole. That name stays while bind mounts come and go. */
+/**
+ * Where the file system of a path was first mounted as a whole. That name stays while bind mounts
+ * come and go.
+ */
 export function mountPointOf(realPath: string, mounts: readonly Mount[]): string | undefined {
   const device = mountAt(mounts, realPath)?.device;
   const same = mounts.filter((mount) => mount.device === device);

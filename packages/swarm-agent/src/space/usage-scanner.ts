@@ -18,7 +18,9 @@ const STILL_COUNTING =
 /** The uses of one list, by their kind and name. */
 type Uses = Map<string, DiskUse>;
 
-/** Measures disk usage. A slow scan continues in the background, and the next call gets its result. */
+/**
+ * Measures disk usage. A slow scan continues in the background, and the next call gets its result.
+ */
 export class DiskUsageScanner {
   readonly #clock: AgentClock;
   readonly #machine: Pick<DiskProbe, "mounts">;
@@ -32,7 +34,10 @@ export class DiskUsageScanner {
     this.#machine = machine;
   }
 
-  /** Scans all sources; one that hangs or fails does not block the others. Items without a size come first, then the largest. */
+  /**
+   * Scans all sources; one that hangs or fails does not block the others. Items without a size come
+   * first, then the largest.
+   */
   async count(lists: readonly UsageSource[]): Promise<Omit<DiskReport, "disks">> {
     const warnings = new Set<string>();
     const waits = lists.map(async (list, at) => {
@@ -41,8 +46,9 @@ export class DiskUsageScanner {
         this.#countList(list, at).finally(() => this.#counting.delete(at));
       this.#counting.set(at, counting);
       try {
-        if ((await orTimeout(this.#clock, COUNT_WAIT_MS, counting)) === "timeout")
+        if ((await orTimeout(this.#clock, COUNT_WAIT_MS, counting)) === "timeout") {
           warnings.add(STILL_COUNTING);
+        }
       } catch (error) {
         this.#results.delete(at);
         warnings.add(`some sizes are missing: ${textOf(error)}`);
@@ -53,8 +59,9 @@ export class DiskUsageScanner {
       .flatMap((each) => [...each.values()])
       .filter(({ bytes }) => bytes !== 0)
       .sort((a, b) => (b.bytes ?? Number.MAX_VALUE) - (a.bytes ?? Number.MAX_VALUE));
-    if (uses.length > DISK_USES_MAX)
+    if (uses.length > DISK_USES_MAX) {
       warnings.add(`the smallest ${uses.length - DISK_USES_MAX} rows are left out`);
+    }
     return { uses: uses.slice(0, DISK_USES_MAX), warnings: [...warnings] };
   }
 
@@ -77,17 +84,22 @@ export class DiskUsageScanner {
     await Promise.all(counts);
   }
 
-  /** Measures a size. `undefined` if a part is unreadable, or on a remote file system, which could hang. */
+  /**
+   * Measures a size. `undefined` if a part is unreadable, or on a remote file system, which could
+   * hang.
+   */
   async #measure(
     parts: readonly UsageItem[],
     mounts: readonly Mount[],
   ): Promise<number | undefined> {
-    if (parts.every(({ bytes }) => bytes !== undefined))
+    if (parts.every(({ bytes }) => bytes !== undefined)) {
       return parts.reduce((sum, { bytes = 0 }) => sum + bytes, 0);
+    }
     const paths: string[] = [];
     for (const { path } of parts) {
-      if ([path, ...mountPointsBelow([path], mounts)].some((each) => isRemote(mounts, each)))
+      if ([path, ...mountPointsBelow([path], mounts)].some((each) => isRemote(mounts, each))) {
         return undefined;
+      }
       const failure = await access(path, constants.R_OK).catch(systemCodeOf);
       if (failure === undefined) paths.push(path);
       else if (failure !== "ENOENT") return undefined;

@@ -11,7 +11,10 @@ import { writablePathsOf } from "./find-disks.ts";
 
 const SERVICE_LABEL = "com.docker.swarm.service.name";
 
-/** A consumer of disk space. Without `bytes`, its path is scanned. Items of the same kind and name are summed. */
+/**
+ * A consumer of disk space. Without `bytes`, its path is scanned. Items of the same kind and name
+ * are summed.
+ */
 export interface UsageItem extends Omit<DiskUse, "mountPoint"> {
   readonly path: string;
 }
@@ -43,9 +46,11 @@ export function listEngineUses(
   engine: EngineClient,
   { root, images }: Pick<EngineFolders, "root" | "images">,
 ): UsageSource[] {
-  if (root === undefined || images === undefined)
+  if (root === undefined || images === undefined) {
     return [() => Promise.reject(new Error("the Docker Engine does not answer"))];
-  // Only root may enter the Engine's folders. The Engine counts volumes too, but not copies, and all in one slow call.
+  }
+  // Only root may enter the Engine's folders. The Engine counts volumes too, but not copies, and
+  // all in one slow call.
   const isRoot = process.getuid?.() === 0;
   const types = ["image", "container", "build-cache", ...(isRoot ? [] : ["volume"])];
   const queryEngine: UsageSource = async () => {

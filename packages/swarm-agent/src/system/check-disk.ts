@@ -5,7 +5,8 @@ import { readDiskSpace } from "./disk-space.ts";
 const FULL = "is full: free some space";
 
 /**
- * Checks a folder's disk, and describes any problem and its fix. `undefined` if there is none, or if the folder does not exist.
+ * Checks a folder's disk, and describes any problem and its fix. `undefined` if there is none, or
+ * if the folder does not exist.
  * @param tryWrite Rejects with the system's error if the folder cannot be written.
  * @param hadProblem The last result. Clearing a problem needs more free space, to avoid flapping.
  */

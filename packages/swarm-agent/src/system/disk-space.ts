@@ -11,18 +11,26 @@ const NON_BLOCKING_TYPE = /^(?:ext[234]|xfs|btrfs|tmpfs|overlay)$/;
 const FUSE = 0x65735546;
 const BTRFS = 0x9123683e;
 
-/** Larger values are placeholders, such as the 16 EiB of s3fs, or negative numbers without their sign. */
+/**
+ * Larger values are placeholders, such as the 16 EiB of s3fs, or negative numbers without their
+ * sign.
+ */
 const PLAUSIBLE_VALUE_MAX = 2 ** 62;
 
 /** What `stat` prints if the disk works, but this process cannot reach the path. */
 const UNREACHABLE = /No such file|Not a directory|Permission denied/;
 
-/** The result of `statfs`. Blocks have the size `frsize`, which only new releases of Node report. */
+/**
+ * The result of `statfs`. Blocks have the size `frsize`, which only new releases of Node report.
+ */
 export type StatfsResult = Readonly<
   Record<"type" | "bsize" | "blocks" | "bfree" | "bavail" | "files" | "ffree", number>
 > & { readonly frsize?: number };
 
-/** The space of a file system, without root's reserve. Without a limit, the total is 0 and the free amount is `Infinity`. */
+/**
+ * The space of a file system, without root's reserve. Without a limit, the total is 0 and the free
+ * amount is `Infinity`.
+ */
 export interface FileSystemStats {
   readonly totalBytes: number;
   readonly freeBytes: number;
@@ -31,12 +39,16 @@ export interface FileSystemStats {
   readonly freeInodes: number;
 }
 
-/** Pending calls by path. A hung disk gets no second call, because each blocks a thread that the Raft log needs. */
+/**
+ * Pending calls by path. A hung disk gets no second call, because each blocks a thread that the
+ * Raft log needs.
+ */
 const pending = new Map<string, Promise<FileSystemStats>>();
 
 /**
  * Measures the disk of a path. Rejects if the path cannot be reached, and may never settle.
- * @param type The file system type from the mount table. File systems that may hang are queried in a child process.
+ * @param type The file system type from the mount table. File systems that may hang are queried in
+ *   a child process.
  */
 export function readDiskSpace(path: string, type?: string): Promise<FileSystemStats> {
   const reading =
@@ -72,14 +84,18 @@ export function toDiskSpace(stats: StatfsResult): FileSystemStats {
 }
 
 async function readStatfs(path: string, type: string | undefined): Promise<StatfsResult> {
-  if (type !== undefined && !NON_BLOCKING_TYPE.test(type))
+  if (type !== undefined && !NON_BLOCKING_TYPE.test(type)) {
     return statfsInChild(path, { mayHang: true });
+  }
   const stats: StatfsResult = await statfs(path);
   // The `bsize` of virtiofs can be 256 times the size of its blocks.
   return stats.type === FUSE && stats.frsize === undefined ? statfsInChild(path) : stats;
 }
 
-/** Runs `statfs` in a child process. Unlike `runProgram`, it keeps waiting for an unkillable child, so that the caller starts no second one. */
+/**
+ * Runs `statfs` in a child process. Unlike `runProgram`, it keeps waiting for an unkillable child,
+ * so that the caller starts no second one.
+ */
 async function statfsInChild(path: string, { mayHang = false } = {}): Promise<StatfsResult> {
   const child = spawn("stat", ["-f", "-c", "0x%t %S %b %f %a %c %d", path], {
     env: { PATH: process.env["PATH"], LC_ALL: "C" },

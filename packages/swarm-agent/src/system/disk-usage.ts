@@ -1,6 +1,9 @@
 import { ProgramError, runProgram } from "./run-program.ts";
 
-/** The bytes that these absolute paths take, without the disks below them. `undefined` if none could be counted. */
+/**
+ * The bytes that these absolute paths take, without the disks below them. `undefined` if none could
+ * be counted.
+ */
 export async function diskUsage(
   paths: readonly string[],
   timeoutMs: number,

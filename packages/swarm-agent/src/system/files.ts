@@ -3,13 +3,19 @@ import { access, lstat, open, opendir, readFile, rename } from "node:fs/promises
 import { dirname } from "node:path";
 import { systemCodeOf } from "../errors.ts";
 
-/** For `.catch`: the result is `undefined` if the file does not exist. Throws all other errors again. */
+/**
+ * For `.catch`: the result is `undefined` if the file does not exist. Throws all other errors
+ * again.
+ */
 export function ignoreMissing(error: unknown): undefined {
   // Files in /proc also fail with ESRCH when their process has just ended.
   if (systemCodeOf(error) !== "ENOENT" && systemCodeOf(error) !== "ESRCH") throw error;
 }
 
-/** For `.catch`: the result is `undefined` after an error with one of these codes. Throws all other errors again. */
+/**
+ * For `.catch`: the result is `undefined` after an error with one of these codes. Throws all other
+ * errors again.
+ */
 export function ignoreCodes(...codes: readonly string[]): (error: unknown) => undefined {
   return (error) => {
     if (!codes.includes(systemCodeOf(error) ?? "")) throw error;
@@ -26,7 +32,10 @@ export function pathExistsSync(path: string | URL): boolean {
   return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
 }
 
-/** Whether the path is accessible. False after any error. Use {@link pathExists} for a decision about data. */
+/**
+ * Whether the path is accessible. False after any error. Use {@link pathExists} for a decision
+ * about data.
+ */
 export function isAccessible(path: string, mode?: number): Promise<boolean> {
   return access(path, mode).then(
     () => true,
@@ -35,8 +44,8 @@ export function isAccessible(path: string, mode?: number): Promise<boolean> {
 }
 
 /**
- * Replaces a file atomically: writes a new file, syncs it, renames it, and syncs the folder. After a crash the file has
- * either the old or the new content.
+ * Replaces a file atomically: writes a new file, syncs it, renames it, and syncs the folder. After
+ * a crash the file has either the old or the new content.
  */
 export async function writeFileAtomically(path: string, content: string): Promise<void> {
   const beside = `${path}.new`;
@@ -62,13 +71,20 @@ export async function readText(path: string): Promise<string> {
   return (await readFile(path, "utf8").catch(ignoreMissing)) ?? "";
 }
 
-/** As {@link readText}, for `/proc` and control groups. Also empty if the kernel does not show the file to this process. */
+/**
+ * As {@link readText}, for `/proc` and control groups. Also empty if the kernel does not show the
+ * file to this process.
+ */
 export async function readKernelFile(path: string): Promise<string> {
-  // A control group gives ENODEV while it is removed, and ENOTSUP if it has threads instead of processes.
+  // A control group gives ENODEV while it is removed, and ENOTSUP if it has threads instead of
+  // processes.
   return (await readText(path).catch(ignoreCodes("EACCES", "EPERM", "ENODEV", "ENOTSUP"))) ?? "";
 }
 
-/** Whether the path is an empty folder. False for a file, and `undefined` without permission to read it. */
+/**
+ * Whether the path is an empty folder. False for a file, and `undefined` without permission to read
+ * it.
+ */
 export async function isEmptyFolder(path: string): Promise<boolean | "missing" | undefined> {
   try {
     // A new file system has this folder.

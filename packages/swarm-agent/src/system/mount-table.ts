@@ -20,7 +20,10 @@ export interface Mount {
   readonly isReadOnly?: boolean;
 }
 
-/** Maps a path in a file system to its location under a mount. In a container, only a subtree may be mounted. */
+/**
+ * Maps a path in a file system to its location under a mount. In a container, only a subtree may be
+ * mounted.
+ */
 export function directoryOf(
   { root, directory }: Pick<Mount, "root" | "directory">,
   path: string,
@@ -32,8 +35,9 @@ export function directoryOf(
 let lastRead = { text: "", mounts: [] as readonly Mount[] };
 
 /**
- * The mounts that this process sees. Empty on a system without `/proc`. An idle node calls this often, so it parses only a
- * table that has changed, and avoids the thread pool, which would need a round trip for each 4 KB. The read touches no disk.
+ * The mounts that this process sees. Empty on a system without `/proc`. An idle node calls this
+ * often, so it parses only a table that has changed, and avoids the thread pool, which would need a
+ * round trip for each 4 KB. The read touches no disk.
  */
 export function readMounts(): readonly Mount[] {
   try {
@@ -45,7 +49,10 @@ export function readMounts(): readonly Mount[] {
   return lastRead.mounts;
 }
 
-/** Fields: id, parent, device, root, directory, options, optional ones, `-`, type, source, options of the file system. */
+/**
+ * Fields: id, parent, device, root, directory, options, optional ones, `-`, type, source, options
+ * of the file system.
+ */
 export function parseMounts(text: string): readonly Mount[] {
   return text.split("\n").flatMap((line) => {
     const [before = "", after = ""] = line.split(" - ");
@@ -62,13 +69,14 @@ export function parseMounts(text: string): readonly Mount[] {
 }
 
 /**
- * The mount that contains a resolved path. A folder that is mounted on itself does not count: Docker and systemd
- * make such mounts, and they show the same files.
+ * The mount that contains a resolved path. A folder that is mounted on itself does not count:
+ * Docker and systemd make such mounts, and they show the same files.
  */
 export function mountAt(mounts: readonly Mount[], path: string): Mount | undefined {
   let found: Mount | undefined;
-  for (const next of mountsTo(mounts, path))
+  for (const next of mountsTo(mounts, path)) {
     if (found === undefined || !showsSameFiles(next, found)) found = next;
+  }
   return found;
 }
 
@@ -76,7 +84,8 @@ export function mountAt(mounts: readonly Mount[], path: string): Mount | undefin
  * Why a resolved path cannot be written. `undefined` if it can.
  *
  * - `mounted`: its mount is read-only, which may be intended.
- * - `failed`: it was mounted for writing, but its file system has turned read-only, as after an error.
+ * - `failed`: it was mounted for writing, but its file system has turned read-only, as after an
+ *   error.
  */
 export function readOnlyCause(
   mounts: readonly Mount[],

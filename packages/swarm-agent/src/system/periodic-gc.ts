@@ -7,10 +7,12 @@ let collect: ((options?: { type: "minor" }) => void) | undefined;
 let bytesLeft = GC_INTERVAL_BYTES;
 
 /**
- * Passes buffers through, and periodically forces a garbage collection. Otherwise V8 lets each thread pile up 64 MB of them, and the
- * process keeps that memory. In a tight heap, Node 24 starts a full collection for every few megabytes instead.
+ * Passes buffers through, and periodically forces a garbage collection. Otherwise V8 lets each
+ * thread pile up 64 MB of them, and the process keeps that memory. In a tight heap, Node 24 starts
+ * a full collection for every few megabytes instead.
  *
- * Only a full collection frees the buffers of zlib's streams. It would stall the main thread, so copies use those in other threads.
+ * Only a full collection frees the buffers of zlib's streams. It would stall the main thread, so
+ * copies use those in other threads.
  */
 export async function* withPeriodicGc(
   parts: AsyncIterable<Uint8Array>,

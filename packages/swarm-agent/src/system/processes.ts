@@ -10,8 +10,8 @@ export async function readProc(pid: number, name: string): Promise<string> {
 }
 
 /**
- * Like {@link readProc}, but synchronous, avoiding the thread pool, which costs ten times more than the read. Only for `stat` and `status`: other files
- * may wait for the memory of their process.
+ * Like {@link readProc}, but synchronous, avoiding the thread pool, which costs ten times more than
+ * the read. Only for `stat` and `status`: other files may wait for the memory of their process.
  */
 export function readProcNow(pid: number, name: "stat" | "status"): string {
   try {
@@ -27,7 +27,9 @@ export function isRoot(): boolean {
   return process.getuid?.() === 0;
 }
 
-/** Sends a signal. Does nothing if there is no such process. A negative pid means a process group. */
+/**
+ * Sends a signal. Does nothing if there is no such process. A negative pid means a process group.
+ */
 export function kill(pid: number, signal: number): void {
   try {
     process.kill(pid, signal);

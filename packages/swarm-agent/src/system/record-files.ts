@@ -15,7 +15,10 @@ import { TASK_RECORD_BYTES_MAX } from "../limits.ts";
 import { checkDisk } from "./check-disk.ts";
 import { syncEntries, writeFileAtomically } from "./files.ts";
 
-/** The file system for the agent's records of tasks. Paths are absolute. Errors have the `code` of the system. */
+/**
+ * The file system for the agent's records of tasks. Paths are absolute. Errors have the `code` of
+ * the system.
+ */
 export interface RecordFiles {
   /** Creates a folder and its parents, unless they exist. */
   makeFolder(path: string): Promise<void>;
@@ -29,8 +32,9 @@ export interface RecordFiles {
   /** Makes the removals in a folder survive a power loss. Default: they may be undone by one. */
   sync?(folder: string): Promise<void>;
   /**
-   * Says why the disk of a folder cannot be written and what to do, e.g. `is full: free some space`. Called every few
-   * seconds; must not reject. Without it, the agent reports no condition `disk`. A check that `isBrief` need not write.
+   * Says why the disk of a folder cannot be written and what to do, e.g.
+   * `is full: free some space`. Called every few seconds; must not reject. Without it, the agent
+   * reports no condition `disk`. A check that `isBrief` need not write.
    */
   problemOf?(folder: string, hadProblem: boolean, isBrief?: boolean): Promise<string | undefined>;
 }

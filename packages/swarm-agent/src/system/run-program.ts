@@ -38,7 +38,8 @@ export class ProgramTimeoutError extends Error {
 }
 
 /**
- * Runs a program to its end, and resolves to its output. Use `spawn` instead if the output is large, or is a stream.
+ * Runs a program to its end, and resolves to its output. Use `spawn` instead if the output is
+ * large, or is a stream.
  * @throws ProgramError, ProgramTimeoutError
  */
 export function runProgram(
@@ -53,20 +54,27 @@ export function runProgram(
       else if (isLate) reject(new ProgramTimeoutError(program, timeoutMs));
       else reject(new ProgramError(`${program}: ${errors.trim() || error.message}`, output, error));
     });
-    // The pipe breaks if the program ends early. The program's own error says more, so this one is ignored.
+    // The pipe breaks if the program ends early. The program's own error says more, so this one is
+    // ignored.
     child.stdin?.on("error", () => undefined).end(input);
 
     let isLate = false;
     let timer = setTimeout(kill, timeoutMs);
 
-    /** The option `timeout` of `execFile` is no deadline: it waits forever for a program that does not end. */
+    /**
+     * The option `timeout` of `execFile` is no deadline: it waits forever for a program that does
+     * not end.
+     */
     function kill(): void {
       isLate = true;
       child.kill("SIGKILL");
       timer = setTimeout(giveUp, KILL_TIMEOUT_MS);
     }
 
-    /** Stops waiting. A process blocked on a broken disk cannot be killed, and its children may keep the pipes open. */
+    /**
+     * Stops waiting. A process blocked on a broken disk cannot be killed, and its children may keep
+     * the pipes open.
+     */
     function giveUp(): void {
       child.stdout?.destroy();
       child.stderr?.destroy();

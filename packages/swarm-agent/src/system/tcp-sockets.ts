@@ -1,7 +1,10 @@
 import { readFile } from "node:fs/promises";
 import { endianness } from "node:os";
 
-/** One end of a TCP socket. An IPv4 address has dots, even if it is mapped to IPv6. Other addresses are 32 hex digits. */
+/**
+ * One end of a TCP socket. An IPv4 address has dots, even if it is mapped to IPv6. Other addresses
+ * are 32 hex digits.
+ */
 interface SocketEnd {
   readonly host: string;
   readonly port: number;
@@ -25,7 +28,10 @@ const STATES: Readonly<Record<string, TcpSocket["state"]>> = {
   "0A": "listening",
 };
 
-/** The TCP sockets in the network namespace of a process. Empty if the system does not list them. Never rejects. */
+/**
+ * The TCP sockets in the network namespace of a process. Empty if the system does not list them.
+ * Never rejects.
+ */
 export async function readTcpSockets(pid: number | "self"): Promise<readonly TcpSocket[]> {
   const read = (name: string): Promise<string> =>
     readFile(`/proc/${pid}/net/${name}`, "latin1").catch(() => "");
@@ -46,7 +52,10 @@ export function isPublicListener({ state, local: { host } }: TcpSocket): boolean
   return state === "listening" && !/^(?:127\.|0{31}1$)/.test(host);
 }
 
-/** Parses a socket address. The kernel prints an address in words of four bytes, in the byte order of the machine. */
+/**
+ * Parses a socket address. The kernel prints an address in words of four bytes, in the byte order
+ * of the machine.
+ */
 function endOf(address = "", port = ""): SocketEnd {
   const bytes = Buffer.from(address, "hex");
   if (endianness() === "LE" && bytes.length % 4 === 0) bytes.swap32();

@@ -3,7 +3,8 @@ import { unsupported } from "../errors.ts";
 import type { Controller, Executor, TaskContext } from "../executor.ts";
 
 /**
- * Returns the controller of the first executor that supports the task. @throws ExecutorError `spec-unsupported` if none
+ * Returns the controller of the first executor that supports the task.
+ * @throws ExecutorError `spec-unsupported` if none
  * does.
  */
 export async function controllerFor(

@@ -40,7 +40,10 @@ export class DiskWatch {
     }
   }
 
-  /** Checks the disk immediately. Call it when a write has failed, so that the managers send no more tasks. */
+  /**
+   * Checks the disk immediately. Call it when a write has failed, so that the managers send no more
+   * tasks.
+   */
   checkNow(): void {
     this.#checks = 0;
     if (this.#problem === undefined) this.#pause?.abort();
@@ -51,7 +54,10 @@ export class DiskWatch {
     return [{ kind: "disk", message: `the disk of ${this.#options.directory} ${this.#problem}` }];
   }
 
-  /** Runs one check. Keeps waiting for a hung disk, because each further check would block another thread. */
+  /**
+   * Runs one check. Keeps waiting for a hung disk, because each further check would block another
+   * thread.
+   */
   async #check(signal: AbortSignal): Promise<void> {
     const { directory, files, onWritable } = this.#options;
     const hadProblem = this.#problem !== undefined;
@@ -66,11 +72,16 @@ export class DiskWatch {
     if (problem === undefined) onWritable();
   }
 
-  /** Whether the check times out. Counts timer ticks, so that CPU starvation is not mistaken for a hung disk. */
+  /**
+   * Whether the check times out. Counts timer ticks, so that CPU starvation is not mistaken for a
+   * hung disk.
+   */
   async #hangs(check: Promise<unknown>): Promise<boolean> {
-    for (let waitedMs = 0; waitedMs < DISK_TIMEOUT_MS; waitedMs += TIMEOUT_STEP_MS)
-      if ((await orTimeout(this.#options.clock, TIMEOUT_STEP_MS, check)) !== "timeout")
+    for (let waitedMs = 0; waitedMs < DISK_TIMEOUT_MS; waitedMs += TIMEOUT_STEP_MS) {
+      if ((await orTimeout(this.#options.clock, TIMEOUT_STEP_MS, check)) !== "timeout") {
         return false;
+      }
+    }
     return true;
   }
 

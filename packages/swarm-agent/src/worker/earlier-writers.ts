@@ -13,7 +13,9 @@ import type { Executor, RunningContainer, StepOptions } from "../executor.ts";
 import { WRITERS_CHECK_MS } from "../limits.ts";
 import type { TaskRunner } from "./task-runner.ts";
 
-/** Data that outlive a task: `volume NAME`, with its subpath if it has one, or a path of the host. */
+/**
+ * Data that outlive a task: `volume NAME`, with its subpath if it has one, or a path of the host.
+ */
 type DataKey = string;
 
 /** The data that the task writes to. @throws ExecutorError `spec-unsupported`. */
@@ -59,8 +61,8 @@ export interface NodeTasks {
 }
 
 /**
- * Resolves when nothing that should stop can write to the task's data any more. Tasks that should run share their data on
- * purpose. A task that stops waits for no other, so there is no deadlock.
+ * Resolves when nothing that should stop can write to the task's data any more. Tasks that should
+ * run share their data on purpose. A task that stops waits for no other, so there is no deadlock.
  * @throws ExecutorError `temporary` if the executor cannot be asked.
  */
 export async function untilEarlierWritersEnd(
@@ -108,7 +110,10 @@ function findStopping(
   return undefined;
 }
 
-/** Queries the executor for earlier writers. It also knows tasks whose record was lost, tasks that could not be stopped, and foreign containers. */
+/**
+ * Queries the executor for earlier writers. It also knows tasks whose record was lost, tasks that
+ * could not be stopped, and foreign containers.
+ */
 async function findUntrackedWriter(
   { executors, runners }: NodeTasks,
   task: Task,

@@ -20,8 +20,9 @@ import type { Executor, StepOptions } from "../executor.ts";
 import { OutputReplayBuffer } from "./replay-buffer.ts";
 
 /**
- * The streams of a one-off command. Its task starts only after a client has attached, so no output is lost, and no stored
- * state can start it again. The streams outlive a connection: the client continues through another manager.
+ * The streams of a one-off command. Its task starts only after a client has attached, so no output
+ * is lost, and no stored state can start it again. The streams outlive a connection: the client
+ * continues through another manager.
  */
 export class OneOffSession {
   readonly #task: Task;
@@ -46,8 +47,9 @@ export class OneOffSession {
   /** Resolves when the task may start. @throws ExecutorError */
   async untilAttached(executor: Executor | undefined, { signal }: StepOptions): Promise<void> {
     const attach = executor?.attach?.bind(executor);
-    if (attach === undefined)
+    if (attach === undefined) {
       throw unsupported("the executor of this task cannot run one-off commands");
+    }
     await orAborted(this.#attached.promise, signal);
     const options = { input: this.#input, ended: this.#ended.promise, signal: this.#closed.signal };
     this.#opening ??= attach(this.#task, options).then(this.#streams.resolve);
@@ -56,8 +58,9 @@ export class OneOffSession {
 
   handleStatus(status: TaskStatus): void {
     // A terminal can be resized only while its program runs.
-    if (status.state === "running" && this.#size !== undefined)
+    if (status.state === "running" && this.#size !== undefined) {
       this.#resize(this.#size).catch(() => undefined);
+    }
     if (!hasEnded({ status })) return;
     this.#ended.resolve(undefined);
     this.#streams.resolve(undefined);
@@ -71,12 +74,14 @@ export class OneOffSession {
     const hasInput = inputBytes === this.#inputBytes || this.#task.spec.container.tty;
     if (position !== undefined && this.#client === undefined) throw streamsLost();
     if (!hasInput) throw new TaskAccessError("invalid-argument", "a part of the input was lost");
-    if (!this.#output.has(outputBytes))
+    if (!this.#output.has(outputBytes)) {
       throw new TaskAccessError("invalid-argument", "a part of the output was lost");
+    }
     this.#client?.abort(new TaskAccessError("failed", "another client has attached"));
     const client = (this.#client = new AbortController());
     forwardAbort(signal, client);
-    // After an error, stdin stays open. Otherwise the command would mistake truncated input for complete.
+    // After an error, stdin stays open. Otherwise the command would mistake truncated input for
+    // complete.
     this.#copyInput(input, client.signal).catch(() => undefined);
     this.#attached.resolve(undefined);
     return {
@@ -85,7 +90,10 @@ export class OneOffSession {
     };
   }
 
-  /** Discards the remaining output. Call it when the task is to be removed. The Docker Engine cannot stop a container whose output is not read. */
+  /**
+   * Discards the remaining output. Call it when the task is to be removed. The Docker Engine cannot
+   * stop a container whose output is not read.
+   */
   abandon(): void {
     this.#client?.abort(removed());
     this.#isAbandoned = true;

@@ -20,8 +20,8 @@ interface Change {
 }
 
 /**
- * Writes to a store so that tasks continue when the disk fails. No method rejects, or waits longer than
- * {@link DISK_TIMEOUT_MS}. What was not written is kept for {@link retry}.
+ * Writes to a store so that tasks continue when the disk fails. No method rejects, or waits longer
+ * than {@link DISK_TIMEOUT_MS}. What was not written is kept for {@link retry}.
  */
 export class RecordWriter {
   readonly #options: RecordWriterOptions;

@@ -2,7 +2,10 @@ import type { ExecOutput } from "@waggle/swarm-state";
 import { orAborted } from "@waggle/swarm-state/internal";
 import { ONE_OFF_KEPT_BYTES, ONE_OFF_KEPT_PARTS } from "../limits.ts";
 
-/** Reads the output of a command as fast as its reader. Keeps the latest part, so that another reader can continue. */
+/**
+ * Reads the output of a command as fast as its reader. Keeps the latest part, so that another
+ * reader can continue.
+ */
 export class OutputReplayBuffer {
   readonly #source: AsyncIterator<ExecOutput>;
   /** Oldest first. `start` is the number of bytes before the part. */
@@ -21,7 +24,10 @@ export class OutputReplayBuffer {
     return position >= (this.#parts[0]?.start ?? 0) && position <= this.#bytes;
   }
 
-  /** Reads the output from a position. Only one reader at a time: abort the `signal` of the earlier one. */
+  /**
+   * Reads the output from a position. Only one reader at a time: abort the `signal` of the earlier
+   * one.
+   */
   async *from(first: number, signal: AbortSignal): AsyncGenerator<ExecOutput> {
     let position = first;
     while (position < this.#bytes || !this.#isOver) {
@@ -51,8 +57,9 @@ export class OutputReplayBuffer {
     while (
       parts.length >= ONE_OFF_KEPT_PARTS ||
       this.#bytes - (parts[0]?.start ?? this.#bytes) > ONE_OFF_KEPT_BYTES
-    )
+    ) {
       parts.shift();
+    }
     parts.push({ ...next.value, start: this.#bytes });
     this.#bytes += next.value.data.length;
   }

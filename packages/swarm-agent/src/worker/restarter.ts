@@ -25,7 +25,9 @@ export interface RestarterOptions {
 }
 
 /**
- * Restarts the node's tasks during one outage of the managers. A task keeps its final state until its restart is fully prepared. If the managers return before that, they see that it ended, and apply the restart policy as usual.
+ * Restarts the node's tasks during one outage of the managers. A task keeps its final state until
+ * its restart is fully prepared. If the managers return before that, they see that it ended, and
+ * apply the restart policy as usual.
  */
 export class Restarter {
   readonly #options: RestarterOptions;
@@ -38,8 +40,9 @@ export class Restarter {
     this.#options = options;
     for (const runner of runners) {
       const isStopped = runner.isHeld() || hasEnded({ status: runner.status() });
-      if (isStopped && options.contact.interruption !== "none")
+      if (isStopped && options.contact.interruption !== "none") {
         this.#foundStopped.add(runner.task().id);
+      }
       this.consider(runner);
     }
   }
@@ -123,8 +126,9 @@ export class Restarter {
     const options: StepOptions = { signal, onProgress: (message) => runner.explain(message) };
     const missingDisk = await executor.missingDiskOf?.(task, options);
     if (missingDisk !== undefined) throw new ExecutorError("temporary", missingDisk);
-    for (const file of referencedFiles(task.spec.container))
+    for (const file of referencedFiles(task.spec.container)) {
       await fetchFileSpec(file, files, options);
+    }
     await (await runner.controller()).terminate();
     await this.#options.logKeeper?.beforeReset(runner);
     signal.throwIfAborted();

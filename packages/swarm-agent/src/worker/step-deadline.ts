@@ -20,8 +20,9 @@ export interface StepDeadlineOptions {
 }
 
 /**
- * Decides when one step of a task, with all its attempts, is abandoned: when it fails for too long, or shows no progress
- * for too long. Both times are short while the node has a condition that concerns the task.
+ * Decides when one step of a task, with all its attempts, is abandoned: when it fails for too long,
+ * or shows no progress for too long. Both times are short while the node has a condition that
+ * concerns the task.
  */
 export class StepDeadline {
   readonly step: Step;
@@ -62,7 +63,9 @@ export class StepDeadline {
     this.#timer?.cancel();
   }
 
-  /** Call it after a temporary error. Returns the task's error if the step must not be tried again. */
+  /**
+   * Call it after a temporary error. Returns the task's error if the step must not be tried again.
+   */
   failed(error: unknown): ExecutorError | undefined {
     const nowMs = monotonicMs(this.#options.clock);
     // The time until an error counts too, except for a grace period.
@@ -87,8 +90,9 @@ export class StepDeadline {
 
   #giveUp(afterMs: number, cause: string): ExecutorError {
     const time = `within ${Math.round(afterMs / 1000)} s`;
-    if (this.step === "shutdown")
+    if (this.step === "shutdown") {
       return new ExecutorError("stop-failed", `not stopped ${time}, so it may still run: ${cause}`);
+    }
     const what =
       this.step === "start" ? "started" : this.step === "wait" ? "cleaned up" : "prepared";
     const reason = this.#condition()?.kind === "engine" ? "interrupted" : undefined;

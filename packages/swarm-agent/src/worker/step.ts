@@ -11,7 +11,10 @@ export type Step =
   | "wait"
   | "shutdown";
 
-/** The next step from the observed state to the desired one; `none` if there is none. A pure function. */
+/**
+ * The next step from the observed state to the desired one; `none` if there is none. A pure
+ * function.
+ */
 export function nextStep(state: TaskState, desired: DesiredState): Step {
   const rank = taskStateRank(state);
   if (rank >= taskStateRank("complete")) return "none";

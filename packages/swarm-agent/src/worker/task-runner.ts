@@ -104,7 +104,8 @@ export class TaskRunner {
   /** Updates the task. Its desired state never goes back. */
   assign(task: Task): void {
     this.#task = task;
-    // The managers consider the task ended and may have replaced it, so stop the locally restarted instance.
+    // The managers consider the task ended and may have replaced it, so stop the locally restarted
+    // instance.
     if (hasEnded(task) && this.#status.localRestarts !== undefined) this.#desire("shutdown");
     this.#desire(task.desiredState);
   }
@@ -206,14 +207,18 @@ export class TaskRunner {
     } catch (error) {
       if (signal.aborted) return;
       if (!isExecutorError(error) || error.code !== "temporary") return this.#fail(step, error);
-      // Failing to observe a task that may still be running is no reason to fail it, so retry without a deadline.
+      // Failing to observe a task that may still be running is no reason to fail it, so retry
+      // without a deadline.
       const mayRun = step === "wait" && (await this.#created())?.status()?.exitCode === undefined;
       const lastError = mayRun ? undefined : deadline.failed(error);
       await (lastError === undefined ? this.#pause(error, signal) : this.#fail(step, lastError));
     }
   }
 
-  /** Runs one attempt of a step. At the deadline it rejects without waiting for the step, which may be ignoring its signal. */
+  /**
+   * Runs one attempt of a step. At the deadline it rejects without waiting for the step, which may
+   * be ignoring its signal.
+   */
   async #attempt(deadline: StepDeadline, signal: AbortSignal): Promise<TaskStatus> {
     const expired = new AbortController();
     deadline.begin((error) => expired.abort(error));
@@ -271,11 +276,15 @@ export class TaskRunner {
   async #untilDisksAreMounted(options: StepOptions): Promise<void> {
     const { clock, missingDiskOf } = this.#options;
     const task = { ...this.#task, status: this.#status };
-    if (missingDiskOf !== undefined)
+    if (missingDiskOf !== undefined) {
       await untilDisksAreMounted({ task, clock, missingDiskOf }, options);
+    }
   }
 
-  /** Lets the executor record the task's disks, which an earlier release that started the task did not do. */
+  /**
+   * Lets the executor record the task's disks, which an earlier release that started the task did
+   * not do.
+   */
   #recordDisks(signal: AbortSignal): void {
     const task = { ...this.#task, status: this.#status };
     this.#options.missingDiskOf?.(task, { signal }).catch(() => undefined);
@@ -316,7 +325,10 @@ export class TaskRunner {
     };
   }
 
-  /** Progress changes only the message and the reason, and is not saved: after a restart the step starts again. */
+  /**
+   * Progress changes only the message and the reason, and is not saved: after a restart the step
+   * starts again.
+   */
   #showProgress(signal: AbortSignal, deadline: StepDeadline): StepOptions["onProgress"] {
     const { state } = this.#status;
     return (message, reason) => {

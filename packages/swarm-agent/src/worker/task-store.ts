@@ -108,8 +108,8 @@ export async function openTaskStore(
 }
 
 /**
- * Runs the operations of each task in order, and limits the number that run at the same time, since each keeps a file
- * open.
+ * Runs the operations of each task in order, and limits the number that run at the same time, since
+ * each keeps a file open.
  */
 function createTaskQueues(): (taskId: string, work: () => Promise<void>) => Promise<void> {
   const last = new Map<string, Promise<void>>();

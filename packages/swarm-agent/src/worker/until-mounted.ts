@@ -14,8 +14,9 @@ interface DiskWaitOptions {
 }
 
 /**
- * Resolves when the disks with the task's data are mounted. The task does not fail meanwhile, because that would use up the
- * attempts of its restart policy, or let it start on another node without its data.
+ * Resolves when the disks with the task's data are mounted. The task does not fail meanwhile,
+ * because that would use up the attempts of its restart policy, or let it start on another node
+ * without its data.
  */
 export async function untilDisksAreMounted(
   { task, clock, missingDiskOf }: DiskWaitOptions,

@@ -60,15 +60,17 @@ async function poll(
     if (why === undefined) return undefined;
     const elapsedMs = monotonicMs(clock) - startMs;
     const text = typeof why === "string" ? why : why.failure;
-    if (elapsedMs >= limitMs)
+    if (elapsedMs >= limitMs) {
       throw new ExecutorError(
         "start-failed",
         `not ready within ${Math.round(limitMs / 1000)} s: ${text}`,
       );
+    }
     if (typeof why !== "string") {
       pauseMs = FAILED_READY_CHECK_MS;
       firstFailure ??= text;
-      // Each new message restarts the managers' deadline for the task. So only a few are shown, each once.
+      // Each new message restarts the managers' deadline for the task. So only a few are shown,
+      // each once.
       const isNew = !failures.includes(text) && failures.length < SHOWN_FAILURES_MAX;
       if (isNew && elapsedMs >= startPeriodMs) failures.push(text);
     }

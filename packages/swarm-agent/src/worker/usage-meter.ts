@@ -27,7 +27,10 @@ interface Series {
   readonly history: (UsagePoint | null)[];
 }
 
-/** Measures the CPU and memory of the node's tasks, and keeps a short history, also of tasks that have ended. */
+/**
+ * Measures the CPU and memory of the node's tasks, and keeps a short history, also of tasks that
+ * have ended.
+ */
 export class UsageMeter {
   readonly #options: UsageMeterOptions;
   readonly #series = new Map<string, Series>();
@@ -66,16 +69,18 @@ export class UsageMeter {
       series.stepStart = running.has(taskId) ? series.latest : undefined;
       history.push(between(stepStart, series.stepStart));
       if (history.length > USAGE_POINTS_MAX) history.shift();
-      if (!running.has(taskId) && history.every((point) => point === null))
+      if (!running.has(taskId) && history.every((point) => point === null)) {
         this.#series.delete(taskId);
+      }
     }
   }
 
   async #measure(taskId: string): Promise<Series> {
     const series = this.#series.get(taskId) ?? { history: [] };
     this.#series.set(taskId, series);
-    if (monotonicMs(this.#options.clock) - (series.latest?.atMs ?? -Infinity) >= USAGE_FRESH_MS)
+    if (monotonicMs(this.#options.clock) - (series.latest?.atMs ?? -Infinity) >= USAGE_FRESH_MS) {
       await (series.pending ??= this.#sample(taskId, series));
+    }
     return series;
   }
 

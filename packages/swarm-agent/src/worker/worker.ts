@@ -54,14 +54,18 @@ export class Worker {
     this.#options = options;
   }
 
-  /** Resumes the tasks that an earlier agent recorded. Those that have not started wait: they may have been replaced. */
+  /**
+   * Resumes the tasks that an earlier agent recorded. Those that have not started wait: they may
+   * have been replaced.
+   */
   restore(
     stored: readonly StoredTask[],
     { isRebooted = false }: { readonly isRebooted?: boolean } = {},
   ): void {
     const startedRank = taskStateRank(isRebooted ? "running" : "starting");
-    for (const { task, status } of stored)
+    for (const { task, status } of stored) {
       this.#run(task, status, { isHeld: taskStateRank(status.state) < startedRank });
+    }
   }
 
   /** Enables local restarts of ended tasks, for the time that the node is isolated. */
@@ -93,15 +97,18 @@ export class Worker {
     this.expectNoOthers();
   }
 
-  /** Declares that no task is assigned besides the current ones. So whatever else an executor has is a leftover. */
+  /**
+   * Declares that no task is assigned besides the current ones. So whatever else an executor has is
+   * a leftover.
+   */
   expectNoOthers(): void {
     this.#isComplete = true;
     this.clearLeftovers();
   }
 
   /**
-   * Removes what executors still have of unassigned tasks, and their unused networks. Does nothing before
-   * `expectNoOthers`. Call it repeatedly, and when a Docker Engine is back.
+   * Removes what executors still have of unassigned tasks, and their unused networks. Does nothing
+   * before `expectNoOthers`. Call it repeatedly, and when a Docker Engine is back.
    */
   clearLeftovers(): void {
     if (this.#isComplete) void this.discardUnknown();
@@ -153,8 +160,9 @@ export class Worker {
   /** @throws TaskAccessError `not-running`; `unavailable` while the node does not know the task. */
   oneOff(taskId: string): OneOffSession {
     const runner = this.#runners.get(taskId);
-    if (runner === undefined)
+    if (runner === undefined) {
       throw new TaskAccessError("unavailable", `the node has no task ${taskId}`);
+    }
     const session = this.#oneOffs.get(runner);
     if (session === undefined) throw streamsLost();
     return session;
@@ -176,11 +184,16 @@ export class Worker {
     await Promise.all(this.#allRunners().map((runner) => runner.stop()));
   }
 
-  /** Records that no task should run any more. Otherwise a later agent without managers would restart those that had failed. */
+  /**
+   * Records that no task should run any more. Otherwise a later agent without managers would
+   * restart those that had failed.
+   */
   giveUpAll(): void {
-    for (const runner of this.#runners.values())
-      if (runner.isWanted())
+    for (const runner of this.#runners.values()) {
+      if (runner.isWanted()) {
         void this.#options.records.putTask({ ...runner.task(), desiredState: "shutdown" });
+      }
+    }
   }
 
   /** Ends the tasks whose record was lost, without waiting for assignments. Never rejects. */
@@ -231,11 +244,13 @@ export class Worker {
     void this.#options.records.putTask(task);
     this.#run(task, task.status);
     // Its record was lost. Its state may never change, but listeners must learn that it runs.
-    if (task.status.state === "running")
+    if (task.status.state === "running") {
       this.#options.emit({ type: "task:status", taskId: task.id, status: task.status });
+    }
   }
 
-  // If the managers have an earlier state than this node, an acknowledged report was lost: send the status again.
+  // If the managers have an earlier state than this node, an acknowledged report was lost: send the
+  // status again.
   #repeatIfBehind(task: Task, own: TaskStatus): void {
     const isAhead =
       taskStateRank(own.state) > taskStateRank(task.status.state) ||
@@ -296,9 +311,11 @@ export class Worker {
     if (runner === undefined) return;
     this.#runners.delete(taskId);
     this.#oneOffs.get(runner)?.abandon();
-    // Persist the removal. Otherwise a restarted agent would consider this task wanted, and start its replacement on the same data without waiting for it to stop.
-    if (runner.isWanted() && !hasEnded({ status: runner.status() }))
+    // Persist the removal. Otherwise a restarted agent would consider this task wanted, and start
+    // its replacement on the same data without waiting for it to stop.
+    if (runner.isWanted() && !hasEnded({ status: runner.status() })) {
       void this.#options.records.putTask({ ...runner.task(), desiredState: "remove" });
+    }
     this.#removing.set(taskId, { runner, next: undefined });
     void this.#finishRemoval(taskId, runner);
   }
@@ -320,14 +337,16 @@ export class Worker {
     if (next !== undefined) this.#assign(next);
   }
 
-  // Removes an executor's unassigned tasks. It has unknown tasks if the agent's record of them was damaged, or could not be written.
+  // Removes an executor's unassigned tasks. It has unknown tasks if the agent's record of them was
+  // damaged, or could not be written.
   async #clearLeftoversOf(executor: Executor): Promise<void> {
     if (executor.describe !== undefined && executor.describe() === undefined) return;
     try {
       for (const taskId of (await executor.heldTaskIds?.()) ?? []) {
         const known = this.#runners.has(taskId) || this.#removing.has(taskId);
-        if (!known && !this.#discarding.has(taskId) && !this.#closed)
+        if (!known && !this.#discarding.has(taskId) && !this.#closed) {
           await this.#discard(executor, taskId);
+        }
       }
       if (!this.#closed) await executor.removeUnused?.();
     } catch (error) {
@@ -354,7 +373,10 @@ export class Worker {
   }
 }
 
-/** Whether the task's program runs. This includes `starting`, where a task stays until it is healthy. */
+/**
+ * Whether the task's program runs. This includes `starting`, where a task stays until it is
+ * healthy.
+ */
 function isRunning(runner: TaskRunner): boolean {
   const { state } = runner.status();
   return state === "starting" || state === "running";

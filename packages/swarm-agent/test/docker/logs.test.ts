@@ -26,7 +26,10 @@ function frame(stream: "stdout" | "stderr", text: string): Buffer {
   return Buffer.concat([header, data]);
 }
 
-/** A task that runs, whose log is what `answers` give, one after the other. `cut`: the connection breaks after it. */
+/**
+ * A task that runs, whose log is what `answers` give, one after the other. `cut`: the connection
+ * breaks after it.
+ */
 async function setup(
   answers: readonly { data: Buffer; cut?: boolean }[],
   tty = false,

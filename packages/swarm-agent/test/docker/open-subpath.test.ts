@@ -29,8 +29,9 @@ test("a link is followed only inside of the volume", async () => {
   await symlink("a", join(volume, "current"));
   await symlink(outside, join(volume, "out"));
   expect(await readdir(await open("current"))).toEqual(["file"]);
-  for (const subpath of ["out", "../b"])
+  for (const subpath of ["out", "../b"]) {
     await expect(open(subpath, true)).rejects.toThrow("leads out of the volume");
+  }
   await expect(open("out/new", true)).rejects.toThrow("is no file or folder");
   expect(await readdir(outside)).toEqual([]);
 });

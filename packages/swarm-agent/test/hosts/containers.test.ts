@@ -200,7 +200,8 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     const script = "trap 'exit 0' TERM; sleep 1; touch /tmp/open; httpd -p 80; sleep 100 & wait";
     const healthCheck = {
       ...{ timeoutMs: 0, startPeriodMs: 0, startIntervalMs: 0, intervalMs: 3_600_000, retries: 1 },
-      // Fails the first time. Before the port is open, it would pass, as the check of a database that prepares its volume.
+      // Fails the first time. Before the port is open, it would pass, as the check of a database
+      // that prepares its volume.
       test: [
         "CMD-SHELL",
         "test ! -e /tmp/open || test -e /tmp/seen || { touch /tmp/seen; exit 1; }",
@@ -218,7 +219,8 @@ describe("a real Engine", { tags: ["registry"] }, () => {
 
   test("a task that exceeds its memory limit reports that", async () => {
     const executor = await openExecutor(host);
-    // The Engine can miss a lack of memory right after a container's start, or right before its end.
+    // The Engine can miss a lack of memory right after a container's start, or right before its
+    // end.
     const container = shell(
       "trap 'tail /dev/zero' USR1; trap 'exit 137' TERM; echo up; sleep 100 & wait; wait",
     );

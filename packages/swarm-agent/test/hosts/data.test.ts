@@ -89,7 +89,8 @@ describe("data on a real Engine", { tags: ["engines"] }, () => {
     async () => {
       await using registry = await startRegistry(host);
       const name = `${registry.address}/db:1`;
-      // The store of containerd compresses the layer that it imports, and has that of the test image as it is.
+      // The store of containerd compresses the layer that it imports, and has that of the test
+      // image as it is.
       const saved = await testFolder();
       await host.docker(["save", "--output", `${saved}/image.tar`, image]);
       const extract = (file: string) =>

@@ -50,8 +50,9 @@ describe(
 
     test("has a copy while it runs if the node cannot mount", async () => {
       const programs = await testFolder();
-      for (const name of ["setpriv", "getent"])
+      for (const name of ["setpriv", "getent"]) {
         await symlink(await resolveCommand(name, "/", NODE_PATH), join(programs, name));
+      }
       vi.stubEnv("PATH", programs);
       onTestFinished(() => void vi.unstubAllEnvs());
       const [folder = "", ...output] = await run(RIGHTS, () => ({}));

@@ -18,7 +18,10 @@ import { testFolder } from "../support/folder.ts";
 import { logTexts, never } from "../support/processes.ts";
 import { testTask } from "../support/tasks.ts";
 
-/** Text in the format of `/proc/self/cgroup` that places the node into the group `path` of each tree. */
+/**
+ * Text in the format of `/proc/self/cgroup` that places the node into the group `path` of each
+ * tree.
+ */
 async function groupsAt(path: string): Promise<string> {
   const file = join(await testFolder(), "cgroup");
   const own = await readFile("/proc/self/cgroup", "utf8").catch(() => "");

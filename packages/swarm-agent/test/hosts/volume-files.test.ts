@@ -102,8 +102,9 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
       "chmod 700 .",
       "cp -a old twin",
       "ln -f old twin",
-    ])
+    ]) {
       digests.push(await after(script));
+    }
     expect(new Set(digests).size).toBe(digests.length);
   });
 
@@ -121,8 +122,9 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
       throughLink(outside),
       throughLink(up),
       archiveOf({ name: "hard", type: "link", linkname: `${outside}/file` }, { name: "hard" }),
-    ])
+    ]) {
       await expect(files.stage("guard", archive, options)).rejects.toThrow("tar: ");
+    }
     await expect(files.stage("guard", Readable.from([cut]), options)).rejects.toThrow("end mark");
     await expect(files.swap(options.moveId, options)).rejects.toThrow("vanished");
     await files.stage("guard", archiveOf({ name: `${outside}/file` }), options);

@@ -20,10 +20,11 @@ test("a task that was reset gets a new container, and keeps the last one for its
   const { controller, engine, executor } = await setupDocker();
   const name = `web.3.${id("task1")}`;
   const task = testTask({}, { image: LOCAL_IMAGE, tty: true });
-  for (const each of [name, `${name}.previous`])
+  for (const each of [name, `${name}.previous`]) {
     engine.routes.set(`GET /containers/${each}/logs`, (_, response) => {
       response.end(`2026-12-23T00:38:28.000000001Z ${each}\n`);
     });
+  }
   const run = async () => {
     const made = await controller({ tty: true });
     await made.prepare(step);

@@ -19,8 +19,9 @@ test("a kept log of the first format is found", async ({ signal }) => {
   const clock = createSystemClock();
   const logs = new AgentLogs({ store: new RetainedLogStore(folder, clock), clock, held: () => [] });
   const found = [];
-  for await (const each of logs.search({ names: ["loop"], text: "start" }, signal))
+  for await (const each of logs.search({ names: ["loop"], text: "start" }, signal)) {
     found.push(each);
+  }
   expect(found).toMatchObject([
     { origin: { taskId: TASK, replica: 1 }, lines: [{ text: Buffer.from("started") }] },
   ]);

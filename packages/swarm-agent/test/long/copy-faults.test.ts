@@ -37,7 +37,9 @@ async function setup() {
     write(text);
     return new FaultyDisk(root).run(() => copies.copy(options));
   };
-  /** Makes a copy, and returns a function that lets the store receive it again, unless it has it. */
+  /**
+   * Makes a copy, and returns a function that lets the store receive it again, unless it has it.
+   */
   async function record(text: string, options: CopyOptions) {
     const changes: CopyRecord[] = [];
     const onRecord = (change: CopyRecord) =>
@@ -61,9 +63,11 @@ async function setup() {
   async function readPoints() {
     await CopyStore.open(store, ignoreProgress);
     const texts: string[] = [];
-    for (const { id: pointId } of await copies.points())
-      for await (const change of changesOfPoint(store, { pointId, name: "a" }, ignoreProgress))
+    for (const { id: pointId } of await copies.points()) {
+      for await (const change of changesOfPoint(store, { pointId, name: "a" }, ignoreProgress)) {
         if (change.type === "blocks") texts.push(change.data.toString().replaceAll("\0", ""));
+      }
+    }
     return texts.join();
   }
   /** Returns a function that brings these folders back. Hard links between them stay. */

@@ -75,8 +75,9 @@ test.for(Array.from({ length: SEEDS }, (_, at) => at + 1))(
         },
         // What a crash at this step would leave.
         onStep: () => {
-          if (crashes < 2 && random.chance(fs.existsSync(join(store, "complete")) ? 0.3 : 0.01))
+          if (crashes < 2 && random.chance(fs.existsSync(join(store, "complete")) ? 0.3 : 0.01)) {
             sh(`cp -a store crash${crashes++}`);
+          }
         },
       });
       const before = last;

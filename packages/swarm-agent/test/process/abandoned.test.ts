@@ -14,7 +14,10 @@ function isRunning(pid: string): boolean {
   }
 }
 
-/** A node with one task: a shell, a child without the task's variables, and a child in a session of its own. */
+/**
+ * A node with one task: a shell, a child without the task's variables, and a child in a session of
+ * its own.
+ */
 async function startNode() {
   const nodeId = id(randomBytes(10).toString("hex"));
   const executor = await testExecutor();

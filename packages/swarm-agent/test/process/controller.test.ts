@@ -90,7 +90,10 @@ test("a task still runs if only its shell was killed", async () => {
   await controller.release();
 });
 
-/** The shell runs, but the pid of its command is written only after the controller has missed it twice. */
+/**
+ * The shell runs, but the pid of its command is written only after the controller has missed it
+ * twice.
+ */
 async function setupLatePid(folder: string): Promise<Controller> {
   let looks = 0;
   const isAlive = async (): Promise<boolean> => {

@@ -30,7 +30,10 @@ function mount(directory: string, more: Partial<Mount> = {}): Mount {
   };
 }
 
-/** A meter with an invented table of mounts, and a task that mounts these paths. Remote disks hang, and a type such as `EIO` fails. */
+/**
+ * A meter with an invented table of mounts, and a task that mounts these paths. Remote disks hang,
+ * and a type such as `EIO` fails.
+ */
 function setup(top: string, table: Mount[], paths: string[]) {
   const clock = createManualClock();
   const asked: string[] = [];
@@ -50,8 +53,9 @@ function setup(top: string, table: Mount[], paths: string[]) {
       mounts: () => Promise.resolve([mount("/"), ...table]),
       readDiskSpace: (path, type) => {
         asked.push(path);
-        if (type?.startsWith("E"))
+        if (type?.startsWith("E")) {
           return Promise.reject(Object.assign(new Error(type), { code: type }));
+        }
         return type === "nfs4" ? never() : Promise.resolve({ ...diskSpace, freeBytesForRoot: 1 });
       },
     },

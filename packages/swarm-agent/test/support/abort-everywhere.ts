@@ -11,8 +11,8 @@ export interface Trial {
 }
 
 /**
- * Runs a step again and again, and aborts it at another `await` each time, until it meets no new one.
- * Fails if an error reaches the process. Resolves with the number of runs that were aborted.
+ * Runs a step again and again, and aborts it at another `await` each time, until it meets no new
+ * one. Fails if an error reaches the process. Resolves with the number of runs that were aborted.
  */
 export async function abortEverywhere(begin: () => Promise<Trial>): Promise<number> {
   const escaped: unknown[] = [];
@@ -34,9 +34,10 @@ export async function abortEverywhere(begin: () => Promise<Trial>): Promise<numb
 }
 
 /**
- * Aborts the step after its first continuation from a place that was not tried, and returns that place. A place is a call
- * stack, so a loop that polls adds no runs on a slow machine. A continuation is skipped if the step could not tell it from
- * the one before: nothing listens to the signal, and nothing has read it in between.
+ * Aborts the step after its first continuation from a place that was not tried, and returns that
+ * place. A place is a call stack, so a loop that polls adds no runs on a slow machine. A
+ * continuation is skipped if the step could not tell it from the one before: nothing listens to the
+ * signal, and nothing has read it in between.
  */
 async function abortOnce({ step }: Trial, tried: ReadonlySet<string>): Promise<string | undefined> {
   const controller = new AbortController();
@@ -87,7 +88,10 @@ async function abortOnce({ step }: Trial, tried: ReadonlySet<string>): Promise<s
   return place;
 }
 
-/** The first three frames are this file's and Node's. Longer stacks take longer to read, and add runs for the same `await`. */
+/**
+ * The first three frames are this file's and Node's. Longer stacks take longer to read, and add
+ * runs for the same `await`.
+ */
 function origin(): Error {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 8;

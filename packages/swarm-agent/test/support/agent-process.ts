@@ -1,5 +1,5 @@
-// An agent in a process of its own, to be killed. Arguments: its directory, and the assignment as JSON. Says on stdout
-// what becomes of the task.
+// An agent in a process of its own, to be killed. Arguments: its directory, and the assignment as
+// JSON. Says on stdout what becomes of the task.
 import { join } from "node:path";
 import type { Task } from "@waggle/swarm-state";
 import { createAgent } from "../../src/index.ts";

@@ -17,8 +17,9 @@ export class TestArtifacts implements ArtifactSource {
     const blobs = [];
     for (const layer of layers) {
       const archive = pack();
-      for (const { text = "", ...header } of layer)
+      for (const { text = "", ...header } of layer) {
         archive.entry({ mtime: new Date(0), ...header }, text);
+      }
       archive.finalize();
       blobs.push(this.put(await buffer(archive as AsyncIterable<Buffer>)));
     }

@@ -4,7 +4,10 @@ import type { Controller, LogLine, StepOptions } from "../../src/executor.ts";
 
 type Resolvers = ReturnType<typeof withResolvers<number>>;
 
-/** A controller that notes its calls; `prepare`, `start` and `shutdown` do what the script says, `wait` waits. */
+/**
+ * A controller that notes its calls; `prepare`, `start` and `shutdown` do what the script says,
+ * `wait` waits.
+ */
 export interface ScriptedController extends Controller {
   readonly calls: string[];
   /** Ends what `wait` waits for. */

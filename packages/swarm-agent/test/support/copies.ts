@@ -109,8 +109,9 @@ export async function openCopies(parent?: string) {
       stages,
       () => undefined,
       options,
-    ))
+    )) {
       await rename(from, join(out, name));
+    }
     return out;
   }
 

@@ -19,7 +19,10 @@ const VERBS = {
 
 /** A disk whose syncs are only recorded, which keeps tests fast. */
 export class FaultyDisk {
-  /** Such as `write a/b` or `rename a/b a/c`, with paths below the root. It lacks the failed operation. */
+  /**
+   * Such as `write a/b` or `rename a/b a/c`, with paths below the root. It lacks the failed
+   * operation.
+   */
   readonly trace: string[] = [];
   failed: string | undefined;
   readonly #root: string;
@@ -46,7 +49,7 @@ export class FaultyDisk {
   }
 
   #interceptFiles(): void {
-    for (const [verb, names] of Object.entries(VERBS))
+    for (const [verb, names] of Object.entries(VERBS)) {
       for (const name of names.split(" ")) {
         const record = (args: unknown[]) =>
           this.#record(verb, args.slice(0, verb === "rename" ? 2 : 1));
@@ -64,6 +67,7 @@ export class FaultyDisk {
           return result;
         });
       }
+    }
     this.#replace(fs, "createReadStream", (real, args) => {
       const error = this.#record("read", [args[0]]);
       const stream = real(...args) as fs.ReadStream;
@@ -72,16 +76,17 @@ export class FaultyDisk {
   }
 
   #interceptHandle(handle: object, path: unknown): void {
-    for (const [name, verb] of Object.entries({ sync: "fsync", writeFile: "write" }))
+    for (const [name, verb] of Object.entries({ sync: "fsync", writeFile: "write" })) {
       this.#replace(handle, name, async (real, args) => {
         const error = this.#record(verb, [path]);
         if (error !== undefined) throw error;
         if (verb === "write") await real(...args);
       });
+    }
   }
 
   #interceptPrograms(): void {
-    for (const name of ["spawn", "execFile"])
+    for (const name of ["spawn", "execFile"]) {
       this.#replace(childProcess, name, (real, [program, args, ...rest]) => {
         const words = args as string[];
         // Without arguments, sync writes all file systems.
@@ -93,6 +98,7 @@ export class FaultyDisk {
         setImmediate(rest.at(-1) as Call, null, "", "");
         return {};
       });
+    }
   }
 
   /** Runs calls that are a part of another operation, or that stand for another process. */
@@ -169,8 +175,9 @@ export async function failEachOperation(trial: Trial): Promise<void> {
       // A rule that matches nothing checks nothing.
       for (const pattern of position === 0
         ? trial.rules.flatMap((rule) => [rule.synced, rule.before])
-        : [])
+        : []) {
         expect(trace).toContainEqual(expect.stringMatching(pattern));
+      }
       await disk.run(async () => await trial.afterSuccess());
     } catch (cause) {
       throw new Error(`with a fault in operation ${position}: ${disk.failed ?? "none"}`, { cause });

@@ -8,7 +8,10 @@ import { testFolder } from "./folder.ts";
 
 type Disk = Partial<Pick<Mount, "type" | "device" | "root">> & { readonly birth?: string };
 
-/** A machine with real folders and an invented table of mounts. Paths are relative to a folder of the test. */
+/**
+ * A machine with real folders and an invented table of mounts. Paths are relative to a folder of
+ * the test.
+ */
 export async function setupDisks() {
   const top = await realpath(await testFolder());
   const at = (path: string): string => join(top, path);

@@ -171,8 +171,9 @@ class Containers implements FakeContainers {
         refuse(response, 404, `network ${lost} not found`);
         return;
       }
-      if (container.body.Healthcheck !== undefined)
+      if (container.body.Healthcheck !== undefined) {
         container.health = { Status: "starting", Log: [] };
+      }
       container.status = "running";
       this.tell(container, "start");
     } else if (container.status !== "running") {

@@ -123,7 +123,10 @@ async function readCall(request: IncomingMessage): Promise<ReceivedCall> {
   };
 }
 
-/** A response whose end cuts the connection: the call was carried out, and the caller does not learn it. */
+/**
+ * A response whose end cuts the connection: the call was carried out, and the caller does not learn
+ * it.
+ */
 function cutting(response: ServerResponse, request: IncomingMessage): ServerResponse {
   response.end = () => {
     request.socket.destroy();

@@ -9,7 +9,10 @@ os.setxattr("orders", "user.a=b", b"\xff\0\n")
 os.setxattr("program", "security.capability", struct.pack("<5I", 0x2000001, 1024, 0, 0, 0))
 for name in (b"\xff\xfe", b"\xff" * 200, "ü".encode() * 99, b"new\nline", b"-rf", b"back\\n"): open(name, "w").close()
 os.symlink(b"../\xff", b"odd")`;
-/** A script that makes each kind of file. Its arguments are `ATTRIBUTES`, and the size of a sparse file. */
+/**
+ * A script that makes each kind of file. Its arguments are `ATTRIBUTES`, and the size of a sparse
+ * file.
+ */
 export const FILL = `mkdir uploads; echo 1 >uploads/plain; echo 42 >orders; ln orders hard; ln -s ../../files storage; ln -s /etc etc
   mkfifo pipe; mknod null c 1 3; touch program; truncate -s "$1" sparse; echo x | dd of=sparse bs=1M seek=90 conv=notrunc status=none
   chown -hR 3000000:1000 .; chmod 4755 program; python3 -c "$0"`;

@@ -1,4 +1,5 @@
-// Pauses a container, prints a line, and waits to be killed. Arguments: the Engine's socket, a folder, the container, the limit.
+// Pauses a container, prints a line, and waits to be killed. Arguments: the Engine's socket, a
+// folder, the container, the limit.
 import { pauseContainers } from "../../src/docker/copies/pause.ts";
 import { pauseParts } from "./pauses.ts";
 

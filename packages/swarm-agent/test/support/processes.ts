@@ -66,8 +66,9 @@ export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
     // Linux may have no `ps`.
-    if (process.platform === "linux")
+    if (process.platform === "linux") {
       return !/\) [ZX] /.test(readFileSync(`/proc/${pid}/stat`, "latin1"));
+    }
   } catch {
     return false;
   }

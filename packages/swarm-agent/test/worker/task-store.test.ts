@@ -83,8 +83,8 @@ test("thousands of records do not open thousands of files", async () => {
 });
 
 /**
- * How many files of the folder this process has open, where the system tells. Synchronous, because a write that closes
- * one file and opens another meanwhile would count twice.
+ * How many files of the folder this process has open, where the system tells. Synchronous, because
+ * a write that closes one file and opens another meanwhile would count twice.
  */
 function openFilesIn(folder: string): number {
   if (!existsSync("/proc/self/fd")) return 0;

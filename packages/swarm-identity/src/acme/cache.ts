@@ -44,7 +44,10 @@ export class Cache implements AcmeCache {
     this.#directory = { value, atMs: this.#now() };
   }
 
-  /** Takes the newest nonce, so a request whose nonce was rejected is retried with the nonce from that rejection. */
+  /**
+   * Takes the newest nonce, so a request whose nonce was rejected is retried with the nonce from
+   * that rejection.
+   */
   takeNonce(): string | undefined {
     return this.#ifFresh(this.#nonces.pop(), ACME_NONCE_AGE_MS_MAX);
   }

@@ -10,11 +10,16 @@ export type { AcmeOrder, OrderProgress };
 /** The details for registering a new ACME account. */
 export interface Registration {
   readonly email?: string | undefined;
-  /** External account binding, for CAs that serve only their customers. `hmacKey` is in base64url. */
+  /**
+   * External account binding, for CAs that serve only their customers. `hmacKey` is in base64url.
+   */
   readonly externalAccount?: { readonly keyId: string; readonly hmacKey: string } | undefined;
 }
 
-/** The period in which the CA wants a certificate to be renewed, in milliseconds since 1970. @sealed */
+/**
+ * The period in which the CA wants a certificate to be renewed, in milliseconds since 1970.
+ * @sealed
+ */
 export interface RenewalWindow {
   readonly startMs: number;
   readonly endMs: number;
@@ -22,24 +27,36 @@ export interface RenewalWindow {
   readonly retryAfterMs: number | undefined;
 }
 
-/** An ACME client for one account. Make one call at a time. Each rejects with an {@link AcmeError}. @sealed */
+/**
+ * An ACME client for one account. Make one call at a time. Each rejects with an {@link AcmeError}.
+ * @sealed
+ */
 export interface AcmeClient {
   /** Reads the directory. It needs no account. */
   terms(): Promise<{
     readonly termsUrl: string | undefined;
     readonly needsExternalAccount: boolean;
   }>;
-  /** Accepts the terms, and creates the account of the key or updates its email address. Resolves to the account's URL. */
+  /**
+   * Accepts the terms, and creates the account of the key or updates its email address. Resolves to
+   * the account's URL.
+   */
   register(registration?: Registration): Promise<string>;
   /**
    * Creates an order, and resolves to its URL. Store the URL with the key before you continue.
    *
-   * @param replaces the current certificate from this CA as PEM, which exempts the order from some rate limits
+   * @param replaces the current certificate from this CA as PEM, which exempts the order from some
+   *   rate limits
    */
   createOrder(hosts: readonly string[], replaces?: string): Promise<string>;
-  /** Performs the order's next step. Call it again until it returns the chain. Repeating a call is safe. */
+  /**
+   * Performs the order's next step. Call it again until it returns the chain. Repeating a call is
+   * safe.
+   */
   advanceOrder(order: AcmeOrder): Promise<OrderProgress>;
-  /** Fetches the suggested renewal window, or `undefined` if the CA offers no renewal information. */
+  /**
+   * Fetches the suggested renewal window, or `undefined` if the CA offers no renewal information.
+   */
   renewalWindow(chain: string): Promise<RenewalWindow | undefined>;
 }
 
@@ -94,10 +111,12 @@ async function createOrder(
   const hasInfo = (await session.directory())["renewalInfo"] !== undefined;
   const replaces = hasInfo && currentChain !== undefined ? renewalId(currentChain) : undefined;
   const { headers } = await session.post(url, { identifiers, replaces }).catch((error: unknown) => {
-    // The certificate may be one of another account, or an order whose URL was lost may replace it already. Let's Encrypt
-    // then answers the plain request with that order, which still has `replaces`.
-    if (replaces === undefined || !(error instanceof AcmeError) || error.code !== "refused")
+    // The certificate may be one of another account, or an order whose URL was lost may replace it
+    // already. Let's Encrypt then answers the plain request with that order, which still has
+    // `replaces`.
+    if (replaces === undefined || !(error instanceof AcmeError) || error.code !== "refused") {
       throw error;
+    }
     return session.post(url, { identifiers });
   });
   return requireUrl(headers["location"], "the order");

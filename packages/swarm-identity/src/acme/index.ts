@@ -1,6 +1,6 @@
 /**
- * A client for ACME (RFC 8555) with the challenge `http-01`, and for renewal information (RFC 9773). It has no timers, and
- * another process can continue an order from its URL and key.
+ * A client for ACME (RFC 8555) with the challenge `http-01`, and for renewal information (RFC
+ * 9773). It has no timers, and another process can continue an order from its URL and key.
  * @packageDocumentation
  */
 export { ACME_ANSWER_BYTES_MAX } from "../limits.ts";

@@ -9,7 +9,10 @@ interface Jws {
   readonly signature: string;
 }
 
-/** Parses an account key. @throws IdentityError `invalid-option` unless it is a P-256 key as PEM. */
+/**
+ * Parses an account key.
+ * @throws IdentityError `invalid-option` unless it is a P-256 key as PEM.
+ */
 export function openAccountKey(pem: string): KeyObject {
   const key = parsePrivateKey(pem);
   if (typeof key !== "string" && key.asymmetricKeyDetails?.namedCurve === "prime256v1") return key;
@@ -23,8 +26,8 @@ export function jwkOf(key: KeyObject): object {
 }
 
 /**
- * The thumbprint (RFC 7638) of an account's key. A web server answers `GET /.well-known/acme-challenge/TOKEN` with
- * `TOKEN.THUMBPRINT`, and so needs no state.
+ * The thumbprint (RFC 7638) of an account's key. A web server answers
+ * `GET /.well-known/acme-challenge/TOKEN` with `TOKEN.THUMBPRINT`, and so needs no state.
  * @throws IdentityError `invalid-option` unless it is a P-256 key as PEM.
  */
 export function accountThumbprint(key: string): string {
@@ -40,7 +43,9 @@ export function signRequest(key: KeyObject, header: object, payload: object | un
   );
 }
 
-/** Proves that the account's key belongs to a customer of the authority (RFC 8555, section 7.3.4). */
+/**
+ * Proves that the account's key belongs to a customer of the authority (RFC 8555, section 7.3.4).
+ */
 export function bindAccount(
   key: KeyObject,
   url: string,

@@ -32,7 +32,10 @@ export function requireUrl(value: unknown, what: string): string {
   throw new AcmeError("unavailable", `the answer has no HTTPS address for ${what}`);
 }
 
-/** Reads a problem document (RFC 7807). A subproblem for a single name is preferred, because it is more specific. */
+/**
+ * Reads a problem document (RFC 7807). A subproblem for a single name is preferred, because it is
+ * more specific.
+ */
 export function problemOf(value: unknown): { readonly type: string; readonly detail: string } {
   const whole = fieldsOf(value);
   const { type, detail } = fieldsOf(itemsOf(whole["subproblems"])[0] ?? whole);
@@ -44,7 +47,10 @@ export function problemOf(value: unknown): { readonly type: string; readonly det
   };
 }
 
-/** Parses `Retry-After`. A date is compared with the server's own clock, so local clock skew does not matter. */
+/**
+ * Parses `Retry-After`. A date is compared with the server's own clock, so local clock skew does
+ * not matter.
+ */
 export function retryAfterOf(
   headers: Readonly<Record<string, string | undefined>>,
 ): number | undefined {

@@ -22,7 +22,10 @@ export interface AcmeResponse {
   readonly body: string;
 }
 
-/** Sends one request, and follows no redirect. Rejects when the signal is aborted, and beyond `ACME_ANSWER_BYTES_MAX`. */
+/**
+ * Sends one request, and follows no redirect. Rejects when the signal is aborted, and beyond
+ * `ACME_ANSWER_BYTES_MAX`.
+ */
 export type AcmeHttp = (request: AcmeRequest) => Promise<AcmeResponse>;
 
 /** Options of {@link createAcmeClient}. */
@@ -35,7 +38,10 @@ export interface AcmeOptions {
   readonly http: AcmeHttp;
   /** Aborts all calls of this client. The signal should have a timeout. */
   readonly signal: AbortSignal;
-  /** From `createAcmeCache`. Give the same one to all clients of an account. Default: a cache of this client alone. */
+  /**
+   * From `createAcmeCache`. Give the same one to all clients of an account. Default: a cache of
+   * this client alone.
+   */
   readonly cache?: AcmeCache | undefined;
 }
 
@@ -62,8 +68,9 @@ export class AcmeSession {
     const known = this.cache.directory();
     if (known !== undefined) return known;
     const { fields } = await this.get(requireUrl(this.#options.directoryUrl, "the directory"));
-    if (fields["newOrder"] === undefined)
+    if (fields["newOrder"] === undefined) {
       throw new AcmeError("unavailable", "the answer is not an ACME directory");
+    }
     this.cache.putDirectory(fields);
     return fields;
   }
@@ -106,8 +113,9 @@ export class AcmeSession {
       const reason = error instanceof Error ? error.message : String(error);
       throw new AcmeError("unavailable", signal.aborted ? "no answer in time" : reason);
     });
-    if (response.body.length > ACME_ANSWER_BYTES_MAX)
+    if (response.body.length > ACME_ANSWER_BYTES_MAX) {
       throw new AcmeError("unavailable", "the answer is too long");
+    }
     const nonce = response.headers["replay-nonce"];
     if (nonce !== undefined && method !== "HEAD") this.cache.putNonce(nonce);
     const reply = { ...response, fields: parseFields(response.body) };
@@ -121,9 +129,11 @@ function errorOf({ status, headers, fields }: Reply): AcmeError {
   const details = { type, status, retryAfterMs: retryAfterOf(headers) };
   const message = detail || `the answer has the HTTP status ${status}`;
   // With status 503, the server is busy. That is no limit of the account or the name.
-  if ((type === "rateLimited" && status !== 503) || status === 429)
+  if ((type === "rateLimited" && status !== 503) || status === 429) {
     return new AcmeError("rate-limited", message, details);
-  // An error without an ACME problem type may come from an intermediate proxy, and says nothing about the order.
+  }
+  // An error without an ACME problem type may come from an intermediate proxy, and says nothing
+  // about the order.
   const isRefusal = status < 500 && (status === 404 || (type !== "" && type !== "badNonce"));
   return new AcmeError(isRefusal ? "refused" : "unavailable", message, details);
 }

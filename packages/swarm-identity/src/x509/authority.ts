@@ -4,7 +4,10 @@ import { type Issuer, parseCertificates, type ParsedCertificate } from "./certif
 import { parsePrivateKey } from "./private-key.ts";
 import { algorithmOf } from "./signer.ts";
 
-/** A certificate authority: whoever has its key can create members. Store it where only those who may do that can read it. */
+/**
+ * A certificate authority: whoever has its key can create members. Store it where only those who
+ * may do that can read it.
+ */
 export interface Authority {
   /** The root certificate as PEM. It is public, and every member trusts it. */
   readonly certificate: string;
@@ -12,11 +15,17 @@ export interface Authority {
   readonly key: string;
 }
 
-/** A cache of recently parsed CA certificates. Parsing one costs as much as verifying two certificates. */
+/**
+ * A cache of recently parsed CA certificates. Parsing one costs as much as verifying two
+ * certificates.
+ */
 const recent = new Map<string, ParsedCertificate>();
 const RECENT_MAX = 16;
 
-/** A cache of parsed private keys, because parsing costs more than signing. An entry lives only as long as its `Authority`. */
+/**
+ * A cache of parsed private keys, because parsing costs more than signing. An entry lives only as
+ * long as its `Authority`.
+ */
 const keys = new WeakMap<Authority, { readonly pem: string; readonly key: KeyObject | string }>();
 
 /** Reads certificate and key, to sign with them. */

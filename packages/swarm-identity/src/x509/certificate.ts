@@ -57,7 +57,9 @@ export interface Issuer {
   readonly key: KeyObject;
 }
 
-/** Creates a key and its certificate, both as PEM. Without `issuer`, the certificate is self-signed. */
+/**
+ * Creates a key and its certificate, both as PEM. Without `issuer`, the certificate is self-signed.
+ */
 export function createCertifiedKey(
   template: Omit<CertificateTemplate, "publicKey">,
   entropy: Entropy,

@@ -23,7 +23,10 @@ export interface Element {
   readonly raw: Buffer;
 }
 
-/** Input is not DER, or not of the expected structure. Functions that read input turn it into an `IdentityError`. */
+/**
+ * Input is not DER, or not of the expected structure. Functions that read input turn it into an
+ * `IdentityError`.
+ */
 export class DerError extends Error {
   override readonly name = "DerError";
 }

@@ -83,7 +83,8 @@ export function hostsExtension(hosts: readonly string[]): Buffer {
 
 function bytesOf(address: string): Buffer {
   if (isIPv4(address)) return Buffer.from(address.split(".").map(Number));
-  // The URL parser normalizes an IPv6 address to hexadecimal groups, even one that ends in dotted IPv4.
+  // The URL parser normalizes an IPv6 address to hexadecimal groups, even one that ends in dotted
+  // IPv4.
   const [head = "", tail = ""] = new URL(`http://[${address}]`).hostname
     .slice(1, -1)
     .split("::")
@@ -91,7 +92,10 @@ function bytesOf(address: string): Buffer {
   return Buffer.from(head + tail.padStart(32 - head.length, "0"), "hex");
 }
 
-/** The usual identifier of a public key: the SHA-1 of its bits. It only helps to find the issuer; nothing trusts it. */
+/**
+ * The usual identifier of a public key: the SHA-1 of its bits. It only helps to find the issuer;
+ * nothing trusts it.
+ */
 export function keyIdOf(publicKey: Buffer): Buffer {
   const [, bits] = readSingleElement(publicKey, Tag.sequence);
   return createHash("sha1").update(bodyOf(bits, Tag.bitString).subarray(1)).digest();
@@ -123,8 +127,8 @@ export function authorityKeyIdOf(extensions: readonly Extension[]): Buffer | und
 }
 
 /**
- * Returns what limits the certificates that an authority can sign; `undefined` if nothing does. A limited authority could
- * not sign every node or its own successor.
+ * Returns what limits the certificates that an authority can sign; `undefined` if nothing does. A
+ * limited authority could not sign every node or its own successor.
  */
 export function restrictionOf(extensions: readonly Extension[]): string | undefined {
   const constraints = extensions.find(({ name }) => name === "basicConstraints");

@@ -30,8 +30,8 @@ export function encodeName(attributes: readonly (readonly [Attribute, string])[]
 }
 
 /**
- * Reads a name that has exactly these attributes, each once. A name with two organizational units has no clear role, so
- * it is refused.
+ * Reads a name that has exactly these attributes, each once. A name with two organizational units
+ * has no clear role, so it is refused.
  */
 export function decodeName(der: Buffer, wanted: readonly Attribute[]): string[] {
   const parts = readSingleElement(der, Tag.sequence).map((set) => {

@@ -4,11 +4,15 @@ import { CERTIFICATE_LENGTH_MAX } from "../limits.ts";
 /** Creates a P-256 key. */
 export function createKey(): KeyObject {
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "prime256v1" });
-  // Returns a copy. Node 20 deadlocks if it collects garbage while it reads `asymmetricKeyDetails` of a generated key.
+  // Returns a copy. Node 20 deadlocks if it collects garbage while it reads `asymmetricKeyDetails`
+  // of a generated key.
   return createPrivateKey(exportKey(privateKey));
 }
 
-/** Reads a private key in PEM, or returns why that is not possible. The reason contains nothing of the key. */
+/**
+ * Reads a private key in PEM, or returns why that is not possible. The reason contains nothing of
+ * the key.
+ */
 export function parsePrivateKey(pem: string): KeyObject | string {
   if (pem.length > CERTIFICATE_LENGTH_MAX) return "the key is too long";
   if (pem.includes("ENCRYPTED")) {

@@ -2,7 +2,10 @@ import { DerError, encode, Tag, type Element } from "./der.ts";
 
 const pattern = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/;
 
-/** Writes a time in whole seconds: UTCTime until 2049, GeneralizedTime from 2050 on, as RFC 5280 requires. */
+/**
+ * Writes a time in whole seconds: UTCTime until 2049, GeneralizedTime from 2050 on, as RFC 5280
+ * requires.
+ */
 export function encodeTime(timeMs: number): Buffer {
   const time = new Date(timeMs);
   const digits = time.toISOString().replace(/\.\d+Z$|[^\d]/gu, "");

@@ -72,8 +72,9 @@ describe("the client against Pebble", { tags: ["pebble"] }, () => {
       externalKeys: { [externalAccount.keyId]: externalAccount.hmacKey },
       env: { PEBBLE_WFE_NONCEREJECT: "15" },
     });
-    for (const name of ["shop", "www", "wrong"])
+    for (const name of ["shop", "www", "wrong"]) {
       await pebble.setAddresses(`${name}.example.com`, ["127.0.0.1"]);
+    }
     key = newKey();
     accountUrl = await client().register({ email: "ops@example.com", externalAccount });
   });

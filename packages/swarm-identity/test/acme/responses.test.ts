@@ -12,7 +12,10 @@ const order = { url: `${BASE}/order`, hosts: ["shop.test"], key };
 
 type Answer = Partial<Omit<AcmeResponse, "body">> & { readonly body?: unknown };
 
-/** A client whose authority gives these answers, after its directory and nonces. The last one repeats. */
+/**
+ * A client whose authority gives these answers, after its directory and nonces. The last one
+ * repeats.
+ */
 function scripted(...answers: Answer[]) {
   const requests: AcmeRequest[] = [];
   const directory = {

@@ -40,8 +40,8 @@ export function answer(status: number, body: unknown, headers = {}): AcmeRespons
 }
 
 /**
- * An authority that behaves as Boulder, the server of Let's Encrypt, where Pebble differs. It checks nonces, but no
- * signature. A test completes validations and finalizations manually.
+ * An authority that behaves as Boulder, the server of Let's Encrypt, where Pebble differs. It
+ * checks nonces, but no signature. A test completes validations and finalizations manually.
  */
 export class StrictAuthority {
   readonly orders: Order[] = [];
@@ -68,9 +68,11 @@ export class StrictAuthority {
   }
 
   endValidations(status: "valid" | "invalid"): void {
-    for (const { authorization } of this.orders)
-      if (authorization.hasBegun === true && authorization.status === "pending")
+    for (const { authorization } of this.orders) {
+      if (authorization.hasBegun === true && authorization.status === "pending") {
         authorization.status = status;
+      }
+    }
   }
 
   /** The certificates have no subject, as for a name of more than 64 characters. */
@@ -100,13 +102,15 @@ export class StrictAuthority {
     const jws = JSON.parse(body) as { protected: string; payload: string };
     const decode = (text: string): unknown =>
       JSON.parse(Buffer.from(text, "base64url").toString() || "{}");
-    if (!this.nonces.delete((decode(jws.protected) as { nonce: string }).nonce))
+    if (!this.nonces.delete((decode(jws.protected) as { nonce: string }).nonce)) {
       return answer(400, problem("badNonce", "unknown nonce"));
+    }
     const payload = decode(jws.payload) as Payload;
     if (kind === "new") return this.#create(payload);
     const order = this.orders[id];
-    if (order === undefined || order.isExpired === true)
+    if (order === undefined || order.isExpired === true) {
       return answer(404, problem("malformed", "no such order"));
+    }
     if (kind === "authorization") return this.#authorization(order, payload);
     if (kind === "challenge") return start(order.authorization);
     if (kind === "finalize") return this.#finalize(order, payload);
@@ -118,8 +122,9 @@ export class StrictAuthority {
     const alive = this.orders.filter((each) => each.host === host && each.isExpired !== true);
     const isReplaced = (each: Order): boolean =>
       each.replaces === replaces && statusOf(each) !== "invalid";
-    if (replaces !== undefined && alive.some(isReplaced))
+    if (replaces !== undefined && alive.some(isReplaced)) {
       return answer(409, problem("alreadyReplaced", "another order replaces it"));
+    }
     const open = alive.find((each) => ["pending", "ready"].includes(statusOf(each)));
     const valid = alive.find((each) => each.authorization.status === "valid")?.authorization;
     const order = open ?? { host, replaces, authorization: valid ?? { status: "pending" } };
@@ -137,8 +142,9 @@ export class StrictAuthority {
   }
 
   #finalize(order: Order, { csr = "" }: Payload): AcmeResponse {
-    if (order.publicKey !== undefined && this.lags)
+    if (order.publicKey !== undefined && this.lags) {
       order.error = problem("serverInternal", "finalized twice");
+    }
     if (statusOf(order) !== "ready") return answer(403, problem("orderNotReady", "not ready"));
     const [content] = readSingleElement(Buffer.from(csr, "base64url"), Tag.sequence);
     const [, subject, key] = readElements(content!.body);

@@ -7,11 +7,14 @@ export interface AddressChoice {
   /** Whether the address is in use. */
   readonly isTaken: (address: string) => boolean;
   /**
-   * Whether the address was in use until recently: DNS caches and connections may still refer to it. Chosen only if no
-   * other is free.
+   * Whether the address was in use until recently: DNS caches and connections may still refer to
+   * it. Chosen only if no other is free.
    */
   readonly isRecent: (address: string) => boolean;
-  /** The search starts at a position that depends on this id, so different owners get different addresses. */
+  /**
+   * The search starts at a position that depends on this id, so different owners get different
+   * addresses.
+   */
   readonly holderId: string;
 }
 
@@ -45,7 +48,10 @@ export function capacityOf(network: Network): number {
   return Math.max(0, end - Math.max(pool.first, subnet.first + 2));
 }
 
-/** Whether the address is reserved. That covers the network and broadcast addresses, the gateway, and the range of the nodes' Engines. */
+/**
+ * Whether the address is reserved. That covers the network and broadcast addresses, the gateway,
+ * and the range of the nodes' Engines.
+ */
 export function isReserved(address: number, subnet: Subnet, engine: Subnet): boolean {
   return (
     address <= subnet.first + 1 ||
@@ -57,14 +63,16 @@ export function isReserved(address: number, subnet: Subnet, engine: Subnet): boo
 /** FNV-1a. */
 export function hash(text: string): number {
   let value = 0x811c9dc5;
-  for (let at = 0; at < text.length; at++)
+  for (let at = 0; at < text.length; at++) {
     value = Math.imul(value ^ text.charCodeAt(at), 0x01000193) >>> 0;
+  }
   return value;
 }
 
 /** Whether a task, a node or a service has the address. `key` is its `addressKey`. */
 export function isAddressTaken(view: View, key: string): boolean {
-  for (const kind of ["task", "node", "service"] as const)
+  for (const kind of ["task", "node", "service"] as const) {
     for (const holder of view.listBy(kind, "address", key)) if (holdsAddresses(holder)) return true;
+  }
   return false;
 }

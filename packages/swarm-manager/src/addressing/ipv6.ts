@@ -1,7 +1,10 @@
 import { formatIpv6, parseIpv6 } from "@waggle/swarm-state/internal";
 import { IPV6_SUBNET_TRIES_MAX } from "./limits.ts";
 
-/** The step between candidates. It spreads them over all of `fd00::/8`, so that one wide subnet cannot block them all. */
+/**
+ * The step between candidates. It spreads them over all of `fd00::/8`, so that one wide subnet
+ * cannot block them all.
+ */
 const STRIDE = 2n ** 40n / IPV6_SUBNET_TRIES_MAX + 1n;
 
 /** A range of IPv6 addresses. */
@@ -29,8 +32,10 @@ export function isUnicast({ first }: Ipv6Subnet): boolean {
 }
 
 /**
- * A /64 of unique local addresses (RFC 4193). `undefined` if `isFree` accepts none of those that were tried.
- * @param id A random id in base 36. It provides the 40 random bits, so that other networks hardly ever use the same.
+ * A /64 of unique local addresses (RFC 4193). `undefined` if `isFree` accepts none of those that
+ * were tried.
+ * @param id A random id in base 36. It provides the 40 random bits, so that other networks hardly
+ *   ever use the same.
  */
 export function chooseIpv6Subnet(
   id: string,

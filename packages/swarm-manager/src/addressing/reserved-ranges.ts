@@ -8,7 +8,9 @@ const RESERVED = {
   "255.255.255.255/32": "the broadcast address",
 };
 
-/** Describes the reserved range that the subnet overlaps, for a message. Undefined if there is none. */
+/**
+ * Describes the reserved range that the subnet overlaps, for a message. Undefined if there is none.
+ */
 export function reservedRangeIn(subnet: Subnet): string | undefined {
   for (const [text, name] of Object.entries(RESERVED)) {
     const range = parseSubnet(text);

@@ -26,23 +26,31 @@ export interface CallerCall {
 
 /** Reads on behalf of an authenticated user. */
 export interface CallerReads {
-  /** Runs a read as the user. A plan fails wherever the user's write would. The result is not redacted. */
+  /**
+   * Runs a read as the user. A plan fails wherever the user's write would. The result is not
+   * redacted.
+   */
   readAs(call: CallerCall): Promise<unknown>;
 }
 
 /** Writes on behalf of an authenticated user. */
 export interface CallerWrites {
-  /** Runs a write with the user's rights, and names the user in its log entries. @throws ControlError `permission-denied` */
+  /**
+   * Runs a write with the user's rights, and names the user in its log entries.
+   * @throws ControlError `permission-denied`
+   */
   writeAs(call: CallerCall): Promise<unknown>;
   /**
-   * Writes an action of the user to the log, for events. With `taskId`, it is refused unless the user may run commands in that
-   * task. Only for `writeAs`.
+   * Writes an action of the user to the log, for events. With `taskId`, it is refused unless the
+   * user may run commands in that task. Only for `writeAs`.
    */
   recordAction(request: {
     readonly action: UserAction;
     readonly taskId?: string | undefined;
   }): Promise<void>;
-  /** Lets the user's stacks use an image or bundle that the user has uploaded. Only for `writeAs`. */
+  /**
+   * Lets the user's stacks use an image or bundle that the user has uploaded. Only for `writeAs`.
+   */
   shareArtifact(request: { readonly digest: string }): Promise<void>;
 }
 
@@ -109,7 +117,10 @@ export function callerWrites(writes: Methods<AnyWrite>): WriteMethods<CallerWrit
   };
 }
 
-/** Looks up the wrapped method. Nested `readAs` and `writeAs` calls are refused, so that one user cannot impersonate another. */
+/**
+ * Looks up the wrapped method. Nested `readAs` and `writeAs` calls are refused, so that one user
+ * cannot impersonate another.
+ */
 function methodOf<T>(methods: Methods<T>, name: string, { caller }: ControlContext): T {
   const method =
     caller === undefined && Object.hasOwn(methods(), name) ? methods()[name] : undefined;
@@ -117,7 +128,9 @@ function methodOf<T>(methods: Methods<T>, name: string, { caller }: ControlConte
   throw new ControlError("unimplemented", `no such call: ${name}`);
 }
 
-/** Throws unless the caller may access the task, which can be older than its service's current spec. */
+/**
+ * Throws unless the caller may access the task, which can be older than its service's current spec.
+ */
 function requireTaskAccess(view: View, caller: Caller, taskId: string): void {
   const task = requireObject(view, "task", taskId);
   const action = "enter a task of";
@@ -128,6 +141,7 @@ function requireTaskAccess(view: View, caller: Caller, taskId: string): void {
   const refused = task.hostPorts?.length
     ? "the port mode host"
     : taskRule(task.spec, { view, caller });
-  if (refused !== undefined)
+  if (refused !== undefined) {
     throw permissionDenied(caller, `enter task ${task.id}, because it has ${refused}`);
+  }
 }

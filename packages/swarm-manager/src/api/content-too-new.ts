@@ -17,8 +17,9 @@ import type { CallerCall } from "./caller.ts";
 import { withValidTemplates } from "../control/validate/templates.ts";
 
 /**
- * The part of a write that a leader of an earlier release does not understand. Such a leader ignores new fields, so the
- * write must not be sent to it. @throws ControlError `invalid-argument` for a malformed request.
+ * The part of a write that a leader of an earlier release does not understand. Such a leader
+ * ignores new fields, so the write must not be sent to it.
+ * @throws ControlError `invalid-argument` for a malformed request.
  */
 export function contentTooNew(
   view: View,
@@ -33,14 +34,21 @@ export function contentTooNew(
   }
   const { since = 1, request: schema } = WRITE_METHODS[name];
   checkParameters(schema, name, request);
-  if (understood < ROUTES_SINCE && hasLabel(name, request, isRouteLabel))
+  if (understood < ROUTES_SINCE && hasLabel(name, request, isRouteLabel)) {
     return { kind: "service", stateVersion: ROUTES_SINCE, path: "endpoint.routes" };
-  if (understood < SCHEDULES_SINCE && hasLabel(name, request, (label) => label === SCHEDULE_LABEL))
+  }
+  if (
+    understood < SCHEDULES_SINCE &&
+    hasLabel(name, request, (label) => label === SCHEDULE_LABEL)
+  ) {
     return { kind: "service", stateVersion: SCHEDULES_SINCE, path: "schedule" };
-  if (understood < WILDCARDS_SINCE && hasLabel(name, request, isWildcardLabel))
+  }
+  if (understood < WILDCARDS_SINCE && hasLabel(name, request, isWildcardLabel)) {
     return { kind: "service", stateVersion: WILDCARDS_SINCE, path: "wildcards" };
-  if (understood < ROUTE_CHECKS_SINCE && hasLabel(name, request, isCheckLabel))
+  }
+  if (understood < ROUTE_CHECKS_SINCE && hasLabel(name, request, isCheckLabel)) {
     return { kind: "service", stateVersion: ROUTE_CHECKS_SINCE, path: "routeChecks" };
+  }
   const stored = asStored(view, name, request);
   const content =
     since > understood ? { stateVersion: since, path: "" } : schema.newest?.(stored as never);
@@ -48,7 +56,10 @@ export function contentTooNew(
   return { kind: kindOf(name), ...content };
 }
 
-/** Checks a request for the labels of a feature. A leader of an earlier release would store them, without any effect. */
+/**
+ * Checks a request for the labels of a feature. A leader of an earlier release would store them,
+ * without any effect.
+ */
 function hasLabel(
   name: ControlWrite,
   request: unknown,
@@ -71,7 +82,10 @@ function isWildcardLabel(label: string, value: string): boolean {
   return isRouteLabel(label) && isWildcard(value);
 }
 
-/** Returns the request as the leader would store it, with the service's templates listed. An earlier release would store them as plain text. */
+/**
+ * Returns the request as the leader would store it, with the service's templates listed. An earlier
+ * release would store them as plain text.
+ */
 function asStored(view: View, name: ControlWrite, request: unknown): unknown {
   if (name !== "createService" && name !== "updateService") return request;
   const write = request as { id?: string; spec: ServiceSpec; rollback?: boolean };
@@ -80,7 +94,10 @@ function asStored(view: View, name: ControlWrite, request: unknown): unknown {
   return { ...write, spec: withValidTemplates(write.spec, before) };
 }
 
-/** Returns the kind of object that a write changes. The name of every write ends with the kind of object, e.g. `createNetwork`. */
+/**
+ * Returns the kind of object that a write changes. The name of every write ends with the kind of
+ * object, e.g. `createNetwork`.
+ */
 function kindOf(name: ControlWrite): ObjectKind {
   return name.replace(/^[a-z]+/, "").toLowerCase() as ObjectKind;
 }

@@ -19,24 +19,29 @@ import type {
 import type { CallerReads, CallerWrites } from "./caller.ts";
 import type { ExplainReads } from "./explain.ts";
 
-/** Reads of the control API. They are linearizable on every manager. Lists without a selection are complete. */
+/**
+ * Reads of the control API. They are linearizable on every manager. Lists without a selection are
+ * complete.
+ */
 export interface ControlReads extends CoreReads, CallerReads, ExplainReads, FeatureReads {}
 
 /**
- * Writes of the control API. They run on the leader. An update names the version of the object that the caller read,
- * and fails if the spec has changed since.
+ * Writes of the control API. They run on the leader. An update names the version of the object that
+ * the caller read, and fails if the spec has changed since.
  */
 export interface ControlWrites extends CoreWrites, CallerWrites, FeatureWrites {}
 
 /**
- * Everything that users and tools can do with a swarm. Works on every manager. Arguments and results are plain data, so
- * that calls can be forwarded.
+ * Everything that users and tools can do with a swarm. Works on every manager. Arguments and
+ * results are plain data, so that calls can be forwarded.
  *
- * @throws ControlError on every method. Nothing changed, and the same call fails again: `invalid-argument`, `not-found`,
- * `already-exists`, `out-of-sequence`, `failed-precondition`, `permission-denied`, `unimplemented`. Nothing changed, retry: `no-leader`,
- * `unavailable`. The change may have happened: `unknown-outcome`.
+ * @throws ControlError on every method. Nothing changed, and the same call fails again:
+ *   `invalid-argument`, `not-found`, `already-exists`, `out-of-sequence`, `failed-precondition`,
+ *   `permission-denied`, `unimplemented`. Nothing changed, retry: `no-leader`, `unavailable`. The
+ *   change may have happened: `unknown-outcome`.
  *
- * Users pass this type in too, so methods that were added after its release are optional. The packages always return them.
+ * Users pass this type in too, so methods that were added after its release are optional. The
+ * packages always return them.
  */
 export interface FullControlApi
   extends
@@ -71,8 +76,9 @@ type BasicMethod =
   | "getTask";
 
 /**
- * A control API that you pass in, such as your own. It needs only the methods for the cluster, nodes, services and tasks.
- * Unless it has all methods of {@link FullControlApi}, its lists of these may ignore their selection.
+ * A control API that you pass in, such as your own. It needs only the methods for the cluster,
+ * nodes, services and tasks. Unless it has all methods of {@link FullControlApi}, its lists of
+ * these may ignore their selection.
  */
 export interface ControlApi
   extends

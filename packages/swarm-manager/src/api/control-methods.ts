@@ -28,8 +28,8 @@ export const READ_METHODS: ReadMethods<ControlReads> = {
 };
 
 /**
- * All writes of the control API. The API, its forwarding to the leader and the dispatch there are generated from this
- * table.
+ * All writes of the control API. The API, its forwarding to the leader and the dispatch there are
+ * generated from this table.
  */
 export const WRITE_METHODS: WriteMethods<ControlWrites> = {
   ...clusterWrites,

@@ -8,20 +8,26 @@ import { READ_METHODS, WRITE_METHODS } from "./control-methods.ts";
 
 /** Options of {@link createControlApi}. */
 export interface ControlApiOptions extends Omit<ControlContext, "askFailingWork"> {
-  /** Raft's read barrier: resolves when this manager has applied everything that was committed before the call. */
+  /**
+   * Raft's read barrier: resolves when this manager has applied everything that was committed
+   * before the call.
+   */
   readonly barrier: () => Promise<void>;
-  /** Rejects with a ControlError if this manager must not accept writes now. Default: it always accepts them. */
+  /**
+   * Rejects with a ControlError if this manager must not accept writes now. Default: it always
+   * accepts them.
+   */
   readonly admitWrite?: (() => Promise<void>) | undefined;
 }
 
 /**
- * Creates the control API for this manager's own store. Reads work on every manager. Writes work only on the leader;
- * elsewhere they fail with `no-leader` and change nothing. {@link createForwardingControlApi} forwards them to the
- * leader.
+ * Creates the control API for this manager's own store. Reads work on every manager. Writes work
+ * only on the leader; elsewhere they fail with `no-leader` and change nothing.
+ * {@link createForwardingControlApi} forwards them to the leader.
  */
 export function createControlApi(options: ControlApiOptions): FullControlApi {
   const api: Record<string, (request: never, options?: ReadOptions) => Promise<unknown>> = {};
-  for (const [name, read] of Object.entries(READ_METHODS))
+  for (const [name, read] of Object.entries(READ_METHODS)) {
     api[name] = async (request, { seenVersion = Infinity } = {}) => {
       if (options.store.view().index < seenVersion) await passBarrier(options.barrier);
       try {
@@ -30,7 +36,8 @@ export function createControlApi(options: ControlApiOptions): FullControlApi {
         throw asTooOld(options.store.view(), error) ?? error;
       }
     };
-  for (const [name, write] of Object.entries(WRITE_METHODS))
+  }
+  for (const [name, write] of Object.entries(WRITE_METHODS)) {
     api[name] = async (request) => {
       try {
         await options.admitWrite?.();
@@ -39,11 +46,15 @@ export function createControlApi(options: ControlApiOptions): FullControlApi {
         throw asTooOld(options.store.view(), error) ?? controlErrorOf(error);
       }
     };
+  }
   // The tables contain exactly the methods of FullControlApi; the type system cannot express that.
   return api as unknown as FullControlApi;
 }
 
-/** Converts a plan's version error to the error that the write would throw. The refusal of the forked state arrives as the cause of a ControlError. */
+/**
+ * Converts a plan's version error to the error that the write would throw. The refusal of the
+ * forked state arrives as the cause of a ControlError.
+ */
 function asTooOld(view: View, error: unknown): ControlError | undefined {
   const refusal = isControlError(error) ? error.cause : error;
   const newContent = isStoreError(refusal) ? refusal.newContent : undefined;

@@ -11,17 +11,22 @@ import type { NamedObject } from "../rules/format.ts";
 /** Reads that explain the state, or the effects of a change. */
 export interface ExplainReads {
   /**
-   * Why a service, task or node is in its state. The explanation follows from the state, so it survives a change of leader.
-   * Only findings with the causes `work-failing` and `state-differs` come from the memory of the current leader.
+   * Why a service, task or node is in its state. The explanation follows from the state, so it
+   * survives a change of leader. Only findings with the causes `work-failing` and `state-differs`
+   * come from the memory of the current leader.
    */
   explain(object: Pick<NamedObject, "kind" | "id">): Promise<Explanation>;
-  /** Which tasks a change would start and stop, and which would not fit. Fails as the real request would. Changes nothing. */
+  /**
+   * Which tasks a change would start and stop, and which would not fit. Fails as the real request
+   * would. Changes nothing.
+   */
   previewChange(change: ProposedChange): Promise<ChangePreview>;
 }
 
 /**
- * The reads `explain` and `previewChange`. Both work on a fork of the state, so that they can yield to other requests and still see a consistent snapshot. They are rarely
- * used, so their code is loaded on demand.
+ * The reads `explain` and `previewChange`. Both work on a fork of the state, so that they can yield
+ * to other requests and still see a consistent snapshot. They are rarely used, so their code is
+ * loaded on demand.
  */
 export const explainReads: ReadMethods<ExplainReads> = {
   explain: async (view, { kind, id }, context) => {

@@ -18,9 +18,9 @@ export interface ForwardingOptions {
   readonly local: ControlApi;
   readonly isLeader: () => boolean;
   /**
-   * Sends a call to the current leader, which runs {@link dispatchControlCall}. Must reject with a ControlError: the
-   * leader's own error; `no-leader` or `unavailable` if the call surely did not reach the leader; `unknown-outcome` if
-   * it may have.
+   * Sends a call to the current leader, which runs {@link dispatchControlCall}. Must reject with a
+   * ControlError: the leader's own error; `no-leader` or `unavailable` if the call surely did not
+   * reach the leader; `unknown-outcome` if it may have.
    */
   readonly call: (
     method: ControlWrite,
@@ -28,11 +28,14 @@ export interface ForwardingOptions {
     options: { readonly signal: AbortSignal; readonly timeoutMs?: number },
   ) => Promise<unknown>;
   readonly clock: Clock;
-  /** Whether this manager has left the swarm or was demoted. Calls are then not retried. Default: never. */
+  /**
+   * Whether this manager has left the swarm or was demoted. Calls are then not retried. Default:
+   * never.
+   */
   readonly isOver?: () => boolean;
   /**
-   * Subscribes to leader changes; returns an unsubscribe function. A new leader makes waiting calls retry immediately.
-   * Default: calls retry only after their delay.
+   * Subscribes to leader changes; returns an unsubscribe function. A new leader makes waiting calls
+   * retry immediately. Default: calls retry only after their delay.
    */
   readonly onLeaderChanged?: (changed: () => void) => () => void;
   /** How long to retry calls that changed nothing, while the leader changes. Default 5,000 ms. */
@@ -40,9 +43,10 @@ export interface ForwardingOptions {
 }
 
 /**
- * Creates the control API that works on every manager: reads run here, writes on the leader. Calls that fail with
- * `no-leader` or `unavailable` are retried until `retryForMs` is over. `unknown-outcome` is not retried, since the
- * change may have happened. The result has the methods that `options.local` has.
+ * Creates the control API that works on every manager: reads run here, writes on the leader. Calls
+ * that fail with `no-leader` or `unavailable` are retried until `retryForMs` is over.
+ * `unknown-outcome` is not retried, since the change may have happened. The result has the methods
+ * that `options.local` has.
  */
 export function createForwardingControlApi(
   options: ForwardingOptions & { readonly local: FullControlApi },
@@ -52,9 +56,10 @@ export function createForwardingControlApi(options: ForwardingOptions): ControlA
   const local = options.local as unknown as Methods;
   const isOffered = (name: string): boolean => local[name] !== undefined;
   const api: Record<string, Methods[string]> = {};
-  for (const name of Object.keys(READ_METHODS).filter(isOffered))
+  for (const name of Object.keys(READ_METHODS).filter(isOffered)) {
     api[name] = (...args) => retryIfNotApplied(options, () => call(local, name, args));
-  for (const name of CONTROL_WRITES.filter(isOffered))
+  }
+  for (const name of CONTROL_WRITES.filter(isOffered)) {
     api[name] = (request) =>
       retryIfNotApplied(options, (deadlineMs) => {
         if (options.isLeader()) return call(local, name, [request]);
@@ -64,6 +69,7 @@ export function createForwardingControlApi(options: ForwardingOptions): ControlA
           options.call(name, request, timeoutMs === undefined ? { signal } : { signal, timeoutMs }),
         );
       });
+  }
   // The tables contain exactly the methods of FullControlApi.
   return api as unknown as ControlApi;
 }
@@ -87,8 +93,9 @@ async function retryIfNotApplied<T>(
     try {
       return await attempt(deadlineMs);
     } catch (error) {
-      if (!isSafeToRetry(error) || isOver?.() === true || clock.now() + delayMs > deadlineMs)
+      if (!isSafeToRetry(error) || isOver?.() === true || clock.now() + delayMs > deadlineMs) {
         throw error;
+      }
     }
     const leaderChanged = new AbortController();
     const unsubscribe = onLeaderChanged?.(() => leaderChanged.abort());
@@ -101,7 +108,10 @@ function isSafeToRetry(error: unknown): error is ControlError {
   return isControlError(error) && (error.code === "no-leader" || error.code === "unavailable");
 }
 
-/** Returns the timeout of a write. A call on behalf of a user has the timeout of the method that it wraps. */
+/**
+ * Returns the timeout of a write. A call on behalf of a user has the timeout of the method that it
+ * wraps.
+ */
 function timeoutOf(name: ControlWrite, request: unknown): number | undefined {
   const { method = "" } = name === "writeAs" ? (request as Partial<CallerCall>) : {};
   return WRITE_METHODS[Object.hasOwn(WRITE_METHODS, method) ? (method as ControlWrite) : name]
@@ -109,10 +119,10 @@ function timeoutOf(name: ControlWrite, request: unknown): number | undefined {
 }
 
 /**
- * Runs a forwarded call on the leader. Checks method name and parameters first. Pass the `api` from `createControlApi`,
- * which never forwards a call again.
- * @throws ControlError `unimplemented` for an unknown method, `invalid-argument` for invalid parameters, and errors of the
- * method.
+ * Runs a forwarded call on the leader. Checks method name and parameters first. Pass the `api` from
+ * `createControlApi`, which never forwards a call again.
+ * @throws ControlError `unimplemented` for an unknown method, `invalid-argument` for invalid
+ *   parameters, and errors of the method.
  */
 export function dispatchControlCall(
   api: ControlApi,

@@ -23,7 +23,9 @@ export interface AuthorityReconcilerOptions extends Pick<
 > {
   readonly crypto: CryptoPort;
   readonly sharedSecret?: string | undefined;
-  /** Called in the transaction that locks out a compromised manager, to discard other stolen keys. */
+  /**
+   * Called in the transaction that locks out a compromised manager, to discard other stolen keys.
+   */
   readonly onCompromiseEnded: (tx: Transaction) => void;
 }
 
@@ -35,7 +37,10 @@ interface Step {
   readonly endsTheft?: boolean | undefined;
 }
 
-/** Creates the CA, completes root rotations, advances the upgrade from the shared secret to certificates, and rotates gossip keys. It has a single work queue key. */
+/**
+ * Creates the CA, completes root rotations, advances the upgrade from the shared secret to
+ * certificates, and rotates gossip keys. It has a single work queue key.
+ */
 export class AuthorityReconciler implements LeaderReconciler {
   readonly name = "authority";
   readonly #options: AuthorityReconcilerOptions;
@@ -95,8 +100,9 @@ export class AuthorityReconciler implements LeaderReconciler {
 
   #steps(view: View): Step[] {
     const secured = securedCluster(view);
-    if (secured !== undefined)
+    if (secured !== undefined) {
       return [this.#gossipStep(secured), ...this.#certificateSteps(view, secured)];
+    }
     const cluster = clusterOf(view);
     if (cluster === undefined || stateVersionOf(view) < AUTHORITY_STATE_VERSION) return [];
     const { crypto, sharedSecret } = this.#options;

@@ -17,7 +17,10 @@ export class AwaitedNodes {
     this.#purpose = purpose;
   }
 
-  /** Updates a node's entry. Call it with every node, and after each change. `undefined`: the node was removed. */
+  /**
+   * Updates a node's entry. Call it with every node, and after each change. `undefined`: the node
+   * was removed.
+   */
   update(id: string, node: Node | undefined, nowMs: number): void {
     const untilMs = this.#down.get(id) ?? nowMs + DOWN_WORKER_WAIT_MS;
     this.#required.delete(id);

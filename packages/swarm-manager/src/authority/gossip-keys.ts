@@ -13,7 +13,9 @@ export function gossipKeysDueMs(keys: SwarmKeys): number {
 }
 
 /**
- * Performs the steps of the gossip key rotation that are due. First all nodes accept a new key, then they send with it, then they refuse older keys. Each key advances by its own age, so removing more nodes does not delay locking out a node that was removed earlier.
+ * Performs the steps of the gossip key rotation that are due. First all nodes accept a new key,
+ * then they send with it, then they refuse older keys. Each key advances by its own age, so
+ * removing more nodes does not delay locking out a node that was removed earlier.
  */
 export function rotateGossipKeys(
   keys: SwarmKeys,
@@ -26,8 +28,9 @@ export function rotateGossipKeys(
   const oldestId = newestOfAge(2 * PROPAGATION_MS);
   const kept = ring.filter(({ id }) => id >= oldestId);
   const needsKey = newKeyDueMs(keys) <= nowMs;
-  if (needsKey)
+  if (needsKey) {
     kept.push({ id: (ring.at(-1)?.id ?? 0) + 1, secret: createSecret(), createdAtMs: nowMs });
+  }
   return {
     ...keys,
     gossip: { keys: kept, primaryId: Math.max(primaryId, newestOfAge(PROPAGATION_MS)) },

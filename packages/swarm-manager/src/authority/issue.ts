@@ -14,7 +14,8 @@ import { lacksCertificate } from "./upgrade.ts";
  *
  * - `member`: a node with an earlier certificate, however old.
  * - `new`: a node that the calling manager knows: itself, or a machine with a join token.
- * - `shared-secret`: a worker of an earlier release. It can name any node, so it gets only a first certificate.
+ * - `shared-secret`: a worker of an earlier release. It can name any node, so it gets only a first
+ *   certificate.
  */
 export type CertificateRequester =
   | ({ readonly type: "member" } & ProvenKey)
@@ -30,7 +31,8 @@ export interface NodeChain {
 
 /**
  * Signs a certificate and records its key. The same request can be repeated.
- * @throws ControlError `not-found` if the node was removed; `failed-precondition` if the applicant is not this node.
+ * @throws ControlError `not-found` if the node was removed; `failed-precondition` if the applicant
+ *   is not this node.
  */
 export function issueCertificate(
   tx: Transaction,
@@ -52,8 +54,9 @@ export function issueCertificate(
 }
 
 /**
- * Signs a certificate of one hour for the key that a manager already has. The state does not change, so this needs no leader:
- * managers with outdated certificates could not elect one. `undefined` for other nodes and keys.
+ * Signs a certificate of one hour for the key that a manager already has. The state does not
+ * change, so this needs no leader: managers with outdated certificates could not elect one.
+ * `undefined` for other nodes and keys.
  */
 export function issueProvisional(
   view: View,
@@ -63,7 +66,8 @@ export function issueProvisional(
   const cluster = requireAuthority(view);
   const node = requireMember(view, key.nodeId);
   const isManagerKey = node.certificate?.managerKeys.some(({ keyHash }) => keyHash === key.keyHash);
-  // Also accept a newer key: this manager may not have applied the log entry of the node's last renewal yet.
+  // Also accept a newer key: this manager may not have applied the log entry of the node's last
+  // renewal yet.
   const isNewer = (key.notBeforeMs ?? 0) > (node.certificate?.notBeforeMs ?? Infinity);
   if (roleOf(node) !== "manager" || (isManagerKey !== true && !isNewer)) return undefined;
   const signed = sign(cluster, node, { request, validityMs: NODE_CERTIFICATE_MS_MIN }, crypto);
@@ -125,7 +129,10 @@ function sign(
   });
 }
 
-/** Builds a node's certificate chain. Only managers need the cross-signed certificates for retired roots, so that nodes that missed a rotation recognise them. */
+/**
+ * Builds a node's certificate chain. Only managers need the cross-signed certificates for retired
+ * roots, so that nodes that missed a rotation recognise them.
+ */
 function chainOf({ authority }: SecuredCluster, node: Node, signed: SignedCertificate): NodeChain {
   const earlier = [authority.rotation, ...(roleOf(node) === "manager" ? authority.retired : [])];
   return {
@@ -142,8 +149,9 @@ function recordOf(
   const managerKeys = (node.certificate?.managerKeys ?? []).filter(
     (key) => key.untilMs > notBeforeMs || key.keyHash === previousKeyHash,
   );
-  if (roleOf(node) === "manager")
+  if (roleOf(node) === "manager") {
     managerKeys.push({ nodeId: node.id, keyHash, untilMs: notAfterMs });
+  }
   return {
     keyHash,
     previousKeyHash,

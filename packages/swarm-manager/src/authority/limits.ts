@@ -1,35 +1,49 @@
-/** Shortest validity of node certificates, in milliseconds: one hour. This is also the validity of provisional certificates. */
+/**
+ * Shortest validity of node certificates, in milliseconds: one hour. This is also the validity of
+ * provisional certificates.
+ */
 export const NODE_CERTIFICATE_MS_MIN = 3_600_000;
 
 /** Root rotations that a node can miss. After more, it must join again. */
 export const RETIRED_ROOTS_MAX = 3;
 
-/** Revoked keys of former managers. Beyond it, the oldest are dropped. They never expire, because a clock may be wrong. */
+/**
+ * Revoked keys of former managers. Beyond it, the oldest are dropped. They never expire, because a
+ * clock may be wrong.
+ */
 export const REVOKED_KEYS_MAX = 1_000;
 
 /** Age at which the gossip key is replaced, in milliseconds: 12 hours. */
 export const GOSSIP_KEY_LIFETIME_MS = 43_200_000;
 
-/** Shortest time between two new gossip keys, in milliseconds. Nodes that are removed meanwhile share one. */
+/**
+ * Shortest time between two new gossip keys, in milliseconds. Nodes that are removed meanwhile
+ * share one.
+ */
 export const GOSSIP_KEY_INTERVAL_MS_MIN = 3_000;
 
 /**
- * Time for all nodes to learn of a step before the next one, in milliseconds. A new gossip key is used after it, and the old
- * one is refused after twice as long.
+ * Time for all nodes to learn of a step before the next one, in milliseconds. A new gossip key is
+ * used after it, and the old one is refused after twice as long.
  */
 export const PROPAGATION_MS = 10_000;
 
-/** Additional time per node of the swarm in which nodes move their sessions to TLS, in milliseconds. */
+/**
+ * Additional time per node of the swarm in which nodes move their sessions to TLS, in milliseconds.
+ */
 export const SWITCH_MS_PER_NODE = 5;
 
-/** How long the change to certificates waits for a worker that is down, in milliseconds. It can get its certificate later. */
+/**
+ * How long the change to certificates waits for a worker that is down, in milliseconds. It can get
+ * its certificate later.
+ */
 export const DOWN_WORKER_WAIT_MS = 600_000;
 
 /** Characters of a certificate, key or certificate request in a call. */
 export const PEM_LENGTH_MAX = 65_536;
 
 /**
- * How long a new leader postpones an overdue change of the gossip keys, in milliseconds. After an outage or a recovery, nodes
- * need time to open the sessions through which they get new keys.
+ * How long a new leader postpones an overdue change of the gossip keys, in milliseconds. After an
+ * outage or a recovery, nodes need time to open the sessions through which they get new keys.
  */
 export const OVERDUE_GOSSIP_KEY_DELAY_MS = 30_000;

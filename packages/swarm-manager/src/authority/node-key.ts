@@ -2,18 +2,23 @@ import type { Node, Transaction, View } from "@waggle/swarm-state";
 import { REVOKED_KEYS_MAX } from "./limits.ts";
 import { securedCluster } from "./secured-cluster.ts";
 
-/** The key of a certificate that this swarm issued. The peer has proved that it has the private key. */
+/**
+ * The key of a certificate that this swarm issued. The peer has proved that it has the private key.
+ */
 export interface ProvenKey {
   readonly nodeId: string;
   /** SHA-256 of the public key, in hexadecimal digits. */
   readonly keyHash: string;
-  /** Start of the certificate's validity. Absent if that is in the future, or if its root was replaced. */
+  /**
+   * Start of the certificate's validity. Absent if that is in the future, or if its root was
+   * replaced.
+   */
   readonly notBeforeMs?: number | undefined;
 }
 
 /**
- * Whether the key belongs to its node now. The last two keys count. So does a certificate that is newer than the state, as
- * after the restoration of a backup: only the swarm can have signed it.
+ * Whether the key belongs to its node now. The last two keys count. So does a certificate that is
+ * newer than the state, as after the restoration of a backup: only the swarm can have signed it.
  */
 export function isKeyOfNode(view: View, key: ProvenKey): boolean {
   const issued = view.get("node", key.nodeId)?.certificate;
@@ -23,7 +28,10 @@ export function isKeyOfNode(view: View, key: ProvenKey): boolean {
   return key.notBeforeMs !== undefined && key.notBeforeMs > issued.notBeforeMs;
 }
 
-/** Revokes the keys that a node had as a manager. Returns the node without them; the caller writes it. */
+/**
+ * Revokes the keys that a node had as a manager. Returns the node without them; the caller writes
+ * it.
+ */
 export function revokeManagerKeys(tx: Transaction, node: Node): Node {
   const cluster = securedCluster(tx);
   const { certificate } = node;

@@ -8,13 +8,16 @@ export interface RootRequest {
   /** The new root. Default: the swarm creates one. */
   readonly own?: CertificateAndKey | undefined;
   /**
-   * Whether the swarm's keys may be compromised. The unlock key and the gossip key are then replaced too, and nodes that are
-   * down must join again.
+   * Whether the swarm's keys may be compromised. The unlock key and the gossip key are then
+   * replaced too, and nodes that are down must join again.
    */
   readonly isCompromised: boolean;
 }
 
-/** Begins a rotation. It replaces one that is in progress. @throws ControlError `invalid-argument` */
+/**
+ * Begins a rotation. It replaces one that is in progress.
+ * @throws ControlError `invalid-argument`
+ */
 export function beginRotation(
   cluster: SecuredCluster,
   request: RootRequest,

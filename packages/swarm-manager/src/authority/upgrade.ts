@@ -5,7 +5,10 @@ import type { SecuredCluster } from "./secured-cluster.ts";
 /** The state version that added certificates. */
 export const AUTHORITY_STATE_VERSION = 4;
 
-/** Creates the swarm's CA. If the swarm uses the shared secret of an earlier release, this begins the upgrade to certificates. */
+/**
+ * Creates the swarm's CA. If the swarm uses the shared secret of an earlier release, this begins
+ * the upgrade to certificates.
+ */
 export function createAuthority(
   cluster: Cluster,
   nowMs: number,
@@ -31,7 +34,10 @@ export function createAuthority(
   };
 }
 
-/** Whether a node still needs its first certificate. That includes a node that was downgraded to a release without certificates. */
+/**
+ * Whether a node still needs its first certificate. That includes a node that was downgraded to a
+ * release without certificates.
+ */
 export function lacksCertificate({ certificate, description }: Node): boolean {
   return (
     certificate === undefined ||
@@ -45,7 +51,10 @@ export function beginSwitch(cluster: SecuredCluster, nowMs: number): SecuredClus
   return { ...cluster, authority: { ...cluster.authority, upgrade } };
 }
 
-/** Stops accepting the shared secret between nodes. The gossip key is rotated too, because it was distributed under that secret. */
+/**
+ * Stops accepting the shared secret between nodes. The gossip key is rotated too, because it was
+ * distributed under that secret.
+ */
 export function completeSwitch(cluster: SecuredCluster, nowMs: number): SecuredCluster {
   return {
     ...cluster,
@@ -54,7 +63,10 @@ export function completeSwitch(cluster: SecuredCluster, nowMs: number): SecuredC
   };
 }
 
-/** Deletes the shared secret. Join tokens of the old form need the old handshake, so both tokens are replaced. */
+/**
+ * Deletes the shared secret. Join tokens of the old form need the old handshake, so both tokens are
+ * replaced.
+ */
 export function finishUpgrade(cluster: SecuredCluster, newId: () => string): SecuredCluster {
   return {
     ...cluster,

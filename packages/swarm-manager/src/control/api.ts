@@ -47,9 +47,15 @@ export interface ServiceView {
   readonly runningTasks: number;
   /** How many tasks should run; in a replicated job, how many may run at the same time. */
   readonly desiredTasks: number;
-  /** Replicas that have completed in the current run of a job, or in a one-time setup service. Default: 0. */
+  /**
+   * Replicas that have completed in the current run of a job, or in a one-time setup service.
+   * Default: 0.
+   */
   readonly completedTasks?: number;
-  /** Present if the run of a job is over although not all replicas have completed: one of the tasks that failed. */
+  /**
+   * Present if the run of a job is over although not all replicas have completed: one of the tasks
+   * that failed.
+   */
   readonly failedTask?: Task | undefined;
 }
 
@@ -65,7 +71,10 @@ export interface Rebalance {
     readonly taskId: string;
     readonly slot: number;
     readonly fromNodeId: string;
-    /** Where the new task would run by the current state. The scheduler decides when it creates the task. */
+    /**
+     * Where the new task would run by the current state. The scheduler decides when it creates the
+     * task.
+     */
     readonly toNodeId: string;
     readonly reason: string;
   }[];
@@ -76,8 +85,8 @@ export interface Rebalance {
 }
 
 /**
- * A part of a list, sorted by id. To get the next page, pass the last id as `after`. A page with fewer than `limit` objects is
- * the last one. Each page shows the state at the time of its call.
+ * A part of a list, sorted by id. To get the next page, pass the last id as `after`. A page with
+ * fewer than `limit` objects is the last one. Each page shows the state at the time of its call.
  */
 export interface Page {
   /** Only objects with a greater id. Default: from the start. */
@@ -86,7 +95,10 @@ export interface Page {
   readonly limit?: number | undefined;
 }
 
-/** Filters of a list. An object must match all of them. The time for the list depends on the matches, not on all objects. */
+/**
+ * Filters of a list. An object must match all of them. The time for the list depends on the
+ * matches, not on all objects.
+ */
 export interface ObjectSelection extends Page {
   /** Only objects whose id starts with one of these. Default: all. */
   readonly idPrefixes?: readonly string[] | undefined;
@@ -120,7 +132,10 @@ export interface NetworkSelection extends ObjectSelection {
   readonly nameParts?: readonly string[] | undefined;
 }
 
-/** Filters of `listTasks`. The name of a task is its `taskName`, and its labels are those in `Task.service`. */
+/**
+ * Filters of `listTasks`. The name of a task is its `taskName`, and its labels are those in
+ * `Task.service`.
+ */
 export interface TaskSelection extends ObjectSelection {
   /** Only tasks with one of these values of `shownDesiredState`. Default: all. */
   readonly desiredStates?: readonly string[] | undefined;
@@ -131,8 +146,8 @@ export interface TaskSelection extends ObjectSelection {
   /** Only tasks on these nodes. Default: all. */
   readonly nodeIds?: readonly string[];
   /**
-   * `true`: only tasks that match the current spec of their service. `false`: only the others, including tasks of
-   * removed services. Default: both.
+   * `true`: only tasks that match the current spec of their service. `false`: only the others,
+   * including tasks of removed services. Default: both.
    */
   readonly upToDate?: boolean;
 }
@@ -158,8 +173,10 @@ export interface AttachmentRequest {
 /** Options of a read. */
 export interface ReadOptions {
   /**
-   * A version that the caller has read before. A manager that has applied it responds without contacting the other managers. The response is at least as new as this version, but may be outdated. That is enough to prepare an update of this version: the
-   * leader refuses it if the spec has changed. Default: the read is linearizable.
+   * A version that the caller has read before. A manager that has applied it responds without
+   * contacting the other managers. The response is at least as new as this version, but may be
+   * outdated. That is enough to prepare an update of this version: the leader refuses it if the
+   * spec has changed. Default: the read is linearizable.
    */
   readonly seenVersion?: number | undefined;
 }
@@ -167,8 +184,8 @@ export interface ReadOptions {
 /** Reads of the objects that SwarmKit has too. */
 export interface CoreReads {
   /**
-   * Ids of the objects that a user may mean: the one with this id, else those with this name, else those whose id starts
-   * with the text. Does not read other objects.
+   * Ids of the objects that a user may mean: the one with this id, else those with this name, else
+   * those whose id starts with the text. Does not read other objects.
    */
   findIds(name: ObjectName): Promise<readonly string[]>;
   /** Returns the swarm without its private `keys`. */
@@ -176,7 +193,10 @@ export interface CoreReads {
   listNodes(selection?: NodeSelection): Promise<readonly NodeView[]>;
   /** The number of all nodes, and of those in the Raft group. Does not read them. */
   countNodes(): Promise<{ readonly nodes: number; readonly managers: number }>;
-  /** Returns a node. Accepts only a full id, as the other `get` methods do. `findIds` finds it by a name. */
+  /**
+   * Returns a node. Accepts only a full id, as the other `get` methods do. `findIds` finds it by a
+   * name.
+   */
   getNode(id: string, options?: ReadOptions): Promise<NodeView>;
   listServices(selection?: ServiceSelection): Promise<readonly FullServiceView[]>;
   getService(id: string, options?: ReadOptions): Promise<FullServiceView>;
@@ -209,8 +229,8 @@ export interface CoreWrites {
     };
   }): Promise<Cluster>;
   /**
-   * Deletes the shared secret of earlier releases, and replaces the join tokens. Cannot be undone. Fails while a node has no
-   * certificate, unless `force` is set.
+   * Deletes the shared secret of earlier releases, and replaces the join tokens. Cannot be undone.
+   * Fails while a node has no certificate, unless `force` is set.
    */
   finishClusterUpgrade(request: { readonly force: boolean }): Promise<void>;
 
@@ -219,14 +239,17 @@ export interface CoreWrites {
     readonly version: number;
     readonly spec: NodeSpec;
   }): Promise<Node>;
-  /** Removes a node. Fails if the node is not down or has pinned volumes, unless `force` is set. A manager must be demoted first. */
+  /**
+   * Removes a node. Fails if the node is not down or has pinned volumes, unless `force` is set. A
+   * manager must be demoted first.
+   */
   removeNode(request: { readonly id: string; readonly force: boolean }): Promise<void>;
 
   createService(request: { readonly spec: ServiceSpec }): Promise<Service>;
   /**
-   * Updates a service, and replaces its tasks as the update settings say. A changed task spec starts a new run of a job without a schedule. With `rollback`, restores
-   * the previous spec with the rollback settings; `spec` must then be that previous spec, for leaders of earlier
-   * releases.
+   * Updates a service, and replaces its tasks as the update settings say. A changed task spec
+   * starts a new run of a job without a schedule. With `rollback`, restores the previous spec with
+   * the rollback settings; `spec` must then be that previous spec, for leaders of earlier releases.
    */
   updateService(request: {
     readonly id: string;
@@ -236,9 +259,10 @@ export interface CoreWrites {
   }): Promise<Service>;
   removeService(request: { readonly id: string }): Promise<void>;
   /**
-   * Spreads the tasks of a replicated service evenly again, for example after a node was added. Moves at most 200 tasks,
-   * like an update and with its settings. With `dryRun`, returns what would move and changes nothing; only then can
-   * `serviceIds` contain several services, or none for all.
+   * Spreads the tasks of a replicated service evenly again, for example after a node was added.
+   * Moves at most 200 tasks, like an update and with its settings. With `dryRun`, returns what
+   * would move and changes nothing; only then can `serviceIds` contain several services, or none
+   * for all.
    */
   rebalanceService(request: {
     readonly serviceIds: readonly string[];
@@ -246,10 +270,16 @@ export interface CoreWrites {
   }): Promise<Rebalance>;
 
   createNetwork(request: { readonly spec: NetworkSpec }): Promise<Network>;
-  /** Removes a network. Fails while a service, a running task or an attached container uses the network. */
+  /**
+   * Removes a network. Fails while a service, a running task or an attached container uses the
+   * network.
+   */
   removeNetwork(request: { readonly id: string }): Promise<void>;
 
-  /** Gives a container of a node an address in an attachable network. Returns `null` if there is no such network. */
+  /**
+   * Gives a container of a node an address in an attachable network. Returns `null` if there is no
+   * such network.
+   */
   createAttachment(request: AttachmentRequest): Promise<Attachment | null>;
   /** Stores which container has the address. Does nothing for an unknown attachment. */
   updateAttachment(request: {

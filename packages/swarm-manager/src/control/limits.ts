@@ -1,6 +1,6 @@
 /**
- * How long a forwarded call is retried while there is no leader. Longer than an election, short enough for a user who
- * waits.
+ * How long a forwarded call is retried while there is no leader. Longer than an election, short
+ * enough for a user who waits.
  */
 export const FORWARD_RETRY_FOR_MS = 5_000;
 
@@ -20,15 +20,21 @@ export const NAME_LENGTH_MAX = 63;
 /** Replicas of one service, or completions of one job. Guards against typos; more are refused. */
 export const REPLICAS_MAX = 100_000;
 
-/** Longest time between the stop signal and SIGKILL: one day, as on the nodes. Longer ones are refused. */
+/**
+ * Longest time between the stop signal and SIGKILL: one day, as on the nodes. Longer ones are
+ * refused.
+ */
 export const STOP_GRACE_PERIOD_MS_MAX = 86_400_000;
 
-/** Longest duration in a request: a hundred years in milliseconds, so that timestamps stay exact. */
+/**
+ * Longest duration in a request: a hundred years in milliseconds, so that timestamps stay exact.
+ */
 export const DURATION_MS_MAX: number = 100 * 365 * 86_400_000;
 
 /**
- * Bytes of a service's spec as JSON. A service stores two specs, and replacing a task writes two or three, so this
- * keeps objects and transactions within the limits of the store. Larger specs are refused.
+ * Bytes of a service's spec as JSON. A service stores two specs, and replacing a task writes two or
+ * three, so this keeps objects and transactions within the limits of the store. Larger specs are
+ * refused.
  */
 export const SERVICE_SPEC_BYTES_MAX = 400_000;
 
@@ -65,19 +71,28 @@ export const DATA_PATH_PORT_MAX = 49_151;
 export const NETWORK_MTU_MIN = 576;
 export const NETWORK_MTU_MAX = 65_485;
 
-/** Prefix length of the last part of each subnet, which the nodes' Engines use for their own containers. */
+/**
+ * Prefix length of the last part of each subnet, which the nodes' Engines use for their own
+ * containers.
+ */
 export const ENGINE_RANGE_BITS = 29;
 
 /** Tasks that one rebalance of a service moves. The rest needs another one. */
 export const MOVES_PER_REBALANCE_MAX = 200;
 
-/** Moves in the preview of a rebalance; more are left out. With a thousand nodes, finding them takes two seconds. */
+/**
+ * Moves in the preview of a rebalance; more are left out. With a thousand nodes, finding them takes
+ * two seconds.
+ */
 export const PREVIEWED_MOVES_MAX = 2_000;
 
 /** Services that a request for a rebalance can name. Without names it concerns all services. */
 export const REBALANCED_SERVICES_MAX = 10_000;
 
-/** Addresses that the containers of `docker run` on one node have in the swarm's networks. More are refused. */
+/**
+ * Addresses that the containers of `docker run` on one node have in the swarm's networks. More are
+ * refused.
+ */
 export const ATTACHMENTS_PER_NODE_MAX = 500;
 
 /** Aliases of a service, in all of its networks. More are refused. */
@@ -90,7 +105,8 @@ export const CONTAINER_ALIASES_MAX = 64;
 export const ALIASES_LENGTH_MAX = 1_024;
 
 /**
- * Tasks that are read for a list before yielding to the event loop: a few milliseconds. Only one longer list is read at a time.
+ * Tasks that are read for a list before yielding to the event loop: a few milliseconds. Only one
+ * longer list is read at a time.
  */
 export const TASKS_PER_LIST_SLICE_MAX = 5_000;
 

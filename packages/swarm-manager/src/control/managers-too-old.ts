@@ -8,8 +8,9 @@ import { featureName } from "../feature-names.ts";
 export type NewContent = NonNullable<StoreErrorOptions["newContent"]>;
 
 /**
- * The error for content that some managers do not understand. It names the content and those managers. `versions` has
- * the state version of each manager by node id; by default, the versions that the leader stored.
+ * The error for content that some managers do not understand. It names the content and those
+ * managers. `versions` has the state version of each manager by node id; by default, the versions
+ * that the leader stored.
  */
 export function managersTooOld(
   view: View,
@@ -32,8 +33,13 @@ export function managersTooOld(
   );
 }
 
-/** Rejects standby labels unless all managers support them. Leaders of earlier releases would ignore them. @throws ControlError `failed-precondition` */
+/**
+ * Rejects standby labels unless all managers support them. Leaders of earlier releases would ignore
+ * them.
+ * @throws ControlError `failed-precondition`
+ */
 export function requireStandbys(view: View, { labels }: Annotations): void {
-  if (labels[STANDBY_EVERY_LABEL] !== undefined && understoodVersion(view) < STANDBYS_SINCE)
+  if (labels[STANDBY_EVERY_LABEL] !== undefined && understoodVersion(view) < STANDBYS_SINCE) {
     throw managersTooOld(view, { kind: "volume", path: "standby", stateVersion: STANDBYS_SINCE });
+  }
 }

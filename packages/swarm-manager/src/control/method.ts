@@ -15,12 +15,18 @@ import type { ManagerView } from "./api.ts";
 /** The dependencies of the control API methods. */
 export interface ControlContext {
   readonly store: SwarmStore;
-  /** The authenticated user, set by `readAs` and `writeAs`. Default: an administrator without a name. */
+  /**
+   * The authenticated user, set by `readAs` and `writeAs`. Default: an administrator without a
+   * name.
+   */
   readonly caller?: Caller | undefined;
   /** The current view of each manager, by node id. */
   readonly managers: () => ReadonlyMap<string, ManagerView>;
   readonly membership: Pick<MembershipPort, "canRemoveManager" | "isMember">;
-  /** Returns a new id of 25 characters `[0-9a-z]`. It must not be predictable: join secrets are made with it too. */
+  /**
+   * Returns a new id of 25 characters `[0-9a-z]`. It must not be predictable: join secrets are made
+   * with it too.
+   */
   readonly newId: () => string;
   /** For root rotation and autolock. Default: both are refused. */
   readonly crypto?: CryptoPort | undefined;
@@ -38,9 +44,15 @@ export interface ControlContext {
   readonly openVolumes?: OpenVolumes | undefined;
   /** Sends test alerts. Without it, the test is refused. */
   readonly callWebhook?: CallWebhook | undefined;
-  /** Gossip state for explanations. Without it, they name only the suspicions in the replicated state. */
+  /**
+   * Gossip state for explanations. Without it, they name only the suspicions in the replicated
+   * state.
+   */
   readonly gossip?: Pick<GossipPort, "stateOf" | "suspicionOf"> | undefined;
-  /** Fetches the leader's failing work items for explanations. Never rejects. Without it, explanations show none. */
+  /**
+   * Fetches the leader's failing work items for explanations. Never rejects. Without it,
+   * explanations show none.
+   */
   readonly askFailingWork?: (selection: WorkSelection) => Promise<readonly FailingWork[]>;
 }
 
@@ -56,14 +68,20 @@ export type ReadMethods<T> = {
   ) => ResultOf<T[K]> | Promise<ResultOf<T[K]>>;
 };
 
-/** A table of write handlers. `request` and `answer` validate what other managers send. `run` is called only on the leader. */
+/**
+ * A table of write handlers. `request` and `answer` validate what other managers send. `run` is
+ * called only on the leader.
+ */
 export type WriteMethods<T> = {
   readonly [K in keyof T]: {
     readonly request: Schema<RequestOf<T[K]>>;
     /** Validates the response. Absent if the method returns nothing. */
     readonly answer?: Check<ResultOf<T[K]>>;
     readonly run: (context: ControlContext, request: RequestOf<T[K]>) => Promise<ResultOf<T[K]>>;
-    /** State version of the release that added the method. Leaders on an older release do not know it. Absent means 1. */
+    /**
+     * State version of the release that added the method. Leaders on an older release do not know
+     * it. Absent means 1.
+     */
     readonly since?: number;
     /** Timeout for the leader's response, if the method takes longer than a write. */
     readonly timeoutMs?: number;

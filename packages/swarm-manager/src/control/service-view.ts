@@ -32,14 +32,19 @@ function withCounts(
 /** How many tasks of each service are reported as running by nodes that are down now. */
 function tasksOnDownNodes(view: View, services: readonly Service[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
-  for (const tasks of shorterLists(view, services))
-    for (const { serviceId, nodeId, status } of tasks)
-      if (status.state === "running" && view.get("node", nodeId)?.status.state === "down")
+  for (const tasks of shorterLists(view, services)) {
+    for (const { serviceId, nodeId, status } of tasks) {
+      if (status.state === "running" && view.get("node", nodeId)?.status.state === "down") {
         addCount(counts, serviceId, 1);
+      }
+    }
+  }
   return counts;
 }
 
-/** The tasks of the nodes that are down, or the running tasks of the services if these are fewer. */
+/**
+ * The tasks of the nodes that are down, or the running tasks of the services if these are fewer.
+ */
 function shorterLists(view: View, services: readonly Service[]): readonly Iterable<Task>[] {
   if (view.countBy("node", "state", "down") === 0) return [];
   let budget = services.reduce((sum, { id }) => sum + view.countBy("task", "running", id), 0);
@@ -52,17 +57,21 @@ function shorterLists(view: View, services: readonly Service[]): readonly Iterab
   return ofNodes;
 }
 
-/** Counts desired and completed tasks. Reads the tasks only where the spec does not have their number: for global services and for jobs. */
+/**
+ * Counts desired and completed tasks. Reads the tasks only where the spec does not have their
+ * number: for global services and for jobs.
+ */
 function progressOf(
   view: View,
   service: Service,
 ): Omit<FullServiceView, "service" | "runningTasks"> {
   const { mode } = service.spec;
-  if (mode.type === "replicated")
+  if (mode.type === "replicated") {
     return {
       desiredTasks: mode.replicas,
       completedTasks: completedSetUps(view, service, mode.replicas),
     };
+  }
   const nodes = new Set<string>();
   const completed = new Set<string | number>();
   const ended = new Map<string | number, Task>();
@@ -86,8 +95,9 @@ function progressOf(
 
 /** Counts the replicas of a one-time setup service (one without `restart`) that have completed. */
 function completedSetUps(view: View, service: Service, replicas: number): number {
-  if (!mayComplete(service.spec) || view.countBy("task", "running", service.id) >= replicas)
+  if (!mayComplete(service.spec) || view.countBy("task", "running", service.id) >= replicas) {
     return 0;
+  }
   const all = groupReplicas(service, view.tasksOfService(service.id));
   return all.filter(({ finished }) => finished?.status.state === "complete").length;
 }

@@ -22,7 +22,10 @@ export type Urgency = "never" | "soon" | "now";
 /** Options of {@link AssignmentSet}. */
 export interface AssignmentSetOptions {
   readonly nodeId: string;
-  /** What the agent of this session supports. The state may still have the description of an earlier agent. */
+  /**
+   * What the agent of this session supports. The state may still have the description of an earlier
+   * agent.
+   */
   readonly description?: NodeDescription | undefined;
   readonly view: () => View;
   readonly networks: NetworkDirectory;
@@ -41,7 +44,10 @@ export class AssignmentSet {
   readonly #networks: NodeNetworks;
   /** Whether the agent needs a complete set next, not only changes. */
   #needsCompleteSet = true;
-  /** The remaining messages of a complete set whose first one was sent. No other message may be sent before them. */
+  /**
+   * The remaining messages of a complete set whose first one was sent. No other message may be sent
+   * before them.
+   */
   #remainingMessages: readonly (() => Assignments)[] = [];
   #urgency: Urgency = "now";
 
@@ -93,20 +99,24 @@ export class AssignmentSet {
   }
 
   /**
-   * Prepares a part of a complete set in advance. Returns false when everything is prepared. Do not call it after
-   * `close`.
+   * Prepares a part of a complete set in advance. Returns false when everything is prepared. Do not
+   * call it after `close`.
    */
   prepare(): boolean {
     return this.#needsCompleteSet && this.#networks.prepare(this.#networkIds());
   }
 
-  /** Returns the next message: first the complete set, then changes. Undefined if there is nothing to send. */
+  /**
+   * Returns the next message: first the complete set, then changes. Undefined if there is nothing
+   * to send.
+   */
   take(): Assignments | undefined {
     if (
       this.#remainingMessages.length === 0 &&
       (this.#needsCompleteSet || !this.#networks.catchUp())
-    )
+    ) {
       this.#remainingMessages = this.#buildCompleteSet();
+    }
     const [next = () => this.#changes(), ...rest] = this.#remainingMessages;
     this.#remainingMessages = rest;
     const message = next();
@@ -132,7 +142,10 @@ export class AssignmentSet {
     return [...messages.map((message) => () => message), () => this.#endOfSet(tasks)];
   }
 
-  /** Builds the last message of a complete set. Reads secrets only now: their tasks may have ended since the first message of the set. */
+  /**
+   * Builds the last message of a complete set. Reads secrets only now: their tasks may have ended
+   * since the first message of the set.
+   */
   #endOfSet(tasks: readonly Task[]): Assignments {
     const view = this.#view();
     const files = this.#files.restart(view, view.tasksOfNode(this.#options.nodeId));
@@ -140,7 +153,10 @@ export class AssignmentSet {
     return { type: "assignments", mode: "complete", tasks, ...dependencies };
   }
 
-  /** Sends new dependencies before or with the tasks that need them, and removes unused ones after the tasks. */
+  /**
+   * Sends new dependencies before or with the tasks that need them, and removes unused ones after
+   * the tasks.
+   */
   #changes(): Assignments | undefined {
     const { items, removed } = this.#networks.takeChanges();
     const dependencies: Dependency[] = [...items, ...this.#files.takeNew(this.#view())];
@@ -186,13 +202,19 @@ export class AssignmentSet {
     ]);
   }
 
-  /** Whether to send sites to the node. An agent of an earlier release would close its session on receiving one. */
+  /**
+   * Whether to send sites to the node. An agent of an earlier release would close its session on
+   * receiving one.
+   */
   #servesRoutes({ spec, description: stored }: Node): boolean {
     const { description = stored } = this.#options;
     return routePortsOf({ spec, description }) !== undefined && hasRoutes(this.#view());
   }
 
-  /** Whether the agent supports the network. An agent of an earlier release would send the frames of an encrypted network in clear text. */
+  /**
+   * Whether the agent supports the network. An agent of an earlier release would send the frames of
+   * an encrypted network in clear text.
+   */
   #canJoin(networkId: string): boolean {
     const { description } = this.#options;
     return (

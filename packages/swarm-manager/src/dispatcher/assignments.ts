@@ -24,7 +24,10 @@ export class AssignmentSource {
     this.#networks = new NetworkDirectory(view);
   }
 
-  /** Tracks the assignments of a node. `onChange` is called after log entries that change them. With the `description` of its agent, networks that this agent does not support are left out. */
+  /**
+   * Tracks the assignments of a node. `onChange` is called after log entries that change them. With
+   * the `description` of its agent, networks that this agent does not support are left out.
+   */
   open(nodeId: string, onChange: () => void, description?: NodeDescription): AssignmentSet {
     const set: AssignmentSet = new AssignmentSet({
       nodeId,
@@ -73,8 +76,9 @@ export class AssignmentSource {
       case "service":
         if (change.type !== "update" || change.previous?.kind !== "service") return;
         if (hasManyReplicas(change.previous) === hasManyReplicas(object)) return;
-        for (const task of this.#view().tasksOfService(object.id))
+        for (const task of this.#view().tasksOfService(object.id)) {
           this.#byNode.get(task.nodeId)?.noteTask(task);
+        }
         return;
       case "node":
         this.#byNode.get(object.id)?.noteNode();

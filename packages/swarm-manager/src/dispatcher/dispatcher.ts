@@ -33,15 +33,21 @@ import { type PendingReport, StatusBatcher } from "./status-batcher.ts";
 
 /** Options of {@link createDispatcher}. */
 export interface DispatcherOptions {
-  /** Node id of this manager. The leader accepts session reports only from managers that are in the state. */
+  /**
+   * Node id of this manager. The leader accepts session reports only from managers that are in the
+   * state.
+   */
   readonly managerId: string;
   readonly store: Pick<SwarmStore, "view" | "subscribe">;
-  /** Raft's read barrier. Each new session waits for it, so that its agent never gets outdated assignments. */
+  /**
+   * Raft's read barrier. Each new session waits for it, so that its agent never gets outdated
+   * assignments.
+   */
   readonly barrier: () => Promise<void>;
   readonly leader: LeaderPort;
   /**
-   * Returns the managers that agents can connect to. Called at the start, when a manager's node changes, and by {@link
-   * Dispatcher.managersChanged}.
+   * Returns the managers that agents can connect to. Called at the start, when a manager's node
+   * changes, and by {@link Dispatcher.managersChanged}.
    */
   readonly managers: () => readonly ManagerPeer[];
   /** Returns a new session id. */
@@ -51,11 +57,14 @@ export interface DispatcherOptions {
   readonly logger?: Logger;
   /** Simultaneous connections. Default 20,000. More are closed immediately. */
   readonly sessionsMax?: number;
-  /** Returns the state version that this manager announces to the leader. Default: `STATE_VERSION`. */
+  /**
+   * Returns the state version that this manager announces to the leader. Default: `STATE_VERSION`.
+   */
   readonly stateVersion?: () => number;
   /**
-   * Checks whether the node's previous process still runs, when a different process opens a session as that node. `claimed` is the
-   * description in the new session, and `host` its source. Must not reject. Default: no, the newer session wins.
+   * Checks whether the node's previous process still runs, when a different process opens a session
+   * as that node. `claimed` is the description in the new session, and `host` its source. Must not
+   * reject. Default: no, the newer session wins.
    */
   readonly hasOtherHolder?:
     | ((node: Node, claimed: NodeDescription, host: string) => Promise<boolean>)
@@ -64,18 +73,26 @@ export interface DispatcherOptions {
 
 /** Serves the agents that are connected to this manager, on the leader and on followers. @sealed */
 export interface Dispatcher {
-  /** Serves one connection until it ends. In a swarm with certificates, the agent must be `peer`. */
+  /**
+   * Serves one connection until it ends. In a swarm with certificates, the agent must be `peer`.
+   */
   accept(channel: SessionChannel, peer?: SessionPeer): void;
   /** Ids of the nodes with an open session on this manager. */
   nodes(): readonly string[];
   /**
-   * Reports all open sessions to the leader. Call it after every change of leader. Never rejects; resolves when the
-   * leader has the report, or when a later call replaces this one.
+   * Reports all open sessions to the leader. Call it after every change of leader. Never rejects;
+   * resolves when the leader has the report, or when a later call replaces this one.
    */
   announce(): Promise<void>;
-  /** Sends the list of managers to all agents if it changed. Changes of the state are detected without this call. */
+  /**
+   * Sends the list of managers to all agents if it changed. Changes of the state are detected
+   * without this call.
+   */
   managersChanged(): void;
-  /** Sends all agents a heartbeat, which shows that this manager follows the Raft log. An agent that gets none for 15 s tries other managers. */
+  /**
+   * Sends all agents a heartbeat, which shows that this manager follows the Raft log. An agent that
+   * gets none for 15 s tries other managers.
+   */
   heartbeat(): void;
   /** Closes all sessions, and refuses new ones with this reason until `resume`. */
   shed(reason: string): void;
@@ -165,7 +182,8 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
 
   shed(reason: string): void {
     this.#shedReason = reason;
-    // Drop the sessions rather than refuse them: agents stagger their reconnects only after a lost session.
+    // Drop the sessions rather than refuse them: agents stagger their reconnects only after a lost
+    // session.
     for (const session of [...this.#sessions.keys()]) session.drop();
   }
 
@@ -238,7 +256,8 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     );
     this.#byNode.set(hello.nodeId, session);
     this.described(session, hello.description);
-    // Open the new session before closing the old one, so that the leader always sees a session of this node.
+    // Open the new session before closing the old one, so that the leader always sees a session of
+    // this node.
     before?.drop();
   }
 
@@ -272,9 +291,9 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
       const { type, object } = change;
       if (object.kind === "node") {
         const previous = change.type === "update" ? change.previous : undefined;
-        if (previous?.kind === "node" && !isSameProcess(previous.description, object.description))
+        if (previous?.kind === "node" && !isSameProcess(previous.description, object.description)) {
           this.#checkHolder(object);
-        else if (previous?.kind === "node") this.#checkDescription(previous, object);
+        } else if (previous?.kind === "node") this.#checkDescription(previous, object);
         managersChanged ||= this.#isManager(object);
         if (type === "delete") this.#byNode.get(object.id)?.refuse(true, "node not found");
         // The leader marked the node down. If it is still alive, it opens a new session.
@@ -296,11 +315,15 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
 
   #confirmRestart({ id, status }: Node): void {
     const session = this.#byNode.get(id);
-    if (status.state === "disconnected" && session?.description?.isRestarting === true)
+    if (status.state === "disconnected" && session?.description?.isRestarting === true) {
       session.refuse(false, RESTART_RECORDED);
+    }
   }
 
-  /** Returns the stored address of the node, if another process than that of the session runs as the node. */
+  /**
+   * Returns the stored address of the node, if another process than that of the session runs as the
+   * node.
+   */
   async #findOtherHolder(session: Session, hello: SessionHello): Promise<string | undefined> {
     const { store, hasOtherHolder } = this.#options;
     const node = store.view().get("node", hello.nodeId);
@@ -310,13 +333,20 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     return isHeld === true ? node.description.address : undefined;
   }
 
-  /** Closes the session if the state describes a different process for this node, which may be connected to another manager. When the agent reconnects, it is refused if that process still runs. Otherwise its own description is stored again. */
+  /**
+   * Closes the session if the state describes a different process for this node, which may be
+   * connected to another manager. When the agent reconnects, it is refused if that process still
+   * runs. Otherwise its own description is stored again.
+   */
   #checkHolder({ id, description }: Node): void {
     const session = this.#byNode.get(id);
     if (session !== undefined && !isSameProcess(session.description, description)) session.drop();
   }
 
-  /** Closes the session if its stored description was overwritten, for example by a delayed message from the agent's previous session. The agent reconnects, and sends its current description. */
+  /**
+   * Closes the session if its stored description was overwritten, for example by a delayed message
+   * from the agent's previous session. The agent reconnects, and sends its current description.
+   */
   #checkDescription({ description: before }: Node, { id, description }: Node): void {
     // A leader of an earlier release leaves out new fields.
     if (this.#stateVersion < STATE_VERSION) return;
@@ -325,7 +355,10 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     if (deepEqual(session.description, before)) session.drop();
   }
 
-  /** Authenticates the session's peer again, which TLS does only once. If its key was replaced since, the agent reconnects with the new one. */
+  /**
+   * Authenticates the session's peer again, which TLS does only once. If its key was replaced
+   * since, the agent reconnects with the new one.
+   */
   #reauthenticate(session: Session | undefined): void {
     if (session === undefined) return;
     if (this.#isAuthentic(session)) session.checkTrust();
@@ -348,7 +381,10 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     );
   }
 
-  /** Leaders of the earlier release dropped unknown fields of node descriptions, so report the descriptions again. */
+  /**
+   * Leaders of the earlier release dropped unknown fields of node descriptions, so report the
+   * descriptions again.
+   */
   #onStateVersion(stateVersion = 1): void {
     if (stateVersion <= this.#stateVersion) return;
     this.#stateVersion = stateVersion;

@@ -10,7 +10,9 @@ import {
 const frames = new WeakMap<DispatcherMessage, Uint8Array>();
 
 /**
- * Encodes `message` as one frame. Assignments that are too large are split into several frames, encoded one by one. In mode `complete`, the agent applies the assignments only after the last frame.
+ * Encodes `message` as one frame. Assignments that are too large are split into several frames,
+ * encoded one by one. In mode `complete`, the agent applies the assignments only after the last
+ * frame.
  * @throws SessionCodecError
  */
 export function* framesOf(message: DispatcherMessage): Generator<Uint8Array, void, undefined> {
@@ -25,7 +27,8 @@ export function* framesOf(message: DispatcherMessage): Generator<Uint8Array, voi
 }
 
 /**
- * Splits assignments into two messages, dependencies first, since tasks need them. Undefined if that is not possible.
+ * Splits assignments into two messages, dependencies first, since tasks need them. Undefined if
+ * that is not possible.
  */
 function splitInHalf(message: DispatcherMessage): readonly DispatcherMessage[] | undefined {
   if (message.type !== "assignments") return undefined;
@@ -70,12 +73,14 @@ function frameIfItFits(message: DispatcherMessage): Uint8Array | undefined {
 
 /** A quick check, since encoding many megabytes takes long. */
 function isSurelyTooLarge({ tasks, dependencies = [] }: Assignments): boolean {
-  if (tasks.length > TASKS_PER_FRAME_MAX || dependencies.length > DEPENDENCIES_PER_MESSAGE_MAX)
+  if (tasks.length > TASKS_PER_FRAME_MAX || dependencies.length > DEPENDENCIES_PER_MESSAGE_MAX) {
     return true;
+  }
   let characters = 0;
-  for (const item of dependencies)
+  for (const item of dependencies) {
     if (item.kind === "secret" || item.kind === "config") characters += item.spec.data.length;
     else if (item.kind === "site") characters += charactersOf(item);
+  }
   return characters > FILE_CHARACTERS_PER_MESSAGE_MAX;
 }
 

@@ -20,7 +20,10 @@ export class LateSessionWatch {
   readonly #heardAtMs = new Map<WatchedSession, number>();
   /** Sessions that the leader may consider late. */
   readonly #reported = new Set<WatchedSession>();
-  /** The sum of all ticks. Not a clock: a manager that is frozen or slow must not blame its agents for that time. */
+  /**
+   * The sum of all ticks. Not a clock: a manager that is frozen or slow must not blame its agents
+   * for that time.
+   */
   #tickedMs = 0;
   #reportedAtMs = -Infinity;
   #isReporting = false;
@@ -75,8 +78,9 @@ export class LateSessionWatch {
       if (!this.#isLate(session)) break;
       this.#reported.add(session);
     }
-    if (this.#reported.size === 0 && clock.now() - this.#reportedAtMs < LATE_REPORT_INTERVAL_MS)
+    if (this.#reported.size === 0 && clock.now() - this.#reportedAtMs < LATE_REPORT_INTERVAL_MS) {
       return;
+    }
     this.#reportedAtMs = clock.now();
     const answered = [...this.#reported].filter((session) => !this.#isLate(session));
     const sessions = Array.from(this.#reported, (session) => ({
@@ -89,7 +93,8 @@ export class LateSessionWatch {
       await leader.reportLateSessions?.({ managerId, sessions });
       for (const session of answered) this.#reported.delete(session);
     } catch {
-      // The next tick reports again. A leader of an earlier release refuses the call, and decides by gossip.
+      // The next tick reports again. A leader of an earlier release refuses the call, and decides
+      // by gossip.
     }
     this.#isReporting = false;
   }

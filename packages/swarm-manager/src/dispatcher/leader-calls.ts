@@ -84,8 +84,8 @@ export const DISPATCHER_CALLS: {
 export const LEADER_CALLS: readonly LeaderCall[] = Object.keys(DISPATCHER_CALLS) as LeaderCall[];
 
 /**
- * The leader service as seen from another manager. `call` sends a request to the current leader. If it rejects with
- * anything but a ControlError, the dispatcher retries.
+ * The leader service as seen from another manager. `call` sends a request to the current leader. If
+ * it rejects with anything but a ControlError, the dispatcher retries.
  */
 export function createRemoteLeader(
   call: (method: LeaderCall, params: unknown) => Promise<unknown>,
@@ -105,8 +105,8 @@ export function createRemoteLeader(
 }
 
 /**
- * Receives the calls of {@link createRemoteLeader}: checks method name and parameters, then calls `service`
- * synchronously, so that calls keep their order.
+ * Receives the calls of {@link createRemoteLeader}: checks method name and parameters, then calls
+ * `service` synchronously, so that calls keep their order.
  * @throws ControlError `unimplemented`, `invalid-argument`, and errors of the service.
  */
 export async function dispatchLeaderCall(

@@ -7,7 +7,9 @@ export interface ReportedStatus {
   readonly status: TaskStatus;
 }
 
-/** A session was opened. Sent again with the same `sessionId` when the node's description changes. */
+/**
+ * A session was opened. Sent again with the same `sessionId` when the node's description changes.
+ */
 export interface SessionOpened {
   /** The manager that serves the session. */
   readonly managerId: string;
@@ -25,11 +27,17 @@ export interface SessionClosed {
   readonly sessionId: string;
   /** `bye`: the agent shut down. `lost`: any other reason. */
   readonly reason: "bye" | "lost";
-  /** For how long the agent had been silent. Absent if it sent no heartbeats, as those of earlier releases. */
+  /**
+   * For how long the agent had been silent. Absent if it sent no heartbeats, as those of earlier
+   * releases.
+   */
   readonly silentMs?: number | undefined;
 }
 
-/** A manager's report of the sessions whose heartbeats are overdue, or were until now. An empty report shows that the manager is alive. */
+/**
+ * A manager's report of the sessions whose heartbeats are overdue, or were until now. An empty
+ * report shows that the manager is alive.
+ */
 export interface LateSessions {
   readonly managerId: string;
   readonly sessions: readonly {
@@ -49,17 +57,25 @@ export interface SessionsAnnounced {
 }
 
 /**
- * The calls from dispatchers to the leader. On the leader this is the leader service itself, elsewhere
- * `createRemoteLeader`. Arguments are plain data. Calls are idempotent, and take effect in order.
- * @throws ControlError `no-leader`, `unavailable`, `unknown-outcome`: retry later. `not-found`: the node does not exist.
+ * The calls from dispatchers to the leader. On the leader this is the leader service itself,
+ * elsewhere `createRemoteLeader`. Arguments are plain data. Calls are idempotent, and take effect
+ * in order.
+ * @throws ControlError `no-leader`, `unavailable`, `unknown-outcome`: retry later. `not-found`: the
+ *   node does not exist.
  */
 export interface LeaderPort {
-  /** Resolves when the statuses are stored in the replicated state. At most `STATUS_BATCH_ITEMS_MAX`. */
+  /**
+   * Resolves when the statuses are stored in the replicated state. At most
+   * `STATUS_BATCH_ITEMS_MAX`.
+   */
   reportStatuses(batch: { readonly statuses: readonly ReportedStatus[] }): Promise<void>;
   /** Resolves when the node is stored as ready. */
   sessionOpened(session: SessionOpened): Promise<void>;
   sessionClosed(session: SessionClosed): Promise<void>;
   announceSessions(announcement: SessionsAnnounced): Promise<void>;
-  /** Reports sessions with overdue heartbeats. Without it, the leader learns only of the end of a session. */
+  /**
+   * Reports sessions with overdue heartbeats. Without it, the leader learns only of the end of a
+   * session.
+   */
   reportLateSessions?(report: LateSessions): Promise<void>;
 }

@@ -36,8 +36,8 @@ export interface LeaderServiceOptions {
 }
 
 /**
- * Creates the service that stores the reports of all dispatchers. It can be created on every manager; on followers
- * every call fails with `no-leader`.
+ * Creates the service that stores the reports of all dispatchers. It can be created on every
+ * manager; on followers every call fails with `no-leader`.
  */
 export function createLeaderService(options: LeaderServiceOptions): Required<LeaderPort> {
   const { store, sessions, now, onAnnounced } = options;
@@ -70,8 +70,9 @@ export function createLeaderService(options: LeaderServiceOptions): Required<Lea
 }
 
 /**
- * Writes one batch at a time, so that the reports of several managers together do not block the event loop. Skips a
- * single item that is too large for a transaction. It would never fit, and must not block the others.
+ * Writes one batch at a time, so that the reports of several managers together do not block the
+ * event loop. Skips a single item that is too large for a transaction. It would never fit, and must
+ * not block the others.
  */
 async function writeInParts<T>(
   store: SwarmStore,
@@ -86,8 +87,9 @@ async function writeInParts<T>(
       if (part.length > 1 || !isTooLarge(error)) throw error;
     }
   };
-  for (const part of chunksOf(items, partMax))
+  for (const part of chunksOf(items, partMax)) {
     await writeWithSplitting(part, write).catch(throwAsControlError);
+  }
 }
 
 /** Stores task statuses. Ignores states that precede the stored one, and unchanged statuses. */
@@ -96,7 +98,8 @@ function writeStatuses(tx: Transaction, statuses: readonly ReportedStatus[], now
     const task = tx.get("task", taskId);
     if (task?.nodeId !== nodeId) continue;
     if (taskStateRank(status.state) < taskStateRank(task.status.state)) continue;
-    // `complete` is the result of a job, and must stay. An agent that could not persist it reports a different final state after a restart.
+    // `complete` is the result of a job, and must stay. An agent that could not persist it reports
+    // a different final state after a restart.
     if (task.status.state === "complete" && status.state !== "complete") continue;
     const known = {
       ...task.status,
@@ -125,8 +128,9 @@ function writeSession(tx: Transaction, session: SessionOpened): void {
     deepEqual(node.status, status) &&
     deepEqual(node.description, description) &&
     manager?.address === node.manager?.address
-  )
+  ) {
     return;
+  }
   tx.update({ ...withStatus(tx, node, status), description, manager, hostname: undefined });
 }
 

@@ -6,14 +6,17 @@ import { FILE_CHARACTERS_PER_MESSAGE_MAX } from "./limits.ts";
 type File = Secret | Config;
 type FileId = Pick<File, "kind" | "id">;
 
-/** Called with a file's `dependencyKey` when the first task of a node uses it, and when the last one no longer does. */
+/**
+ * Called with a file's `dependencyKey` when the first task of a node uses it, and when the last one
+ * no longer does.
+ */
 export type FileUseListener = (key: string, isUsed: boolean) => void;
 
 const NO_FILES: ReadonlyMap<string, FileId> = new Map();
 
 /**
- * Tracks the secrets and configs of one node. A file is sent with the first task that uses it, and removed when the
- * last such task has ended.
+ * Tracks the secrets and configs of one node. A file is sent with the first task that uses it, and
+ * removed when the last such task has ended.
  */
 export class NodeFiles {
   /** The files of each task: by task id, then by `dependencyKey`. */
@@ -66,7 +69,10 @@ export class NodeFiles {
     this.#use(taskId, NO_FILES);
   }
 
-  /** Processes a changed secret or config, by its `dependencyKey`. Returns false if no task of this node uses it. */
+  /**
+   * Processes a changed secret or config, by its `dependencyKey`. Returns false if no task of this
+   * node uses it.
+   */
   noteFile(key: string): boolean {
     if (this.#users.has(key)) this.#changed.add(key);
     return this.#users.has(key);

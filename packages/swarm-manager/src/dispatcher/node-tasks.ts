@@ -5,8 +5,8 @@ import { newPathsOf } from "../rules/new-paths.ts";
 import { ASSIGNMENTS_PER_MESSAGE_MAX } from "./limits.ts";
 
 /**
- * Tracks the tasks of one node: those that its agent has, and changes to send. A task that has to start is sent only
- * when the node is connected to the task's networks.
+ * Tracks the tasks of one node: those that its agent has, and changes to send. A task that has to
+ * start is sent only when the node is connected to the task's networks.
  */
 export class NodeTasks {
   readonly #view: () => View;
@@ -30,9 +30,11 @@ export class NodeTasks {
     this.#waiting.clear();
     const before = new Set(this.#sent.keys());
     this.#sent.clear();
-    for (const task of tasks)
-      if (before.has(task.id) || this.#canBeSent(task))
+    for (const task of tasks) {
+      if (before.has(task.id) || this.#canBeSent(task)) {
         this.#sent.set(task.id, asAssigned(this.#view(), task));
+      }
+    }
     return [...this.#sent.values()];
   }
 
@@ -42,7 +44,10 @@ export class NodeTasks {
     for (const task of tasks) this.note(task);
   }
 
-  /** Processes a new or changed task. Returns false if there is nothing to send, e.g. if only its status changed. */
+  /**
+   * Processes a new or changed task. Returns false if there is nothing to send, e.g. if only its
+   * status changed.
+   */
   note(stored: Task): boolean {
     const task = asAssigned(this.#view(), stored);
     if (!this.#sent.has(task.id) && !this.#canBeSent(task)) {
@@ -81,8 +86,8 @@ export class NodeTasks {
   }
 
   /**
-   * Whether the task can be sent to the agent. An accepted task stays with the agent even if the node's networks change. A task that has to stop needs no
-   * networks.
+   * Whether the task can be sent to the agent. An accepted task stays with the agent even if the
+   * node's networks change. A task that has to stop needs no networks.
    */
   #canBeSent(task: Task): boolean {
     if (!wasAssigned(task)) return false;
@@ -100,11 +105,15 @@ function asAssigned(view: View, stored: Task): Task {
   const newPaths = newPathsOf(view, stored);
   let task = service && hasManyReplicas(service) ? { ...stored, isOneOfMany: true } : stored;
   if (newPaths !== undefined) task = { ...task, newPaths };
-  // Keep the task running: after a node comes back, its agent must wait for the leader to decide whether to keep the task.
+  // Keep the task running: after a node comes back, its agent must wait for the leader to decide
+  // whether to keep the task.
   return task.mayStay === true ? { ...task, desiredState: "running" } : task;
 }
 
-/** Whether two versions of a task mean the same for the agent. It needs neither the status nor times and versions. */
+/**
+ * Whether two versions of a task mean the same for the agent. It needs neither the status nor times
+ * and versions.
+ */
 function isSameAssignment(a: Task, b: Task): boolean {
   return (
     a.desiredState === b.desiredState &&

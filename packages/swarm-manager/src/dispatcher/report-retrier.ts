@@ -15,7 +15,8 @@ export class ReportRetrier {
   }
 
   /**
-   * Calls `send` until it succeeds. Returns false if `isStillNeeded` says no after a pause, or after `stop`.
+   * Calls `send` until it succeeds. Returns false if `isStillNeeded` says no after a pause, or
+   * after `stop`.
    * @throws the first error that has one of the `finalCodes`.
    */
   async untilSent(

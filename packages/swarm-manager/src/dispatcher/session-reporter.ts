@@ -56,8 +56,8 @@ export class SessionReporter {
   }
 
   /**
-   * Reports all open sessions, for a new leader. Resolves when the leader has them, or when a later call replaces this
-   * one.
+   * Reports all open sessions, for a new leader. Resolves when the leader has them, or when a later
+   * call replaces this one.
    */
   async announce(): Promise<void> {
     const generation = ++this.#announcement;
@@ -92,7 +92,10 @@ export class SessionReporter {
     );
   }
 
-  /** Reports a closed session. If many attempts fail, reports all open sessions instead; the ended one is not among them. */
+  /**
+   * Reports a closed session. If many attempts fail, reports all open sessions instead; the ended
+   * one is not among them.
+   */
   async #reportClosed(session: ReportedSession, ending: SessionEnd): Promise<void> {
     const { nodeId, sessionId } = session;
     const { leader, managerId } = this.#options;
@@ -104,7 +107,9 @@ export class SessionReporter {
     if (!isReported && this.#announcing === 0) await this.announce();
   }
 
-  /** Retries a report, and returns false if it gave up. A node that does not exist needs no report. */
+  /**
+   * Retries a report, and returns false if it gave up. A node that does not exist needs no report.
+   */
   #retryUntilReported(send: () => Promise<void>, isStillNeeded: () => boolean): Promise<boolean> {
     return this.#retries.untilSent(send, ["not-found"], isStillNeeded).catch(() => true);
   }

@@ -44,8 +44,8 @@ export interface SessionHooks {
 }
 
 /**
- * The connection of one agent. Only the latest value of each kind of message is kept (managers, acknowledgement,
- * changed tasks), not a queue, so a slow agent does not use more memory.
+ * The connection of one agent. Only the latest value of each kind of message is kept (managers,
+ * acknowledgement, changed tasks), not a queue, so a slow agent does not use more memory.
  */
 export class Session {
   readonly channel: SessionChannel;
@@ -170,7 +170,8 @@ export class Session {
       const { sequence, statuses } = message;
       await this.#hooks.report({
         statuses: statuses.map((status) => ({ nodeId: this.#nodeId, ...status })),
-        // Never delay the acknowledgement of a final task state: an agent that loses contact with its managers abandons a session in which one is unacknowledged.
+        // Never delay the acknowledgement of a final task state: an agent that loses contact with
+        // its managers abandons a session in which one is unacknowledged.
         written: (isBusy) => this.#acknowledge(sequence, isBusy && !statuses.some(hasEnded)),
         isOutdated: () => this.#isLost,
       });
@@ -206,7 +207,7 @@ export class Session {
   #acknowledge(sequence: number, mayWait: boolean): void {
     this.#acknowledged = Math.max(this.#acknowledged, sequence);
     const open = this.#acknowledged - this.#acknowledgedSent;
-    if (mayWait && open <= DELAYED_ACKNOWLEDGEMENTS_MAX && this.#state === "open")
+    if (mayWait && open <= DELAYED_ACKNOWLEDGEMENTS_MAX && this.#state === "open") {
       this.#cancelAcknowledgementTimer ??= this.#hooks.clock.setTimer(
         ACKNOWLEDGEMENT_DELAY_MS_MAX,
         () => {
@@ -214,7 +215,7 @@ export class Session {
           this.flush();
         },
       );
-    else this.flush();
+    } else this.flush();
   }
 
   async #pump(): Promise<void> {
@@ -249,8 +250,9 @@ export class Session {
       this.#opening = undefined;
       return opening;
     }
-    if (this.#acknowledged > this.#acknowledgedSent || this.#isHeartbeatDue)
+    if (this.#acknowledged > this.#acknowledgedSent || this.#isHeartbeatDue) {
       return this.#takeAcknowledgement();
+    }
     if (this.#managers !== undefined) {
       const managers = this.#managers;
       this.#managers = undefined;
@@ -259,7 +261,10 @@ export class Session {
     return this.#nextTrust() ?? this.#nextAssignments();
   }
 
-  /** Builds the next acknowledgement, which doubles as the heartbeat: agents of earlier releases close the session on an unknown message type. */
+  /**
+   * Builds the next acknowledgement, which doubles as the heartbeat: agents of earlier releases
+   * close the session on an unknown message type.
+   */
   #takeAcknowledgement(): DispatcherMessage {
     const heartbeat = this.#isHeartbeatDue && { heartbeat: true };
     this.#isHeartbeatDue = false;
@@ -286,8 +291,8 @@ export class Session {
   }
 
   /**
-   * Returns the next assignments, immediately if the session was idle. Otherwise waits for the end of the batch interval, so that one message carries several
-   * changes.
+   * Returns the next assignments, immediately if the session was idle. Otherwise waits for the end
+   * of the batch interval, so that one message carries several changes.
    */
   #nextAssignments(): DispatcherMessage | undefined {
     const assignments = this.#assignments;
@@ -300,10 +305,11 @@ export class Session {
       return undefined;
     }
     const message = assignments.take();
-    // The interval starts only when everything was sent: remaining changes follow immediately, as does the first change
-    // after a complete set.
-    if (message?.mode === "incremental" && assignments.urgency() === "never")
+    // The interval starts only when everything was sent: remaining changes follow immediately, as
+    // does the first change after a complete set.
+    if (message?.mode === "incremental" && assignments.urgency() === "never") {
       this.#assignmentsSentMs = this.#hooks.clock.now();
+    }
     return message;
   }
 

@@ -2,7 +2,10 @@ import type { Clock } from "../clock.ts";
 
 const TICK_MS = 100;
 
-/** Calls `run` for each item, evenly distributed over `durationMs`. Starts immediately. Returns a function that skips the rest. */
+/**
+ * Calls `run` for each item, evenly distributed over `durationMs`. Starts immediately. Returns a
+ * function that skips the rest.
+ */
 export function stagger<T>(
   items: readonly T[],
   run: (item: T) => void,

@@ -15,9 +15,15 @@ import { ReportRetrier } from "./report-retrier.ts";
 /** A session's report that the leader has not stored yet. */
 export interface PendingReport {
   readonly statuses: readonly ReportedStatus[];
-  /** Called when these statuses and all earlier ones are stored in the replicated state. `isBusy`: many agents report. */
+  /**
+   * Called when these statuses and all earlier ones are stored in the replicated state. `isBusy`:
+   * many agents report.
+   */
   readonly written: (isBusy: boolean) => void;
-  /** Whether its session was lost. Its agent then reports again, and may have restarted a failed task meanwhile. */
+  /**
+   * Whether its session was lost. Its agent then reports again, and may have restarted a failed
+   * task meanwhile.
+   */
   readonly isOutdated: () => boolean;
 }
 
@@ -30,7 +36,10 @@ interface Batch {
   readonly finished: readonly PendingReport[];
 }
 
-/** Combines the statuses of all sessions into batches. Sends one batch at a time, in order of arrival. */
+/**
+ * Combines the statuses of all sessions into batches. Sends one batch at a time, in order of
+ * arrival.
+ */
 export class StatusBatcher {
   readonly #leader: Pick<LeaderPort, "reportStatuses">;
   readonly #clock: Clock;
@@ -57,7 +66,10 @@ export class StatusBatcher {
     this.#logger = logger;
   }
 
-  /** Queues a report, and resolves when the queue has capacity for the next one. Await it before reading more (back-pressure). */
+  /**
+   * Queues a report, and resolves when the queue has capacity for the next one. Await it before
+   * reading more (back-pressure).
+   */
   add(report: PendingReport): Promise<void> {
     if (this.#stopped) return Promise.resolve();
     this.#queue.push(report);
@@ -77,7 +89,10 @@ export class StatusBatcher {
     for (const resolve of this.#waitingForCapacity.splice(0)) resolve();
   }
 
-  /** Schedules the next batch. After an idle period it is sent immediately, so that other nodes quickly see that a task has ended. */
+  /**
+   * Schedules the next batch. After an idle period it is sent immediately, so that other nodes
+   * quickly see that a task has ended.
+   */
   #schedule(): void {
     if (this.#sending || this.#queue.length === 0) return;
     if (this.#pendingItems >= STATUS_BATCH_ITEMS_MAX || this.#taken > 0) {
@@ -102,11 +117,13 @@ export class StatusBatcher {
     this.#isUrgent &&= this.#queue.length > 0;
     this.#sentMs = this.#clock.now();
     this.#sentItems = size;
-    if (await this.#deliver(parts))
+    if (await this.#deliver(parts)) {
       for (const { written } of finished) written(finished.length >= BUSY_BATCH_REPORTS_MIN);
+    }
     this.#pendingItems -= size;
-    if (this.#pendingItems < STATUS_ITEMS_PENDING_MAX)
+    if (this.#pendingItems < STATUS_ITEMS_PENDING_MAX) {
       for (const resolve of this.#waitingForCapacity.splice(0)) resolve();
+    }
     this.#sending = false;
     this.#schedule();
   }
@@ -128,7 +145,10 @@ export class StatusBatcher {
     return { parts, size, finished: this.#queue.splice(0, finished) };
   }
 
-  /** Sends a batch to the leader. Returns false if the leader rejects it permanently, or if the dispatcher stops. */
+  /**
+   * Sends a batch to the leader. Returns false if the leader rejects it permanently, or if the
+   * dispatcher stops.
+   */
   async #deliver(parts: readonly Part[]): Promise<boolean> {
     const send = async (): Promise<void> => {
       const statuses = parts.flatMap((part) => (part.isOutdated() ? [] : part.statuses));

@@ -1,11 +1,15 @@
-// Advice on how to change a service. For a service of a stack it names the Compose file, because the next deployment would undo a command.
+// Advice on how to change a service. For a service of a stack it names the Compose file, because
+// the next deployment would undo a command.
 import { type Annotations, STACK_LABEL, type Task } from "@waggle/swarm-state";
 
 export function isOfStack({ labels }: Annotations): boolean {
   return STACK_LABEL in labels;
 }
 
-/** Returns advice as a command or as an edit of the Compose file. `command` is such as `update --replicas 2 web`, and `edit` such as "set `deploy.replicas: 2`". */
+/**
+ * Returns advice as a command or as an edit of the Compose file. `command` is such as
+ * `update --replicas 2 web`, and `edit` such as "set `deploy.replicas: 2`".
+ */
 export function howToChange(service: Annotations, command: string, edit: string): string {
   return isOfStack(service)
     ? `${edit} in the Compose file, and deploy again`

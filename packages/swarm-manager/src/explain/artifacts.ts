@@ -17,11 +17,12 @@ export function explainLostArtifacts(view: View, { spec }: Service): readonly Fi
   return artifactsOf(container).flatMap((digest) => {
     const artifact = findArtifact(view, digest);
     if (artifact !== undefined && holdersOf(view, artifact).length > 0) return [];
-    if (digest === imageCopyOf(container)?.digest)
+    if (digest === imageCopyOf(container)?.digest) {
       return info("artifact-lost", "No manager has the copy of its image any more.", {
         details: ["Nodes need a valid login to pull the image from its registry."],
         advice: ["Copy it again: run `swarm-node deploy` in the application's folder."],
       });
+    }
     const what = digest === storedImageDigest(container.image) ? "image" : "bundle";
     return problem("artifact-lost", `No manager has its ${what} ${digest.slice(0, 19)} any more.`, {
       details: [
@@ -55,7 +56,10 @@ export function explainWaitingDemotion(view: View, node: Node): readonly Finding
   return [problem("demotion-waits", text, { details, advice })];
 }
 
-/** Reports a process that can read its node's keys. A process with a bundle runs as an unprivileged user, except where its spec or its node rules that out. */
+/**
+ * Reports a process that can read its node's keys. A process with a bundle runs as an unprivileged
+ * user, except where its spec or its node rules that out.
+ */
 export function explainNodeKeyAccess(
   view: View,
   { spec }: Service,

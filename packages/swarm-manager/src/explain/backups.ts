@@ -19,7 +19,7 @@ export function backupFindings({ view, nowMs }: ExplainContext): Finding[] {
     spec.expectBackupMs === undefined
       ? ""
       : ` One is expected every ${durationText(spec.expectBackupMs)}.`;
-  if (last === undefined)
+  if (last === undefined) {
     return expected === ""
       ? []
       : [
@@ -27,6 +27,7 @@ export function backupFindings({ view, nowMs }: ExplainContext): Finding[] {
             advice: ADVICE,
           }),
         ];
+  }
   const text = `The swarm's last complete backup is from ${exactTimeText(last.atMs)}.${expected}`;
   const parts = { details: [contentText(last)], atMs: last.atMs };
   return [

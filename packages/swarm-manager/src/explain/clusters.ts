@@ -69,8 +69,9 @@ export function explainSharedNodes(view: View, members: readonly ClusterMember[]
 function howToSeparate(tasks: readonly Task[], hasSpareNode: boolean): string {
   const volumes = tasks.flatMap(localVolumesOf);
   const shared = volumes.find((name, at) => volumes.indexOf(name) < at);
-  if (shared !== undefined)
+  if (shared !== undefined) {
     return `The volume ${shared} keeps them together. If they only read it, mount secrets instead, or choose \`files\` in \`x-folders\` for a relative path. Otherwise give each member its own volume.`;
+  }
   const first = hasSpareNode ? "If its constraints and paths allow it," : "Add a machine, and then";
   const volume = volumes.at(-1);
   return volume === undefined

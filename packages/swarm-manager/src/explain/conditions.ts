@@ -63,11 +63,13 @@ export async function explainClosedPorts(
   { endpoint }: Service,
 ): Promise<readonly Finding[]> {
   const closed = new Map<string, Map<string, string>>();
-  for (const { publishedPort, protocol } of endpoint?.ports ?? [])
+  for (const { publishedPort, protocol } of endpoint?.ports ?? []) {
     closed.set(`${publishedPort}/${protocol}`, new Map());
+  }
   for (const node of closed.size === 0 ? [] : view.list("node")) {
-    for (const { kind, subject = "", message } of conditionsOf(node))
+    for (const { kind, subject = "", message } of conditionsOf(node)) {
       if (kind === "port") closed.get(subject)?.set(node.id, message);
+    }
     await pause();
   }
   // The ports of a range are often closed on the same nodes.

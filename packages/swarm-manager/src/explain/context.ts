@@ -28,7 +28,10 @@ export function problem(cause: FindingCause, text: string, parts: FindingOptions
 /** Causes that are usually the effect of another finding. */
 const EFFECTS: ReadonlySet<FindingCause> = new Set(["deploying", "route"] as const);
 
-/** Sorts and limits findings: problems first, causes before their effects, and gossip suspicions last. */
+/**
+ * Sorts and limits findings: problems first, causes before their effects, and gossip suspicions
+ * last.
+ */
 export function rankFindings(findings: readonly Finding[]): readonly Finding[] {
   const rank = ({ severity, cause }: Finding): number => {
     if (severity === "problem") return EFFECTS.has(cause) ? 1 : 0;
@@ -39,7 +42,10 @@ export function rankFindings(findings: readonly Finding[]): readonly Finding[] {
 
 /** A finding about a task, computed on demand. */
 export interface LazyFinding {
-  /** Tasks of a service with the same key get the same finding, so it is computed for only one of them. */
+  /**
+   * Tasks of a service with the same key get the same finding, so it is computed for only one of
+   * them.
+   */
   readonly key: string;
   readonly explain: () => Finding | Promise<Finding>;
 }

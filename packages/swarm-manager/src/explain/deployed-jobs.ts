@@ -1,4 +1,5 @@
-// What the deployments of a stack mean for a task that has ended, and that its restart policy does not replace.
+// What the deployments of a stack mean for a task that has ended, and that its restart policy does
+// not replace.
 import { STACK_LABEL, type Task, type View } from "@waggle/swarm-state";
 import { wasInterrupted } from "@waggle/swarm-state/internal";
 import { hadToLeaveNode } from "../planner/restart-policy.ts";
@@ -15,15 +16,19 @@ export function repeatedByDeployment(view: View, task: Task): Finding | undefine
   if (stack?.deployment.state !== "deploying") return undefined;
   const { state } = stack.progress.find(({ name }) => name === service.name) ?? {};
   const subject = `Revision ${stack.deployment.number} of stack ${stack.name}`;
-  if (state === "waiting" && stack.deployment.rollbackTo === undefined)
+  if (state === "waiting" && stack.deployment.rollbackTo === undefined) {
     return info("deploying", `${subject} starts another task in its turn.`);
+  }
   if (state !== "updating" || !(hadToLeaveNode(task) || wasInterrupted(task))) return undefined;
   const when = wasInterrupted(task) ? " after" : ", unless this one reports its result within";
   const text = `${subject} starts another task${when} ${durationText(LOST_TASK_WAIT_MS)}.`;
   return problem("deploying", text, { details: ["so its work may be done twice"] });
 }
 
-/** Explains a job that kept the spec of a failed revision after a rollback. The stack does not need it, and a manual run could harm its data. */
+/**
+ * Explains a job that kept the spec of a failed revision after a rollback. The stack does not need
+ * it, and a manual run could harm its data.
+ */
 export function leftByRollback(view: View, task: Task): Finding | undefined {
   const stack = findStack(view, task.service.labels[STACK_LABEL] ?? "");
   const isDeployed = stack?.progress.some(({ name }) => name === task.service.name) === true;

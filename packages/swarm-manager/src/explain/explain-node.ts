@@ -77,14 +77,15 @@ export async function explainNode(
   findings.push(...stateFindings(view, liveStatus.manager), ...explainNodePoints(view, node));
   const { availability } = node.spec;
   const advice = [`Make it active: \`swarm-node node update --availability active ${name}\`.`];
-  if (availability === "drain")
+  if (availability === "drain") {
     findings.push(info("node-drained", "It is drained, so it runs no tasks.", { advice }));
-  else if (availability === "pause")
+  } else if (availability === "pause") {
     findings.push(
       info("node-paused", "It is paused: it keeps its tasks and gets no new ones.", { advice }),
     );
-  else if (node.status.state === "ready")
+  } else if (node.status.state === "ready") {
     findings.push(...(await explainRejectedTasks(context, node)));
+  }
   return {
     ...namedNode(view, node.id),
     summary: [summaryOf(view, node), ...agreementOf(liveStatus.manager)].join(" "),
@@ -94,8 +95,9 @@ export async function explainNode(
 
 function summaryOf(view: View, node: Node): string {
   const usage = emptyUsage();
-  for (const task of view.tasksOfNode(node.id))
+  for (const task of view.tasksOfNode(node.id)) {
     if (task.mayStay !== true) countTask(usage, task, 1);
+  }
   const total = node.description?.resources ?? NO_RESOURCES;
   const state = `State ${node.status.state}, availability ${node.spec.availability}, ${pluralize(usage.liveTasks, "task")}.`;
   if (usage.nanoCpus + usage.memoryBytes === 0 || node.status.state === "down") return state;
@@ -180,8 +182,9 @@ async function explainRejectedTasks(
   const samples = new Map<string, Task>();
   for (const task of view.listBy("task", "state", "pending")) {
     if (samples.size === FINDINGS_MAX) break;
-    if (isLive(task) && (task.nodeId === "" || task.nodeId === node.id))
+    if (isLive(task) && (task.nodeId === "" || task.nodeId === node.id)) {
       samples.set(task.serviceId, task);
+    }
     await context.pause();
   }
   const findings: Finding[] = [];

@@ -66,8 +66,9 @@ export async function findingsOfService(
   ];
   for (const group of scan.groups) findings.push(await explainGroup(view, group));
   findings.push(...(await explainServiceStandbys(context, [service])));
-  if (mode.type.startsWith("global") && !isBetweenRuns(service))
+  if (mode.type.startsWith("global") && !isBetweenRuns(service)) {
     findings.push(...(await explainNodesWithoutTask(context, service, scan.nodeIds)));
+  }
   if (mode.type === "replicated" && mode.replicas === 0) {
     const advice = [`Start a task: ${howToScaleUp(service.spec)}.`];
     findings.push(info("no-replicas", "It is scaled to 0.", { advice }));
@@ -83,7 +84,10 @@ function summaryOf(view: View, service: Service): string {
     : `Completed: ${pluralize(completedTasks, "task")}. Running: ${runningTasks}.`;
 }
 
-/** Yields the live tasks of each replica, or the last one if it gets no other. With each comes the replica's history. */
+/**
+ * Yields the live tasks of each replica, or the last one if it gets no other. With each comes the
+ * replica's history.
+ */
 async function* currentTasks(
   { view, pause }: ExplainContext,
   service: Service,
@@ -138,7 +142,10 @@ async function explainGroup(view: View, { topic, first, count }: Group): Promise
   };
 }
 
-/** Explains the nodes on which a global service has no task. No task is created for a node that cannot run it, so no pending task shows the reason. */
+/**
+ * Explains the nodes on which a global service has no task. No task is created for a node that
+ * cannot run it, so no pending task shows the reason.
+ */
 export async function explainNodesWithoutTask(
   context: ExplainContext,
   service: Service,

@@ -64,7 +64,10 @@ export type FindingCause =
   | "state-differs"
   | "manager-unreachable";
 
-/** One reason for the state of an object. Its texts are for people, and can contain user-supplied names and error messages. */
+/**
+ * One reason for the state of an object. Its texts are for people, and can contain user-supplied
+ * names and error messages.
+ */
 export interface Finding {
   readonly cause: FindingCause;
   /** `problem`: it needs attention. `info`: it is intended, or over. */
@@ -83,7 +86,10 @@ export interface Finding {
 export interface Explanation extends NamedObject {
   /** The state in one sentence. */
   readonly summary: string;
-  /** The findings: problems first, and causes before their effects. Gossip suspicions come last. Empty if there is nothing to explain. */
+  /**
+   * The findings: problems first, and causes before their effects. Gossip suspicions come last.
+   * Empty if there is nothing to explain.
+   */
   readonly findings: readonly Finding[];
 }
 
@@ -121,7 +127,10 @@ export interface ChangePreview {
   readonly stopped: PreviewedTasks;
   /** Tasks that would fit on no node. */
   readonly pending: PreviewedTasks;
-  /** Why they would not fit, for each service; and which tasks would leave their data, or endanger a cluster. */
+  /**
+   * Why they would not fit, for each service; and which tasks would leave their data, or endanger a
+   * cluster.
+   */
   readonly problems: readonly Finding[];
   readonly notes: readonly string[];
   /** False if the change is too large, and only its first part was computed. */

@@ -4,7 +4,10 @@ import { pluralize } from "../rules/format.ts";
 import { problem, rankFindings } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 
-/** Adds the errors of the leader's background work. They are not in the state, because writing it may be what fails. */
+/**
+ * Adds the errors of the leader's background work. They are not in the state, because writing it
+ * may be what fails.
+ */
 export async function withFailingWork<T extends Pick<Explanation, "findings">>(
   explanation: T,
   { askFailingWork }: ControlContext,

@@ -24,8 +24,9 @@ export async function withFork<T>(
   use: (work: ForkWork) => Promise<T>,
 ): Promise<T> {
   const { store, clock } = context;
-  if (store.fork === undefined)
+  if (store.fork === undefined) {
     throw new ControlError("unimplemented", "explanations and plans need a store that can fork");
+  }
   const time = { nowMs: Math.max(nowOf(context), (store.latestMs ?? -Infinity) + 1) };
   let fork: StateFork;
   try {

@@ -19,10 +19,15 @@ export const SIMULATED_TASKS_MAX = 50_000;
 /** Time for one preview. After that it ends as incomplete. */
 export const PREVIEW_MS_MAX = 20_000;
 
-/** How long before its expiry a user-supplied route certificate is reported as a problem: 14 days, or a quarter of its lifetime. */
+/**
+ * How long before its expiry a user-supplied route certificate is reported as a problem: 14 days,
+ * or a quarter of its lifetime.
+ */
 export const OWN_CERTIFICATE_WARNING_MS = 1_209_600_000;
 
-/** How long a task may wait for an earlier writer of its data before that is reported as a problem. */
+/**
+ * How long a task may wait for an earlier writer of its data before that is reported as a problem.
+ */
 export const USUAL_WRITER_WAIT_MS = 60_000;
 
 /** Problems of one service in the explanation of its stack. */

@@ -5,7 +5,10 @@ import { namedNode } from "../rules/format.ts";
 import { problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
-/** The finding for a task that waits for its disk. The node's message names the mount point, and the file in which it remembers that. */
+/**
+ * The finding for a task that waits for its disk. The node's message names the mount point, and the
+ * file in which it remembers that.
+ */
 export function missingDiskFinding(view: View, task: Task): Finding {
   const node = namedNode(view, task.nodeId);
   const { message, appliedAtMs: atMs } = task.status;

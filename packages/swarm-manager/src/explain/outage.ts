@@ -37,7 +37,10 @@ export function heldFinding(context: ExplainContext, { id, outage }: Node): Find
   });
 }
 
-/** Describes when the replacement rate limiter releases a node that is held since `sinceMs`. A range, because only the leader knows the load. */
+/**
+ * Describes when the replacement rate limiter releases a node that is held since `sinceMs`. A
+ * range, because only the leader knows the load.
+ */
 function releaseText({ view, nowMs }: ExplainContext, sinceMs: number): string {
   const nodes = [...view.list("node")];
   const times = nodes.filter(isHeld).map(({ outage }) => outage?.atMs ?? sinceMs);
@@ -61,12 +64,16 @@ function releaseText({ view, nowMs }: ExplainContext, sinceMs: number): string {
 
 /** The end of the sentence `It was marked as down because …`, for a `NodeStatus.message`. */
 export function downText(message: string): string {
-  for (const [cause, text] of Object.entries(CAUSES))
+  for (const [cause, text] of Object.entries(CAUSES)) {
     if (DOWN_MESSAGES[cause as keyof typeof CAUSES] === message) return text;
+  }
   return message;
 }
 
-/** Explains how a node's failure was detected: when its session was lost, and which nodes suspected it in gossip. Empty if neither was recorded. */
+/**
+ * Explains how a node's failure was detected: when its session was lost, and which nodes suspected
+ * it in gossip. Empty if neither was recorded.
+ */
 export function explainFailureDetection(
   view: View,
   nodeId: string,
@@ -75,8 +82,9 @@ export function explainFailureDetection(
   if (outage === undefined) return [];
   const { atMs, sessionLostAtMs, suspectedBy, confirmedBy = [], declaredBy } = outage;
   const details: string[] = [];
-  if (sessionLostAtMs !== undefined && atMs > sessionLostAtMs)
+  if (sessionLostAtMs !== undefined && atMs > sessionLostAtMs) {
     details.push(`its session had ended ${durationText(atMs - sessionLostAtMs)} before`);
+  }
   if (suspectedBy !== undefined) details.push(`suspected by ${nodeNames(view, [suspectedBy])}`);
   if (confirmedBy.length > 0) details.push(`confirmed by ${nodeNames(view, confirmedBy)}`);
   if (declaredBy !== undefined) details.push(`declared dead by ${nodeNames(view, [declaredBy])}`);
@@ -87,7 +95,9 @@ export function explainFailureDetection(
   return [info("node-votes", text, { details, related })];
 }
 
-/** The outage that moved or stopped a task at `atMs`. `undefined` if the node has had a later one. */
+/**
+ * The outage that moved or stopped a task at `atMs`. `undefined` if the node has had a later one.
+ */
 export function outageAt(view: View, nodeId: string, atMs: number): NodeOutage | undefined {
   const { outage } = view.get("node", nodeId) ?? {};
   return outage !== undefined && outage.atMs <= atMs ? outage : undefined;

@@ -11,7 +11,10 @@ import { OBSTACLES_MAX } from "./limits.ts";
 import { type PlacementObstacle, obstaclesOf } from "./obstacles.ts";
 import { explainVolumeWait } from "./volumes.ts";
 
-/** Returns a function that tries the scheduler's filters on a node. Its result is empty if the task fits there. */
+/**
+ * Returns a function that tries the scheduler's filters on a node. Its result is empty if the task
+ * fits there.
+ */
 export function createFeasibilityCheck(
   { view, nowMs }: ExplainContext,
   task: FilteredTask,
@@ -23,14 +26,17 @@ export function createFeasibilityCheck(
   const named = service?.spec ?? { name: task.serviceId, labels: {} };
   return (node) => {
     const usage: UsedNode = { ...emptyUsage(), node };
-    // A node that is down stops its replaced tasks when it returns. Nobody has to free their resources.
+    // A node that is down stops its replaced tasks when it returns. Nobody has to free their
+    // resources.
     const isDown = node.status.state === "down";
-    for (const other of dependsOnLoad(task) ? view.tasksOfNode(node.id) : [])
+    for (const other of dependsOnLoad(task) ? view.tasksOfNode(node.id) : []) {
       if (!isDown || isLive(other)) countTask(usage, other, 1);
+    }
     let unmet: readonly NodeFilter[] = filters.unmet(usage);
     // As in the scheduler, a network counts as full after an attempt to get an address has failed.
-    if (unmet.length === 0 && allocator.take(task.serviceId, node, networkIds) === undefined)
+    if (unmet.length === 0 && allocator.take(task.serviceId, node, networkIds) === undefined) {
       unmet = filters.unmet(usage);
+    }
     return unmet.flatMap((filter) => obstaclesOf(filter, { view, task, service: named, usage }));
   };
 }
@@ -58,7 +64,10 @@ export class RejectedNodes {
     this.#groups.set(key, group);
   }
 
-  /** Returns one detail per obstacle, with advice on everything that the closest matching node would need. */
+  /**
+   * Returns one detail per obstacle, with advice on everything that the closest matching node would
+   * need.
+   */
   describe({ view }: ExplainContext): Pick<Finding, "details" | "advice" | "related"> {
     const groups = [...this.#groups]
       .sort(([, a], [, b]) => b.nodeIds.length - a.nodeIds.length)
@@ -89,7 +98,9 @@ function distanceOf({ obstacles }: Candidate): number {
   return obstacles.reduce((sum, { shortage = 0 }) => sum + 1 + shortage / 2, 0);
 }
 
-/** Why a task has no node. It is computed from the current state, with the filters of the scheduler. */
+/**
+ * Why a task has no node. It is computed from the current state, with the filters of the scheduler.
+ */
 export async function explainPending(context: ExplainContext, task: Task): Promise<Finding> {
   const { view } = context;
   const findObstacles = createFeasibilityCheck(context, task, view.get("service", task.serviceId));
@@ -99,8 +110,9 @@ export async function explainPending(context: ExplainContext, task: Task): Promi
   const rejected = new RejectedNodes();
   for (const node of own === undefined ? view.list("node") : [own]) {
     const obstacles = findObstacles(node);
-    if (obstacles.length === 0)
+    if (obstacles.length === 0) {
       return info("waits-for-scheduler", "It fits on a node, and is about to be assigned.");
+    }
     rejected.add(node.id, obstacles);
     await context.pause();
   }

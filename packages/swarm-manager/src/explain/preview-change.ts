@@ -66,8 +66,9 @@ export async function previewChange(
   const simulation = new Simulation(options);
   await simulation.prepare();
   const startMs = time.nowMs;
-  if (change.type === "create" || change.type === "update")
+  if (change.type === "create" || change.type === "update") {
     validateTimes(change.spec, options.nextTime);
+  }
   const serviceId = fork.update((tx) => write(options.guard(tx), change, options));
   const points = pointsAtStake(view, drained);
   const tasks =
@@ -77,13 +78,15 @@ export async function previewChange(
   const before = new Map<string, Task | undefined>();
   for (const task of tasks) {
     if (isLive(task) && isUnassigned(task)) before.set(task.id, task);
-    else if (!hasEnded(task) && !(isLive(task) && task.status.state === "running"))
+    else if (!hasEnded(task) && !(isLive(task) && task.status.state === "running")) {
       simulation.include(task);
+    }
     await pause();
   }
   const isComplete = await simulation.run();
   for (const [id, task] of simulation.before) {
-    // Skip a task that stays pending, since only its reason has changed. If it belongs to the changed service or node, it is included already.
+    // Skip a task that stays pending, since only its reason has changed. If it belongs to the
+    // changed service or node, it is included already.
     const staysPending = isPending(task) && isPending(view.get("task", id));
     if (!staysPending) before.set(id, task);
     await pause();
@@ -121,8 +124,9 @@ export async function previewChange(
 }
 
 /**
- * Lists the recovery points that a drain affects. `before` is the node before the drain. If it was drained already, points that have not left yet are a problem. That stops
- * `machine rm` of earlier releases, which plans again after its drain, but does not wait for points.
+ * Lists the recovery points that a drain affects. `before` is the node before the drain. If it was
+ * drained already, points that have not left yet are a problem. That stops `machine rm` of earlier
+ * releases, which plans again after its drain, but does not wait for points.
  */
 function pointsAtStake(view: View, before: Node | undefined) {
   const findings = before ? explainNodePoints(view, requireObject(view, "node", before.id)) : [];
@@ -223,7 +227,10 @@ export async function explainUnschedulable(
   return findings;
 }
 
-/** Explains a global service that no node can run. It gets no task, so no pending task shows the reason. */
+/**
+ * Explains a global service that no node can run. It gets no task, so no pending task shows the
+ * reason.
+ */
 export async function explainNoTask(
   context: ExplainContext,
   service: Service | undefined,
@@ -246,10 +253,11 @@ function summaryOf({ started, stopped, pending }: AffectedTasks): string {
 
 function notesOf(service: Service | undefined, outcome: AffectedTasks, passedMs: number): string[] {
   if (service?.schedule !== undefined) return ["The job waits for the next time of its schedule."];
-  if (service?.jobStatus !== undefined)
+  if (service?.jobStatus !== undefined) {
     return service.spec.mode.type === "replicated-job"
       ? ["These are the first tasks of the job. Others start when these have completed."]
       : [];
+  }
   const { updateStatus: status } = service ?? {};
   if (status === undefined) return [];
   const what = status.state.startsWith("rollback") ? "rollback" : "update";

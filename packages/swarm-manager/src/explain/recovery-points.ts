@@ -1,4 +1,5 @@
-// Explains what happens to the recovery points on a node that is drained, or that also stores their volume.
+// Explains what happens to the recovery points on a node that is drained, or that also stores their
+// volume.
 import type { Node, View, Volume } from "@waggle/swarm-state";
 import { storeVolumeName } from "@waggle/swarm-state/internal";
 import {
@@ -22,7 +23,10 @@ export function explainVolumePoints(view: View, volumes: Iterable<Volume>): Find
   return findingsOf(view, storesOf(view, [...volumes]));
 }
 
-/** Findings about the recovery points that have to leave the node. For a drained node, also about set-aside data and untracked copies, which are never moved. */
+/**
+ * Findings about the recovery points that have to leave the node. For a drained node, also about
+ * set-aside data and untracked copies, which are never moved.
+ */
 export function explainNodePoints(view: View, node: Node): Finding[] {
   const volumes = [...view.listBy("volume", "state", "standby")];
   const stores = storesOf(view, volumes).filter((each) => each.node.id === node.id);
@@ -34,8 +38,9 @@ export function explainNodePoints(view: View, node: Node): Finding[] {
     ),
   );
   const text = `Points in time of ${namesOf(moved)} have moved. Their old copy is deleted once no restore reads it.`;
-  if (moved.length > 0)
+  if (moved.length > 0) {
     findings.push(info("points-moving", text, { details: ["waiting to delete the old copy"] }));
+  }
   return [...findings, ...dataThatStay(view, node)];
 }
 

@@ -1,4 +1,5 @@
-// Why a replica has got a new task: the one before it has ended by itself, or its machine has interrupted it.
+// Why a replica has got a new task: the one before it has ended by itself, or its machine has
+// interrupted it.
 import type { RestartLoop, Task, View } from "@waggle/swarm-state";
 import { wasInterrupted } from "@waggle/swarm-state/internal";
 import { isAtFault } from "../planner/restart-policy.ts";
@@ -8,7 +9,10 @@ import { type ExplainContext, info, problem, type LazyFinding } from "./context.
 import type { Finding } from "./explanation.ts";
 import { OUTPUT_BEFORE_FAILURE_MS, RECENT_RESTART_MS } from "./limits.ts";
 
-/** Explains the restarts that led to a live task. `history` has the tasks of its replica, oldest first. */
+/**
+ * Explains the restarts that led to a live task. `history` has the tasks of its replica, oldest
+ * first.
+ */
 export function restartFindings(
   context: ExplainContext,
   task: Task,
@@ -18,16 +22,19 @@ export function restartFindings(
   const topic = (key: string, explain: () => Finding): LazyFinding[] => [
     { key, explain: () => withFirstFailure(context, explain(), task, task.restartLoop) },
   ];
-  if (before === undefined)
+  if (before === undefined) {
     return (task.restartLoop?.count ?? 0) > 1
       ? topic("restarted", () => withoutHistory(context, task))
       : [];
-  if (before.jobIteration !== task.jobIteration || before.specVersion !== task.specVersion)
+  }
+  if (before.jobIteration !== task.jobIteration || before.specVersion !== task.specVersion) {
     return [];
-  if (isAtFault(before))
+  }
+  if (isAtFault(before)) {
     return topic(`restarted/${before.status.error}`, () =>
       explainRestarted(context, before, history),
     );
+  }
   if (!wasInterrupted(before) || task.movedFrom !== undefined) return [];
   return topic(`interrupted/${before.nodeId}`, () => explainInterrupted(context, before, history));
 }
@@ -103,7 +110,10 @@ export function withFirstFailure(
   return { ...finding, details: [...finding.details, detail], advice };
 }
 
-/** The `logs` arguments that show the first failure of a crash loop. If its task was deleted, they select by time. */
+/**
+ * The `logs` arguments that show the first failure of a crash loop. If its task was deleted, they
+ * select by time.
+ */
 function firstFailureLogArguments(view: View, service: string, { first }: RestartLoop): string {
   if (view.get("task", first.taskId) !== undefined) return first.taskId;
   return `--since ${new Date(first.atMs - OUTPUT_BEFORE_FAILURE_MS).toISOString()} ${service}`;

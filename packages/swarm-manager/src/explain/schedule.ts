@@ -33,11 +33,13 @@ export function explainSchedule(view: View, job: ScheduledJob): Finding[] {
     findings.push(problem("schedule-blocked", text, { advice }));
   }
   const ended = runs.findLast(({ state }) => state !== "running");
-  if (ended !== undefined && ended.state !== "succeeded")
+  if (ended !== undefined && ended.state !== "succeeded") {
     findings.push(explainFailedRun(view, job, ended));
+  }
   const last = skipped.at(-1);
-  if (last !== undefined && last.afterIteration >= (ended?.iteration ?? 0))
+  if (last !== undefined && last.afterIteration >= (ended?.iteration ?? 0)) {
     findings.push(skippedFinding(job, last, last.afterIteration === ended?.iteration));
+  }
   return findings;
 }
 

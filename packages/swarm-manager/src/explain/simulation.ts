@@ -16,9 +16,9 @@ export interface SimulationOptions extends Pick<ForkWork, "fork" | "time" | "pau
 }
 
 /**
- * Runs the planners of the leader on a fork of the state, in virtual time. Tasks start and stop instantly and never fail.
- * The orchestrator and the updater see only what changes in the fork, so other work of the swarm is left out. No task is
- * deleted.
+ * Runs the planners of the leader on a fork of the state, in virtual time. Tasks start and stop
+ * instantly and never fail. The orchestrator and the updater see only what changes in the fork, so
+ * other work of the swarm is left out. No task is deleted.
  */
 export class Simulation {
   readonly #before = new Map<string, Task | undefined>();
@@ -32,8 +32,9 @@ export class Simulation {
     this.#options = options;
     options.fork.subscribe((event) => {
       for (const queue of this.#queues) queue.add(event);
-      for (const { object } of event.changes)
+      for (const { object } of event.changes) {
         if (object.kind === "task") this.#forAgents.add(object.id);
+      }
     });
   }
 
@@ -42,7 +43,10 @@ export class Simulation {
     return this.#before;
   }
 
-  /** Lets the scheduler read the load of the nodes and place waiting tasks. Call it before the change is written. */
+  /**
+   * Lets the scheduler read the load of the nodes and place waiting tasks. Call it before the
+   * change is written.
+   */
   async prepare(): Promise<void> {
     await this.run();
     this.#before.clear();
@@ -54,7 +58,9 @@ export class Simulation {
     ];
   }
 
-  /** Makes the agents continue with a task that was starting or stopping at the time of the fork. */
+  /**
+   * Makes the agents continue with a task that was starting or stopping at the time of the fork.
+   */
   include(task: Task): void {
     this.#forAgents.add(task.id);
   }
@@ -80,16 +86,19 @@ export class Simulation {
     const changed = queue.take(time.nowMs, view);
     const plan = queue.planner.plan(view, time.nowMs, changed);
     queue.planned(plan, changed);
-    for (const { object } of plan.changes)
-      if (object.kind === "task" && !this.#before.has(object.id))
+    for (const { object } of plan.changes) {
+      if (object.kind === "task" && !this.#before.has(object.id)) {
         this.#before.set(object.id, view.get("task", object.id));
+      }
+    }
     const dropped = await writePlan({ update: (write) => this.#update(write) }, plan.changes);
     queue.recheckAt(time.nowMs, dropped);
   }
 
   async #runAgents(): Promise<void> {
-    for (const ids of chunksOf([...this.#forAgents], CHANGES_PER_TRANSACTION_MAX))
+    for (const ids of chunksOf([...this.#forAgents], CHANGES_PER_TRANSACTION_MAX)) {
       await this.#update((tx) => ids.forEach((id) => simulateAgent(tx, id)));
+    }
     this.#forAgents.clear();
   }
 

@@ -34,8 +34,9 @@ export async function explainServiceStandbys(
     if (!wantsStandby || !runs || own.some(({ standby }) => standby !== undefined)) continue;
     const text = `${spec.name} asks for a standby copy, but has no pinned volume.`;
     const advice = ["Mount a named local volume. A global service has no pins."];
-    if (own.every(({ nodeId }) => nodeId === ""))
+    if (own.every(({ nodeId }) => nodeId === "")) {
       findings.push(problem("standby", text, { advice }));
+    }
   }
   return [...findings, ...standbyFindings(context, volumes), ...explainVolumePoints(view, volumes)];
 }
@@ -74,7 +75,8 @@ function findingOf(
   const [{ nodeId, standby }] = members;
   const names = abbreviateList(members, NAMED_VOLUMES_MAX, ({ name }) => name);
   const subject = members.length === 1 ? `Volume ${names} has` : `The volumes ${names} have`;
-  // If the volume's node is lost, the finding for that node reports the problem and suggests the failover.
+  // If the volume's node is lost, the finding for that node reports the problem and suggests the
+  // failover.
   const isStranded = isNodeLost(view, nodeId);
   const late = state === "late" && !isStranded ? "late " : "";
   const none =

@@ -4,7 +4,10 @@ import { namedNode, nodeArgument } from "../rules/format.ts";
 import { problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
-/** Reports that the managers' states have diverged. Every manager gets the finding, because it concerns all. */
+/**
+ * Reports that the managers' states have diverged. Every manager gets the finding, because it
+ * concerns all.
+ */
 export function stateFindings(view: View, manager: ManagerView | undefined): Finding[] {
   if (manager?.stateDifference === undefined) return [];
   const { index, nodeIds, hasMajority } = manager.stateDifference;
@@ -34,7 +37,10 @@ export function agreementOf(manager: ManagerView | undefined): string[] {
   return [`All managers had the same state at Raft index ${manager.agreedIndex}.`];
 }
 
-/** Advice on repairing a diverged manager. A demoted manager deletes its log, and a promoted one gets the leader's. */
+/**
+ * Advice on repairing a diverged manager. A demoted manager deletes its log, and a promoted one
+ * gets the leader's.
+ */
 function repairAdvice(name: string): string {
   const setRole = (role: string): string => `\`swarm-node node update --role ${role} ${name}\``;
   return `run ${setRole("worker")}, wait until \`swarm-node node ls\` shows no manager status for it, and run ${setRole("manager")}`;

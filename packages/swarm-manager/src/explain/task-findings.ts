@@ -48,7 +48,7 @@ export function lazyTaskFindings(
   const node = view.get("node", task.nodeId);
   const isFinal = !isLive(task) && task === history.at(-1) && isGivenUp(view, task, history);
   const rolledBack = isFinal ? leftByRollback(view, task) : undefined;
-  if (endedByItself(task) || (wasInterrupted(task) && task.stopCause === undefined))
+  if (endedByItself(task) || (wasInterrupted(task) && task.stopCause === undefined)) {
     add(`${state}/${task.status.error}`, () => ({
       ...withFirstFailure(
         context,
@@ -58,33 +58,37 @@ export function lazyTaskFindings(
       ),
       ...(rolledBack && { severity: rolledBack.severity }),
     }));
-  else if (!isLive(task))
+  } else if (!isLive(task)) {
     add(`stopped/${task.stopCause}`, () => explainStopped(view, task, history));
-  else if (node !== undefined && isHeld(node))
+  } else if (node !== undefined && isHeld(node)) {
     add(`held/${node.id}`, () => heldFinding(context, node));
-  else if (isUnassigned(task))
+  } else if (isUnassigned(task)) {
     add(`pending/${task.specVersion}/${task.nodeId}`, () => explainPending(context, task));
-  else if (state !== "running") {
+  } else if (state !== "running") {
     const finding = explainNotStarted(context, task, history);
     add(`${finding.cause}/${finding.severity}`, () => finding);
   } else if (isPaused(task.status)) add(`paused/${task.id}`, () => explainPaused(view, task));
   else {
     const condition = impairmentOf(view, task);
-    if (condition !== undefined)
+    if (condition !== undefined) {
       add(`impaired/${task.nodeId}`, () => impairedFinding(view, task.nodeId, condition));
+    }
   }
-  if (isFinal)
+  if (isFinal) {
     add(
       "not-restarted",
       () => repeatedByDeployment(view, task) ?? rolledBack ?? explainNotRestarted(task),
     );
+  }
   if (isLive(task)) topics.push(...restartFindings(context, task, history));
   const { localRestarts } = task.status;
-  if (localRestarts !== undefined)
+  if (localRestarts !== undefined) {
     add(`restarted-by-node/${task.id}`, () => restartedByNode(view, task, localRestarts));
+  }
   const addVotes = (nodeId: string, outage: NodeOutage | undefined): void => {
-    for (const votes of explainFailureDetection(view, nodeId, outage))
+    for (const votes of explainFailureDetection(view, nodeId, outage)) {
       add(`votes/${nodeId}`, () => votes);
+    }
   };
   if (!isLive(task)) addVotes(task.nodeId, stoppingOutage(view, task, history));
   const { movedFrom } = task;
@@ -106,8 +110,9 @@ export function lazyTaskFindings(
 function isGivenUp(view: View, task: Task, history: readonly Task[]): boolean {
   const service = view.get("service", task.serviceId);
   // The explanation of a scheduled job says how its run has ended.
-  if (service === undefined || service.schedule !== undefined || task.desiredState === "remove")
+  if (service === undefined || service.schedule !== undefined || task.desiredState === "remove") {
     return false;
+  }
   return !isResult(service, task) && isFinished(task, history);
 }
 
@@ -119,11 +124,12 @@ function explainNotStarted(
   const node = namedNode(view, task.nodeId);
   const { state, message, error, appliedAtMs: atMs } = task.status;
   const { startAfterMs = 0 } = task;
-  if (startAfterMs > nowMs)
+  if (startAfterMs > nowMs) {
     return info(
       "restart-delay",
       `It starts in ${durationText(startAfterMs - nowMs)}, after its restart delay.`,
     );
+  }
   const old = history.find((other) => isStopping(view, other));
   if (task.desiredState === "ready" && old !== undefined) {
     const grace = durationText(old.spec.container.stopGracePeriodMs);
@@ -199,17 +205,23 @@ function explainEnded(view: View, task: Task, history: readonly Task[]): Finding
   const node = namedNode(view, task.nodeId);
   const { details, related } = replacementOf(view, task, history);
   const parts = { atMs, details, related: [node, ...related] };
-  if (state === "complete")
+  if (state === "complete") {
     return info("completed", `It exited with code 0 on ${node.name}.`, parts);
-  if (wasInterrupted(task))
+  }
+  if (wasInterrupted(task)) {
     return info("interrupted", `It was interrupted on ${node.name}: ${errorText(task)}`, parts);
-  if (state === "rejected")
+  }
+  if (state === "rejected") {
     return problem("rejected", `Node ${node.name} could not start it: ${errorText(task)}`, parts);
+  }
   const advice = [`Read its output: \`swarm-node service logs ${task.id}\`.`];
   return problem("failed", `It failed on ${node.name}: ${errorText(task)}`, { ...parts, advice });
 }
 
-/** Returns when the task was stopped: when its replacement was created, or else when it last changed. A node that is down sends no later status. */
+/**
+ * Returns when the task was stopped: when its replacement was created, or else when it last
+ * changed. A node that is down sends no later status.
+ */
 function stopTimeOf(task: Task, history: readonly Task[]): number {
   return history[history.indexOf(task) + 1]?.createdAtMs ?? task.updatedAtMs;
 }
@@ -236,8 +248,9 @@ function explainStopped(view: View, task: Task, history: readonly Task[]): Findi
   const run = runs?.find(({ iteration }) => iteration === task.jobIteration);
   // All users see this finding, and the message of a failed run can quote the error of a task.
   const quotesError = run?.state === "failed" && run.failedTaskId !== undefined;
-  if (run !== undefined && run.message !== "" && !quotesError && stopCause === "job-completed")
+  if (run !== undefined && run.message !== "" && !quotesError && stopCause === "job-completed") {
     return info("stopped", `It ${verb} because ${run.message}.`, { atMs: stoppedAtMs });
+  }
   const text =
     stopCause === undefined
       ? `It ${verb}. The cause is not stored: not all managers had a release that stores it.`
@@ -301,8 +314,9 @@ export async function explainTask(context: ExplainContext, task: Task): Promise<
   const { view } = context;
   const history = [...view.tasksOfReplica(task)].sort(byAge);
   const findings: Finding[] = [];
-  for (const topic of lazyTaskFindings(context, task, history))
+  for (const topic of lazyTaskFindings(context, task, history)) {
     findings.push(await topic.explain());
+  }
   const where = task.nodeId === "" ? "" : ` on ${namedNode(view, task.nodeId).name}`;
   return {
     ...namedTask(view, task),

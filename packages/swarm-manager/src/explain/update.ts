@@ -36,9 +36,9 @@ export function explainUpdate(
     const advice = [`Correct the service and continue: ${how}.`];
     const details = [...parts.details, rule, ...progressOf(counts)];
     const previous = isRollback ? undefined : prepareRollback(view, service);
-    if (previous !== undefined && "obstacle" in previous)
+    if (previous !== undefined && "obstacle" in previous) {
       details.push(`it cannot be rolled back: ${previous.obstacle}`);
-    else if (!isRollback) advice.push(`Go back: \`swarm-node service rollback ${spec.name}\`.`);
+    } else if (!isRollback) advice.push(`Go back: \`swarm-node service rollback ${spec.name}\`.`);
     const text = `The ${what} is paused, because a new task failed.`;
     const nextActions = stackAdvice(view, service) ?? advice;
     return [problem("update-paused", text, { ...parts, details, advice: nextActions })];
@@ -59,7 +59,10 @@ export function explainUpdate(
   return findings;
 }
 
-/** Advice for a service of a stack. A change of a single service would last only until the next deployment of its stack. */
+/**
+ * Advice for a service of a stack. A change of a single service would last only until the next
+ * deployment of its stack.
+ */
 function stackAdvice(view: View, { spec }: Service): string[] | undefined {
   const stack = findStack(view, spec.labels[STACK_LABEL] ?? "");
   if (stack?.deployment.state !== "failed") return undefined;

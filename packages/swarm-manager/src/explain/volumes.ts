@@ -23,15 +23,19 @@ import type { PlacementObstacle } from "./obstacles.ts";
 
 const UNPIN_ADVICE = `If the service can do without these files, deploy it with \`${PIN_VOLUMES_LABEL}: "false"\` in \`deploy.labels\`.`;
 
-/** Why a pending task cannot run on the node of its volumes. `undefined` if it can, or has no such volume. */
+/**
+ * Why a pending task cannot run on the node of its volumes. `undefined` if it can, or has no such
+ * volume.
+ */
 export function explainVolumeWait(
   { view, nowMs }: ExplainContext,
   task: Task,
   findObstacles: (node: Node) => readonly PlacementObstacle[],
 ): Finding | undefined {
   const volumes = pinnedVolumesOf(view, task);
-  for (const { name, move } of volumes)
+  for (const { name, move } of volumes) {
     if (move !== undefined && move.isEarly !== true) return explainMove(view, name, move);
+  }
   for (const volume of volumes) {
     const blockedReason = blockedReasonOf(volume);
     if (blockedReason === undefined) continue;
@@ -46,8 +50,9 @@ export function explainVolumeWait(
     );
   }
   const [first] = volumes;
-  if (first === undefined)
+  if (first === undefined) {
     return explainConflictingCopies(view, task) ?? explainOlderCopy(view, task, findObstacles);
+  }
   const node = view.get("node", first.nodeId);
   const obstacles = node && findObstacles(node);
   if (obstacles?.length === 0) return undefined;
@@ -57,8 +62,9 @@ export function explainVolumeWait(
     ({ name, nodeId }) => `${placeText(name)} on ${nodeStateText(view, nodeId)}`,
   );
   const text = `It waits for ${places.join(", and for ")}.`;
-  if (node !== undefined && volumes.some(({ nodeId }) => nodeId !== node.id))
+  if (node !== undefined && volumes.some(({ nodeId }) => nodeId !== node.id)) {
     return problem("waits-for-volume", text, { ...parts, advice: [howToColocate(view, volumes)] });
+  }
   const { name } = namedNode(view, first.nodeId);
   const remedies = [...new Set(obstacles?.map(({ remedy }) => remedy))];
   // A missing external volume cannot be moved, and releasing its pin does not create it.
@@ -86,7 +92,10 @@ function unconfirmedPinDetails(view: View, volume: Volume): string[] {
   return [...copyScanLines(view, volume), ...failure];
 }
 
-/** Explains why the task of an unpinned (released) volume waits: it could run only on nodes with an older copy. */
+/**
+ * Explains why the task of an unpinned (released) volume waits: it could run only on nodes with an
+ * older copy.
+ */
 function explainOlderCopy(
   view: View,
   task: Task,
@@ -127,8 +136,9 @@ function explainMove(view: View, name: string, move: VolumeMove): Finding {
   const target = namedNode(view, move.toNodeId);
   const text = `It waits until volume ${name} has arrived on node ${target.name}.`;
   const details = [`${move.phase}; ${sizeText(move.copiedBytes)} copied`];
-  if (move.problem === undefined)
+  if (move.problem === undefined) {
     return info("waits-for-volume", text, { details, related: [target] });
+  }
   return problem("waits-for-volume", text, {
     details: [...details, `the last attempt failed: ${move.problem.message}`],
     atMs: move.problem.sinceMs,
@@ -136,17 +146,22 @@ function explainMove(view: View, name: string, move: VolumeMove): Finding {
   });
 }
 
-/** Where the data of a live task are, and whether it stays with them. `history` has the tasks of its replica, oldest first. */
+/**
+ * Where the data of a live task are, and whether it stays with them. `history` has the tasks of its
+ * replica, oldest first.
+ */
 export function volumeFindings(view: View, task: Task, history: readonly Task[]): LazyFinding[] {
   if (!isLive(task) || !wasAssigned(task)) return [];
   const pinned = pinnedVolumesOf(view, task);
   const paths = pinned.map(({ name }) => name).filter((name) => pathOfPin(name) !== undefined);
   return [...localVolumesOf(task), ...paths].map((name): LazyFinding => {
     const volume = pinned.find((each) => each.name === name);
-    if (volume?.nodeId === task.nodeId && isPinUnconfirmed(volume))
+    if (volume?.nodeId === task.nodeId && isPinUnconfirmed(volume)) {
       return { key: `in-doubt/${name}`, explain: () => runsWithUnconfirmedPin(view, volume) };
-    if (volume?.nodeId === task.nodeId)
+    }
+    if (volume?.nodeId === task.nodeId) {
       return { key: `pinned/${name}`, explain: () => pinnedHere(view, task, volume) };
+    }
     const left = volume?.nodeId ?? nodeLeftBy(task, history, name);
     return left === undefined || left === ""
       ? { key: `not-pinned/${name}`, explain: () => notPinned(view, task, name) }
@@ -187,8 +202,9 @@ function pinnedHere(view: View, task: Task, { name, nodeId, failure, replica }: 
 
 function notPinned(view: View, task: Task, name: string): Finding {
   const text = `Volume ${name} is not pinned: on another node, the task would start without its data.`;
-  if (!wantsPins(view, view.get("service", task.serviceId)))
+  if (!wantsPins(view, view.get("service", task.serviceId))) {
     return info("volume-not-pinned", text, { advice: [pinAdvice(task)] });
+  }
   return problem("volume-not-pinned", text, {
     details: [
       `several nodes have data under this name: ${nodeNames(view, new VolumePins(view).locationOf(name).nodeIds)}`,

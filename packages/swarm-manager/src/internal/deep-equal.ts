@@ -1,4 +1,7 @@
-/** Deep equality of plain data. An undefined field equals an absent one, since JSON drops undefined fields. */
+/**
+ * Deep equality of plain data. An undefined field equals an absent one, since JSON drops undefined
+ * fields.
+ */
 export function deepEqual(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;

@@ -1,6 +1,6 @@
 /**
- * Writes items in one transaction. If they are too large for one log entry, splits them in halves and writes these in
- * order.
+ * Writes items in one transaction. If they are too large for one log entry, splits them in halves
+ * and writes these in order.
  *
  * @returns the results of all writes, in order.
  * @throws errors of `write`, including `too-large` for a single item.
@@ -19,7 +19,10 @@ export async function writeWithSplitting<T, R>(
   return [...first, ...(await writeWithSplitting(items.slice(middle), write))];
 }
 
-/** Whether a store refused a transaction because of its size. Checks only the code, so that it works with any store. */
+/**
+ * Whether a store refused a transaction because of its size. Checks only the code, so that it works
+ * with any store.
+ */
 export function isTooLarge(error: unknown): error is Error {
   return error instanceof Error && "code" in error && error.code === "too-large";
 }

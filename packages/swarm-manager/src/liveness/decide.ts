@@ -11,15 +11,24 @@ export interface NodeFacts {
   /** Whether the node has ever had a session, also under earlier leaders. */
   readonly described: boolean;
   readonly sessionOpen: boolean;
-  /** For how long its open session has been silent, or 0 if it is not late. Default: its manager does not report that. */
+  /**
+   * For how long its open session has been silent, or 0 if it is not late. Default: its manager
+   * does not report that.
+   */
   readonly sessionSilentMs?: number | undefined;
-  /** When a node that may merely be slow was last heard from outside an open session. Absent if its process has exited. */
+  /**
+   * When a node that may merely be slow was last heard from outside an open session. Absent if its
+   * process has exited.
+   */
   readonly heardAtMs?: number | undefined;
   /** When the manager of its open session last reported. Default: never. */
   readonly reportedAtMs?: number | undefined;
   /** When its newest session was opened. `undefined` if this leader does not know of any. */
   readonly sessionOpenedAtMs: number | undefined;
-  /** When its last session ended. `undefined` while one is open, or if this leader does not know of any. */
+  /**
+   * When its last session ended. `undefined` while one is open, or if this leader does not know of
+   * any.
+   */
   readonly sessionLostAtMs: number | undefined;
   /** Whether its agent shut down and has not come back. */
   readonly bye: boolean;
@@ -36,8 +45,8 @@ export interface NodeFacts {
 }
 
 /**
- * The result of a liveness check. `down`: mark the node down, or with `isRestart` as restarting. `keep`: change nothing, and decide again at `wakeAtMs` even if nothing changes until
- * then.
+ * The result of a liveness check. `down`: mark the node down, or with `isRestart` as restarting.
+ * `keep`: change nothing, and decide again at `wakeAtMs` even if nothing changes until then.
  * @sealed
  */
 export type LivenessDecision =
@@ -47,10 +56,11 @@ export type LivenessDecision =
 const KEEP: LivenessDecision = { type: "keep", wakeAtMs: undefined };
 
 /**
- * Decides whether a node is down. A pure function. Two sources count: the node's session with a manager, and gossip. If
- * only one of them fails, the node is not down yet. It is down when both fail, when its agent has shut down, or after a
- * long time without a working session. A session fails by a long silence, or by the end of the node's process.
- * For a node that restarts, only the time counts. A node whose session responds is never down.
+ * Decides whether a node is down. A pure function. Two sources count: the node's session with a
+ * manager, and gossip. If only one of them fails, the node is not down yet. It is down when both
+ * fail, when its agent has shut down, or after a long time without a working session. A session
+ * fails by a long silence, or by the end of the node's process. For a node that restarts, only the
+ * time counts. A node whose session responds is never down.
  */
 export function decideNodeLiveness(
   facts: NodeFacts,
@@ -75,7 +85,10 @@ export function decideNodeLiveness(
     : { type: "down", message: RESTARTING_MESSAGE, isRestart: true };
 }
 
-/** Whether the node is out of reach, its session is late, or gossip misses it and no newer session contradicts that. */
+/**
+ * Whether the node is out of reach, its session is late, or gossip misses it and no newer session
+ * contradicts that.
+ */
 export function seemsFailed(facts: NodeFacts): boolean {
   if (facts.state === "unknown" || (facts.sessionSilentMs ?? 0) > 0) return true;
   if (facts.gossip === "alive" || facts.gossip === "left") return false;
@@ -101,25 +114,34 @@ function decideWithSession(
 ): LivenessDecision {
   const { gossip, sessionSilentMs } = facts;
   const silenceMs = silenceMsOf(options);
-  if (gossip === "alive")
+  if (gossip === "alive") {
     return (sessionSilentMs ?? 0) < Math.max(silenceMs, onlyGossipMs(options))
       ? KEEP
       : { type: "down", message: DOWN_MESSAGES.silent };
+  }
   const message = gossip === "dead" ? DOWN_MESSAGES.declaredDead : DOWN_MESSAGES.unreachable;
-  if (sessionSilentMs !== undefined)
+  if (sessionSilentMs !== undefined) {
     return sessionSilentMs < silenceMs ? KEEP : { type: "down", message };
-  // A manager that reports nothing may not report the end of the session either. So rely on gossip, but first give a node that is only slow the time to refute it.
+  }
+  // A manager that reports nothing may not report the end of the session either. So rely on gossip,
+  // but first give a node that is only slow the time to refute it.
   return isGoneInGossip(facts) ? downAt(missedSinceMs(facts) + silenceMs, nowMs, message) : KEEP;
 }
 
-/** Since when the node counts as missing. Its session counted until its manager's last report, however old the verdict of gossip is. */
+/**
+ * Since when the node counts as missing. Its session counted until its manager's last report,
+ * however old the verdict of gossip is.
+ */
 function missedSinceMs({ gossipSinceMs, reportedAtMs = -Infinity, ...facts }: NodeFacts): number {
   return facts.sessionSilentMs === undefined
     ? Math.max(gossipSinceMs, reportedAtMs)
     : gossipSinceMs;
 }
 
-/** For how long gossip alone keeps a node that may not have noticed the failure of its session. It tries several managers in that time. */
+/**
+ * For how long gossip alone keeps a node that may not have noticed the failure of its session. It
+ * tries several managers in that time.
+ */
 function onlyGossipMs({ adoptionGraceMs, sessionAbsenceMs }: LivenessOptions): number {
   return Math.max(2 * adoptionGraceMs, sessionAbsenceMs);
 }
@@ -133,8 +155,9 @@ function decideWithoutSession(
   const { gossip, sessionLostAtMs, leadingSinceMs } = facts;
   if (sessionLostAtMs === undefined) {
     // This leader knows of no session.
-    if (gossip === "alive")
+    if (gossip === "alive") {
       return downAt(leadingSinceMs + onlyGossipMs(options), nowMs, DOWN_MESSAGES.onlyGossip);
+    }
     return downAt(leadingSinceMs + options.adoptionGraceMs, nowMs, DOWN_MESSAGES.unknownToLeader);
   }
   return gossip === "alive"
@@ -146,7 +169,10 @@ function isGoneInGossip(facts: NodeFacts): boolean {
   return (facts.gossip === "dead" || facts.gossip === "left") && isGossipNewerThanSession(facts);
 }
 
-/** Whether gossip's state is newer than the session. If the session was opened after gossip began to miss the node, the node is alive; only gossip does not reach it. */
+/**
+ * Whether gossip's state is newer than the session. If the session was opened after gossip began to
+ * miss the node, the node is alive; only gossip does not reach it.
+ */
 function isGossipNewerThanSession(facts: NodeFacts): boolean {
   const { sessionOpenedAtMs, suspectedAtMs = facts.gossipSinceMs } = facts;
   return sessionOpenedAtMs === undefined || suspectedAtMs > sessionOpenedAtMs;
@@ -158,11 +184,13 @@ function decideDeadInGossip(
   options: LivenessOptions,
 ): LivenessDecision {
   const message = facts.gossip === "left" ? DOWN_MESSAGES.shutDown : DOWN_MESSAGES.declaredDead;
-  // A new leader does not know how old the state in gossip is. Wait until the managers have announced their sessions.
+  // A new leader does not know how old the state in gossip is. Wait until the managers have
+  // announced their sessions.
   const inherited =
     facts.sessionOpenedAtMs === undefined && facts.gossipSinceMs === facts.leadingSinceMs;
   if (inherited) return downAt(facts.leadingSinceMs + options.sessionLossGraceMs, nowMs, message);
-  // Gossip takes longer than the default grace period to declare a node dead, so wait only for the part of the configured period that exceeds the default.
+  // Gossip takes longer than the default grace period to declare a node dead, so wait only for the
+  // part of the configured period that exceeds the default.
   const extraGraceMs =
     facts.gossip === "left" ? 0 : options.sessionLossGraceMs - DEFAULT_NODE_DOWN_MS;
   return downAt(facts.gossipSinceMs + extraGraceMs, nowMs, message);

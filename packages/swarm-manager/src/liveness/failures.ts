@@ -14,8 +14,8 @@ import {
 import type { NodeRecord } from "./node-record.ts";
 
 /**
- * How many more nodes may have their tasks replaced now. None may if so many fail that the network or an overload is the likely
- * cause. Nodes that failed long ago do not count.
+ * How many more nodes may have their tasks replaced now. None may if so many fail that the network
+ * or an overload is the likely cause. Nodes that failed long ago do not count.
  */
 export function replacementsLeft(tx: Transaction, factsOf: (node: Node) => NodeFacts): number {
   const counts = { healthy: 0, atOnce: 0, earlier: 0, replaced: 0 };
@@ -36,10 +36,14 @@ export function replacementsLeft(tx: Transaction, factsOf: (node: Node) => NodeF
   return Math.max(REPLACED_NODES_MIN, share) - replaced;
 }
 
-/** Whether many nodes have just responded late. Silent nodes are then likely to respond too, and replacements would add load. */
+/**
+ * Whether many nodes have just responded late. Silent nodes are then likely to respond too, and
+ * replacements would add load.
+ */
 export function isOverloaded(records: ReadonlyMap<string, NodeRecord>, nowMs: number): boolean {
   let slow = 0;
-  for (const { answeredLateAtMs = -Infinity } of records.values())
+  for (const { answeredLateAtMs = -Infinity } of records.values()) {
     if (nowMs - answeredLateAtMs < RATE_WINDOW_MS) slow++;
+  }
   return slow >= Math.max(2, records.size * SLOW_SHARE_MAX);
 }

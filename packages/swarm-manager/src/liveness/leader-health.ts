@@ -9,14 +9,20 @@ import {
 } from "./limits.ts";
 import type { LivenessOptions } from "./options.ts";
 
-/** Detects that the leader itself is or was cut off or stalled. Healthy nodes then look as if they had failed. */
+/**
+ * Detects that the leader itself is or was cut off or stalled. Healthy nodes then look as if they
+ * had failed.
+ */
 export class LeaderHealth {
   readonly #clock: Clock;
   readonly #gossip: GossipPort;
   readonly #options: LivenessOptions;
   #stallEndedAtMs = -Infinity;
   #longStallEndedAtMs = -Infinity;
-  /** When a silence first postponed a verdict. Its start does not count, since the leader may have been frozen. */
+  /**
+   * When a silence first postponed a verdict. Its start does not count, since the leader may have
+   * been frozen.
+   */
   #silenceNoticedAtMs = -Infinity;
 
   constructor(clock: Clock, gossip: GossipPort, options: LivenessOptions) {
@@ -36,7 +42,10 @@ export class LeaderHealth {
     });
   }
 
-  /** Until when nodes may still be returning after the last trouble. Short stalls and silences count only until `deadlineMs`. */
+  /**
+   * Until when nodes may still be returning after the last trouble. Short stalls and silences count
+   * only until `deadlineMs`.
+   */
   recoveredAtMs(deadlineMs: number): number {
     const { sessionAbsenceMs } = this.#options;
     const endedAtMs = Math.max(this.#stallEndedAtMs, this.#silenceEndedAtMs());
@@ -47,14 +56,17 @@ export class LeaderHealth {
     );
   }
 
-  /** Until when this node's apparent failure may be caused by the leader itself. Check again then. */
+  /**
+   * Until when this node's apparent failure may be caused by the leader itself. Check again then.
+   */
   unreliableUntilMs(
     { sessionOpenedAtMs = -Infinity, sessionLostAtMs }: NodeFacts,
     overdueSinceMs: number,
   ): number {
     const nowMs = this.#clock.now();
     const heardAtMs = nowMs - (this.#gossip.silence?.().currentMs ?? 0);
-    // A node that crashes closes its session before the silence. So the crash of the only other node casts no doubt on the leader.
+    // A node that crashes closes its session before the silence. So the crash of the only other
+    // node casts no doubt on the leader.
     const missedAtMs = sessionLostAtMs ?? nowMs;
     const deadlineMs = overdueSinceMs + SHORT_STALLS_DELAY_MS_MAX;
     const doubtfulMs = nowMs < deadlineMs ? GOSSIP_SILENCE_MS : SHORT_STALL_MS_MAX;

@@ -1,13 +1,16 @@
 /**
- * Sessions remembered per node: the current one, and replaced ones whose end is not reported yet. The oldest is dropped
- * first.
+ * Sessions remembered per node: the current one, and replaced ones whose end is not reported yet.
+ * The oldest is dropped first.
  */
 export const SESSIONS_PER_NODE_MAX = 8;
 
 /** Nodes marked down in one transaction. The others follow in the next one. */
 export const NODES_PER_TRANSACTION_MAX = 100;
 
-/** Nodes that are checked without returning to the event loop, e.g. by a new leader: a few milliseconds. */
+/**
+ * Nodes that are checked without returning to the event loop, e.g. by a new leader: a few
+ * milliseconds.
+ */
 export const NODES_PER_SLICE_MAX = 250;
 
 /** Delay before a failed write is tried again. */
@@ -28,16 +31,25 @@ export const HEARTBEAT_GAP_MS = 5_000;
 /** Time without a report after which a manager is silent. It sends one every 2 s. */
 export const MANAGER_SILENCE_MS = 4_000;
 
-/** A manager that neither reports nor responds in Raft for this many consecutive checks is considered cut off. Its sessions count as lost. */
+/**
+ * A manager that neither reports nor responds in Raft for this many consecutive checks is
+ * considered cut off. Its sessions count as lost.
+ */
 export const MANAGER_MISSES_MAX = 3;
 
-/** For this time after its last periodic report, a manager that responds in Raft counts as reporting. */
+/**
+ * For this time after its last periodic report, a manager that responds in Raft counts as
+ * reporting.
+ */
 export const REPORT_DELAY_MS_MAX = 30_000;
 
 /** Time without a session after which a node gets no new tasks. */
 export const NO_SESSION_MS = 10_000;
 
-/** Added to `NO_SESSION_MS` for each node of the swarm, because each change of a node's state is a write. */
+/**
+ * Added to `NO_SESSION_MS` for each node of the swarm, because each change of a node's state is a
+ * write.
+ */
 export const NO_SESSION_MS_PER_NODE = 5;
 
 /** If more nodes than this wait for a session, the managers are the likely cause. */
@@ -49,16 +61,25 @@ export const RECONNECTING_SHARE_MIN = 0.05;
 /** Reconnecting nodes keep their tasks until none of them has opened a session for this time. */
 export const RECONNECTION_PAUSE_MS = 30_000;
 
-/** Added to `RECONNECTION_PAUSE_MS` for each node of the swarm, because agents wait longer in a large one. */
+/**
+ * Added to `RECONNECTION_PAUSE_MS` for each node of the swarm, because agents wait longer in a
+ * large one.
+ */
 export const RECONNECTION_PAUSE_MS_PER_NODE = 30;
 
-/** Time without any gossip after which a leader considers itself cut off. Otherwise two packets arrive per second. */
+/**
+ * Time without any gossip after which a leader considers itself cut off. Otherwise two packets
+ * arrive per second.
+ */
 export const GOSSIP_SILENCE_MS = 2_000;
 
 /** A timer that is later than this shows that the leader was stalled. */
 export const TIMER_LATE_MS = 1_000;
 
-/** A stall or a silence of gossip up to this length is short. A busy leader has one after the other, so they postpone nothing for ever. */
+/**
+ * A stall or a silence of gossip up to this length is short. A busy leader has one after the other,
+ * so they postpone nothing for ever.
+ */
 export const SHORT_STALL_MS_MAX = 10_000;
 
 /** Short stalls and silences postpone the verdict on a node by at most this time. */
@@ -67,13 +88,22 @@ export const SHORT_STALLS_DELAY_MS_MAX = 60_000;
 /** Nodes that fail within this time count as failed simultaneously. */
 export const MASS_FAILURE_WINDOW_MS = 10_000;
 
-/** If at least two nodes and more than this share of all fail simultaneously, their tasks are held instead of replaced. */
+/**
+ * If at least two nodes and more than this share of all fail simultaneously, their tasks are held
+ * instead of replaced.
+ */
 export const FAILED_SHARE_MAX: number = 1 / 3;
 
-/** The same share holds tasks if at least three nodes fail one after the other within this time, and stay down. */
+/**
+ * The same share holds tasks if at least three nodes fail one after the other within this time, and
+ * stay down.
+ */
 export const GRADUAL_FAILURE_WINDOW_MS = 300_000;
 
-/** The time in which replacements are counted for their rate, and for which a node that has responded late counts as slow. */
+/**
+ * The time in which replacements are counted for their rate, and for which a node that has
+ * responded late counts as slow.
+ */
 export const RATE_WINDOW_MS = 60_000;
 
 /** The share of the nodes whose tasks are replaced in that time without a wait. */
@@ -82,7 +112,10 @@ export const REPLACED_SHARE_MAX = 0.1;
 /** The number of nodes whose tasks are replaced without a wait in a small swarm. */
 export const REPLACED_NODES_MIN = 5;
 
-/** If at least two nodes and this share of all are slow, the swarm is overloaded. Silent nodes then keep their tasks. */
+/**
+ * If at least two nodes and this share of all are slow, the swarm is overloaded. Silent nodes then
+ * keep their tasks.
+ */
 export const SLOW_SHARE_MAX = 0.1;
 
 /** The shortest time for which tasks are held. */
@@ -97,13 +130,19 @@ export const RELEASE_INTERVAL_MS = 10_000;
 /** The interval is shorter if all held nodes would take longer than this. */
 export const RELEASE_ALL_MS = 300_000;
 
-/** While the swarm is overloaded, the tasks of one node are replaced in this time, however many nodes are held. */
+/**
+ * While the swarm is overloaded, the tasks of one node are replaced in this time, however many
+ * nodes are held.
+ */
 export const OVERLOADED_RELEASE_INTERVAL_MS = 30_000;
 
 /** In a large overloaded swarm, the share of nodes whose tasks are replaced per interval. */
 export const OVERLOADED_RELEASE_SHARE = 0.02;
 
-/** Up to this share of held nodes is no mass failure. They do not wait for other nodes that return, or for short stalls. */
+/**
+ * Up to this share of held nodes is no mass failure. They do not wait for other nodes that return,
+ * or for short stalls.
+ */
 export const FEW_HELD_SHARE_MAX = 0.05;
 
 /** The shortest value of the settings `nodeDownMs` and `nodeRestartMs` of a swarm. */

@@ -37,15 +37,18 @@ export interface NodeMonitorOptions {
   readonly clock: Clock;
   readonly gossip: GossipPort;
   readonly options?: Partial<LivenessOptions>;
-  /** Whether a manager has just responded to the leader in Raft. Default: only gossip shows that a silent manager is lost. */
+  /**
+   * Whether a manager has just responded to the leader in Raft. Default: only gossip shows that a
+   * silent manager is lost.
+   */
   readonly isInContact?: (managerId: string) => boolean;
   /** Default: no logging. */
   readonly logger?: Logger;
 }
 
 /**
- * Marks failed nodes as down. Runs only on the leader. The leader service reports sessions to it, and marks nodes
- * ready.
+ * Marks failed nodes as down. Runs only on the leader. The leader service reports sessions to it,
+ * and marks nodes ready.
  * @sealed
  */
 export interface NodeMonitor extends SessionObserver {
@@ -56,7 +59,10 @@ export interface NodeMonitor extends SessionObserver {
   stop(): void;
 }
 
-/** Creates a node monitor, which is idle until `start`. @throws ControlError `invalid-argument` for invalid options. */
+/**
+ * Creates a node monitor, which is idle until `start`.
+ * @throws ControlError `invalid-argument` for invalid options.
+ */
 export function createNodeMonitor(options: NodeMonitorOptions): NodeMonitor {
   return new Monitor(options);
 }
@@ -167,8 +173,9 @@ class Monitor implements NodeMonitor {
     for (const { nodeId, sessionId, silentMs } of sessions) {
       this.#records.get(nodeId)?.late(sessionId, silentMs, this.#clock.now());
       // In a large swarm, the verdict of gossip may take longer than the silence.
-      if (silentMs >= PROBE_AFTER_SILENCE_MS && this.#gossip.stateOf(nodeId) === "alive")
+      if (silentMs >= PROBE_AFTER_SILENCE_MS && this.#gossip.stateOf(nodeId) === "alive") {
         this.#gossip.probeNow(nodeId);
+      }
     }
     void this.#checkInSlices(sessions.map(({ nodeId }) => nodeId));
   }
@@ -194,12 +201,14 @@ class Monitor implements NodeMonitor {
   }
 
   /**
-   * Closes the sessions of managers that were demoted or removed, since they may not be able to report it themselves.
+   * Closes the sessions of managers that were demoted or removed, since they may not be able to
+   * report it themselves.
    */
   #closeFormerManagerSessions(managerIds: Iterable<string>): void {
     const view = this.#store.view();
-    for (const managerId of managerIds)
+    for (const managerId of managerIds) {
       if (!isManager(view.get("node", managerId))) this.#sessionOwners.remove(managerId);
+    }
   }
 
   #onGossip(nodeId: string): void {
@@ -209,7 +218,8 @@ class Monitor implements NodeMonitor {
     this.#recordOf(nodeId).heard(state, this.#clock.now());
     this.#sessionOwners.review(nodeId);
     this.#check(nodeId);
-    // A node is usually down before gossip declares it dead. Add the accusing nodes to its stored outage now.
+    // A node is usually down before gossip declares it dead. Add the accusing nodes to its stored
+    // outage now.
     if (state === "dead" && node.status.state === "down") this.#writes.add(nodeId);
   }
 
@@ -286,7 +296,10 @@ class Monitor implements NodeMonitor {
     return wakeAtMs > nowMs ? { type: "keep", wakeAtMs } : verdict;
   }
 
-  /** Reevaluates a node's liveness. With `isOpening`, the leader service marks the node as ready, together with its new description. */
+  /**
+   * Reevaluates a node's liveness. With `isOpening`, the leader service marks the node as ready,
+   * together with its new description.
+   */
   #check(nodeId: string, { isOpening = false } = {}): void {
     const node = this.#store.view().get("node", nodeId);
     if (node === undefined) return;
@@ -308,16 +321,21 @@ class Monitor implements NodeMonitor {
     const unknownAtMs = outOfReachAtMs(facts, this.#records.size);
     if (unknownAtMs <= this.#clock.now()) return "unknown";
     const atMs = Math.min(unknownAtMs, verdict.wakeAtMs ?? Infinity);
-    if (atMs < Infinity)
+    if (atMs < Infinity) {
       record.cancelTimer = this.#leaderHealth.setTimerAt(atMs, () => this.#check(node.id));
+    }
     return isBackInReach(facts) ? "ready" : undefined;
   }
 
-  /** Finds out whether the process of a missing node has ended. A manager may have its session with itself, and nothing reports that end. */
+  /**
+   * Finds out whether the process of a missing node has ended. A manager may have its session with
+   * itself, and nothing reports that end.
+   */
   async #probePort(nodeId: string): Promise<void> {
     const record = this.#recordOf(nodeId);
-    if (record.port !== "unknown" || (record.hasSession && !this.#sessionOwners.has(nodeId)))
+    if (record.port !== "unknown" || (record.hasSession && !this.#sessionOwners.has(nodeId))) {
       return;
+    }
     if (this.#gossip.stateOf(nodeId) === "alive") return;
     record.port = "asked";
     const isClosed = (await this.#gossip.isPortClosed?.(nodeId)) === true;
@@ -345,18 +363,20 @@ class Monitor implements NodeMonitor {
     if (node === undefined) return;
     const accusers = accusersOf(currentSuspicion(this.#gossip, nodeId));
     if (node.status.state === "down" && node.outage !== undefined) {
-      if (node.outage.declaredBy === undefined && accusers.declaredBy !== undefined)
+      if (node.outage.declaredBy === undefined && accusers.declaredBy !== undefined) {
         tx.update({ ...node, outage: { ...node.outage, ...accusers } });
+      }
       return;
     }
     // Decide again: the node may have come back in the meantime.
     const verdict = this.#plan(node, this.#factsOf(node));
     if (verdict === "ready") markReady(tx, nodeId);
-    if (verdict === "unknown")
+    if (verdict === "unknown") {
       tx.update({
         ...node,
         status: { ...node.status, state: verdict, message: OUT_OF_REACH_MESSAGE },
       });
+    }
     if (typeof verdict !== "object") return;
     const { message } = verdict;
     if (verdict.isRestart === true) {

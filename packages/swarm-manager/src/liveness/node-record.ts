@@ -74,7 +74,10 @@ export class NodeRecord {
     this.overdueSinceMs = undefined;
   }
 
-  /** Records a closed session. `bye` counts even if this leader did not know the session, unless the node has another one. */
+  /**
+   * Records a closed session. `bye` counts even if this leader did not know the session, unless the
+   * node has another one.
+   */
   closed(sessionId: string, reason: "bye" | "lost", nowMs: number, heardAtMs: number): void {
     const known = this.#sessions.delete(sessionId);
     this.#heardAtMs = Math.max(this.#heardAtMs, heardAtMs);
@@ -99,7 +102,8 @@ export class NodeRecord {
 
   heard(gossip: GossipState, nowMs: number): void {
     if (gossip === this.#gossip) return;
-    // Remember when the suspicion began only if this leader saw it begin. For an inherited suspicion, the sessions that managers announce to the new leader would wrongly look newer.
+    // Remember when the suspicion began only if this leader saw it begin. For an inherited
+    // suspicion, the sessions that managers announce to the new leader would wrongly look newer.
     const isSeen = this.#gossip === "suspect" && gossip === "dead" && this.#hasHeard;
     this.#suspectedAtMs = isSeen ? this.#gossipSinceMs : undefined;
     this.#hasHeard = true;
@@ -111,7 +115,10 @@ export class NodeRecord {
     this.#gossipSinceMs = nowMs;
   }
 
-  /** Call it for each stored version of the node. Later changes of a node that restarts do not give it more time. */
+  /**
+   * Call it for each stored version of the node. Later changes of a node that restarts do not give
+   * it more time.
+   */
   stored({ status, updatedAtMs }: Node): void {
     if (status.state === "disconnected") this.#restartingSinceMs ??= updatedAtMs;
     else this.#restartingSinceMs = undefined;

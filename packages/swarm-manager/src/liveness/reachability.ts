@@ -5,8 +5,8 @@ import { NO_SESSION_MS, NO_SESSION_MS_PER_NODE, SESSION_SILENCE_MS } from "./lim
 export const OUT_OF_REACH_MESSAGE = "no session with a manager";
 
 /**
- * From when a ready node cannot get new tasks, or `Infinity`. That replaces no task and is easy to undo, so neither gossip nor
- * load nor the settings of the swarm postpone it.
+ * From when a ready node cannot get new tasks, or `Infinity`. That replaces no task and is easy to
+ * undo, so neither gossip nor load nor the settings of the swarm postpone it.
  */
 export function outOfReachAtMs(facts: NodeFacts, swarmSize: number): number {
   const { sessionSilentMs = 0, sessionLostAtMs = facts.leadingSinceMs } = facts;

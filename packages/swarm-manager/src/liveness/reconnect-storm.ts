@@ -9,8 +9,8 @@ import {
 import type { NodeRecord } from "./node-record.ts";
 
 /**
- * Detects a reconnect storm, in which many nodes reopen their sessions, as after the loss of a manager. Thousands of handshakes can take minutes, so
- * the deadline follows the progress.
+ * Detects a reconnect storm, in which many nodes reopen their sessions, as after the loss of a
+ * manager. Thousands of handshakes can take minutes, so the deadline follows the progress.
  */
 export class ReconnectStormDetector {
   readonly #clock: Clock;
@@ -18,7 +18,10 @@ export class ReconnectStormDetector {
   readonly #onEnded: (postponedIds: readonly string[]) => void;
   /** Nodes without a session that may be alive. */
   readonly #waiting = new Set<string>();
-  /** Each node counts as progress only once, so one that comes and goes cannot postpone the deadline for ever. */
+  /**
+   * Each node counts as progress only once, so one that comes and goes cannot postpone the deadline
+   * for ever.
+   */
   readonly #arrived = new Set<string>();
   readonly #postponed = new Set<string>();
   /** When the reconnect storm last made progress. Absent if there is none. */
@@ -40,13 +43,17 @@ export class ReconnectStormDetector {
     if (facts !== undefined && isWaiting(facts) && this.#mayRun(nodeId)) this.#waiting.add(nodeId);
     else if (this.#waiting.delete(nodeId) && facts?.sessionOpen === true) this.#arrive(nodeId);
     const { size } = this.#waiting;
-    if (size > Math.max(RECONNECTING_NODES_MIN, this.#records.size * RECONNECTING_SHARE_MIN))
+    if (size > Math.max(RECONNECTING_NODES_MIN, this.#records.size * RECONNECTING_SHARE_MIN)) {
       this.#progressAtMs ??= nowMs;
-    else if (this.#progressAtMs !== undefined && (size === 0 || this.#endsAtMs() <= nowMs))
+    } else if (this.#progressAtMs !== undefined && (size === 0 || this.#endsAtMs() <= nowMs)) {
       this.#onEnded(this.#end());
+    }
   }
 
-  /** Until when a node that seems to have failed keeps its tasks. An earlier end is passed to `onEnded`. */
+  /**
+   * Until when a node that seems to have failed keeps its tasks. An earlier end is passed to
+   * `onEnded`.
+   */
   postpone(nodeId: string, { sessionOpen }: NodeFacts): number {
     if (this.#progressAtMs === undefined || sessionOpen || !this.#mayRun(nodeId)) return -Infinity;
     this.#postponed.add(nodeId);

@@ -16,13 +16,20 @@ interface RateLimiterOptions {
   readonly logger: Logger;
 }
 
-/** Limits the rate of task replacement after a mass failure. A held node is down, but keeps its tasks. Held nodes are released to the planners after a wait, at a rate that depends on the size of the swarm. */
+/**
+ * Limits the rate of task replacement after a mass failure. A held node is down, but keeps its
+ * tasks. Held nodes are released to the planners after a wait, at a rate that depends on the size
+ * of the swarm.
+ */
 export class ReplacementRateLimiter {
   readonly #options: RateLimiterOptions;
   /** Since when this leader knows that a node is held, by node id, oldest first. */
   readonly #heldSinceMs = new Map<string, number>();
   #mostHeld = 0;
-  /** When the last node would have been released, had there been an interval before each node of a burst. */
+  /**
+   * When the last node would have been released, had there been an interval before each node of a
+   * burst.
+   */
   #releasedAtMs = -Infinity;
   /** Nodes whose release is being written. */
   readonly #releasing = new Set<string>();
@@ -33,13 +40,18 @@ export class ReplacementRateLimiter {
     this.#options = options;
   }
 
-  /** Tracks whether a node is held. Call it for each stored version of a node; with `undefined` for a removed one. */
+  /**
+   * Tracks whether a node is held. Call it for each stored version of a node; with `undefined` for
+   * a removed one.
+   */
   stored(nodeId: string, node: Node | undefined): void {
-    if (node?.status.state === "ready" && this.#heldSinceMs.has(nodeId))
+    if (node?.status.state === "ready" && this.#heldSinceMs.has(nodeId)) {
       this.#returnedAtMs = this.#options.clock.now();
+    }
     if (node === undefined || !isHeld(node)) this.#heldSinceMs.delete(nodeId);
-    else if (!this.#heldSinceMs.has(nodeId))
+    else if (!this.#heldSinceMs.has(nodeId)) {
       this.#heldSinceMs.set(nodeId, this.#options.clock.now());
+    }
     this.#mostHeld = Math.max(this.#mostHeld, this.#heldSinceMs.size);
     if (this.#heldSinceMs.size === 0) this.stop();
     else if (this.#cancelTimer === undefined) this.#advance();
@@ -52,7 +64,10 @@ export class ReplacementRateLimiter {
     this.#mostHeld = 0;
   }
 
-  /** Releases the nodes that are due. A node stays first in the queue until its release is stored, so a failed write is repeated. */
+  /**
+   * Releases the nodes that are due. A node stays first in the queue until its release is stored,
+   * so a failed write is repeated.
+   */
   #advance(): void {
     const { clock, leaderHealth, isOverloaded, swarmSize } = this.#options;
     const { holdMsMax, intervalMs, burst } = releaseRateOf(
@@ -90,9 +105,11 @@ export class ReplacementRateLimiter {
     try {
       await writeWithSplitting(nodeIds, (part) =>
         store.update((tx) => {
-          for (const node of part.map((id) => tx.get("node", id)))
-            if (node?.outage !== undefined && isHeld(node))
+          for (const node of part.map((id) => tx.get("node", id))) {
+            if (node?.outage !== undefined && isHeld(node)) {
               tx.update({ ...node, outage: { ...node.outage, isHeld: undefined } });
+            }
+          }
         }),
       );
     } catch (error) {

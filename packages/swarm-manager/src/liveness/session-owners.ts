@@ -9,12 +9,17 @@ interface SessionOwner {
   /** Whether its periodic reports arrive. Managers of earlier releases send none. */
   isPunctual: boolean;
   punctualAtMs?: number;
-  /** Whether it responded in Raft at the last check, and its periodic reports, if any, may only be late. */
+  /**
+   * Whether it responded in Raft at the last check, and its periodic reports, if any, may only be
+   * late.
+   */
   isExcused: boolean;
   /** Checks in a row at which it was silent, and did not respond in Raft either. */
   misses: number;
   cancelTimer?: (() => void) | undefined;
-  /** While the manager seems to have failed, the sessions that it had: their nodes by session id. */
+  /**
+   * While the manager seems to have failed, the sessions that it had: their nodes by session id.
+   */
   suspended?: Map<string, string> | undefined;
 }
 
@@ -29,7 +34,10 @@ interface SessionOwnersOptions {
 
 const NONE: ReadonlySet<string> = new Set();
 
-/** The managers that have or had sessions. One that fails or is cut off cannot report the end of its sessions, so they are closed here. */
+/**
+ * The managers that have or had sessions. One that fails or is cut off cannot report the end of its
+ * sessions, so they are closed here.
+ */
 export class SessionOwners {
   readonly #options: SessionOwnersOptions;
   readonly #owners = new Map<string, SessionOwner>();
@@ -42,7 +50,10 @@ export class SessionOwners {
     return this.#owners.has(nodeId);
   }
 
-  /** Whether the manager would report a closed session. One that responds in Raft would report the end of a session, even if its periodic reports are late, or it sends none. */
+  /**
+   * Whether the manager would report a closed session. One that responds in Raft would report the
+   * end of a session, even if its periodic reports are late, or it sends none.
+   */
   isReporting(managerId: string): boolean {
     const owner = this.#owners.get(managerId);
     return owner !== undefined && (owner.isPunctual || owner.isExcused);
@@ -67,12 +78,16 @@ export class SessionOwners {
     }));
     owner.reportedAtMs = reportedAtMs;
     owner.misses = 0;
-    if (owner.cancelTimer === undefined && this.#options.isInContact !== undefined)
+    if (owner.cancelTimer === undefined && this.#options.isInContact !== undefined) {
       this.#watch(managerId, owner);
+    }
     return owner;
   }
 
-  /** Call it with each periodic report. While they arrive, the manager keeps its sessions, whatever gossip says of it. */
+  /**
+   * Call it with each periodic report. While they arrive, the manager keeps its sessions, whatever
+   * gossip says of it.
+   */
   heard(managerId: string): void {
     const owner = this.add(managerId);
     const wasSilent = !this.isReporting(managerId);
@@ -93,9 +108,9 @@ export class SessionOwners {
     const state = gossip.stateOf(nodeId);
     const isSilent = !this.isReporting(nodeId);
     const isGone = state === "dead" || state === "left" || owner.misses >= MANAGER_MISSES_MAX;
-    if (records.get(nodeId)?.port === "closed" || (isGone && isSilent))
+    if (records.get(nodeId)?.port === "closed" || (isGone && isSilent)) {
       owner.suspended = new Map([...(owner.suspended ?? []), ...this.#close(nodeId, owner, NONE)]);
-    else this.#reopen(nodeId, owner);
+    } else this.#reopen(nodeId, owner);
   }
 
   /** Call it when a manager reports the end of a session. */
@@ -155,21 +170,32 @@ export class SessionOwners {
     const { clock, records, onChanged } = this.#options;
     const nowMs = clock.now();
     const closed = new Map<string, string>();
-    for (const [nodeId, record] of records)
-      for (const id of record.closeManagerSessions(managerId, stillOpen, nowMs, owner.reportedAtMs))
+    for (const [nodeId, record] of records) {
+      for (const id of record.closeManagerSessions(
+        managerId,
+        stillOpen,
+        nowMs,
+        owner.reportedAtMs,
+      )) {
         closed.set(id, nodeId);
+      }
+    }
     onChanged([...closed.values()]);
     return closed;
   }
 
-  /** Restores a manager's suspended sessions. A manager that was only slow still has its sessions. It does not report them again, unless it was marked as down. */
+  /**
+   * Restores a manager's suspended sessions. A manager that was only slow still has its sessions.
+   * It does not report them again, unless it was marked as down.
+   */
   #reopen(managerId: string, owner: SessionOwner): void {
     const { clock, records, onChanged } = this.#options;
     const { suspended } = owner;
     if (suspended === undefined) return;
     owner.suspended = undefined;
-    for (const [sessionId, nodeId] of suspended)
+    for (const [sessionId, nodeId] of suspended) {
       records.get(nodeId)?.opened(sessionId, managerId, clock.now());
+    }
     onChanged([...suspended.values()]);
   }
 }

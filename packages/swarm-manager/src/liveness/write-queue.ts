@@ -12,7 +12,10 @@ interface WriteQueueOptions {
   readonly write: (tx: Transaction, nodeIds: readonly string[]) => void;
 }
 
-/** Nodes whose stored state is outdated. Those that are added during one transaction are written together in the next. */
+/**
+ * Nodes whose stored state is outdated. Those that are added during one transaction are written
+ * together in the next.
+ */
 export class WriteQueue {
   readonly #options: WriteQueueOptions;
   readonly #nodeIds = new Set<string>();

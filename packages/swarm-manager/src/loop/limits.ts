@@ -1,18 +1,26 @@
 /**
- * Changes in one transaction; a larger plan needs several. Limits log entries, and the time that one takes to apply.
+ * Changes in one transaction; a larger plan needs several. Limits log entries, and the time that
+ * one takes to apply.
  */
 export const CHANGES_PER_TRANSACTION_MAX = 200;
 
-/** Transactions of one plan in flight; the next ones wait. They start in one event-loop iteration. */
+/**
+ * Transactions of one plan in flight; the next ones wait. They start in one event-loop iteration.
+ */
 export const TRANSACTIONS_IN_FLIGHT_MAX = 2;
 
 /** Minimum time between the starts of two runs. Under load, one run then handles many changes. */
 export const RUN_SPACING_MS = 10;
 
-/** Time after which a run yields to the event loop, before it calls the next planner or writes a plan. */
+/**
+ * Time after which a run yields to the event loop, before it calls the next planner or writes a
+ * plan.
+ */
 export const PLANNING_SLICE_MS = 4;
 
-/** Ids of changed objects that are remembered. With more, the planner reads the whole state instead. */
+/**
+ * Ids of changed objects that are remembered. With more, the planner reads the whole state instead.
+ */
 export const CHANGED_IDS_MAX = 10_000;
 
 /** First delay after a planner failed. It doubles with each consecutive failure. */
@@ -21,21 +29,29 @@ export const FAILURE_BACKOFF_MS_MIN = 100;
 /** Longest delay after consecutive failures. */
 export const FAILURE_BACKOFF_MS_MAX = 10_000;
 
-/** Longest timer. Later times are reached in several steps, because JavaScript timers end at 2³¹ ms. */
+/**
+ * Longest timer. Later times are reached in several steps, because JavaScript timers end at 2³¹ ms.
+ */
 export const TIMER_MS_MAX = 3_600_000;
 
-/** Objects with recorded reasons. The one without a new reason for the longest time is dropped first. */
+/**
+ * Objects with recorded reasons. The one without a new reason for the longest time is dropped
+ * first.
+ */
 export const EXPLAINED_OBJECTS_MAX = 10_000;
 
 /** Reasons per object; older ones are dropped. */
 export const REASONS_PER_OBJECT_MAX = 8;
 
-/** Delay before a planner checks an object again whose planned change was dropped, because the object had changed. */
+/**
+ * Delay before a planner checks an object again whose planned change was dropped, because the
+ * object had changed.
+ */
 export const CONFLICT_RETRY_MS = 100;
 
 /**
- * Objects that a planner reads without returning to the event loop, when it has to read the whole state or the tasks
- * of many changed nodes: a few milliseconds.
+ * Objects that a planner reads without returning to the event loop, when it has to read the whole
+ * state or the tasks of many changed nodes: a few milliseconds.
  */
 export const SCAN_BATCH_OBJECTS_MAX = 1_000;
 

@@ -4,7 +4,10 @@ import { SCAN_BATCH_OBJECTS_MAX } from "./limits.ts";
 
 type Kind = ScheduledRecheck["kind"];
 
-/** Lists all objects of some kinds in batches. Objects that change in the meantime must be checked separately. */
+/**
+ * Lists all objects of some kinds in batches. Objects that change in the meantime must be checked
+ * separately.
+ */
 export class ObjectScan {
   #kinds: readonly Kind[];
   /** The last listed id of the first kind in `#kinds`. */
@@ -33,7 +36,10 @@ export class ObjectScan {
     }
   }
 
-  /** Estimates how many objects a planner reads for this one. A planner reads a service with all of its tasks, and a node too, unless it gets the tasks themselves. */
+  /**
+   * Estimates how many objects a planner reads for this one. A planner reads a service with all of
+   * its tasks, and a node too, unless it gets the tasks themselves.
+   */
   #weightOf(view: View, object: SwarmObject): number {
     if (object.kind === "service") return 1 + replicasOf(view, object.spec.mode);
     if (object.kind === "task" || this.#kinds.includes("task")) return 1;

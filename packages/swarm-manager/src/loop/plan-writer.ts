@@ -8,13 +8,13 @@ type PlanStore = Pick<SwarmStore, "update">;
 type Group = readonly PlannedChange[];
 
 /**
- * Writes planned changes in transactions of limited size, and waits until they are applied. A group is dropped
- * completely if one of its objects has changed since the planner read it, if one of its new addresses is in use, or if
- * the service of a new task was removed.
+ * Writes planned changes in transactions of limited size, and waits until they are applied. A group
+ * is dropped completely if one of its objects has changed since the planner read it, if one of its
+ * new addresses is in use, or if the service of a new task was removed.
  *
  * @returns the dropped changes.
- * @throws errors of `store.update`, after waiting for the transactions in flight. If the store refuses a single group, the others
- * are still written, and its error is thrown at the end.
+ * @throws errors of `store.update`, after waiting for the transactions in flight. If the store
+ *   refuses a single group, the others are still written, and its error is thrown at the end.
  */
 export async function writePlan(
   store: PlanStore,
@@ -101,7 +101,9 @@ class GroupRefusal extends Error {
   }
 }
 
-/** Whether the error is an address conflict. Checks only the code, so that it works with any store. */
+/**
+ * Whether the error is an address conflict. Checks only the code, so that it works with any store.
+ */
 function isAddressConflict(error: Error): boolean {
   return "code" in error && error.code === "address-conflict";
 }

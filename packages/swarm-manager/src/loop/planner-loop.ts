@@ -34,23 +34,27 @@ export interface PlannerLoopOptions {
 }
 
 /**
- * Runs planners on the leader. Waits until the state changes or a planner's time has come, calls the planners whose
- * objects changed, writes their plans, and waits until these are applied. It never polls.
+ * Runs planners on the leader. Waits until the state changes or a planner's time has come, calls
+ * the planners whose objects changed, writes their plans, and waits until these are applied. It
+ * never polls.
  *
- * If a planner throws, or the store refuses its changes, it runs again after a delay that grows from 0.1 to 10 seconds.
- * Other planners continue. If an object changed while a change to it was planned, the change is dropped and planned
- * again.
+ * If a planner throws, or the store refuses its changes, it runs again after a delay that grows
+ * from 0.1 to 10 seconds. Other planners continue. If an object changed while a change to it was
+ * planned, the change is dropped and planned again.
  * @sealed
  */
 export interface PlannerLoop {
   /**
-   * Call it when this manager becomes the leader. Each planner first reads the whole state. Does nothing if it runs
-   * already.
+   * Call it when this manager becomes the leader. Each planner first reads the whole state. Does
+   * nothing if it runs already.
    */
   start(): void;
   /** Stops planning. Resolves when writes in flight have ended. The loop can be started again. */
   stop(): Promise<void>;
-  /** Why planners on this manager changed an object, or could not: at most eight reasons, newest last. */
+  /**
+   * Why planners on this manager changed an object, or could not: at most eight reasons, newest
+   * last.
+   */
   explain(objectId: string): readonly Reason[];
 }
 
@@ -96,13 +100,17 @@ class Loop implements PlannerLoop {
   }
 
   #onEvent(event: ChangeEvent): void {
-    for (const { type, object } of event.changes)
+    for (const { type, object } of event.changes) {
       if (type === "delete") this.#reasons.forget(object.id);
+    }
     for (const queue of this.#queues) queue.add(event);
     this.#schedule();
   }
 
-  /** Sets the timer for the next due planner. During a run does nothing, since the run calls this at its end. */
+  /**
+   * Sets the timer for the next due planner. During a run does nothing, since the run calls this at
+   * its end.
+   */
   #schedule(): void {
     if (this.#running !== undefined) return;
     const dueAtMs = Math.min(...this.#queues.map((queue) => queue.dueAtMs()));
@@ -112,7 +120,8 @@ class Loop implements PlannerLoop {
     // If the system clock was set back, wait for at most one interval.
     const spacedAtMs = Math.min(this.#runStartedAtMs, nowMs) + RUN_SPACING_MS;
     const atMs = Math.max(dueAtMs, spacedAtMs, nowMs);
-    // After a suspend or a jump of the clock, a timer may be far from firing although its time has passed.
+    // After a suspend or a jump of the clock, a timer may be far from firing although its time has
+    // passed.
     const isBehind = this.#timerAtMs < nowMs && this.#timerDelayMs > RUN_SPACING_MS;
     if (atMs >= this.#timerAtMs && !isBehind) return;
     this.#disarm();
@@ -129,7 +138,8 @@ class Loop implements PlannerLoop {
 
   #onTimer(): void {
     this.#disarm();
-    // A run from before `stop` and `start` may still wait for its writes. It schedules the next run when it ends.
+    // A run from before `stop` and `start` may still wait for its writes. It schedules the next run
+    // when it ends.
     if (this.#running !== undefined) return;
     this.#runStartedAtMs = this.#options.clock.now();
     this.#sliceStartedAtMs = this.#runStartedAtMs;
@@ -161,7 +171,10 @@ class Loop implements PlannerLoop {
     }
   }
 
-  /** Whether the time slice is used up. Waiting for a write counts too, because the run continues in the event-loop iteration that applied it. */
+  /**
+   * Whether the time slice is used up. Waiting for a write counts too, because the run continues in
+   * the event-loop iteration that applied it.
+   */
   #isSliceOver(): boolean {
     return this.#options.clock.now() - this.#sliceStartedAtMs >= PLANNING_SLICE_MS;
   }
@@ -187,12 +200,14 @@ class Loop implements PlannerLoop {
     if (plan.changes.length === 0) return;
     if (this.#isSliceOver()) await this.#pause();
     let { changes } = plan;
-    for (const other of this.#queues.includes(queue) ? this.#queues : [])
+    for (const other of this.#queues.includes(queue) ? this.#queues : []) {
       if (other !== queue) changes = this.#amend(other, changes);
+    }
     if (changes !== plan.changes && this.#isSliceOver()) await this.#pause();
     if (!this.#queues.includes(queue)) return;
     const dropped = await writePlan(store, changes);
-    // Usually the conflicting change arrives as an event. This is for the case that it is never committed.
+    // Usually the conflicting change arrives as an event. This is for the case that it is never
+    // committed.
     queue.recheckAt(nowMs + CONFLICT_RETRY_MS, dropped);
   }
 

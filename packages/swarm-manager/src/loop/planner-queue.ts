@@ -30,7 +30,10 @@ export class PlannerQueue {
   readonly #backoff = new Backoff(FAILURE_BACKOFF_MS_MIN, FAILURE_BACKOFF_MS_MAX);
   #backoffUntilMs = -Infinity;
 
-  /** Starts with the whole state. With `startsEmpty`, the planner sees only what changes from now on. */
+  /**
+   * Starts with the whole state. With `startsEmpty`, the planner sees only what changes from now
+   * on.
+   */
   constructor(planner: Planner, { startsEmpty = false }: { readonly startsEmpty?: boolean } = {}) {
     this.#all = !startsEmpty;
     this.planner = planner;
@@ -38,8 +41,9 @@ export class PlannerQueue {
 
   /** Adds the changed objects of an event. */
   add(event: ChangeEvent): void {
-    if (event.restored || event.changes.some(({ object }) => object.kind === "cluster"))
+    if (event.restored || event.changes.some(({ object }) => object.kind === "cluster")) {
       this.#all = true;
+    }
     if (this.#all) return;
     for (const change of event.changes) this.#changed.addChange(change);
     this.#all = this.#changed.size > CHANGED_IDS_MAX;
@@ -47,12 +51,16 @@ export class PlannerQueue {
 
   /** When the planner must run next; `Infinity` if nothing is planned. */
   dueAtMs(): number {
-    if (this.#all || this.#scan !== undefined || this.#changed.size > 0)
+    if (this.#all || this.#scan !== undefined || this.#changed.size > 0) {
       return this.#backoffUntilMs;
+    }
     return Math.max(Math.min(this.#wakeAllAtMs, this.#wakes.nextAtMs), this.#backoffUntilMs);
   }
 
-  /** Removes and returns the due objects. `undefined` means the whole state. `view` is the current one. */
+  /**
+   * Removes and returns the due objects. `undefined` means the whole state. `view` is the current
+   * one.
+   */
   take(nowMs: number, view: View): ChangedIds | undefined {
     const isWhole = this.#all || this.#wakeAllAtMs <= nowMs;
     const changed = this.#changed;
@@ -75,7 +83,9 @@ export class PlannerQueue {
     return changed;
   }
 
-  /** Lets the planner amend the changes of another one, unless it has to read the whole state first. */
+  /**
+   * Lets the planner amend the changes of another one, unless it has to read the whole state first.
+   */
   amend(view: View, nowMs: number, changes: readonly PlannedChange[]): readonly PlannedChange[] {
     if (this.#all || this.#scan !== undefined) return changes;
     return this.planner.amend?.(view, nowMs, this.#changed, changes) ?? changes;
@@ -92,9 +102,10 @@ export class PlannerQueue {
   }
 
   /**
-   * Makes the planner check the objects of dropped changes again at `timeMs`: for a new task the one that it replaces, or
-   * its whole service if it replaces none. Also checks the whole service if a task was to stop without a replacement: the
-   * reason can be the service, as when it is scaled down, and then the task itself looks as it should.
+   * Makes the planner check the objects of dropped changes again at `timeMs`: for a new task the
+   * one that it replaces, or its whole service if it replaces none. Also checks the whole service
+   * if a task was to stop without a replacement: the reason can be the service, as when it is
+   * scaled down, and then the task itself looks as it should.
    */
   recheckAt(atMs: number, dropped: readonly PlannedChange[]): void {
     const creating = new Set<string>();
@@ -102,18 +113,22 @@ export class PlannerQueue {
     for (const { type, group } of dropped) (type === "create" ? creating : changing).add(group);
     for (const { type, group, object } of dropped) {
       const { kind, id } = object;
-      if (type !== "create" && (kind === "task" || kind === "node" || kind === "service"))
+      if (type !== "create" && (kind === "task" || kind === "node" || kind === "service")) {
         this.#wakes.add({ kind, id, atMs });
+      }
       if (kind !== "task") continue;
       const isReplacement = creating.has(group) && changing.has(group);
       const isStart = type !== "create" && isLive(object);
       // Which replica of a job comes next depends on all of them.
-      if (object.jobIteration !== undefined || !(isReplacement || isStart))
+      if (object.jobIteration !== undefined || !(isReplacement || isStart)) {
         this.#wakes.add({ kind: "service", id: object.serviceId, atMs });
+      }
     }
   }
 
-  /** The plan failed or could not be written: the planner reads the whole state again after a delay. */
+  /**
+   * The plan failed or could not be written: the planner reads the whole state again after a delay.
+   */
   failed(nowMs: number): void {
     this.#all = true;
     this.#backoffUntilMs = nowMs + this.#backoff.next();
@@ -161,7 +176,8 @@ export class MutableChangedIds implements ChangedIds {
     const isLastStateSeen = !this.tasks.has(id);
     if (kind === "service" || kind === "node" || kind === "task") this.add(kind, id);
     if (kind === "volume" || kind === "stack") this.hasVolumes = true;
-    // Planners cannot read deleted tasks. Unless they have seen the task end, they must check its service and node.
+    // Planners cannot read deleted tasks. Unless they have seen the task end, they must check its
+    // service and node.
     if (type !== "delete" || kind !== "task") return;
     if (isLastStateSeen && hasEnded(object) && !isLive(object)) return;
     this.services.add(object.serviceId);

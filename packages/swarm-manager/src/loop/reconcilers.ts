@@ -13,7 +13,10 @@ import { FAILING_WORK_MAX } from "./limits.ts";
 /** What the reconcilers of the leader may use. */
 export interface LeaderContext {
   readonly store: SwarmStore;
-  /** The clock of the replicated state, in Unix milliseconds. It never goes back, so it can stay ahead for years after one manager's clock was wrong. */
+  /**
+   * The clock of the replicated state, in Unix milliseconds. It never goes back, so it can stay
+   * ahead for years after one manager's clock was wrong.
+   */
   readonly clock: Clock;
   /** For the times of schedules, and the validity of certificates. */
   readonly systemClock: Pick<Clock, "now">;
@@ -32,13 +35,19 @@ export interface ExplainSubject {
   readonly services: readonly Service[];
 }
 
-/** A reconciler that runs on the leader. Each leadership gets a new one, which continues from the state. */
+/**
+ * A reconciler that runs on the leader. Each leadership gets a new one, which continues from the
+ * state.
+ */
 export interface LeaderReconciler extends Reconciler {
   /** For logs and metrics. */
   readonly name: string;
   /** The work for a key. Completes the sentence "The leader cannot …". */
   describe(key: string, view: View): string;
-  /** Whether `explain` shows a failure of the key for this subject. It shows all failures for managers. */
+  /**
+   * Whether `explain` shows a failure of the key for this subject. It shows all failures for
+   * managers.
+   */
   concerns?(key: string, subject: ExplainSubject, view: View): boolean;
 }
 

@@ -18,7 +18,10 @@ interface PeerCalls {
   readonly getStateVersion: { readonly answer: Schema<number> };
   /** Responds once a leader and a quorum have confirmed a read on that manager. */
   readonly confirmQuorum: { readonly answer: Schema<boolean> };
-  /** The failing background work. Empty unless the manager is the leader. Earlier releases do not know this call. */
+  /**
+   * The failing background work. Empty unless the manager is the leader. Earlier releases do not
+   * know this call.
+   */
   readonly getFailingWork: {
     readonly request: Schema<WorkSelection>;
     readonly answer: Schema<readonly FailingWork[]>;
@@ -64,7 +67,10 @@ export function peerClient(
   return managerClient(PEER_CALLS, (...call) => channels.call(raftId, ...call));
 }
 
-/** Fetches the leader's failing work. Returns nothing if the leader does not respond in time, or runs an earlier release. */
+/**
+ * Fetches the leader's failing work. Returns nothing if the leader does not respond in time, or
+ * runs an earlier release.
+ */
 export function fetchFailingWork(
   leader: Pick<LeaderRoute, "call">,
   clock: Clock,

@@ -14,8 +14,8 @@ export interface FollowRaftOptions {
 }
 
 /**
- * Reacts to events of the Raft group: starts and stops the services of the leader, and updates the directory of
- * managers.
+ * Reacts to events of the Raft group: starts and stops the services of the leader, and updates the
+ * directory of managers.
  */
 export function followRaft(options: FollowRaftOptions): void {
   options.raft.subscribe((event) => handleRaftEvent(options, event));

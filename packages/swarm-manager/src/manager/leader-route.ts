@@ -18,7 +18,11 @@ export interface LeaderRouteOptions {
 export interface LeaderRoute {
   /** For the reports of this manager's dispatcher. */
   readonly port: LeaderPort;
-  /** Calls a method on the leader. @throws ControlError `no-leader` while there is no leader, and the errors of {@link ManagerChannels.call}. */
+  /**
+   * Calls a method on the leader.
+   * @throws ControlError `no-leader` while there is no leader, and the errors of
+   *   {@link ManagerChannels.call}.
+   */
   call(
     method: string,
     params: unknown,
@@ -37,8 +41,8 @@ export function createLeaderRoute({
     if (leader === undefined) throw noLeader();
     return leader === id ? answer(method, params) : channels.call(leader, method, params, options);
   };
-  // Reports of this manager's sessions were checked when they were decoded, so the local leader service is called
-  // directly.
+  // Reports of this manager's sessions were checked when they were decoded, so the local leader
+  // service is called directly.
   const port = createRemoteLeader((method, params) => {
     const { id, leader } = raft.status();
     return leader === id ? here[method](params as never) : call(method, params);

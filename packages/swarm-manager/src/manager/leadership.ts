@@ -29,8 +29,8 @@ export interface LeadershipOptions extends Pick<
 }
 
 /**
- * Starts and stops the services that run only on the leader. They get everything from the state, nothing from earlier
- * leaders.
+ * Starts and stops the services that run only on the leader. They get everything from the state,
+ * nothing from earlier leaders.
  */
 export interface Leadership {
   begin(): void;
@@ -77,8 +77,8 @@ export function createLeadership(options: LeadershipOptions): Leadership {
 }
 
 /**
- * Repeats writes that a crash may have interrupted: the first objects of a swarm, and the membership of a new manager.
- * Records the address of this manager if it changed.
+ * Repeats writes that a crash may have interrupted: the first objects of a swarm, and the
+ * membership of a new manager. Records the address of this manager if it changed.
  */
 async function repairState(options: LeadershipOptions): Promise<void> {
   const { store, self, availability = "active", hostname, newCluster, peers, newId } = options;

@@ -2,8 +2,8 @@ import { ControlError } from "../errors.ts";
 import type { RaftPort } from "../ports/raft.ts";
 
 /**
- * A Raft group with one member and no log, which is always the leader. For tests and examples, with a store on
- * `createLocalProposer`. Members cannot be added.
+ * A Raft group with one member and no log, which is always the leader. For tests and examples, with
+ * a store on `createLocalProposer`. Members cannot be added.
  */
 export function createLocalRaft(raftId = 1): RaftPort {
   const refuse = (): Promise<never> =>

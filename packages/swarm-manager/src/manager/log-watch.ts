@@ -17,15 +17,19 @@ export interface LogWatchOptions {
 }
 
 /**
- * Checks that this manager follows the log. A read barrier passes only if the manager reaches a leader with a quorum and
- * applies its entries, so one check covers all causes. While it passes, agents get heartbeats. When it does not, they are
- * sent to other managers, unless those have no quorum either.
+ * Checks that this manager follows the log. A read barrier passes only if the manager reaches a
+ * leader with a quorum and applies its entries, so one check covers all causes. While it passes,
+ * agents get heartbeats. When it does not, they are sent to other managers, unless those have no
+ * quorum either.
  */
 export class LogWatch {
   readonly #options: LogWatchOptions;
   readonly #unsubscribe: () => void;
   #cancelTimer: () => void = () => undefined;
-  /** Intervals since a barrier last passed. Not a duration: a frozen process must not count its own pause. */
+  /**
+   * Intervals since a barrier last passed. Not a duration: a frozen process must not count its own
+   * pause.
+   */
   #misses = 0;
   #intervals = 0;
   #isReading = false;
@@ -61,8 +65,9 @@ export class LogWatch {
 
   #check(): void {
     this.#intervals += 1;
-    if (this.#intervals % (HEARTBEAT_INTERVAL_MS / LOG_CHECK_INTERVAL_MS) === 0)
+    if (this.#intervals % (HEARTBEAT_INTERVAL_MS / LOG_CHECK_INTERVAL_MS) === 0) {
       this.#isHeartbeatDue = true;
+    }
     if (this.#misses++ >= LOG_CHECK_MISSES_MAX) {
       if (this.#mayOthersServe()) this.#shed("this manager cannot follow the leader's log");
       else this.#resume();
@@ -85,11 +90,15 @@ export class LogWatch {
     this.#isHeartbeatDue = false;
   }
 
-  /** Whether another manager is the leader, or enough voters are alive to elect one without this manager. */
+  /**
+   * Whether another manager is the leader, or enough voters are alive to elect one without this
+   * manager.
+   */
   #mayOthersServe(): boolean {
     const { raft, peers, gossip } = this.#options;
     const { id, leader, core } = raft.status();
-    // A leader without a quorum steps down. One that is only slow must not add reconnections to its load.
+    // A leader without a quorum steps down. One that is only slow must not add reconnections to its
+    // load.
     if (leader !== undefined) return leader !== id;
     const { voters } = core.confState;
     const alive = peers
@@ -100,8 +109,9 @@ export class LogWatch {
   }
 
   #shed(reason: string): void {
-    if (!this.#isShedding)
+    if (!this.#isShedding) {
       this.#options.logger.warn({ reason }, "sending agents to other managers");
+    }
     this.#isShedding = true;
     this.#options.dispatcher.shed(reason);
   }

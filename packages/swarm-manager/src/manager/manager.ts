@@ -28,15 +28,26 @@ export interface Manager {
   readonly control: FullControlApi;
   readonly joins: JoinService;
   readonly certificates: CertificateService;
-  /** Serves the connection of one agent until it ends. `peer` is the certificate that it presented. */
+  /**
+   * Serves the connection of one agent until it ends. `peer` is the certificate that it presented.
+   */
   acceptSession(channel: SessionChannel, peer?: SessionPeer): void;
-  /** Handles a call that another manager made with its {@link ManagerChannels}. @throws ControlError */
+  /**
+   * Handles a call that another manager made with its {@link ManagerChannels}.
+   * @throws ControlError
+   */
   answer(method: string, params: unknown): Promise<unknown>;
-  /** Resolves when the swarm has its first objects. Rejects with the reason of `signal` if that is aborted first. */
+  /**
+   * Resolves when the swarm has its first objects. Rejects with the reason of `signal` if that is
+   * aborted first.
+   */
   initialised(signal: AbortSignal): Promise<void>;
   /** Whether there is a known leader, which calls need. */
   hasLeader(): boolean;
-  /** Returns another manager that has a quorum, with or without this one. `undefined` if none says so within 5 s. */
+  /**
+   * Returns another manager that has a quorum, with or without this one. `undefined` if none says
+   * so within 5 s.
+   */
   findQuorum(): Promise<KnownManager | undefined>;
   /** Whether this node is a member of the Raft group, as voter or learner. */
   isMember(): boolean;
@@ -44,17 +55,24 @@ export interface Manager {
   isRemoved(): boolean;
   /** Number of agents that have their session with this manager. */
   sessions(): number;
-  /** The background work that fails, such as a deployment whose writes are refused. Empty unless this is the leader. */
+  /**
+   * The background work that fails, such as a deployment whose writes are refused. Empty unless
+   * this is the leader.
+   */
   failingWork(): readonly FailingWork[];
   /** The members of the Raft group with their nodes. */
   managers(): readonly KnownManager[];
   /**
-   * Closes all sessions, transfers leadership if this manager is the leader, and stops Raft. Cannot be started again.
+   * Closes all sessions, transfers leadership if this manager is the leader, and stops Raft. Cannot
+   * be started again.
    */
   stop(): Promise<void>;
 }
 
-/** Creates and starts the services of a manager: control API, dispatcher, planners, node monitor and joins. */
+/**
+ * Creates and starts the services of a manager: control API, dispatcher, planners, node monitor and
+ * joins.
+ */
 export function createManager(options: ManagerOptions): Manager {
   const { self, store, raft, channels, gossip, logger = silentLogger } = options;
   const clock = createSteadyClock(options.clock);
@@ -104,7 +122,10 @@ export function createManager(options: ManagerOptions): Manager {
   };
 }
 
-/** Forwards a call to the leader, unless the leader's release is too old and would ignore a part of the request. */
+/**
+ * Forwards a call to the leader, unless the leader's release is too old and would ignore a part of
+ * the request.
+ */
 function forwardTo(
   leader: Pick<LeaderRoute, "call">,
   managers: PeerQueryOptions,
@@ -118,7 +139,10 @@ function forwardTo(
   };
 }
 
-/** Returns a function that tells whether this manager leads. Every write checks this, and reading the full Raft status is costly. */
+/**
+ * Returns a function that tells whether this manager leads. Every write checks this, and reading
+ * the full Raft status is costly.
+ */
 function watchRole(raft: RaftPort): () => boolean {
   let isLeader: boolean | undefined;
   raft.subscribe(() => (isLeader = undefined));

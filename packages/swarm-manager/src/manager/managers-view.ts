@@ -3,7 +3,10 @@ import type { ManagerView } from "../control/api.ts";
 import type { GossipPort } from "../ports/gossip.ts";
 import type { RaftPort } from "../ports/raft.ts";
 
-/** The current view of each manager, by node id: role from Raft, reachability from gossip and conditions. */
+/**
+ * The current view of each manager, by node id: role from Raft, reachability from gossip and
+ * conditions.
+ */
 export function viewManagers(
   store: Pick<SwarmStore, "view">,
   raft: Pick<RaftPort, "status">,

@@ -15,8 +15,8 @@ import type { CallWebhook } from "../ports/webhook.ts";
 import type { NextTime } from "../rules/schedules/occurrences.ts";
 
 /**
- * Why this node stopped being a manager. `removed`: it was removed from the Raft group. Otherwise its log or its state
- * machine failed.
+ * Why this node stopped being a manager. `removed`: it was removed from the Raft group. Otherwise
+ * its log or its state machine failed.
  * @sealed
  */
 export type EndReason = "removed" | { readonly error: unknown };
@@ -37,31 +37,49 @@ export interface ManagerOptions {
   readonly availability?: Availability;
   /** Settings of the swarm, if this node creates it. Default: the usual ones. */
   readonly newCluster?: NewClusterSettings | undefined;
-  /** Name of this node if it is the first one of a new swarm. Default: unknown until its agent has a session. */
+  /**
+   * Name of this node if it is the first one of a new swarm. Default: unknown until its agent has a
+   * session.
+   */
   readonly hostname?: string;
-  /** Returns a new id of 25 characters `[0-9a-z]`. It must not be predictable: join secrets are made with it too. */
+  /**
+   * Returns a new id of 25 characters `[0-9a-z]`. It must not be predictable: join secrets are made
+   * with it too.
+   */
   readonly newId: () => string;
   /** Returns a new id for a member of the Raft group. */
   readonly newRaftId: () => number;
-  /** Gives the swarm a certificate authority. Agents must then prove who they are. Default: no certificates. */
+  /**
+   * Gives the swarm a certificate authority. Agents must then prove who they are. Default: no
+   * certificates.
+   */
   readonly crypto?: CryptoPort | undefined;
   /** Gets the certificates of routes. Default: routes have only their own certificates. */
   readonly issuer?: IssuerPort | undefined;
-  /** The secret that nodes of earlier releases use, in base64. Such a swarm changes to certificates in steps. Default: none. */
+  /**
+   * The secret that nodes of earlier releases use, in base64. Such a swarm changes to certificates
+   * in steps. Default: none.
+   */
   readonly sharedSecret?: string | undefined;
-  /** Keeps the swarm's state version, so that managers can go back to the earlier release. Default: no. */
+  /**
+   * Keeps the swarm's state version, so that managers can go back to the earlier release. Default:
+   * no.
+   */
   readonly holdStateVersion?: boolean | undefined;
   readonly clock: Clock;
   /** Default: no logging. */
   readonly logger?: Logger;
   /**
-   * Called on the leader before each write of the control API. Rejects with a ControlError, for example because the
-   * disk is full. Default: all writes are accepted.
+   * Called on the leader before each write of the control API. Rejects with a ControlError, for
+   * example because the disk is full. Default: all writes are accepted.
    */
   readonly admitWrite?: () => Promise<void>;
   /** See {@link DispatcherOptions.hasOtherHolder}. */
   readonly hasOtherHolder?: DispatcherOptions["hasOtherHolder"];
-  /** Called on the leader after each run of a planner, for metrics. Must not throw. Default: nothing. */
+  /**
+   * Called on the leader after each run of a planner, for metrics. Must not throw. Default:
+   * nothing.
+   */
   readonly onPlannerRun?: ((run: PlannerRun) => void) | undefined;
   /** Connects to the volumes of a node, for moves. Default: moves fail. */
   readonly openVolumes?: OpenVolumes | undefined;
@@ -69,9 +87,15 @@ export interface ManagerOptions {
   readonly openData?: OpenData | undefined;
   /** Sends HTTP requests to the alert URLs. Default: this manager sends no alerts. */
   readonly callWebhook?: CallWebhook | undefined;
-  /** Waits for an `import()` of background work. A simulation stops its clock meanwhile. Default: it only waits. */
+  /**
+   * Waits for an `import()` of background work. A simulation stops its clock meanwhile. Default: it
+   * only waits.
+   */
   readonly load?: (<T>(code: Promise<T>) => Promise<T>) | undefined;
-  /** Computes the times of scheduled jobs. Default: schedules are refused, and this manager starts no runs. */
+  /**
+   * Computes the times of scheduled jobs. Default: schedules are refused, and this manager starts
+   * no runs.
+   */
   readonly nextTime?: NextTime | undefined;
   /** Called when this node stops being a manager. Default: nothing. */
   readonly onEnded?: (reason: EndReason) => void;

@@ -18,8 +18,9 @@ export interface PeerQueryOptions {
 }
 
 /**
- * Asks every manager for its state version, since a leader of an earlier release does not store it. Returns the
- * versions by node id. For managers that do not respond in time, returns the stored version.
+ * Asks every manager for its state version, since a leader of an earlier release does not store it.
+ * Returns the versions by node id. For managers that do not respond in time, returns the stored
+ * version.
  */
 export function fetchStateVersions(
   options: PeerQueryOptions,
@@ -45,8 +46,8 @@ export function fetchStateVersions(
 }
 
 /**
- * Returns another manager that reports a quorum before the deadline, or `undefined`. That quorum need not include this
- * manager: it may be cut off, or the others may have removed it.
+ * Returns another manager that reports a quorum before the deadline, or `undefined`. That quorum
+ * need not include this manager: it may be cut off, or the others may have removed it.
  */
 export function findQuorum(options: PeerQueryOptions): Promise<KnownManager | undefined> {
   const { peers, selfId, channels, clock } = options;

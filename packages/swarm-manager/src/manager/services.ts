@@ -119,7 +119,10 @@ function isInContact({ self, store, raft }: ManagerOptions, managerId: string): 
   return managerId === self.nodeId || peer?.recentlyActive === true;
 }
 
-/** Waits for Raft's read barrier. @throws ControlError `no-leader`; otherwise the error of the read. */
+/**
+ * Waits for Raft's read barrier.
+ * @throws ControlError `no-leader`; otherwise the error of the read.
+ */
 async function passBarrier(raft: RaftPort): Promise<void> {
   try {
     await raft.read();

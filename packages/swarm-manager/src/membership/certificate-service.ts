@@ -26,26 +26,31 @@ import { isRaftMember } from "./raft-membership.ts";
 import { retireMember, type RetireMemberOptions } from "./retire-member.ts";
 
 /**
- * The swarm's certificate authority, as nodes use it. Works on every manager. Requests are PKCS#10 as PEM.
- * @throws ControlError on every asynchronous method: `not-found` if the node was removed, `failed-precondition` if the key is not
- * the node's. After other errors, repeat the call.
+ * The swarm's certificate authority, as nodes use it. Works on every manager. Requests are PKCS#10
+ * as PEM.
+ * @throws ControlError on every asynchronous method: `not-found` if the node was removed,
+ *   `failed-precondition` if the key is not the node's. After other errors, repeat the call.
  * @sealed
  */
 export interface CertificateService {
-  /** The trust of a node by this manager's state, with the secrets of its role. `undefined` without an authority. */
+  /**
+   * The trust of a node by this manager's state, with the secrets of its role. `undefined` without
+   * an authority.
+   */
   trustOf(nodeId: string): Trust | undefined;
   /** Returns a certificate for the key in `request`, after the leader has recorded that key. */
   issue(applicant: CertificateRequester, request: string): Promise<Grant>;
   /**
-   * Returns the node's trust; needs no leader. With a request for its current key, a manager also gets a provisional
-   * certificate. Pass one only if the certificate of `key` has the role manager.
+   * Returns the node's trust; needs no leader. With a request for its current key, a manager also
+   * gets a provisional certificate. Pass one only if the certificate of `key` has the role manager.
    */
   refresh(key: ProvenKey, request: string | undefined): Promise<Grant>;
   /** Adds a promoted node to the Raft group. Does nothing if it is a member. */
   completePromotion(key: ProvenKey, promotion: Promotion): Promise<void>;
   /**
-   * Removes a manager that has lost its log from the Raft group. It keeps its role, and can then complete a promotion with
-   * a new Raft id. Refused while its member still responds. Does nothing if it is no member.
+   * Removes a manager that has lost its log from the Raft group. It keeps its role, and can then
+   * complete a promotion with a new Raft id. Refused while its member still responds. Does nothing
+   * if it is no member.
    */
   retireMember?(key: ProvenKey): Promise<Grant>;
 }
@@ -138,8 +143,9 @@ export class Certificates implements CertificateService {
     await retireMember(this.#options, nodeId).catch(throwAsControlError);
     const grant = this.#grant(nodeId, undefined);
     // Warn only for a manager. A demoted node also makes this call if its local state was behind.
-    if (grant.trust.role === "manager")
+    if (grant.trust.role === "manager") {
       logger.warn({ nodeId }, "a manager has lost its log; it rejoins as a new member");
+    }
     return grant;
   }
 
@@ -148,8 +154,9 @@ export class Certificates implements CertificateService {
     const { store, barrier } = this.#options;
     if (isKeyOfNode(store.view(), key)) return;
     await barrier();
-    if (!isKeyOfNode(store.view(), key))
+    if (!isKeyOfNode(store.view(), key)) {
       throw keyNotAccepted(requireMember(store.view(), key.nodeId));
+    }
   }
 
   #grant(nodeId: string, certificate: NodeChain | undefined): Grant {

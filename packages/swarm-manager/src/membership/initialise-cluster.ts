@@ -15,13 +15,18 @@ export interface InitialiseClusterOptions extends NewClusterSettings {
     readonly hostname?: string | undefined;
     readonly availability: Availability;
   };
-  /** Returns a new id of 25 characters `[0-9a-z]`. It must not be predictable: join secrets are made with it too. */
+  /**
+   * Returns a new id of 25 characters `[0-9a-z]`. It must not be predictable: join secrets are made
+   * with it too.
+   */
   readonly newId: () => string;
 }
 
 /**
- * Writes the first transaction of a swarm: the cluster object with its join secrets, and the first manager's node.
- * @throws ControlError `failed-precondition` if the swarm already exists, and the errors of every write.
+ * Writes the first transaction of a swarm: the cluster object with its join secrets, and the first
+ * manager's node.
+ * @throws ControlError `failed-precondition` if the swarm already exists, and the errors of every
+ *   write.
  */
 export async function initialiseCluster(
   store: SwarmStore,
@@ -56,7 +61,8 @@ export async function initialiseCluster(
     })
     .catch(throwAsControlError);
   const cluster = store.view().get("cluster", id);
-  if (cluster === undefined)
+  if (cluster === undefined) {
     throw new ControlError("unknown-outcome", "the cluster object was deleted again");
+  }
   return cluster;
 }

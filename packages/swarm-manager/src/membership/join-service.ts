@@ -26,7 +26,10 @@ export interface Joiner {
   readonly certificate?: NodeChain | undefined;
 }
 
-/** Adds machines to the swarm. Runs on the leader. The caller has already checked the join token. @sealed */
+/**
+ * Adds machines to the swarm. Runs on the leader. The caller has already checked the join token.
+ * @sealed
+ */
 export interface JoinService {
   /**
    * The leader's address, or undefined if this manager is the leader.
@@ -34,17 +37,21 @@ export interface JoinService {
    */
   leaderElsewhere(): string | undefined;
   /**
-   * Creates the node object, and its certificate in the same write. @throws ControlError as every write;
-   * `invalid-argument` if the release is too old for a manager, or the request for the certificate is invalid.
+   * Creates the node object, and its certificate in the same write.
+   * @throws ControlError as every write; `invalid-argument` if the release is too old for a
+   *   manager, or the request for the certificate is invalid.
    */
   register(request: JoinRequest): Promise<Joiner>;
   /**
-   * Adds a registered manager to the Raft group as a learner, after checking that its address is reachable, and makes
-   * it a voter if it catches up soon. `unknown`: the change may still take effect. If it rejects, the machine is not a
-   * member.
+   * Adds a registered manager to the Raft group as a learner, after checking that its address is
+   * reachable, and makes it a voter if it catches up soon. `unknown`: the change may still take
+   * effect. If it rejects, the machine is not a member.
    */
   activate(joiner: Joiner): Promise<"member" | "unknown">;
-  /** Deletes the node object of a machine that did not become a member. Never rejects; failures are logged. */
+  /**
+   * Deletes the node object of a machine that did not become a member. Never rejects; failures are
+   * logged.
+   */
   withdraw(joiner: Joiner): Promise<void>;
 }
 
@@ -125,7 +132,11 @@ export function createJoinService(options: JoinServiceOptions): JoinService {
   };
 }
 
-/** Stores the membership of a node that has just joined the Raft group. A failed write is ignored, because the next leader repeats it. If the node was removed meanwhile, removes its Raft member and rethrows. */
+/**
+ * Stores the membership of a node that has just joined the Raft group. A failed write is ignored,
+ * because the next leader repeats it. If the node was removed meanwhile, removes its Raft member
+ * and rethrows.
+ */
 async function recordMember(
   { raft, store }: JoinServiceOptions,
   nodeId: string,
@@ -163,7 +174,10 @@ async function promoteSoon(
   }
 }
 
-/** Throws unless the new manager is reachable. A member that the others cannot reach would weaken the quorum. */
+/**
+ * Throws unless the new manager is reachable. A member that the others cannot reach would weaken
+ * the quorum.
+ */
 async function assertReachable(
   channels: Pick<ManagerChannels, "probe">,
   address: string,

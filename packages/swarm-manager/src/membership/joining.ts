@@ -11,7 +11,10 @@ import { precondition, throwAsControlError } from "../errors.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { requireObject } from "../require.ts";
 
-/** A machine's request to join the swarm. It comes through the join protocol, not through the control API. */
+/**
+ * A machine's request to join the swarm. It comes through the join protocol, not through the
+ * control API.
+ */
 export interface JoinRequest {
   readonly role: "worker" | "manager";
   readonly availability: Availability;
@@ -20,13 +23,16 @@ export interface JoinRequest {
   readonly address: string;
   /** The `STATE_VERSION` of the joining machine's release. Default 1. */
   readonly stateVersion?: number | undefined;
-  /** PKCS#10 as PEM, for which `JoinService.register` issues the node's first certificate. Default: it issues none. */
+  /**
+   * PKCS#10 as PEM, for which `JoinService.register` issues the node's first certificate. Default:
+   * it issues none.
+   */
   readonly certificateRequest?: string | undefined;
 }
 
 /**
- * Registers a machine that joins the swarm. Runs on the leader. The node's state is `unknown` until its agent opens a
- * session. A manager becomes a Raft member with {@link setManagerMembership}.
+ * Registers a machine that joins the swarm. Runs on the leader. The node's state is `unknown` until
+ * its agent opens a session. A manager becomes a Raft member with {@link setManagerMembership}.
  * @throws ControlError `no-leader`, `unavailable`, `unknown-outcome`
  */
 export async function addNode(
@@ -64,8 +70,8 @@ export async function addNode(
 }
 
 /**
- * Records that a node is a member of the Raft group, or with `undefined` that it no longer is. The latter revokes its
- * certificates as a manager.
+ * Records that a node is a member of the Raft group, or with `undefined` that it no longer is. The
+ * latter revokes its certificates as a manager.
  * @throws ControlError `not-found`, `no-leader`, `unavailable`, `unknown-outcome`
  */
 export async function setManagerMembership(
@@ -82,8 +88,8 @@ export async function setManagerMembership(
 }
 
 /**
- * Removes a node of {@link addNode} whose join failed. Fails if the node has had a session or is a Raft member. Does
- * nothing if the node does not exist.
+ * Removes a node of {@link addNode} whose join failed. Fails if the node has had a session or is a
+ * Raft member. Does nothing if the node does not exist.
  * @throws ControlError `failed-precondition`, `no-leader`, `unavailable`, `unknown-outcome`
  */
 export async function withdrawNode(store: SwarmStore, nodeId: string): Promise<void> {

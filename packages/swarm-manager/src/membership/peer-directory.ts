@@ -27,8 +27,9 @@ function decodeMemberContext(context: Uint8Array): MemberContext | undefined {
 }
 
 /**
- * The addresses of the Raft group's members. They come from the store; for members that are not in the store yet, from
- * the change of the group that added them; after a restart, at first from `known`.
+ * The addresses of the Raft group's members. They come from the store; for members that are not in
+ * the store yet, from the change of the group that added them; after a restart, at first from
+ * `known`.
  */
 export interface PeerDirectory {
   addressOf(raftId: number): string | undefined;
@@ -43,7 +44,10 @@ export interface PeerDirectoryOptions {
   readonly store: Pick<SwarmStore, "view" | "subscribe">;
   /** The managers known before a restart. Default: none. */
   readonly known?: readonly KnownManager[];
-  /** Called after each change, so that the managers can be saved for the next start. Default: nothing. */
+  /**
+   * Called after each change, so that the managers can be saved for the next start. Default:
+   * nothing.
+   */
   readonly onChange?: (managers: readonly KnownManager[]) => void;
 }
 
@@ -62,8 +66,9 @@ export function createPeerDirectory({
     return true;
   };
   /**
-   * Raft id by node id, from the store. If a manager disappears from the store, it left the group before; a snapshot
-   * does not report that separately. A member that was never in the store may be newer than the store, and is kept.
+   * Raft id by node id, from the store. If a manager disappears from the store, it left the group
+   * before; a snapshot does not report that separately. A member that was never in the store may be
+   * newer than the store, and is kept.
    */
   const stored = new Map<string, number>();
   const read = (nodeId: string, manager: ManagerMembership | undefined): boolean => {

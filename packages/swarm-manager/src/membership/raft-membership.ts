@@ -23,7 +23,8 @@ export function createRaftMembership(
         voter === id || core.peers.some((peer) => peer.id === voter && peer.recentlyActive);
       const hasQuorum = (group: readonly number[]): boolean =>
         group.filter(isReachable).length > group.length / 2;
-      // The current voters must agree to the removal, and the remaining ones must be able to continue.
+      // The current voters must agree to the removal, and the remaining ones must be able to
+      // continue.
       return hasQuorum(voters) && hasQuorum(voters.filter((voter) => voter !== raftId));
     },
     removeManager: async (raftId) => {

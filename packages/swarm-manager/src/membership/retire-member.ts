@@ -13,9 +13,11 @@ export interface RetireMemberOptions {
 }
 
 /**
- * Removes the Raft member of a node that has lost its log. The node keeps its role and its keys, so it can then join the
- * group with a new id, as after a promotion. Runs on the leader, and can be repeated.
- * @throws ControlError `unavailable` if the member still responds; the errors of Raft and of the store.
+ * Removes the Raft member of a node that has lost its log. The node keeps its role and its keys, so
+ * it can then join the group with a new id, as after a promotion. Runs on the leader, and can be
+ * repeated.
+ * @throws ControlError `unavailable` if the member still responds; the errors of Raft and of the
+ *   store.
  */
 export async function retireMember(
   { store, raft, peers }: RetireMemberOptions,

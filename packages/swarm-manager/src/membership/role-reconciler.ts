@@ -23,14 +23,18 @@ export interface RoleReconcilerOptions {
 export interface RoleReconciler {
   /** Call it when this manager becomes the leader. */
   start(): void;
-  /** Call it when this manager is no longer the leader. The next leader completes unfinished changes. */
+  /**
+   * Call it when this manager is no longer the leader. The next leader completes unfinished
+   * changes.
+   */
   stop(): void;
 }
 
 /**
- * Removes demoted nodes from the Raft group, one at a time and only while the group keeps its quorum and its artifacts.
- * Makes learners with the role manager voters as soon as they have caught up; a slow learner does not delay others. All
- * pending work follows from the state, so a new leader can continue.
+ * Removes demoted nodes from the Raft group, one at a time and only while the group keeps its
+ * quorum and its artifacts. Makes learners with the role manager voters as soon as they have caught
+ * up; a slow learner does not delay others. All pending work follows from the state, so a new
+ * leader can continue.
  */
 export function createRoleReconciler(options: RoleReconcilerOptions): RoleReconciler {
   let running: RunningReconcilers | undefined;
@@ -57,7 +61,10 @@ export function nodeRoleReconciler({
   const allKeys = (view: View): string[] =>
     Array.from(view.listBy("node", "role", "member"), ({ id }) => id);
 
-  /** Whether a demoted manager can leave the Raft group. If it has the last copy of an artifact, it stays even after `DEMOTION_WAIT_MS`. */
+  /**
+   * Whether a demoted manager can leave the Raft group. If it has the last copy of an artifact, it
+   * stays even after `DEMOTION_WAIT_MS`.
+   */
   const mayLeave = (node: Member): boolean => {
     const sinceMs = demotedAtMs.get(node.id) ?? clock.now();
     demotedAtMs.set(node.id, sinceMs);
@@ -73,7 +80,8 @@ export function nodeRoleReconciler({
     allKeys,
     keysOf: ({ object }, view) =>
       object.kind === "node" && object.manager !== undefined ? allKeys(view) : [],
-    // Demotions share a lane, so that each is checked against the quorum that the one before has left.
+    // Demotions share a lane, so that each is checked against the quorum that the one before has
+    // left.
     placeOf: (id, view) => ({ lane: isDemoted(view.get("node", id)) ? "demotions" : id, rank: 0 }),
     parallelMax: 1,
     async reconcile(id) {

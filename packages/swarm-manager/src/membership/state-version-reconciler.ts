@@ -14,13 +14,17 @@ export interface StateVersionReconcilerOptions {
 const KEY = "managers";
 
 /**
- * Stores the state version of each manager, and raises the swarm's version once all managers understand a newer one.
- * It has one key. Unlike other reconcilers, it outlives a leadership, because joins do.
+ * Stores the state version of each manager, and raises the swarm's version once all managers
+ * understand a newer one. It has one key. Unlike other reconcilers, it outlives a leadership,
+ * because joins do.
  */
 export class StateVersionReconciler implements LeaderReconciler {
   readonly name = "state-version";
   readonly #options: StateVersionReconcilerOptions;
-  /** Versions announced to this leader, by node id. A manager may announce its version before it is in the state. */
+  /**
+   * Versions announced to this leader, by node id. A manager may announce its version before it is
+   * in the state.
+   */
   readonly #announced = new Map<string, number>();
   readonly #joining = new Set<{ readonly stateVersion: number }>();
   /** Set while this manager is the leader. */
@@ -70,8 +74,10 @@ export class StateVersionReconciler implements LeaderReconciler {
   }
 
   /**
-   * Runs `join` for a manager with this version. Meanwhile the swarm's version does not rise above it.
-   * @throws ControlError `invalid-argument` if the swarm's version is higher already; `join` is then not called.
+   * Runs `join` for a manager with this version. Meanwhile the swarm's version does not rise above
+   * it.
+   * @throws ControlError `invalid-argument` if the swarm's version is higher already; `join` is
+   *   then not called.
    */
   async whileJoining<T>(stateVersion: number, join: () => Promise<T>): Promise<T> {
     while (this.#write !== undefined) await this.#write;
@@ -102,7 +108,10 @@ export class StateVersionReconciler implements LeaderReconciler {
     };
   }
 
-  /** The lowest version of all members, including joining ones. A member that is not in the state yet counts as 1. */
+  /**
+   * The lowest version of all members, including joining ones. A member that is not in the state
+   * yet counts as 1.
+   */
   #lowestVersion(view: View): number {
     const { voters, learners } = this.#options.raft.status().core.confState;
     const stored = [...view.listBy("node", "role", "member")].flatMap(

@@ -33,8 +33,9 @@ export class AddressAllocator {
   }
 
   /**
-   * Assigns addresses to a task, and to its node in networks where the node has none (see {@link joinedNodes}). Returns
-   * undefined if a network does not have enough; {@link hasFreeAddresses} then returns false for it.
+   * Assigns addresses to a task, and to its node in networks where the node has none (see
+   * {@link joinedNodes}). Returns undefined if a network does not have enough;
+   * {@link hasFreeAddresses} then returns false for it.
    */
   take(taskId: string, node: Node, networkIds: readonly string[]): NetworkAddress[] | undefined {
     const ofTask: NetworkAddress[] = [];
@@ -47,7 +48,8 @@ export class AddressAllocator {
       if (address !== undefined) ofTask.push(address);
       if (address !== undefined && isNew === (own !== undefined)) continue;
       for (const given of [...ofTask, ...ofNode]) this.#given.delete(addressKey(given));
-      // If the node got the last free address, that is still free for a task on a node that is in the network already.
+      // If the node got the last free address, that is still free for a task on a node that is in
+      // the network already.
       if (own !== undefined) this.#full.delete(id);
       this.#fullForNodes.add(id);
       return undefined;
@@ -115,8 +117,9 @@ export class AddressAllocator {
 
   #wasTaken(key: string): boolean {
     if (this.#recent.has(key, this.#nowMs)) return true;
-    for (const { status } of this.view.listBy("task", "address", key))
+    for (const { status } of this.view.listBy("task", "address", key)) {
       if (isRecent(status.appliedAtMs, this.#nowMs)) return true;
+    }
     return false;
   }
 }

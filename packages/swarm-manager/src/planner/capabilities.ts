@@ -38,7 +38,10 @@ const BUILT_IN_LOG_DRIVERS: ReadonlySet<string> = new Set([
   "syslog",
 ]);
 
-/** The capability to relay routed ports. The relay of an earlier release does not let other nodes reach a port that only a route names. */
+/**
+ * The capability to relay routed ports. The relay of an earlier release does not let other nodes
+ * reach a port that only a route names.
+ */
 const ROUTED_PORTS: Capability = {
   isOffered: (engine) =>
     engine.features?.includes(ROUTES_FEATURE) === true || offersOverlay(engine),
@@ -69,22 +72,26 @@ export function capabilitiesFor(
         },
   ];
   if (usesOverlay(spec, service)) needs.push(overlayOrRelay(view, spec));
-  if (service?.endpoint?.routes?.some(({ port }) => port !== undefined) === true)
+  if (service?.endpoint?.routes?.some(({ port }) => port !== undefined) === true) {
     needs.push(ROUTED_PORTS);
-  if (service?.endpoint?.routes?.some(({ check }) => check !== undefined) === true)
+  }
+  if (service?.endpoint?.routes?.some(({ check }) => check !== undefined) === true) {
     needs.push(feature(ROUTE_CHECKS_FEATURE));
+  }
   for (const id of networksOf(spec, service)) {
     const network = view.get("network", id);
     if (network !== undefined) needs.push(...networkNeeds(network));
   }
-  if (service?.spec.labels[CLIENT_ADDRESS_LABEL] === "keep")
+  if (service?.spec.labels[CLIENT_ADDRESS_LABEL] === "keep") {
     needs.push(feature(CLIENT_ADDRESS_LABEL));
+  }
   if (service !== undefined && isOneOff(service.spec)) needs.push(feature(ONE_OFF_FEATURE));
   if (spec.container.templates !== undefined) needs.push(feature(TEMPLATES_FEATURE));
   if (storedImageDigest(image) !== undefined) needs.push(feature(STORED_IMAGES_FEATURE));
   if (bundlesOf(spec.container).length > 0) needs.push(feature(BUNDLES_FEATURE));
-  if (isProcess)
+  if (isProcess) {
     return [...needs, ...processLimits(spec), ...processFeaturesOf(spec.container).map(feature)];
+  }
   if (needsHostAccess(task)) needs.push(feature(HOST_ACCESS_FEATURE));
   if (spec.container.hostPid === true) needs.push(feature(HOST_PID_FEATURE));
   for (const { volume } of spec.container.mounts ?? []) {
@@ -92,8 +99,9 @@ export function capabilitiesFor(
     if (driver !== "" && driver !== "local") needs.push(plugin("Volume", driver));
   }
   const logDriver = spec.logDriver?.name ?? "";
-  if (logDriver !== "" && !BUILT_IN_LOG_DRIVERS.has(logDriver))
+  if (logDriver !== "" && !BUILT_IN_LOG_DRIVERS.has(logDriver)) {
     needs.push(plugin("Log", logDriver));
+  }
   return needs;
 }
 
@@ -125,7 +133,10 @@ function feature(id: string): Capability {
   return { isOffered: ({ features = [] }) => features.includes(id), name: FEATURES[id] ?? id };
 }
 
-/** The capabilities that a process needs for resource limits. Containers always have limits. Processes need control groups, which only some nodes may create. */
+/**
+ * The capabilities that a process needs for resource limits. Containers always have limits.
+ * Processes need control groups, which only some nodes may create.
+ */
 function processLimits({ limits }: TaskSpec): Capability[] {
   const { memoryBytes, nanoCpus, pids = 0 } = limits;
   const amounts = { memory: memoryBytes, cpu: nanoCpus, pids };

@@ -15,8 +15,9 @@ export function ifStorable<T>(view: Pick<View, "list">, cause: T): T | undefined
 }
 
 /**
- * `NodeStatus.message` of a node that is down, by cause. These texts are the stored form of the cause, so never reword them.
- * A field beside the message would go wrong, because a leader of an earlier release keeps it when it writes another message.
+ * `NodeStatus.message` of a node that is down, by cause. These texts are the stored form of the
+ * cause, so never reword them. A field beside the message would go wrong, because a leader of an
+ * earlier release keeps it when it writes another message.
  */
 export const DOWN_MESSAGES = {
   shutDown: "node shut down",
@@ -28,7 +29,10 @@ export const DOWN_MESSAGES = {
   notRestarted: "heartbeat failure: not back from a restart",
 } as const;
 
-/** Whether the status or verdict says that the node was shut down on purpose, together with its tasks. */
+/**
+ * Whether the status or verdict says that the node was shut down on purpose, together with its
+ * tasks.
+ */
 export function wasShutDown({ message }: Pick<NodeStatus, "message">): boolean {
   return message === DOWN_MESSAGES.shutDown;
 }
@@ -42,7 +46,10 @@ const MOVES: ReadonlySet<StopCause> = new Set<StopCause>([
   "rebalance",
 ]);
 
-/** The value of `Task.movedFrom` for the task that replaces `old`, which is stopped because of `cause`. */
+/**
+ * The value of `Task.movedFrom` for the task that replaces `old`, which is stopped because of
+ * `cause`.
+ */
 export function originOf(old: Task, cause: StopCause | undefined): TaskOrigin | undefined {
   // Tasks of global services do not move.
   const moves = old.slot !== 0 && old.nodeId !== "" && cause !== undefined && MOVES.has(cause);

@@ -12,7 +12,10 @@ export interface Constraint {
 const keyPattern = /^[a-z_][a-z0-9\-_.]+$/i;
 const valuePattern = /^[a-z0-9:\-_\s.*()?+[\]\\^$|/]+$/i;
 
-/** Parses `key == value` or `key != value`. Spaces are optional. Returns `undefined` if the text is invalid. */
+/**
+ * Parses `key == value` or `key != value`. Spaces are optional. Returns `undefined` if the text is
+ * invalid.
+ */
 export function parseConstraint(text: string): Constraint | undefined {
   const at = text.search(/[=!]=/);
   if (at < 0) return undefined;
@@ -24,8 +27,9 @@ export function parseConstraint(text: string): Constraint | undefined {
 }
 
 /**
- * Returns a function that tells whether a node meets all constraints. Values are compared literally, ignoring case. A
- * missing label equals the empty string. No node meets an invalid constraint or one with an unknown attribute.
+ * Returns a function that tells whether a node meets all constraints. Values are compared
+ * literally, ignoring case. A missing label equals the empty string. No node meets an invalid
+ * constraint or one with an unknown attribute.
  */
 export function createConstraintMatcher(constraints: readonly string[]): (node: Node) => boolean {
   const tests = constraints.map((text) => {
@@ -52,7 +56,10 @@ function createTest({ key, operator, value }: Constraint): ((node: Node) => bool
   return (node) => (normalise(read(node)) === expected) === wanted;
 }
 
-/** Returns a function that reads the attribute, e.g. `node.labels.zone`. `undefined` for an unknown key. */
+/**
+ * Returns a function that reads the attribute, e.g. `node.labels.zone`. `undefined` for an unknown
+ * key.
+ */
 export function attributeOf(key: string): ((node: Node) => string) | undefined {
   const lowered = key.toLowerCase();
   switch (lowered) {
@@ -105,8 +112,8 @@ interface IpAddress {
 }
 
 /**
- * Parses an IP address or CIDR range and returns a function that tells whether an address matches. `undefined` if
- * malformed.
+ * Parses an IP address or CIDR range and returns a function that tells whether an address matches.
+ * `undefined` if malformed.
  */
 export function createIpMatcher(text: string): ((address: string) => boolean) | undefined {
   const [base, prefix, ...rest] = text.split("/");

@@ -13,9 +13,10 @@ export function isOutdated(service: Service, task: Task): boolean {
 }
 
 /**
- * Whether the task must be replaced to apply the current spec of its service. If the version differs, compares the task
- * specs, host ports and route checks, so a changed scale, label or update setting replaces nothing. If only the placement differs,
- * the task stays while its node meets the new constraints. A rebalance replaces tasks whose spec is up to date.
+ * Whether the task must be replaced to apply the current spec of its service. If the version
+ * differs, compares the task specs, host ports and route checks, so a changed scale, label or
+ * update setting replaces nothing. If only the placement differs, the task stays while its node
+ * meets the new constraints. A rebalance replaces tasks whose spec is up to date.
  */
 export function isTaskDirty(service: Service, task: Task, node: Node | undefined): boolean {
   if (!isOutdated(service, task)) return false;
@@ -29,7 +30,10 @@ export function isTaskDirty(service: Service, task: Task, node: Node | undefined
   return node?.id !== task.nodeId || !meetsConstraints(node, wanted);
 }
 
-/** Whether both have the same route checks. A new check replaces the tasks. Otherwise a wrong path would show only after the next crash, when no task is left. */
+/**
+ * Whether both have the same route checks. A new check replaces the tasks. Otherwise a wrong path
+ * would show only after the next crash, when no task is left.
+ */
 export function hasSameChecks(a: Annotations, b: Annotations): boolean {
   return deepEqual(routeChecksOf(a), routeChecksOf(b));
 }
@@ -38,7 +42,10 @@ function hasNetworking(node: Node): boolean {
   return hasOverlay(node) || node.description?.engine.relay !== undefined;
 }
 
-/** Whether the task lacks a network of its service. A container is connected to its networks when it is created. Networks that it no longer needs do no harm. */
+/**
+ * Whether the task lacks a network of its service. A container is connected to its networks when it
+ * is created. Networks that it no longer needs do no harm.
+ */
 function lacksNetwork(service: Service, task: Task): boolean {
   return networksOf(service.spec.task, service).some(
     (id) => !isInNetwork(task, id) && task.relayNetworkIds?.includes(id) !== true,
@@ -49,8 +56,9 @@ function lacksNetwork(service: Service, task: Task): boolean {
 type Difference = "none" | "placement" | "other";
 
 /**
- * Caches comparisons by the wanted spec, then by the other. Specs are frozen, so the result cannot change. Both keys are
- * weak: otherwise each spec would keep its successor, and one old task all later specs of its service.
+ * Caches comparisons by the wanted spec, then by the other. Specs are frozen, so the result cannot
+ * change. Both keys are weak: otherwise each spec would keep its successor, and one old task all
+ * later specs of its service.
  */
 const compared = new WeakMap<TaskSpec, WeakMap<TaskSpec, Difference>>();
 
@@ -72,8 +80,9 @@ function compare(spec: TaskSpec, wanted: TaskSpec): Difference {
 }
 
 /**
- * Normalizes a spec for comparison. Docker's clients add the tag `latest` to an image without a tag, even when they only scale a service. Credentials and
- * the copy of the image are ignored, because a new login must not replace tasks.
+ * Normalizes a spec for comparison. Docker's clients add the tag `latest` to an image without a
+ * tag, even when they only scale a service. Credentials and the copy of the image are ignored,
+ * because a new login must not replace tasks.
  */
 function comparable(spec: TaskSpec): TaskSpec {
   const { image } = spec.container;

@@ -1,7 +1,9 @@
 import type { GenericResource, Node, Task, TaskSpec } from "@waggle/swarm-state";
 import { addCount } from "../internal/maps.ts";
 
-/** Used units of generic resources on a node: in total by `KIND`, and of named units by `KIND=NAME`. */
+/**
+ * Used units of generic resources on a node: in total by `KIND`, and of named units by `KIND=NAME`.
+ */
 export type UsedUnits = Map<string, number>;
 
 /** Adds (`times` 1) or subtracts (-1) the units of a task. */
@@ -17,7 +19,10 @@ export function unitsOf(node: Node, kind: string): number {
   return offeredBy(node, kind)?.count ?? 0;
 }
 
-/** The free units of a kind, with their names if they have some. `count` is negative if too many are used. */
+/**
+ * The free units of a kind, with their names if they have some. `count` is negative if too many are
+ * used.
+ */
 export function freeUnits(node: Node, used: UsedUnits, kind: string): GenericResource {
   const { count = 0, names } = offeredBy(node, kind) ?? {};
   return {
@@ -28,8 +33,8 @@ export function freeUnits(node: Node, used: UsedUnits, kind: string): GenericRes
 }
 
 /**
- * Chooses units for a task that fits on the node, in the order in which the node lists them. `undefined` if the task
- * reserves none.
+ * Chooses units for a task that fits on the node, in the order in which the node lists them.
+ * `undefined` if the task reserves none.
  */
 export function claimUnits(
   node: Node,

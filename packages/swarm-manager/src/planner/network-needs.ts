@@ -19,22 +19,26 @@ export function isEncryptedBySwarm({ encrypted, driver }: NetworkSpec): boolean 
 /** What a node needs for this network, besides support for networks in general. */
 export function networkNeeds({ spec, ipv6Subnet, overIpv6 = false }: Network): Capability[] {
   const needs = [overIpv6 ? IPV6_ADDRESS : IPV4_ADDRESS];
-  if (spec.encrypted === true)
+  if (spec.encrypted === true) {
     needs.push({
       // The tunnels of a node that has only a relay use TLS, which meets the swarm's setting.
       isOffered: (engine) =>
         engine.wireGuardKey !== undefined || (isEncryptedBySwarm(spec) && !offersOverlay(engine)),
       name: `WireGuard, which the encrypted network ${spec.name} needs: install wireguard-tools (and wireguard-go, if the kernel has no WireGuard), then restart the node with a current release`,
     });
-  if (ipv6Subnet !== undefined)
+  }
+  if (ipv6Subnet !== undefined) {
     needs.push({
       isOffered: ({ networks = [] }) => networks.includes("ipv6"),
       name: `IPv6, which network ${spec.name} has: run a current release on a kernel with IPv6`,
     });
+  }
   return needs;
 }
 
-/** Whether a node with this description has all of {@link networkNeeds}. A removed network has none. */
+/**
+ * Whether a node with this description has all of {@link networkNeeds}. A removed network has none.
+ */
 export function canJoin(
   description: NodeDescription | undefined,
   network: Network | undefined,

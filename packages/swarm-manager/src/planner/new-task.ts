@@ -31,7 +31,9 @@ export function createTask(
   return draft;
 }
 
-/** The first version of a task, in state `new`. Only tasks of global services have a node already. */
+/**
+ * The first version of a task, in state `new`. Only tasks of global services have a node already.
+ */
 export function draftTask(
   { view, service, newId, nowMs }: Omit<ServiceContext, "out"> & { readonly nowMs: number },
   replica: ReplicaName,

@@ -8,14 +8,19 @@ import type { ChangedIds, Planner } from "./planner.ts";
 import { hasOverlay, isInNetwork } from "./task-networks.ts";
 
 /**
- * Assigns addresses to nodes in the networks that they need: those of their tasks and attachments, and the ingress network while
- * a service publishes a port there. Frees addresses that are no longer needed.
+ * Assigns addresses to nodes in the networks that they need: those of their tasks and attachments,
+ * and the ingress network while a service publishes a port there. Frees addresses that are no
+ * longer needed.
  *
- * The scheduler assigns the addresses of tasks, together with the first address of their node in a network.
+ * The scheduler assigns the addresses of tasks, together with the first address of their node in a
+ * network.
  */
 export function createNodeAddressPlanner(): Planner {
   const name = "node-addresses";
-  /** The ingress network at the last call. While it stays the same, only changed nodes can join or leave it. */
+  /**
+   * The ingress network at the last call. While it stays the same, only changed nodes can join or
+   * leave it.
+   */
   let last: Ingress | undefined;
   return {
     name,
@@ -54,8 +59,8 @@ function findIngress(view: View): Ingress | undefined {
 }
 
 /**
- * Nodes that changed, nodes where a task with addresses ended, and nodes that have to join or leave the ingress
- * network. Pass `ingress` only if it has changed.
+ * Nodes that changed, nodes where a task with addresses ended, and nodes that have to join or leave
+ * the ingress network. Pass `ingress` only if it has changed.
  */
 function affectedNodes(
   view: View,
@@ -70,9 +75,11 @@ function affectedNodes(
   const nodes = [...ids].map((id) => view.get("node", id)).filter((node) => node !== undefined);
   if (ingress === undefined) return nodes;
   const others = ingress.isUsed ? view.list("node") : view.listBy("node", "network", ingress.id);
-  for (const node of others)
-    if (!ids.has(node.id) && isInNetwork(node, ingress.id) !== belongsToIngress(node, ingress))
+  for (const node of others) {
+    if (!ids.has(node.id) && isInNetwork(node, ingress.id) !== belongsToIngress(node, ingress)) {
       nodes.push(node);
+    }
+  }
   return nodes;
 }
 
@@ -91,8 +98,9 @@ function networksNeededBy(
   if (ingress !== undefined && belongsToIngress(node, ingress)) ids.add(ingress.id);
   // Stop early if all current addresses are needed: a node is always in the networks of its tasks.
   if ((node.addresses ?? []).every(({ networkId }) => ids.has(networkId))) return ids;
-  for (const task of view.tasksOfNode(node.id))
+  for (const task of view.tasksOfNode(node.id)) {
     if (holdsAddresses(task)) for (const { networkId } of task.addresses ?? []) ids.add(networkId);
+  }
   return ids;
 }
 

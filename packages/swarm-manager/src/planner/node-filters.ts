@@ -28,7 +28,10 @@ export interface NodeFilters {
   passes(usage: UsedNode): boolean;
   /** All conditions that the node does not meet, in order. */
   unmet(usage: UsedNode): readonly NodeFilter[];
-  /** Why no node can run the task, with Docker's text: e.g. `no suitable node (insufficient resources on 2 nodes)`. */
+  /**
+   * Why no node can run the task, with Docker's text: e.g.
+   * `no suitable node (insufficient resources on 2 nodes)`.
+   */
   explainNoNode(usages: Iterable<UsedNode>): Rejection;
   /** Why this node cannot run the task: e.g. `insufficient resources on 1 node`. */
   explainNode(usage: UsedNode): Rejection;
@@ -74,12 +77,19 @@ export function createNodeFilters(
   };
 }
 
-/** Whether a pending task is blocked only by other tasks on a node, through a host port or the per-node replica limit. These filters run after those for resources and placement, so the node passes those. */
+/**
+ * Whether a pending task is blocked only by other tasks on a node, through a host port or the
+ * per-node replica limit. These filters run after those for resources and placement, so the node
+ * passes those.
+ */
 export function isCrowdedOut({ status }: Task): boolean {
   return taskReasonOf(status) === "crowded-out";
 }
 
-/** The reasons of a task that lacks something that other tasks use. If nodes have different ones, the first counts. */
+/**
+ * The reasons of a task that lacks something that other tasks use. If nodes have different ones,
+ * the first counts.
+ */
 const SHORTAGES: readonly TaskReason[] = [
   "crowded-out",
   "insufficient-resources",
@@ -158,22 +168,24 @@ function placementFilters({ spec }: FilteredTask): NodeFilter[] {
 function countingFilters(task: FilteredTask): NodeFilter[] {
   const filters: NodeFilter[] = [];
   const ports = portsOnNode(task);
-  if (ports.length > 0)
+  if (ports.length > 0) {
     filters.push({
       name: "host-ports",
       passes: (usage) => !ports.some((port) => usage.hostPorts.has(port)),
       explain: (nodes) => `host-mode port already in use on ${nodes}`,
       reason: "crowded-out",
     });
+  }
   const { maxReplicasPerNode } = task.spec.placement;
   // A global service has one task per node anyway, and briefly two during an update.
-  if (maxReplicasPerNode > 0 && task.slot !== 0)
+  if (maxReplicasPerNode > 0 && task.slot !== 0) {
     filters.push({
       name: "max-replicas",
       passes: (usage) => (usage.liveByService.get(task.serviceId) ?? 0) < maxReplicasPerNode,
       explain: () => "max replicas per node limit exceed",
       reason: "crowded-out",
     });
+  }
   return filters;
 }
 
@@ -194,7 +206,10 @@ function addressFilters(
   ];
 }
 
-/** Sorts the conditions in `summary` by frequency. `details` has one sentence per condition that Docker's message does not name. */
+/**
+ * Sorts the conditions in `summary` by frequency. `details` has one sentence per condition that
+ * Docker's message does not name.
+ */
 function explainFailures(
   filters: readonly NodeFilter[],
   usages: Iterable<UsedNode>,
@@ -210,8 +225,9 @@ function explainFailures(
     const count = failures.get(filter);
     if (count === undefined) continue;
     counts.set(filter.explain, (counts.get(filter.explain) ?? 0) + count);
-    if (filter.details !== undefined)
+    if (filter.details !== undefined) {
       details.push(`${count === 1 ? "1 node has" : `${count} nodes have`} ${filter.details}`);
+    }
   }
   const summary = [...counts]
     .sort(([, a], [, b]) => b - a)

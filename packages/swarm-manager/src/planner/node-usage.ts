@@ -47,14 +47,17 @@ export function versionKey(task: Task): string {
   return `${task.serviceId}/${task.specVersion}`;
 }
 
-/** Keys of the host ports that the task uses. Ports that the node chooses itself are not included. */
+/**
+ * Keys of the host ports that the task uses. Ports that the node chooses itself are not included.
+ */
 export function portsOnNode({ hostPorts = [] }: Pick<Task, "hostPorts">): string[] {
   return hostPorts.filter((port) => port.publishedPort !== 0).map(portKey);
 }
 
 /**
- * Adds (`times` 1) or subtracts (-1) an assigned task. It uses its reservations and ports until it has ended, even if
- * it will be stopped. It counts as live only while it should run, or may stay when its node returns.
+ * Adds (`times` 1) or subtracts (-1) an assigned task. It uses its reservations and ports until it
+ * has ended, even if it will be stopped. It counts as live only while it should run, or may stay
+ * when its node returns.
  */
 export function countTask(usage: NodeUsage, task: Task, times: 1 | -1): void {
   usage.tasks += times;
@@ -109,15 +112,18 @@ export function countRecent(timesMs: readonly number[] = [], nowMs: number): num
   return count;
 }
 
-/** The best of the nodes that fit. Calls `fits` only for a node that is better than the best so far. */
+/**
+ * The best of the nodes that fit. Calls `fits` only for a node that is better than the best so far.
+ */
 export function bestNode(
   nodes: readonly UsedNode[],
   fits: (usage: UsedNode) => boolean,
   isBetter: (a: UsedNode, b: UsedNode) => boolean,
 ): UsedNode | undefined {
   let best: UsedNode | undefined;
-  for (const usage of nodes)
+  for (const usage of nodes) {
     if ((best === undefined || isBetter(usage, best)) && fits(usage)) best = usage;
+  }
   return best;
 }
 
@@ -144,7 +150,9 @@ export interface NodeFilter {
   readonly explain: (nodes: string) => string;
   /** The reason of a task that waits because of it. Default: `no-suitable-node`. */
   readonly reason?: TaskReason;
-  /** What is true of these nodes, if Docker's message does not say it: the end of `2 nodes have …`. */
+  /**
+   * What is true of these nodes, if Docker's message does not say it: the end of `2 nodes have …`.
+   */
   readonly details?: string;
   /** The external volume that these nodes lack. */
   readonly externalVolume?: string;

@@ -14,11 +14,14 @@ export interface PlanBuilder {
   updateFirst(group: string, object: SwarmObject): void;
   delete(group: string, object: SwarmObject): void;
   /**
-   * Makes the planner check the object again at `timeMs`. If called several times for one object, the earliest time
-   * counts.
+   * Makes the planner check the object again at `timeMs`. If called several times for one object,
+   * the earliest time counts.
    */
   wakeAt(timeMs: number, object: Pick<ScheduledRecheck, "kind" | "id">): void;
-  /** Whether the plan's budget allows more changes. If not, the planner immediately continues with `object` in a new plan. */
+  /**
+   * Whether the plan's budget allows more changes. If not, the planner immediately continues with
+   * `object` in a new plan.
+   */
   hasBudgetFor(object: Pick<ScheduledRecheck, "kind" | "id">): boolean;
   addReason(objectId: string, text: string): void;
   build(): Plan;
@@ -54,8 +57,9 @@ export function createPlanBuilder(planner: string, nowMs: number): PlanBuilder {
       return false;
     },
     addReason(objectId, text) {
-      if (reasons.length < REASONS_PER_PLAN_MAX)
+      if (reasons.length < REASONS_PER_PLAN_MAX) {
         reasons.push({ objectId, planner, atMs: nowMs, text });
+      }
     },
     build() {
       let wakeAtMs = Infinity;
@@ -70,7 +74,9 @@ export function createPlanBuilder(planner: string, nowMs: number): PlanBuilder {
   };
 }
 
-/** A builder whose creations and updates are dropped unless `holds` is true when they are written. */
+/**
+ * A builder whose creations and updates are dropped unless `holds` is true when they are written.
+ */
 export function onlyIf(out: PlanBuilder, holds: Condition): PlanBuilder {
   const both = (own: Condition | undefined) => (view: View) => holds(view) && own?.(view) !== false;
   return {

@@ -9,14 +9,15 @@ import { endedByItself } from "./restart-policy.ts";
 import { isLive, mayStillRun, wasAssigned } from "./task-predicates.ts";
 
 /**
- * Deletes tasks that are no longer needed: tasks marked for removal once they have ended or their node is lost, and the
- * oldest tasks of a replica. A replica keeps `taskHistoryLimit` tasks, including the live one, and more if restart
- * attempts are counted from them. The last task of a replica without a live one is always kept: it shows that the
- * replica is finished. So is the completed task of a job's current run, and for a while one that made a deployment fail.
- * A scheduled job keeps the tasks of its kept runs: the limit applies to each run.
+ * Deletes tasks that are no longer needed: tasks marked for removal once they have ended or their
+ * node is lost, and the oldest tasks of a replica. A replica keeps `taskHistoryLimit` tasks,
+ * including the live one, and more if restart attempts are counted from them. The last task of a
+ * replica without a live one is always kept: it shows that the replica is finished. So is the
+ * completed task of a job's current run, and for a while one that made a deployment fail. A
+ * scheduled job keeps the tasks of its kept runs: the limit applies to each run.
  *
- * A stopping task keeps its last observed state while its node may come back and report on it. It is marked as orphaned
- * when the node was removed or has been down for a day.
+ * A stopping task keeps its last observed state while its node may come back and report on it. It
+ * is marked as orphaned when the node was removed or has been down for a day.
  */
 export function createReaper(): Planner {
   const name = "reaper";
@@ -34,15 +35,19 @@ export function createReaper(): Planner {
   };
 }
 
-/** The tasks of each replica that may have too many. With `changed`, only of the affected replicas. */
+/**
+ * The tasks of each replica that may have too many. With `changed`, only of the affected replicas.
+ */
 function* replicasToTrim(view: View, changed: ChangedIds | undefined): Generator<readonly Task[]> {
   const replicas = new Map<string, Task>();
   const add = (task: Task): void => void replicas.set(replicaKey(task), task);
   if (changed === undefined) for (const task of pastTasks(view.list("task"))) add(task);
   else {
-    for (const id of changed.services)
-      if (mayKeepFewer(view.get("service", id)))
+    for (const id of changed.services) {
+      if (mayKeepFewer(view.get("service", id))) {
         for (const task of pastTasks(view.tasksOfService(id))) add(task);
+      }
+    }
     for (const id of changed.nodes) for (const task of pastTasks(view.tasksOfNode(id))) add(task);
     for (const id of changed.tasks) {
       const task = view.get("task", id);
@@ -91,8 +96,9 @@ function trim(view: View, out: PlanBuilder, tasks: readonly Task[], limit: numbe
   }
   for (const task of counted) {
     const isOver = !isLive(task) && (hasEnded(task) || !wasAssigned(task));
-    if (isOver && !kept.includes(task.jobIteration ?? 0) && !isKept(task, out))
+    if (isOver && !kept.includes(task.jobIteration ?? 0) && !isKept(task, out)) {
       out.delete(task.id, task);
+    }
   }
 }
 
@@ -116,7 +122,10 @@ function trimHistory(service: Service, out: PlanBuilder, counted: Task[], limit:
   }
 }
 
-/** How many tasks to keep for counting restart attempts. Without a window, the newest task has the number of its restarts, unless an earlier release created it. */
+/**
+ * How many tasks to keep for counting restart attempts. Without a window, the newest task has the
+ * number of its restarts, unless an earlier release created it.
+ */
 function attemptsToKeep(tasks: readonly Task[]): number {
   const newest = tasks.at(-1);
   if (newest === undefined || newest.restarts !== undefined) return 0;
@@ -125,8 +134,8 @@ function attemptsToKeep(tasks: readonly Task[]): number {
 }
 
 /**
- * Marks the task as orphaned if its node was removed or has been down for a day. Otherwise checks it again at that
- * time.
+ * Marks the task as orphaned if its node was removed or has been down for a day. Otherwise checks
+ * it again at that time.
  */
 function orphan(view: View, out: PlanBuilder, task: Task): void {
   const { nowMs } = out;
@@ -148,7 +157,10 @@ function orphan(view: View, out: PlanBuilder, task: Task): void {
   out.update(task.id, { ...task, status: { ...task.status, ...status } });
 }
 
-/** Ranks a task for deletion. Tasks that count as restart attempts are deleted last. The sort is stable, so the oldest go first among equals. */
+/**
+ * Ranks a task for deletion. Tasks that count as restart attempts are deleted last. The sort is
+ * stable, so the oldest go first among equals.
+ */
 function usefulness(task: Task): number {
   return task.spec.restart.maxAttempts > 0 && endedByItself(task) ? 1 : 0;
 }

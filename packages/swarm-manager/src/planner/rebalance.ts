@@ -28,9 +28,10 @@ export interface RebalanceOptions {
 }
 
 /**
- * Finds the fewest moves after which the tasks of a service are spread as the scheduler would spread them now: first over
- * the labels of its placement preferences, then over the nodes, then by the number of all tasks. A task moves only if
- * that makes the spread more even. Of a node's tasks, the newest move first.
+ * Finds the fewest moves after which the tasks of a service are spread as the scheduler would
+ * spread them now: first over the labels of its placement preferences, then over the nodes, then by
+ * the number of all tasks. A task moves only if that makes the spread more even. Of a node's tasks,
+ * the newest move first.
  */
 export function* planMoves(options: RebalanceOptions, service: Service): Generator<TaskMove> {
   const { view, nodes, nowMs } = options;
@@ -43,7 +44,10 @@ export function* planMoves(options: RebalanceOptions, service: Service): Generat
     countRecent(usage.failuresAtMs.get(version), nowMs) < FAULTY_NODE_FAILURES_MIN &&
     filters.passes(usage);
   const spread = new ServiceSpread(service, nodes);
-  /** The tasks that may move, by node, oldest first. Only those of nodes that give some away are read. */
+  /**
+   * The tasks that may move, by node, oldest first. Only those of nodes that give some away are
+   * read.
+   */
   const movable = new Map<string, Task[]>();
   const readMovable = (nodeId: string): Task[] =>
     [...view.tasksOfNode(nodeId)]

@@ -2,8 +2,8 @@ import { addressKey, type Task } from "@waggle/swarm-state";
 import { ADDRESS_COOLDOWN_MS, RECENT_ADDRESSES_MAX } from "./limits.ts";
 
 /**
- * Addresses that were in use until recently, including those of deleted tasks. They are only avoided if possible, so a
- * new leader can start without them.
+ * Addresses that were in use until recently, including those of deleted tasks. They are only
+ * avoided if possible, so a new leader can start without them.
  */
 export class RecentAddresses {
   /** When each address was freed, by address key, oldest first. */

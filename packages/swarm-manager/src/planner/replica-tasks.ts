@@ -18,7 +18,9 @@ import {
   startsInTwoSteps,
 } from "./task-predicates.ts";
 
-/** Creates a task for a replica without a live one. It waits if an earlier task is still stopping. */
+/**
+ * Creates a task for a replica without a live one. It waits if an earlier task is still stopping.
+ */
 export function createFirstTask(context: ServiceContext, replica: Replica): void {
   const { view, out } = context;
   const waits = replica.tasks.some(
@@ -34,8 +36,8 @@ export function createFirstTask(context: ServiceContext, replica: Replica): void
 }
 
 /**
- * Starts waiting tasks whose time has come, and stops tasks that ended or must leave their node. Creates a replacement
- * if `mayReplace` and the restart policy allow it.
+ * Starts waiting tasks whose time has come, and stops tasks that ended or must leave their node.
+ * Creates a replacement if `mayReplace` and the restart policy allow it.
  */
 export function continueReplica(
   context: ServiceContext,
@@ -48,21 +50,26 @@ export function continueReplica(
       (hasEnded(task) || mustLeaveNode(view, task)) &&
       (!isDelayed(task, out.nowMs) || isFinished(task, replica.tasks)),
   );
-  for (const task of replica.live)
+  for (const task of replica.live) {
     if (task.desiredState === "ready" && !unfit.includes(task)) promote(context, replica, task);
+  }
   if (unfit.length === 0) return;
   for (const task of unfit) shutDown(context, task, causeToLeave(view, task));
   const newest = unfit.at(-1);
-  // A one-time setup task can complete before it is ever seen running. With the order start-first, the old task would then wait forever, so stop it here.
-  if (newest !== undefined && newest === replica.live.at(-1) && hasDoneSetUp(newest))
+  // A one-time setup task can complete before it is ever seen running. With the order start-first,
+  // the old task would then wait forever, so stop it here.
+  if (newest !== undefined && newest === replica.live.at(-1) && hasDoneSetUp(newest)) {
     for (const task of replica.live) if (!unfit.includes(task)) shutDown(context, task, "update");
-  if (mayReplace && newest !== undefined && unfit.length === replica.live.length)
+  }
+  if (mayReplace && newest !== undefined && unfit.length === replica.live.length) {
     createReplacement(context, replica, newest);
+  }
 }
 
 /**
- * Whether the task ended before its restart delay was over, because its node rejected it. It is replaced only after the
- * delay. Otherwise replicas that no node can run would create new tasks as fast as the swarm can write.
+ * Whether the task ended before its restart delay was over, because its node rejected it. It is
+ * replaced only after the delay. Otherwise replicas that no node can run would create new tasks as
+ * fast as the swarm can write.
  */
 function isDelayed(task: Task, nowMs: number): boolean {
   return hasEnded(task) && task.desiredState === "ready" && (task.startAfterMs ?? 0) > nowMs;
@@ -72,7 +79,8 @@ function isDelayed(task: Task, nowMs: number): boolean {
 function promote({ view, service, out }: ServiceContext, replica: Replica, task: Task): void {
   if (!isPrepared(task) && startsInTwoSteps(view, service)) return;
   if (predecessorOf(view, task) !== undefined) return;
-  // A node that is unavailable has not stopped the old task. It would start this one beside it, with the same volumes.
+  // A node that is unavailable has not stopped the old task. It would start this one beside it,
+  // with the same volumes.
   const isBeside = (old: Task) => old !== task && old.nodeId === task.nodeId && !hasEnded(old);
   const shared = replica.tasks.some(isBeside) ? view.get("node", task.nodeId) : undefined;
   if (shared !== undefined && shared.status.state !== "ready") return;
@@ -95,8 +103,9 @@ function promote({ view, service, out }: ServiceContext, replica: Replica, task:
 /** How long a new task of the replica waits at most for the others to stop. */
 function stopWaitMs(view: View, { tasks }: Replica): number {
   let graceMs = 0;
-  for (const task of tasks)
+  for (const task of tasks) {
     if (mayStillRun(view, task)) graceMs = Math.max(graceMs, task.spec.container.stopGracePeriodMs);
+  }
   return graceMs + STOP_WAIT_MS_MAX;
 }
 
@@ -118,8 +127,8 @@ export function shutDown(
 }
 
 /**
- * Stops and deletes the task. Each task is a group of its own, since all tasks of a replica may be too much for one
- * transaction.
+ * Stops and deletes the task. Each task is a group of its own, since all tasks of a replica may be
+ * too much for one transaction.
  */
 export function markForRemoval(out: PlanBuilder, task: Task): void {
   if (task.desiredState === "remove") return;

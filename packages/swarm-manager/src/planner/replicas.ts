@@ -19,8 +19,8 @@ export interface Replica extends ReplicaName {
   /** Tasks of earlier runs of a job that must be stopped. */
   readonly outdated: readonly Task[];
   /**
-   * The last task, if none is live and the restart policy does not allow another one. The replica then needs no new
-   * task.
+   * The last task, if none is live and the restart policy does not allow another one. The replica
+   * then needs no new task.
    */
   readonly finished: Task | undefined;
 }

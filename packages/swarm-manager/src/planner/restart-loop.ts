@@ -4,7 +4,10 @@ import { failureOf } from "./causes.ts";
 import { RESTART_LOOP_OVER_MS } from "./limits.ts";
 import { isAtFault } from "./restart-policy.ts";
 
-/** The value of `Task.restartLoop` for the task that replaces `old`. Each task passes it to its replacement, so the reaper does not have to retain the earlier tasks. */
+/**
+ * The value of `Task.restartLoop` for the task that replaces `old`. Each task passes it to its
+ * replacement, so the reaper does not have to retain the earlier tasks.
+ */
 export function restartLoopAfter(
   view: View,
   old: Task,

@@ -11,12 +11,18 @@ import { wasAssigned } from "./task-predicates.ts";
 /** States that a task reaches on its own, not because it was stopped or its node was lost. */
 const ownEnds: ReadonlySet<TaskState> = new Set<TaskState>(["complete", "failed", "rejected"]);
 
-/** Whether the task exited, or failed to start, on its own. One that its machine has interrupted counts as lost. */
+/**
+ * Whether the task exited, or failed to start, on its own. One that its machine has interrupted
+ * counts as lost.
+ */
 export function endedByItself(task: Task): boolean {
   return ownEnds.has(task.status.state) && !wasInterrupted(task);
 }
 
-/** Whether the task was stopped because its node was down, drained or removed. The node may later report any end. */
+/**
+ * Whether the task was stopped because its node was down, drained or removed. The node may later
+ * report any end.
+ */
 export function hadToLeaveNode({ stopCause }: Task): boolean {
   return stopCause?.startsWith("node-") === true;
 }
@@ -31,28 +37,35 @@ export function hasSucceeded(task: Task): boolean {
   return task.status.state === "complete" && restartConditionOf(task) !== "any";
 }
 
-/** Whether the task of a Compose service has done its work. As under Compose, that is a successful update. */
+/**
+ * Whether the task of a Compose service has done its work. As under Compose, that is a successful
+ * update.
+ */
 export function hasDoneSetUp(task: Task): boolean {
   return hasSucceeded(task) && followsCompose(task.service) && task.jobIteration === undefined;
 }
 
 /**
- * Whether the restart policy allows no further task after this one. `siblings` are the tasks of its replica and may
- * include the task itself. Attempts are counted from the stored tasks, so that a new leader gets the same result.
+ * Whether the restart policy allows no further task after this one. `siblings` are the tasks of its
+ * replica and may include the task itself. Attempts are counted from the stored tasks, so that a
+ * new leader gets the same result.
  *
- * A task that was stopped, or whose node was lost, is replaced under every policy, with one exception: with condition
- * `none` a task runs at most once, so it is replaced only if it never reached state `starting`. A schedule has its own
- * rule for this. It is stricter, because a node that is cut off may have started its task. A one-off command has one task.
+ * A task that was stopped, or whose node was lost, is replaced under every policy, with one
+ * exception: with condition `none` a task runs at most once, so it is replaced only if it never
+ * reached state `starting`. A schedule has its own rule for this. It is stricter, because a node
+ * that is cut off may have started its task. A one-off command has one task.
  */
 export function isFinished(task: Task, siblings: readonly Task[]): boolean {
   if (isOneOff(task.service)) return true;
   const policy = task.spec.restart;
-  if (!endedByItself(task) && task.jobIteration !== undefined && isScheduled(task.service))
+  if (!endedByItself(task) && task.jobIteration !== undefined && isScheduled(task.service)) {
     return failsOnLoss(task.service.labels, policy) && wasAssigned(task);
-  if (!endedByItself(task))
+  }
+  if (!endedByItself(task)) {
     return (
       policy.condition === "none" && taskStateRank(task.status.state) >= taskStateRank("starting")
     );
+  }
   if (policy.condition === "none") return true;
   if (hasSucceeded(task)) return true;
   if (policy.maxAttempts === 0) return false;
@@ -67,9 +80,9 @@ export function restartsAfter(old: Task, siblings: readonly Task[]): number | un
 }
 
 /**
- * Counts earlier tasks of the replica, version and run that ended on their own within the window. Restart delays are not
- * part of the window, so a window shorter than the delay still holds several attempts. Restarts by the task's node count only
- * without a window.
+ * Counts earlier tasks of the replica, version and run that ended on their own within the window.
+ * Restart delays are not part of the window, so a window shorter than the delay still holds several
+ * attempts. Restarts by the task's node count only without a window.
  */
 function countRestarts(task: Task, siblings: readonly Task[]): number {
   const { windowMs, delayMs } = task.spec.restart;

@@ -7,13 +7,19 @@ import { isInCurrentRun, type Replica, replicaGroup } from "./replicas.ts";
 import { isTaskDirty } from "./dirty-tasks.ts";
 import { isLive, mustLeaveNode, wasAssigned } from "./task-predicates.ts";
 
-/** With the value `false`, a task of this service that was stopped because its node was down always ends. */
+/**
+ * With the value `false`, a task of this service that was stopped because its node was down always
+ * ends.
+ */
 const KEEP_RETURNED_LABEL = "waggle.keep-returned-tasks";
 
 /** The state version from which all dispatchers know `Task.mayStayOnReturn`. */
 const MAY_STAY_STATE_VERSION = 6;
 
-/** Whether a task that is stopped because its node is down may be kept if the node returns in time. Such a task gets `Task.mayStayOnReturn`. */
+/**
+ * Whether a task that is stopped because its node is down may be kept if the node returns in time.
+ * Such a task gets `Task.mayStayOnReturn`.
+ */
 export function mayStayOnReturn(view: View, task: Task): boolean {
   const node = view.get("node", task.nodeId);
   return (
@@ -25,14 +31,18 @@ export function mayStayOnReturn(view: View, task: Task): boolean {
   );
 }
 
-/** Whether the node of a task with `Task.mayStayOnReturn` is no longer down, so that the task must now be kept or stopped. */
+/**
+ * Whether the node of a task with `Task.mayStayOnReturn` is no longer down, so that the task must
+ * now be kept or stopped.
+ */
 export function hasReturned(view: View, task: Task): boolean {
   return task.mayStay === true && view.get("node", task.nodeId)?.status.state !== "down";
 }
 
 /**
- * Decides on the tasks whose node has returned. If the replica `isWanted` and no replacement runs, one of them stays, and
- * the replacements are removed in the same transaction. The others are stopped. Returns whether it has decided.
+ * Decides on the tasks whose node has returned. If the replica `isWanted` and no replacement runs,
+ * one of them stays, and the replacements are removed in the same transaction. The others are
+ * stopped. Returns whether it has decided.
  */
 export function settleReturned(
   { view, service, out }: ServiceContext,
@@ -64,7 +74,11 @@ export function settleReturned(
   return true;
 }
 
-/** When a task on a returned node may be kept. If a replacement is assigned to another node, the agent first gets time to report: a reboot may have ended the task, and the replacement is then still needed. */
+/**
+ * When a task on a returned node may be kept. If a replacement is assigned to another node, the
+ * agent first gets time to report: a reboot may have ended the task, and the replacement is then
+ * still needed.
+ */
 function keptAtMs(view: View, { live }: Replica, { nodeId }: Task): number {
   if (!live.some((other) => wasAssigned(other) && other.nodeId !== nodeId)) return 0;
   return (view.get("node", nodeId)?.updatedAtMs ?? 0) + RETURNED_REPORT_WAIT_MS;
@@ -80,7 +94,10 @@ function needsTask({ spec }: Service, { live }: Replica): boolean {
   return live.every((task) => task.status.state !== "running");
 }
 
-/** Whether the returned task still fits its service. An update of the service must not be undone. While it is paused, the replacement has the old spec too. */
+/**
+ * Whether the returned task still fits its service. An update of the service must not be undone.
+ * While it is paused, the replacement has the old spec too.
+ */
 function fits(
   { view, service }: Pick<ServiceContext, "view" | "service">,
   { live }: Replica,

@@ -2,10 +2,11 @@ import type { Replica } from "./replicas.ts";
 import { hasOwnData } from "./volumes/own-data.ts";
 
 /**
- * Sorts replicas by priority; scaling down removes the last ones. First one replica per node, then the second ones, and
- * so on, so that the remaining ones stay spread over the nodes. Among equals, running replicas and low slot numbers
- * come first. Replicas without a node or with two live tasks come last. If replicas have data of their own, only the slot
- * counts, as under Compose. `LiveReplicas` has the same order.
+ * Sorts replicas by priority; scaling down removes the last ones. First one replica per node, then
+ * the second ones, and so on, so that the remaining ones stay spread over the nodes. Among equals,
+ * running replicas and low slot numbers come first. Replicas without a node or with two live tasks
+ * come last. If replicas have data of their own, only the slot counts, as under Compose.
+ * `LiveReplicas` has the same order.
  */
 export function orderForScaleDown(replicas: readonly Replica[]): Replica[] {
   const bySlot = replicas.toSorted((a, b) => a.slot - b.slot);

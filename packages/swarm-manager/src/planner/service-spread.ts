@@ -21,8 +21,8 @@ interface Criterion {
 }
 
 /**
- * How evenly the tasks of one service are spread: over the labels of its placement preferences, then over the nodes, then by
- * the number of all tasks. The scheduler uses the same order.
+ * How evenly the tasks of one service are spread: over the labels of its placement preferences,
+ * then over the nodes, then by the number of all tasks. The scheduler uses the same order.
  */
 export class ServiceSpread {
   readonly #criteria: readonly Criterion[];
@@ -33,9 +33,11 @@ export class ServiceSpread {
     const { spread } = service.spec.task.placement;
     const labels = spread.filter((label) => /^(node|engine)\.labels\./i.test(label));
     this.#byLabels = labels.map((_, at) => new LabelCounts(labels.slice(0, at + 1)));
-    for (const usage of nodes)
-      for (const counts of this.#byLabels)
+    for (const usage of nodes) {
+      for (const counts of this.#byLabels) {
         counts.add(usage.node, usage.liveByService.get(service.id) ?? 0);
+      }
+    }
     const ofNode = { groupOf: ({ id }: Node) => id, describe: nameOf };
     this.#criteria = [
       ...this.#byLabels,

@@ -1,5 +1,6 @@
-// With the order stop-first, the new task of a Compose service is prepared while the old one still runs. So the node has the
-// image and the bundles before the downtime begins, and an image that cannot be fetched stops nothing. Such a task is a successor.
+// With the order stop-first, the new task of a Compose service is prepared while the old one still
+// runs. So the node has the image and the bundles before the downtime begins, and an image that
+// cannot be fetched stops nothing. Such a task is a successor.
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { followsCompose, understoodVersion } from "@waggle/swarm-state/internal";
 import { mayStillRun } from "./task-predicates.ts";

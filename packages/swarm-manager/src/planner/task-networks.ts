@@ -1,7 +1,10 @@
 import type { Node, Service, TaskSpec } from "@waggle/swarm-state";
 import { offersOverlay } from "@waggle/swarm-state/internal";
 
-/** Ids of a task's networks: those of its spec, and the ingress network if its service publishes ports there. */
+/**
+ * Ids of a task's networks: those of its spec, and the ingress network if its service publishes
+ * ports there.
+ */
 export function networksOf(spec: TaskSpec, service: Service | undefined): readonly string[] {
   const ids = new Set(spec.networks?.map(({ networkId }) => networkId));
   const ingressId = service && ingressIdOf(service);
@@ -9,7 +12,10 @@ export function networksOf(spec: TaskSpec, service: Service | undefined): readon
   return [...ids];
 }
 
-/** Returns the id of the ingress network, which is the only one where a service has an address although its spec does not name the network. */
+/**
+ * Returns the id of the ingress network, which is the only one where a service has an address
+ * although its spec does not name the network.
+ */
 function ingressIdOf({ spec, endpoint }: Service): string | undefined {
   const named = new Set(spec.task.networks?.map(({ networkId }) => networkId));
   return endpoint?.virtualAddresses.find(({ networkId }) => !named.has(networkId))?.networkId;

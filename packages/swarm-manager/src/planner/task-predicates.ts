@@ -47,14 +47,16 @@ function isNodeLost(view: View, task: Task): boolean {
   return node === undefined || node.status.state === "down";
 }
 
-/** Whether the node is down but keeps its tasks for now, because many nodes failed simultaneously. */
+/**
+ * Whether the node is down but keeps its tasks for now, because many nodes failed simultaneously.
+ */
 export function isHeld({ status, outage }: Node): boolean {
   return status.state === "down" && outage?.isHeld === true;
 }
 
 /**
- * Whether the task cannot stay on its node: the node was removed, is down or drained, or no longer meets the task's
- * constraints. A paused node keeps its tasks even if its labels change.
+ * Whether the task cannot stay on its node: the node was removed, is down or drained, or no longer
+ * meets the task's constraints. A paused node keeps its tasks even if its labels change.
  */
 export function mustLeaveNode(view: View, task: Task): boolean {
   return causeToLeave(view, task) !== undefined;
@@ -97,9 +99,9 @@ export function hostPortsForTask(view: View, service: Service): readonly PortCon
 }
 
 /**
- * Whether a node first prepares each task of the service, and starts it only when the leader then sets its desired state
- * to `running`. This holds for the jobs that deployments run. So the state alone says whether such a job may have begun,
- * even if its node is cut off.
+ * Whether a node first prepares each task of the service, and starts it only when the leader then
+ * sets its desired state to `running`. This holds for the jobs that deployments run. So the state
+ * alone says whether such a job may have begun, even if its node is cut off.
  */
 export function startsInTwoSteps(view: View, { jobStatus, schedule, spec }: Service): boolean {
   if (jobStatus === undefined || schedule !== undefined) return false;

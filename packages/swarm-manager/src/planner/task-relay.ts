@@ -12,7 +12,10 @@ const RELAY_STATE_VERSION = 5;
 const OVERLAY =
   "overlay networks, which the service uses: `swarm-node doctor network` names what a node lacks for them";
 
-/** What a task with networks or published ports needs from a node: overlay networks, or a relay in their place. */
+/**
+ * What a task with networks or published ports needs from a node: overlay networks, or a relay in
+ * their place.
+ */
 export function overlayOrRelay(view: View, spec: TaskSpec): Capability {
   if (!canUseRelay(view, spec)) return { isOffered: offersOverlay, name: OVERLAY };
   const hasNetworks = (spec.networks ?? []).length > 0;
@@ -20,7 +23,8 @@ export function overlayOrRelay(view: View, spec: TaskSpec): Capability {
   return {
     isOffered: (engine) =>
       offersOverlay(engine) ||
-      // Tasks in overlay networks cannot reach tasks behind relays, so a service does not use both kinds of nodes.
+      // Tasks in overlay networks cannot reach tasks behind relays, so a service does not use both
+      // kinds of nodes.
       (engine.relay !== undefined && (isAllowed ??= !hasNetworks || !fitsOverlayNode(view, spec))),
     name: OVERLAY,
   };
@@ -30,8 +34,9 @@ export function overlayOrRelay(view: View, spec: TaskSpec): Capability {
 export function canUseRelay(view: View, { container, networks = [] }: TaskSpec): boolean {
   if (stateVersionOf(view) < RELAY_STATE_VERSION) return false;
   // Only processes get the variables that replace the names of services.
-  if (executorFor(container.image) !== "process")
+  if (executorFor(container.image) !== "process") {
     return networks.length === 0 && (container.engineNetwork ?? "bridge") === "bridge";
+  }
   // Without a network namespace, a process can be neither isolated nor given addresses of its own.
   return networks.every(({ networkId }) => {
     const spec = view.get("network", networkId)?.spec;
@@ -42,10 +47,14 @@ export function canUseRelay(view: View, { container, networks = [] }: TaskSpec):
   });
 }
 
-/** Whether a node with overlay networks meets the constraints of the spec, even if it is unavailable now. */
+/**
+ * Whether a node with overlay networks meets the constraints of the spec, even if it is unavailable
+ * now.
+ */
 export function fitsOverlayNode(view: View, spec: TaskSpec): boolean {
-  for (const node of view.listBy("node", "mode", "overlay"))
+  for (const node of view.listBy("node", "mode", "overlay")) {
     if (meetsConstraints(node, spec) && hasPlatform(node, spec)) return true;
+  }
   return false;
 }
 
@@ -68,7 +77,10 @@ export function relayFieldsOf(
   };
 }
 
-/** Whether the task lacks a port of its service. A task learns its ports when it starts. Ports that it no longer needs do no harm, except for the main one. */
+/**
+ * Whether the task lacks a port of its service. A task learns its ports when it starts. Ports that
+ * it no longer needs do no harm, except for the main one.
+ */
 export function lacksPort(service: Service, { targetPorts: own }: Task): boolean {
   if (own === undefined) return false;
   return targetPortsOf(service.spec.task, service.spec.endpoint, routesOf(service)).some(

@@ -31,8 +31,8 @@ export interface SignedCertificate {
 }
 
 /**
- * The cryptography of the swarm's certificate authority. `@waggle/swarm-identity` has the functions for it. Methods throw ControlError
- * `invalid-argument` for input that they cannot use.
+ * The cryptography of the swarm's certificate authority. `@waggle/swarm-identity` has the functions
+ * for it. Methods throw ControlError `invalid-argument` for input that they cannot use.
  */
 export interface CryptoPort {
   createRoot(): RootAndKey;

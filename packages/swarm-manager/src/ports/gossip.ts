@@ -9,43 +9,57 @@ export interface Suspicion {
   /** Nodes that suspected it too. Gossip records only the first few. */
   readonly confirmedBy: readonly string[];
   /**
-   * How this node learned of it. `no-answer`: its own probe failed. `reported`: its application reported the failure.
-   * `accused`: from another node. `exchanged`: from an exchange of member lists.
+   * How this node learned of it. `no-answer`: its own probe failed. `reported`: its application
+   * reported the failure. `accused`: from another node. `exchanged`: from an exchange of member
+   * lists.
    */
   readonly reason: "no-answer" | "reported" | "accused" | "exchanged";
   readonly startedAtMs: number;
   readonly endedAtMs: number | undefined;
-  /** `refuted`: the node responded. `failed`: it was declared dead. `left`: it announced that it leaves. */
+  /**
+   * `refuted`: the node responded. `failed`: it was declared dead. `left`: it announced that it
+   * leaves.
+   */
   readonly outcome: "open" | "refuted" | "failed" | "left";
   /** The node that declared it dead. Empty for other outcomes. */
   readonly declaredBy: string;
 }
 
-/** How long this node has received no gossip from any other. It is then cut off, stalled, or alone. */
+/**
+ * How long this node has received no gossip from any other. It is then cut off, stalled, or alone.
+ */
 export interface GossipSilence {
   /** Time since the last packet. */
   readonly currentMs: number;
   /** Time since a packet last ended a silence of 2 s or more. `Infinity` if there was none. */
   readonly endedAgoMs: number;
-  /** The same for a silence of 10 s or more. Shorter ones recur among slow nodes. Default: `endedAgoMs`. */
+  /**
+   * The same for a silence of 10 s or more. Shorter ones recur among slow nodes. Default:
+   * `endedAgoMs`.
+   */
   readonly longEndedAgoMs?: number;
 }
 
 /** The gossip network as the node monitor needs it. */
 export interface GossipPort {
   stateOf(nodeId: string): GossipState;
-  /** Calls `listener` with the id of each node whose state changes. Returns an unsubscribe function. */
+  /**
+   * Calls `listener` with the id of each node whose state changes. Returns an unsubscribe function.
+   */
   subscribe(listener: (nodeId: string) => void): () => void;
   /** Probes the node immediately. The result arrives as a state change. */
   probeNow(nodeId: string): void;
   /**
-   * Whether the node's machine refuses connections to its port, so that the node cannot be merely slow. Must not reject. Default: the
-   * end of its session shows that.
+   * Whether the node's machine refuses connections to its port, so that the node cannot be merely
+   * slow. Must not reject. Default: the end of its session shows that.
    */
   isPortClosed?(nodeId: string): Promise<boolean>;
   /** The open or last suspicion of the node. Default: none is known. */
   suspicionOf?(nodeId: string): Suspicion | undefined;
-  /** How many times longer than usual the node may need to respond, because it or this node is short of CPU. Default 1. */
+  /**
+   * How many times longer than usual the node may need to respond, because it or this node is short
+   * of CPU. Default 1.
+   */
   slowdown?(nodeId: string): number;
   /** Reports how long no gossip has arrived. Default: this node is never cut off. */
   silence?(): GossipSilence;

@@ -6,8 +6,9 @@ export type AcmeAccess = Pick<AcmeAccount, "directoryUrl" | "trustedRoots" | "ke
   Partial<Pick<AcmeAccount, "url">>;
 
 /**
- * The calls to an ACME authority, as `@waggle/swarm-identity/acme` has them. They reject with an error that has the `code`,
- * `type`, `status` and `retryAfterMs` of its `AcmeError`. Any other error counts as `unavailable`.
+ * The calls to an ACME authority, as `@waggle/swarm-identity/acme` has them. They reject with an
+ * error that has the `code`, `type`, `status` and `retryAfterMs` of its `AcmeError`. Any other
+ * error counts as `unavailable`.
  */
 export interface AcmePort {
   terms(): Promise<{
@@ -35,7 +36,9 @@ export interface AcmePort {
   >;
 }
 
-/** The cryptography and the network for the certificates of routes. Keys and certificates are PEM. */
+/**
+ * The cryptography and the network for the certificates of routes. Keys and certificates are PEM.
+ */
 export interface IssuerPort {
   createKey(): string;
   thumbprint(accountKey: string): string;
@@ -49,7 +52,10 @@ export interface IssuerPort {
   ): Pick<KeyedCertificate, "issuerName" | "serial" | "notBeforeMs" | "notAfterMs">;
   /** Creates an ACME client. The signal aborts all of its calls. */
   connect(access: AcmeAccess, signal: AbortSignal): AcmePort;
-  /** The IPv4 and IPv6 addresses in DNS; none if it has no record. Rejects with the system's `code`, like `fetch`. */
+  /**
+   * The IPv4 and IPv6 addresses in DNS; none if it has no record. Rejects with the system's `code`,
+   * like `fetch`.
+   */
   resolve(host: string, signal: AbortSignal): Promise<readonly string[]>;
   /** Sends `GET` to port 80 of the address, and follows no redirect. */
   fetch(

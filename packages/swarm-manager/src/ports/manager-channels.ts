@@ -1,10 +1,10 @@
 /** Connections to the other managers. */
 export interface ManagerChannels {
   /**
-   * Calls a method of another manager, where `Manager.answer` handles it. Calls to the same manager keep their order.
-   * `timeoutMs` replaces the usual deadline.
-   * @throws ControlError: the error of the other manager; `unavailable` if the call surely did not reach it; `unknown-outcome` if it
-   * may have.
+   * Calls a method of another manager, where `Manager.answer` handles it. Calls to the same manager
+   * keep their order. `timeoutMs` replaces the usual deadline.
+   * @throws ControlError: the error of the other manager; `unavailable` if the call surely did not
+   *   reach it; `unknown-outcome` if it may have.
    */
   call(
     raftId: number,

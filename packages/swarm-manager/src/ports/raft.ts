@@ -1,11 +1,14 @@
-/** This manager's Raft node, as a manager needs it. A `RaftNode` of `@waggle/raft` implements it. */
+/**
+ * This manager's Raft node, as a manager needs it. A `RaftNode` of `@waggle/raft` implements it.
+ */
 export interface RaftPort {
   status(): RaftPortStatus;
   /** Resolves when this node has applied everything that was committed before the call. */
   read(): Promise<unknown>;
   /**
-   * Adds a learner. Works only on the leader, like the next three methods. `context` is passed to every member in the `members` event.
-   * An error with `outcome: "unknown"` means that the change may still take effect.
+   * Adds a learner. Works only on the leader, like the next three methods. `context` is passed to
+   * every member in the `members` event. An error with `outcome: "unknown"` means that the change
+   * may still take effect.
    */
   addLearner(raftId: number, context: Uint8Array): Promise<unknown>;
   /** Resolves when the learner is a voter. Rejects if it does not catch up. */

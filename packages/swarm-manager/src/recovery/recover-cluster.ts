@@ -8,8 +8,8 @@ import { requireObject } from "../require.ts";
 import { markPinsUnconfirmed, lastWriteOf } from "./unconfirmed-pins.ts";
 
 /**
- * The nodes that {@link recoverCluster} removes: all other managers, including those that are about to become one or a
- * worker.
+ * The nodes that {@link recoverCluster} removes: all other managers, including those that are about
+ * to become one or a worker.
  */
 export function otherManagers(view: View, nodeId: string): readonly Node[] {
   return [...view.list("node")].filter(
@@ -18,12 +18,14 @@ export function otherManagers(view: View, nodeId: string): readonly Node[] {
 }
 
 /**
- * Makes this node the only manager, after the others were lost. Their nodes are removed from the state, so they are
- * no longer members if they come back, and the planners replace their tasks. Moves of volumes end, and no task starts with a
- * pinned volume until the nodes have said that they have no newer copy. Everything else stays. Use it on a store that no
- * Raft group is connected to, then start a new group with the result.
+ * Makes this node the only manager, after the others were lost. Their nodes are removed from the
+ * state, so they are no longer members if they come back, and the planners replace their tasks.
+ * Moves of volumes end, and no task starts with a pinned volume until the nodes have said that they
+ * have no newer copy. Everything else stays. Use it on a store that no Raft group is connected to,
+ * then start a new group with the result.
  * @returns The removed nodes.
- * @throws ControlError `failed-precondition`, `not-found`: this store does not have the state of this node's swarm.
+ * @throws ControlError `failed-precondition`, `not-found`: this store does not have the state of
+ *   this node's swarm.
  */
 export async function recoverCluster(
   store: SwarmStore,

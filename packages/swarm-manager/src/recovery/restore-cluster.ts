@@ -19,19 +19,29 @@ import { becomeOnlyManager } from "./recover-cluster.ts";
 
 /** Options of {@link restoreCluster}. */
 export interface RestoreClusterOptions {
-  /** Whether to remove the workers too, and the URLs of alerts. Default: they stay, and can connect again. */
+  /**
+   * Whether to remove the workers too, and the URLs of alerts. Default: they stay, and can connect
+   * again.
+   */
   readonly withoutNodes?: boolean | undefined;
   /** The availability of this node. Default: as in the backup. */
   readonly availability?: Availability | undefined;
-  /** When the backup was made, if it has volumes. Those of lost machines are blocked until they are imported. */
+  /**
+   * When the backup was made, if it has volumes. Those of lost machines are blocked until they are
+   * imported.
+   */
   readonly volumesOfMs?: number | undefined;
-  /** When the backup was made. It then counts as the last one of the swarm, because the state inside a backup records only the previous backup. */
+  /**
+   * When the backup was made. It then counts as the last one of the swarm, because the state inside
+   * a backup records only the previous backup.
+   */
   readonly backupAtMs?: number | undefined;
 }
 
 /**
- * Prepares the state of a backup for a new machine, which takes the place of the manager that made the backup. Does what
- * `recoverCluster` does. It also ends the tasks of that manager, so that the planners replace them immediately.
+ * Prepares the state of a backup for a new machine, which takes the place of the manager that made
+ * the backup. Does what `recoverCluster` does. It also ends the tasks of that manager, so that the
+ * planners replace them immediately.
  * @throws the errors of `recoverCluster`.
  */
 export async function restoreCluster(
@@ -61,15 +71,18 @@ export async function restoreCluster(
     restoreVolume(tx, volume, self.nodeId, volumesOfMs);
   });
   await markPinsUnconfirmed(store, stateAtMs);
-  // What the state says about the volumes and tasks of a worker is outdated until that worker has connected.
+  // What the state says about the volumes and tasks of a worker is outdated until that worker has
+  // connected.
   const ready = [...store.view().list("node")].filter(({ status }) => status.state === "ready");
-  if (store.view().count("volume") > 0)
+  if (store.view().count("volume") > 0) {
     await writeEach(ready, (tx, node) =>
       tx.update({ ...node, status: { ...node.status, state: "unknown" } }),
     );
+  }
   await store.update((tx) => {
-    if (backupAtMs !== undefined && understoodVersion(tx) >= BACKUP_RECORDS_SINCE)
+    if (backupAtMs !== undefined && understoodVersion(tx) >= BACKUP_RECORDS_SINCE) {
       tx.update(withBackup(requireCluster(tx), backupAtMs, volumesOfMs !== undefined));
+    }
     const node = requireObject(tx, "node", self.nodeId);
     tx.update({
       ...node,
@@ -81,13 +94,17 @@ export async function restoreCluster(
   });
 }
 
-/** Adjusts a volume's record after a restore. The new machine has neither the volumes nor the standby copies of the one that it replaces. */
+/**
+ * Adjusts a volume's record after a restore. The new machine has neither the volumes nor the
+ * standby copies of the one that it replaces.
+ */
 function restoreVolume(tx: Transaction, stored: Volume, selfId: string, backupMs?: number): void {
   const isLost = (id = ""): boolean => id === selfId || tx.get("node", id) === undefined;
   const { name, nodeId, newerNodeId, isCreated, standby } = stored;
   let volume = stored;
-  if (standby?.copy?.nodeId === selfId)
+  if (standby?.copy?.nodeId === selfId) {
     volume = { ...volume, standby: { ...standby, copy: { ...standby.copy, isLost: true } } };
+  }
   const lacksData = isCreated && isLost(nodeId) && isLost(newerNodeId);
   if (backupMs !== undefined && lacksData && pathOfPin(name) === undefined) {
     const partialImportId = awaitingBackup(backupMs);

@@ -5,15 +5,23 @@ import { writeWithSplitting } from "../internal/write-with-splitting.ts";
 import { isLive, wasAssigned } from "../planner/task-predicates.ts";
 import { VolumePins } from "../planner/volumes/pins.ts";
 
-/** When the state was last written, as far as volumes are concerned. Read it before a recovery changes the state. */
+/**
+ * When the state was last written, as far as volumes are concerned. Read it before a recovery
+ * changes the state.
+ */
 export function lastWriteOf(view: View): number {
   let lastMs = 0;
-  for (const kind of ["node", "service", "task", "volume"] as const)
+  for (const kind of ["node", "service", "task", "volume"] as const) {
     for (const { updatedAtMs } of view.list(kind)) lastMs = Math.max(lastMs, updatedAtMs);
+  }
   return lastMs;
 }
 
-/** Marks volume pins as unconfirmed. A volume may have moved, or received its first data, after the recovered state was written. So no new task mounts one until the leader has queried the nodes. Running tasks continue. */
+/**
+ * Marks volume pins as unconfirmed. A volume may have moved, or received its first data, after the
+ * recovered state was written. So no new task mounts one until the leader has queried the nodes.
+ * Running tasks continue.
+ */
 export async function markPinsUnconfirmed(store: SwarmStore, stateAtMs: number): Promise<void> {
   await forgetTransfers(store);
   const view = store.view();
@@ -35,20 +43,25 @@ export async function markPinsUnconfirmed(store: SwarmStore, stateAtMs: number):
       for (const name of part) {
         const stored = volumeNamed(tx, name);
         const unpinned = { id: volumeId(name), name, nodeId: "", sinceMs: 0, isCreated: false };
-        if (stored === undefined)
+        if (stored === undefined) {
           tx.create<Volume>({ kind: "volume", ...unpinned, partialImportId });
-        else tx.update({ ...stored, partialImportId });
+        } else tx.update({ ...stored, partialImportId });
       }
     }),
   );
 }
 
-/** Drops the recorded transfers of copy stores. One may have finished since, and its new store then holds the only recovery points. An unrecorded store is discovered, and never deleted. */
+/**
+ * Drops the recorded transfers of copy stores. One may have finished since, and its new store then
+ * holds the only recovery points. An unrecorded store is discovered, and never deleted.
+ */
 function forgetTransfers(store: SwarmStore): Promise<void> {
   return store.update((tx) => {
-    for (const volume of [...tx.listBy("volume", "state", "standby")])
-      if (volume.standby?.transfers !== undefined)
+    for (const volume of [...tx.listBy("volume", "state", "standby")]) {
+      if (volume.standby?.transfers !== undefined) {
         tx.update({ ...volume, standby: { ...volume.standby, transfers: undefined } });
+      }
+    }
   });
 }
 

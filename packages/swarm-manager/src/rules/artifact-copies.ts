@@ -14,7 +14,10 @@ export interface MissingCopies {
   readonly last: number;
 }
 
-/** Counts the artifacts to copy before a manager is demoted. A manager that is down cannot pass anything on, so nothing waits for it. */
+/**
+ * Counts the artifacts to copy before a manager is demoted. A manager that is down cannot pass
+ * anything on, so nothing waits for it.
+ */
 export function missingCopies(view: View, { id, spec, manager, status }: Node): MissingCopies {
   const missing = { scarce: 0, last: 0 };
   if (spec.role !== "worker" || manager === undefined || status.state === "down") return missing;

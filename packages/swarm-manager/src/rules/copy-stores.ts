@@ -1,4 +1,5 @@
-// Finds the copy stores that contain a volume: those in its standby, and those that only their nodes know of.
+// Finds the copy stores that contain a volume: those in its standby, and those that only their
+// nodes know of.
 import {
   type View,
   type Volume,
@@ -8,7 +9,10 @@ import {
 } from "@waggle/swarm-state";
 import { storedKey } from "@waggle/swarm-state/internal";
 
-/** The copy stores of the volume's standby: the current one first, then earlier ones that are still kept. */
+/**
+ * The copy stores of the volume's standby: the current one first, then earlier ones that are still
+ * kept.
+ */
 export function recordedStoresOf({ standby }: Volume): VolumeStore[] {
   const stores = [standby?.copy, standby?.target, ...(standby?.earlier ?? []).toReversed()];
   return unique(stores.filter((store) => store !== undefined));
@@ -25,7 +29,10 @@ export function receivesCopies(standby: VolumeStandby | undefined, storeId: stri
   return settings !== undefined && [copy?.storeId, target?.storeId].includes(storeId);
 }
 
-/** The copy stores with this volume that nodes report, and the state does not have. Another swarm has made them, or a state that was lost. */
+/**
+ * The copy stores with this volume that nodes report, and the state does not have. Another swarm
+ * has made them, or a state that was lost.
+ */
 export function untrackedStoresOf(view: View, name: string): VolumeStore[] {
   const volume = volumeNamed(view, name);
   const known = volume ? [...recordedStoresOf(volume), ...(volume.standby?.obsolete ?? [])] : [];

@@ -13,7 +13,10 @@ export function pointNameOf(revision: number): string {
   return `before-revision-${revision}`;
 }
 
-/** The recovery point that the stack's deployment requests. The request lasts until the deployment has ended, because only then do the services themselves ask for points. */
+/**
+ * The recovery point that the stack's deployment requests. The request lasts until the deployment
+ * has ended, because only then do the services themselves ask for points.
+ */
 export function wantedPointOf({ id, deployment }: Stack): WantedPoint | undefined {
   const { state, point, number } = deployment;
   if (state !== "deploying" || point === undefined) return undefined;
@@ -33,12 +36,16 @@ export function awaitedPointFor(view: View, names: readonly string[]): WantedPoi
   return wantedPointsFor(view, names).find(({ isTaken }) => isTaken !== true);
 }
 
-/** Whether a restore may replace its volumes. One of a rollback must wait until that has stopped the newer services. */
+/**
+ * Whether a restore may replace its volumes. One of a rollback must wait until that has stopped the
+ * newer services.
+ */
 export function clearanceOf(view: View, { restore, groupId }: VolumeMove): "go" | "wait" | "ended" {
   if (restore?.stack === undefined) return "go";
   const stack = findStack(view, restore.stack);
   const { state, data } = stack?.deployment ?? {};
-  if (state !== "deploying" || stack?.isRemoving === true || data?.moveId !== groupId)
+  if (state !== "deploying" || stack?.isRemoving === true || data?.moveId !== groupId) {
     return "ended";
+  }
   return data?.phase === "swapping" ? "go" : "wait";
 }

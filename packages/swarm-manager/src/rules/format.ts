@@ -25,7 +25,10 @@ export function serviceOf({ serviceId, service }: Task): NamedObject {
   return { kind: "service", id: serviceId, name: service.name };
 }
 
-/** Names a node in a command: by its id if the host name is ambiguous, or means something to a shell. */
+/**
+ * Names a node in a command: by its id if the host name is ambiguous, or means something to a
+ * shell.
+ */
 export function nodeArgument(view: View, id: string): string {
   const { name } = namedNode(view, id);
   return /^\w[\w.-]*$/.test(name) && [...view.listNamed("node", name)].length === 1 ? name : id;

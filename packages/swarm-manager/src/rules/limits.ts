@@ -1,10 +1,19 @@
-/** How long a demotion waits until most other managers have an artifact. After that, one copy is enough. */
+/**
+ * How long a demotion waits until most other managers have an artifact. After that, one copy is
+ * enough.
+ */
 export const DEMOTION_WAIT_MS = 600_000;
 
-/** How long a deployment waits for the node of a task that may run only once, before it starts another task. */
+/**
+ * How long a deployment waits for the node of a task that may run only once, before it starts
+ * another task.
+ */
 export const LOST_TASK_WAIT_MS = 30_000;
 
-/** If machines or their Engines interrupt this many tasks of one replica, that is a problem: the task may be the cause. */
+/**
+ * If machines or their Engines interrupt this many tasks of one replica, that is a problem: the
+ * task may be the cause.
+ */
 export const SUSPICIOUS_INTERRUPTIONS = 3;
 
 /** The first port for services that publish one without a number, as in Docker. */
@@ -34,7 +43,10 @@ export const SHOWN_ERROR_CHARS_MAX = 500;
 /** Volumes or waiting tasks that a response names. */
 export const NAMED_VOLUMES_MAX = 10;
 
-/** By default, a route holds requests for the stop grace period of its service and this time, in which the next task can start. */
+/**
+ * By default, a route holds requests for the stop grace period of its service and this time, in
+ * which the next task can start.
+ */
 export const ROUTE_HOLD_START_MS = 20_000;
 
 /** The shortest time between two standby copies that a service can ask for. */
@@ -52,10 +64,16 @@ export const STANDBY_PAUSE_MS_MAX = 300_000;
 /** The pause that a service allows by default. */
 export const STANDBY_PAUSE_MS = 5_000;
 
-/** Two copies whose last changes are closer than this count as equally new. A copy through an Engine keeps only whole seconds. */
+/**
+ * Two copies whose last changes are closer than this count as equally new. A copy through an Engine
+ * keeps only whole seconds.
+ */
 export const SAME_CHANGE_MS = 1_000;
 
-/** A backup is late only after this further share of its interval, because one run takes longer than another. */
+/**
+ * A backup is late only after this further share of its interval, because one run takes longer than
+ * another.
+ */
 export const BACKUP_GRACE_SHARE = 0.1;
 
 /** The shortest time for which a service can keep recovery points. */

@@ -2,15 +2,19 @@ import { type Mount, STACK_LABEL, type Task, type View, volumeNamed } from "@wag
 import { dataPathOf, hostPathsOf } from "@waggle/swarm-state/internal";
 import { findStack } from "./stack-members.ts";
 
-/** The path behind a bind mount, if a node may create it. Paths of the system, sockets and templates do not count. */
+/**
+ * The path behind a bind mount, if a node may create it. Paths of the system, sockets and templates
+ * do not count.
+ */
 export function creatablePathOf(mount: Mount): string | undefined {
   if (mount.type !== "bind" || mount.source.includes("{{")) return undefined;
   return dataPathOf({ ...mount, readOnly: false });
 }
 
 /**
- * The value of `Task.newPaths`. A deployment names the paths at which no node had files. After its end, that stays true only
- * for a first replica that has never run, such as a scheduled job. Any other task could hide the files of another node.
+ * The value of `Task.newPaths`. A deployment names the paths at which no node had files. After its
+ * end, that stays true only for a first replica that has never run, such as a scheduled job. Any
+ * other task could hide the files of another node.
  */
 export function newPathsOf(view: View, task: Task): string[] | undefined {
   const { mounts } = task.spec.container;

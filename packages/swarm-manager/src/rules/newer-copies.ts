@@ -4,7 +4,9 @@ import { exactTimeText } from "./exact-time.ts";
 import { NAMED_NODES_MAX, SAME_CHANGE_MS } from "./limits.ts";
 import { namedNode, nodeArgument, nodeNames } from "./format.ts";
 
-/** Whether it is still undecided, after a swarm recovery, which copy of the volume is authoritative. */
+/**
+ * Whether it is still undecided, after a swarm recovery, which copy of the volume is authoritative.
+ */
 export function isPinUnconfirmed(volume: Volume): boolean {
   return volume.newerNodeId !== undefined || recoveredStateAtMs(volume) !== undefined;
 }
@@ -13,7 +15,10 @@ function recoveredStateAtMs(volume: Volume): number | undefined {
   return awaitedBackupOf(volume) ?? unconfirmedSince(volume);
 }
 
-/** Whether `copy` is known to have later changes than `other`. An empty copy has only the time of its creation. */
+/**
+ * Whether `copy` is known to have later changes than `other`. An empty copy has only the time of
+ * its creation.
+ */
 export function isNewer(copy: CopyInventoryEntry, other: CopyInventoryEntry | undefined): boolean {
   if (copy.isEmpty === true || other === undefined) return false;
   if (other.isEmpty === true) return copy.isEmpty === false;
@@ -50,7 +55,10 @@ export function changeText({ isEmpty, changedAtMs }: Omit<CopyInventoryEntry, "n
     : `last changed ${exactTimeText(changedAtMs)}`;
 }
 
-/** One line for each copy of a volume whose pin is unconfirmed, and one for the nodes that have not responded. */
+/**
+ * One line for each copy of a volume whose pin is unconfirmed, and one for the nodes that have not
+ * responded.
+ */
 export function copyScanLines(view: View, volume: Volume): string[] {
   const { copies = [], silentNodeIds = [] } = volume.survey ?? {};
   const backupAtMs = awaitedBackupOf(volume);
@@ -65,7 +73,10 @@ export function copyScanLines(view: View, volume: Volume): string[] {
   ];
 }
 
-/** The choices that the nodes' responses give a user. Copies from before a move come last, after `others`. */
+/**
+ * The choices that the nodes' responses give a user. Copies from before a move come last, after
+ * `others`.
+ */
 export function copyScanChoices(
   view: View,
   volume: Volume,

@@ -8,7 +8,10 @@ export interface AccessScope {
   readonly caller: Caller;
 }
 
-/** Whether the caller is subject to the access rules, which applies to every role except `admin`. A request without a caller is from an administrator. */
+/**
+ * Whether the caller is subject to the access rules, which applies to every role except `admin`. A
+ * request without a caller is from an administrator.
+ */
 export function isRestricted(caller: Caller | undefined): caller is Caller {
   return caller !== undefined && caller.role !== "admin";
 }
@@ -63,8 +66,8 @@ export function requireOwner(caller: Caller | undefined, action: string, spec: A
 }
 
 /**
- * Finds the stack that owns a name. A stack owns the names that begin with its own and `_`. But `a_b_c` is a name of stack
- * `a_b`, not of `a`, if that stack exists or a user has it.
+ * Finds the stack that owns a name. A stack owns the names that begin with its own and `_`. But
+ * `a_b_c` is a name of stack `a_b`, not of `a`, if that stack exists or a user has it.
  */
 export function stackOfName({ view, caller }: AccessScope, name: string): string | undefined {
   for (let at = name.lastIndexOf("_"); at > 0; at = name.lastIndexOf("_", at - 1)) {
@@ -77,8 +80,9 @@ export function stackOfName({ view, caller }: AccessScope, name: string): string
 /** Why the user may not take a name. */
 export function whyForeignName(scope: AccessScope, name: string): string | undefined {
   const stack = stackOfName(scope, name);
-  if (stack === undefined)
+  if (stack === undefined) {
     return `does not begin with ${scope.caller.stacks.map((own) => `${own}_`).join(" or ")}`;
+  }
   return ownsStack(scope.caller, stack) ? undefined : `is a name of stack ${stack}`;
 }
 

@@ -4,18 +4,21 @@ import { artifactsOf, STORED_IMAGE_HOST, storedImageDigest } from "@waggle/swarm
 import { ControlError, invalid } from "../errors.ts";
 
 /**
- * Checks that the networks, secrets, configs and artifacts of a service exist. Call it in the transaction that writes the service.
+ * Checks that the networks, secrets, configs and artifacts of a service exist. Call it in the
+ * transaction that writes the service.
  * @throws ControlError `invalid-argument`, `not-found` with Docker's text.
  */
 export function validateReferences(view: View, { container, networks = [] }: TaskSpec): void {
   for (const { networkId } of networks) {
     const network = view.get("network", networkId);
-    if (network === undefined)
+    if (network === undefined) {
       throw new ControlError("not-found", `network ${networkId} not found`);
-    if (network.spec.ingress)
+    }
+    if (network.spec.ingress) {
       throw invalid(
         `Service cannot be explicitly attached to the ingress network "${network.spec.name}"`,
       );
+    }
   }
   validateFiles(view, "secret", container.secrets ?? []);
   validateFiles(view, "config", container.configs ?? []);
@@ -24,8 +27,9 @@ export function validateReferences(view: View, { container, networks = [] }: Tas
 
 function validateArtifacts(view: View, container: ContainerSpec): void {
   const { image } = container;
-  if (image.startsWith(`${STORED_IMAGE_HOST}/`) && storedImageDigest(image) === undefined)
+  if (image.startsWith(`${STORED_IMAGE_HOST}/`) && storedImageDigest(image) === undefined) {
     throw invalid(`the image ${image} is in the managers' store, so its name needs a digest`);
+  }
   const missing = artifactsOf(container).find((digest) => findArtifact(view, digest) === undefined);
   if (missing !== undefined) {
     throw invalid(
@@ -59,10 +63,11 @@ function validateFiles(
   for (const { name, file } of references) {
     if (file.name === "") throw invalid(`malformed ${kind} reference, no target provided`);
     const other = targets.get(file.name);
-    if (other !== undefined)
+    if (other !== undefined) {
       throw invalid(
         `${kind} references '${other}' and '${name}' have a conflicting target: '${file.name}'`,
       );
+    }
     targets.set(file.name, name);
   }
 }

@@ -1,4 +1,7 @@
-/** Whether this text ends the name of a volume with the data that a restore or a failover has replaced. */
+/**
+ * Whether this text ends the name of a volume with the data that a restore or a failover has
+ * replaced.
+ */
 export function isAsideId(text: string): boolean {
   return /^before-(?:restore|failover)-[\da-z]{8}$/.test(text);
 }

@@ -11,7 +11,10 @@ export const FILE_KINDS: readonly FileKind[] = ["secret", "config"];
 /** The kinds of objects in a stack, in the order in which they can be removed. */
 export const MEMBER_KINDS: readonly MemberKind[] = ["service", "network", ...FILE_KINDS];
 
-/** Marks the secrets and configs that the managers delete when they are unused. Its value is the name in the spec. */
+/**
+ * Marks the secrets and configs that the managers delete when they are unused. Its value is the
+ * name in the spec.
+ */
 export const FILE_LABEL = "waggle.stack.file";
 
 /** The objects with the label of the stack. */
@@ -19,7 +22,9 @@ export function membersOf<K extends MemberKind>(view: View, kind: K, stack: stri
   return [...view.listBy(kind, "label", `${STACK_LABEL}=${stack}`)];
 }
 
-/** The services of the stack that deployments write and remove. One-off commands are not among them. */
+/**
+ * The services of the stack that deployments write and remove. One-off commands are not among them.
+ */
 export function deployedServices(view: View, stack: string): ObjectOf<"service">[] {
   return membersOf(view, "service", stack).filter(({ spec }) => !isOneOff(spec));
 }

@@ -54,7 +54,10 @@ export interface StandbyStatus {
   readonly problem?: string | undefined;
 }
 
-/** What the labels of a service ask for. `undefined` also if they are invalid: earlier releases did not check them. */
+/**
+ * What the labels of a service ask for. `undefined` also if they are invalid: earlier releases did
+ * not check them.
+ */
 export function standbySettingsOf({ labels }: Annotations): StandbySettings | undefined {
   const pause = labels[STANDBY_MAX_PAUSE_LABEL];
   const everyMs = parseDurationMs(labels[STANDBY_EVERY_LABEL] ?? "");
@@ -74,10 +77,11 @@ export function validateStandby(spec: ServiceSpec): void {
   const names = Object.keys(spec.labels).filter((name) => name.startsWith("waggle.standby"));
   const known = [STANDBY_EVERY_LABEL, STANDBY_MAX_PAUSE_LABEL, STANDBY_KEEP_LABEL];
   if (names.length === 0) return;
-  if (spec.mode.type.startsWith("global") || spec.labels[PIN_VOLUMES_LABEL] === "false")
+  if (spec.mode.type.startsWith("global") || spec.labels[PIN_VOLUMES_LABEL] === "false") {
     throw invalid(
       `only pinned volumes can have a standby copy. A global service has none, nor has one with ${PIN_VOLUMES_LABEL}=false`,
     );
+  }
   if (names.every((name) => known.includes(name)) && standbySettingsOf(spec) !== undefined) return;
   throw invalid(
     `a standby needs the label ${STANDBY_EVERY_LABEL}, with a duration from 2s to 7d, such as 5m.` +
@@ -92,12 +96,18 @@ export function usableCopyOf(view: View, { nodeId, standby }: Volume): StandbyCo
   return view.get("node", copy.nodeId) && copy;
 }
 
-/** Whether the volume can safely be unpinned. Afterwards, the next task would get an empty volume, and its copy would replace the standby copy. */
+/**
+ * Whether the volume can safely be unpinned. Afterwards, the next task would get an empty volume,
+ * and its copy would replace the standby copy.
+ */
 export function isReleasable(view: View, volume: Volume): boolean {
   return volume.standby?.settings === undefined || usableCopyOf(view, volume) === undefined;
 }
 
-/** Returns a volume's standby status, or `undefined` if the volume has no standby copy, and needs none. To list the volumes with a standby, use the key `standby` of the index `state`. */
+/**
+ * Returns a volume's standby status, or `undefined` if the volume has no standby copy, and needs
+ * none. To list the volumes with a standby, use the key `standby` of the index `state`.
+ */
 export function standbyOf(view: View, volume: Volume, nowMs: number): StandbyStatus | undefined {
   const status = statusOfCopy(view, volume, nowMs);
   const { nodeId = "", points, isLost } = volume.standby?.copy ?? {};
@@ -127,10 +137,12 @@ function problemOfStore(view: View, { name, standby }: Volume, nowMs: number): s
   if (
     copy.points === undefined &&
     !node.description?.engine.features?.includes(VOLUME_POINTS_FEATURE)
-  )
+  ) {
     return `No points in time are kept, because ${place} runs an earlier release. Update it.`;
-  if (nowMs - gaveUpAtMs < POINTS_GIVEN_UP_MS)
+  }
+  if (nowMs - gaveUpAtMs < POINTS_GIVEN_UP_MS) {
     return `The disk of ${place} was full, so old points in time were given up. The oldest is from ${exactTimeText(oldestAtMs)}. Free disk space there, or shorten \`keep\`.`;
+  }
   if (damagedAtMs === undefined) return undefined;
   return `The points in time until ${exactTimeText(damagedAtMs)} may be damaged. Check the disk of ${place}, and see \`swarm-node volume history ${name}\`.`;
 }
@@ -148,12 +160,14 @@ function statusOfCopy(view: View, volume: Volume, nowMs: number): StandbyStatus 
     ageMs,
     problem: problem ?? reason,
   });
-  if (view.get("node", copy.nodeId)?.status.state === "down")
+  if (view.get("node", copy.nodeId)?.status.state === "down") {
     return late(
       `Node ${namedNode(view, copy.nodeId).name} has the copy, and is down. Start that node.`,
     );
-  if (nowMs - copy.atMs <= settings.everyMs)
+  }
+  if (nowMs - copy.atMs <= settings.everyMs) {
     return { state: "fresh", settings, copy, ageMs, problem };
+  }
   return late(
     `The next copy has not ended yet. The last one took ${durationText(copy.tookMs)}. If this lasts, ask for copies less often.`,
   );

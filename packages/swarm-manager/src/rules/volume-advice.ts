@@ -5,7 +5,9 @@ import { newerCopiesOf, copyScanChoices } from "./newer-copies.ts";
 import { isReleasable, usableCopyOf } from "./standby.ts";
 import { durationText, abbreviateList, namedNode, nodeArgument, shellQuote } from "./format.ts";
 
-/** What a user can do if tasks cannot run on the node of their volume. Each entry is an alternative. */
+/**
+ * What a user can do if tasks cannot run on the node of their volume. Each entry is an alternative.
+ */
 export function recoveryOptions(view: View, volume: Volume, nowMs?: number): string[] {
   const { name, nodeId, partialImportId, newerNodeId } = volume;
   if (pathOfPin(name) !== undefined) return [hostPathAdvice(name)];
@@ -26,11 +28,12 @@ export function recoveryOptions(view: View, volume: Volume, nowMs?: number): str
     const choices = volume.survey === undefined ? [compare] : copyScanChoices(view, volume);
     return [...failoverAdvice(view, volume, nowMs), ...choices];
   }
-  if (partialImportId !== undefined)
+  if (partialImportId !== undefined) {
     return [
       `Import it again: \`swarm-node volume import ${name} FILE --node NODE --replace\`.`,
       `Use the data as they are: \`swarm-node volume move ${name} ${nodeArgument(view, nodeId)} --no-copy\`.`,
     ];
+  }
   const node = view.get("node", nodeId);
   const move = `swarm-node volume move ${name} NODE`;
   const first =
@@ -63,7 +66,10 @@ export function mayHaveNewerCopy(volume: Volume): boolean {
   return silentNodeIds.length > 0 || newerCopiesOf(volume, copies).length > 0;
 }
 
-/** Suggests a failover if the volume's node is lost and a copy exists. All volumes of one copy get the same text. */
+/**
+ * Suggests a failover if the volume's node is lost and a copy exists. All volumes of one copy get
+ * the same text.
+ */
 export function failoverAdvice(view: View, volume: Volume, nowMs?: number): string[] {
   const copy = isNodeLost(view, volume.nodeId) ? usableCopyOf(view, volume) : undefined;
   if (copy === undefined) return [];
@@ -98,7 +104,10 @@ export function choiceOfCopies(view: View, { name, nodeId }: Volume, newerId: st
   return [`If the move had ended, use the data ${use(newerId)}`, `Or use the data ${use(nodeId)}`];
 }
 
-/** How the data of one task get to one node. Only volumes can be moved, so they go to the node of a path. */
+/**
+ * How the data of one task get to one node. Only volumes can be moved, so they go to the node of a
+ * path.
+ */
 export function howToColocate(
   view: View,
   pins: readonly Pick<Volume, "name" | "nodeId">[],

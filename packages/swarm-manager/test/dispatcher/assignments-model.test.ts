@@ -41,7 +41,10 @@ const taskName = fc.nat(9).map((at) => `t${at}x`);
 const nodeName = fc.constantFrom(...NODES);
 const state = fc.constantFrom<TaskState>("pending", "assigned", "running", "failed", "shutdown");
 
-/** A change that the store may refuse, e.g. because an address is taken. `created` names all tasks so far: no id comes twice. */
+/**
+ * A change that the store may refuse, e.g. because an address is taken. `created` names all tasks
+ * so far: no id comes twice.
+ */
 type Write = (tx: Transaction, created: Set<string>) => void;
 
 /** Writes the object, whether or not it is there. */

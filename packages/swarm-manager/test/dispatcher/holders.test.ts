@@ -89,9 +89,11 @@ test.each([0, 1])("of two that connect at the same time, one stays (manager %i)"
     return { described, manager, channel: hello(manager, described) };
   });
   await settle();
-  for (const agent of agents)
-    if (agent.channel.state !== "open")
+  for (const agent of agents) {
+    if (agent.channel.state !== "open") {
       agent.channel = await connect(agent.manager, agent.described);
+    }
+  }
   const open = agents.filter(({ channel }) => channel.state === "open");
   expect(open.map(({ described }) => described.address)).toEqual([stored().status.address]);
 });

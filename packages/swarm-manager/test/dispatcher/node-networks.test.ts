@@ -33,7 +33,8 @@ test("a small network keeps few changes, and a large one keeps those of all its 
     ...{ id: "a", nodeId: "n", host: "10.0.0.1", serviceId: "s" },
     ...{ addresses: [], names: [], ready: true },
   });
-  for (const participant of [member, undefined])
+  for (const participant of [member, undefined]) {
     for (let at = 0; at < 5_000; at++) large.change(`member/${at}`, participant);
+  }
   expect(large.changesSince(0)).toHaveLength(10_000);
 });

@@ -301,8 +301,9 @@ describe("a task that moved", () => {
   /** Returns a swarm with one task, on node b. */
   async function withTaskOnB(wanted = spec(1), options = {}): Promise<StagedSwarm> {
     const swarm = await StagedSwarm.start(["a", "b", "c"], options);
-    for (const name of ["a", "c"])
+    for (const name of ["a", "c"]) {
       await swarm.updateNode(name, { availability: "pause", labels: { ok: "1" } });
+    }
     await swarm.updateNode("b", { labels: { ok: "1" } });
     await swarm.deploy(wanted);
     await swarm.updateNode("c", { availability: "active" });
@@ -500,10 +501,11 @@ describe("a node", () => {
 
   it("that does not exist is not found, any number of times", async () => {
     const { api } = await StagedSwarm.start();
-    for (let call = 0; call < 10; call++)
+    for (let call = 0; call < 10; call++) {
       expect(await refused(api.explain({ kind: "node", id: "x" }))).toBe(
         "not-found: node x not found",
       );
+    }
   });
 });
 

@@ -48,8 +48,8 @@ export function spec(
 }
 
 /**
- * A leader with the real store, control API, planners and node monitor, in virtual time. Tests play the agents and gossip.
- * Node `a` is the manager.
+ * A leader with the real store, control API, planners and node monitor, in virtual time. Tests play
+ * the agents and gossip. Node `a` is the manager.
  */
 export class StagedSwarm {
   readonly clock = createManualClock();
@@ -188,7 +188,10 @@ export class StagedSwarm {
     }
   }
 
-  /** Asks a new manager that has only a snapshot of the state, as after a change of leader. Returns the answer as text. */
+  /**
+   * Asks a new manager that has only a snapshot of the state, as after a change of leader. Returns
+   * the answer as text.
+   */
   async explain(kind: Explanation["kind"], name = "web"): Promise<string> {
     const store = openStore();
     await store.restore(this.store.view().index, this.store.snapshot());

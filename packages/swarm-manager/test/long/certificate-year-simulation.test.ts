@@ -45,13 +45,15 @@ test("names always have a valid certificate through a year of outages and new le
       newLeader();
       await clock.advance(7 * DAY - hours * HOUR);
       for (const host of GOOD) expect(served(host)).toMatchObject({ host, issuerName: DIRECTORY });
-      for (const host of [...GOOD, "localhost"])
+      for (const host of [...GOOD, "localhost"]) {
         expect(served(host)!.notAfterMs - clock.now()).toBeGreaterThan(7 * DAY);
+      }
     }
     expect(issuer.violations).toEqual([]);
     const renewals = issuer.orders.filter(({ status }) => status === "valid").slice(GOOD.length);
     expect(renewals.filter(({ replaces }) => replaces === undefined)).toEqual([]);
-    // One each 60 days, or a few days earlier by a clock that is ahead. A second one for the same renewal would show.
+    // One each 60 days, or a few days earlier by a clock that is ahead. A second one for the same
+    // renewal would show.
     for (const host of GOOD) {
       const times = issuer.issued.filter((each) => each.host === host).map(({ atMs }) => atMs);
       expect(Math.min(...times.slice(1).map((atMs, at) => atMs - times[at]!))).toBeGreaterThan(

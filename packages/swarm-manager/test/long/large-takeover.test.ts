@@ -24,8 +24,9 @@ const neverRestarted = {
 function filled(replicas: number, spec = taskSpec): FakeState {
   const state = new FakeState(makeCluster(5), makeService("web", replicas, { task: spec }));
   for (let n = 0; n < NODES; n++) state.put(makeNode(`n${n}`));
-  for (let slot = 1; slot <= replicas; slot++)
+  for (let slot = 1; slot <= replicas; slot++) {
     state.put(makeTask(`old${slot}`, slot, { nodeId: `n${slot % NODES}`, spec }));
+  }
   return state;
 }
 
@@ -92,8 +93,9 @@ test.each(Array.from({ length: 20 }, (_, seed) => seed))(
       changes[below(changes.length)]!();
     };
     // The old leader had begun to scale down.
-    if (seed % 2 === 0)
+    if (seed % 2 === 0) {
       state.put({ ...state.task(`old${1 + below(size)}`), desiredState: "remove" });
+    }
     for (let count = below(3); count > 0; count--) disturb();
     const { step, settle } = electLeader(state);
     for (let round = 0; round < 5; round++) {
@@ -102,7 +104,8 @@ test.each(Array.from({ length: 20 }, (_, seed) => seed))(
     }
     settle();
     expect(presentReplicas(state)).toBe(wanted);
-    for (const planner of createPlanners({ newId: createIds("other") }))
+    for (const planner of createPlanners({ newId: createIds("other") })) {
       expect(planner.plan(state, state.nowMs).changes, planner.name).toEqual([]);
+    }
   },
 );

@@ -21,7 +21,10 @@ function swarm(nodeCount: number, ...services: Service[]): FakeState {
   return state;
 }
 
-/** One up-to-date task runs for each replica that the service should have, on a node that may run it. */
+/**
+ * One up-to-date task runs for each replica that the service should have, on a node that may run
+ * it.
+ */
 function expectAtRest(simulation: Simulation, { id }: Service): void {
   const { state } = simulation;
   const { spec, specVersion } = state.get("service", id)!;
@@ -81,9 +84,11 @@ describe("a swarm without user changes", () => {
         }
         simulation.failureChance = 0;
         simulation.state.put(makeNode("n1"));
-        for (const { id, status, spec } of simulation.state.list("node"))
-          if (status.state === "unknown" || spec.availability === "pause")
+        for (const { id, status, spec } of simulation.state.list("node")) {
+          if (status.state === "unknown" || spec.availability === "pause") {
             simulation.state.put(makeNode(id));
+          }
+        }
         putUpdate(
           simulation.state,
           start % 2 === 0 ? "start-first" : "stop-first",
@@ -115,9 +120,9 @@ function disturb({ state, random }: Simulation): void {
   else if (dice < 0.18) state.put({ ...node, spec: { ...node.spec, availability: "drain" } });
   else if (dice < 0.21) state.put({ ...node, spec: { ...node.spec, labels: { zone: "b" } } });
   else if (dice < 0.35) state.put(node);
-  else if (dice < 0.38 && scaled.spec.mode.type === "replicated")
+  else if (dice < 0.38 && scaled.spec.mode.type === "replicated") {
     state.put({ ...scaled, spec: { ...scaled.spec, mode: { type: "replicated", replicas } } });
-  else if (dice < 0.42) putUpdate(state, dice < 0.4 ? "start-first" : "stop-first", random);
+  } else if (dice < 0.42) putUpdate(state, dice < 0.4 ? "start-first" : "stop-first", random);
 }
 
 /** What a user's update does to a service: a new spec, and whatever update there was is over. */
@@ -174,8 +179,9 @@ describe("an update", () => {
         simulation.onStep = () => {
           const running = simulation.runningReplicas("web");
           fewest = Math.min(fewest, running);
-          if (state.get("service", "web")!.updateStatus?.state === "completed")
+          if (state.get("service", "web")!.updateStatus?.state === "completed") {
             expect(running).toBe(replicas);
+          }
           if (simulation.random() < 0.1) simulation.electLeader();
         };
         simulation.untilQuiet();

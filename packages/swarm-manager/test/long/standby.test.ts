@@ -1,4 +1,5 @@
-// The labels of standbys, and the choice of a node. The simulations of `@waggle/node` test copies and failovers.
+// The labels of standbys, and the choice of a node. The simulations of `@waggle/node` test copies
+// and failovers.
 import { Readable } from "node:stream";
 import {
   defaultTaskSpec,
@@ -46,8 +47,9 @@ async function start(stateVersion = STATE_VERSION) {
             requests.push(request);
             signal.addEventListener("abort", () => reject(new Error("aborted")));
             const volumes = request.names.map((name) => ({ name, identity: name }));
-            if (!request.names.includes("slow"))
+            if (!request.names.includes("slow")) {
               resolve({ ageMs: 0, pauseMs: 0, bytes: 0, volumes });
+            }
           }),
       },
     }) as unknown as VolumeAccess;
@@ -83,8 +85,9 @@ test("a standby is refused for a service whose volumes are not pinned", async ()
   const { swarm } = await start();
   const db = service("db", ["data"], { [EVERY]: "5m" });
   const unpinned = service("db", ["data"], { [EVERY]: "5m", "waggle.pin-volumes": "false" });
-  for (const spec of [{ ...db, mode: { type: "global" } as const }, unpinned])
+  for (const spec of [{ ...db, mode: { type: "global" } as const }, unpinned]) {
     await expect(swarm.deploy(spec)).rejects.toThrow("only pinned volumes");
+  }
 });
 
 test("a standby is refused while a manager runs an earlier release", async () => {
@@ -112,8 +115,9 @@ test("a group is copied at once, with its shortest values, and compared once a d
 
 test("standbys spread over the nodes with another Engine, and a slow one delays no other", async () => {
   const { swarm, engines, statusOf, nodeOf } = await start();
-  for (const name of ["slow", "one", "two", "three"])
+  for (const name of ["slow", "one", "two", "three"]) {
     await swarm.deploy(service(name, [name], { [EVERY]: "5m" }));
+  }
   for (const name of ["c", "d", "e"]) await swarm.join(name, { engine });
   engines.set(swarm.node("c").id, swarm.node("b").id);
   await swarm.pass(15_000);

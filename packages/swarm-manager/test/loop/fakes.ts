@@ -95,11 +95,13 @@ export class FakeStore implements PlannerStore {
 
   commit(changes: readonly Change[]): void {
     this.state.nowMs = this.clock.nowMs;
-    for (const { type, object } of changes)
+    for (const { type, object } of changes) {
       if (type === "delete") this.state.remove(object.id);
       else this.state.put(object);
-    for (const listener of this.#listeners)
+    }
+    for (const listener of this.#listeners) {
       listener({ index: this.state.index, changes, restored: false });
+    }
   }
 
   /** Someone else's write. */

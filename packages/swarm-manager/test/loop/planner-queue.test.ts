@@ -9,8 +9,9 @@ import { queuePlanners } from "../planner/queued-planners.ts";
 function largeState(tasks: number): FakeState {
   const state = new FakeState(makeService("web", tasks));
   for (let at = 0; at < 10; at++) state.put(makeNode(`n${at}`));
-  for (let at = 1; at <= tasks; at++)
+  for (let at = 1; at <= tasks; at++) {
     state.put(makeTask(`old${String(at).padStart(6, "0")}`, at, { nodeId: `n${at % 10}` }));
+  }
   return state;
 }
 
@@ -52,8 +53,9 @@ describe("the first plan for a large state", () => {
 
   it("finds the same work in parts as in the whole", () => {
     const state = largeState(6_000);
-    for (let at = 1; at <= 10; at++)
+    for (let at = 1; at <= 10; at++) {
       state.setState(`old${String(at * 500).padStart(6, "0")}`, "failed");
+    }
     state.put(makeTask("orphan", 1, { serviceId: "gone" }));
     state.put(makeTask("waiting", 6_001, { nodeId: "", state: "pending" }));
     state.put(makeService("web", 6_002));
@@ -109,12 +111,12 @@ it.each([
   expect(state.countBy("task", "service", "small")).toBe(2);
 
   if (event === "a plan is dropped") queue.recheckAt(state.nowMs, nextPlan().changes);
-  else if (wanted === 0)
+  else if (wanted === 0) {
     state.apply({
       ...empty,
       changes: [{ type: "delete", group: "", object: state.get("service", "web")! }],
     });
-  else if (wanted !== 4_500) state.put(makeService("web", wanted));
+  } else if (wanted !== 4_500) state.put(makeService("web", wanted));
   while (queue.dueAtMs() < Infinity) state.apply(nextPlan());
   const live = [...state.tasksOfService("web")].filter((task) => task.desiredState === "running");
   expect([live.length, new Set(live.map(({ slot }) => slot)).size]).toEqual([wanted, wanted]);
@@ -123,8 +125,9 @@ it.each([
 it("replaces the tasks of many nodes that fail at once in small plans", () => {
   const nodes = Array.from({ length: 50 }, (_, at) => makeNode(`n${at}`));
   const state = new FakeState(makeService("web", 5_000), ...nodes);
-  for (let at = 1; at <= 5_000; at++)
+  for (let at = 1; at <= 5_000; at++) {
     state.put(makeTask(`old${at}`, at, { nodeId: `n${at % 50}` }));
+  }
   const planAll = queuePlanners(state, createPlanners({ newId: createIds() }));
   planAll();
 

@@ -128,9 +128,11 @@ describe("planner loop over the real store", () => {
       await rest();
       const created: string[] = [];
       store.subscribe(({ changes }) => {
-        for (const { type, object } of changes)
-          if (type === "create" && object.kind === "task")
+        for (const { type, object } of changes) {
+          if (type === "create" && object.kind === "task") {
             created.push(`${object.status.state} ${object.nodeId.slice(-1)}`.trim());
+          }
+        }
       });
       await store.update((tx) => tx.create<Service>(draft(service)));
       await rest();

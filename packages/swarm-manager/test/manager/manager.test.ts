@@ -221,8 +221,9 @@ describe("background work that fails", () => {
     const { store, manager, lead, clock } = world;
     await lead();
     await clock.advance(0);
-    for (const name of ["bad", "good"])
+    for (const name of ["bad", "good"]) {
       await manager.control.deployStack({ name, spec: spec(name) });
+    }
     const update = store.update.bind(store);
     const full = Object.assign(new Error("no space left on device"), { code: "ENOSPC" });
     const spy = vi.spyOn(store, "update").mockImplementation((write) =>

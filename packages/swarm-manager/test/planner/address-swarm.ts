@@ -19,7 +19,9 @@ import { createRandom } from "./fixtures.ts";
 
 const agentSteps: readonly TaskState[] = ["assigned", "preparing", "starting", "running"];
 
-/** A leader with the real store and control API, and agents; everything random comes from the seed. */
+/**
+ * A leader with the real store and control API, and agents; everything random comes from the seed.
+ */
 export class AddressSwarm {
   readonly random: () => number;
   readonly store: SwarmStore;
@@ -65,8 +67,9 @@ export class AddressSwarm {
   }
 
   /**
-   * Asks all planners that have something to do, until none has. With `crashChance`, the leader may be lost in the middle
-   * of a plan: only its first changes are written, and another leader continues.
+   * Asks all planners that have something to do, until none has. With `crashChance`, the leader may
+   * be lost in the middle of a plan: only its first changes are written, and another leader
+   * continues.
    */
   async plan(crashChance = 0): Promise<void> {
     for (let round = 0; round < 50; round++) {
@@ -98,8 +101,9 @@ export class AddressSwarm {
     this.nowMs += 1_000;
     const times = { timestampMs: this.nowMs, appliedAtMs: this.nowMs };
     await this.store.update((tx) => {
-      for (const { task, state } of moved)
+      for (const { task, state } of moved) {
         tx.update({ ...task, status: { ...task.status, ...times, state } });
+      }
     });
     return moved.length > 0;
   }

@@ -98,8 +98,9 @@ describe("addresses", () => {
     const second = await swarm.api.createService({ spec: inNetworks("db", 3, [networkId]) });
     await swarm.rest(20);
     const waiting = tasks(second.id).filter((task) => task.status.state === "pending");
-    for (const { status } of waiting)
+    for (const { status } of waiting) {
       expect(status.error).toMatch(/no free address in network front \(10\.0\.1\.0\/28\)\)$/);
+    }
     expect(waiting.length).toBeGreaterThan(0);
     await swarm.api.removeService({ id: first.id });
     await swarm.rest(20);
@@ -118,11 +119,12 @@ describe("addresses", () => {
       for (const task of tasks(id)) used.add(task.addresses![0]!.address);
       await swarm.api.removeService({ id });
       for (const state of ["down", "ready"] as const) {
-        for (const name of ["n1", "n2"])
+        for (const name of ["n1", "n2"]) {
           await change(swarm.store, ["node", idOf(name)], (node) => ({
             ...node,
             status: { ...node.status, state },
           }));
+        }
         await swarm.plan();
       }
       expect(tasks(id)).toEqual([]);
@@ -211,8 +213,9 @@ describe("whatever happens to services, nodes and leaders", () => {
         for (const [name, subnet] of [
           ["front", "10.20.0.0/28"],
           ["back", "10.20.1.0/28"],
-        ] as const)
+        ] as const) {
           networkIds.push((await swarm.api.createNetwork({ spec: smallNetwork(name, subnet) })).id);
+        }
         for (let step = 0; step < 60; step++) {
           if (swarm.random() < 0.5) await disturb(swarm, networkIds);
           if (swarm.random() < 0.05) swarm.electLeader();
@@ -220,8 +223,9 @@ describe("whatever happens to services, nodes and leaders", () => {
           checkAddresses(swarm);
           await swarm.moveAgents();
         }
-        for (const { id } of [...swarm.store.view().list("service")])
+        for (const { id } of [...swarm.store.view().list("service")]) {
           await swarm.api.removeService({ id });
+        }
         await swarm.rest(60);
         expect(swarm.store.view().count("task")).toBe(0);
         expect(swarm.addressesInUse()).toEqual([]);

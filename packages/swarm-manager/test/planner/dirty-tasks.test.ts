@@ -12,8 +12,9 @@ const collectGarbage = runInNewContext("gc") as () => void;
 /** Compares each spec with the one before, as updates of a service do. */
 function updatesOf(first: TaskSpec): WeakRef<TaskSpec>[] {
   const later = Array.from({ length: 5 }, () => structuredClone(first));
-  for (const [at, spec] of later.entries())
+  for (const [at, spec] of later.entries()) {
     expect(hasSameSpec(later[at - 1] ?? first, spec)).toBe(true);
+  }
   return later.map((spec) => new WeakRef(spec));
 }
 

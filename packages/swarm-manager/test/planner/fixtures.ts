@@ -155,7 +155,10 @@ export function createIds(prefix = "t"): () => string {
   return () => `${prefix}${String(++count).padStart(6, "0")}`;
 }
 
-/** A state that can be written to: the store's tables without its rules. Ids may be short, and are unique over all kinds. */
+/**
+ * A state that can be written to: the store's tables without its rules. Ids may be short, and are
+ * unique over all kinds.
+ */
 export class FakeState extends TablesView {
   nowMs = 100_000;
   onChange: (change: Change) => void = () => undefined;
@@ -222,15 +225,17 @@ export class FakeState extends TablesView {
   }
 
   /**
-   * Plans and applies; fails if planning again would still change something. `twin` is asked that about the whole state.
-   * Give another planner of the same kind if `planner` remembers what it has read.
+   * Plans and applies; fails if planning again would still change something. `twin` is asked that
+   * about the whole state. Give another planner of the same kind if `planner` remembers what it has
+   * read.
    */
   run(planner: Planner, changed?: ChangedIds, twin: Planner = planner): Plan {
     const plan = planner.plan(this, this.nowMs, changed);
     this.apply(plan);
     const again = twin.plan(this, this.nowMs);
-    if (again.changes.length > 0)
+    if (again.changes.length > 0) {
       throw new RangeError(`${planner.name} repeats itself: ${JSON.stringify(again.changes[0])}`);
+    }
     return plan;
   }
 

@@ -26,7 +26,10 @@ function nodeLike(
   return { ...node, spec: { ...node.spec, ...spec }, status: { ...node.status, state } };
 }
 
-/** The service with a task that runs on `n1`. `see` plans what a change of a node calls for, and gives its tasks. */
+/**
+ * The service with a task that runs on `n1`. `see` plans what a change of a node calls for, and
+ * gives its tasks.
+ */
 function setup(service = globalService(), node = makeNode("n1")) {
   const state = new FakeState(node, service);
   state.put(makeTask("a", 0, { spec: service.spec.task }));

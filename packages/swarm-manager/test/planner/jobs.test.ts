@@ -109,9 +109,9 @@ describe("a replicated job", () => {
           const node = makeNode(`n${1 + Math.floor(random() * 4)}`);
           const lost = { state: "down", message: "", address: "" } as const;
           if (dice < 0.05) state.put({ ...node, status: lost });
-          else if (dice < 0.08)
+          else if (dice < 0.08) {
             state.put({ ...node, spec: { ...node.spec, availability: "drain" } });
-          else if (dice < 0.1) state.remove(node.id);
+          } else if (dice < 0.1) state.remove(node.id);
           else if (dice < 0.25) state.put(node);
           else if (dice < 0.28) runAgain(state);
           else if (dice < 0.32) {
@@ -167,8 +167,9 @@ describe("a replicated job", () => {
   it("starts a replica that was left behind by later ones", () => {
     const state = swarm(1, makeJob(replicated(4, 3)));
     const done = { jobIteration: 0, spec: jobTask, state: "complete" } as const;
-    for (const slot of [2, 3])
+    for (const slot of [2, 3]) {
       state.put(makeTask(`d${slot}`, slot, { ...done, desiredState: "shutdown" }));
+    }
     state.put(makeTask("d4", 4, done));
     const changed = {
       tasks: new Set(["d4"]),
@@ -203,8 +204,9 @@ describe("a replicated job", () => {
     const total = 20_000;
     const state = swarm(1, makeJob(replicated(total, 2)));
     const done = { jobIteration: 0, spec: jobTask, desiredState: "shutdown" } as const;
-    for (let slot = 1; slot < total / 2; slot++)
+    for (let slot = 1; slot < total / 2; slot++) {
       state.put(makeTask(`d${slot}`, slot, { ...done, state: "complete" }));
+    }
     state.put(makeTask("a", total / 2, { jobIteration: 0, spec: jobTask }));
     state.put(makeTask("b", total / 2 + 1, { jobIteration: 0, spec: jobTask, state: "complete" }));
     const reads = vi.spyOn(state, "get");

@@ -140,8 +140,9 @@ test("the scheduler settles when more tasks wait for one node than a plan checks
   const { state, settle } = openSwarm(1);
   const services = SINGLE_TASKS_PER_PLAN_MAX + 10;
   const task = { ...taskSpec, reservations: { nanoCpus: 0, memoryBytes: 5e9 } };
-  for (let n = 0; n < services; n++)
+  for (let n = 0; n < services; n++) {
     state.put(makeService(`s${n}`, 0, { task, mode: { type: "global" } }));
+  }
   settle();
   expect(state.countBy("task", "state", "pending")).toBe(services);
 });

@@ -8,7 +8,9 @@ import {
 } from "../../src/index.ts";
 import { createIds, FakeState, makeNode, makeService, makeTask } from "./fixtures.ts";
 
-/** Has only the members that `View` had in the first release, and knows only its kinds of objects. */
+/**
+ * Has only the members that `View` had in the first release, and knows only its kinds of objects.
+ */
 function firstViewOf(state: View): View {
   const known = <K extends ObjectKind>(kind: K): K => {
     if (["cluster", "node", "service", "task"].includes(kind)) return kind;

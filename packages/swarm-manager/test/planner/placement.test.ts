@@ -29,7 +29,8 @@ test.for([
   "on a Mac, the image %s has the platform %s/%s: %s",
   ([image, os, architecture, fits]) => {
     expect(hasPlatform(mac, specOf(image, { platforms: [{ os, architecture }] }))).toBe(fits);
-    for (const constraint of [`node.platform.os==${os}`, `node.platform.arch==${architecture}`])
+    for (const constraint of [`node.platform.os==${os}`, `node.platform.arch==${architecture}`]) {
       expect(meetsConstraints(mac, specOf(image, { constraints: [constraint] }))).toBe(fits);
+    }
   },
 );

@@ -4,8 +4,8 @@ import type { Plan, Planner } from "../../src/planner/planner.ts";
 import type { FakeState } from "./fixtures.ts";
 
 /**
- * Lets the planners follow the state through their queues, as the loop does. Returns a function that runs each due planner
- * once, and returns their plans.
+ * Lets the planners follow the state through their queues, as the loop does. Returns a function
+ * that runs each due planner once, and returns their plans.
  */
 export function stepPlanners(state: FakeState, planners: readonly Planner[]): () => Plan[] {
   const queues = planners.map((planner) => new PlannerQueue(planner));

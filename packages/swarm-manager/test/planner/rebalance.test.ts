@@ -23,12 +23,13 @@ const texts = (moves: readonly TaskMove[]) =>
 function placed(service: Service, nodes: readonly Node[], counts: readonly number[]): FakeState {
   const state = new FakeState(makeCluster(5), service, ...nodes);
   let slot = 0;
-  for (const [at, count] of counts.entries())
+  for (const [at, count] of counts.entries()) {
     for (let number = 0; number < count; number++) {
       slot++;
       const rest = { nodeId: `n${at + 1}`, serviceId: service.id, createdAtMs: slot };
       state.put(makeTask(`${service.id}${slot}`, slot, rest));
     }
+  }
   return state;
 }
 

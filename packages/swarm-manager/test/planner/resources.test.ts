@@ -29,8 +29,9 @@ function reserving(cpus: number, ...generic: GenericResource[]): TaskSpec {
 /** A state with one waiting task per spec. */
 function waiting(nodes: readonly Node[], ...specs: TaskSpec[]): FakeState {
   const state = new FakeState(...nodes, makeService("web", specs.length));
-  for (const [at, spec] of specs.entries())
+  for (const [at, spec] of specs.entries()) {
     state.put(makeTask(`t${at + 1}`, at + 1, { ...fresh, spec, specVersion: at }));
+  }
   return state;
 }
 

@@ -60,8 +60,9 @@ export class Simulation {
   }
 
   /**
-   * Everything that planners want at this moment, until they want no more; asked about changed objects only, as the loop
-   * does. `state.run` checks that a look at the whole state would not have found more.
+   * Everything that planners want at this moment, until they want no more; asked about changed
+   * objects only, as the loop does. `state.run` checks that a look at the whole state would not
+   * have found more.
    */
   plan(): number {
     const { state } = this;
@@ -83,7 +84,10 @@ export class Simulation {
     return Math.min(...this.#queues.map((queue) => queue.dueAtMs()));
   }
 
-  /** One step of time: some agents get on with some tasks, then the planners. Returns whether anything happened. */
+  /**
+   * One step of time: some agents get on with some tasks, then the planners. Returns whether
+   * anything happened.
+   */
   step(): boolean {
     let moved = 0;
     for (const task of this.state.list("task")) moved += this.#moveTask(task) ? 1 : 0;

@@ -28,7 +28,8 @@ test("the tasks of a deployment do not each read all its services", () => {
     listBy: () => [],
   } as unknown as View;
   const pins = new VolumePins(view);
-  for (const service of specs)
+  for (const service of specs) {
     sharerFilters(pins, { service, spec: service.task, serviceId: service.name, slot: 1 });
+  }
   expect(reads).toBe(specs.length);
 });

@@ -44,8 +44,9 @@ export function createManualClock(startMs = 1_000_000): ManualClock {
 /** Of timers with the same time, it returns the one that was set first. */
 function earliestOf(timers: Iterable<Timer>): Timer | undefined {
   let earliest: Timer | undefined;
-  for (const timer of timers)
+  for (const timer of timers) {
     if (earliest === undefined || timer.atMs < earliest.atMs) earliest = timer;
+  }
   return earliest;
 }
 

@@ -49,8 +49,9 @@ export class ModelAgent {
   }
 
   #apply(message: Assignments): void {
-    if (message.mode === "incremental" && this.#isPartial)
+    if (message.mode === "incremental" && this.#isPartial) {
       throw new Error("changes in the midst of a complete set");
+    }
     if (message.mode === "complete") {
       if (!this.#isPartial) {
         this.tasks.clear();
@@ -70,8 +71,9 @@ export class ModelAgent {
     const isNew = !this.#received.has(task.id) && task.status.state === "assigned";
     this.#received.add(task.id);
     if (!isNew || task.desiredState === "shutdown") return;
-    for (const { networkId } of task.addresses ?? [])
+    for (const { networkId } of task.addresses ?? []) {
       if (!this.dependencies.has(`network/${networkId}`)) this.missingNetworks.add(networkId);
+    }
   }
 }
 

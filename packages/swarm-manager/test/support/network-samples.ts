@@ -64,7 +64,10 @@ export interface ServiceSample {
   readonly ports?: readonly PortConfig[];
 }
 
-/** A service with a virtual address in each network, and in the ingress network if it publishes ports there. */
+/**
+ * A service with a virtual address in each network, and in the ingress network if it publishes
+ * ports there.
+ */
 export function service(
   name: string,
   { last, networks = {}, ports = [] }: ServiceSample,

@@ -1,4 +1,7 @@
-/** The timers of a clock. `setTimer` returns a function that cancels the timer, or an object with that function. */
+/**
+ * The timers of a clock. `setTimer` returns a function that cancels the timer, or an object with
+ * that function.
+ */
 export interface Timers {
   setTimer(delayMs: number, call: () => void): (() => void) | { cancel(): void };
 }
@@ -24,7 +27,8 @@ export function sleep(timers: Timers, delayMs: number, signal?: AbortSignal): Pr
 }
 
 /**
- * Aborts `controller` when `signal` is aborted, with the same reason. Returns a function that removes the listener.
+ * Aborts `controller` when `signal` is aborted, with the same reason. Returns a function that
+ * removes the listener.
  *
  * Used instead of `AbortSignal.any`, which leaks memory in each call on Node 20.
  */
@@ -35,7 +39,10 @@ export function forwardAbort(
   return onAbort(signal, () => controller.abort(signal?.reason));
 }
 
-/** Calls `call` when `signal` is aborted, or immediately if it already is. Returns a function that removes the listener. */
+/**
+ * Calls `call` when `signal` is aborted, or immediately if it already is. Returns a function that
+ * removes the listener.
+ */
 export function onAbort(signal: AbortSignal | undefined, call: () => void): () => void {
   if (signal?.aborted === true) call();
   else signal?.addEventListener("abort", call, { once: true });

@@ -9,12 +9,14 @@ export class Crc32 {
     let at = 0;
     const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     // Slicing-by-8: the eight look-ups do not wait for each other.
-    for (; at + 8 <= bytes.length; at += 8)
+    for (; at + 8 <= bytes.length; at += 8) {
       state =
         sumOfWord(table, 1_024, state ^ words.getInt32(at, true)) ^
         sumOfWord(table, 0, words.getInt32(at + 4, true));
-    for (; at < bytes.length; at++)
+    }
+    for (; at < bytes.length; at++) {
       state = (state >>> 8) ^ (table[(state ^ (bytes[at] ?? 0)) & 0xff] ?? 0);
+    }
     this.#state = state;
   }
 
@@ -34,7 +36,9 @@ function sumOfWord(table: Int32Array, start: number, word: number): number {
   );
 }
 
-/** Eight tables of 256 entries. Table `n` has the sum of a byte that is followed by `n` zero bytes. */
+/**
+ * Eight tables of 256 entries. Table `n` has the sum of a byte that is followed by `n` zero bytes.
+ */
 function crcTables(): Int32Array {
   const table = new Int32Array(8 * 256);
   for (let byte = 0; byte < 256; byte++) {

@@ -41,7 +41,10 @@ export function orTimeout<T>(
   });
 }
 
-/** Returns a function that starts each `work` after all earlier ones have ended, even if they failed. */
+/**
+ * Returns a function that starts each `work` after all earlier ones have ended, even if they
+ * failed.
+ */
 export function oneAtATime(): <T>(work: () => Promise<T>) => Promise<T> {
   let last: Promise<unknown> = Promise.resolve();
   return (work) => {

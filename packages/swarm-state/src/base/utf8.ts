@@ -1,4 +1,5 @@
-// Every JavaScript runtime has these two, but this package is compiled without the types of any runtime.
+// Every JavaScript runtime has these two, but this package is compiled without the types of any
+// runtime.
 declare const TextEncoder: new () => {
   encodeInto(text: string, bytes: Uint8Array): { read: number; written: number };
 };
@@ -35,7 +36,9 @@ export function encodeUtf8(text: string, offset = 0): Uint8Array {
   return longer;
 }
 
-/** Writes `text` into `bytes`, and returns its length there. Returns undefined if it does not fit. */
+/**
+ * Writes `text` into `bytes`, and returns its length there. Returns undefined if it does not fit.
+ */
 export function writeUtf8(text: string, bytes: Uint8Array): number | undefined {
   const { read, written } = encoder.encodeInto(text, bytes);
   return read === text.length ? written : undefined;

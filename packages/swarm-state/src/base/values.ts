@@ -17,7 +17,10 @@ export function isPromise(value: unknown): value is PromiseLike<unknown> {
   );
 }
 
-/** Whether a function that must be synchronous returned a promise. If so, its rejection is suppressed, and the caller must report the misuse. */
+/**
+ * Whether a function that must be synchronous returned a promise. If so, its rejection is
+ * suppressed, and the caller must report the misuse.
+ */
 export function dropPromise(value: unknown): value is PromiseLike<unknown> {
   if (!isPromise(value)) return false;
   value.then(undefined, () => undefined);

@@ -15,10 +15,11 @@ type Values = Readonly<Record<string, unknown>>;
  *
  * - A deletion has only the kind and id.
  * - A `change` has only the fields that differ from the stored object: `set` and `unset`.
- * - A task with `sharesSpec` has the task spec that its service had before the entry. If it has no field `service`, the
- *   same applies to the name and labels.
+ * - A task with `sharesSpec` has the task spec that its service had before the entry. If it has no
+ *   field `service`, the same applies to the name and labels.
  *
- * Managers with an earlier state version than {@link COMPACT_SINCE} understand only whole objects: `create` without `sharesSpec`, and `update`.
+ * Managers with an earlier state version than {@link COMPACT_SINCE} understand only whole objects:
+ * `create` without `sharesSpec`, and `update`.
  */
 export type LoggedChange =
   | { readonly type: "create"; readonly object: Values; readonly sharesSpec?: boolean }
@@ -32,7 +33,9 @@ export type LoggedChange =
     }
   | { readonly type: "delete"; readonly kind: ObjectKind; readonly id: string };
 
-/** Whether managers with an earlier state version than {@link COMPACT_SINCE} cannot read the change. */
+/**
+ * Whether managers with an earlier state version than {@link COMPACT_SINCE} cannot read the change.
+ */
 export function isCompact(change: LoggedChange): boolean {
   return change.type === "change" || (change.type === "create" && change.sharesSpec === true);
 }
@@ -65,7 +68,10 @@ export function compactChange(change: Change, tables: SwarmTables): LoggedChange
   };
 }
 
-/** Returns the whole object after the change, as a new one. @throws ShapeError if the change does not fit the state */
+/**
+ * Returns the whole object after the change, as a new one.
+ * @throws ShapeError if the change does not fit the state
+ */
 export function changedObject(
   change: Exclude<LoggedChange, { readonly type: "delete" }>,
   tables: SwarmTables,
@@ -91,23 +97,33 @@ function specOf(task: Values, tables: SwarmTables): ServiceSpec | undefined {
   return service?.kind === "service" ? service.spec : undefined;
 }
 
-/** Computes the changed fields. Objects are immutable, so unchanged parts can be compared by identity. */
+/**
+ * Computes the changed fields. Objects are immutable, so unchanged parts can be compared by
+ * identity.
+ */
 function difference(
   stored: Values,
   object: Values,
 ): { readonly set: Values; readonly unset?: readonly string[] } {
   const set: Record<string, unknown> = {};
-  for (const key in object)
-    if (key !== "version" && object[key] !== undefined && object[key] !== stored[key])
+  for (const key in object) {
+    if (key !== "version" && object[key] !== undefined && object[key] !== stored[key]) {
       set[key] = object[key];
+    }
+  }
   const unset: string[] = [];
-  for (const key in stored)
-    if (key !== "version" && stored[key] !== undefined && object[key] === undefined)
+  for (const key in stored) {
+    if (key !== "version" && stored[key] !== undefined && object[key] === undefined) {
       unset.push(key);
+    }
+  }
   return unset.length === 0 ? { set } : { set, unset };
 }
 
-/** Views an object as a plain record, because it may have fields from later releases that its type lacks. */
+/**
+ * Views an object as a plain record, because it may have fields from later releases that its type
+ * lacks.
+ */
 function fieldsOf(object: object): Values {
   return object as Values;
 }

@@ -10,7 +10,10 @@ import { swarmIndexing } from "../tables/tables.ts";
 export interface SwarmPosition {
   /** Token of the last entry that took effect; see `entry.ts`. */
   readonly lineage: number;
-  /** Time of that entry's last change; see `ChangeEvent.timeUs`. Earlier releases ignore it and write none. */
+  /**
+   * Time of that entry's last change; see `ChangeEvent.timeUs`. Earlier releases ignore it and
+   * write none.
+   */
   readonly timeUs: number;
 }
 
@@ -38,7 +41,10 @@ export const swarmModel: Model<SwarmObject, SwarmPosition> = {
   },
 };
 
-/** Serializes a task. The spec and labels make up most of it and are shared between tasks, so `parts` caches their JSON. */
+/**
+ * Serializes a task. The spec and labels make up most of it and are shared between tasks, so
+ * `parts` caches their JSON.
+ */
 function jsonOfTask(task: Task, parts: Map<object, string>): string {
   const jsonOf = (part: object): string => {
     let text = parts.get(part);
@@ -49,7 +55,10 @@ function jsonOfTask(task: Task, parts: Map<object, string>): string {
   return `${own.slice(0, -1)},"service":${jsonOf(task.service)},"spec":${jsonOf(task.spec)}}`;
 }
 
-/** Deduplicates the spec and labels that a service's tasks share, as the log does. `parts` caches them by their JSON. */
+/**
+ * Deduplicates the spec and labels that a service's tasks share, as the log does. `parts` caches
+ * them by their JSON.
+ */
 function shareParts(task: Record<string, unknown>, parts: Map<string, unknown>): void {
   for (const field of ["spec", "service"]) {
     const text = JSON.stringify(task[field]);

@@ -9,15 +9,18 @@ interface TableCapture<O extends CoreObject> {
   readonly ids: readonly string[];
   /** The objects collected so far, in the order of `ids`. */
   readonly objects: O[];
-  /** Objects that the store has changed since, as they were before. `undefined` if there was none. */
+  /**
+   * Objects that the store has changed since, as they were before. `undefined` if there was none.
+   */
   readonly kept: Map<string, O | undefined>;
 }
 
 /**
  * All objects at one moment, sorted by kind and id. Can be iterated any number of times.
  *
- * Reading all objects at once would block the event loop. So it copies only their ids at first, and collects the objects
- * step by step. Until it is complete, the store must call {@link SnapshotCapture.keep} before each change.
+ * Reading all objects at once would block the event loop. So it copies only their ids at first, and
+ * collects the objects step by step. Until it is complete, the store must call
+ * {@link SnapshotCapture.keep} before each change.
  */
 export class SnapshotCapture<O extends CoreObject> implements Iterable<O> {
   readonly counts: Readonly<Record<string, number>>;
@@ -42,17 +45,19 @@ export class SnapshotCapture<O extends CoreObject> implements Iterable<O> {
   /** Collects up to `count` more objects. Returns whether it has all of them. */
   collect(count: number): boolean {
     let remaining = count;
-    for (const part of this.#parts.values())
+    for (const part of this.#parts.values()) {
       for (; part.objects.length < part.ids.length; remaining -= 1) {
         if (remaining === 0) return false;
         collectNext(part);
       }
+    }
     return true;
   }
 
   *[Symbol.iterator](): Iterator<O> {
-    for (const part of this.#parts.values())
+    for (const part of this.#parts.values()) {
       for (let at = 0; at < part.ids.length; at++) yield part.objects[at] ?? collectNext(part);
+    }
   }
 }
 

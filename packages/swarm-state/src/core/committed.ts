@@ -32,13 +32,15 @@ export class CommittedState<O extends CoreObject, P extends object> {
 
   /** Checks what the log passes as the next entry. */
   checkEntry(index: number, data: Uint8Array): void {
-    if (!Number.isSafeInteger(index) || index <= this.index)
+    if (!Number.isSafeInteger(index) || index <= this.index) {
       throw new StoreError(
         "misuse",
         `entries are applied in order, and only once: got ${describeValue(index)} after ${this.index}. Each start of a log needs a new store`,
       );
-    if (!isBytes(data))
+    }
+    if (!isBytes(data)) {
       throw new StoreError("misuse", `entry ${index} is ${describeValue(data)}, not a Uint8Array`);
+    }
   }
 
   commit(index: number, changes: readonly CoreChange<O>[]): void {
@@ -67,7 +69,10 @@ export class CommittedState<O extends CoreObject, P extends object> {
     return snapshotOf(capture, { index: this.index, ...position }, this.#model);
   }
 
-  /** Replaces all objects, and calls `onRestored` before any other code sees them. If it rejects, nothing has changed. */
+  /**
+   * Replaces all objects, and calls `onRestored` before any other code sees them. If it rejects,
+   * nothing has changed.
+   */
   async restore(
     index: number,
     chunks: AsyncIterable<Uint8Array>,
@@ -75,16 +80,18 @@ export class CommittedState<O extends CoreObject, P extends object> {
   ): Promise<void> {
     const before = { index: this.index, tables: this.tables };
     const { header, tables, hashSum, writtenAtMs } = await readSnapshot(chunks, this.#model);
-    if (header.index > index || !Number.isSafeInteger(index))
+    if (header.index > index || !Number.isSafeInteger(index)) {
       throw new StoreError(
         "damaged",
         `the snapshot has index ${header.index}, which is after ${index}`,
       );
-    if (this.index !== before.index || this.tables !== before.tables)
+    }
+    if (this.index !== before.index || this.tables !== before.tables) {
       throw new StoreError(
         "misuse",
         "the state changed during restore(); do not apply entries until it is done",
       );
+    }
     this.tables = tables;
     this.#hashSum = hashSum;
     // The captures refer to the replaced tables, which no longer change.
@@ -96,7 +103,8 @@ export class CommittedState<O extends CoreObject, P extends object> {
 
   /** Advances the captures, so that even one that is never read completes. */
   #collect(): void {
-    for (const capture of this.#captures)
+    for (const capture of this.#captures) {
       if (capture.collect(CAPTURED_OBJECTS_PER_ENTRY)) this.#captures.delete(capture);
+    }
   }
 }

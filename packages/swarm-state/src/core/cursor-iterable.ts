@@ -4,11 +4,12 @@ import type { TableReader } from "./table.ts";
 type Objects = Pick<TableReader<unknown>, "get">;
 
 /**
- * The objects of a cursor. Can be iterated several times, and while objects are written: each object appears at most once, in its current
- * version.
+ * The objects of a cursor. Can be iterated several times, and while objects are written: each
+ * object appears at most once, in its current version.
  */
 export class CursorIterable<T> implements Iterable<T> {
-  // A class, because creating a generator function for each list takes longer than reading a short list.
+  // A class, because creating a generator function for each list takes longer than reading a short
+  // list.
   readonly #table: Objects;
   readonly #start: () => IdCursor;
   readonly #after: string;

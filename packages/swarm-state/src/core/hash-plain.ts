@@ -98,7 +98,10 @@ function mixBlock(before: number, text: string): number {
   return mix(mix(even, 0), odd);
 }
 
-/** Mixes a 32-bit word into a hash. It is a bijection in each argument, so changing one word always changes the result. */
+/**
+ * Mixes a 32-bit word into a hash. It is a bijection in each argument, so changing one word always
+ * changes the result.
+ */
 function mix(hash: number, word: number): number {
   const product = Math.imul(hash ^ word, 0x9e3779b1);
   return product ^ (product >>> 15);

@@ -15,11 +15,16 @@ export interface CoreChange<O> {
   readonly object: O;
 }
 
-/** How tables index objects. The functions never throw, and always give the same result for the same object. */
+/**
+ * How tables index objects. The functions never throw, and always give the same result for the same
+ * object.
+ */
 export interface Indexing<O> {
   /** All results of `indexEntry` under which the object is found, without duplicates. */
   readonly entriesOf: (object: O) => readonly string[];
-  /** Returns the index entries of two versions of an object. It may omit entries that both share. */
+  /**
+   * Returns the index entries of two versions of an object. It may omit entries that both share.
+   */
   readonly entriesToCompare: (
     before: O,
     after: O,
@@ -35,7 +40,10 @@ export interface Summary<O> {
   keys(): IdCursor;
 }
 
-/** Describes a store's data model to the core. `O` is the object type, and `P` is the metadata carried from one log entry to the next. */
+/**
+ * Describes a store's data model to the core. `O` is the object type, and `P` is the metadata
+ * carried from one log entry to the next.
+ */
 export interface Model<O extends CoreObject, P> extends Indexing<O> {
   /** A snapshot has these kinds first, and then all others that have objects, sorted by name. */
   readonly kinds: readonly string[];
@@ -43,7 +51,10 @@ export interface Model<O extends CoreObject, P> extends Indexing<O> {
   replicatedOf(object: O): unknown;
   /** Returns the function that encodes the objects of one snapshot as JSON. */
   createEncoder(): (object: O) => string;
-  /** Returns the function that checks and freezes the parsed objects of one snapshot. It throws ShapeError. */
+  /**
+   * Returns the function that checks and freezes the parsed objects of one snapshot. It throws
+   * ShapeError.
+   */
   createDecoder(): (value: unknown) => O;
   /** Reads the store's own fields of a snapshot's header. Throws ShapeError. */
   readPosition(header: Readonly<Record<string, unknown>>): P;

@@ -2,12 +2,17 @@ import type { CoreObject, Indexing } from "./model.ts";
 import type { IdCursor } from "./sorted-ids.ts";
 import { indexEntry, Table, type TableReader } from "./table.ts";
 
-/** Uncommitted writes on top of a table. Reads see both. The table below may change in the meantime. */
+/**
+ * Uncommitted writes on top of a table. Reads see both. The table below may change in the meantime.
+ */
 export class Overlay<O extends CoreObject> implements TableReader<O> {
   readonly indexing: Indexing<O>;
   readonly #below: TableReader<O>;
   readonly #written = new Map<string, O>();
-  /** `#written` with its indexes. Created when a reader needs them: most transactions only read objects by id. */
+  /**
+   * `#written` with its indexes. Created when a reader needs them: most transactions only read
+   * objects by id.
+   */
   #indexed: Table<O> | undefined;
   /** Ids that were deleted here. They hide the object in the table below, as written ones do. */
   #deleted: Set<string> | undefined;
@@ -105,7 +110,8 @@ export class Overlay<O extends CoreObject> implements TableReader<O> {
   }
 
   #merged(below: IdCursor, cursorOf: (written: Table<O>) => IdCursor): IdCursor {
-    // Hidden ids are skipped only once. Otherwise each step over a written object would skip them again.
+    // Hidden ids are skipped only once. Otherwise each step over a written object would skip them
+    // again.
     let skipped = "";
     return {
       after: (last) => {

@@ -7,8 +7,8 @@
  * +----------------+-----------+-------------------------------+-------------+----------------+
  * ```
  *
- * The first record is the {@link SnapshotHeader}. The objects follow, sorted by kind and then by id. The checksum
- * covers all bytes before it.
+ * The first record is the {@link SnapshotHeader}. The objects follow, sorted by kind and then by
+ * id. The checksum covers all bytes before it.
  */
 export const SNAPSHOT_MAGIC: readonly number[] = [0x57, 0x47, 0x53, 0x4e, 0x41, 0x50];
 

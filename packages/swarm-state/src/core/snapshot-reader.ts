@@ -6,13 +6,17 @@ import { isPlain, ShapeError } from "../schema/schema.ts";
 import { compareKinds, type CoreObject, type Model } from "./model.ts";
 import { SNAPSHOT_MAGIC, SNAPSHOT_VERSION, type SnapshotHeader } from "./snapshot-format.ts";
 
-/** Allows more than OBJECT_BYTES_MAX: snapshots add the version, and a later release may escape more characters. */
+/**
+ * Allows more than OBJECT_BYTES_MAX: snapshots add the version, and a later release may escape more
+ * characters.
+ */
 const RECORD_BYTES_MAX = OBJECT_BYTES_MAX + 1_024;
 
 type Stage = "magic" | "length" | "record" | "sum" | "done";
 
 /**
- * Decodes a snapshot from chunks of any size. Buffers at most one record. Throws ShapeError if the snapshot is damaged.
+ * Decodes a snapshot from chunks of any size. Buffers at most one record. Throws ShapeError if the
+ * snapshot is damaged.
  */
 export class SnapshotReader<O extends CoreObject, P> {
   readonly #crc = new Crc32();
@@ -48,11 +52,14 @@ export class SnapshotReader<O extends CoreObject, P> {
 
   /** Call this after the last chunk. */
   end(): SnapshotHeader & P {
-    if (this.#stage !== "done" || this.#header === undefined)
+    if (this.#stage !== "done" || this.#header === undefined) {
       throw new ShapeError("snapshot: incomplete");
-    for (const kind of [...this.#counts.keys(), ...Object.keys(this.#header.counts)])
-      if ((this.#counts.get(kind) ?? 0) !== (this.#header.counts[kind] ?? 0))
+    }
+    for (const kind of [...this.#counts.keys(), ...Object.keys(this.#header.counts)]) {
+      if ((this.#counts.get(kind) ?? 0) !== (this.#header.counts[kind] ?? 0)) {
         throw new ShapeError(`snapshot: the ${kind} objects do not match the header's count`);
+      }
+    }
     return this.#header;
   }
 
@@ -96,12 +103,15 @@ export class SnapshotReader<O extends CoreObject, P> {
     }
     if (++this.#total > SNAPSHOT_OBJECTS_MAX) throw new ShapeError("snapshot: too many objects");
     const value = this.#decode(parsed);
-    if (!isCount(value.version) || value.version > this.#header.index)
+    if (!isCount(value.version) || value.version > this.#header.index) {
       throw new ShapeError("version: expected at most the index of the snapshot");
-    if (!Number.isFinite(value.createdAtMs) || !Number.isFinite(value.updatedAtMs))
+    }
+    if (!Number.isFinite(value.createdAtMs) || !Number.isFinite(value.updatedAtMs)) {
       throw new ShapeError("snapshot: an object has no createdAtMs or updatedAtMs");
-    if (this.#last !== undefined && !this.#isBefore(this.#last, value))
+    }
+    if (this.#last !== undefined && !this.#isBefore(this.#last, value)) {
       throw new ShapeError("snapshot: an object is repeated or out of order");
+    }
     this.#last = value;
     this.#counts.set(value.kind, (this.#counts.get(value.kind) ?? 0) + 1);
     this.#onObject(value);
@@ -124,10 +134,12 @@ function uint32(bytes: Uint8Array): number {
 }
 
 function checkMagic(bytes: Uint8Array): void {
-  if (SNAPSHOT_MAGIC.some((byte, i) => bytes[i] !== byte))
+  if (SNAPSHOT_MAGIC.some((byte, i) => bytes[i] !== byte)) {
     throw new ShapeError("snapshot: not a snapshot of a store");
-  if (bytes[SNAPSHOT_MAGIC.length] !== SNAPSHOT_VERSION)
+  }
+  if (bytes[SNAPSHOT_MAGIC.length] !== SNAPSHOT_VERSION) {
     throw new ShapeError("snapshot: unknown format version");
+  }
 }
 
 function readHeader<O extends CoreObject, P>(

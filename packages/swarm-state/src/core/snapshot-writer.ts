@@ -34,7 +34,10 @@ class ChunkWriter {
   /** Bytes of the chunk that are in the checksum. */
   #summed = 0;
 
-  /** Fast path of `writeRecord`: writes directly into the current chunk if the record fits, as most do. */
+  /**
+   * Fast path of `writeRecord`: writes directly into the current chunk if the record fits, as most
+   * do.
+   */
   writeIfItFits(text: string): boolean {
     const start = this.#length + 4;
     const length = writeUtf8(text, this.#chunk.subarray(start));

@@ -48,8 +48,9 @@ function read(
 }
 
 /**
- * Reads and checks a whole snapshot. Fills new tables chunk by chunk, so that a large state does not block the event loop.
- * Throws StoreError `damaged`. Errors of `chunks` itself are rethrown unchanged.
+ * Reads and checks a whole snapshot. Fills new tables chunk by chunk, so that a large state does
+ * not block the event loop. Throws StoreError `damaged`. Errors of `chunks` itself are rethrown
+ * unchanged.
  */
 export async function readSnapshot<O extends CoreObject, P>(
   chunks: AsyncIterable<Uint8Array>,
@@ -64,11 +65,12 @@ export async function readSnapshot<O extends CoreObject, P>(
     writtenAtMs = Math.max(writtenAtMs, object.updatedAtMs);
   });
   for await (const chunk of chunks) {
-    if (!isBytes(chunk))
+    if (!isBytes(chunk)) {
       throw new StoreError(
         "damaged",
         `a chunk of the snapshot is ${describeValue(chunk)}, not a Uint8Array`,
       );
+    }
     wrapDecodeErrors(() => reader.push(chunk));
   }
   return { header: wrapDecodeErrors(() => reader.end()), tables, hashSum, writtenAtMs };

@@ -1,8 +1,8 @@
 import { assert } from "../base/assert.ts";
 
 /**
- * Iterates over sorted ids. Stays correct while ids are added and removed, because each step searches for the id after
- * `last`.
+ * Iterates over sorted ids. Stays correct while ids are added and removed, because each step
+ * searches for the id after `last`.
  */
 export interface IdCursor {
   /** The first id greater than `last`. Start with the empty string. */
@@ -12,12 +12,15 @@ export interface IdCursor {
 /** A cursor without ids. */
 export const NO_IDS: IdCursor = { after: () => undefined };
 
-/** A chunk is split at this length. Longer chunks make inserts slower; shorter ones make too many chunks. */
+/**
+ * A chunk is split at this length. Longer chunks make inserts slower; shorter ones make too many
+ * chunks.
+ */
 const CHUNK_LENGTH_MAX = 512;
 
 /**
- * A sorted set of ids, stored as a list of short sorted arrays. Insert, delete and search take roughly logarithmic
- * time.
+ * A sorted set of ids, stored as a list of short sorted arrays. Insert, delete and search take
+ * roughly logarithmic time.
  */
 export class SortedIds {
   #chunks: string[][] = [];
@@ -42,8 +45,9 @@ export class SortedIds {
     const place = lowerBound(chunk, id);
     assert(chunk[place] !== id, "an added id is new");
     chunk.splice(place, 0, id);
-    if (chunk.length > CHUNK_LENGTH_MAX)
+    if (chunk.length > CHUNK_LENGTH_MAX) {
       this.#chunks.splice(at + 1, 0, chunk.splice(CHUNK_LENGTH_MAX / 2));
+    }
   }
 
   delete(id: string): void {

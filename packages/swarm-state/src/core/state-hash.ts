@@ -2,10 +2,16 @@ import { hashPlain } from "./hash-plain.ts";
 import type { CoreObject, Model } from "./model.ts";
 import { PerKind } from "./tables.ts";
 
-/** The name of the hash scheme. Change it if the same log can yield a different hash than in an earlier release. */
+/**
+ * The name of the hash scheme. Change it if the same log can yield a different hash than in an
+ * earlier release.
+ */
 const SCHEME = "waggle-objects/1";
 
-/** Number of map shards. One large map would block the event loop each time it doubles; small ones grow at different times. */
+/**
+ * Number of map shards. One large map would block the event loop each time it doubles; small ones
+ * grow at different times.
+ */
 const SHARDS = 64;
 
 /** A hash of all objects of a store. Only hashes with the same `scheme` can be compared. */

@@ -2,7 +2,9 @@ import type { CoreObject, Indexing } from "./model.ts";
 import { Overlay } from "./overlay.ts";
 import { Table, type TableReader } from "./table.ts";
 
-/** One table for each kind. It is created at its first use, because most transactions use few kinds. */
+/**
+ * One table for each kind. It is created at its first use, because most transactions use few kinds.
+ */
 export class PerKind<T> {
   readonly #tables = new Map<string, T>();
   readonly #create: (kind: string) => T;

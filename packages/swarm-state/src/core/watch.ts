@@ -49,8 +49,9 @@ export class Watchers<E extends Event> {
   }
 
   subscribe(listener: Listener<E>): () => void {
-    if (typeof listener !== "function")
+    if (typeof listener !== "function") {
       throw new StoreError("misuse", `a listener is a function, not ${describeValue(listener)}`);
+    }
     // A new function per call, so that the same listener can subscribe twice.
     const own: Listener<E> = (event) => listener(event);
     this.#listeners.add(own);
@@ -86,7 +87,10 @@ export class Watchers<E extends Event> {
     return iterator;
   }
 
-  /** Reports a listener's error. Never throws, because that would stop the log in the middle of an entry. */
+  /**
+   * Reports a listener's error. Never throws, because that would stop the log in the middle of an
+   * entry.
+   */
   report(error: unknown): void {
     try {
       this.#options.onListenerError(error);
@@ -115,9 +119,9 @@ class EventQueue<E extends Event> {
     }
     // A `restored` event makes the reader read the whole state, so events before it are not needed.
     const behind = this.#events[0]?.restored === true || this.#events.length >= this.#eventsMax;
-    if (behind || event.restored)
+    if (behind || event.restored) {
       this.#events = [Object.freeze({ ...event, changes: [], restored: true })];
-    else this.#events.push(event);
+    } else this.#events.push(event);
   }
 
   take(): Promise<IteratorResult<E, undefined>> {

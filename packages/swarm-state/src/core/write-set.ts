@@ -9,7 +9,10 @@ import { overlayTables, type PerKind } from "./tables.ts";
 export class WriteSet<O extends CoreObject> {
   /** The state with the writes so far. */
   readonly tables: PerKind<Overlay<O>>;
-  /** The net change per object, in the order of the first write. An object that was created and deleted is left out. */
+  /**
+   * The net change per object, in the order of the first write. An object that was created and
+   * deleted is left out.
+   */
   readonly #changes = new Map<string, CoreChange<O>>();
   readonly #keyOf: (object: O) => string;
   #isOpen = true;
@@ -27,8 +30,9 @@ export class WriteSet<O extends CoreObject> {
   /** Calls the user's function, and ends the transaction. */
   run<Tx, T>(write: (tx: Tx) => T, tx: Tx): T {
     try {
-      if (typeof write !== "function")
+      if (typeof write !== "function") {
         throw new StoreError("misuse", `a transaction is a function, not ${describeValue(write)}`);
+      }
       const result = write(tx);
       if (!dropPromise(result)) return result;
       throw new StoreError(
@@ -54,8 +58,9 @@ export class WriteSet<O extends CoreObject> {
   }
 
   assertAbsent({ kind, id }: Pick<CoreObject, "kind" | "id">): void {
-    if (this.tables.of(kind).get(id) !== undefined)
+    if (this.tables.of(kind).get(id) !== undefined) {
       throw new StoreError("exists", `${kind} ${id} already exists`);
+    }
   }
 
   put(type: "create" | "update", object: O): void {

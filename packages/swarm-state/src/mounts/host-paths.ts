@@ -8,7 +8,10 @@ import { localVolumesOf, type VolumeUser } from "./local-volumes.ts";
 const SYSTEM_PATH =
   /^\/(?:(?:proc|sys|dev|run|var\/run|lib\/modules|var\/lib\/docker|tmp\/\.X11-unix)(?:\/.*)?|etc(?:\/(?:localtime|timezone|hosts|resolv\.conf))?|tmp|var|var\/log|.*\.sock(?:et)?|)$/;
 
-/** Service label: the read-only paths that count as its data because another service writes there, as a JSON list. */
+/**
+ * Service label: the read-only paths that count as its data because another service writes there,
+ * as a JSON list.
+ */
 export const READ_PATHS_LABEL = "waggle.read-paths";
 
 /** A host path in which one replica stores data. */
@@ -38,9 +41,9 @@ export function pathsOverlap(one: string, other: string): boolean {
 }
 
 /**
- * The host paths that can be pinned. Each replica has its own pins, because the same path is another
- * folder on each node. All tasks of a job count as one replica. A one-off command counts as the first
- * replica of its service.
+ * The host paths that can be pinned. Each replica has its own pins, because the same path is
+ * another folder on each node. All tasks of a job count as one replica. A one-off command counts as
+ * the first replica of its service.
  */
 export function hostPathsOf({ spec, service, slot, jobIteration }: VolumeUser): HostPath[] {
   if (slot === 0) return [];
@@ -49,15 +52,22 @@ export function hostPathsOf({ spec, service, slot, jobIteration }: VolumeUser): 
   return (spec.container.mounts ?? []).flatMap((mount) => {
     const path = dataPathOf(mount.readOnly ? { ...mount, readOnly: false } : mount);
     if (path === undefined) return [];
-    if (mount.readOnly && service.labels[READ_PATHS_LABEL]?.includes(JSON.stringify(path)) !== true)
+    if (
+      mount.readOnly &&
+      service.labels[READ_PATHS_LABEL]?.includes(JSON.stringify(path)) !== true
+    ) {
       return [];
+    }
     const name = `${own.service}.${own.slot}:${path}`;
     const replica = { ...own, target: mount.target };
     return name.length > SHORT_TEXT_MAX ? [] : [{ name, path, replica }];
   });
 }
 
-/** Extracts the host path from a pin name of the form `SERVICE.SLOT:PATH`. Returns `undefined` for the pin of a volume. */
+/**
+ * Extracts the host path from a pin name of the form `SERVICE.SLOT:PATH`. Returns `undefined` for
+ * the pin of a volume.
+ */
 export function pathOfPin(name: string): string | undefined {
   return /^[\w.-]+:(\/.*)$/s.exec(name)?.[1];
 }

@@ -5,7 +5,10 @@ import type { TemplateTask } from "../templates/context.ts";
 import { TemplateError } from "../templates/errors.ts";
 import { createExpander, SAMPLE_NODE } from "../templates/spec-templates.ts";
 
-/** Label that controls pinning. On a service, `true` pins its local volumes and `false` ignores pins. On a mount's volume, `false` exempts that volume. */
+/**
+ * Label that controls pinning. On a service, `true` pins its local volumes and `false` ignores
+ * pins. On a mount's volume, `false` exempts that volume.
+ */
 export const PIN_VOLUMES_LABEL = "waggle.pin-volumes";
 
 /** Volume label: `true` means that the volume must already exist. No node creates it. */
@@ -40,7 +43,10 @@ function isLocalVolume(mount: Mount): boolean {
   return mount.volume?.labels?.[PIN_VOLUMES_LABEL] !== "false" && !isMountedVolume(mount);
 }
 
-/** Whether a volume driver provides the volume's data. That includes the `local` driver with the `type` option, as for NFS. */
+/**
+ * Whether a volume driver provides the volume's data. That includes the `local` driver with the
+ * `type` option, as for NFS.
+ */
 export function isMountedVolume({ volume }: Mount): boolean {
   const { name = "", options = {} } = volume?.driver ?? {};
   return (name !== "" && name !== "local") || options["type"] !== undefined;
@@ -50,8 +56,9 @@ export function isMountedVolume({ volume }: Mount): boolean {
 export type VolumeUser = Omit<TemplateTask, "id" | "nodeId"> & Pick<Task, "keptVolumes">;
 
 /**
- * The names of the task's volumes that can be pinned. Global services have none, since each of their nodes has its own
- * data. A name such as `data-{{.Task.Slot}}` is expanded. One that differs for each task or node is left out.
+ * The names of the task's volumes that can be pinned. Global services have none, since each of
+ * their nodes has its own data. A name such as `data-{{.Task.Slot}}` is expanded. One that differs
+ * for each task or node is left out.
  */
 export function localVolumesOf(task: VolumeUser): readonly string[] {
   if (task.slot === 0) return NONE;

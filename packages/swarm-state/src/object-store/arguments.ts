@@ -1,4 +1,5 @@
-// Runtime argument checks for JavaScript callers. Without them, an invalid argument would silently match nothing or skip a condition.
+// Runtime argument checks for JavaScript callers. Without them, an invalid argument would silently
+// match nothing or skip a condition.
 import { describeValue } from "../base/values.ts";
 import { StoreError } from "../errors.ts";
 import { isPlain } from "../schema/schema.ts";
@@ -14,12 +15,15 @@ export function checkText(name: string, value: unknown): void {
 /** Refuses a misspelt option. */
 export function checkOptions(options: unknown, names: readonly string[]): void {
   if (!isPlain(options)) throw wrongArgument("the options", `{ ${names.join(", ")} }`, options);
-  for (const name in options)
-    if (!names.includes(name))
+  for (const name in options) {
+    if (!names.includes(name)) {
       throw new StoreError("misuse", `${name} is not an option; expected ${names.join(", ")}`);
+    }
+  }
 }
 
 export function checkMethods(name: string, value: unknown, methods: readonly string[]): void {
-  if (!isPlain(value) || methods.some((method) => typeof value[method] !== "function"))
+  if (!isPlain(value) || methods.some((method) => typeof value[method] !== "function")) {
     throw wrongArgument(name, `an object with ${methods.join(" and ")}`, value);
+  }
 }

@@ -18,9 +18,14 @@ export const UNINDEXED = ["", "unindexed"] as const;
 export const MIGRATED = ["", "migrated"] as const;
 const MIGRATED_ENTRY = indexEntry(...MIGRATED);
 
-/** The kinds that this program knows. Other members may run another release of it, with other kinds. */
+/**
+ * The kinds that this program knows. Other members may run another release of it, with other kinds.
+ */
 export class Catalog {
-  /** A hash of the kinds, formats, indexes and unique indexes. Equal on members that define the same ones. */
+  /**
+   * A hash of the kinds, formats, indexes and unique indexes. Equal on members that define the same
+   * ones.
+   */
   readonly layout: number;
   readonly kinds: readonly (readonly [name: string, rules: KindRules])[];
   /** Placeholder rows whose asynchronous validation is still running. `PendingRows` takes them. */
@@ -28,8 +33,9 @@ export class Catalog {
   readonly #rules = new Map<string, KindRules>();
 
   constructor(kinds: Kinds, report: (error: unknown) => void) {
-    if (!isPlain(kinds))
+    if (!isPlain(kinds)) {
       throw new StoreError("misuse", `kinds must be an object, not ${describeValue(kinds)}`);
+    }
     for (const [name, kind] of Object.entries(kinds)) {
       const problem = findKindError(name, kind);
       if (problem !== undefined) throw new StoreError("misuse", `kind ${name}: ${problem}`);
@@ -61,7 +67,10 @@ export class Catalog {
     );
   }
 
-  /** Migrates and indexes a committed object. It never throws: a bug in this program must not stop the log. */
+  /**
+   * Migrates and indexes a committed object. It never throws: a bug in this program must not stop
+   * the log.
+   */
   rowOf(stored: StoredObject): Row {
     const rules = this.#rules.get(stored.kind);
     if (rules === undefined) return new Row(stored, stored, NO_ENTRIES);
@@ -124,19 +133,24 @@ export function unreadableRow(stored: StoredObject, cause: unknown, shown?: Stor
 }
 
 function findKindError(name: string, kind: unknown): string | undefined {
-  if (!isPlain(kind) || !isValidator(kind["schema"]))
+  if (!isPlain(kind) || !isValidator(kind["schema"])) {
     return "expected { schema }, with a validator that follows Standard Schema";
+  }
   const { indexes = {}, unique = [], migrations = [], retired = [] } = kind;
   const unknown = Object.keys(kind).find((field) => !FIELDS.includes(field));
   if (unknown !== undefined) return `${unknown} is not one of ${FIELDS.join(", ")}`;
-  if (!isPlain(indexes) || !Object.values(indexes).every(isFunction))
+  if (!isPlain(indexes) || !Object.values(indexes).every(isFunction)) {
     return "indexes must be an object of functions";
-  if (![name, ...Object.keys(indexes)].every((each) => NAME.test(each)))
+  }
+  if (![name, ...Object.keys(indexes)].every((each) => NAME.test(each))) {
     return "names of kinds and indexes begin with a letter, and have up to 64 letters, digits, _, - and .";
-  if (!Array.isArray(unique) || !unique.every((each) => Object.hasOwn(indexes, String(each))))
+  }
+  if (!Array.isArray(unique) || !unique.every((each) => Object.hasOwn(indexes, String(each)))) {
     return "unique must be a list of names from indexes";
-  if (!Array.isArray(migrations) || !migrations.every(isFunction))
+  }
+  if (!Array.isArray(migrations) || !migrations.every(isFunction)) {
     return "migrations must be a list of functions";
+  }
   const areNames = Array.isArray(retired) && retired.every((each) => typeof each === "string");
   return areNames ? undefined : "retired must be a list of names of fields and indexes";
 }

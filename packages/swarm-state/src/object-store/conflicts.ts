@@ -1,6 +1,9 @@
 import { SLOTS } from "./limits.ts";
 
-/** The read set and write set of a transaction. Each object, index key and whole kind is hashed to a slot. A collision only causes an unnecessary retry. */
+/**
+ * The read set and write set of a transaction. Each object, index key and whole kind is hashed to a
+ * slot. A collision only causes an unnecessary retry.
+ */
 export interface ReadWriteSet {
   /** Log index of the state that the transaction read. */
   readonly base: number;
@@ -19,7 +22,10 @@ export interface SavedConflicts {
   readonly layoutSince: number;
 }
 
-/** Decides whether a transaction commits (optimistic concurrency control). It runs no application code, so all members decide alike. */
+/**
+ * Decides whether a transaction commits (optimistic concurrency control). It runs no application
+ * code, so all members decide alike.
+ */
 export class ConflictDetector {
   /** Log index of the last write, by slot. */
   readonly #changedAt: Map<number, number>;
@@ -36,7 +42,8 @@ export class ConflictDetector {
   /** Whether all that the transaction has read is unchanged. */
   isCurrent({ base, layout, reads, searched }: ReadWriteSet): boolean {
     const isUnchanged = (slot: number): boolean => (this.#changedAt.get(slot) ?? 0) <= base;
-    // A writer with different indexes does not list the index keys that this transaction read. In that case, any write to a searched kind is a conflict.
+    // A writer with different indexes does not list the index keys that this transaction read. In
+    // that case, any write to a searched kind is a conflict.
     const areKeysNamed = layout === this.#layout && this.#layoutSince <= base;
     return reads.every(isUnchanged) && (areKeysNamed || searched.every(isUnchanged));
   }
@@ -69,7 +76,10 @@ export function slotOfEntry(kind: string, indexEntry: string): number {
   return hashOf(`${kind}:${indexEntry}`) % SLOTS;
 }
 
-/** FNV-1a of the UTF-16 code units, with the high half folded into the low one. Part of the format of entries. */
+/**
+ * FNV-1a of the UTF-16 code units, with the high half folded into the low one. Part of the format
+ * of entries.
+ */
 export function hashOf(text: string): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);

@@ -3,14 +3,18 @@ import type { Entry } from "./formats.ts";
 import { STARVATION_ATTEMPTS, STARVATION_BACKOFF_MS } from "./limits.ts";
 import type { StoreClock } from "./options.ts";
 
-// Reduces retries under contention. This is only an optimization: `ConflictDetector` alone decides which transactions commit.
+// Reduces retries under contention. This is only an optimization: `ConflictDetector` alone decides
+// which transactions commit.
 
 /** Queues the transactions of one member so that they do not conflict with each other. */
 export class TransactionQueues {
   /** For each slot, a promise that resolves when the last transaction writing it finishes. */
   readonly #last = new Map<number, Promise<void>>();
 
-  /** Enqueues a transaction. `ahead` holds the completion promises of the transactions that write what it reads. Call `leave` when it finishes. */
+  /**
+   * Enqueues a transaction. `ahead` holds the completion promises of the transactions that write
+   * what it reads. Call `leave` when it finishes.
+   */
   join({ reads, writes }: Entry): {
     readonly ahead: readonly Promise<void>[];
     readonly leave: () => void;
@@ -35,7 +39,11 @@ interface FavouredTransaction {
   readonly end: () => void;
 }
 
-/** Prevents starvation. The leader learns of each write first, so it would win every race for a contended object. All members see failed attempts in the log, and back off in favour of the transaction that has failed most often. */
+/**
+ * Prevents starvation. The leader learns of each write first, so it would win every race for a
+ * contended object. All members see failed attempts in the log, and back off in favour of the
+ * transaction that has failed most often.
+ */
 export class StarvationGuard {
   readonly #clock: StoreClock;
   #favoured: FavouredTransaction | undefined;
@@ -68,12 +76,16 @@ export class StarvationGuard {
     return orTimeout(this.#clock, STARVATION_BACKOFF_MS, favoured.ended);
   }
 
-  /** Returns the favoured transaction. Its priority expires, because it may have given up, and also ends if the clock jumps back. */
+  /**
+   * Returns the favoured transaction. Its priority expires, because it may have given up, and also
+   * ends if the clock jumps back.
+   */
   #current(): FavouredTransaction | undefined {
     if (this.#favoured === undefined) return undefined;
     const { sinceMs, attempt } = this.#favoured;
-    if (Math.abs(this.#clock.now() - sinceMs) >= attempt * STARVATION_BACKOFF_MS)
+    if (Math.abs(this.#clock.now() - sinceMs) >= attempt * STARVATION_BACKOFF_MS) {
       this.#favoured = undefined;
+    }
     return this.#favoured;
   }
 }

@@ -30,8 +30,8 @@ import { TransactionRunner } from "./updates.ts";
 import { RowView } from "./view.ts";
 
 /**
- * Creates an empty store for your own kinds of objects. Pass it to `createRaftNode` as the `stateMachine`, and then pass the
- * node to {@link ObjectStore.connect}.
+ * Creates an empty store for your own kinds of objects. Pass it to `createRaftNode` as the
+ * `stateMachine`, and then pass the node to {@link ObjectStore.connect}.
  * @throws StoreError `misuse` if an option or a kind is invalid.
  */
 export function createObjectStore<K extends Kinds>(options: ObjectStoreOptions<K>): ObjectStore<K> {
@@ -80,11 +80,12 @@ class RowStore {
 
   connect(log: Log): void {
     checkMethods("the log", log, ["submit", "read"]);
-    if (this.#log !== undefined)
+    if (this.#log !== undefined) {
       throw new StoreError(
         "misuse",
         "the store has a log already; each start of a log needs a new store",
       );
+    }
     this.#log = log;
   }
 
@@ -186,8 +187,9 @@ class RowStore {
   }
 
   #call(options: WaitOptions | undefined): LogCall {
-    if (this.#log === undefined)
+    if (this.#log === undefined) {
       throw new StoreError("misuse", "the store has no log: call connect() first");
+    }
     return new LogCall(this.#log, this.#clock, options);
   }
 }

@@ -1,4 +1,5 @@
-// Compares and copies values field by field. The values may be unvalidated input, which need not be JSON data.
+// Compares and copies values field by field. The values may be unvalidated input, which need not be
+// JSON data.
 import { PLAIN_DEPTH_MAX } from "../limits.ts";
 
 /** The path to a nested value. Numbers are array indexes. */
@@ -52,7 +53,10 @@ export function changedPaths(from: unknown, to: unknown): Path[] {
   return found;
 }
 
-/** Collects the paths at which two values differ. It runs on most writes, so it copies `path` only for a difference. */
+/**
+ * Collects the paths at which two values differ. It runs on most writes, so it copies `path` only
+ * for a difference.
+ */
 function compare(from: unknown, to: unknown, path: (string | number)[], found: Path[]): void {
   const isArray = Array.isArray(from);
   const areAlike = isArray
@@ -101,8 +105,9 @@ export function shallowCopy(value: unknown): unknown {
 
 /** Copies all arrays and plain objects. The copy is not frozen. */
 export function deepCopy(value: unknown, above: readonly unknown[] = []): unknown {
-  if (!isArrayOrPlainObject(value) || above.includes(value) || above.length > PLAIN_DEPTH_MAX)
+  if (!isArrayOrPlainObject(value) || above.includes(value) || above.length > PLAIN_DEPTH_MAX) {
     return value;
+  }
   const copy = (part: unknown): unknown => deepCopy(part, [...above, value]);
   if (Array.isArray(value)) return value.map(copy);
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, copy(part)]));
@@ -130,7 +135,10 @@ export function pathsOf(value: unknown, path: Path = []): Path[] {
   ]);
 }
 
-/** Returns a predicate that tests whether its argument equals a value at `path`. An array index in `path` matches every index. */
+/**
+ * Returns a predicate that tests whether its argument equals a value at `path`. An array index in
+ * `path` matches every index.
+ */
 export function createValueMatcher(value: unknown, path: Path): (part: unknown) => boolean {
   const parts = partsAt(value, path);
   const exact = new Set(parts);

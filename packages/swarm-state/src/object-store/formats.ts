@@ -36,8 +36,9 @@ export function encodeEntry(entry: Entry): Uint8Array {
 }
 
 function checkSize(size: number, max: number, unit: string): void {
-  if (size > max)
+  if (size > max) {
     throw new StoreError("too-large", `the transaction has ${size} ${unit}, more than ${max}`);
+  }
 }
 
 /** Returns undefined for data that no store has written. Throws StoreError `damaged`. */
@@ -47,8 +48,9 @@ export function decodeEntry(index: number, data: Uint8Array): Entry | undefined 
     if (data[MAGIC.length] !== VERSION) fail("format", `${VERSION}; update @waggle/swarm-state`);
     const entry: unknown = JSON.parse(decodeUtf8(data, HEADER.length) ?? fail("entry", "UTF-8"));
     if (!isEntry(entry)) fail("entry", "a transaction");
-    for (const change of entry.changes)
+    for (const change of entry.changes) {
       if ("value" in change) freezePlain(change.value, PLAIN_VALUES_MAX);
+    }
     return entry;
   } catch (cause) {
     throw new StoreError("damaged", `log entry ${index} cannot be decoded (${messageOf(cause)})`, {
@@ -77,8 +79,9 @@ export function modelOf(catalog: Catalog): Model<Row, SavedConflicts> {
         !changedAt.every(isPair) ||
         !isCount(layout) ||
         !isCount(layoutSince)
-      )
+      ) {
         fail("header", "a snapshot of an object store");
+      }
       return { changedAt, layout, layoutSince };
     },
   };

@@ -24,8 +24,13 @@ export class EventHistory {
       oldest = this.#kept.get(this.#first)
     ) {
       // Events before a restore are of no use, because others are missing after them.
-      if (!event.restored && this.#kept.size <= this.#eventsMax && this.#bytes <= HISTORY_BYTES_MAX)
+      if (
+        !event.restored &&
+        this.#kept.size <= this.#eventsMax &&
+        this.#bytes <= HISTORY_BYTES_MAX
+      ) {
         return;
+      }
       this.#kept.delete(this.#first++);
       this.#bytes -= oldest.bytes;
       this.#completeAfter = oldest.event.index;

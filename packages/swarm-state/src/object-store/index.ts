@@ -1,5 +1,6 @@
 /**
- * A replicated store for your own kinds of objects: transactions, indexes, watches, snapshots and migrations.
+ * A replicated store for your own kinds of objects: transactions, indexes, watches, snapshots and
+ * migrations.
  * @packageDocumentation
  */
 export type { StateHash } from "../core/state-hash.ts";

@@ -12,7 +12,10 @@ import type { Steps } from "./steps.ts";
 
 type Issue = NonNullable<Validation<unknown>["issues"]>[number];
 
-/** Calls the user's functions of one kind, and checks what they return. `subject` names the object in errors. */
+/**
+ * Calls the user's functions of one kind, and checks what they return. `subject` names the object
+ * in errors.
+ */
 export class KindRules {
   /** The format version in which new objects are stored. */
   readonly format: number;
@@ -37,7 +40,10 @@ export class KindRules {
     this.unique = [...new Set(kind.unique)];
   }
 
-  /** Returns the output of the schema as a frozen copy, which equals what other members read from the log. */
+  /**
+   * Returns the output of the schema as a frozen copy, which equals what other members read from
+   * the log.
+   */
   *parse(subject: string, input: unknown): Steps<unknown> {
     const validation = yield* this.#validate(subject, input);
     if (validation.issues === undefined) return frozenCopy(subject, validation.value);
@@ -52,7 +58,10 @@ export class KindRules {
     });
   }
 
-  /** Validates a value that did not come from the application. The schema may throw on such a value, which counts as invalid. */
+  /**
+   * Validates a value that did not come from the application. The schema may throw on such a value,
+   * which counts as invalid.
+   */
   *tryValidate(subject: string, value: unknown): Steps<Validation<unknown>> {
     try {
       return yield* this.#validate(subject, deepCopy(value));
@@ -81,7 +90,10 @@ export class KindRules {
     );
   }
 
-  /** Migrates a stored value from an earlier format. The migration runs twice, to detect nondeterministic results such as random IDs. */
+  /**
+   * Migrates a stored value from an earlier format. The migration runs twice, to detect
+   * nondeterministic results such as random IDs.
+   */
   *migrate(subject: string, format: number, stored: unknown): Steps<unknown> {
     this.checkFormat(subject, format);
     const value = yield* this.#migrateOnce(subject, format, stored);
@@ -118,8 +130,9 @@ export class KindRules {
     for (const [step, migration] of (this.#kind.migrations ?? []).slice(format - 1).entries()) {
       const name = `the migration from format ${format + step}`;
       value = call(subject, name, () => migration(value as never));
-      if (value === undefined)
+      if (value === undefined) {
         throw new StoreError("misuse", `${subject}: ${name} returned nothing`);
+      }
     }
     return this.parse(`${subject}, migrated from format ${format},`, value);
   }
@@ -133,11 +146,12 @@ export class KindRules {
         this.#kind.indexes?.[name]?.(value as never),
       );
       for (const key of [keys ?? []].flat()) {
-        if (!isIndexKey(key))
+        if (!isIndexKey(key)) {
           throw new StoreError(
             "misuse",
             `${subject}: the index ${name} must return strings, numbers or booleans, not ${describeValue(key)}`,
           );
+        }
         entries.add(indexEntry(name, String(key)));
       }
     }
@@ -171,12 +185,16 @@ function call(subject: string, name: string, usersFunction: () => unknown): unkn
   } catch (cause) {
     throw new StoreError("misuse", `${subject}: ${name} threw: ${messageOf(cause)}`, { cause });
   }
-  if (dropPromise(result))
+  if (dropPromise(result)) {
     throw new StoreError("misuse", `${subject}: ${name} must be synchronous`);
+  }
   return result;
 }
 
-/** Whether a value is a validation result. Some validators return an array with an `issues` property. */
+/**
+ * Whether a value is a validation result. Some validators return an array with an `issues`
+ * property.
+ */
 function isValidation(validation: unknown): validation is Validation<unknown> {
   if (!isPlain(validation) && !Array.isArray(validation)) return false;
   return "issues" in validation && validation["issues"] !== undefined
@@ -194,9 +212,11 @@ export function frozenCopy(subject: string, value: unknown): unknown {
     throw new StoreError("invalid-object", message, { cause });
   }
   const copy: unknown = typeof value === "string" ? value : JSON.parse(JSON.stringify(value));
-  // Most values are far smaller than the limit, and need not be measured. The subject has the id, which counts too.
+  // Most values are far smaller than the limit, and need not be measured. The subject has the id,
+  // which counts too.
   const isLarge = freezePlain(copy, PLAIN_VALUES_MAX).bytesMax > OBJECT_BYTES_MAX / 2;
-  if (isLarge && utf8Length(JSON.stringify([subject, copy])) > OBJECT_BYTES_MAX)
+  if (isLarge && utf8Length(JSON.stringify([subject, copy])) > OBJECT_BYTES_MAX) {
     throw new StoreError("too-large", `${subject} is larger than ${OBJECT_BYTES_MAX} bytes`);
+  }
   return copy;
 }

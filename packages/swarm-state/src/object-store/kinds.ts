@@ -21,25 +21,36 @@ export type Validation<Output> =
 /** Keys are compared as text, so `1` and `"1"` are the same key. */
 export type IndexKey = string | number | boolean;
 
-/** Returns the keys under which a value is found: one, several or none. It may depend on nothing but the value. */
+/**
+ * Returns the keys under which a value is found: one, several or none. It may depend on nothing but
+ * the value.
+ */
 export type Index<Value> = (value: Value) => IndexKey | readonly IndexKey[] | null | undefined;
 
-/** The definition of an object kind. `Input` is the type that transactions write, and `Value` is the schema's output. */
+/**
+ * The definition of an object kind. `Input` is the type that transactions write, and `Value` is the
+ * schema's output.
+ */
 export interface Kind<Input, Value, Name extends string> {
   /** Checks each written value. Its output is stored, and must be JSON data. */
   readonly schema: Validator<Input, Value>;
-  /** Secondary indexes by name. When you change what an index returns, give it a new name. Default: none. */
+  /**
+   * Secondary indexes by name. When you change what an index returns, give it a new name. Default:
+   * none.
+   */
   readonly indexes?: Readonly<Record<Name, Index<Value>>> | undefined;
   /** The indexes in which no two objects may have the same key. Default: none. */
   readonly unique?: readonly NoInfer<Name>[] | undefined;
   /**
-   * The first function converts a value of format 1 to format 2, and so on. The result of the last one goes through the
-   * schema. Both may depend on nothing but the stored value. Only append to this list.
-   * Default: none, so new objects have format 1.
+   * The first function converts a value of format 1 to format 2, and so on. The result of the last
+   * one goes through the schema. Both may depend on nothing but the stored value. Only append to
+   * this list. Default: none, so new objects have format 1.
    */
   readonly migrations?: readonly ((earlier: never) => unknown)[] | undefined;
   /**
-   * Fields, as in `steps.note`, and unique indexes that were removed without a migration. Unless they are listed here, the store assumes that a newer release added them, and protects them. Default: none.
+   * Fields, as in `steps.note`, and unique indexes that were removed without a migration. Unless
+   * they are listed here, the store assumes that a newer release added them, and protects them.
+   * Default: none.
    */
   readonly retired?: readonly string[] | undefined;
 }
@@ -79,15 +90,23 @@ export type IndexOf<K extends Kinds, N extends keyof K> = keyof NonNullable<K[N]
 export interface StoredObject<Value = unknown, Name extends string = string> {
   readonly kind: Name;
   readonly id: string;
-  /** Log index of the transaction that last wrote the object. Inside of that transaction it is -1. */
+  /**
+   * Log index of the transaction that last wrote the object. Inside of that transaction it is -1.
+   */
   readonly version: number;
   /** Unix milliseconds, by the clock of the member that wrote it. */
   readonly createdAtMs: number;
   /** Like `createdAtMs`. It never decreases. */
   readonly updatedAtMs: number;
-  /** The format in which the value is stored. `value` has the newest one; see {@link Kind.migrations}. */
+  /**
+   * The format in which the value is stored. `value` has the newest one; see
+   * {@link Kind.migrations}.
+   */
   readonly format: number;
-  /** @throws StoreError `unreadable` if a migration fails, or if the format is newer than this program. */
+  /**
+   * @throws StoreError `unreadable` if a migration fails, or if the format is newer than this
+   *   program.
+   */
   readonly value: Value;
 }
 

@@ -1,4 +1,7 @@
-/** Bytes of the entries whose events are kept for watches that resume: 32 MiB. Older events are forgotten. */
+/**
+ * Bytes of the entries whose events are kept for watches that resume: 32 MiB. Older events are
+ * forgotten.
+ */
 export const HISTORY_BYTES_MAX = 33_554_432;
 
 /** Default of the option `watchEventsMax`. */
@@ -10,24 +13,32 @@ export const TIMEOUT_MS_DEFAULT = 10_000;
 /** Greatest `timeoutMs`: one day. */
 export const TIMEOUT_MS_MAX = 86_400_000;
 
-/** How long the store waits for a log that ignores its timeout. The log's own error is better, since it knows the outcome. */
+/**
+ * How long the store waits for a log that ignores its timeout. The log's own error is better, since
+ * it knows the outcome.
+ */
 export const LOG_GRACE_MS = 1_000;
 
-/** Hash slots used for conflict detection; see `conflicts.ts`. Part of the entry and snapshot formats. */
+/**
+ * Hash slots used for conflict detection; see `conflicts.ts`. Part of the entry and snapshot
+ * formats.
+ */
 export const SLOTS = 16_384;
 
 /** Failed attempts of a transaction after which other transactions back off in its favour. */
 export const STARVATION_ATTEMPTS = 3;
 
-/** Maximum backoff per failed attempt, so the total grows until it is long enough for a slow member. */
+/**
+ * Maximum backoff per failed attempt, so the total grows until it is long enough for a slow member.
+ */
 export const STARVATION_BACKOFF_MS = 20;
 
 /** Issues of a validator that an error names. Its `cause` has all. */
 export const SHOWN_ISSUES_MAX = 5;
 
 /**
- * Objects of all kinds. Beyond it a transaction that adds one rejects with `too-large`. A snapshot may have a million more,
- * which allows for transactions in flight.
+ * Objects of all kinds. Beyond it a transaction that adds one rejects with `too-large`. A snapshot
+ * may have a million more, which allows for transactions in flight.
  */
 export const OBJECTS_MAX = 4_000_000;
 

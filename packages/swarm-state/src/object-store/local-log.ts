@@ -1,6 +1,9 @@
 import type { Log, StoreMachine } from "./store.ts";
 
-/** Creates a log for one store, without persistence, for tests: `store.connect(createLocalLog(store))`. */
+/**
+ * Creates a log for one store, without persistence, for tests:
+ * `store.connect(createLocalLog(store))`.
+ */
 export function createLocalLog(store: StoreMachine & { view(): { readonly index: number } }): Log {
   return {
     async submit(data) {

@@ -11,7 +11,10 @@ import type { Log, WaitOptions } from "./store.ts";
 /** The result of `apply` for an entry. */
 export type ApplyOutcome = "committed" | "conflict" | "ignored";
 
-/** Performs the waits of one `update` or `read` under a shared deadline. Its errors say whether the state may have changed. */
+/**
+ * Performs the waits of one `update` or `read` under a shared deadline. Its errors say whether the
+ * state may have changed.
+ */
 export class LogCall {
   readonly #log: Log;
   readonly #clock: StoreClock;
@@ -59,8 +62,9 @@ export class LogCall {
         "the log's submit() must resolve to { index, result }, with the result of the store's apply()",
       );
     } catch (cause) {
-      if (isRefusal(cause))
+      if (isRefusal(cause)) {
         throw unavailable(`the log refused the transaction (${messageOf(cause)})`, cause);
+      }
       const message = `the outcome of the transaction is unknown (${messageOf(cause)}); read before you repeat it`;
       throw new StoreError("unknown-outcome", message, { cause });
     }
@@ -76,16 +80,18 @@ export class LogCall {
   /** Waits for an asynchronous schema. */
   async waitForSchema(answered: Promise<unknown>): Promise<void> {
     if (await this.waitFor(answered)) return;
-    if (this.#signal?.aborted === true)
+    if (this.#signal?.aborted === true) {
       throw unavailable("the caller aborted", this.#signal.reason);
+    }
     throw unavailable(`the schema did not answer within ${this.#timeoutMs} ms`);
   }
 
   async #answer(method: string, answer: unknown, timeoutMs: number): Promise<unknown> {
-    if (!isPromise(answer))
+    if (!isPromise(answer)) {
       throw new TypeError(
         `the log's ${method}() must return a promise, not ${describeValue(answer)}`,
       );
+    }
     const result = await orTimeout(this.#clock, timeoutMs + LOG_GRACE_MS, Promise.resolve(answer));
     if (result === "timeout") throw new Error(`the log's ${method}() did not end in time`);
     return result;

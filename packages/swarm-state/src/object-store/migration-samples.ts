@@ -1,4 +1,5 @@
-// Detects nondeterministic migrations. Two runs in one process do not reveal a dependency on the time or the machine, so members publish hashes of some migrated values and compare them.
+// Detects nondeterministic migrations. Two runs in one process do not reveal a dependency on the
+// time or the machine, so members publish hashes of some migrated values and compare them.
 import { CursorIterable } from "../core/cursor-iterable.ts";
 import type { TableReader } from "../core/table.ts";
 import { MIGRATED } from "./catalog.ts";
@@ -9,7 +10,10 @@ import { MIGRATION_SAMPLES, MIGRATION_SAMPLES_KEPT } from "./limits.ts";
 import type { Put, Row } from "./row.ts";
 import type { Rows } from "./view.ts";
 
-/** An internal kind. Each object's ID is the name of an application kind, and its value is a list of {@link Sample}. */
+/**
+ * An internal kind. Each object's ID is the name of an application kind, and its value is a list of
+ * {@link Sample}.
+ */
 export const SAMPLES = "$samples";
 
 /** Hashes of what was migrated by which code, and of the result. */
@@ -47,7 +51,8 @@ function sampleOf(row: Row, rules: KindRules): Sample {
   if (known !== undefined) return known;
   const { value } = row.shown;
   const names = [...new Set(pathsOf(value).map((path) => String(path.at(-1))))].sort();
-  // The key includes the migration's source code and the field names, so that a fixed migration or an extended schema is not compared with old samples.
+  // The key includes the migration's source code and the field names, so that a fixed migration or
+  // an extended schema is not compared with old samples.
   const key = hashOf(JSON.stringify([row.id, row.version, rules.migrationSource, names]));
   const sample = [key, hashOf(JSON.stringify(value, withSortedKeys))] as const;
   samples.set(row, sample);

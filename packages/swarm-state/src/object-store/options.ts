@@ -10,7 +10,10 @@ export interface StoreClock {
 
 /** Options of {@link createObjectStore}. */
 export interface ObjectStoreOptions<K extends Kinds> {
-  /** Names of kinds and of indexes have up to 64 letters, digits, `_`, `-` and `.`, and begin with a letter. */
+  /**
+   * Names of kinds and of indexes have up to 64 letters, digits, `_`, `-` and `.`, and begin with a
+   * letter.
+   */
   readonly kinds: K;
   /** Events that are kept for watches that resume, and queued for a slow one. Default: 10 000. */
   readonly watchEventsMax?: number | undefined;

@@ -19,7 +19,10 @@ export class PendingRows {
     this.#clock = clock;
   }
 
-  /** Calls `publish` once the pending rows are ready, preserving the order of calls. Call it after each change. */
+  /**
+   * Calls `publish` once the pending rows are ready, preserving the order of calls. Call it after
+   * each change.
+   */
   whenReady(publish: () => void): void {
     if (this.ended === undefined && this.#catalog.pending.length === 0) {
       publish();

@@ -13,7 +13,10 @@ export interface PutCall {
   readonly source: RewriteSource | undefined;
 }
 
-/** Computes the value that a `put` stores. The schema runs once, unless a stored field might be lost or transformed again. */
+/**
+ * Computes the value that a `put` stores. The schema runs once, unless a stored field might be lost
+ * or transformed again.
+ */
 export function* computeStoredValue({
   rules,
   subject,
@@ -31,7 +34,8 @@ export function* computeStoredValue({
     output = yield* keepUnknownFields(rewrite);
   }
   // The input shares its unchanged parts with the source, so it is faster to compare.
-  if (source.isReplaced && lacksPart(changed.length === 0 ? input : output, source.value))
+  if (source.isReplaced && lacksPart(changed.length === 0 ? input : output, source.value)) {
     yield* checkDroppedFields(rewrite, output);
+  }
   return output;
 }

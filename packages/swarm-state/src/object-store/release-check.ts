@@ -29,7 +29,10 @@ export class ReleaseCheck {
     return this.#sampleChanges().length + this.#uniqueChanges().length > 0;
   }
 
-  /** Publishes this program's missing migration samples and unique indexes. Throws StoreError `unavailable`. */
+  /**
+   * Publishes this program's missing migration samples and unique indexes. Throws StoreError
+   * `unavailable`.
+   */
   async run(call: LogCall): Promise<void> {
     for (;;) {
       if (this.#publishing !== undefined) {
@@ -72,8 +75,9 @@ export class ReleaseCheck {
       "another value than on another member, or at an earlier start",
     );
     rules.migrationFailure = failure;
-    for (const row of migratedRows(this.#state.tables.of(kind)))
+    for (const row of migratedRows(this.#state.tables.of(kind))) {
       this.#state.replace(row, unreadableRow(row.stored, failure));
+    }
     this.#report(failure);
     return [];
   }

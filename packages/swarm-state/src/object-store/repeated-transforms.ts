@@ -1,4 +1,5 @@
-// Detects schema transforms that are applied twice: the store keeps a schema's output, and a read-modify-write passes it back as input.
+// Detects schema transforms that are applied twice: the store keeps a schema's output, and a
+// read-modify-write passes it back as input.
 import { StoreError } from "../errors.ts";
 import {
   byField,
@@ -20,7 +21,8 @@ export function* checkTransforms(rewrite: Rewrite): Steps<void> {
   if (suspects.length === 0) return;
   const reparsed = yield* rules.probe(subject, source.value);
   for (const path of suspects) {
-    // If the schema leaves the stored value unchanged here, the change derives from another field, as a slug does from a title.
+    // If the schema leaves the stored value unchanged here, the change derives from another field,
+    // as a slug does from a title.
     if (isSame(partsAt(reparsed, path), partsAt(source.value, path))) continue;
     const what = `${subject}: the schema changes ${nameOf(path) || "the value"}, which is already its output`;
     const advice = "Pass an input of the schema, or move the transform out of the schema";

@@ -4,11 +4,16 @@ import type { StoredObject } from "./kinds.ts";
 
 /** An object in a table, with what this program has derived from it. */
 export class Row implements CoreObject {
-  /** The object as it was written. It is the same on all members, and only this goes into snapshots. */
+  /**
+   * The object as it was written. It is the same on all members, and only this goes into snapshots.
+   */
   readonly stored: StoredObject;
   /** The migrated object that readers see. */
   readonly shown: StoredObject;
-  /** The object's index entries. They are cached so that a nondeterministic index function cannot corrupt the table. */
+  /**
+   * The object's index entries. They are cached so that a nondeterministic index function cannot
+   * corrupt the table.
+   */
   readonly entries: readonly string[];
   /** Why the object could not be migrated or indexed. */
   readonly failure: StoreError | undefined;

@@ -32,7 +32,11 @@ export interface RunSetup extends Pick<Entry, "attempt" | "nowMs"> {
   readonly committed: Rows;
 }
 
-/** Runs `write` against the committed state without changing it. After asynchronous validation finishes, only its writes are replayed, because it may have generated IDs. The function itself reruns if it needs a validation result: to read its own write, or to catch an error. */
+/**
+ * Runs `write` against the committed state without changing it. After asynchronous validation
+ * finishes, only its writes are replayed, because it may have generated IDs. The function itself
+ * reruns if it needs a validation result: to read its own write, or to catch an error.
+ */
 export function runTransaction<T>(
   write: TransactionFunction<T>,
   setup: RunSetup,
@@ -132,6 +136,7 @@ function entryOf(written: WriteSet<Row>["changes"], reads: ReadSet, setup: RunSe
 
 function checkObjectLimit({ tables }: Rows): void {
   const count = tables.kinds().reduce((sum, kind) => sum + tables.of(kind).count(), 0);
-  if (count >= OBJECTS_MAX)
+  if (count >= OBJECTS_MAX) {
     throw new StoreError("too-large", `the store is full with ${count} objects; delete some`);
+  }
 }

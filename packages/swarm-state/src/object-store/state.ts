@@ -24,7 +24,10 @@ export class ObjectState extends CommittedState<Row, SavedConflicts> {
     this.migrationChanges += 1;
   }
 
-  /** Applies an entry that has no conflict. Returns the changes to the kinds that this program knows. */
+  /**
+   * Applies an entry that has no conflict. Returns the changes to the kinds that this program
+   * knows.
+   */
   write(index: number, entry: Entry): readonly ObjectChange[] {
     const changes: ObjectChange<Row>[] = [];
     for (const change of entry.changes) {

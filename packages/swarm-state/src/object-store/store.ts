@@ -9,7 +9,11 @@ export interface IdRange {
   readonly after?: string | undefined;
 }
 
-/** Reads the objects of this member. It copies nothing, so it is consistent only until your next `await`. @sealed */
+/**
+ * Reads the objects of this member. It copies nothing, so it is consistent only until your next
+ * `await`.
+ * @sealed
+ */
 export interface ObjectView<K extends Kinds> {
   /** Log index of the state. Pass it as `after` to `watch`, to get all later changes. */
   readonly index: number;
@@ -41,7 +45,10 @@ export interface WritePrecondition {
 export interface ObjectTransaction<K extends Kinds> extends ObjectView<K> {
   /** Unix milliseconds at the start of the transaction, by this member's clock. */
   readonly nowMs: number;
-  /** Adds an object. @throws StoreError `exists` if the id or a unique key is in use, `invalid-object`, `too-large`. */
+  /**
+   * Adds an object.
+   * @throws StoreError `exists` if the id or a unique key is in use, `invalid-object`, `too-large`.
+   */
   create<N extends keyof K & string>(kind: N, id: string, value: InputOf<K, N>): void;
   /**
    * Adds or replaces an object.
@@ -54,7 +61,10 @@ export interface ObjectTransaction<K extends Kinds> extends ObjectView<K> {
     value: InputOf<K, N>,
     expected?: WritePrecondition,
   ): void;
-  /** Returns whether the object existed. @throws StoreError `out-of-sequence` if it has another version. */
+  /**
+   * Returns whether the object existed.
+   * @throws StoreError `out-of-sequence` if it has another version.
+   */
   delete(kind: keyof K & string, id: string, expected?: WritePrecondition): boolean;
 }
 
@@ -62,7 +72,10 @@ export interface ObjectTransaction<K extends Kinds> extends ObjectView<K> {
 export interface TransactionResult<T> {
   /** What the function returned. */
   readonly result: T;
-  /** The version of all objects that it wrote. If it wrote none, the index of the state that it read. */
+  /**
+   * The version of all objects that it wrote. If it wrote none, the index of the state that it
+   * read.
+   */
   readonly index: number;
 }
 
@@ -103,11 +116,15 @@ export interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** An ordered log that applies its entries to the store of each member. A `RaftNode` of `@waggle/raft` is one. */
+/**
+ * An ordered log that applies its entries to the store of each member. A `RaftNode` of
+ * `@waggle/raft` is one.
+ */
 export interface Log {
   /**
-   * Appends the data at most once. Resolves when this member has applied it, with the result from the store's `apply`.
-   * If the data is certainly not in the log, its error has the property `outcome: "refused"`.
+   * Appends the data at most once. Resolves when this member has applied it, with the result from
+   * the store's `apply`. If the data is certainly not in the log, its error has the property
+   * `outcome: "refused"`.
    */
   submit(
     data: Uint8Array,
@@ -125,34 +142,49 @@ export interface StoreMachine {
   ): readonly unknown[];
   /** The state as bytes, with a checksum. Changes after the call are not included. */
   snapshot(): AsyncIterable<Uint8Array>;
-  /** Replaces the state with a snapshot. @throws StoreError `damaged`; the state is then unchanged. */
+  /**
+   * Replaces the state with a snapshot.
+   * @throws StoreError `damaged`; the state is then unchanged.
+   */
   restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
 }
 
 /** One member's copy of the replicated objects. @sealed */
 export interface ObjectStore<K extends Kinds> extends StoreMachine {
-  /** Attaches the log whose state machine this store is. Call it once, before `update` and `read`. */
+  /**
+   * Attaches the log whose state machine this store is. Call it once, before `update` and `read`.
+   */
   connect(log: Log): void;
   /** A hash of all objects as they were written. `@waggle/raft` compares it between members. */
   stateHash(): StateHash;
   /** Returns this member's state immediately. It may lag behind other members. */
   view(): ObjectView<K>;
-  /** A linearizable read: the view has all writes that any member confirmed before the call. @throws StoreError `unavailable`. */
+  /**
+   * A linearizable read: the view has all writes that any member confirmed before the call.
+   * @throws StoreError `unavailable`.
+   */
   read(options?: WaitOptions): Promise<ObjectView<K>>;
   /**
-   * Runs a transaction, on any member. All of its writes take effect, or none. `write` is called again if another
-   * transaction has changed what it read, so it must be synchronous and have no other effects.
-   * @throws what `write` throws. StoreError `unavailable`, `busy`, `too-large`, `misuse`: nothing changed.
-   * `unknown-outcome`: the transaction may take effect.
+   * Runs a transaction, on any member. All of its writes take effect, or none. `write` is called
+   * again if another transaction has changed what it read, so it must be synchronous and have no
+   * other effects.
+   * @throws what `write` throws. StoreError `unavailable`, `busy`, `too-large`, `misuse`: nothing
+   *   changed. `unknown-outcome`: the transaction may take effect.
    */
   update<T>(
     write: (tx: ObjectTransaction<K>) => T,
     options?: WaitOptions,
   ): Promise<TransactionResult<T>>;
-  /** One event for each transaction with a matching change, in order. Check {@link ObjectEvent.restored}. */
+  /**
+   * One event for each transaction with a matching change, in order. Check
+   * {@link ObjectEvent.restored}.
+   */
   watch<N extends keyof K & string = keyof K & string>(
     options?: WatchOptions<N>,
   ): AsyncIterableIterator<ObjectEvent<ObjectOf<K, N>>>;
-  /** Calls `listener` right after each transaction, and after a restore. Returns a function that unsubscribes. */
+  /**
+   * Calls `listener` right after each transaction, and after a restore. Returns a function that
+   * unsubscribes.
+   */
   subscribe(listener: (event: ObjectEvent<ObjectOf<K, keyof K & string>>) => void): () => void;
 }

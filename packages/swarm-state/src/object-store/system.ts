@@ -1,4 +1,5 @@
-// The defaults of two options. Only this file uses the platform, and only what every JavaScript runtime has.
+// The defaults of two options. Only this file uses the platform, and only what every JavaScript
+// runtime has.
 import type { StoreClock } from "./options.ts";
 
 declare const Date: { now(): number };

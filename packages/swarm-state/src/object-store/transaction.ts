@@ -85,7 +85,10 @@ export class RowTransaction extends RowView {
     return before !== undefined;
   }
 
-  /** Runs a write, and records a read of the object if it fails. A refusal to drop newer data depends on the stored object, which may be stale on this member. */
+  /**
+   * Runs a write, and records a read of the object if it fails. A refusal to drop newer data
+   * depends on the stored object, which may be stale on this member.
+   */
   #dependOnFailure(kind: string, id: string, write: () => void): void {
     try {
       write();
@@ -101,10 +104,12 @@ export class RowTransaction extends RowView {
     expected: WritePrecondition | undefined,
   ): RewriteSource | undefined {
     let row = before ?? this.#reads.lastOf(kind);
-    if (row !== undefined && this.#reads.isPending(row))
+    if (row !== undefined && this.#reads.isPending(row)) {
       row = this.#committed.tables.of(kind).get(row.id);
-    if (row === undefined || (row.failure !== undefined && row.shown !== row.stored))
+    }
+    if (row === undefined || (row.failure !== undefined && row.shown !== row.stored)) {
       return undefined;
+    }
     const wasRead = this.#reads.rows.has(row) || expected?.version !== undefined;
     return { value: row.shown.value, isReplaced: before !== undefined, wasRead };
   }
@@ -123,9 +128,11 @@ export class RowTransaction extends RowView {
     );
     const entries = take === undefined ? NO_ENTRIES : rules.entriesOf(`${kind} ${id}`, value);
     const row = new Row(object, object, entries);
-    // The log entry lists the index keys that the object loses, so the write depends on the previous object. Without indexes, it does not.
+    // The log entry lists the index keys that the object loses, so the write depends on the
+    // previous object. Without indexes, it does not.
     if (rules.indexNames.length > 0) this.#reads.object(kind, id);
-    // While validations are running, some keys are unknown. Uniqueness is then checked when the writes are replayed.
+    // While validations are running, some keys are unknown. Uniqueness is then checked when the
+    // writes are replayed.
     if (this.#journal.validations.running.length === 0) {
       for (const index of rules.unique) this.#checkUnique(index, row, before);
     }
@@ -137,11 +144,12 @@ export class RowTransaction extends RowView {
     this.#writes.assertOpen();
     this.#catalog.rulesOf(kind);
     checkText("an id", id);
-    if (id === "" || id.length > SHORT_TEXT_MAX)
+    if (id === "" || id.length > SHORT_TEXT_MAX) {
       throw new StoreError(
         "invalid-object",
         `an id has 1 to ${SHORT_TEXT_MAX} UTF-16 code units, not ${id.length}`,
       );
+    }
     const version = versionOf(expected);
     if (version !== undefined) {
       this.#reads.object(kind, id);
@@ -150,29 +158,38 @@ export class RowTransaction extends RowView {
     return this.#writes.tables.of(kind).get(id);
   }
 
-  /** Enforces a unique index. Only new keys are checked, so objects that shared a key before the index was unique can still be written. */
+  /**
+   * Enforces a unique index. Only new keys are checked, so objects that shared a key before the
+   * index was unique can still be written.
+   */
   #checkUnique(index: string, { kind, entries }: Row, before: Row | undefined): void {
     const prefix = indexEntry(index, "");
     const kept = new Set(before?.entries);
     for (const entry of entries) {
       if (!entry.startsWith(prefix) || kept.has(entry)) continue;
       const key = entry.slice(prefix.length);
-      // Throws while the keys of any object are unknown. The write that repairs such an object must pass.
+      // Throws while the keys of any object are unknown. The write that repairs such an object must
+      // pass.
       if (before?.failure === undefined) this.countBy(kind, index, key);
       else this.#reads.key(kind, index, key);
       const other = this.#writes.tables.of(kind).keyed(index, key).after("");
-      if (other !== undefined)
+      if (other !== undefined) {
         throw new StoreError("exists", `${kind} ${other} already has the ${index} ${key}`);
+      }
     }
   }
 }
 
-/** Extracts the expected version from a condition. An object that was read is a valid condition too; one with only other fields is treated as misspelt. */
+/**
+ * Extracts the expected version from a condition. An object that was read is a valid condition too;
+ * one with only other fields is treated as misspelt.
+ */
 function versionOf(expected: unknown = {}): number | undefined {
   if (!isPlain(expected)) throw wrongArgument("a condition", "{ version }", expected);
   if (!("version" in expected)) checkOptions(expected, ["version"]);
   const { version } = expected;
-  if (version === undefined || (typeof version === "number" && Number.isSafeInteger(version)))
+  if (version === undefined || (typeof version === "number" && Number.isSafeInteger(version))) {
     return version;
+  }
   throw wrongArgument("version", "an integer", version);
 }

@@ -4,7 +4,10 @@ import type { KindRules } from "./kind-rules.ts";
 import type { Put } from "./row.ts";
 import type { Rows } from "./view.ts";
 
-/** An internal kind. Each object's ID is the name of an application kind, and its value is a list of {@link PublishedIndex}. */
+/**
+ * An internal kind. Each object's ID is the name of an application kind, and its value is a list of
+ * {@link PublishedIndex}.
+ */
 export const UNIQUE = "$unique";
 
 /** A unique index, and the newest format of a release that had it. */
@@ -12,7 +15,10 @@ type PublishedIndex = readonly [index: string, format: number];
 
 const NONE: readonly never[] = [];
 
-/** Caches the last published list that matched this program's unique indexes exactly, so that most writes skip the comparison. */
+/**
+ * Caches the last published list that matched this program's unique indexes exactly, so that most
+ * writes skip the comparison.
+ */
 const agreed = new WeakMap<KindRules, readonly PublishedIndex[]>();
 
 function isAgreed(rows: Rows, kind: string, rules: KindRules): boolean {

@@ -1,5 +1,6 @@
-// Protects stored fields that this release does not know. Standard Schema does not list fields. A stored field is unknown, and probably from a newer
-// release, if the schema removes or rejects it when it gets the stored value itself.
+// Protects stored fields that this release does not know. Standard Schema does not list fields. A
+// stored field is unknown, and probably from a newer release, if the schema removes or rejects it
+// when it gets the stored value itself.
 import { StoreError } from "../errors.ts";
 import {
   byField,
@@ -81,7 +82,8 @@ function* findUnknown(
     const field = fields.find((path) => parents.has(path.slice(0, -1).join()));
     if (field !== undefined) return field;
   }
-  // The stored values of some other fields are not valid input, for example because a transform changed their type. Take those fields from the input.
+  // The stored values of some other fields are not valid input, for example because a transform
+  // changed their type. Take those fields from the input.
   const repaired = withParts(stored, rejected, input);
   const reparsed = yield* rules.probe(subject, repaired);
   return fields.find((path) =>

@@ -22,7 +22,10 @@ export interface TransactionRunnerDependencies {
   readonly releaseCheck: ReleaseCheck;
 }
 
-/** Runs each transaction against this member's state, and retries it until its entry commits without a conflict. */
+/**
+ * Runs each transaction against this member's state, and retries it until its entry commits without
+ * a conflict.
+ */
 export class TransactionRunner {
   readonly #deps: TransactionRunnerDependencies;
   readonly #queues = new TransactionQueues();
@@ -33,16 +36,21 @@ export class TransactionRunner {
     this.#deps = deps;
   }
 
-  /** Throws inside a transaction, because store calls that bypass `tx` would not be checked for conflicts. */
+  /**
+   * Throws inside a transaction, because store calls that bypass `tx` would not be checked for
+   * conflicts.
+   */
   assertOutside(method: string): void {
-    if (this.#isWriting)
+    if (this.#isWriting) {
       throw new StoreError("misuse", `${method}() cannot be called inside a transaction: use tx`);
+    }
   }
 
   async update<T>(write: TransactionFunction<T>, call: LogCall): Promise<TransactionResult<T>> {
     this.assertOutside("update");
-    if (this.#pending >= TRANSACTIONS_IN_FLIGHT_MAX)
+    if (this.#pending >= TRANSACTIONS_IN_FLIGHT_MAX) {
       throw new StoreError("busy", `${this.#pending} transactions are in flight already`);
+    }
     this.#pending += 1;
     let queuePosition;
     try {
@@ -84,8 +92,9 @@ export class TransactionRunner {
         run = this.#run(write, attempt);
       } else if (run.paused !== undefined) {
         await this.#deps.pendingRows.wait(call);
-        if (state.conflicts.isCurrent(run.entry))
+        if (state.conflicts.isCurrent(run.entry)) {
           run = this.#runInsideTransaction(run.paused.resume);
+        }
       }
       if (run.paused !== undefined) continue;
       const { entry } = run;
@@ -100,7 +109,8 @@ export class TransactionRunner {
         attempt += 1;
       } else {
         if (isUpToDate || entry.reads.length === 0) return settle(run, state.index);
-        // The result or error may be based on stale state. A read-only transaction has no log entry whose conflict would reveal that, so catch up first.
+        // The result or error may be based on stale state. A read-only transaction has no log entry
+        // whose conflict would reveal that, so catch up first.
         await call.read();
         isUpToDate = true;
       }

@@ -8,7 +8,10 @@ export interface ValidationOutcome {
   take?: () => unknown;
 }
 
-/** Caches the results of asynchronous validation, so that they are available when a transaction reruns. */
+/**
+ * Caches the results of asynchronous validation, so that they are available when a transaction
+ * reruns.
+ */
 export class Validations {
   /** One for each schema that is still running. They never reject. */
   readonly running: Promise<unknown>[] = [];

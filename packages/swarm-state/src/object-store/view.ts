@@ -96,15 +96,17 @@ export class RowView {
 
   #searched(kind: string, index: string, key: IndexKey): TableReader<Row> {
     const { indexNames } = this.#catalog.rulesOf(kind);
-    if (!indexNames.includes(index))
+    if (!indexNames.includes(index)) {
       throw new StoreError(
         "misuse",
         `${index} is not an index; ${kind} has ${indexNames.join(", ") || "none"}`,
       );
+    }
     if (!isIndexKey(key)) throw wrongArgument("a key", "a string, a number or a boolean", key);
     this.#recorder?.key(kind, index, String(key));
     const table = this.#rows.tables.of(kind);
-    // An object that could not be indexed may have this key. Fail, because an incomplete result would look complete.
+    // An object that could not be indexed may have this key. Fail, because an incomplete result
+    // would look complete.
     const failure = table.get(table.keyed(...UNINDEXED).after("") ?? "")?.failure;
     if (failure !== undefined) throw failure;
     return table;

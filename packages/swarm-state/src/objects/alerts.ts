@@ -18,14 +18,23 @@ export interface OpenAlert {
   readonly subject: string;
   /** The cause of its first finding in `explain`. */
   readonly cause: string;
-  /** The causes already reported, such as `exit-1`. A new cause triggers another alert. If absent, the alert covers all causes. */
+  /**
+   * The causes already reported, such as `exit-1`. A new cause triggers another alert. If absent,
+   * the alert covers all causes.
+   */
   readonly causeCodes?: readonly string[] | undefined;
   readonly sinceMs: number;
-  /** Whether the problem recurred soon after it was resolved (flapping). It must then stay clear for longer to count as resolved. */
+  /**
+   * Whether the problem recurred soon after it was resolved (flapping). It must then stay clear for
+   * longer to count as resolved.
+   */
   readonly hasReturned: boolean;
 }
 
-/** The alert configuration and the alerts that the leader has sent. There is at most one such object. */
+/**
+ * The alert configuration and the alerts that the leader has sent. There is at most one such
+ * object.
+ */
 export interface Alerts extends ObjectWithoutSpec {
   readonly kind: "alerts";
   /** Both URLs are secrets. The control API never returns them. */
@@ -34,7 +43,10 @@ export interface Alerts extends ObjectWithoutSpec {
   readonly open: readonly OpenAlert[];
   /** The messages that the webhook has not accepted yet, oldest first. `body` is JSON. */
   readonly waiting: readonly { readonly id: string; readonly body: string }[];
-  /** Rate limiter state: each message advances this time, and messages wait while it is too far in the future. */
+  /**
+   * Rate limiter state: each message advances this time, and messages wait while it is too far in
+   * the future.
+   */
   readonly messagesUntilMs: number;
 }
 

@@ -15,16 +15,25 @@ export interface BlobReference {
   readonly size: number;
 }
 
-/** An image or a bundle: an OCI manifest with its blobs. Managers keep the blobs as files, outside the state. */
+/**
+ * An image or a bundle: an OCI manifest with its blobs. Managers keep the blobs as files, outside
+ * the state.
+ */
 export interface Artifact extends ObjectWithoutSpec {
   readonly kind: "artifact";
   /** The manifest's digest. The artifact ID is its first 25 digits. */
   readonly digest: string;
   /** The artifact's blobs, without duplicates. The first is the manifest. */
   readonly blobs: readonly BlobReference[];
-  /** The IDs of the nodes that store all blobs. Only those that are still managers count; see {@link holdersOf}. */
+  /**
+   * The IDs of the nodes that store all blobs. Only those that are still managers count; see
+   * {@link holdersOf}.
+   */
   readonly holders: readonly string[];
-  /** When the artifact became unused (unreferenced, and not requested by any client), in Unix milliseconds. It is deleted a day later. */
+  /**
+   * When the artifact became unused (unreferenced, and not requested by any client), in Unix
+   * milliseconds. It is deleted a day later.
+   */
   readonly unusedSinceMs?: number | undefined;
   /** The stacks of the users with the role `deploy` that have uploaded it. */
   readonly stacks?: readonly string[] | undefined;
@@ -43,7 +52,10 @@ export function isDigest(text: string): boolean {
   return DIGEST.test(text);
 }
 
-/** Returns the reference by which a spec names an image in the image store. `name`, such as `shop_api`, is only for display. */
+/**
+ * Returns the reference by which a spec names an image in the image store. `name`, such as
+ * `shop_api`, is only for display.
+ */
 export function storedImageName(name: string, digest: string): string {
   return `${STORED_IMAGE_HOST}/${name}@${digest}`;
 }
@@ -55,7 +67,10 @@ export function storedImageDigest(image: string): string | undefined {
   return isDigest(digest) ? digest : undefined;
 }
 
-/** The managers' copy of the spec's image. A client that changes the image may leave the copy of the old one in the spec. */
+/**
+ * The managers' copy of the spec's image. A client that changes the image may leave the copy of the
+ * old one in the spec.
+ */
 export function imageCopyOf({
   image,
   imageCopy,
@@ -64,15 +79,19 @@ export function imageCopyOf({
 }
 
 /**
- * Repositories in a node's Engine that mark the images which the node has pulled itself, and so may remove. The tag is the
- * digest in the registry, without `sha256:`. `copied` marks an image of which the managers have a copy.
+ * Repositories in a node's Engine that mark the images which the node has pulled itself, and so may
+ * remove. The tag is the digest in the registry, without `sha256:`. `copied` marks an image of
+ * which the managers have a copy.
  */
 export const IMAGE_MARKER_REPOSITORIES: { readonly pulled: string; readonly copied: string } = {
   pulled: `${STORED_IMAGE_HOST}/registry/pulled`,
   copied: `${STORED_IMAGE_HOST}/registry/copied`,
 };
 
-/** The digests of the artifacts that a spec names: its stored image or the copy of its image, and its bundles. */
+/**
+ * The digests of the artifacts that a spec names: its stored image or the copy of its image, and
+ * its bundles.
+ */
 export function artifactsOf(container: ContainerSpec): readonly string[] {
   const image = storedImageDigest(container.image) ?? imageCopyOf(container)?.digest;
   const bundles = bundlesOf(container);

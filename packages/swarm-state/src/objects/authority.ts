@@ -4,7 +4,10 @@ import { flag, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { count, longText, objectId, shortText } from "./fields.ts";
 
-/** The certificate authority (CA) that signed a certificate. Both fields are DER in base64, as in Docker's API. */
+/**
+ * The certificate authority (CA) that signed a certificate. Both fields are DER in base64, as in
+ * Docker's API.
+ */
 export interface Issuer {
   readonly subject: string;
   readonly publicKey: string;
@@ -19,12 +22,18 @@ export interface Root {
   readonly notAfterMs?: number | undefined;
 }
 
-/** A root CA rotation in progress. New certificates come from the new root, while nodes still trust the old one. */
+/**
+ * A root CA rotation in progress. New certificates come from the new root, while nodes still trust
+ * the old one.
+ */
 export interface RootRotation {
   readonly root: Root;
   /** The cross-signed certificate: the new root signed by the old one, as PEM. */
   readonly bridge: string;
-  /** Whether the old root's key may be compromised. If so, nothing that it signed is accepted after the rotation. */
+  /**
+   * Whether the old root's key may be compromised. If so, nothing that it signed is accepted after
+   * the rotation.
+   */
   readonly isCompromised: boolean;
 }
 
@@ -97,7 +106,10 @@ export interface SwarmKeys {
   readonly unlock?: string | undefined;
   /** The secret of earlier releases in base64. Present during the upgrade. */
   readonly sharedSecret?: string | undefined;
-  /** The CA that signs only the server certificates of the managers' user-facing ports. Both fields are PEM. Absent until the first user is created. */
+  /**
+   * The CA that signs only the server certificates of the managers' user-facing ports. Both fields
+   * are PEM. Absent until the first user is created.
+   */
   readonly userAuthority?: { readonly certificate: string; readonly key: string } | undefined;
 }
 
@@ -105,7 +117,10 @@ export interface SwarmKeys {
 export interface IssuedCertificate {
   /** SHA-256 of the public key, in hexadecimal digits. */
   readonly keyHash: string;
-  /** The key that requested the certificate. It is still accepted, because the node may not have received the response. */
+  /**
+   * The key that requested the certificate. It is still accepted, because the node may not have
+   * received the response.
+   */
   readonly previousKeyHash?: string | undefined;
   /** Start of the certificate's validity, in Unix milliseconds. */
   readonly notBeforeMs: number;

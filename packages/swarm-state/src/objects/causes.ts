@@ -38,7 +38,8 @@ const STOP_CAUSES = [
  * - `restore`: it ran on the manager whose backup was restored
  * - `duplicate`: an update left two tasks in its replica, and the other one stays
  * - `job-restarted`: it belongs to an earlier run of its job
- * - `job-completed`: another task of its replica has completed, or the run of its scheduled job is over
+ * - `job-completed`: another task of its replica has completed, or the run of its scheduled job is
+ *   over
  * - `volume`: its volume is moved, replaced or released (unpinned)
  */
 export type StopCause = (typeof STOP_CAUSES)[number];
@@ -49,7 +50,10 @@ export interface TaskOrigin {
   readonly cause: StopCause;
 }
 
-/** The task that made an update pause or roll back. The task itself may be deleted with the history of its replica. */
+/**
+ * The task that made an update pause or roll back. The task itself may be deleted with the history
+ * of its replica.
+ */
 export interface UpdateFailure {
   readonly taskId: string;
   readonly nodeId: string;
@@ -72,13 +76,19 @@ export interface NodeOutage {
   readonly message: string;
   /** Absent if the leader knew of no session, or if it was still open. */
   readonly sessionLostAtMs?: number | undefined;
-  /** Id of the node that first suspected it in gossip. Absent if there was no suspicion, or that node is unknown. */
+  /**
+   * Id of the node that first suspected it in gossip. Absent if there was no suspicion, or that
+   * node is unknown.
+   */
   readonly suspectedBy?: string | undefined;
   /** Ids of the first nodes that confirmed the suspicion. */
   readonly confirmedBy?: readonly string[] | undefined;
   /** Id of the node that declared it dead in gossip. This can happen after `atMs`. */
   readonly declaredBy?: string | undefined;
-  /** Whether the node's tasks are not replaced yet, because many nodes failed at once. Counts only while it is down. */
+  /**
+   * Whether the node's tasks are not replaced yet, because many nodes failed at once. Counts only
+   * while it is down.
+   */
   readonly isHeld?: boolean | undefined;
 }
 

@@ -5,7 +5,10 @@ import type { Schema } from "../schema/schema.ts";
 import { count, longText, requiredName, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 
-/** A certificate with its private key. Times are Unix milliseconds, by the issuer's clock unless a field says otherwise. */
+/**
+ * A certificate with its private key. Times are Unix milliseconds, by the issuer's clock unless a
+ * field says otherwise.
+ */
 export interface KeyedCertificate {
   /** The certificate, then those of its issuers, as PEM. */
   readonly chain: string;
@@ -20,9 +23,15 @@ export interface KeyedCertificate {
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
   readonly renewAtMs: number;
-  /** When the certificate was ordered, by the leader's clock for state timestamps, which never goes back. */
+  /**
+   * When the certificate was ordered, by the leader's clock for state timestamps, which never goes
+   * back.
+   */
   readonly orderedAtMs: number;
-  /** When to query the CA for the renewal time (RFC 9773), by the same clock as `orderedAtMs`. Absent: never. */
+  /**
+   * When to query the CA for the renewal time (RFC 9773), by the same clock as `orderedAtMs`.
+   * Absent: never.
+   */
   readonly askAtMs?: number | undefined;
 }
 
@@ -48,7 +57,10 @@ export interface CertificateProblem {
    */
   readonly cause: (typeof CAUSES)[number];
   readonly message: string;
-  /** Whether the leader's self-check, which fetches a challenge, is failing. As soon as it passes, the leader orders without further backoff. */
+  /**
+   * Whether the leader's self-check, which fetches a challenge, is failing. As soon as it passes,
+   * the leader orders without further backoff.
+   */
   readonly isCheckFailing: boolean;
 }
 
@@ -59,7 +71,10 @@ export interface Certificate extends ObjectWithoutSpec {
   readonly name: string;
   /** The certificate that nodes serve. Absent until the first one is issued. */
   readonly issued?: KeyedCertificate | undefined;
-  /** The account to which the next five fields apply. With another account, they count as absent or 0. */
+  /**
+   * The account to which the next five fields apply. With another account, they count as absent
+   * or 0.
+   */
   readonly accountUrl?: string | undefined;
   readonly order?: CertificateOrder | undefined;
   readonly problem?: CertificateProblem | undefined;
@@ -67,7 +82,10 @@ export interface Certificate extends ObjectWithoutSpec {
   readonly failures: number;
   /** When the last orders failed, the oldest first. */
   readonly failedAtMs?: readonly number[] | undefined;
-  /** The end of the back-off, or of the pause after a success. By the leader's clock for state timestamps, like the times above. */
+  /**
+   * The end of the back-off, or of the pause after a success. By the leader's clock for state
+   * timestamps, like the times above.
+   */
   readonly nextAttemptMs: number;
   /** Whether a user has asked for a renewal, and its attempt has not ended. */
   readonly isRequested?: boolean | undefined;

@@ -1,6 +1,9 @@
 import type { Task } from "./task.ts";
 
-/** Service label that preserves client IP addresses on the service's published ports. Its value is `keep`. Nodes that support it list it in their `features`. */
+/**
+ * Service label that preserves client IP addresses on the service's published ports. Its value is
+ * `keep`. Nodes that support it list it in their `features`.
+ */
 export const CLIENT_ADDRESS_LABEL = "waggle.client-address";
 
 /** The id of the ingress network, if the task gets connections there with the client's address. */

@@ -19,7 +19,9 @@ export interface ClusterSpec extends Annotations {
   readonly raftSnapshotIntervalEntries: number;
   /** Log entries kept after a snapshot, for slow followers. Default 500. */
   readonly raftTrailingEntries: number;
-  /** Validity of new node certificates, at least one hour. Default: `DEFAULT_NODE_CERTIFICATE_MS`. */
+  /**
+   * Validity of new node certificates, at least one hour. Default: `DEFAULT_NODE_CERTIFICATE_MS`.
+   */
   readonly nodeCertificateMs?: number | undefined;
   /** Changing this number replaces the root certificate. Default 0. */
   readonly forceRotate?: number | undefined;
@@ -29,13 +31,20 @@ export interface ClusterSpec extends Annotations {
   readonly encryptNetworks?: boolean | undefined;
   /** Time from the crash of a node until it is marked as down. Default: `DEFAULT_NODE_DOWN_MS`. */
   readonly nodeDownMs?: number | undefined;
-  /** Time that a node gets to return from an announced restart. Default: `DEFAULT_NODE_RESTART_MS`. */
+  /**
+   * Time that a node gets to return from an announced restart. Default: `DEFAULT_NODE_RESTART_MS`.
+   */
   readonly nodeRestartMs?: number | undefined;
-  /** Whether services without the label `waggle.pin-volumes` pin their local volumes. Default: no. */
+  /**
+   * Whether services without the label `waggle.pin-volumes` pin their local volumes. Default: no.
+   */
   readonly pinVolumes?: boolean | undefined;
   /** The load balancers and proxies in front of the routes. Default: none. */
   readonly trustedProxies?: TrustedProxies | undefined;
-  /** The expected interval between backups. An overdue backup is reported as a problem. Default: no backups are expected. */
+  /**
+   * The expected interval between backups. An overdue backup is reported as a problem. Default: no
+   * backups are expected.
+   */
   readonly expectBackupMs?: number | undefined;
 }
 
@@ -46,7 +55,10 @@ export interface LastBackup {
   readonly withVolumesAtMs?: number | undefined;
 }
 
-/** The address ranges from which new networks are allocated their subnets. Fixed when the swarm is created. */
+/**
+ * The address ranges from which new networks are allocated their subnets. Fixed when the swarm is
+ * created.
+ */
 export interface AddressPool {
   /** Address ranges to divide into subnets, e.g. `10.0.0.0/8`. */
   readonly subnets: readonly string[];
@@ -60,7 +72,10 @@ export interface Cluster extends ObjectMeta {
   readonly spec: ClusterSpec;
   /** The secrets in the join tokens. Replacing one makes its old tokens invalid. */
   readonly joinSecrets: { readonly worker: string; readonly manager: string };
-  /** The state version that all managers understand; see `STATE_VERSION`. Never decreases. Absent means 1. */
+  /**
+   * The state version that all managers understand; see `STATE_VERSION`. Never decreases. Absent
+   * means 1.
+   */
   readonly stateVersion?: number | undefined;
   /** Default: `DEFAULT_ADDRESS_POOL`. */
   readonly addressPool?: AddressPool | undefined;

@@ -3,8 +3,9 @@ import type { RestartPolicy } from "./task-spec.ts";
 import type { Task } from "./task.ts";
 
 /**
- * The label of a service that comes from a Compose project. Its value is `true`. Where Docker Compose and Docker Swarm
- * differ, the tasks of such a service behave as under Compose. It is a service label, so adding it replaces no task.
+ * The label of a service that comes from a Compose project. Its value is `true`. Where Docker
+ * Compose and Docker Swarm differ, the tasks of such a service behave as under Compose. It is a
+ * service label, so adding it replaces no task.
  */
 export const COMPOSE_LABEL = "waggle.compose";
 
@@ -20,8 +21,9 @@ export const IMAGE_LABEL = "com.docker.stack.image";
 export const PULL_POLICY_LABEL = "waggle.pull-policy";
 
 /**
- * The label of a service whose Compose file has no `restart`. Its value is `true`. A task that ends by itself with exit
- * code 0 is then not replaced. Agents report a task that was stopped from outside as failed, so a long-running service is still restarted.
+ * The label of a service whose Compose file has no `restart`. Its value is `true`. A task that ends
+ * by itself with exit code 0 is then not replaced. Agents report a task that was stopped from
+ * outside as failed, so a long-running service is still restarted.
  */
 const MAY_COMPLETE_LABEL = "waggle.may-complete";
 

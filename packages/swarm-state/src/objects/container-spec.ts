@@ -8,7 +8,10 @@ import { type Mount, mountSchema } from "./mount.ts";
 
 /** How the Engine checks that a container works. */
 export interface HealthCheck {
-  /** `["CMD", "program", "arg"]`, `["CMD-SHELL", "line"]`, or `["NONE"]` to disable the image's health check. */
+  /**
+   * `["CMD", "program", "arg"]`, `["CMD-SHELL", "line"]`, or `["NONE"]` to disable the image's
+   * health check.
+   */
   readonly test: readonly string[];
   /** Durations: 0 means the Engine's default. */
   readonly intervalMs: number;
@@ -73,7 +76,11 @@ export interface Privileges {
     | undefined;
 }
 
-/** An explicitly chosen SIGTERM, which overrides the image's stop signal. Stored specs use `SIGTERM` as their default, so an explicit choice needs another spelling. Engines and all releases ignore the case of signal names. */
+/**
+ * An explicitly chosen SIGTERM, which overrides the image's stop signal. Stored specs use `SIGTERM`
+ * as their default, so an explicit choice needs another spelling. Engines and all releases ignore
+ * the case of signal names.
+ */
 export const EXPLICIT_SIGTERM = "SIGterm";
 
 /** The state version from which a spec can have an {@link ImageCopy}. */
@@ -100,10 +107,16 @@ export interface ContainerSpec {
   /** `KEY=value`. */
   readonly env: readonly string[];
   readonly dir: string;
-  /** The digest of a folder in the managers' image store: the working directory of a process. A relative `dir` is inside it. */
+  /**
+   * The digest of a folder in the managers' image store: the working directory of a process. A
+   * relative `dir` is inside it.
+   */
   readonly bundle?: string | undefined;
   readonly user: string;
-  /** Empty, or the default `SIGTERM`: the image's signal, or else SIGTERM. See {@link EXPLICIT_SIGTERM}. */
+  /**
+   * Empty, or the default `SIGTERM`: the image's signal, or else SIGTERM. See
+   * {@link EXPLICIT_SIGTERM}.
+   */
   readonly stopSignal: string;
   /** Time between the stop signal and SIGKILL. Default 10 000. */
   readonly stopGracePeriodMs: number;
@@ -141,15 +154,16 @@ export interface ContainerSpec {
   readonly hostPid?: boolean | undefined;
   readonly devices?: readonly Device[] | undefined;
   /**
-   * Credentials for the image's registry, in the format of Docker's `X-Registry-Auth` header. Never included in API
-   * responses.
+   * Credentials for the image's registry, in the format of Docker's `X-Registry-Auth` header. Never
+   * included in API responses.
    */
   readonly registryAuth?: string | undefined;
   /** A node runs this copy if it cannot pull the image. A change of the field replaces no task. */
   readonly imageCopy?: ImageCopy | undefined;
   /**
-   * The values of `env`, `hostname` and `mounts` that are evaluated as Go's templates. In all others only placeholders are
-   * replaced, as earlier releases did. The control API sets this field.
+   * The values of `env`, `hostname` and `mounts` that are evaluated as Go's templates. In all
+   * others only placeholders are replaced, as earlier releases did. The control API sets this
+   * field.
    */
   readonly templates?: readonly string[] | undefined;
 }

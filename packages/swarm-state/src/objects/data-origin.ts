@@ -6,7 +6,9 @@ import { count, objectId, shortText } from "./fields.ts";
 
 /** The stack revision that last ran against a volume's data. */
 export interface DataOrigin {
-  /** The stack's ID. A stack that is removed and redeployed reuses revision numbers, but not its ID. */
+  /**
+   * The stack's ID. A stack that is removed and redeployed reuses revision numbers, but not its ID.
+   */
   readonly stackId: string;
   /** The number of the deployment that last ran against the data. */
   readonly revision: number;

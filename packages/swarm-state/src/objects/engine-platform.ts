@@ -1,10 +1,16 @@
 import { executorFor } from "./executors.ts";
 import type { NodeDescription } from "./node.ts";
 
-/** Prefix of the feature flag of a node whose Docker Engine runs on another platform, as on macOS: `engine-platform:linux/aarch64`. */
+/**
+ * Prefix of the feature flag of a node whose Docker Engine runs on another platform, as on macOS:
+ * `engine-platform:linux/aarch64`.
+ */
 export const ENGINE_PLATFORM_FEATURE = "engine-platform:";
 
-/** The platform on which a node runs this image: its own for a process, that of its Docker Engine for a container. */
+/**
+ * The platform on which a node runs this image: its own for a process, that of its Docker Engine
+ * for a container.
+ */
 export function platformFor(
   { platform, engine }: NodeDescription,
   image: string,

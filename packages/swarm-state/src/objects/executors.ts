@@ -1,7 +1,9 @@
 /** The image name that runs the command on the node itself, without a container. */
 export const PROCESS_IMAGE = "process";
 
-/** Runs tasks on a node, as processes or as containers. A node's description lists its executors. */
+/**
+ * Runs tasks on a node, as processes or as containers. A node's description lists its executors.
+ */
 export type ExecutorName = "process" | "docker";
 
 /** The executor for an image. Accepts `process:latest` too, because clients add the tag. */

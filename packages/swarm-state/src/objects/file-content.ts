@@ -13,7 +13,10 @@ export interface FileContent extends Annotations {
   readonly templating?: "golang" | undefined;
 }
 
-/** Sensitive content. It is encrypted on the managers' disks, and sent only to nodes with a task that uses it. */
+/**
+ * Sensitive content. It is encrypted on the managers' disks, and sent only to nodes with a task
+ * that uses it.
+ */
 export interface Secret extends ObjectMeta {
   readonly kind: "secret";
   readonly spec: FileContent;

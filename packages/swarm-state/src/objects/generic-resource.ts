@@ -10,7 +10,10 @@ export interface GenericResource {
   readonly kind: string;
   /** Number of units. With `names`, their number. */
   readonly count: number;
-  /** The name of each unit. Absent if the units are interchangeable, and in a service's reservations. */
+  /**
+   * The name of each unit. Absent if the units are interchangeable, and in a service's
+   * reservations.
+   */
   readonly names?: readonly string[] | undefined;
 }
 

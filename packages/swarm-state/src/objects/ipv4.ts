@@ -1,8 +1,9 @@
 /** Parses a dotted IPv4 address into a number. Returns undefined if `text` is not one. */
 export function parseIpv4(text: string): number | undefined {
   const parts = text.split(".");
-  if (parts.length !== 4 || !parts.every((part) => /^\d{1,3}$/.test(part) && Number(part) < 256))
+  if (parts.length !== 4 || !parts.every((part) => /^\d{1,3}$/.test(part) && Number(part) < 256)) {
     return undefined;
+  }
   return parts.reduce((value, part) => value * 256 + Number(part), 0);
 }
 

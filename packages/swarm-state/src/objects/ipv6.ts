@@ -1,7 +1,10 @@
 import { parseIpv4 } from "./ipv4.ts";
 import type { Network } from "./network.ts";
 
-/** The address as a 128-bit number, or `undefined` if `text` is not an IPv6 address in hexadecimal form. */
+/**
+ * The address as a 128-bit number, or `undefined` if `text` is not an IPv6 address in hexadecimal
+ * form.
+ */
 export function parseIpv6(text: string): bigint | undefined {
   const halves = text.split("::");
   if (halves.length > 2) return undefined;
@@ -24,8 +27,9 @@ export function formatIpv6(address: bigint): string {
 }
 
 /**
- * The IPv6 address that belongs to an IPv4 address of a network. Both have the same position in their subnets: with
- * `10.0.1.0/24` and `fd00:1::/64`, `10.0.1.11` has `fd00:1::b`. `undefined` if the network has no IPv6.
+ * The IPv6 address that belongs to an IPv4 address of a network. Both have the same position in
+ * their subnets: with `10.0.1.0/24` and `fd00:1::/64`, `10.0.1.11` has `fd00:1::b`. `undefined` if
+ * the network has no IPv6.
  */
 export function ipv6AddressOf(
   { subnet, ipv6Subnet }: Pick<Network, "subnet" | "ipv6Subnet">,

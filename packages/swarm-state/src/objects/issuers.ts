@@ -7,7 +7,10 @@ import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 /** The swarm's account at an ACME CA. */
 export interface AcmeAccount {
   readonly directoryUrl: string;
-  /** The roots that the CA's HTTPS server is checked against, as PEM. Default: the roots built into Node.js. */
+  /**
+   * The roots that the CA's HTTPS server is checked against, as PEM. Default: the roots built into
+   * Node.js.
+   */
   readonly trustedRoots?: string | undefined;
   readonly email?: string | undefined;
   /** The terms that the user accepted, if the CA has any. */
@@ -16,9 +19,15 @@ export interface AcmeAccount {
   readonly url: string;
   /** The account key, as PEM. The control API never returns it. */
   readonly key: string;
-  /** The thumbprint of the public key (RFC 7638). The response to an `http-01` challenge is its token, a dot, and this value. */
+  /**
+   * The thumbprint of the public key (RFC 7638). The response to an `http-01` challenge is its
+   * token, a dot, and this value.
+   */
   readonly thumbprint: string;
-  /** Rate limiter state: each order advances this time, and orders wait while it is too far in the future. */
+  /**
+   * Rate limiter state: each order advances this time, and orders wait while it is too far in the
+   * future.
+   */
   readonly ordersUntilMs: number;
 }
 
@@ -27,9 +36,15 @@ export interface Issuers extends ObjectWithoutSpec {
   readonly kind: "issuers";
   /** The ACME account. Absent until a user configures an ACME CA. */
   readonly acme?: AcmeAccount | undefined;
-  /** The swarm's internal CA for routes, as PEM; separate from the node CA. Absent until a host name needs it. */
+  /**
+   * The swarm's internal CA for routes, as PEM; separate from the node CA. Absent until a host name
+   * needs it.
+   */
   readonly own?: { readonly certificate: string; readonly key: string } | undefined;
-  /** When a compromised root of the node CA was replaced. Route certificates ordered before that time are replaced too. */
+  /**
+   * When a compromised root of the node CA was replaced. Route certificates ordered before that
+   * time are replaced too.
+   */
   readonly exposedUntilMs?: number | undefined;
 }
 

@@ -6,26 +6,31 @@ import { labels, type Labels, objectId, shortText } from "./fields.ts";
 /** Fields of every object. Objects are frozen plain data. Ids have 25 characters `[0-9a-z]`. */
 export interface ObjectMeta {
   readonly id: string;
-  /** Log index of the entry that last changed the object. An update with another version is refused. */
+  /**
+   * Log index of the entry that last changed the object. An update with another version is refused.
+   */
   readonly version: number;
   /**
-   * Log index of the entry that last changed `spec`. Absent if that is `version`. Only nodes, services and a cluster
-   * with an authority have it, since users change their spec and managers change the rest.
-   * A user who read this version or a later one knows the current spec.
+   * Log index of the entry that last changed `spec`. Absent if that is `version`. Only nodes,
+   * services and a cluster with an authority have it, since users change their spec and managers
+   * change the rest. A user who read this version or a later one knows the current spec.
    */
   readonly specIndex?: number | undefined;
   /**
-   * Unix milliseconds by the leader's clock. Never earlier than any time written before, even after a leader change.
+   * Unix milliseconds by the leader's clock. Never earlier than any time written before, even after
+   * a leader change.
    */
   readonly createdAtMs: number;
   readonly updatedAtMs: number;
 }
 
 /**
- * An object of a kind that has no `spec`. Check `kind` or `"spec" in object` before you use the spec of any object.
+ * An object of a kind that has no `spec`. Check `kind` or `"spec" in object` before you use the
+ * spec of any object.
  *
- * The record lets `object.spec` compile for a `SwarmObject`, as in releases in which all kinds had one. An optional
- * member would do that too, but would break code that narrows with `"spec" in object`.
+ * The record lets `object.spec` compile for a `SwarmObject`, as in releases in which all kinds had
+ * one. An optional member would do that too, but would break code that narrows with
+ * `"spec" in object`.
  */
 export interface ObjectWithoutSpec extends ObjectMeta, Readonly<Record<`${string}spec`, never>> {}
 
@@ -36,8 +41,8 @@ export interface Annotations {
 }
 
 /**
- * Version and times are optional in this schema: a draft has none of them, and an object in a log entry has no version.
- * Where they are required, the code checks that separately.
+ * Version and times are optional in this schema: a draft has none of them, and an object in a log
+ * entry has no version. Where they are required, the code checks that separately.
  */
 export const metaFields: Fields<ObjectMeta> = {
   id: objectId,

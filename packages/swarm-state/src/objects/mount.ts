@@ -10,8 +10,8 @@ export const CREATE_SUBPATH_LABEL = "waggle.create-subpath";
 export interface Mount {
   readonly type: "bind" | "volume" | "tmpfs" | "image" | "bundle";
   /**
-   * For `bind` a path on the node, for `volume` its name (empty for an anonymous volume), for `image` the image, for `bundle`
-   * its digest. A bundle is always read-only.
+   * For `bind` a path on the node, for `volume` its name (empty for an anonymous volume), for
+   * `image` the image, for `bundle` its digest. A bundle is always read-only.
    */
   readonly source: string;
   readonly target: string;

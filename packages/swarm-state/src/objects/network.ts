@@ -11,7 +11,10 @@ export interface NetworkSpec extends Annotations {
   readonly internal: boolean;
   /** Whether containers outside of services can join. */
   readonly attachable: boolean;
-  /** Whether this is the ingress network, which carries traffic to published ports. There is at most one. */
+  /**
+   * Whether this is the ingress network, which carries traffic to published ports. There is at most
+   * one.
+   */
   readonly ingress: boolean;
   /** Whether traffic between nodes goes through WireGuard. Absent: no. */
   readonly encrypted?: boolean | undefined;
@@ -38,9 +41,14 @@ export interface Network extends ObjectMeta {
   /** VXLAN network identifier, unique in the swarm, from 4097. */
   readonly vxlanId: number;
   readonly subnet: string;
-  /** The last part of the subnet, reserved for containers that the nodes' Engines attach on their own. */
+  /**
+   * The last part of the subnet, reserved for containers that the nodes' Engines attach on their
+   * own.
+   */
   readonly engineRange: string;
-  /** Present if the network has IPv6. Its addresses follow from the IPv4 ones; see `ipv6AddressOf`. */
+  /**
+   * Present if the network has IPv6. Its addresses follow from the IPv4 ones; see `ipv6AddressOf`.
+   */
   readonly ipv6Subnet?: string | undefined;
   /** Whether it connects nodes with IPv6 addresses. Absent: nodes with IPv4 addresses. */
   readonly overIpv6?: boolean | undefined;

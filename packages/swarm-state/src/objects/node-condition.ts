@@ -8,11 +8,15 @@ import { shortText } from "./fields.ts";
  * The part of a node that has a problem. Later releases may report other kinds.
  *
  * - `engine`: the Docker Engine does not respond.
- * - `disk`: a disk is full or cannot be written. With the subject `engine`, it is only that of the Docker Engine.
- * - `space`: a disk is nearly full, is read-only, or does not respond. The node still gets tasks. The subject is e.g. `low:/srv`.
- * - `network`: an overlay network cannot be set up. The subject is its id; without one, all networks.
+ * - `disk`: a disk is full or cannot be written. With the subject `engine`, it is only that of the
+ *   Docker Engine.
+ * - `space`: a disk is nearly full, is read-only, or does not respond. The node still gets tasks.
+ *   The subject is e.g. `low:/srv`.
+ * - `network`: an overlay network cannot be set up. The subject is its id; without one, all
+ *   networks.
  * - `port`: a published port cannot be opened. The subject is e.g. `8080/tcp`.
- * - `host`: the machine lacks a program or a setting, so some traffic fails. The subject is its name.
+ * - `host`: the machine lacks a program or a setting, so some traffic fails. The subject is its
+ *   name.
  * - `manager`: the node cannot work as a manager.
  * - `store`: a manager cannot store or copy images and bundles.
  * - `users`: a manager cannot open a port for users.
@@ -67,8 +71,9 @@ export function conditionConcerns(
   image: string,
   networkIds: readonly string[],
 ): boolean {
-  if (kind === "network")
+  if (kind === "network") {
     return subject === undefined ? networkIds.length > 0 : networkIds.includes(subject);
+  }
   const isOfEngine = kind === "engine" || (kind === "disk" && subject === "engine");
   return isOfEngine ? executorFor(image) !== "process" : kind === "disk";
 }

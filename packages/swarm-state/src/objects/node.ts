@@ -83,47 +83,79 @@ export interface NodeDescription {
     /** The node's executors: always `process`, and `docker` if it has a Docker Engine. */
     readonly executors: readonly string[];
     /**
-     * The node's network capabilities: `overlay`, or `overlay-over-ipv6` if its own address is an IPv6 address; and `ipv6` for networks
-     * with IPv6.
+     * The node's network capabilities: `overlay`, or `overlay-over-ipv6` if its own address is an
+     * IPv6 address; and `ipv6` for networks with IPv6.
      */
     readonly networks?: readonly string[] | undefined;
     /** The node's public key for encrypted networks. Absent if it does not support them. */
     readonly wireGuardKey?: string | undefined;
-    /** Present if the node can relay connections. `port`: where other relays reach it; 0 while it does not run. */
+    /**
+     * Present if the node can relay connections. `port`: where other relays reach it; 0 while it
+     * does not run.
+     */
     readonly relay?: { readonly port: number } | undefined;
     readonly plugins?: readonly EnginePlugin[] | undefined;
-    /** The resource limits that the node can enforce for process tasks: `memory`, `cpu`, `pids`. Absent: none. */
+    /**
+     * The resource limits that the node can enforce for process tasks: `memory`, `cpu`, `pids`.
+     * Absent: none.
+     */
     readonly processLimits?: readonly string[] | undefined;
     /** The node's feature flags, such as each `ProcessFeature`. Absent: none. */
     readonly features?: readonly string[] | undefined;
-    /** The volumes that its Docker Engine last reported. Absent without an Engine, and in earlier releases. */
+    /**
+     * The volumes that its Docker Engine last reported. Absent without an Engine, and in earlier
+     * releases.
+     */
     readonly volumes?: NodeVolumes | undefined;
   };
   /** Address of the node's transport: `host:port`. */
   readonly address: string;
-  /** The node's release of Waggle. `engine.version` is that of its Docker Engine, if it has one. Absent in earlier releases. */
+  /**
+   * The node's release of Waggle. `engine.version` is that of its Docker Engine, if it has one.
+   * Absent in earlier releases.
+   */
   readonly version?: string | undefined;
-  /** A random id of the agent's process. It distinguishes a cloned node from the original, even at the same address. */
+  /**
+   * A random id of the agent's process. It distinguishes a cloned node from the original, even at
+   * the same address.
+   */
   readonly runId?: string | undefined;
   /** The port of a manager's dashboard, on its loopback. */
   readonly dashboardPort?: number | undefined;
-  /** Where users reach a manager, as `host:port`. Absent while the swarm has no users; a part is absent if its port is not open. */
+  /**
+   * Where users reach a manager, as `host:port`. Absent while the swarm has no users; a part is
+   * absent if its port is not open.
+   */
   readonly userPorts?:
     | { readonly api?: string | undefined; readonly dashboard?: string | undefined }
     | undefined;
-  /** Absent if the node cannot serve routes. Only nodes with this field are sent virtual hosts (`Site`). */
+  /**
+   * Absent if the node cannot serve routes. Only nodes with this field are sent virtual hosts
+   * (`Site`).
+   */
   readonly routePorts?: RoutePorts | undefined;
-  /** The routes whose requests through this node mostly fail, each with the status of one such request. */
+  /**
+   * The routes whose requests through this node mostly fail, each with the status of one such
+   * request.
+   */
   readonly failingRoutes?:
     | readonly { readonly host: string; readonly path: string; readonly status: number }[]
     | undefined;
-  /** Largest MTU of a plain overlay network that the node's interface can carry. Absent: unknown. */
+  /**
+   * Largest MTU of a plain overlay network that the node's interface can carry. Absent: unknown.
+   */
   readonly overlayMtu?: number | undefined;
-  /** The host's IPv4 routes, which new networks must not shadow. Reported only by nodes with overlay networks. */
+  /**
+   * The host's IPv4 routes, which new networks must not shadow. Reported only by nodes with overlay
+   * networks.
+   */
   readonly hostRoutes?: readonly HostRoute[] | undefined;
   /** The same for IPv6. Managers on an older release accept only IPv4 in `hostRoutes`. */
   readonly ipv6HostRoutes?: readonly HostRoute[] | undefined;
-  /** Absent if the node does not support certificates. Only nodes with this field get `trust` messages. */
+  /**
+   * Absent if the node does not support certificates. Only nodes with this field get `trust`
+   * messages.
+   */
   readonly tls?: NodeTls | undefined;
   /** The node is about to stop, and its tasks continue. */
   readonly isRestarting?: boolean | undefined;
@@ -131,7 +163,10 @@ export interface NodeDescription {
   readonly conditions?: readonly NodeCondition[] | undefined;
 }
 
-/** Whether the node is available. `ready`: it has a session with a manager. `unknown`: it has none, but is not down. `disconnected`: it restarts. */
+/**
+ * Whether the node is available. `ready`: it has a session with a manager. `unknown`: it has none,
+ * but is not down. `disconnected`: it restarts.
+ */
 export type NodeState = "unknown" | "down" | "ready" | "disconnected";
 
 /** The node's state as the leader sees it. */
@@ -143,8 +178,8 @@ export interface NodeStatus {
 }
 
 /**
- * Present while the node is a member of the Raft group. Reachability and leadership are not stored: API responses add
- * them.
+ * Present while the node is a member of the Raft group. Reachability and leadership are not stored:
+ * API responses add them.
  */
 export interface ManagerMembership {
   readonly raftId: number;
@@ -160,7 +195,10 @@ export interface Node extends ObjectMeta {
   readonly spec: NodeSpec;
   /** Absent until the node's first session. */
   readonly description: NodeDescription | undefined;
-  /** The name that the node gave when it joined. Absent when its description has it; see {@link hostnameOf}. */
+  /**
+   * The name that the node gave when it joined. Absent when its description has it; see
+   * {@link hostnameOf}.
+   */
   readonly hostname?: string | undefined;
   readonly status: NodeStatus;
   readonly manager: ManagerMembership | undefined;
@@ -183,18 +221,26 @@ export function hostnameOf({ description, hostname = "" }: Node): string {
 
 const NO_CONDITIONS: readonly NodeCondition[] = Object.freeze([]);
 
-/** The problems that the node has now. None if it is down, because its last report is outdated then. */
+/**
+ * The problems that the node has now. None if it is down, because its last report is outdated then.
+ */
 export function conditionsOf({ description, status }: Node): readonly NodeCondition[] {
   return (status.state === "down" ? undefined : description?.conditions) ?? NO_CONDITIONS;
 }
 
-/** A node with this label and the value `false` serves no routes, and gets none of their keys and passwords. */
+/**
+ * A node with this label and the value `false` serves no routes, and gets none of their keys and
+ * passwords.
+ */
 export const SERVE_ROUTES_LABEL = "waggle.serve-routes";
 
 /** Feature flag of a node whose relay lets other nodes reach the routed ports of its tasks. */
 export const ROUTES_FEATURE = "routes";
 
-/** Feature flag of a node that knows trusted proxies, wildcards and the health check for load balancers. */
+/**
+ * Feature flag of a node that knows trusted proxies, wildcards and the health check for load
+ * balancers.
+ */
 export const BALANCERS_FEATURE = "load-balancers";
 
 /** Undefined if the node serves no routes. */
@@ -224,8 +270,8 @@ function hostRoutes(subnet: Schema<string>): Schema<readonly HostRoute[] | undef
 }
 
 /**
- * Schema of {@link NodeDescription}. Its optional fields need no new state version: managers that do not know them keep them
- * unchanged.
+ * Schema of {@link NodeDescription}. Its optional fields need no new state version: managers that
+ * do not know them keep them unchanged.
  */
 export const nodeDescriptionSchema: Schema<NodeDescription> = record<NodeDescription>({
   hostname: shortText,

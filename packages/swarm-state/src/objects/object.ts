@@ -78,7 +78,10 @@ export function isObjectKind(kind: unknown): kind is ObjectKind {
   return typeof kind === "string" && Object.hasOwn(KINDS, kind);
 }
 
-/** Identifies an object among those of all kinds. Tasks change most often, so their key needs no new string. */
+/**
+ * Identifies an object among those of all kinds. Tasks change most often, so their key needs no new
+ * string.
+ */
 export function objectKey(kind: ObjectKind, id: string): string {
   return kind === "task" ? id : `${kind}/${id}`;
 }

@@ -2,15 +2,18 @@ import type { TerminalSize } from "../task-access.ts";
 import type { Labels } from "./fields.ts";
 
 /**
- * The label of a one-off command: a job with one task, which starts when a client attaches to it. The value is the name of
- * the service whose settings the command has.
+ * The label of a one-off command: a job with one task, which starts when a client attaches to it.
+ * The value is the name of the service whose settings the command has.
  */
 export const ONE_OFF_LABEL = "waggle.one-off";
 
 /** On a one-off command: the first size of its terminal, as `ROWSxCOLUMNS`. */
 export const ONE_OFF_SIZE_LABEL = "waggle.one-off.size";
 
-/** The feature of nodes that run one-off commands. An earlier release would start the task without its client. */
+/**
+ * The feature of nodes that run one-off commands. An earlier release would start the task without
+ * its client.
+ */
 export const ONE_OFF_FEATURE = "one-off/1";
 
 /** The state version from which leaders remove abandoned one-off commands. */

@@ -3,7 +3,8 @@ import type { PortConfig } from "./service.ts";
 /** Merges consecutive ports into ranges, for display. Each result is the first of `count` ports. */
 export function portRanges(ports: readonly PortConfig[]): (PortConfig & { count: number })[] {
   const ranges: (PortConfig & { count: number })[] = [];
-  // Track the latest range per protocol and mode, because TCP and UDP ports interleave in a list sorted by number.
+  // Track the latest range per protocol and mode, because TCP and UDP ports interleave in a list
+  // sorted by number.
   const latest = new Map<string, (typeof ranges)[number]>();
   for (const port of ports) {
     const kind = `${port.protocol} ${port.publishMode}`;

@@ -2,14 +2,16 @@ import type { ContainerSpec } from "./container-spec.ts";
 import { executorFor } from "./executors.ts";
 
 /**
- * Optional node capabilities for process tasks. A node lists these in `engine.features` of its description.
+ * Optional node capabilities for process tasks. A node lists these in `engine.features` of its
+ * description.
  *
  * - `process-files`: secrets and configs.
  * - `process-mounts`: bind and tmpfs mounts, hosts and DNS settings.
  * - `process-ulimits`: ulimits.
  * - `process-oom-score`: the adjustment of the OOM score.
  * - `process-privileges`: groups, capabilities and `no-new-privileges`.
- * - `process-hostname`: a host name of its own. No task needs it: on other nodes, it gets only the variable `HOSTNAME`.
+ * - `process-hostname`: a host name of its own. No task needs it: on other nodes, it gets only the
+ *   variable `HOSTNAME`.
  */
 export type ProcessFeature =
   | "process-files"
@@ -20,15 +22,18 @@ export type ProcessFeature =
   | "process-hostname";
 
 /**
- * Which nodes support a spec field for process tasks: all, only those with a feature, or none. `refusedAs` is Docker's name.
- * `onlyIfNew`: nodes ignore the field, as earlier releases did, so stored services keep running.
+ * Which nodes support a spec field for process tasks: all, only those with a feature, or none.
+ * `refusedAs` is Docker's name. `onlyIfNew`: nodes ignore the field, as earlier releases did, so
+ * stored services keep running.
  */
 type Support =
   | "everywhere"
   | ProcessFeature
   | { readonly refusedAs: string; readonly onlyIfNew?: true };
 
-/** Support by spec field. It is exhaustive, so a new field does not compile until it is classified. */
+/**
+ * Support by spec field. It is exhaustive, so a new field does not compile until it is classified.
+ */
 const SUPPORT: Readonly<Record<keyof ContainerSpec, Support>> = {
   image: "everywhere",
   labels: "everywhere",
@@ -76,8 +81,10 @@ const FEATURE_FIELDS = FIELDS.flatMap(([field, support]) =>
 );
 
 /**
- * Returns an error message if no node can run this spec as a process. `undefined` if its fields are supported.
- * @param options - `isStored`: the swarm has accepted the spec already. Fields that nodes ignore are then tolerated.
+ * Returns an error message if no node can run this spec as a process. `undefined` if its fields are
+ * supported.
+ * @param options - `isStored`: the swarm has accepted the spec already. Fields that nodes ignore
+ *   are then tolerated.
  */
 export function whyNoProcess(
   container: ContainerSpec,

@@ -19,7 +19,10 @@ export interface StackDependency {
   readonly restarts: boolean;
 }
 
-/** A service of a stack. It refers to other objects by name, because they may not exist yet, or be created anew. */
+/**
+ * A service of a stack. It refers to other objects by name, because they may not exist yet, or be
+ * created anew.
+ */
 export interface StackService {
   /** The service spec, without networks, secrets and configs. */
   readonly spec: ServiceSpec;
@@ -27,7 +30,10 @@ export interface StackService {
   readonly secrets: readonly Omit<FileReference, "id">[];
   readonly configs: readonly Omit<FileReference, "id">[];
   readonly dependsOn: readonly StackDependency[];
-  /** For a job: the name of a service. The job also runs whenever that service is about to get new tasks. */
+  /**
+   * For a job: the name of a service. The job also runs whenever that service is about to get new
+   * tasks.
+   */
   readonly precedes?: string | undefined;
 }
 
@@ -41,13 +47,19 @@ export interface RevisionSpec {
   readonly configs: readonly string[];
 }
 
-/** The content of a stack at one time. It never changes, and is deleted with the last deployment that names it. */
+/**
+ * The content of a stack at one time. It never changes, and is deleted with the last deployment
+ * that names it.
+ */
 export interface Revision extends ObjectMeta {
   readonly kind: "revision";
   readonly spec: RevisionSpec;
 }
 
-/** Converts a service spec to a stack service, which refers to objects by name. `networkName` resolves each `networkId`. */
+/**
+ * Converts a service spec to a stack service, which refers to objects by name. `networkName`
+ * resolves each `networkId`.
+ */
 export function toStackService(
   spec: ServiceSpec,
   networkName: (networkId: string) => string,
@@ -72,7 +84,10 @@ const files = listOf(
   }),
 );
 
-/** Schema of {@link StackService}. `read` returns a frozen copy, which the store does not check again. */
+/**
+ * Schema of {@link StackService}. `read` returns a frozen copy, which the store does not check
+ * again.
+ */
 export const stackServiceSchema: Schema<StackService> = prevalidated(
   record<StackService>({
     spec: serviceSpecSchema,

@@ -19,7 +19,10 @@ function sampleHostOf(host: string): string {
   return isWildcard(host) ? host.replace("*", "waggle-check") : host;
 }
 
-/** Reads the route health checks from a service spec or from `Task.service`, so a task keeps the checks that it was created with. */
+/**
+ * Reads the route health checks from a service spec or from `Task.service`, so a task keeps the
+ * checks that it was created with.
+ */
 export function routeChecksOf({ labels }: Annotations): readonly RouteCheck[] {
   return readKnownRoutes(labels).flatMap(({ check, port, host, tls, protocol }) => {
     if (check === undefined || port === undefined) return [];

@@ -38,14 +38,20 @@ class LabelError extends Error {}
 
 const results = new WeakMap<Labels, LabelledRoutes>();
 
-/** Reads the labels `waggle.route.KEY` and `waggle.route.NAME.KEY`. Those with the same NAME are one route. */
+/**
+ * Reads the labels `waggle.route.KEY` and `waggle.route.NAME.KEY`. Those with the same NAME are one
+ * route.
+ */
 export function readRouteLabels(labels: Labels): LabelledRoutes {
   const result = results.get(labels) ?? read(labels);
   if (Object.isFrozen(labels)) results.set(labels, result);
   return result;
 }
 
-/** Reads routes from labels that the managers have already accepted. Tolerates unknown keys, because a worker may run an earlier release. */
+/**
+ * Reads routes from labels that the managers have already accepted. Tolerates unknown keys, because
+ * a worker may run an earlier release.
+ */
 export function readKnownRoutes(labels: Labels): readonly RouteSpec[] {
   const { routes, problem } = readRouteLabels(labels);
   if (problem === undefined) return routes;
@@ -114,27 +120,32 @@ function readRoute(labels: Labels, start: string): RouteSpec {
   const redirect = value("redirect", parseHost, `${aHost}, and without *`);
   const tls = value("tls", parseFlag, "true or false") ?? true;
   const protocol = value("protocol", (text) => /^(?:http|h2c)$/.exec(text)?.[0], "http or h2c");
-  if (redirect === undefined && !has("port"))
+  if (redirect === undefined && !has("port")) {
     fail("port", "is missing: name the port of the tasks");
+  }
   if (redirect === host) fail("redirect", "names the route's own host");
-  for (const key of ["port", "protocol", "max-body", "hold", "check", "password"])
+  for (const key of ["port", "protocol", "max-body", "hold", "check", "password"]) {
     if (redirect !== undefined && has(key)) fail(key, "has no effect in a redirect: remove it");
-  if (has("certificate") !== has("key"))
+  }
+  if (has("certificate") !== has("key")) {
     fail(
       has("key") ? "certificate" : "key",
       "is missing: a certificate and its key are two secrets",
     );
+  }
   if (!tls && has("certificate")) fail("certificate", "has no effect without TLS: remove it");
-  if (tls && isWildcard(host) && !has("certificate"))
+  if (tls && isWildcard(host) && !has("certificate")) {
     fail(
       "host",
       `is a wildcard, which gets no automatic certificate: set ${start}certificate and ${start}key, or name each host`,
     );
-  if (tls && /^[\d.]+$/.test(host))
+  }
+  if (tls && /^[\d.]+$/.test(host)) {
     fail(
       "host",
       `is an IP address, which gets no certificate: use a name, or set ${start}tls=false`,
     );
+  }
   return {
     host,
     path:

@@ -10,9 +10,15 @@ export interface RouteSecret {
   readonly name: string;
 }
 
-/** An HTTP route: how nodes handle requests for a host name and path. It has either `port` or `redirect`. */
+/**
+ * An HTTP route: how nodes handle requests for a host name and path. It has either `port` or
+ * `redirect`.
+ */
 export interface Route {
-  /** In lower case and punycode. `*.example.com` stands for each name with one more label that has no route of its own. */
+  /**
+   * In lower case and punycode. `*.example.com` stands for each name with one more label that has
+   * no route of its own.
+   */
   readonly host: string;
   /** A prefix of whole segments: `/`, or a path without a slash at its end. */
   readonly path: string;
@@ -26,9 +32,15 @@ export interface Route {
   readonly tls: boolean;
   /** The size limit of a request's body. Absent: none. */
   readonly bodyBytesMax?: number | undefined;
-  /** How long requests wait while the service has no ready task. Absent: its stop grace period and 20 s. */
+  /**
+   * How long requests wait while the service has no ready task. Absent: its stop grace period and
+   * 20 s.
+   */
   readonly holdMs?: number | undefined;
-  /** The health check path, such as `/up`. A new task gets traffic only after it has answered a GET of it with a status from 200 to 299. */
+  /**
+   * The health check path, such as `/up`. A new task gets traffic only after it has answered a GET
+   * of it with a status from 200 to 299.
+   */
   readonly check?: string | undefined;
   /** The basic-auth secret: one `NAME:HASH` line per user, as written by `htpasswd -B`. */
   readonly password?: RouteSecret | undefined;
@@ -42,7 +54,10 @@ export interface Route {
 export interface TrustedProxies {
   /** IPv4 or IPv6 addresses or subnets, such as `10.0.0.0/24`. */
   readonly subnets: readonly string[];
-  /** Whether their connections may or must start with a header of the PROXY protocol. Absent: they must not. */
+  /**
+   * Whether their connections may or must start with a header of the PROXY protocol. Absent: they
+   * must not.
+   */
   readonly proxyProtocol?: "optional" | "required" | undefined;
 }
 

@@ -7,7 +7,10 @@ import { amount, count, longText, objectId, shortText } from "./fields.ts";
 /** The first state version with schedules. */
 export const SCHEDULES_SINCE = 9;
 
-/** The label with the cron text of a job. The labels of the other settings start with this name and a dot. */
+/**
+ * The label with the cron text of a job. The labels of the other settings start with this name and
+ * a dot.
+ */
 export const SCHEDULE_LABEL = "waggle.schedule";
 
 /** When a job runs. Managers parse it from the labels of the service. */
@@ -50,20 +53,32 @@ export interface JobRun {
 
 /** Consecutive scheduled runs that were skipped for the same reason. */
 export interface SkippedTimes extends TimeSpan {
-  /** Why the runs were skipped. `overlap`: the previous run was still active. `missed`: no leader could start the run before its deadline. `paused`: the job had no replicas. */
+  /**
+   * Why the runs were skipped. `overlap`: the previous run was still active. `missed`: no leader
+   * could start the run before its deadline. `paused`: the job had no replicas.
+   */
   readonly reason: "overlap" | "missed" | "paused";
   /** The run that started last before these times. 0 if there is none. */
   readonly afterIteration: number;
 }
 
-/** The schedule of a job, and what it has done. Times are Unix milliseconds by the leader's system clock. */
+/**
+ * The schedule of a job, and what it has done. Times are Unix milliseconds by the leader's system
+ * clock.
+ */
 export interface Schedule {
   readonly spec: ScheduleSpec;
-  /** The first scheduled time after `afterMs` that is not in `handled`. Absent until the leader has computed it. */
+  /**
+   * The first scheduled time after `afterMs` that is not in `handled`. Absent until the leader has
+   * computed it.
+   */
   readonly next?: { readonly afterMs: number; readonly atMs: number } | undefined;
   /** Why the leader cannot compute `next`. */
   readonly problem?: string | undefined;
-  /** Time spans whose scheduled runs never start again, even if the clock goes back. In the order they were written. */
+  /**
+   * Time spans whose scheduled runs never start again, even if the clock goes back. In the order
+   * they were written.
+   */
   readonly handled: readonly TimeSpan[];
   /** Oldest first. The tasks of these runs are kept. */
   readonly runs: readonly JobRun[];

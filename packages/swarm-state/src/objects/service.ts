@@ -61,7 +61,9 @@ export interface PortConfig {
   readonly address?: string | undefined;
 }
 
-/** How clients reach a service: by a virtual IP or by DNS round-robin, and by its published ports. */
+/**
+ * How clients reach a service: by a virtual IP or by DNS round-robin, and by its published ports.
+ */
 export interface EndpointSpec {
   readonly mode: "vip" | "dnsrr";
   readonly ports: readonly PortConfig[];
@@ -73,7 +75,10 @@ export interface ServiceEndpoint {
   readonly virtualAddresses: readonly NetworkAddress[];
   /** The ports of the spec, each with its published port. */
   readonly ports: readonly PortConfig[];
-  /** Version of the PROXY protocol, 1 or 2, with which connections through its TCP ports in mode `ingress` begin. */
+  /**
+   * Version of the PROXY protocol, 1 or 2, with which connections through its TCP ports in mode
+   * `ingress` begin.
+   */
   readonly proxyProtocol?: number | undefined;
   /** The routes that the labels of the service describe. */
   readonly routes?: readonly Route[] | undefined;
@@ -106,7 +111,9 @@ export interface UpdateStatus {
 
 /** The current run of a job. */
 export interface JobStatus {
-  /** Number of the run, from 0. A changed task spec starts a new run, unless the job has a schedule. */
+  /**
+   * Number of the run, from 0. A changed task spec starts a new run, unless the job has a schedule.
+   */
   readonly iteration: number;
   readonly startedAtMs: number;
 }
@@ -116,7 +123,8 @@ export interface Service extends ObjectMeta {
   readonly kind: "service";
   readonly spec: ServiceSpec;
   /**
-   * Increases when a change of the spec requires new tasks. Each task has the `specVersion` that it was created from.
+   * Increases when a change of the spec requires new tasks. Each task has the `specVersion` that it
+   * was created from.
    */
   readonly specVersion: number;
   /** The spec that a rollback restores. */
@@ -152,7 +160,10 @@ export const portSchema: Schema<PortConfig> = record<PortConfig>({
 
 const ports = list(portSchema, LIST_ITEMS_MAX);
 
-/** Managers with state version 1 store ports but do not publish them, so a list with ports needs version 2. */
+/**
+ * Managers with state version 1 store ports but do not publish them, so a list with ports needs
+ * version 2.
+ */
 const portsToPublish: Schema<readonly PortConfig[]> = {
   ...ports,
   newest: (all) =>

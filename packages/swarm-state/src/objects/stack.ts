@@ -34,7 +34,10 @@ export interface DeploymentSource {
 /** The state version from which a rollback records the images that it keeps. */
 export const KEPT_IMAGES_SINCE = 14;
 
-/** A stateful service whose image a rollback leaves in place instead of restoring the target deployment's image. */
+/**
+ * A stateful service whose image a rollback leaves in place instead of restoring the target
+ * deployment's image.
+ */
 export interface KeptImage {
   readonly service: string;
   /** The number of the deployment whose image and settings it has. */
@@ -44,7 +47,10 @@ export interface KeptImage {
   readonly message: string;
 }
 
-/** The recovery point (point-in-time copy of volumes) that a deployment takes before it changes a service. */
+/**
+ * The recovery point (point-in-time copy of volumes) that a deployment takes before it changes a
+ * service.
+ */
 export interface DeploymentPoint {
   readonly askedAtMs: number;
   readonly volumes: readonly string[];
@@ -53,7 +59,10 @@ export interface DeploymentPoint {
   /** Whether the deployment continues without the recovery point if it cannot be taken soon. */
   readonly isOptional?: boolean | undefined;
   readonly isTaken?: boolean | undefined;
-  /** The shared `moment` ID of its recovery points, if several copy stores took them at the same instant. */
+  /**
+   * The shared `moment` ID of its recovery points, if several copy stores took them at the same
+   * instant.
+   */
   readonly moment?: string | undefined;
 }
 
@@ -71,17 +80,25 @@ export interface DeploymentData {
   readonly replaces?: number | undefined;
 }
 
-/** One attempt to bring a stack to the state that a revision describes. Users refer to it by number. */
+/**
+ * One attempt to bring a stack to the state that a revision describes. Users refer to it by number.
+ */
 export interface Deployment {
   /** The deployment number, starting at 1. */
   readonly number: number;
-  /** The deployed revision. A rollback reuses that of the deployment it restores, unless it keeps some images. */
+  /**
+   * The deployed revision. A rollback reuses that of the deployment it restores, unless it keeps
+   * some images.
+   */
   readonly revisionId: string;
   readonly createdAtMs: number;
   readonly author: string;
   /** A rollback has the source of the deployment that it restores. */
   readonly source?: DeploymentSource | undefined;
-  /** The authenticated user. Each step, also of the rollback after a failure, has only this user's rights. */
+  /**
+   * The authenticated user. Each step, also of the rollback after a failure, has only this user's
+   * rights.
+   */
   readonly caller?: Caller | undefined;
   /** `replaced`: the next one began before this one was complete. */
   readonly state: "deploying" | "deployed" | "failed" | "replaced";
@@ -96,13 +113,18 @@ export interface Deployment {
   readonly isForced?: boolean | undefined;
   /** Host paths at which no node had files. The nodes of the first tasks create them. */
   readonly newPaths?: readonly string[] | undefined;
-  /** Whether it has no recovery point: the user declined one, or an optional one could not be taken. */
+  /**
+   * Whether it has no recovery point: the user declined one, or an optional one could not be taken.
+   */
   readonly skipsPoint?: boolean | undefined;
   readonly point?: DeploymentPoint | undefined;
   readonly data?: DeploymentData | undefined;
   /** Only in the history: it ended before it reached a service or replaced data. */
   readonly isUntouched?: boolean | undefined;
-  /** The numbers of the deployments in which this deployment's jobs ran, set once it has succeeded. Its services need their effects. */
+  /**
+   * The numbers of the deployments in which this deployment's jobs ran, set once it has succeeded.
+   * Its services need their effects.
+   */
   readonly jobsRanIn?: readonly number[] | undefined;
   readonly failure?: DeploymentFailure | undefined;
 }
@@ -112,7 +134,10 @@ export interface ServiceProgress {
   readonly name: string;
   /** Absent while the service does not exist. */
   readonly serviceId?: string | undefined;
-  /** The state leaves `waiting` in the same transaction that writes the service, so a new leader never writes the service again. */
+  /**
+   * The state leaves `waiting` in the same transaction that writes the service, so a new leader
+   * never writes the service again.
+   */
   readonly state: "waiting" | "updating" | "ready" | "failed";
   /** When the service entered this state, or was first blocked. */
   readonly sinceMs: number;
@@ -120,20 +145,34 @@ export interface ServiceProgress {
   readonly obstacle?: string | undefined;
   /** When a rollback repeats a write that was refused. */
   readonly retryAtMs?: number | undefined;
-  /** A dependency whose tasks were replaced by an earlier deployment that ended before restarting this service. */
+  /**
+   * A dependency whose tasks were replaced by an earlier deployment that ended before restarting
+   * this service.
+   */
   readonly restartsAfter?: string | undefined;
-  /** For a job that precedes a service: whether an earlier deployment already started it for the same new tasks of that service. */
+  /**
+   * For a job that precedes a service: whether an earlier deployment already started it for the
+   * same new tasks of that service.
+   */
   readonly hasRunAhead?: boolean | undefined;
   /** Whether the deployment gave it new tasks. */
   readonly hasNewTasks?: boolean | undefined;
-  /** The number of the last earlier deployment in which it became ready, or started without a crash. */
+  /**
+   * The number of the last earlier deployment in which it became ready, or started without a crash.
+   */
   readonly lastRanIn?: number | undefined;
-  /** When the first of its new tasks failed. That task may be deleted with the history of its replica. */
+  /**
+   * When the first of its new tasks failed. That task may be deleted with the history of its
+   * replica.
+   */
   readonly failingSinceMs?: number | undefined;
   readonly failure?: DeploymentFailure | undefined;
 }
 
-/** An application. Its services, networks, secrets and configs are those with its name in `STACK_LABEL`. */
+/**
+ * An application. Its services, networks, secrets and configs are those with its name in
+ * `STACK_LABEL`.
+ */
 export interface Stack extends ObjectWithoutSpec {
   readonly kind: "stack";
   readonly name: string;
@@ -143,7 +182,10 @@ export interface Stack extends ObjectWithoutSpec {
   readonly history: readonly Deployment[];
   /** One entry for each service of the latest deployment. */
   readonly progress: readonly ServiceProgress[];
-  /** Whether the stack is being removed. The leader removes its services, dependents first, and then the stack. */
+  /**
+   * Whether the stack is being removed. The leader removes its services, dependents first, and then
+   * the stack.
+   */
   readonly isRemoving?: boolean | undefined;
 }
 

@@ -5,38 +5,65 @@ import type { Schema } from "../schema/schema.ts";
 import type { TaskAccessErrorReason } from "../task-access.ts";
 import { count, longText, objectId, shortText } from "./fields.ts";
 
-/** The first state version with standby copies, failovers, and moves that copy while the tasks run. */
+/**
+ * The first state version with standby copies, failovers, and moves that copy while the tasks run.
+ */
 export const STANDBYS_SINCE = 13;
 
-/** The first state version with recovery points, restores of volumes, and copies that outlast their standby. */
+/**
+ * The first state version with recovery points, restores of volumes, and copies that outlast their
+ * standby.
+ */
 export const POINTS_SINCE = 14;
 
-/** The first state version that records which revision and which instant (`moment`) copied data belongs to. */
+/**
+ * The first state version that records which revision and which instant (`moment`) copied data
+ * belongs to.
+ */
 export const MOMENTS_SINCE = 17;
 
-/** Service label with a duration such as `5m`: another node keeps a copy of its volumes that is at most this old. */
+/**
+ * Service label with a duration such as `5m`: another node keeps a copy of its volumes that is at
+ * most this old.
+ */
 export const STANDBY_EVERY_LABEL = "waggle.standby.every";
 
-/** Service label with a duration: how long its containers may be paused for a standby copy. Default: `5s`. */
+/**
+ * Service label with a duration: how long its containers may be paused for a standby copy. Default:
+ * `5s`.
+ */
 export const STANDBY_MAX_PAUSE_LABEL = "waggle.standby.max-pause";
 
-/** Service label with a duration such as `7d`: how long earlier standby copies are kept as recovery points. Default: not at all. */
+/**
+ * Service label with a duration such as `7d`: how long earlier standby copies are kept as recovery
+ * points. Default: not at all.
+ */
 export const STANDBY_KEEP_LABEL = "waggle.standby.keep";
 
-/** Identifies a copy store: the place on a node that holds a copy of some volumes. See `VolumeCopies`. */
+/**
+ * Identifies a copy store: the place on a node that holds a copy of some volumes. See
+ * `VolumeCopies`.
+ */
 export interface VolumeStore {
   readonly nodeId: string;
   readonly storeId: string;
 }
 
-/** A copy store that receives no more copies. It is deleted at `untilMs`, or later if it may then hold the only remaining copy. */
+/**
+ * A copy store that receives no more copies. It is deleted at `untilMs`, or later if it may then
+ * hold the only remaining copy.
+ */
 export interface RetiredCopyStore extends VolumeStore {
   readonly untilMs: number;
-  /** The instant of its last recorded copy. Absent if an earlier release has retired the copy store. */
+  /**
+   * The instant of its last recorded copy. Absent if an earlier release has retired the copy store.
+   */
   readonly lastAtMs?: number | undefined;
 }
 
-/** A summary of a copy store's recovery points (points in time), as reported after its last copy. */
+/**
+ * A summary of a copy store's recovery points (points in time), as reported after its last copy.
+ */
 export interface StandbyPoints {
   readonly keepMs: number;
   readonly count: number;
@@ -47,7 +74,10 @@ export interface StandbyPoints {
   readonly gaveUpAtMs?: number | undefined;
   /** The time of the latest recovery point that may be damaged. */
   readonly damagedAtMs?: number | undefined;
-  /** `askedAtMs` of the last `DeploymentPoint` that was taken. Only leaders before state version 17 write it. */
+  /**
+   * `askedAtMs` of the last `DeploymentPoint` that was taken. Only leaders before state version 17
+   * write it.
+   */
   readonly askedAtMs?: number | undefined;
 }
 
@@ -62,17 +92,29 @@ export interface StandbyCopy extends VolumeStore {
   readonly bytes: number;
   /** When all files were last compared. */
   readonly comparedAtMs: number;
-  /** The pin that was copied, and the identity of its volume. No other volume of that pin may replace the copy. */
+  /**
+   * The pin that was copied, and the identity of its volume. No other volume of that pin may
+   * replace the copy.
+   */
   readonly source?: { readonly sinceMs: number; readonly identity: string } | undefined;
   /** Whether the copy store was missing at the last check. */
   readonly isLost?: boolean | undefined;
-  /** Whether the last check has found a file that differs from its original. The next copy repairs that. */
+  /**
+   * Whether the last check has found a file that differs from its original. The next copy repairs
+   * that.
+   */
   readonly isDamaged?: boolean | undefined;
-  /** Present if the copy store keeps recovery points. Only then can it be on the node of the volumes. */
+  /**
+   * Present if the copy store keeps recovery points. Only then can it be on the node of the
+   * volumes.
+   */
   readonly points?: StandbyPoints | undefined;
 }
 
-/** The combined standby settings from the labels of a volume group's services: the shortest durations, but the longest `keepMs`. */
+/**
+ * The combined standby settings from the labels of a volume group's services: the shortest
+ * durations, but the longest `keepMs`.
+ */
 export interface StandbySettings {
   readonly everyMs: number;
   readonly maxPauseMs: number;
@@ -85,7 +127,9 @@ export interface StandbyProblem {
   readonly message: string;
   /** When the first attempt failed. */
   readonly sinceMs: number;
-  /** The reason of the last attempt's error, if it had one. Leaders of earlier releases write none. */
+  /**
+   * The reason of the last attempt's error, if it had one. Leaders of earlier releases write none.
+   */
   readonly reason?: TaskAccessErrorReason | undefined;
   /** The node that has answered with that error. */
   readonly nodeId?: string | undefined;
@@ -97,7 +141,10 @@ export interface StoreTransfer {
   /** The copy store that the current attempt fills. */
   readonly to?: VolumeStore | undefined;
   readonly sentBytes: number;
-  /** When `to` replaced `from` in the standby. `from` stays a little longer, for requests that have chosen it. */
+  /**
+   * When `to` replaced `from` in the standby. `from` stays a little longer, for requests that have
+   * chosen it.
+   */
   readonly doneAtMs?: number | undefined;
   /** Why the last attempt failed, and the times of the first and the last failure. */
   readonly problem?:
@@ -109,9 +156,15 @@ export interface StoreTransfer {
 export interface VolumeStandby {
   /** Absent if no service asks for copies now. */
   readonly settings?: StandbySettings | undefined;
-  /** The name of a service that requested the standby. The standby ends when this service mounts the group without requesting one. */
+  /**
+   * The name of a service that requested the standby. The standby ends when this service mounts the
+   * group without requesting one.
+   */
   readonly askedBy?: string | undefined;
-  /** The copy store for the next copy. `pins` is a hash of the group's pins: other pins need another copy store. */
+  /**
+   * The copy store for the next copy. `pins` is a hash of the group's pins: other pins need another
+   * copy store.
+   */
   readonly target?: (VolumeStore & { readonly pins: string }) | undefined;
   readonly copy?: StandbyCopy | undefined;
   readonly problem?: StandbyProblem | undefined;
@@ -120,7 +173,10 @@ export interface VolumeStandby {
   readonly transfers?: readonly StoreTransfer[] | undefined;
   /** Copy stores that are pending deletion. */
   readonly obsolete?: readonly VolumeStore[] | undefined;
-  /** The pins that a failover has ended. Their nodes have not marked their volume as an old copy yet. */
+  /**
+   * The pins that a failover has ended. Their nodes have not marked their volume as an old copy
+   * yet.
+   */
   readonly departures?:
     | readonly { readonly nodeId: string; readonly sinceMs: number }[]
     | undefined;
@@ -183,7 +239,8 @@ export const standbySchema: Schema<VolumeStandby> = record<VolumeStandby>({
     record<StandbyProblem>({
       message: longText,
       sinceMs: number(),
-      // These fields need no new state version: a leader on an older release replaces the whole problem. A later one may know more reasons.
+      // These fields need no new state version: a leader on an older release replaces the whole
+      // problem. A later one may know more reasons.
       reason: optional(shortText as Schema<TaskAccessErrorReason>),
       nodeId: optional(objectId),
     }),

@@ -7,7 +7,10 @@ import { type Route, routedPortsOf } from "./route.ts";
 import type { EndpointSpec } from "./service.ts";
 import type { TaskSpec } from "./task-spec.ts";
 
-/** A port on which the tasks of a service listen. Without overlay networks, a task uses another number in its place. */
+/**
+ * A port on which the tasks of a service listen. Without overlay networks, a task uses another
+ * number in its place.
+ */
 export interface TargetPort {
   readonly protocol: "tcp" | "udp";
   readonly port: number;
@@ -22,9 +25,10 @@ export const targetPortsSchema: Schema<readonly TargetPort[]> = list(
 const PORT_VARIABLE = /^PORT(?:=([1-9]\d{0,4})|_([1-9]\d{0,4})=\2)$/;
 
 /**
- * The ports of a service: the targets of its ports in mode `ingress`, and the numbers in its variables `PORT` and
- * `PORT_<number>`, which count for both protocols. The main port is first: that of `PORT`, or else the lowest. Ports
- * that only routes name come last, so that a new route does not change the main port.
+ * The ports of a service: the targets of its ports in mode `ingress`, and the numbers in its
+ * variables `PORT` and `PORT_<number>`, which count for both protocols. The main port is first:
+ * that of `PORT`, or else the lowest. Ports that only routes name come last, so that a new route
+ * does not change the main port.
  */
 export function targetPortsOf(
   { container }: TaskSpec,
@@ -35,8 +39,9 @@ export function targetPortsOf(
   const add = (protocol: TargetPort["protocol"], port: number): void => {
     ports.set(`${protocol}/${port}`, { protocol, port });
   };
-  for (const { protocol, targetPort, publishMode } of endpoint?.ports ?? [])
+  for (const { protocol, targetPort, publishMode } of endpoint?.ports ?? []) {
     if (publishMode === "ingress" && protocol !== "sctp") add(protocol, targetPort);
+  }
   let main = 0;
   for (const entry of container.env) {
     const [, ofMain, ofOther] = PORT_VARIABLE.exec(entry) ?? [];

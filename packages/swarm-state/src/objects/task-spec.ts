@@ -50,7 +50,10 @@ export interface NetworkReference {
   readonly networkId: string;
   /** Additional DNS names of the service in this network. */
   readonly aliases: readonly string[];
-  /** Options of a container's endpoint in the Docker Engine, such as `com.docker.network.endpoint.sysctls`. */
+  /**
+   * Options of a container's endpoint in the Docker Engine, such as
+   * `com.docker.network.endpoint.sysctls`.
+   */
   readonly driverOptions?: Readonly<Record<string, string>> | undefined;
 }
 

@@ -109,7 +109,10 @@ export interface TaskStatus {
   readonly appliedAtMs: number;
   readonly message: string;
   readonly error: string;
-  /** A machine-readable code for `message` and `error`. Most statuses have none, and earlier releases write none. */
+  /**
+   * A machine-readable code for `message` and `error`. Most statuses have none, and earlier
+   * releases write none.
+   */
   readonly reason?: TaskReason | undefined;
   readonly container: ContainerStatus | undefined;
   /** Ports in mode `host`, with the port numbers that the node chose. */
@@ -122,14 +125,18 @@ export interface TaskStatus {
 /** The state that a task should reach. */
 export type DesiredState = "ready" | "running" | "shutdown" | "remove";
 
-/** One run of a service's container or process. Managers replace a failed task by a new one. Only an isolated node, which cannot reach a manager, restarts it in place. */
+/**
+ * One run of a service's container or process. Managers replace a failed task by a new one. Only an
+ * isolated node, which cannot reach a manager, restarts it in place.
+ */
 export interface Task extends ObjectMeta {
   readonly kind: "task";
   readonly serviceId: string;
   /** Copy of the service's name and labels at the task's creation. */
   readonly service: Annotations;
   /**
-   * Number of the replica, from 1. 0 for tasks of a global service or job: their replica is identified by the node.
+   * Number of the replica, from 1. 0 for tasks of a global service or job: their replica is
+   * identified by the node.
    */
   readonly slot: number;
   /** Empty until the scheduler assigns a node. */
@@ -139,54 +146,91 @@ export interface Task extends ObjectMeta {
   readonly status: TaskStatus;
   /** Only managers write it. */
   readonly desiredState: DesiredState;
-  /** When the task was first observed running, by the leader's clock. Leaders of earlier releases do not write it. */
+  /**
+   * When the task was first observed running, by the leader's clock. Leaders of earlier releases do
+   * not write it.
+   */
   readonly runningSinceMs?: number | undefined;
   /**
-   * How many restarts led to this task, if the restart policy limits them and has no window. Absent in tasks of earlier
-   * releases: then the stored tasks of the replica are counted.
+   * How many restarts led to this task, if the restart policy limits them and has no window. Absent
+   * in tasks of earlier releases: then the stored tasks of the replica are counted.
    */
   readonly restarts?: number | undefined;
   /** End of the restart delay by the leader's clock. Until then the desired state stays `ready`. */
   readonly startAfterMs: number | undefined;
   /** The task's address in each of its networks. */
   readonly addresses?: readonly NetworkAddress[] | undefined;
-  /** The task's networks if its node has no overlay networks. It has no addresses then, and is reached through relays. */
+  /**
+   * The task's networks if its node has no overlay networks. It has no addresses then, and is
+   * reached through relays.
+   */
   readonly relayNetworkIds?: readonly string[] | undefined;
-  /** The ports of the service when the task got its node. Only for processes, and with `relayNetworkIds`. */
+  /**
+   * The ports of the service when the task got its node. Only for processes, and with
+   * `relayNetworkIds`.
+   */
   readonly targetPorts?: readonly TargetPort[] | undefined;
   /** Copy of the service's ports in mode `host`, which the task's node publishes. */
   readonly hostPorts?: readonly PortConfig[] | undefined;
-  /** The units of the reserved generic resources that the scheduler assigned to the task, with their names. */
+  /**
+   * The units of the reserved generic resources that the scheduler assigned to the task, with their
+   * names.
+   */
   readonly genericResources?: readonly GenericResource[] | undefined;
-  /** Set by a rebalance: the updater replaces the task, and the scheduler chooses the node of the new one. */
+  /**
+   * Set by a rebalance: the updater replaces the task, and the scheduler chooses the node of the
+   * new one.
+   */
   readonly mustMove?: boolean | undefined;
   /** The run of the job that the task belongs to; see `JobStatus`. Only in jobs. */
   readonly jobIteration?: number | undefined;
   /** Why the desired state became `shutdown`. Absent if the task had ended on its own. */
   readonly stopCause?: StopCause | undefined;
-  /** Whether the shutdown can still be undone: the task was stopped because its node is down, but its agent has not been notified. When the node returns, either the desired state becomes `running` again, or this field is cleared and the task stops. */
+  /**
+   * Whether the shutdown can still be undone: the task was stopped because its node is down, but
+   * its agent has not been notified. When the node returns, either the desired state becomes
+   * `running` again, or this field is cleared and the task stops.
+   */
   readonly mayStay?: boolean | undefined;
   /** Present if the task before it in its replica had to leave a node. */
   readonly movedFrom?: TaskOrigin | undefined;
-  /** Present if the task before it in its replica has ended by itself, or was stopped within such a loop. */
+  /**
+   * Present if the task before it in its replica has ended by itself, or was stopped within such a
+   * loop.
+   */
   readonly restartLoop?: RestartLoop | undefined;
-  /** The task made a deployment fail. Until this time it keeps its output, even if its service is removed. */
+  /**
+   * The task made a deployment fail. Until this time it keeps its output, even if its service is
+   * removed.
+   */
   readonly keptUntilMs?: number | undefined;
-  /** `Volume.sinceMs` of its required volumes. The agent rejects the task if it knows that such a pin has ended. */
+  /**
+   * `Volume.sinceMs` of its required volumes. The agent rejects the task if it knows that such a
+   * pin has ended.
+   */
   readonly pins?: readonly { readonly name: string; readonly sinceMs: number }[] | undefined;
-  /** Pinned volumes that are known to have existed on the task's node. If one is missing, the agent rejects the task. */
+  /**
+   * Pinned volumes that are known to have existed on the task's node. If one is missing, the agent
+   * rejects the task.
+   */
   readonly requiredVolumes?: readonly string[] | undefined;
-  /** Present if the replica reuses its anonymous volumes and those of its image's `VOLUME` instructions. Lists the volumes that earlier tasks reported; the node names any new ones. */
+  /**
+   * Present if the replica reuses its anonymous volumes and those of its image's `VOLUME`
+   * instructions. Lists the volumes that earlier tasks reported; the node names any new ones.
+   */
   readonly keptVolumes?: readonly KeptVolume[] | undefined;
   /** Only in assignments, never in the state: the service has more than one replica. */
   readonly isOneOfMany?: boolean | undefined;
-  /** Only in assignments: the sources of bind mounts that the node creates as folders if they are missing. */
+  /**
+   * Only in assignments: the sources of bind mounts that the node creates as folders if they are
+   * missing.
+   */
   readonly newPaths?: readonly string[] | undefined;
 }
 
 /**
- * The number of the task's replica that users see; `undefined` in global services and global jobs. As in Docker, jobs
- * count from 0 and other services from 1.
+ * The number of the task's replica that users see; `undefined` in global services and global jobs.
+ * As in Docker, jobs count from 0 and other services from 1.
  */
 export function replicaNumber({
   slot,
@@ -207,7 +251,10 @@ export function fullNameOf(
   return `${task.service.name}.${replicaNumber(task) ?? task.nodeId}.${task.id}`;
 }
 
-/** The desired state that users see. Tasks of jobs should complete, and those that did keep this state. */
+/**
+ * The desired state that users see. Tasks of jobs should complete, and those that did keep this
+ * state.
+ */
 export function shownDesiredState({
   desiredState,
   jobIteration,
@@ -238,7 +285,8 @@ export const taskStatusSchema: Schema<TaskStatus> = record<TaskStatus>({
   ports: optional(list(portSchema, LIST_ITEMS_MAX)),
   localRestarts: optional(record<LocalRestarts>({ count, endedAtMs: number(), error: longText })),
   volumes: optional(keptVolumes),
-  // Any string is valid, because a node of a later release may report one that this release does not know.
+  // Any string is valid, because a node of a later release may report one that this release does
+  // not know.
   reason: optional(shortText as Schema<TaskReason>),
 });
 
@@ -255,7 +303,8 @@ export const taskSchema: Schema<Task> = record<Task>({
   status: taskStatusSchema,
   desiredState: oneOf(["ready", "running", "shutdown", "remove"]),
   restarts: optional(count),
-  // Needs no new state version: without this field, a task that ends counts as one that ended immediately.
+  // Needs no new state version: without this field, a task that ends counts as one that ended
+  // immediately.
   runningSinceMs: optional(number()),
   startAfterMs: optional(number()),
   addresses: optional(list(networkAddressSchema, LIST_ITEMS_MAX), { since: 2 }),
@@ -282,8 +331,8 @@ export const taskSchema: Schema<Task> = record<Task>({
 const annotationsBySpec = new WeakMap<Annotations, Annotations>();
 
 /**
- * The value of `Task.service` for the spec of a service. It is the same object for the same spec. So the store checks,
- * logs and keeps the labels once, not for each task.
+ * The value of `Task.service` for the spec of a service. It is the same object for the same spec.
+ * So the store checks, logs and keeps the labels once, not for each task.
  */
 export function annotationsOf(spec: Annotations): Annotations {
   const annotations = annotationsBySpec.get(spec) ?? { name: spec.name, labels: spec.labels };

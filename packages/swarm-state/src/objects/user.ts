@@ -11,7 +11,10 @@ export const ROLES = ["read", "deploy", "admin"] as const;
 /** A user's role: read-only access, also deploying some stacks, or full access. */
 export type Role = (typeof ROLES)[number];
 
-/** The user that a request comes from. A request without one, such as on the local socket, is an administrator's. */
+/**
+ * The user that a request comes from. A request without one, such as on the local socket, is an
+ * administrator's.
+ */
 export interface Caller {
   readonly name: string;
   readonly role: Role;
@@ -37,7 +40,10 @@ export interface UserInvitation {
 export interface User extends ObjectWithoutSpec, Caller {
   readonly kind: "user";
   readonly keys: readonly UserKey[];
-  /** The stacks that were granted after the user was created, and when. Logs of services removed before the grant stay hidden. */
+  /**
+   * The stacks that were granted after the user was created, and when. Logs of services removed
+   * before the grant stay hidden.
+   */
   readonly addedStacks?: readonly { readonly name: string; readonly sinceMs: number }[] | undefined;
   /** Absent once it was used. */
   readonly invitation?: UserInvitation | undefined;

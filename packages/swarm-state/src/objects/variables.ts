@@ -13,7 +13,10 @@ export interface Variable {
   readonly updatedAtMs: number;
 }
 
-/** The variables for a stack's Compose files. The stack need not exist. They are encrypted on the managers' disks, and sent to no agent. */
+/**
+ * The variables for a stack's Compose files. The stack need not exist. They are encrypted on the
+ * managers' disks, and sent to no agent.
+ */
 export interface Variables extends ObjectWithoutSpec {
   readonly kind: "variables";
   /** The name of the stack. */

@@ -38,19 +38,34 @@ export interface VolumeRestore {
   readonly stack?: string | undefined;
 }
 
-/** A move, import, restore or failover in progress. Except during pre-copy (`isEarly`), the volume's tasks are not scheduled until it ends. */
+/**
+ * A move, import, restore or failover in progress. Except during pre-copy (`isEarly`), the volume's
+ * tasks are not scheduled until it ends.
+ */
 export interface VolumeMove {
   readonly id: string;
-  /** The id of the move that the user asked for, if several volumes move together. All of them arrive, or none. */
+  /**
+   * The id of the move that the user asked for, if several volumes move together. All of them
+   * arrive, or none.
+   */
   readonly groupId?: string | undefined;
   readonly toNodeId: string;
-  /** The volume to copy: this one, or the upload of an import. Absent: the target's own volume is used as it is. */
+  /**
+   * The volume to copy: this one, or the upload of an import. Absent: the target's own volume is
+   * used as it is.
+   */
   readonly source?: { readonly nodeId: string; readonly name: string } | undefined;
   /** Whether a volume of this name on the target is deleted. Otherwise the move fails. */
   readonly replaces: boolean;
-  /** Whether the move is in its pre-copy phase, in which it copies what it can while tasks may still run and start. */
+  /**
+   * Whether the move is in its pre-copy phase, in which it copies what it can while tasks may still
+   * run and start.
+   */
   readonly isEarly?: boolean | undefined;
-  /** Set for a failover: the data comes from this copy store on the target node, and captures the instant `atMs`. `source` then refers to the target node. */
+  /**
+   * Set for a failover: the data comes from this copy store on the target node, and captures the
+   * instant `atMs`. `source` then refers to the target node.
+   */
   readonly failover?:
     | {
         readonly storeId: string;
@@ -72,7 +87,10 @@ export interface VolumeMove {
   readonly problem?: { readonly message: string; readonly sinceMs: number } | undefined;
 }
 
-/** The replica that a volume or a host path belongs to. It is known by name, so it outlives its service. */
+/**
+ * The replica that a volume or a host path belongs to. It is known by name, so it outlives its
+ * service.
+ */
 export interface VolumeReplica {
   readonly service: string;
   readonly slot: number;
@@ -95,12 +113,21 @@ export interface CopyInventory {
   readonly silentNodeIds: readonly string[];
 }
 
-/** A volume pin: records which node holds the data of a local volume or writable host path. Tasks that mount it run only on that node. The pin outlives its services. */
+/**
+ * A volume pin: records which node holds the data of a local volume or writable host path. Tasks
+ * that mount it run only on that node. The pin outlives its services.
+ */
 export interface Volume extends ObjectWithoutSpec {
   readonly kind: "volume";
-  /** As in the Docker Engine; `SERVICE.SLOT:PATH` for a host path. The id follows from it; see {@link volumeId}. */
+  /**
+   * As in the Docker Engine; `SERVICE.SLOT:PATH` for a host path. The id follows from it; see
+   * {@link volumeId}.
+   */
   readonly name: string;
-  /** The node that holds the data, which may since have been removed. Empty if the volume was released (unpinned), so that its next task chooses a node. */
+  /**
+   * The node that holds the data, which may since have been removed. Empty if the volume was
+   * released (unpinned), so that its next task chooses a node.
+   */
   readonly nodeId: string;
   /** When `nodeId` was set. Tasks that ran earlier say nothing about the data. */
   readonly sinceMs: number;
@@ -109,20 +136,33 @@ export interface Volume extends ObjectWithoutSpec {
   /** Nodes that had the volume before, and kept their copy. */
   readonly formerNodeIds?: readonly string[] | undefined;
   readonly move?: VolumeMove | undefined;
-  /** Blocks all tasks that mount the volume. It is the ID of an import that began to overwrite the data and did not complete, the ID of a move that a swarm recovery interrupted, or a marker from {@link awaitingBackup} or {@link awaitingSurvey}. */
+  /**
+   * Blocks all tasks that mount the volume. It is the ID of an import that began to overwrite the
+   * data and did not complete, the ID of a move that a swarm recovery interrupted, or a marker from
+   * {@link awaitingBackup} or {@link awaitingSurvey}.
+   */
   readonly partialImportId?: string | undefined;
   /** The target node of a move that a swarm recovery interrupted. That node may have newer data. */
   readonly newerNodeId?: string | undefined;
-  /** The copies found on the nodes. Set only after a recovery, while no task may start with the data. */
+  /**
+   * The copies found on the nodes. Set only after a recovery, while no task may start with the
+   * data.
+   */
   readonly survey?: CopyInventory | undefined;
-  /** The stack that created it. Empty: a service outside of stacks did. Absent: unknown, as for an external volume. */
+  /**
+   * The stack that created it. Empty: a service outside of stacks did. Absent: unknown, as for an
+   * external volume.
+   */
   readonly owner?: string | undefined;
   /** Absent for a volume that a spec names. */
   readonly replica?: VolumeReplica | undefined;
   /** Why the last move failed. */
   readonly failure?: string | undefined;
   readonly standby?: VolumeStandby | undefined;
-  /** The origin of the data of the last restore or failover. `undone` includes the deployments which that restore or failover undid. */
+  /**
+   * The origin of the data of the last restore or failover. `undone` includes the deployments which
+   * that restore or failover undid.
+   */
   readonly restoredFrom?: DataOrigin | undefined;
   /** Data that recent restores have set aside, oldest first. Users may have deleted it. */
   readonly asides?: readonly SetAsideData[] | undefined;
@@ -195,7 +235,10 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
   asides: optional(list(setAsideDataSchema, LIST_ITEMS_MAX), { since: MOMENTS_SINCE }),
 });
 
-/** Returns the `partialImportId` marker for a volume that waits for its data from the backup created at `createdAtMs`. The marker has the format of an object ID, so every state version can store it. */
+/**
+ * Returns the `partialImportId` marker for a volume that waits for its data from the backup created
+ * at `createdAtMs`. The marker has the format of an object ID, so every state version can store it.
+ */
 export function awaitingBackup(createdAtMs: number): string {
   return `backup${String(Math.floor(createdAtMs)).padStart(19, "0")}`;
 }
@@ -206,7 +249,11 @@ export function awaitedBackupOf(volume: Pick<Volume, "partialImportId">): number
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** Returns the `partialImportId` marker for a volume whose pin comes from a recovered state dated `stateAtMs`, and must be confirmed by the nodes. The marker has the format of an object ID, so every state version can store it. */
+/**
+ * Returns the `partialImportId` marker for a volume whose pin comes from a recovered state dated
+ * `stateAtMs`, and must be confirmed by the nodes. The marker has the format of an object ID, so
+ * every state version can store it.
+ */
 export function awaitingSurvey(stateAtMs: number): string {
   return `survey${String(Math.floor(stateAtMs)).padStart(19, "0")}`;
 }
@@ -220,10 +267,14 @@ export function unconfirmedSince(volume: Pick<Volume, "partialImportId">): numbe
 const FNV_OFFSET = 0x6c62272e07bb014262b821756295c58dn;
 const FNV_PRIME = 0x1000000000000000000013bn;
 
-/** Derives a volume's ID as the 128-bit FNV-1a hash of its name, so planners need no random IDs and two plans cannot both create the volume. */
+/**
+ * Derives a volume's ID as the 128-bit FNV-1a hash of its name, so planners need no random IDs and
+ * two plans cannot both create the volume.
+ */
 export function volumeId(name: string): string {
   let hash = FNV_OFFSET;
-  for (let at = 0; at < name.length; at++)
+  for (let at = 0; at < name.length; at++) {
     hash = BigInt.asUintN(128, (hash ^ BigInt(name.charCodeAt(at))) * FNV_PRIME);
+  }
   return hash.toString(36).padStart(25, "0");
 }

@@ -17,7 +17,8 @@ export function record<T>(fields: Fields<T>): Schema<T> {
   return {
     check: (value, path) => {
       if (!isPlain(value)) return fail(path, "an object");
-      // Iterate over the value's keys, not the schema's: most optional fields are absent, and looking up an absent field is slowest.
+      // Iterate over the value's keys, not the schema's: most optional fields are absent, and
+      // looking up an absent field is slowest.
       let missing = required;
       for (const key in value) {
         const known = byKey.get(key);
@@ -27,8 +28,9 @@ export function record<T>(fields: Fields<T>): Schema<T> {
         else if (item === undefined) continue;
         known.field.check(item, pathOf(path, key));
       }
-      if (missing > 0)
+      if (missing > 0) {
         for (const [key, field] of entries) field.check(value[key], pathOf(path, key));
+      }
     },
     read: (value, path) => {
       if (!isPlain(value)) return fail(path, "an object");
@@ -67,8 +69,8 @@ function newerOf(a: NewContent | undefined, b: NewContent | undefined): NewConte
 }
 
 /**
- * A field that may be absent. `read` also leaves out empty lists and objects. `since` is the state version that added
- * the field; managers with an earlier version would lose it.
+ * A field that may be absent. `read` also leaves out empty lists and objects. `since` is the state
+ * version that added the field; managers with an earlier version would lose it.
  */
 export function optional<T>(
   schema: Schema<T>,
@@ -111,7 +113,10 @@ export function shared<T extends object>(schema: Schema<T>): Schema<T> {
   };
 }
 
-/** A part of an object that is too large to validate in one time slice. `read` also freezes and measures the copy, so a transaction that writes the object need not inspect it again. */
+/**
+ * A part of an object that is too large to validate in one time slice. `read` also freezes and
+ * measures the copy, so a transaction that writes the object need not inspect it again.
+ */
 export function prevalidated<T extends object>(schema: Schema<T>): Schema<T> {
   const part = shared(schema);
   return {
@@ -172,7 +177,10 @@ export function textMap(
   };
 }
 
-/** One schema per value of the field `key`. `since` is the state version that added the value, if later than 1. */
+/**
+ * One schema per value of the field `key`. `since` is the state version that added the value, if
+ * later than 1.
+ */
 export type Variants<T, K extends keyof T> = {
   readonly [V in T[K] & string]: {
     readonly schema: Schema<Extract<T, Readonly<Record<K, V>>>>;

@@ -1,6 +1,6 @@
 /**
- * The schemas of the objects in a swarm's state, and functions to define more. A schema checks untrusted values and
- * names the invalid field in its error.
+ * The schemas of the objects in a swarm's state, and functions to define more. A schema checks
+ * untrusted values and names the invalid field in its error.
  * @packageDocumentation
  */
 export { list, optional, record, textMap, variants, type Variants } from "./composites.ts";

@@ -18,9 +18,10 @@ const UNIT_BYTES_MAX = 6;
 const VALUE_BYTES_MAX = 32;
 
 /**
- * Checks that `value` is plain data: objects, arrays, strings, finite numbers, booleans, null and undefined, nested at
- * most `PLAIN_DEPTH_MAX` deep, with at most `valuesMax` objects and arrays. Such data survives JSON, except for
- * undefined fields, and has no cycles. Throws {@link ShapeError}.
+ * Checks that `value` is plain data: objects, arrays, strings, finite numbers, booleans, null and
+ * undefined, nested at most `PLAIN_DEPTH_MAX` deep, with at most `valuesMax` objects and arrays.
+ * Such data survives JSON, except for undefined fields, and has no cycles. Throws
+ * {@link ShapeError}.
  */
 export function assertPlain(value: unknown, valuesMax: number): void {
   new Walk(valuesMax, () => undefined).visit(value, 0);
@@ -60,7 +61,10 @@ export function isSharedPart(value: unknown): boolean {
 
 const bytesOfSharedParts = new WeakMap<object, number>();
 
-/** Bytes of the JSON text of a shared part. It is encoded only once. From then on, size calculations use this number instead of an estimate. */
+/**
+ * Bytes of the JSON text of a shared part. It is encoded only once. From then on, size calculations
+ * use this number instead of an estimate.
+ */
 export function measureSharedPart(part: object): number {
   const bytes = bytesOfSharedParts.get(part) ?? utf8Length(JSON.stringify(part));
   bytesOfSharedParts.set(part, bytes);
@@ -99,19 +103,21 @@ class Walk implements PlainSize {
     const known = sharedParts.get(item);
     this.values += known?.values ?? 1;
     this.depth = Math.max(this.depth, depth + (known?.depth ?? 0));
-    if (this.values > this.#valuesMax)
+    if (this.values > this.#valuesMax) {
       throw new ShapeError(`value: more than ${this.#valuesMax} objects and arrays`);
+    }
     if (this.depth > PLAIN_DEPTH_MAX) throw new ShapeError("value: nested too deeply");
     if (known !== undefined) {
       this.bytesMax += bytesOfSharedParts.get(item) ?? known.bytesMax;
       return;
     }
     if (Array.isArray(item)) this.#visitItems(item, depth);
-    else
+    else {
       for (const key in item) {
         this.bytesMax += UNIT_BYTES_MAX * key.length;
         this.visit((item as Record<string, unknown>)[key], depth + 1);
       }
+    }
     this.#leave(item);
   }
 

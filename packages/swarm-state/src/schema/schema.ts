@@ -3,21 +3,24 @@ export class ShapeError extends Error {
   override readonly name = "ShapeError";
 }
 
-/** Checks and normalises plain data of type `T`: an object of the state, a message between nodes or a request. */
+/**
+ * Checks and normalises plain data of type `T`: an object of the state, a message between nodes or
+ * a request.
+ */
 export interface Schema<T> {
   /**
-   * Throws a {@link ShapeError} if `value` is invalid; `path` names the value in the error. Unknown fields are allowed,
-   * since a later release may have written them.
+   * Throws a {@link ShapeError} if `value` is invalid; `path` names the value in the error. Unknown
+   * fields are allowed, since a later release may have written them.
    */
   check(value: unknown, path: string): void;
   /**
-   * Returns a normalised copy, without unknown fields and without optional fields that are empty. Values with the same
-   * meaning get equal copies. Throws a {@link ShapeError} as `check` does.
+   * Returns a normalised copy, without unknown fields and without optional fields that are empty.
+   * Values with the same meaning get equal copies. Throws a {@link ShapeError} as `check` does.
    */
   read(value: unknown, path: string): T;
   /**
-   * The part of a valid `value` that needs the newest state version. Undefined if all releases understand the value.
-   * Absent if that is true for every value of the type.
+   * The part of a valid `value` that needs the newest state version. Undefined if all releases
+   * understand the value. Absent if that is true for every value of the type.
    */
   newest?(value: T): NewContent | undefined;
 }
@@ -26,7 +29,10 @@ export interface Schema<T> {
 export interface NewContent {
   /** The first state version that understands it. */
   readonly stateVersion: number;
-  /** The field, as a path with dots. For a union it ends with the name of the variant. Empty: the whole value. */
+  /**
+   * The field, as a path with dots. For a union it ends with the name of the variant. Empty: the
+   * whole value.
+   */
   readonly path: string;
 }
 
@@ -45,7 +51,10 @@ export function fail(path: string, expected: string): never {
   throw new FieldShapeError(path, expected);
 }
 
-/** A {@link ShapeError} that keeps the parts of its message, so that callers can reword it for users. */
+/**
+ * A {@link ShapeError} that keeps the parts of its message, so that callers can reword it for
+ * users.
+ */
 export class FieldShapeError extends ShapeError {
   readonly path: string;
   readonly expected: string;

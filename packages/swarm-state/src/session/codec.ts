@@ -14,29 +14,31 @@ import { agentMessageSchema, dispatcherMessageSchema } from "./message-schemas.t
 import type { AgentMessage, DispatcherMessage } from "./messages.ts";
 
 /**
- * First byte of a message. Raised when the format changes, so that older releases refuse the message instead of
- * misreading it.
+ * First byte of a message. Raised when the format changes, so that older releases refuse the
+ * message instead of misreading it.
  */
 const SESSION_VERSION = 1;
 
 const COMMA = 0x2c;
 
 /**
- * Encodings of frozen dependencies. They are cached because each member of a network is sent to every node of that
- * network.
+ * Encodings of frozen dependencies. They are cached because each member of a network is sent to
+ * every node of that network.
  */
 const encodings = new WeakMap<Dependency, Uint8Array>();
 
 /**
  * Encodes a message of an agent: a version byte, then JSON in UTF-8.
- * @throws SessionCodecError `too-large` beyond `SESSION_MESSAGE_BYTES_MAX`; `malformed` if the message is not valid.
+ * @throws SessionCodecError `too-large` beyond `SESSION_MESSAGE_BYTES_MAX`; `malformed` if the
+ *   message is not valid.
  */
 export function encodeAgentMessage(message: AgentMessage): Uint8Array {
   return encode(message, agentMessageSchema);
 }
 
 /**
- * Decodes and checks a message of an agent. Unknown fields are kept, since a later release may have sent them.
+ * Decodes and checks a message of an agent. Unknown fields are kept, since a later release may have
+ * sent them.
  * @throws SessionCodecError for any input that is not a valid message.
  */
 export function decodeAgentMessage(data: Uint8Array): AgentMessage {
@@ -44,19 +46,23 @@ export function decodeAgentMessage(data: Uint8Array): AgentMessage {
 }
 
 /**
- * Encodes a message of a dispatcher, like {@link encodeAgentMessage}. The encoding of deeply frozen dependencies is
- * cached.
+ * Encodes a message of a dispatcher, like {@link encodeAgentMessage}. The encoding of deeply frozen
+ * dependencies is cached.
  * @throws SessionCodecError
  */
 export function encodeDispatcherMessage(message: DispatcherMessage): Uint8Array {
-  if (message.type !== "assignments" || !Array.isArray(message.dependencies))
+  if (message.type !== "assignments" || !Array.isArray(message.dependencies)) {
     return encode(message, dispatcherMessageSchema);
+  }
   const { dependencies, ...rest } = message;
   const items = refuseMalformed(() => encodeAll(dependencies));
   return appendList(encode(rest, dispatcherMessageSchema), "dependencies", items);
 }
 
-/** Decodes and checks a message of a dispatcher, like {@link decodeAgentMessage}. @throws SessionCodecError */
+/**
+ * Decodes and checks a message of a dispatcher, like {@link decodeAgentMessage}.
+ * @throws SessionCodecError
+ */
 export function decodeDispatcherMessage(data: Uint8Array): DispatcherMessage {
   return decode(data, dispatcherMessageSchema);
 }
@@ -76,14 +82,15 @@ function decode<T>(data: Uint8Array, schema: Schema<T>): T {
 }
 
 function encodeAll(dependencies: readonly Dependency[]): Uint8Array[] {
-  if (dependencies.length > SESSION_ITEMS_MAX)
+  if (dependencies.length > SESSION_ITEMS_MAX) {
     fail("dependencies", `a list of at most ${SESSION_ITEMS_MAX} items`);
+  }
   return dependencies.map(encodeDependency);
 }
 
 /**
- * Encodes a dependency as JSON in UTF-8. A frozen one is checked and encoded only once. `at` is its position in the
- * message, for the {@link ShapeError}.
+ * Encodes a dependency as JSON in UTF-8. A frozen one is checked and encoded only once. `at` is its
+ * position in the message, for the {@link ShapeError}.
  */
 function encodeDependency(dependency: Dependency, at: number): Uint8Array {
   const kept = encodings.get(dependency);
@@ -121,11 +128,12 @@ function appendList(message: Uint8Array, name: string, items: readonly Uint8Arra
 function parse(data: Uint8Array): unknown {
   assertSize(data.length);
   if (data.length === 0) throw new SessionCodecError("malformed", "the message is empty");
-  if (data[0] !== SESSION_VERSION)
+  if (data[0] !== SESSION_VERSION) {
     throw new SessionCodecError(
       "unsupported-version",
       `the message has format version ${data[0] ?? 0}; this release reads ${SESSION_VERSION}`,
     );
+  }
   const text = decodeUtf8(data, 1);
   if (text === undefined) throw new SessionCodecError("malformed", "the message is not UTF-8");
   try {

@@ -28,27 +28,48 @@ export interface NetworkMember {
   /** The node's WireGuard key, if the member is in an encrypted network. */
   readonly hostKey?: string | undefined;
   readonly addresses: readonly NetworkAddress[];
-  /** Empty for a node. An attachment has its own id here, so that agents on an older release do not take it for a node. */
+  /**
+   * Empty for a node. An attachment has its own id here, so that agents on an older release do not
+   * take it for a node.
+   */
   readonly serviceId: string;
   /** DNS names of this member alone, e.g. `web.2.TASKID`. */
   readonly names: readonly string[];
-  /** Only for a task: its host name and the short id of its container. They are separate from `names`, which agents on an older release would also resolve in the ingress network. */
+  /**
+   * Only for a task: its host name and the short id of its container. They are separate from
+   * `names`, which agents on an older release would also resolve in the ingress network.
+   */
   readonly aliases?: readonly string[] | undefined;
   /** Only for a task: the DNS servers of its spec, if it has any. */
   readonly resolvers?: readonly string[] | undefined;
   /** Whether it gets traffic: it runs, is healthy, and will not be stopped. */
   readonly ready: boolean;
-  /** Only for a task that is not ready: it will be as soon as it runs. Its node may report that by gossip. */
+  /**
+   * Only for a task that is not ready: it will be as soon as it runs. Its node may report that by
+   * gossip.
+   */
   readonly isStarting?: boolean | undefined;
-  /** Only for a Compose task: its slot, or its node in a global service. The task resolves its service's names to itself. */
+  /**
+   * Only for a Compose task: its slot, or its node in a global service. The task resolves its
+   * service's names to itself.
+   */
   readonly replica?: string | undefined;
-  /** Only for a Compose task, from its start until it is healthy: it is a fallback, which other tasks reach only while its service has no ready task. Unrelated to standby copies of volumes. */
+  /**
+   * Only for a Compose task, from its start until it is healthy: it is a fallback, which other
+   * tasks reach only while its service has no ready task. Unrelated to standby copies of volumes.
+   */
   readonly isStandby?: boolean | undefined;
-  /** Only for a node: whether its availability is `drain`. Its health check for load balancers then fails. */
+  /**
+   * Only for a node: whether its availability is `drain`. Its health check for load balancers then
+   * fails.
+   */
   readonly isDrained?: boolean | undefined;
   /** Only for a node: `NodeDescription.overlayMtu`. */
   readonly overlayMtu?: number | undefined;
-  /** Only for a task: the network in which it gets connections with the client's address; see `directNetworkOf`. */
+  /**
+   * Only for a task: the network in which it gets connections with the client's address; see
+   * `directNetworkOf`.
+   */
   readonly directNetworkId?: string | undefined;
   /** Only for an attachment: the id of its container, or "" while that is created. */
   readonly containerId?: string | undefined;
@@ -80,15 +101,17 @@ export interface NetworkService {
   readonly routedPorts?: readonly number[] | undefined;
   /** See `ServiceEndpoint.proxyProtocol`. */
   readonly proxyProtocol?: number | undefined;
-  /** Groups siblings: the services of a Compose project that run the same program share this number. */
+  /**
+   * Groups siblings: the services of a Compose project that run the same program share this number.
+   */
   readonly siblingGroup?: number | undefined;
   /** Whether its siblings see its virtual IP as the source of its TCP connections. */
   readonly callsFromVirtualIp?: boolean | undefined;
 }
 
 /**
- * An object that a node's tasks need besides their specs. A secret is sent only to nodes with a task that uses it. Kind and
- * id identify a dependency.
+ * An object that a node's tasks need besides their specs. A secret is sent only to nodes with a
+ * task that uses it. Kind and id identify a dependency.
  */
 export type Dependency = Secret | Config | Network | NetworkMember | NetworkService | Site;
 

@@ -18,7 +18,10 @@ export interface StatusReport {
   /** Increases by one per report in a session. */
   readonly sequence: number;
   readonly statuses: readonly { readonly taskId: string; readonly status: TaskStatus }[];
-  /** Whether this report only shows that the agent runs. It then has the sequence 0 and no statuses, and is not acknowledged. */
+  /**
+   * Whether this report only shows that the agent runs. It then has the sequence 0 and no statuses,
+   * and is not acknowledged.
+   */
   readonly heartbeat?: boolean | undefined;
 }
 
@@ -28,7 +31,9 @@ export interface DescriptionReport {
   readonly description: NodeDescription;
 }
 
-/** The agent shuts down and stops its tasks, agent → manager. The node is marked down immediately. */
+/**
+ * The agent shuts down and stops its tasks, agent → manager. The node is marked down immediately.
+ */
 export interface SessionBye {
   readonly type: "bye";
 }
@@ -36,15 +41,21 @@ export interface SessionBye {
 /** Messages from an agent to a manager's dispatcher. */
 export type AgentMessage = SessionHello | StatusReport | DescriptionReport | SessionBye;
 
-// These three texts are codes of the protocol: nodes of all releases compare them. Never reword them.
+// These three texts are codes of the protocol: nodes of all releases compare them. Never reword
+// them.
 
 /** The `reason` of a refused session if the node must renew its certificate first. */
 export const CERTIFICATE_NOT_ACCEPTED = "the certificate of this node is outdated or was replaced";
 
-/** The `reason` with which a session ends when the leader has stored `NodeDescription.isRestarting`. */
+/**
+ * The `reason` with which a session ends when the leader has stored `NodeDescription.isRestarting`.
+ */
 export const RESTART_RECORDED = "the restart of this node is recorded";
 
-/** Start of the `reason` of a refused session if another process runs as the node. The address of that one follows. */
+/**
+ * Start of the `reason` of a refused session if another process runs as the node. The address of
+ * that one follows.
+ */
 export const IDENTITY_IN_USE = "another process runs as this node, at ";
 
 /** The session is open, manager → agent. Reply to `hello`. */
@@ -66,8 +77,8 @@ export interface ManagerPeer {
 }
 
 /**
- * The session is refused, manager → agent. `fatal`: the node is unknown, removed, or runs elsewhere. Otherwise this manager cannot serve
- * now.
+ * The session is refused, manager → agent. `fatal`: the node is unknown, removed, or runs
+ * elsewhere. Otherwise this manager cannot serve now.
  */
 export interface SessionRefused {
   readonly type: "refused";
@@ -76,8 +87,9 @@ export interface SessionRefused {
 }
 
 /**
- * All tasks and dependencies of the node, at the start of a session. The agent stops and removes all others. If they do
- * not fit into one message, several follow each other directly, and take effect together after the last.
+ * All tasks and dependencies of the node, at the start of a session. The agent stops and removes
+ * all others. If they do not fit into one message, several follow each other directly, and take
+ * effect together after the last.
  */
 export interface AssignmentsComplete {
   readonly type: "assignments";
@@ -108,7 +120,10 @@ export type Assignments = AssignmentsComplete | AssignmentsIncremental;
 export interface StatusAcknowledged {
   readonly type: "status-acknowledged";
   readonly sequence: number;
-  /** Whether the manager has just confirmed that it follows the log. It then repeats the last `sequence`. */
+  /**
+   * Whether the manager has just confirmed that it follows the log. It then repeats the last
+   * `sequence`.
+   */
   readonly heartbeat?: boolean | undefined;
 }
 
@@ -118,7 +133,9 @@ export interface ManagersChanged {
   readonly managers: readonly ManagerPeer[];
 }
 
-/** The node's trust configuration, at the start of a session and after each change, manager → agent. */
+/**
+ * The node's trust configuration, at the start of a session and after each change, manager → agent.
+ */
 export interface TrustChanged {
   readonly type: "trust";
   readonly trust: Trust;

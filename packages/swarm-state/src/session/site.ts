@@ -16,13 +16,19 @@ export interface SiteRoute extends Omit<
   "host" | "check" | "password" | "certificate" | "key"
 > {
   readonly serviceId: string;
-  /** The effective time to hold requests: 0 while the service should have no task. Managers on an older release send none. */
+  /**
+   * The effective time to hold requests: 0 while the service should have no task. Managers on an
+   * older release send none.
+   */
   readonly holdMs?: number | undefined;
   /** The content of the route's secret `password`. */
   readonly htpasswd?: string | undefined;
 }
 
-/** A virtual host: the routes and certificate that a node needs to serve one host name. Sent only to nodes that serve routes. */
+/**
+ * A virtual host: the routes and certificate that a node needs to serve one host name. Sent only to
+ * nodes that serve routes.
+ */
 export interface Site {
   readonly kind: "site";
   /** The host name. */
@@ -31,11 +37,19 @@ export interface Site {
   readonly routes: readonly SiteRoute[];
   /** As PEM. */
   readonly certificate?: { readonly chain: string; readonly key: string } | undefined;
-  /** Whether the swarm has obtained the certificate. Otherwise it may come from a user's secrets. */
+  /**
+   * Whether the swarm has obtained the certificate. Otherwise it may come from a user's secrets.
+   */
   readonly isIssued?: boolean | undefined;
-  /** The thumbprint of the swarm's ACME account, used to respond to `http-01` challenges. The same in all sites. */
+  /**
+   * The thumbprint of the swarm's ACME account, used to respond to `http-01` challenges. The same
+   * in all sites.
+   */
   readonly thumbprint?: string | undefined;
-  /** Whether the swarm orders no certificate for the name, so that its challenges belong to the service. */
+  /**
+   * Whether the swarm orders no certificate for the name, so that its challenges belong to the
+   * service.
+   */
   readonly passesChallenges?: boolean | undefined;
   /** The swarm's trusted proxies; the same in all sites. */
   readonly proxies?: TrustedProxies | undefined;

@@ -11,7 +11,10 @@ import { optional, record } from "../schema/composites.ts";
 import { flag, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 
-/** The trust configuration that a node needs to verify its peers and its own certificate. The node renews its certificate if its role or issuer differs from these. */
+/**
+ * The trust configuration that a node needs to verify its peers and its own certificate. The node
+ * renews its certificate if its role or issuer differs from these.
+ */
 export interface Trust {
   /** The log index at which it was read. */
   readonly index: number;
@@ -19,16 +22,24 @@ export interface Trust {
   readonly clusterId: string;
   /** The trusted root certificate, as PEM. */
   readonly root: string;
-  /** Replaced roots as PEM, except compromised ones. Their certificates are accepted for a renewal. */
+  /**
+   * Replaced roots as PEM, except compromised ones. Their certificates are accepted for a renewal.
+   */
   readonly retiredRoots: readonly string[];
   /** Signs new certificates. During a rotation, that is the new root. */
   readonly issuer: Issuer;
   readonly revoked: readonly ManagerKey[];
   readonly gossip: GossipKeyRing;
   readonly upgradeStage?: UpgradeStage | undefined;
-  /** The number of nodes, rounded up to a power of two. Nodes spread their requests over a time in proportion to it. */
+  /**
+   * The number of nodes, rounded up to a power of two. Nodes spread their requests over a time in
+   * proportion to it.
+   */
   readonly swarmSize: number;
-  /** `Cluster.dataPathPort`. It is here because a node needs it at its start, before it has a session. */
+  /**
+   * `Cluster.dataPathPort`. It is here because a node needs it at its start, before it has a
+   * session.
+   */
   readonly dataPathPort?: number | undefined;
   /** `ClusterSpec.encryptNetworks`. A node without WireGuard reports a condition then. */
   readonly encryptNetworks?: boolean | undefined;

@@ -13,8 +13,9 @@ export type AnnotationSearch =
     };
 
 /**
- * Finds services by the name and labels that their tasks have. These differ from the service's own after it was changed or
- * removed. Tasks share their annotations, so a task costs the same with any number of labels.
+ * Finds services by the name and labels that their tasks have. These differ from the service's own
+ * after it was changed or removed. Tasks share their annotations, so a task costs the same with any
+ * number of labels.
  */
 export class AnnotationIndex {
   /** Number of tasks, by service id and annotations. */
@@ -70,7 +71,8 @@ export function searchAnnotations(keys: IdCursor, search: AnnotationSearch): Rea
       ? `name/${search.namePrefix}`
       : `label/${search.label}${search.label.includes("=") ? "\n" : "="}`;
   const ids = new Set<string>();
-  for (let key = keys.after(prefix); key?.startsWith(prefix) === true; key = keys.after(key))
+  for (let key = keys.after(prefix); key?.startsWith(prefix) === true; key = keys.after(key)) {
     ids.add(key.slice(key.lastIndexOf("\n") + 1));
+  }
   return ids;
 }

@@ -135,7 +135,10 @@ export function indexEntries(object: SwarmObject): readonly string[] {
   }
 }
 
-/** Returns the index entries for labels. A label name containing `=` is not searchable, because `=` ends the name in a key. */
+/**
+ * Returns the index entries for labels. A label name containing `=` is not searchable, because `=`
+ * ends the name in a key.
+ */
 function entriesOfLabels(
   labels: Readonly<Record<string, string>>,
   index: IndexName = "label",
@@ -155,26 +158,32 @@ function entriesOfVolume({ nodeId, move, owner, replica, standby }: Volume): str
   for (const { from, to = from } of standby?.transfers ?? []) ids.push(from.storeId, to.storeId);
   for (const id of new Set(ids)) entries.push(indexEntry("standby", id));
   if (owner !== undefined) entries.push(indexEntry("label", `${STACK_LABEL}=${owner}`));
-  if (replica !== undefined)
+  if (replica !== undefined) {
     entries.push(indexEntry("replica", `${replica.service}.${replica.slot}`));
+  }
   return entries;
 }
 
 function entriesOfTask(task: Task): string[] {
   const entries = entriesOfAddresses(task.addresses);
   for (const id of task.relayNetworkIds ?? []) entries.push(indexEntry("network", id));
-  for (const digest of artifactsOf(task.spec.container))
+  for (const digest of artifactsOf(task.spec.container)) {
     entries.push(indexEntry("artifact", digest));
+  }
   for (const name of pinNamesOf(task)) entries.push(indexEntry("volume", name));
   entries.push(indexEntry("replica", replicaKey(task)));
   if (task.serviceId !== "") entries.push(indexEntry("service", task.serviceId));
   entries.push(indexEntry("desired", shownDesiredState(task)), ...entriesOfProgress(task));
-  if (isActiveInJob(task))
+  if (isActiveInJob(task)) {
     entries.push(indexEntry("job", jobKey(task.serviceId, task.jobIteration)));
+  }
   return entries;
 }
 
-/** The entries that change while a task is assigned and started. Leaves out the node if `other` has it too. */
+/**
+ * The entries that change while a task is assigned and started. Leaves out the node if `other` has
+ * it too.
+ */
 function entriesOfProgress({ nodeId, serviceId, status: { state } }: Task, other?: Task): string[] {
   const entries = nodeId === "" || nodeId === other?.nodeId ? [] : [indexEntry("node", nodeId)];
   if (isWaiting(state)) entries.push(indexEntry("state", state));
@@ -191,17 +200,21 @@ function entriesOfNode(node: Node): string[] {
   const { addresses, attachments = [], status, spec, description } = node;
   const entries = entriesOfAddresses(addresses);
   for (const key of subnetKeys(node)) entries.push(indexEntry("subnet", key));
-  for (const each of attachments)
+  for (const each of attachments) {
     entries.push(indexEntry("address", addressKey(each)), indexEntry("attachment", each.id));
+  }
   if (status.state === "down") entries.push(indexEntry("state", "down"));
   const mode = networkModeOf(node);
   if (mode !== undefined) entries.push(indexEntry("mode", mode));
-  if (description?.engine.networks?.includes("overlay") === true)
+  if (description?.engine.networks?.includes("overlay") === true) {
     entries.push(indexEntry("mode", "overlay-over-ipv4"));
-  for (const name of new Set(description?.engine.volumes?.items.map((volume) => volume.name)))
+  }
+  for (const name of new Set(description?.engine.volumes?.items.map((volume) => volume.name))) {
     entries.push(indexEntry("volume", name));
-  for (const name of new Set(description?.engine.volumes?.stored?.map((volume) => volume.name)))
+  }
+  for (const name of new Set(description?.engine.volumes?.stored?.map((volume) => volume.name))) {
     entries.push(indexEntry("volume", storedKey(name)));
+  }
   entries.push(indexEntry("role", spec.role));
   if (node.manager !== undefined) entries.push(indexEntry("role", "member"));
   return [
@@ -216,7 +229,10 @@ function networkModeOf({ description }: Node): "overlay" | "relay" | undefined {
   return description?.engine.relay === undefined ? undefined : "relay";
 }
 
-/** Whether a task waits for the scheduler. Only these states and `running` are indexed; others change often and are never searched. */
+/**
+ * Whether a task waits for the scheduler. Only these states and `running` are indexed; others
+ * change often and are never searched.
+ */
 function isWaiting(state: TaskState): boolean {
   return state === "new" || state === "pending";
 }
@@ -244,17 +260,21 @@ function* entriesOfService({ spec, previousSpec, endpoint }: Service): Generator
   yield indexEntry("mode", spec.mode.type);
   for (const { id } of container.secrets ?? []) yield indexEntry("secret", id);
   for (const { id } of container.configs ?? []) yield indexEntry("config", id);
-  for (const { task } of previousSpec === undefined ? [spec] : [spec, previousSpec])
+  for (const { task } of previousSpec === undefined ? [spec] : [spec, previousSpec]) {
     for (const digest of artifactsOf(task.container)) yield indexEntry("artifact", digest);
+  }
   for (const source of localSourcesOf(spec.task)) yield indexEntry("volume", source);
-  if (localSourcesOf(spec.task).some((source) => source.includes("{{")))
+  if (localSourcesOf(spec.task).some((source) => source.includes("{{"))) {
     yield indexEntry("volume", "{{");
-  for (const { source } of container.mounts?.filter(isMountedVolume) ?? [])
+  }
+  for (const { source } of container.mounts?.filter(isMountedVolume) ?? []) {
     yield indexEntry("volume", mountedKey(source));
+  }
   for (const { networkId } of networks) yield indexEntry("network", networkId);
   yield* entriesOfAddresses(endpoint?.virtualAddresses);
-  for (const port of endpoint?.ports ?? spec.endpoint?.ports ?? [])
+  for (const port of endpoint?.ports ?? spec.endpoint?.ports ?? []) {
     if (port.publishedPort !== 0) yield indexEntry("port", portKey(port));
+  }
   for (const route of endpoint?.routes ?? []) {
     yield indexEntry("host", route.host);
     yield indexEntry("host", "*");
@@ -263,17 +283,19 @@ function* entriesOfService({ spec, previousSpec, endpoint }: Service): Generator
 }
 
 /**
- * The index entries of two versions of an object, without those that both surely have. A fast path for assignments and
- * status updates, the most common changes.
+ * The index entries of two versions of an object, without those that both surely have. A fast path
+ * for assignments and status updates, the most common changes.
  */
 export function entriesToCompare(
   before: SwarmObject,
   after: SwarmObject,
 ): readonly [before: readonly string[], after: readonly string[]] {
-  if (before.kind === "task" && after.kind === "task" && differInProgressOnly(before, after))
+  if (before.kind === "task" && after.kind === "task" && differInProgressOnly(before, after)) {
     return [entriesOfProgress(before, after), entriesOfProgress(after, before)];
-  if (before.kind === "node" && after.kind === "node" && hasSameEntries(before, after))
+  }
+  if (before.kind === "node" && after.kind === "node" && hasSameEntries(before, after)) {
     return [[], []];
+  }
   return [indexEntries(before), indexEntries(after)];
 }
 

@@ -8,8 +8,8 @@ export function foldName(name: string): string {
 }
 
 /**
- * The normalised name under which an object is indexed. Undefined if it has none yet. Tasks are not indexed, since
- * their names contain their ids.
+ * The normalised name under which an object is indexed. Undefined if it has none yet. Tasks are not
+ * indexed, since their names contain their ids.
  */
 export function nameOf(object: SwarmObject): string | undefined {
   switch (object.kind) {

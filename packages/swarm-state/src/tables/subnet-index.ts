@@ -3,13 +3,17 @@ import { parseIpv6 } from "../objects/ipv6.ts";
 import type { Network } from "../objects/network.ts";
 import type { HostRoute, Node } from "../objects/node.ts";
 
-// An index for finding overlapping subnets. Keys are the leading bits of an address, as text. A route or network has one key for itself, and one for each block that
-// contains it. Blocks have a prefix length of 8, 12, 16 and so on. So a search needs a few dozen lookups, however many nodes
+// An index for finding overlapping subnets. Keys are the leading bits of an address, as text. A
+// route or network has one key for itself, and one for each block that contains it. Blocks have a
+// prefix length of 8, 12, 16 and so on. So a search needs a few dozen lookups, however many nodes
 // and networks there are.
 
 export const LEVEL_MIN = 8;
 export const LEVEL_STEP = 4;
-/** The prefix lengths indexed for node addresses. There are fewer than for routes, because a node has many addresses. */
+/**
+ * The prefix lengths indexed for node addresses. There are fewer than for routes, because a node
+ * has many addresses.
+ */
 export const ADDRESS_LEVELS: readonly number[] = [16, 28];
 
 /** A subnet, and the start of the keys that it is compared with. */
@@ -23,10 +27,12 @@ export interface Range {
 /** The keys of a node in the index `subnet`. */
 export function subnetKeys(node: Node): ReadonlySet<string> {
   const keys = new Set<string>();
-  for (const { subnet, isDirect } of routesOf(node))
+  for (const { subnet, isDirect } of routesOf(node)) {
     for (const key of ownKeys(routeRange(subnet, isDirect))) keys.add(key);
-  for (const { address } of node.addresses ?? [])
+  }
+  for (const { address } of node.addresses ?? []) {
     for (const level of ADDRESS_LEVELS) keys.add(`address/${bitsOf(`${address}/${level}`)}`);
+  }
   return keys;
 }
 
@@ -67,8 +73,9 @@ export function sizedKey(block: string, prefixLength: number): string {
 /** The blocks that contain the range, largest first. */
 export function blocksAround({ bits, levelMax }: Range): readonly string[] {
   const blocks: string[] = [];
-  for (let level = LEVEL_MIN; level <= Math.min(bits.length, levelMax); level += LEVEL_STEP)
+  for (let level = LEVEL_MIN; level <= Math.min(bits.length, levelMax); level += LEVEL_STEP) {
     blocks.push(bits.slice(0, level));
+  }
   return blocks;
 }
 

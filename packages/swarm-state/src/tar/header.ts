@@ -6,7 +6,10 @@ export const TAR_BLOCK_BYTES = 512;
 /** The error message for data that does not begin with a tar header. */
 export const NO_ARCHIVE = "the data are not an uncompressed tar archive with at least one entry";
 
-/** An entry of a tar archive. Its texts have one character per byte, because names need not be UTF-8. */
+/**
+ * An entry of a tar archive. Its texts have one character per byte, because names need not be
+ * UTF-8.
+ */
 export interface TarEntry {
   readonly name: string;
   /** As in the header: `0` is a file, `1` a hard link, `2` a symbolic link, `5` a folder. */
@@ -26,12 +29,14 @@ export function refusal(reason: string): TaskAccessError {
 export function textOf(bytes: Uint8Array): string {
   let text = "";
   for (let at = 0; at < bytes.length; at += TAR_BLOCK_BYTES)
-    // Spreading the bytes takes ten times as long.
+  // Spreading the bytes takes ten times as long.
+  {
     text += Reflect.apply(
       String.fromCharCode,
       null,
       bytes.subarray(at, at + TAR_BLOCK_BYTES),
     ) as string;
+  }
   return text;
 }
 
@@ -46,7 +51,10 @@ export function tarChecksumOf(block: Uint8Array): number {
   return sum;
 }
 
-/** Parses a header block, or returns `undefined` if it is not one. `records` come from the preceding extended headers. */
+/**
+ * Parses a header block, or returns `undefined` if it is not one. `records` come from the preceding
+ * extended headers.
+ */
 export function readHeader(
   block: Uint8Array,
   records: ReadonlyMap<string, string>,

@@ -11,8 +11,11 @@ export interface TarVisitor {
 }
 
 /**
- * Validates a tar stream and passes it on unchanged, except for trailing zeros. The end-of-archive marker is emitted only after the source ends without an error, so no reader mistakes a truncated archive for a complete one.
- * @throws TaskAccessError `invalid-argument` if it is not an archive, is damaged, or has no end marker.
+ * Validates a tar stream and passes it on unchanged, except for trailing zeros. The end-of-archive
+ * marker is emitted only after the source ends without an error, so no reader mistakes a truncated
+ * archive for a complete one.
+ * @throws TaskAccessError `invalid-argument` if it is not an archive, is damaged, or has no end
+ *   marker.
  */
 export async function* validateArchiveStream(
   archive: AsyncIterable<Uint8Array>,
@@ -31,7 +34,10 @@ export async function* validateArchiveStream(
   yield new Uint8Array(2 * TAR_BLOCK_BYTES);
 }
 
-/** Parses tar entries. `tar-stream` is not used, because it ignores a missing end mark, and decodes names and attributes as UTF-8. */
+/**
+ * Parses tar entries. `tar-stream` is not used, because it ignores a missing end mark, and decodes
+ * names and attributes as UTF-8.
+ */
 class Scanner {
   readonly #visitor: TarVisitor;
   #entries = 0;
@@ -73,8 +79,9 @@ class Scanner {
   #header(block: Uint8Array): void {
     if (this.#zeroBlocks > 0) throw refusal("the archive has more data after its end mark");
     const entry = readHeader(block, this.#records);
-    if (entry === undefined)
+    if (entry === undefined) {
       throw refusal(this.#entries === 0 ? NO_ARCHIVE : "the archive has a damaged header");
+    }
     this.#bytesLeft = Math.ceil(entry.size / TAR_BLOCK_BYTES) * TAR_BLOCK_BYTES;
     this.#hasSparseBlock = entry.type === "S" && block[482] !== 0;
     this.#extension = "xgLK".includes(entry.type) ? { entry, text: "" } : undefined;

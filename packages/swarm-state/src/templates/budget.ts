@@ -5,8 +5,8 @@ import { TemplateError } from "./errors.ts";
 const SCANNED_BYTES_PER_STEP = 2;
 
 /**
- * Limits the time and memory of templates. It counts steps and not milliseconds, so all nodes get the same result. Call it
- * before the work. Each method throws TemplateError `too-large`.
+ * Limits the time and memory of templates. It counts steps and not milliseconds, so all nodes get
+ * the same result. Call it before the work. Each method throws TemplateError `too-large`.
  */
 export class TemplateBudget {
   readonly #stepsMax: number;

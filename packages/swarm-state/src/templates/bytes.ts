@@ -1,6 +1,9 @@
 import { decodeUtf8, encodeUtf8 } from "../base/utf8.ts";
 
-/** A string with one character for each byte. Go's strings are bytes: `len`, `slice` and `lt` depend on that. */
+/**
+ * A string with one character for each byte. Go's strings are bytes: `len`, `slice` and `lt` depend
+ * on that.
+ */
 export type Bytes = string;
 
 const NOT_ASCII = /[\u0080-\uffff]/;

@@ -2,12 +2,16 @@
  * Why a template has no result. Nothing was changed, and a retry fails in the same way.
  *
  * - `invalid`: it is wrong, or uses a part of Go's language that is not supported.
- * - `bad-value`: it does not fit the values of this task, e.g. it reads a label that the service lacks.
+ * - `bad-value`: it does not fit the values of this task, e.g. it reads a label that the service
+ *   lacks.
  * - `too-large`: it is beyond a limit.
  */
 export type TemplateErrorCode = "invalid" | "bad-value" | "too-large";
 
-/** A template cannot be evaluated. The message never includes a value that the template read, which may be secret. */
+/**
+ * A template cannot be evaluated. The message never includes a value that the template read, which
+ * may be secret.
+ */
 export class TemplateError extends Error {
   override readonly name = "TemplateError";
   readonly code: TemplateErrorCode;
@@ -22,7 +26,9 @@ export function invalid(message: string): TemplateError {
   return new TemplateError("invalid", message);
 }
 
-/** Adds the line of `source[offset]` to the message of a TemplateError, if the source has several. */
+/**
+ * Adds the line of `source[offset]` to the message of a TemplateError, if the source has several.
+ */
 export function withLine(error: unknown, source: string, offset: number): unknown {
   if (!(error instanceof TemplateError) || !source.includes("\n")) return error;
   let line = 1;

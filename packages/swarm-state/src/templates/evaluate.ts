@@ -14,7 +14,10 @@ export interface EvaluateOptions {
   readonly budget: TemplateBudget;
 }
 
-/** Evaluates a template as Go's `text/template` does with the option `missingkey=error`. @throws TemplateError */
+/**
+ * Evaluates a template as Go's `text/template` does with the option `missingkey=error`.
+ * @throws TemplateError
+ */
 export function evaluate(source: Bytes, { data, functions, budget }: EvaluateOptions): Bytes {
   const run = new Evaluator(parseTemplate(source, functions, budget), budget);
   try {
@@ -117,8 +120,9 @@ class Evaluator {
 
   #range({ pipeline: { variables }, body, otherwise }: Branch, over: Value, dot: Value): Jump {
     const [itemName, keyName] = variables.toReversed();
-    if (isInteger(over) && keyName !== undefined)
+    if (isInteger(over) && keyName !== undefined) {
       throw invalid("range over a number has one variable");
+    }
     let isEmpty = true;
     for (const [key, item] of itemsOf(over)) {
       isEmpty = false;
@@ -126,7 +130,8 @@ class Evaluator {
       if (itemName !== undefined) this.#variable(itemName).value = item;
       if (this.#body(body, item) === "break") break;
     }
-    // As in Go, a `break` after `else` ends only this range, but a `continue` continues the one around it.
+    // As in Go, a `break` after `else` ends only this range, but a `continue` continues the one
+    // around it.
     return isEmpty && this.#body(otherwise, dot) === "continue" ? "continue" : undefined;
   }
 
@@ -154,8 +159,9 @@ class Evaluator {
     if (term.kind === "dot") return dot;
     if (term.kind === "literal") return term.value;
     if (term.kind === "variable") return this.#variable(term.name).value;
-    if (term.kind === "pipeline")
+    if (term.kind === "pipeline") {
       return this.#budget.nested(() => this.#pipeline(term.pipeline, dot));
+    }
     const { takes, endsAt, call } = term.definition;
     const values: Value[] = [];
     for (const head of args) {

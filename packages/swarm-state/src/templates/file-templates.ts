@@ -11,13 +11,15 @@ import { expanderWithin, SAMPLE_NODE, sampleTaskOf } from "./spec-templates.ts";
 export interface FileTemplateOptions {
   readonly task: TemplateTask;
   readonly node: TemplateNode;
-  /** The content of the task's secret or config with this target, with one character for each byte. */
+  /**
+   * The content of the task's secret or config with this target, with one character for each byte.
+   */
   readonly contentOf: (kind: "secret" | "config", target: string) => string | undefined;
 }
 
 /**
- * Evaluates a secret or config, which also has the functions `env`, `secret` and `config`. Source and result have one
- * character for each byte (`latin1`).
+ * Evaluates a secret or config, which also has the functions `env`, `secret` and `config`. Source
+ * and result have one character for each byte (`latin1`).
  * @throws TemplateError
  */
 export function expandFileTemplate(source: string, options: FileTemplateOptions): string {
@@ -43,15 +45,16 @@ function variablesOf(
   for (const entry of task.spec.container.env.toReversed()) {
     const at = entry.indexOf("=");
     let bytes: Bytes | undefined;
-    if (at >= 0)
+    if (at >= 0) {
       values.set(entry.slice(0, at), () => (bytes ??= toBytes(expand(entry.slice(at + 1)))));
+    }
   }
   return (name) => values.get(name)?.() ?? "";
 }
 
 /**
- * Checks the template of a new secret or config, as far as that is possible without a task. It has one character for each
- * byte.
+ * Checks the template of a new secret or config, as far as that is possible without a task. It has
+ * one character for each byte.
  * @throws TemplateError `invalid`, `too-large`.
  */
 export function checkFileTemplate(source: string): void {

@@ -8,7 +8,10 @@ import { isComposite, isInteger, isTrue, printableValue, typeOf, type Value } fr
 export interface TemplateFunction {
   /** The fewest and the most arguments. */
   readonly takes: readonly [number, number];
-  /** The call ends at the first argument with this truth value, which is its result. Later ones are not evaluated. */
+  /**
+   * The call ends at the first argument with this truth value, which is its result. Later ones are
+   * not evaluated.
+   */
   readonly endsAt?: boolean;
   readonly call: (values: readonly Value[], budget: TemplateBudget) => Value;
 }
@@ -18,7 +21,10 @@ export type Functions = ReadonlyMap<string, TemplateFunction>;
 const ANY = Infinity;
 const last = (values: readonly Value[]): Value => values.at(-1) ?? null;
 
-/** The built-in functions: Go's (except `call`, since no value is a function), plus SwarmKit's `join`. */
+/**
+ * The built-in functions: Go's (except `call`, since no value is a function), plus SwarmKit's
+ * `join`.
+ */
 export const FUNCTIONS: Functions = new Map<string, TemplateFunction>([
   ["and", { takes: [1, ANY], endsAt: false, call: last }],
   ["or", { takes: [1, ANY], endsAt: true, call: last }],

@@ -7,7 +7,10 @@ import type { Functions, TemplateFunction } from "./functions.ts";
 import type { Scanner } from "./scanner.ts";
 import type { Value } from "./values.ts";
 
-/** Commands. The result of each is the last argument of the next, and that of the last goes into the variables. */
+/**
+ * Commands. The result of each is the last argument of the next, and that of the last goes into the
+ * variables.
+ */
 export interface Pipeline {
   readonly variables: readonly Bytes[];
   /** `=` and not `:=`. */
@@ -57,7 +60,10 @@ const CONSTANTS: ReadonlyMap<string, Value> = new Map([
   ["nil", null],
 ]);
 
-/** Reads up to the end of the action or parenthesis. Only `range` has two variables. @throws TemplateError */
+/**
+ * Reads up to the end of the action or parenthesis. Only `range` has two variables.
+ * @throws TemplateError
+ */
 export function parsePipeline(state: ParserState, variablesMax = 1): Pipeline {
   const { scanner } = state;
   state.budget.step();

@@ -17,8 +17,9 @@ const FIELDS = new Map<string, (task: TemplateTask, node: TemplateNode) => strin
 ]);
 
 /**
- * Replaces single fields such as `{{.Task.Slot}}`, and `{{index .Service.Labels "NAME"}}`. All else stays, also other text
- * in double braces. This is the meaning of every text that is not in `ContainerSpec.templates`.
+ * Replaces single fields such as `{{.Task.Slot}}`, and `{{index .Service.Labels "NAME"}}`. All else
+ * stays, also other text in double braces. This is the meaning of every text that is not in
+ * `ContainerSpec.templates`.
  */
 export function expandPlaceholders(text: string, task: TemplateTask, node: TemplateNode): string {
   if (!text.includes("{{")) return text;

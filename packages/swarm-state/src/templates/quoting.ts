@@ -28,8 +28,9 @@ export function quote(bytes: Bytes, mark: "'" | '"', isAsciiOnly: boolean): Byte
   const escaped = charactersOf(bytes).map((each) => {
     if (each === mark) return `\\${mark}`;
     if (MEANINGS.includes(each)) return `\\${LETTERS.charAt(MEANINGS.indexOf(each))}`;
-    if (each.length === 1)
+    if (each.length === 1) {
       return each >= " " && each <= "~" ? each : `\\x${hex(each.charCodeAt(0), 2)}`;
+    }
     const text = decode(each) ?? "";
     if (!isAsciiOnly && PRINTABLE.test(text)) return each;
     const point = text.codePointAt(0) ?? 0;

@@ -23,8 +23,8 @@ export const SAMPLE_NODE: TemplateNode = {
 };
 
 /**
- * Returns a function that expands a variable's value, the host name, or a text of a mount for one task. All its calls share
- * one limit of steps. It throws TemplateError.
+ * Returns a function that expands a variable's value, the host name, or a text of a mount for one
+ * task. All its calls share one limit of steps. It throws TemplateError.
  */
 export function createExpander(task: TemplateTask, node: TemplateNode): (text: string) => string {
   return expanderWithin(new TemplateBudget(), task, node);
@@ -75,7 +75,9 @@ function expandHostname(task: TemplateTask, node: TemplateNode): string {
 }
 
 /**
- * Returns the spec to store: its `templates` lists the texts that need more than placeholders. A string that also occurs in `before` keeps its meaning. All others are evaluated for a sample task. One that is not a valid template, such as `{{name}}`, stays literal.
+ * Returns the spec to store: its `templates` lists the texts that need more than placeholders. A
+ * string that also occurs in `before` keeps its meaning. All others are evaluated for a sample
+ * task. One that is not a valid template, such as `{{name}}`, stays literal.
  * @throws TemplateError `bad-value`, `too-large`.
  */
 export function withTemplates(spec: ServiceSpec, before?: ServiceSpec): ServiceSpec {
@@ -91,7 +93,10 @@ export function withTemplates(spec: ServiceSpec, before?: ServiceSpec): ServiceS
   return withTemplateList(bare, templates.sort());
 }
 
-/** Explains, for each string in a stored spec whose double braces are treated literally, why it is not a valid template. */
+/**
+ * Explains, for each string in a stored spec whose double braces are treated literally, why it is
+ * not a valid template.
+ */
 export function bracesAsText(spec: ServiceSpec): readonly string[] {
   const { container } = spec.task;
   const templates = new Set(container.templates);
@@ -102,7 +107,10 @@ export function bracesAsText(spec: ServiceSpec): readonly string[] {
   return [...tryAsTemplates(spec, texts, () => true).values()];
 }
 
-/** Expands the texts for a sample task. Returns the messages of tolerated errors by text, and throws the others. */
+/**
+ * Expands the texts for a sample task. Returns the messages of tolerated errors by text, and throws
+ * the others.
+ */
 function tryAsTemplates(
   spec: ServiceSpec,
   texts: readonly string[],

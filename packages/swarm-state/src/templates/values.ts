@@ -1,6 +1,9 @@
 import type { Bytes } from "./bytes.ts";
 
-/** A value of a template. A `bigint` is Go's `int`, and a `number` its `uint8`, which `index` takes from a string. */
+/**
+ * A value of a template. A `bigint` is Go's `int`, and a `number` its `uint8`, which `index` takes
+ * from a string.
+ */
 export type Value = Bytes | bigint | number | boolean | null | CompositeValue;
 
 /** Values by name: a struct, a pointer to a struct, or a map with sorted keys. */

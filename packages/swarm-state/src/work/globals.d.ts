@@ -1,4 +1,5 @@
-// This package is compiled without the types of any platform. Every JavaScript runtime has these two globals.
+// This package is compiled without the types of any platform. Every JavaScript runtime has these
+// two globals.
 interface AbortSignal {
   readonly aborted: boolean;
   readonly reason: unknown;

@@ -4,11 +4,17 @@ export interface TimeSliceClock {
   now(): number;
   /** Calls `call` once, in the next event-loop iteration. Returns a cancel function. */
   nextTurn(call: () => void): () => void;
-  /** Resolves after all promises that can continue now. Default: only the first step of resumed work is counted. */
+  /**
+   * Resolves after all promises that can continue now. Default: only the first step of resumed work
+   * is counted.
+   */
   afterPromises?(): Promise<void>;
 }
 
-/** Splits long-running work into time slices. All work that uses the same instance shares one budget, so ten streams block the event loop no longer than one. */
+/**
+ * Splits long-running work into time slices. All work that uses the same instance shares one
+ * budget, so ten streams block the event loop no longer than one.
+ */
 export class TimeSlicer {
   readonly #clock: TimeSliceClock;
   readonly #sliceMs: number;
@@ -21,7 +27,8 @@ export class TimeSlicer {
   #isStopped = false;
 
   /**
-   * @param piecesMax - Pieces of work in one time slice. For work whose cost comes later, such as writes to sockets. Default: any number.
+   * @param piecesMax - Pieces of work in one time slice. For work whose cost comes later, such as
+   *   writes to sockets. Default: any number.
    */
   constructor(clock: TimeSliceClock, sliceMs: number, piecesMax?: number) {
     this.#piecesMax = piecesMax ?? Infinity;
@@ -29,7 +36,10 @@ export class TimeSlicer {
     this.#sliceMs = sliceMs;
   }
 
-  /** Call it before each small piece of work. Returns a promise to wait for if the time slice is used up. */
+  /**
+   * Call it before each small piece of work. Returns a promise to wait for if the time slice is
+   * used up.
+   */
   pause(): Promise<void> | undefined {
     if (this.#isStopped || (this.#waiting.length === 0 && this.#hasTime())) return undefined;
     return new Promise((resolve) => this.#waiting.push(resolve));
@@ -43,8 +53,9 @@ export class TimeSlicer {
   }
 
   #hasTime(): boolean {
-    if (this.#endsAtMs !== undefined)
+    if (this.#endsAtMs !== undefined) {
       return ++this.#pieces <= this.#piecesMax && this.#clock.now() < this.#endsAtMs;
+    }
     this.#pieces = 1;
     this.#endsAtMs = this.#clock.now() + this.#sliceMs;
     this.#cancel = this.#clock.nextTurn(() => void this.#resume());

@@ -7,7 +7,10 @@ import type { QueuePosition, Reconciler } from "./reconciler.ts";
 const DEFAULT_RETRY: BackoffRange = { minMs: 1_000, maxMs: 10_000 };
 const DEFAULT_POSITION: QueuePosition = { lane: "", rank: 0 };
 
-/** The maximum timer delay: one hour, well below JavaScript's limit of 2³¹ ms. A key that is due later runs early. */
+/**
+ * The maximum timer delay: one hour, well below JavaScript's limit of 2³¹ ms. A key that is due
+ * later runs early.
+ */
 const TIMER_MS_MAX = 3_600_000;
 
 /** Time for which a queue starts runs without returning to the event loop. */
@@ -39,8 +42,9 @@ interface Lane {
 /**
  * Runs the keys of one {@link Reconciler}, from its construction until `stop`.
  *
- * A key is _planned_ (it has a timer), then _due_, then _waiting_ in its lane, and then _running_. A key never runs
- * twice at the same time: if it is added meanwhile, it runs once more afterwards. Each key has its own backoff.
+ * A key is _planned_ (it has a timer), then _due_, then _waiting_ in its lane, and then _running_.
+ * A key never runs twice at the same time: if it is added meanwhile, it runs once more afterwards.
+ * Each key has its own backoff.
  */
 export class WorkQueue {
   readonly #reconciler: Reconciler;
@@ -75,7 +79,10 @@ export class WorkQueue {
     return [...this.#failures.values()];
   }
 
-  /** Runs the key soon, but never during this call. A failing key still waits for the shortest delay of its backoff. */
+  /**
+   * Runs the key soon, but never during this call. A failing key still waits for the shortest delay
+   * of its backoff.
+   */
   add(key: string): void {
     this.#planResync();
     const running = this.#running.get(key);
@@ -101,8 +108,9 @@ export class WorkQueue {
   #changed({ changes, restored }: ChangeEvent): void {
     if (restored) this.#resync();
     const view = this.#options.store.view();
-    for (const change of changes)
+    for (const change of changes) {
       for (const key of this.#reconciler.keysOf(change, view)) this.add(key);
+    }
   }
 
   #resync(): void {
@@ -137,7 +145,10 @@ export class WorkQueue {
     }
   }
 
-  /** Marks a key as due. A waiting key leaves its lane, because a change may give it another position. */
+  /**
+   * Marks a key as due. A waiting key leaves its lane, because a change may give it another
+   * position.
+   */
   #makeDue(key: string): void {
     this.#planned.get(key)?.cancel();
     this.#planned.delete(key);
@@ -184,7 +195,8 @@ export class WorkQueue {
   async #work(lane: Lane): Promise<void> {
     lane.workers++;
     for (;;) {
-      // Without a pause, the run starts in this call. So its time counts before the next worker starts.
+      // Without a pause, the run starts in this call. So its time counts before the next worker
+      // starts.
       const pause = this.#slicer.pause();
       if (pause !== undefined) await pause;
       const keys = lane.waiting.find((each) => each !== undefined && each.size > 0);

@@ -20,8 +20,9 @@ describe.each<[string, Validator<unknown, { name: string; n: number }>]>([
     const store = localStore({ kinds: { user } });
     const input = { name: "" };
     await store.update((tx) => {
-      for (const id of ["a", "b", "c"])
+      for (const id of ["a", "b", "c"]) {
         tx.create("user", id, Object.assign(input, { name: input.name + id }));
+      }
       tx.delete("user", "c");
     });
     expect([...store.view().list("user")].map(({ value }) => value)).toEqual([
@@ -86,8 +87,9 @@ describe.each<[string, Validator<unknown, { name: string; n: number }>]>([
     const seen: unknown[] = [];
     store.subscribe(({ changes }) => seen.push(changes[0]?.object.value));
     await restored.restore(1, old.snapshot());
-    for (const view of [restored.view(), await store.read()])
+    for (const view of [restored.view(), await store.read()]) {
       expect(view.countBy("user", "name", "Ann")).toBe(1);
+    }
     expect(seen).toEqual([{ name: "Ann", n: 0 }]);
     await expect(
       log.member(kinds).update((tx) => tx.put("user", "b", { name: "Ann" })),

@@ -50,8 +50,9 @@ test("a value from the time or the machine is found by the next member, and afte
 
 test("members that agree publish once, and a migration can still be corrected", async () => {
   const log = await oldLog();
-  for (const store of [1, 2].map(() => log.member(release(() => 1))))
+  for (const store of [1, 2].map(() => log.member(release(() => 1)))) {
     await Promise.all([store.read(), store.read()]);
+  }
   expect(log.entries).toHaveLength(2);
   const view = await log
     .member(

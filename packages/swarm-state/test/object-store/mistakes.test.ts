@@ -143,10 +143,11 @@ test("a snapshot that is cut, changed or text is refused; one in a reused buffer
     bytes.subarray(0, at),
     bytes.with(at, bytes[at]! ^ 1),
   ]);
-  for (const chunk of [...wrong, bytes.toString()])
+  for (const chunk of [...wrong, bytes.toString()]) {
     await expect(store.restore(1, Readable.from([chunk]))).rejects.toMatchObject({
       code: "damaged",
     });
+  }
   expect(store.view().count("counter")).toBe(0);
   async function* reusing() {
     const buffer = new Uint8Array(1);

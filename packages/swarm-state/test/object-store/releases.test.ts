@@ -23,10 +23,11 @@ test("objects from the log and from a snapshot are migrated and indexed, and kee
   await old.update((tx) => tx.put("flag", "dark", true));
   const restored = localStore({ kinds: second });
   await restored.restore(1, old.snapshot());
-  for (const store of [restored, log.member(second)])
+  for (const store of [restored, log.member(second)]) {
     expect([...(await store.read()).listBy("flag", "percent", 100)]).toMatchObject([
       { id: "dark", version: 1, format: 1, value: { percent: 100, note: "" } },
     ]);
+  }
 });
 
 test("an earlier release keeps newer formats and kinds whole, and refuses to read them", async () => {

@@ -68,7 +68,8 @@ test.each([0, 1, 2, 3].map((n) => firstSeed + n))(
     const refused = new Set<string>();
     let isRunning = true;
 
-    // Each transaction takes the next number from an index. No number may repeat, and no read may go back.
+    // Each transaction takes the next number from an index. No number may repeat, and no read may
+    // go back.
     const call = async (store: Store, id: string) => {
       const least = confirmed.size;
       const isWrite = cluster.random.chance(0.7);
@@ -86,12 +87,14 @@ test.each([0, 1, 2, 3].map((n) => firstSeed + n))(
     const clients = Array.from({ length: 5 }, async (_, client) => {
       for (let n = 0; isRunning; n++) {
         const [member, id] = [anyMember(), `${client}.${n}`];
-        if (member.isRunning)
+        if (member.isRunning) {
           await call(member.stateMachine, id).catch((error: unknown) => {
-            if (!isStoreError(error) || !["unavailable", "unknown-outcome"].includes(error.code))
+            if (!isStoreError(error) || !["unavailable", "unknown-outcome"].includes(error.code)) {
               throw error;
+            }
             if (error.code === "unavailable") refused.add(id);
           });
+        }
         await cluster.sleep(30);
       }
     });
@@ -102,10 +105,11 @@ test.each([0, 1, 2, 3].map((n) => firstSeed + n))(
       else victim.crash("power");
       await cluster.advance(1_200);
       cluster.network.heal();
-      if (!victim.isRunning)
+      if (!victim.isRunning) {
         await cluster.settle(
           cluster.launch(victim.id).then(({ stateMachine, node }) => stateMachine.connect(node)),
         );
+      }
     }
     isRunning = false;
     await cluster.settle(Promise.all(clients));

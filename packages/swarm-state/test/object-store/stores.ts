@@ -17,7 +17,10 @@ export function localStore<K extends Kinds>(options: ObjectStoreOptions<K>) {
   return store;
 }
 
-/** Members on one log. Each applies entries only when it writes or reads, so its state is usually old. */
+/**
+ * Members on one log. Each applies entries only when it writes or reads, so its state is usually
+ * old.
+ */
 export class LazyLog {
   readonly entries: { index: number; data: Uint8Array }[] = [];
   /** What the members passed to `onError`. */

@@ -44,8 +44,9 @@ test("compare-and-set decides by the newest state, also on a member that is behi
     (tx: Tx) => tx.put("counter", "n", 3, { version }),
     (tx: Tx) => tx.put("counter", "n", 3, { version: 0 }),
     (tx: Tx) => void tx.delete("counter", "n", { version }),
-  ])
+  ]) {
     await expect(a.update(write)).rejects.toMatchObject({ code: "out-of-sequence" });
+  }
   expect((await a.read()).get("counter", "n")?.value).toBe(2);
 });
 

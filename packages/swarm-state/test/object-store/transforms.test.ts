@@ -30,8 +30,9 @@ test.each<[string, z.ZodType, unknown]>([
   ["an asynchronous one", z.number().transform((n) => Promise.resolve(n * 2)), 1],
 ])("a transform is not applied again, also not to a copy: %s", async (_name, field, first) => {
   const { change } = await storeOf(z.looseObject({ field }), { field: first });
-  for (const id of ["a", "copy"])
+  for (const id of ["a", "copy"]) {
     await expect(change({ worker: "w" }, id)).rejects.toThrow("the schema changes field");
+  }
   await change({ worker: "w", field: first });
 });
 

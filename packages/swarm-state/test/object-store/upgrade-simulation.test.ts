@@ -65,10 +65,12 @@ class Clients {
     });
     if (isNew) this.upgradedAt = Math.min(this.upgradedAt, index);
     const { job, after, all } = result;
-    if (job !== undefined && job.format > after.format)
+    if (job !== undefined && job.format > after.format) {
       this.faults.add("a newer format was replaced");
-    if (job !== undefined && notesOf(after.value) < notesOf(job.value))
+    }
+    if (job !== undefined && notesOf(after.value) < notesOf(job.value)) {
       this.faults.add("a field was dropped");
+    }
     if (after.value.timeout > 20_000) this.faults.add("a transform was applied again");
     if (
       this.#isUnique &&
@@ -126,8 +128,9 @@ describe.each(Object.entries(upgrades))("a release with %s", (_name, upgrade) =>
       while (isRunning) {
         const member = cluster.random.pick(cluster.members);
         const release = releases.get(member.id) ?? first;
-        if (member.isRunning)
+        if (member.isRunning) {
           await clients.call(cluster, member.stateMachine, release).catch(refusal);
+        }
         await cluster.sleep(60);
       }
     });

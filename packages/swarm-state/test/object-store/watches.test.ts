@@ -4,8 +4,9 @@ import { kinds, LazyLog, localStore } from "./stores.ts";
 test("a watch resumes on another member, whether that is ahead or behind", async () => {
   const log = new LazyLog();
   const [ahead, behind] = [log.member(kinds), log.member(kinds)];
-  for (const id of ["a/1", "b/1", "a/1"])
+  for (const id of ["a/1", "b/1", "a/1"]) {
     await ahead.update((tx) => tx.put("counter", id, tx.index));
+  }
   await ahead.update((tx) => tx.put("user", "a/1", { email: "a" }));
   const watches = [ahead, behind].map((store) =>
     store.watch({ after: 1, kind: "counter", prefix: "a/" }),
@@ -26,8 +27,9 @@ test("a watch is told when events are missing: too old, read too slowly, or befo
   const other = localStore({ kinds });
   const early = other.watch({ kind: "user" });
   await other.restore(3, store.snapshot());
-  for (const watch of [slow, early, store.watch({ after: 0 }), other.watch({ after: 2 })])
+  for (const watch of [slow, early, store.watch({ after: 0 }), other.watch({ after: 2 })]) {
     expect((await watch.next()).value).toEqual({ index: 3, changes: [], restored: true });
+  }
   expect((await store.watch({ after: 1 }).next()).value).toMatchObject({
     index: 2,
     restored: false,

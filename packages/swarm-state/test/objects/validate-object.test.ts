@@ -71,11 +71,13 @@ const examples = [
 test("valid objects pass, and a value of the wrong type in any field does not", () => {
   for (const example of examples) {
     validateObject(structuredClone(example));
-    for (const path of paths(example))
-      for (const wrong of [null, { strange: Symbol("x") }, Number.NaN])
+    for (const path of paths(example)) {
+      for (const wrong of [null, { strange: Symbol("x") }, Number.NaN]) {
         expect(() => validateObject(withAt(example, path, wrong)), path.join(".")).toThrow(
           ShapeError,
         );
+      }
+    }
   }
 });
 
@@ -92,10 +94,11 @@ test("a value out of range is refused", () => {
     [3, ["desiredState"], "failed"],
     [3, ["status", "message"], "x".repeat(200_000)],
   ];
-  for (const [at, path, value] of wrong)
+  for (const [at, path, value] of wrong) {
     expect(() => validateObject(withAt(examples[at], path, value)), path.join(".")).toThrow(
       ShapeError,
     );
+  }
 });
 
 test("ids are 25 digits and lowercase letters", () => {

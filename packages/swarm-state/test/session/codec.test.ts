@@ -67,10 +67,12 @@ const dispatcherMessages: DispatcherMessage[] = [
 ];
 
 test("every message survives encoding and decoding", () => {
-  for (const message of agentMessages)
+  for (const message of agentMessages) {
     expect(decodeAgentMessage(encodeAgentMessage(message))).toEqual(message);
-  for (const message of dispatcherMessages)
+  }
+  for (const message of dispatcherMessages) {
     expect(decodeDispatcherMessage(encodeDispatcherMessage(message))).toEqual(message);
+  }
 });
 
 test("a dependency is encoded again each time, unless it is frozen", () => {
@@ -132,8 +134,9 @@ test("messages of the other side, of another format, too long or without a field
   const half = { type: "status", sequence: 1 } as unknown as AgentMessage;
   expect(code(() => encodeAgentMessage(half))).toBe("malformed");
   const huge = { type: "status", sequence: 1, statuses: [] as unknown[] };
-  for (let i = 0; i < 100; i++)
+  for (let i = 0; i < 100; i++) {
     huge.statuses.push({ taskId: idOf("t1"), status: { ...status, error: "e".repeat(50_000) } });
+  }
   expect(code(() => encodeAgentMessage(huge as unknown as AgentMessage))).toBe("too-large");
   const cyclic: Record<string, unknown> = { type: "bye" };
   cyclic["self"] = cyclic;
@@ -165,12 +168,13 @@ test("random and mutated bytes decode to a message or fail with a SessionCodecEr
     });
   fc.assert(
     fc.property(fc.oneof(mutated, fc.uint8Array({ maxLength: 64 })), (data) => {
-      for (const decode of [decodeAgentMessage, decodeDispatcherMessage])
+      for (const decode of [decodeAgentMessage, decodeDispatcherMessage]) {
         try {
           decode(data);
         } catch (error) {
           expect(isSessionCodecError(error)).toBe(true);
         }
+      }
     }),
     { numRuns: 1_000 },
   );

@@ -167,8 +167,9 @@ test("a service is found by the name of its tasks until the last one is removed"
   const tables = createTables(swarmIndexing);
   const view = new TablesView(tables, () => 0);
   const found = (namePrefix: string): string[] => [...view.servicesOfTasks({ namePrefix })];
-  for (const name of ["t1", "t2"])
+  for (const name of ["t1", "t2"]) {
     tables.of("task").put({ ...taskDraft(name), ...META, service: { name: "web", labels: {} } });
+  }
   tables.of("task").remove(idOf("t1"));
   expect([found("we"), found("db")]).toEqual([[idOf("s1")], []]);
   tables.of("task").remove(idOf("t2"));

@@ -4,7 +4,10 @@ import { expect, test } from "vitest";
 import { TemplateError } from "../../src/index.ts";
 import { expand } from "./support.ts";
 
-/** What Go 1.26 gave with SwarmKit's option and functions, for the values of `support.ts`. `null`: an error. */
+/**
+ * What Go 1.26 gave with SwarmKit's option and functions, for the values of `support.ts`. `null`:
+ * an error.
+ */
 const RESULTS = JSON.parse(
   readFileSync(new URL("go-results.json", import.meta.url), "utf8"),
 ) as readonly (readonly [string, string | null])[];

@@ -7,7 +7,10 @@ import { createManualClock } from "./manual-clock.ts";
 type Clock = ReturnType<typeof createManualClock>;
 type Run = (key: string, clock: Clock, signal: AbortSignal) => unknown;
 
-/** A queue whose keys are the ids of the changed objects. `runs` has the start of each run, as `key@time`. */
+/**
+ * A queue whose keys are the ids of the changed objects. `runs` has the start of each run, as
+ * `key@time`.
+ */
 function open(run: Run, more: Partial<Reconciler> = {}) {
   const clock = createManualClock();
   const listeners = new Set<(event: ChangeEvent) => void>();

@@ -16,7 +16,9 @@ export function tracesOf(hosts: Hosts): Traces {
   return { parent: dirname(folder), id: /test-hosts-[0-9a-f]{8}/.exec(folder)![0] };
 }
 
-/** Every file, mount, control group, Engine and process of a container that is still there, as text. */
+/**
+ * Every file, mount, control group, Engine and process of a container that is still there, as text.
+ */
 export async function findTraces({ parent, id }: Traces): Promise<string[]> {
   const files = (await readdir(parent)).filter((name) => name.startsWith(id));
   const found = files.map((name) => join(parent, name));

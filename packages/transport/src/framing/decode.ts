@@ -18,9 +18,9 @@ export interface FrameDecoderLimits {
 /** Splits a byte stream into frames, independent of the chunk boundaries. @sealed */
 export interface FrameDecoder {
   /**
-   * Accepts the next bytes and returns the frames that they complete. Never throws; once {@link FrameDecoder.error} is
-   * set, it returns nothing. An incomplete frame uses at most about twice the memory of its received bytes, or as much as
-   * the frame before it.
+   * Accepts the next bytes and returns the frames that they complete. Never throws; once
+   * {@link FrameDecoder.error} is set, it returns nothing. An incomplete frame uses at most about
+   * twice the memory of its received bytes, or as much as the frame before it.
    */
   decode(chunk: Uint8Array): readonly Frame[];
   /** Set if the stream is invalid: `frame-too-large` or `protocol`. */
@@ -32,8 +32,8 @@ export interface FrameDecoder {
 }
 
 /**
- * The buffer of an incomplete frame grows from this size with the received bytes, so that an announced length alone
- * uses no memory.
+ * The buffer of an incomplete frame grows from this size with the received bytes, so that an
+ * announced length alone uses no memory.
  */
 const PARTIAL_BYTES_MIN = 1024;
 
@@ -49,7 +49,10 @@ class PushDecoder implements FrameDecoder {
   /** Bytes of the incomplete frame, including its header. */
   #partial = new Uint8Array(PARTIAL_BYTES_MIN);
   #partialBytes = 0;
-  /** Size of the previous frame. Large frames come in runs, and growing a buffer for each would cost more than encrypting it. */
+  /**
+   * Size of the previous frame. Large frames come in runs, and growing a buffer for each would cost
+   * more than encrypting it.
+   */
   #previousBytes = 0;
 
   constructor(limits: FrameDecoderLimits) {
@@ -75,7 +78,9 @@ class PushDecoder implements FrameDecoder {
     return frames;
   }
 
-  /** Reads a frame that starts at `at`, without a copy if it is complete. Returns the next offset. */
+  /**
+   * Reads a frame that starts at `at`, without a copy if it is complete. Returns the next offset.
+   */
   #begin(chunk: Uint8Array, at: number, frames: Frame[]): number {
     if (chunk.length - at >= FRAME_HEADER_BYTES) {
       const length = this.#readHeader(chunk, at);
@@ -110,7 +115,10 @@ class PushDecoder implements FrameDecoder {
     return at + taken;
   }
 
-  /** Returns the completed frame. A buffer that has grown is exactly the frame's size, and is handed over with it. */
+  /**
+   * Returns the completed frame. A buffer that has grown is exactly the frame's size, and is handed
+   * over with it.
+   */
   #takeFrame(): Frame {
     let bytes = this.#partial;
     if (bytes.length > PARTIAL_BYTES_MIN) this.#partial = new Uint8Array(PARTIAL_BYTES_MIN);

@@ -36,7 +36,10 @@ export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === "function";
 }
 
-/** Describes a value for an error message. Omits the contents of strings and objects, which may be secret. */
+/**
+ * Describes a value for an error message. Omits the contents of strings and objects, which may be
+ * secret.
+ */
 function describe(value: unknown): string {
   if (isThenable(value)) return "a promise";
   if (isBytes(value)) return "bytes";

@@ -21,7 +21,10 @@ export function dialAborted(signal: AbortSignal | undefined, address?: Address):
   return new TransportError("aborted", "the dial was aborted", details);
 }
 
-/** A peer that closes the connection during the handshake has refused it: it is at a limit, or shutting down. */
+/**
+ * A peer that closes the connection during the handshake has refused it: it is at a limit, or
+ * shutting down.
+ */
 export function handshakeRefused(address: Address, cause?: unknown): TransportError {
   const message = "the peer closed the connection during the handshake";
   return new TransportError("refused", message, { address, cause, isHandshakeCutOff: true });

@@ -1,4 +1,7 @@
-/** A fair queue of pending connections, grouped by peer IP address so that one host cannot starve the others. */
+/**
+ * A fair queue of pending connections, grouped by peer IP address so that one host cannot starve
+ * the others.
+ */
 export class FairQueue<T> {
   readonly #groups = new Map<string, Set<T>>();
   readonly #sources = new Map<T, string>();
@@ -35,7 +38,10 @@ export class FairQueue<T> {
     return this.#takeOldest(group);
   }
 
-  /** Frees capacity for `source` by evicting the oldest item of the largest source, if that one has at least two more items. */
+  /**
+   * Frees capacity for `source` by evicting the oldest item of the largest source, if that one has
+   * at least two more items.
+   */
   takeSurplus(source: string): T | undefined {
     let largest = new Set<T>();
     for (const group of this.#groups.values()) if (group.size > largest.size) largest = group;

@@ -1,12 +1,16 @@
 import type { Socket } from "node:net";
 import { TransportError } from "../errors.ts";
 
-/** First byte of each TLS handshake. A plain connection begins with a frame, whose first byte is below 6. */
+/**
+ * First byte of each TLS handshake. A plain connection begins with a frame, whose first byte is
+ * below 6.
+ */
 export const TLS_HANDSHAKE_BYTE = 22;
 
 /**
- * Waits for the first data of a new socket, and returns its first byte. The socket is paused afterwards and still has all
- * data. Rejects if the socket closes, or after the timeout; the caller then destroys it.
+ * Waits for the first data of a new socket, and returns its first byte. The socket is paused
+ * afterwards and still has all data. Rejects if the socket closes, or after the timeout; the caller
+ * then destroys it.
  */
 export function readFirstByte(socket: Socket, timeoutMs: number): Promise<number> {
   return new Promise((resolve, reject) => {

@@ -9,8 +9,9 @@ type FrameQueueLimits = Pick<TransportLimits, "inboundFramesMax" | "inboundBytes
 type Waiter = PromiseWithResolvers<IteratorResult<Uint8Array, undefined>>;
 
 /**
- * Received frames for one consumer. It accepts every frame: its owner must watch `full`, stop reading, and continue
- * when `onSpace` is called (at half of the limits, to avoid frequent switching).
+ * Received frames for one consumer. It accepts every frame: its owner must watch `full`, stop
+ * reading, and continue when `onSpace` is called (at half of the limits, to avoid frequent
+ * switching).
  */
 export class FrameQueue implements AsyncIterable<Uint8Array> {
   onSpace: () => void = () => undefined;
@@ -90,7 +91,8 @@ export class FrameQueue implements AsyncIterable<Uint8Array> {
   #shift(): Uint8Array | undefined {
     const frame = this.#frames[this.#head];
     if (frame === undefined) return undefined;
-    // Keeps the slot until the array is compacted, see below. The frame now belongs to the consumer.
+    // Keeps the slot until the array is compacted, see below. The frame now belongs to the
+    // consumer.
     this.#frames[this.#head] = undefined;
     this.#head += 1;
     this.#bytes -= frame.length;

@@ -1,7 +1,10 @@
 import { TransportError } from "../errors.ts";
 import { isBytes, invalidValueError } from "./argument-checks.ts";
 
-/** Checks that a frame fits into a send queue. Every frame fits into an empty one. @throws TransportError `queue-full`. */
+/**
+ * Checks that a frame fits into a send queue. Every frame fits into an empty one.
+ * @throws TransportError `queue-full`.
+ */
 export function requireQueueCapacity(waitingBytes: number, frame: Uint8Array, limit: number): void {
   const actual = waitingBytes + frame.length;
   if (waitingBytes === 0 || actual <= limit) return;

@@ -37,8 +37,9 @@ export class PortTable<T> {
   /** Reserves a port, or the next free one for port 0. Returns undefined if there is none. */
   take(address: Address, entry: T): Address | undefined {
     const port = address.port === 0 ? this.#freePort(address.host) : address.port;
-    if (port === undefined || this.get({ host: address.host, port }) !== undefined)
+    if (port === undefined || this.get({ host: address.host, port }) !== undefined) {
       return undefined;
+    }
     this.#byAddress.set(`${address.host} ${port}`, entry);
     return { host: address.host, port };
   }

@@ -12,19 +12,23 @@ export interface MemoryNetworkStats {
   /** Number of open connection ends; two per connection. */
   readonly connectionEnds: number;
   /**
-   * Datagrams that were lost: by `lossRate`, by a partition, without a receiver, or because the receiver threw an
-   * error.
+   * Datagrams that were lost: by `lossRate`, by a partition, without a receiver, or because the
+   * receiver threw an error.
    */
   readonly datagramsDropped: number;
 }
 
 /** A network within one process. @sealed */
 export interface MemoryNetwork {
-  /** Creates a transport for a host. It can listen only under this name. Call it again for a host that restarted. */
+  /**
+   * Creates a transport for a host. It can listen only under this name. Call it again for a host
+   * that restarted.
+   */
   transport(host: string): Transport;
   /**
-   * Allows hosts to reach each other only within their group. Hosts without a group form one together. Replaces an
-   * earlier partition. Between groups, datagrams are lost and dials fail with `unreachable`.
+   * Allows hosts to reach each other only within their group. Hosts without a group form one
+   * together. Replaces an earlier partition. Between groups, datagrams are lost and dials fail with
+   * `unreachable`.
    */
   partition(groups: readonly (readonly string[])[], options?: PartitionOptions): void;
   /** Ends the partition. Stalled connections continue. */

@@ -9,15 +9,21 @@ export interface MemoryTimers {
 
 /** Options of {@link createMemoryNetwork}. */
 export interface MemoryNetworkOptions {
-  /** One-way latency in milliseconds: constant, or per pair of hosts. Default 0. Streams keep their order. */
+  /**
+   * One-way latency in milliseconds: constant, or per pair of hosts. Default 0. Streams keep their
+   * order.
+   */
   readonly latencyMs?: number | ((from: string, to: string) => number);
   /** Share of datagrams that are lost, 0 to 1. Default 0. Streams lose nothing. */
   readonly lossRate?: number;
-  /** Random numbers in [0, 1) for losses. Default: a generator with a fixed seed, so that runs are repeatable. */
+  /**
+   * Random numbers in [0, 1) for losses. Default: a generator with a fixed seed, so that runs are
+   * repeatable.
+   */
   readonly random?: () => number;
   /**
-   * Whether data can travel in this direction now, besides partitions. Frames wait while it cannot: call `heal` when a
-   * link is back. Default: always.
+   * Whether data can travel in this direction now, besides partitions. Frames wait while it cannot:
+   * call `heal` when a link is back. Default: always.
    */
   readonly isUp?: (from: string, to: string) => boolean;
   /** Default: a microtask for delay 0, otherwise `setTimeout`. */
@@ -29,8 +35,9 @@ export interface MemoryNetworkOptions {
 /** Options of `MemoryNetwork.partition`. */
 export interface PartitionOptions {
   /**
-   * What happens to connections between groups. `break` ends them immediately, as after a timeout. `stall` holds their
-   * frames until the network heals, like TCP during a short outage. Default `break`.
+   * What happens to connections between groups. `break` ends them immediately, as after a timeout.
+   * `stall` holds their frames until the network heals, like TCP during a short outage. Default
+   * `break`.
    */
   readonly connections?: "break" | "stall";
 }

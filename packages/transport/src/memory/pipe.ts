@@ -5,7 +5,10 @@ import { type PromiseWithResolvers, withResolvers } from "../internal/with-resol
 import { OUTBOUND_BYTES_HIGH_WATER } from "../limits.ts";
 import type { Fabric } from "./fabric.ts";
 
-/** One direction of a memory connection: an ordered queue of frames until the receiver has space for them. */
+/**
+ * One direction of a memory connection: an ordered queue of frames until the receiver has space for
+ * them.
+ */
 export class MemoryPipe {
   readonly #ends: MemoryPipeEnds;
   #items: Item[] = [];

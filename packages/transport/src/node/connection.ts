@@ -86,9 +86,11 @@ export class NodeConnection implements Connection, FramedSocketHandler {
         if (this.frames.full && !this.#socket.paused) this.#socket.pause();
         return;
       case FrameKind.ping:
-        // Sends a pong only if nothing is queued, so that a peer that pings and does not read uses no memory.
-        if (this.#state === "open" && this.#socket.outboundBytes === 0)
+        // Sends a pong only if nothing is queued, so that a peer that pings and does not read uses
+        // no memory.
+        if (this.#state === "open" && this.#socket.outboundBytes === 0) {
           this.#socket.write(FrameKind.pong, empty);
+        }
         return;
       case FrameKind.pong:
         return;
@@ -153,7 +155,8 @@ export class NodeConnection implements Connection, FramedSocketHandler {
 
   #watchIdle(): void {
     if (this.#socket.paused) {
-      // While the consumer is slow, the peer's pings are not read. So send pongs without being asked.
+      // While the consumer is slow, the peer's pings are not read. So send pongs without being
+      // asked.
       if (this.#socket.outboundBytes === 0) this.#socket.write(FrameKind.pong, empty);
       return;
     }
@@ -163,7 +166,9 @@ export class NodeConnection implements Connection, FramedSocketHandler {
       // This process may have been suspended: first handle data that has arrived meanwhile.
       setImmediate(() => this.#failIfIdle());
     } else if (silentMs >= (idleTimeoutMs >= 3 * idlePingMs ? idlePingMs : idlePingMs / 2)) {
-      // Ping after one full interval, if two more remain for the response; heartbeats at that interval then need no pings. Ping even if frames are queued, because a peer that receives them regularly has no reason to send anything.
+      // Ping after one full interval, if two more remain for the response; heartbeats at that
+      // interval then need no pings. Ping even if frames are queued, because a peer that receives
+      // them regularly has no reason to send anything.
       this.#socket.write(FrameKind.ping, empty);
     }
   }

@@ -21,8 +21,8 @@ export interface DatagramHost {
 }
 
 /**
- * Requested size of the receive buffer in bytes, for bursts of gossip while the event loop is busy. The system may
- * grant less.
+ * Requested size of the receive buffer in bytes, for bursts of gossip while the event loop is busy.
+ * The system may grant less.
  */
 const RECEIVE_BUFFER_BYTES = 1024 * 1024;
 

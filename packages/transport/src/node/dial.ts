@@ -12,7 +12,10 @@ import { KEEP_ALIVE_DELAY_MS } from "./limits.ts";
 import type { NodeSettings } from "./options.ts";
 import type { CreateConnection, DialLayer } from "./socket-layer.ts";
 
-/** Connects and performs the handshakes. If anything fails, the socket is destroyed before this rejects. */
+/**
+ * Connects and performs the handshakes. If anything fails, the socket is destroyed before this
+ * rejects.
+ */
 export async function dialNode<C extends NodeConnection>(
   to: Address,
   layer: DialLayer<C>,

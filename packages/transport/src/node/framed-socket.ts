@@ -15,7 +15,10 @@ export interface FramedSocketHandler {
   onGone(error: TransportError | undefined): void;
 }
 
-/** A TCP socket for frames. It combines small writes of one tick, handles back-pressure, and closes on invalid data. */
+/**
+ * A TCP socket for frames. It combines small writes of one tick, handles back-pressure, and closes
+ * on invalid data.
+ */
 export class FramedSocket {
   handler: FramedSocketHandler;
   readonly remote: Address;
@@ -65,7 +68,10 @@ export class FramedSocket {
     this.#decoder.setFrameBytesMax(frameBytesMax);
   }
 
-  /** Writes a copy of a frame. Returns true if the caller may continue immediately; otherwise await {@link FramedSocket.drained}. */
+  /**
+   * Writes a copy of a frame. Returns true if the caller may continue immediately; otherwise await
+   * {@link FramedSocket.drained}.
+   */
   write(kind: FrameKind, payload: Uint8Array): boolean {
     this.#cork();
     const bytes = Buffer.allocUnsafe(FRAME_HEADER_BYTES + payload.length);

@@ -17,8 +17,9 @@ const unprintable = /[^\x20-\x7e]/g;
 const noReason = "-";
 
 /**
- * Payload of the goodbye frame with which a listener refuses a handshake: `REASON MESSAGE` in ASCII. Errors other than
- * {@link TransportError} could contain anything, so their message is not sent.
+ * Payload of the goodbye frame with which a listener refuses a handshake: `REASON MESSAGE` in
+ * ASCII. Errors other than {@link TransportError} could contain anything, so their message is not
+ * sent.
  */
 function encodeRefusal(error: unknown): Uint8Array {
   const text = isTransportError(error)
@@ -39,8 +40,8 @@ function readRefusal(payload: Uint8Array, address: Address): TransportError {
 }
 
 /**
- * First bytes of the payload of `hello` and `accept`: `WGTR` and the framing version. In `hello`, the protocol name in
- * ASCII follows.
+ * First bytes of the payload of `hello` and `accept`: `WGTR` and the framing version. In `hello`,
+ * the protocol name in ASCII follows.
  */
 const preamble: Uint8Array = Uint8Array.of(0x57, 0x47, 0x54, 0x52, 1);
 
@@ -88,7 +89,8 @@ export function acceptHandshake<C extends NodeConnection>(
     try {
       connection = create(socket, settings, name);
     } catch (error) {
-      // The peer closes its side when it has read the reason. The timeout of the handshake still runs.
+      // The peer closes its side when it has read the reason. The timeout of the handshake still
+      // runs.
       socket.write(FrameKind.goodbye, encodeRefusal(error));
       socket.end();
       return undefined;
@@ -100,8 +102,8 @@ export function acceptHandshake<C extends NodeConnection>(
 }
 
 /**
- * Passes the peer's first frame to `read`, which creates the connection synchronously, so that no frame is lost. If
- * `read` returns undefined, it has ended the socket.
+ * Passes the peer's first frame to `read`, which creates the connection synchronously, so that no
+ * frame is lost. If `read` returns undefined, it has ended the socket.
  */
 function awaitFirstFrame<C extends NodeConnection>(
   socket: FramedSocket,

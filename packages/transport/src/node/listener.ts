@@ -20,7 +20,9 @@ export interface ListenerCounters {
   pendingHandshakes: number;
 }
 
-/** What a listener needs from its transport: settings, counters, and a place for new connections. */
+/**
+ * What a listener needs from its transport: settings, counters, and a place for new connections.
+ */
 export interface ListenerHost<C extends NodeConnection> {
   readonly settings: NodeSettings;
   readonly counters: ListenerCounters;
@@ -92,8 +94,9 @@ class NodeListener<C extends NodeConnection> implements Listener, SocketReceiver
     const { settings, counters } = this.#host;
     socket.on("error", () => undefined);
     const source = socket.remoteAddress ?? "";
-    if (this.#pending.size >= settings.pendingHandshakesMax)
+    if (this.#pending.size >= settings.pendingHandshakesMax) {
       this.#pending.takeSurplus(source)?.destroy();
+    }
     if (
       this.#open >= settings.connectionsMax ||
       this.#pending.size >= settings.pendingHandshakesMax

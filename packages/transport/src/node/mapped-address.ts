@@ -3,14 +3,18 @@ import { isIPv4 } from "node:net";
 
 const prefix = "::ffff:";
 
-/** Returns plain IPv4 for an IPv4-mapped address: IPv6 sockets report IPv4 peers as `::ffff:192.0.2.1`. */
+/**
+ * Returns plain IPv4 for an IPv4-mapped address: IPv6 sockets report IPv4 peers as
+ * `::ffff:192.0.2.1`.
+ */
 export function unmapHost(host: string): string {
   const rest = host.slice(prefix.length);
   return host.startsWith(prefix) && isIPv4(rest) ? rest : host;
 }
 
 /**
- * Resolves a host for an IPv6 socket. IPv4 addresses are returned in mapped form, because the socket accepts no other.
+ * Resolves a host for an IPv6 socket. IPv4 addresses are returned in mapped form, because the
+ * socket accepts no other.
  */
 export function lookupMapped(
   host: string,

@@ -25,13 +25,13 @@ export interface NodeTransportOptions {
   /** How long `close` waits for queued frames and the peer, in milliseconds. Default 2,000. */
   readonly closeTimeoutMs?: number;
   /**
-   * Sends a ping after this many milliseconds without received data. 0 disables pings and the idle timeout. Default
-   * 5,000. Use the same value on both sides.
+   * Sends a ping after this many milliseconds without received data. 0 disables pings and the idle
+   * timeout. Default 5,000. Use the same value on both sides.
    */
   readonly idlePingMs?: number;
   /**
-   * Destroys the connection after this many milliseconds without received data. Must be more than `idlePingMs`. Default
-   * 15,000.
+   * Destroys the connection after this many milliseconds without received data. Must be more than
+   * `idlePingMs`. Default 15,000.
    */
   readonly idleTimeoutMs?: number;
   /** To listen on the same TCP ports as a transport of the other kind. See {@link SharedPorts}. */

@@ -11,16 +11,22 @@ export type WireKind = "tls" | "plain";
 
 /** Counters of shared ports since their creation, and the current number of silent connections. */
 export interface SharedPortsStats {
-  /** Connections that have not sent anything yet, so that it is not known for which transport they are. */
+  /**
+   * Connections that have not sent anything yet, so that it is not known for which transport they
+   * are.
+   */
   readonly silent: number;
-  /** Connections that were closed: silent for 5 s, too many silent ones, or no listener for their kind. */
+  /**
+   * Connections that were closed: silent for 5 s, too many silent ones, or no listener for their
+   * kind.
+   */
   readonly dropped: number;
 }
 
 /**
- * Lets a TLS transport and a plain one listen on the same TCP ports, to change from one to the other without an
- * interruption. Pass it to both as the option `sharedPorts`. The second one listens on the address of the first. A port is
- * free when both listeners are closed.
+ * Lets a TLS transport and a plain one listen on the same TCP ports, to change from one to the
+ * other without an interruption. Pass it to both as the option `sharedPorts`. The second one
+ * listens on the address of the first. A port is free when both listeners are closed.
  */
 export interface SharedPorts {
   /** Used by the transports. */

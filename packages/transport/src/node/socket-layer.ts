@@ -26,7 +26,10 @@ export interface DialLayer<C extends NodeConnection> {
     /** Timeout for this event after the connect, in milliseconds. */
     readonly timeoutMs: number;
   };
-  /** Checks the listener. @throws TransportError if it is not the right one; nothing was sent to it then. */
+  /**
+   * Checks the listener.
+   * @throws TransportError if it is not the right one; nothing was sent to it then.
+   */
   identify(socket: Socket, to: Address): CreateConnection<C>;
 }
 
@@ -34,8 +37,8 @@ export interface DialLayer<C extends NodeConnection> {
 export interface ListenLayer<C extends NodeConnection> {
   readonly kind: WireKind;
   /**
-   * Performs the security handshake. Resolves to the socket for frames. If it rejects, the listener destroys the
-   * socket. Absent if there is no such handshake.
+   * Performs the security handshake. Resolves to the socket for frames. If it rejects, the listener
+   * destroys the socket. Absent if there is no such handshake.
    */
   secure?(socket: Socket): Promise<Socket>;
   identify(socket: Socket): CreateConnection<C>;

@@ -33,7 +33,8 @@ export async function openTcpPort(
   } catch (error) {
     throw error instanceof Error ? mapError(error, { host, port }) : error;
   }
-  // An accept error, for example without free file descriptors, affects one connection, not the listener.
+  // An accept error, for example without free file descriptors, affects one connection, not the
+  // listener.
   server.on("error", () => receiver.onAcceptError());
   const bound = server.address();
   return {

@@ -29,7 +29,10 @@ export interface NodeTransportStats {
   readonly connectionsRefused: number;
   /** Incoming connections that did not complete the handshake. */
   readonly handshakesFailed: number;
-  /** Datagrams that were dropped: too large, send queue full, refused by the system, or the receiver threw an error. */
+  /**
+   * Datagrams that were dropped: too large, send queue full, refused by the system, or the receiver
+   * threw an error.
+   */
   readonly datagramsDropped: number;
 }
 
@@ -41,7 +44,8 @@ export interface NodeTransport extends Transport {
 }
 
 /**
- * Creates a transport with TCP streams and UDP datagrams. It opens no socket before `dial`, `listen` or `bind` is called.
+ * Creates a transport with TCP streams and UDP datagrams. It opens no socket before `dial`,
+ * `listen` or `bind` is called.
  * @throws TransportError `invalid-argument`.
  */
 export function createTcpTransport(options: NodeTransportOptions = {}): NodeTransport {
@@ -65,7 +69,8 @@ export class TcpUdpTransport<C extends NodeConnection> implements NodeTransport 
   constructor(settings: NodeSettings, layer: SocketLayer<C>) {
     this.settings = settings;
     this.#layer = layer;
-    // Each dial in progress listens to this signal, and Node 20 warns of a leak above ten listeners.
+    // Each dial in progress listens to this signal, and Node 20 warns of a leak above ten
+    // listeners.
     setMaxListeners(0, this.#shutdown.signal);
   }
 

@@ -1,7 +1,9 @@
 import { createCipheriv, createDecipheriv, type KeyObject } from "node:crypto";
 import { TAG_BYTES } from "./limits.ts";
 
-/** Returns `head | ciphertext | tag`, with AES-256-GCM. The head is authenticated but not encrypted. */
+/**
+ * Returns `head | ciphertext | tag`, with AES-256-GCM. The head is authenticated but not encrypted.
+ */
 export function encrypt(
   key: KeyObject,
   nonce: Uint8Array,
@@ -13,7 +15,10 @@ export function encrypt(
   return Buffer.concat([head, cipher.update(plaintext), cipher.final(), cipher.getAuthTag()]);
 }
 
-/** The reverse of {@link encrypt}. Returns undefined if the bytes were modified, or key or nonce are wrong. */
+/**
+ * The reverse of {@link encrypt}. Returns undefined if the bytes were modified, or key or nonce are
+ * wrong.
+ */
 export function decrypt(
   key: KeyObject,
   nonce: Uint8Array,

@@ -90,10 +90,11 @@ export class SealedConnection implements Connection {
         if (this.frames.full) await this.#waitForSpace();
       }
     } catch (error) {
-      // If the inner connection broke, its `closed` has the reason. Any other error must not look like a graceful
-      // close.
-      if (!isTransportError(error))
+      // If the inner connection broke, its `closed` has the reason. Any other error must not look
+      // like a graceful close.
+      if (!isTransportError(error)) {
         this.#abort(new TransportError("broken", "reading failed", { cause: error }));
+      }
     }
   }
 
@@ -102,7 +103,8 @@ export class SealedConnection implements Connection {
     try {
       await this.#inner.connection.send(record);
     } catch (error) {
-      // The record already has a number. If it is not sent, the other side cannot decrypt any later one.
+      // The record already has a number. If it is not sent, the other side cannot decrypt any later
+      // one.
       const isRefused =
         isTransportError(error) &&
         (error.code === "frame-too-large" || error.code === "queue-full");

@@ -19,7 +19,10 @@ interface SenderKey {
   readonly key: KeyObject;
 }
 
-/** The local sender: the header before the counter, and the number of datagrams with the current key. */
+/**
+ * The local sender: the header before the counter, and the number of datagrams with the current
+ * key.
+ */
 interface OwnSender extends SenderKey {
   readonly head: Uint8Array;
   count: number;
@@ -32,8 +35,8 @@ interface OwnSender extends SenderKey {
  * version 1 | length, key id | salt (16) | counter (8) | ciphertext | tag (16)
  * ```
  *
- * Each socket has its own key, derived with a random salt, and a counter. So nonces never repeat, however many nodes
- * share the pre-shared key. The header is authenticated.
+ * Each socket has its own key, derived with a random salt, and a counter. So nonces never repeat,
+ * however many nodes share the pre-shared key. The header is authenticated.
  */
 export class DatagramSealer {
   #sender: OwnSender | undefined;

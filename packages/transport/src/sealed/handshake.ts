@@ -31,7 +31,8 @@ export interface InnerConnection {
 }
 
 /**
- * Performs the dialer's side of the handshake. The listener authenticates first, so that an impostor learns no proof.
+ * Performs the dialer's side of the handshake. The listener authenticates first, so that an
+ * impostor learns no proof.
  *
  * ```text
  * dialer                                     listener
@@ -63,7 +64,10 @@ export async function authenticateDial(
   return session;
 }
 
-/** Performs the listener's side of the handshake. An unknown key id gets a normal response, and fails at the same point as a wrong proof. */
+/**
+ * Performs the listener's side of the handshake. An unknown key id gets a normal response, and
+ * fails at the same point as a wrong proof.
+ */
 export async function authenticateAccept(
   inner: InnerConnection,
   options: { readonly keys: () => KeySet; readonly frameBytesMax: number },

@@ -12,8 +12,8 @@ export interface SessionKeys {
 }
 
 /**
- * HKDF-SHA-256 of the pre-shared key, with the hash of the hello message (nonce, key id, protocol) and the listener's
- * nonce as salt. If any of them differs, all derived keys differ.
+ * HKDF-SHA-256 of the pre-shared key, with the hash of the hello message (nonce, key id, protocol)
+ * and the listener's nonce as salt. If any of them differs, all derived keys differ.
  */
 export function deriveSessionKeys(
   secret: KeyObject,

@@ -14,7 +14,10 @@ import { KEYS_MAX, SECRET_BYTES } from "./limits.ts";
 export interface PreSharedKey {
   /** 1 to 16 ASCII letters, digits, `.`, `_`, `-`. It is sent in the clear. */
   readonly id: string;
-  /** 32 bytes from a secure random generator or a key derivation; never a password. The bytes are copied. */
+  /**
+   * 32 bytes from a secure random generator or a key derivation; never a password. The bytes are
+   * copied.
+   */
   readonly secret: Uint8Array;
 }
 
@@ -27,8 +30,9 @@ export interface SealedKeys {
   /** Key for outgoing datagrams. Default: the first. */
   readonly datagramKeyId?: string;
   /**
-   * Keys for incoming datagrams. Default: only `datagramKeyId`, so that a key for streams, such as a join key, gives no
-   * access to datagrams. During a rotation, accept both the old and the new one.
+   * Keys for incoming datagrams. Default: only `datagramKeyId`, so that a key for streams, such as
+   * a join key, gives no access to datagrams. During a rotation, accept both the old and the new
+   * one.
    */
   readonly acceptDatagramKeyIds?: readonly string[];
 }
@@ -46,7 +50,10 @@ export interface KeySet {
 
 const idPattern = /^[A-Za-z0-9._-]+$/;
 
-/** Validates the keys. Error messages contain no secrets. @throws TransportError `invalid-argument`. */
+/**
+ * Validates the keys. Error messages contain no secrets.
+ * @throws TransportError `invalid-argument`.
+ */
 export function resolveKeys(options: SealedKeys): KeySet {
   const { keys } = options;
   requireArray(keys, "keys");

@@ -16,10 +16,11 @@ import {
 /** Options of {@link createSealedTransport}. */
 export interface SealedTransportOptions extends SealedKeys {
   /**
-   * Limits for the application. The inner transport needs larger ones: `frameBytesMax` at least {@link
-   * RECORD_OVERHEAD_BYTES} more, `datagramBytesMax` at least {@link DATAGRAM_OVERHEAD_BYTES_MAX} more, and
-   * `outboundBytesMax` at least its `frameBytesMax` plus 64 KiB. Otherwise, a record that it refuses ends the
-   * connection with `frame-too-large` or `queue-full`. The defaults fit.
+   * Limits for the application. The inner transport needs larger ones: `frameBytesMax` at least
+   * {@link RECORD_OVERHEAD_BYTES} more, `datagramBytesMax` at least
+   * {@link DATAGRAM_OVERHEAD_BYTES_MAX} more, and `outboundBytesMax` at least its `frameBytesMax`
+   * plus 64 KiB. Otherwise, a record that it refuses ends the connection with `frame-too-large` or
+   * `queue-full`. The defaults fit.
    */
   readonly limits?: Partial<TransportLimits>;
   /** Timeout in milliseconds for the handshake, in addition to the inner one. Default 5,000. */

@@ -15,8 +15,9 @@ interface Batch {
 }
 
 /**
- * Frames that wait for encryption. A single writer processes them in batches and waits for the network in between. So a
- * record is never refused after its encryption; a gap in the record numbers would break the connection.
+ * Frames that wait for encryption. A single writer processes them in batches and waits for the
+ * network in between. So a record is never refused after its encryption; a gap in the record
+ * numbers would break the connection.
  */
 export class Outbox {
   readonly #limits: TransportLimits;
@@ -31,7 +32,10 @@ export class Outbox {
     this.#write = write;
   }
 
-  /** Resolves when the frame's record was passed to the inner connection. @throws TransportError `queue-full`. */
+  /**
+   * Resolves when the frame's record was passed to the inner connection.
+   * @throws TransportError `queue-full`.
+   */
   send(frame: Uint8Array): Promise<void> {
     requireQueueCapacity(this.#bytes, frame, this.#limits.outboundBytesMax);
     if (this.#failure !== undefined) throw this.#failure;

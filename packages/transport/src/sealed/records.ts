@@ -25,8 +25,8 @@ export interface RekeyLimits {
 const defaultRekey: RekeyLimits = { records: REKEY_RECORDS, bytes: REKEY_BYTES };
 
 /**
- * The key and record counter of one direction. A record is `kind | ciphertext | tag`, and its nonce is its number. So a
- * lost, repeated, moved or modified record cannot be decrypted.
+ * The key and record counter of one direction. A record is `kind | ciphertext | tag`, and its nonce
+ * is its number. So a lost, repeated, moved or modified record cannot be decrypted.
  */
 class RecordKeys {
   #key: KeyObject;
@@ -80,7 +80,10 @@ export class RecordOpener {
     this.#keys = new RecordKeys(key, rekey);
   }
 
-  /** Returns undefined if this is not the next record or it was modified. Then no later one can be trusted. */
+  /**
+   * Returns undefined if this is not the next record or it was modified. Then no later one can be
+   * trusted.
+   */
   open(record: Uint8Array): { readonly kind: number; readonly plaintext: Uint8Array } | undefined {
     const kind = record[0];
     const bodyBytes = record.length - 1 - TAG_BYTES;
@@ -91,7 +94,10 @@ export class RecordOpener {
   }
 }
 
-/** Combines frames into the plaintext of one record. A big-endian u32 with its length precedes each frame. */
+/**
+ * Combines frames into the plaintext of one record. A big-endian u32 with its length precedes each
+ * frame.
+ */
 export function packFrames(frames: readonly Uint8Array[]): Uint8Array {
   const total = frames.reduce((sum, frame) => sum + 4 + frame.length, 0);
   const bytes = Buffer.allocUnsafe(total);
@@ -105,9 +111,9 @@ export function packFrames(frames: readonly Uint8Array[]): Uint8Array {
 }
 
 /**
- * Returns the frames of a record as views. Returns undefined if the lengths do not match, or if there are more frames
- * than senders combine: a record of 16 MiB could contain four million empty frames, and each one costs more memory than
- * its four bytes.
+ * Returns the frames of a record as views. Returns undefined if the lengths do not match, or if
+ * there are more frames than senders combine: a record of 16 MiB could contain four million empty
+ * frames, and each one costs more memory than its four bytes.
  */
 export function unpackFrames(bytes: Uint8Array): readonly Uint8Array[] | undefined {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -40,9 +40,9 @@ export interface SealedTransportStats {
 /** A transport with authenticated peers and encryption. @sealed */
 export interface SealedTransport extends Transport {
   /**
-   * Replaces all keys. For a rotation without an interruption: first, all nodes accept both the old and the new key;
-   * then, all use the new one; then, remove the old one. Applies to new handshakes and datagrams; existing connections
-   * are not affected.
+   * Replaces all keys. For a rotation without an interruption: first, all nodes accept both the old
+   * and the new key; then, all use the new one; then, remove the old one. Applies to new handshakes
+   * and datagrams; existing connections are not affected.
    * @throws TransportError `invalid-argument`; the old keys stay in use.
    */
   setKeys(keys: SealedKeys): void;
@@ -53,7 +53,8 @@ export interface SealedTransport extends Transport {
 const INNER_PROTOCOL = "sealed/1";
 
 /**
- * Adds authentication and encryption to a transport. The result owns the inner transport, and closes it.
+ * Adds authentication and encryption to a transport. The result owns the inner transport, and
+ * closes it.
  * @throws TransportError `invalid-argument`.
  */
 export function createSealedTransport(
@@ -182,8 +183,9 @@ class SealingTransport implements SealedTransport {
       );
     } catch (error) {
       this.#counters.handshakesFailed += 1;
-      if (!isTransportError(error) || error.code === "invalid-argument")
+      if (!isTransportError(error) || error.code === "invalid-argument") {
         warn(this, "the inner transport", error);
+      }
       return;
     } finally {
       gate.pending -= 1;
@@ -230,7 +232,8 @@ class SealingTransport implements SealedTransport {
 /** A peer that closes the connection during the handshake has refused it. */
 function handshakeError(error: unknown, address: Address): TransportError {
   if (isTransportError(error) && error.code !== "broken" && error.code !== "closed") return error;
-  if (error instanceof TypeError)
+  if (error instanceof TypeError) {
     return invalid(`the inner connection is wrong: ${error.message}`, error);
+  }
   return handshakeRefused(address, error);
 }

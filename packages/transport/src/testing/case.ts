@@ -28,8 +28,8 @@ export type ComplianceSetup = () => Promise<ComplianceNetwork>;
 export interface ComplianceCase {
   readonly name: string;
   /**
-   * Resolves if the transport meets the requirement. Otherwise, rejects with {@link ComplianceFailure} or an error of
-   * the transport.
+   * Resolves if the transport meets the requirement. Otherwise, rejects with
+   * {@link ComplianceFailure} or an error of the transport.
    */
   run(context: { readonly setup: ComplianceSetup }): Promise<void>;
 }

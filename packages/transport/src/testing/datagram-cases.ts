@@ -14,7 +14,10 @@ import {
   within,
 } from "./case.ts";
 
-/** How long to wait before sending a datagram again, in milliseconds: even the loopback interface may lose one. */
+/**
+ * How long to wait before sending a datagram again, in milliseconds: even the loopback interface
+ * may lose one.
+ */
 const RESEND_MS = 50;
 
 async function bindPair(
@@ -94,8 +97,9 @@ export const datagramCases: readonly ComplianceCase[] = [
       calls += 1;
       if (calls === 2) seen.resolve(calls);
       // With this code, the error causes no process warning.
-      if (calls === 1)
+      if (calls === 1) {
         throw new TransportError("aborted", "the receiver throws at its first datagram");
+      }
     });
     await sendUntil(sender, receiver.address, pattern(1, 1), seen.promise);
   }),
@@ -113,7 +117,8 @@ export const datagramCases: readonly ComplianceCase[] = [
       const { receiver } = await bindPair(network, () => undefined);
       const again = network.right.bind({ address: receiver.address, onDatagram: () => undefined });
       await expectRejection(again, "address-in-use");
-      // Another program may use the TCP port with the receiver's number, so a free pair is searched.
+      // Another program may use the TCP port with the receiver's number, so a free pair is
+      // searched.
       const { listener, socket } = await listenAndBind(network.right, {
         address: { ...receiver.address, port: 0 },
         onConnection: () => undefined,

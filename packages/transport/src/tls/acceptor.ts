@@ -7,14 +7,20 @@ import type { ResolvedCredentials } from "./credentials.ts";
 import { HANDSHAKE_SLOT_MS_MAX } from "./limits.ts";
 import type { TlsSettings } from "./options.ts";
 
-/** The name of this transport in the TLS handshake (ALPN). The protocol of the application follows in the first frame. */
+/**
+ * The name of this transport in the TLS handshake (ALPN). The protocol of the application follows
+ * in the first frame.
+ */
 export const ALPN_NAME = "waggle/1";
 
 /** Performs the listener's side of TLS handshakes on accepted sockets. */
 export class TlsAcceptor {
   readonly #server: Server;
   readonly #limiter: HandshakeLimiter;
-  /** Limits the final step, reading the certificates, because slow peers can all complete their handshakes at the same time. */
+  /**
+   * Limits the final step, reading the certificates, because slow peers can all complete their
+   * handshakes at the same time.
+   */
   readonly #certificateLimiter: HandshakeLimiter;
   readonly #timeoutMs: number;
   readonly #pending = new Map<string, (socket: TLSSocket) => void>();
@@ -27,7 +33,8 @@ export class TlsAcceptor {
     this.#server = createServer({
       ...credentials.contextOptions,
       requestCert: true,
-      // Peers without a valid certificate may be allowed to use some protocols, and others learn why they are refused.
+      // Peers without a valid certificate may be allowed to use some protocols, and others learn
+      // why they are refused.
       rejectUnauthorized: false,
       ALPNProtocols: [ALPN_NAME],
       handshakeTimeout: this.#timeoutMs,
@@ -43,7 +50,10 @@ export class TlsAcceptor {
     this.#server.setSecureContext(credentials.contextOptions);
   }
 
-  /** Waits for a handshake slot, then performs the handshake. If it rejects, the caller destroys the socket. */
+  /**
+   * Waits for a handshake slot, then performs the handshake. If it rejects, the caller destroys the
+   * socket.
+   */
   async secure(socket: Socket): Promise<TLSSocket> {
     if ((await readFirstByte(socket, this.#timeoutMs)) !== TLS_HANDSHAKE_BYTE) {
       throw new TransportError("protocol", "the peer does not use TLS");
@@ -90,7 +100,10 @@ function endpointsOf(socket: Socket): string {
   return [localAddress, localPort, remoteAddress, remotePort].join(" ");
 }
 
-/** Limits how many handshakes are computed at the same time. The others wait, and are served round-robin by IP address. */
+/**
+ * Limits how many handshakes are computed at the same time. The others wait, and are served
+ * round-robin by IP address.
+ */
 class HandshakeLimiter {
   readonly #waiting = new FairQueue<() => void>();
   #free: number;
@@ -99,7 +112,10 @@ class HandshakeLimiter {
     this.#free = concurrentMax;
   }
 
-  /** Acquires a slot, and resolves to a function that releases it. It is released automatically after {@link HANDSHAKE_SLOT_MS_MAX}. */
+  /**
+   * Acquires a slot, and resolves to a function that releases it. It is released automatically
+   * after {@link HANDSHAKE_SLOT_MS_MAX}.
+   */
   async next(source: string): Promise<() => void> {
     if (this.#free > 0) this.#free -= 1;
     else await new Promise<void>((resolve) => this.#waiting.add(source, resolve));

@@ -11,8 +11,8 @@ import { CHAIN_LENGTH_MAX } from "./limits.ts";
 export type CertificateProblem = "missing" | "untrusted" | "expired" | "not-yet-valid";
 
 /**
- * Checks signatures first, then dates. OpenSSL reports the last error that it found, which is the date: it says
- * "expired" for an expired certificate of a foreign CA, too.
+ * Checks signatures first, then dates. OpenSSL reports the last error that it found, which is the
+ * date: it says "expired" for an expired certificate of a foreign CA, too.
  *
  * @param chain The certificate, followed by its issuers.
  */

@@ -6,7 +6,10 @@ import type { TlsPeer } from "./peer.ts";
 
 /** A connection over TLS. */
 export interface TlsConnection extends Connection {
-  /** The peer as it was at the handshake. The connection stays open when the peer's certificate expires. */
+  /**
+   * The peer as it was at the handshake. The connection stays open when the peer's certificate
+   * expires.
+   */
   readonly peer: TlsPeer;
 }
 

@@ -8,7 +8,10 @@ import { ROOTS_MAX } from "./limits.ts";
 
 /** A node's certificate, private key and trusted roots. */
 export interface TlsCredentials {
-  /** The own certificate, followed by intermediate ones, as PEM. Without it, the node can dial, but not listen. */
+  /**
+   * The own certificate, followed by intermediate ones, as PEM. Without it, the node can dial, but
+   * not listen.
+   */
   readonly certificate?: string;
   /** The private key of `certificate`, as PEM. */
   readonly key?: string;
@@ -54,7 +57,10 @@ export function resolveCredentials(credentials: TlsCredentials): ResolvedCredent
   }
 }
 
-/** Appends the root to a single certificate. Otherwise OpenSSL would find and verify its root in each handshake, and then send the same two. */
+/**
+ * Appends the root to a single certificate. Otherwise OpenSSL would find and verify its root in
+ * each handshake, and then send the same two.
+ */
 function withRoot(pem: string, roots: readonly X509Certificate[]): string {
   if (pem.split("-----BEGIN").length !== 2) return pem;
   try {

@@ -13,21 +13,29 @@ import {
 import type { AuthorizePeer } from "./peer.ts";
 
 /**
- * Options of {@link createTlsTransport}: those of TCP, and more. `connectionsMax` is 8,192 by default, and
- * `pendingHandshakesMax` 5,000.
+ * Options of {@link createTlsTransport}: those of TCP, and more. `connectionsMax` is 8,192 by
+ * default, and `pendingHandshakesMax` 5,000.
  */
 export interface TlsTransportOptions extends NodeTransportOptions {
   readonly credentials: TlsCredentials;
-  /** Authorizes peers, unless `dial` or `listen` get their own. Default: {@link requireValidCertificate}. */
+  /**
+   * Authorizes peers, unless `dial` or `listen` get their own. Default:
+   * {@link requireValidCertificate}.
+   */
   readonly authorize?: AuthorizePeer;
   /**
-   * Transport for datagrams, such as a sealed one. The TLS transport owns it, and closes it. Without it, `bind` is refused:
-   * TLS has no datagrams.
+   * Transport for datagrams, such as a sealed one. The TLS transport owns it, and closes it.
+   * Without it, `bind` is refused: TLS has no datagrams.
    */
   readonly datagrams?: Transport;
-  /** How many handshakes are computed at the same time, as the listener. The others wait. Default 8. */
+  /**
+   * How many handshakes are computed at the same time, as the listener. The others wait. Default 8.
+   */
   readonly concurrentHandshakesMax?: number;
-  /** How long `dial` waits for the listener's TLS handshake after the connect, in milliseconds. Default 60,000. */
+  /**
+   * How long `dial` waits for the listener's TLS handshake after the connect, in milliseconds.
+   * Default 60,000.
+   */
   readonly answerTimeoutMs?: number;
 }
 

@@ -15,25 +15,33 @@ export interface TlsPeer {
   /** Why the certificate is not accepted; undefined if it is valid. */
   readonly problem: CertificateProblem | undefined;
   /**
-   * Derives bytes that only the two sides of this connection know, to bind a proof to it (RFC 8446, section 7.5).
+   * Derives bytes that only the two sides of this connection know, to bind a proof to it (RFC 8446,
+   * section 7.5).
    * @throws TransportError `closed`.
    */
   exportKeyingMaterial(length: number, label: string): Buffer;
 }
 
 /**
- * Decides whether a peer may use a protocol. Returns the `keyId` of the connection. To refuse the peer, it throws a
- * `TransportError`, or the error from `verifyPeer` of `@waggle/swarm-identity`. A refused dialer receives their reason and
- * message, and nothing of other errors. It must not be async.
+ * Decides whether a peer may use a protocol. Returns the `keyId` of the connection. To refuse the
+ * peer, it throws a `TransportError`, or the error from `verifyPeer` of `@waggle/swarm-identity`. A
+ * refused dialer receives their reason and message, and nothing of other errors. It must not be
+ * async.
  */
 export type AuthorizePeer = (peer: TlsPeer, protocol: string) => string;
 
 const identityBrand = Symbol.for("@waggle/swarm-identity.IdentityError");
 
-/** Codes of `@waggle/swarm-identity` that describe the peer's certificate. The others describe this node's settings. */
+/**
+ * Codes of `@waggle/swarm-identity` that describe the peer's certificate. The others describe this
+ * node's settings.
+ */
 const PEER_CODES = ["bad-certificate", "untrusted", "expired", "not-yet-valid", "wrong-peer"];
 
-/** Calls `authorize`. An error, `false` or a promise refuses the peer; otherwise an async callback would accept all peers. */
+/**
+ * Calls `authorize`. An error, `false` or a promise refuses the peer; otherwise an async callback
+ * would accept all peers.
+ */
 export function runAuthorize(authorize: AuthorizePeer, peer: TlsPeer, protocol: string): string {
   const result: unknown = authorize(peer, protocol);
   if (typeof result === "string") return result;
@@ -50,7 +58,10 @@ export function runAuthorize(authorize: AuthorizePeer, peer: TlsPeer, protocol: 
   throw new TypeError("`authorize` must throw to refuse a peer, and must not be async");
 }
 
-/** Converts an error of `verifyPeer` about the peer's certificate to a refusal with a reason. Returns other errors as they are. */
+/**
+ * Converts an error of `verifyPeer` about the peer's certificate to a refusal with a reason.
+ * Returns other errors as they are.
+ */
 export function refusalOf(error: unknown): unknown {
   if (!(error instanceof Error && identityBrand in error && "code" in error)) return error;
   const reason = String(error.code);
@@ -59,7 +70,8 @@ export function refusalOf(error: unknown): unknown {
 }
 
 /**
- * Accepts peers with a valid certificate. The `keyId` is the SHA-256 fingerprint of the certificate.
+ * Accepts peers with a valid certificate. The `keyId` is the SHA-256 fingerprint of the
+ * certificate.
  * @throws TransportError `unauthenticated` with a {@link CertificateProblem} as its `reason`.
  */
 export function requireValidCertificate(peer: TlsPeer): string {
@@ -88,8 +100,9 @@ export function readPeer(socket: TLSSocket, roots: readonly X509Certificate[]): 
 }
 
 /**
- * Classifies OpenSSL's rejection of a chain whose signatures and dates are valid. OpenSSL read the clock earlier, so it may have seen another time. Otherwise the
- * certificate is for another use, or its key is too weak.
+ * Classifies OpenSSL's rejection of a chain whose signatures and dates are valid. OpenSSL read the
+ * clock earlier, so it may have seen another time. Otherwise the certificate is for another use, or
+ * its key is too weak.
  */
 function problemOfOpenSsl(socket: TLSSocket): CertificateProblem {
   const code = String(socket.authorizationError);
@@ -97,7 +110,10 @@ function problemOfOpenSsl(socket: TLSSocket): CertificateProblem {
   return code === "CERT_NOT_YET_VALID" ? "not-yet-valid" : "untrusted";
 }
 
-/** Reads the peer's certificate chain. Before Node 24, `getPeerX509Certificate` returns no issuers on the listener's side. */
+/**
+ * Reads the peer's certificate chain. Before Node 24, `getPeerX509Certificate` returns no issuers
+ * on the listener's side.
+ */
 function readChain(socket: TLSSocket, roots: readonly X509Certificate[]): X509Certificate[] {
   const chain: X509Certificate[] = [];
   let next: Partial<DetailedPeerCertificate> | undefined = socket.getPeerCertificate(true);
@@ -111,7 +127,10 @@ function readChain(socket: TLSSocket, roots: readonly X509Certificate[]): X509Ce
   return chain;
 }
 
-/** Describes a certificate problem. Both sides use the same text, so it does not say whose certificate it is. */
+/**
+ * Describes a certificate problem. Both sides use the same text, so it does not say whose
+ * certificate it is.
+ */
 function describeProblem({ certificate, problem }: TlsPeer): string {
   const now = new Date().toISOString();
   switch (problem) {

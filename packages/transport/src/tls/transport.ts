@@ -18,8 +18,8 @@ export interface TlsTransport extends Transport {
   dial(to: Address, options: TlsDialOptions): Promise<TlsConnection>;
   listen(options: TlsListenOptions): Promise<Listener>;
   /**
-   * Replaces certificate, key and roots for new connections, on listeners that are open, too. Existing connections are
-   * not affected: close those that must end.
+   * Replaces certificate, key and roots for new connections, on listeners that are open, too.
+   * Existing connections are not affected: close those that must end.
    * @throws TransportError `invalid-argument`; the old credentials stay in use.
    */
   setCredentials(credentials: TlsCredentials): void;
@@ -27,7 +27,8 @@ export interface TlsTransport extends Transport {
 }
 
 /**
- * Creates a transport with streams over mutual TLS 1.3. Datagrams need another transport: see `datagrams`.
+ * Creates a transport with streams over mutual TLS 1.3. Datagrams need another transport: see
+ * `datagrams`.
  * @throws TransportError `invalid-argument`.
  */
 export function createTlsTransport(options: TlsTransportOptions): TlsTransport {

@@ -55,8 +55,9 @@ function allocatedFor(stream: Uint8Array): number {
   vi.stubGlobal("Uint8Array", Counted);
   onTestFinished(() => void vi.unstubAllGlobals());
   const decoder = createFrameDecoder({ frameBytesMax: 2 ** 30, controlBytesMax: 10 });
-  for (let at = 0; at < stream.length; at += 2 ** 14)
+  for (let at = 0; at < stream.length; at += 2 ** 14) {
     decoder.decode(stream.subarray(at, at + 2 ** 14));
+  }
   return bytes;
 }
 

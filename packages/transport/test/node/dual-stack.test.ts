@@ -55,6 +55,7 @@ test("only IPv4 in IPv6 form is changed", () => {
     ["192.0.2.1", "192.0.2.1"],
     ["2001:db8::1", "2001:db8::1"],
     ["", ""],
-  ] as const)
+  ] as const) {
     expect(unmapHost(host)).toBe(expected);
+  }
 });

@@ -246,7 +246,8 @@ test("a slow consumer says unasked that it lives, and does not take the peer for
   await eventually(() => accepted.length).toBe(1);
   const outcome: unknown[] = [];
   void accepted[0]!.closed.then((error) => outcome.push(error));
-  // Twenty pongs, ten milliseconds apart: more than the idle timeout in which the client said nothing.
+  // Twenty pongs, ten milliseconds apart: more than the idle timeout in which the client said
+  // nothing.
   const pong = Buffer.from(encodeFrame(FrameKind.pong, new Uint8Array(0)));
   await eventually(() => Buffer.concat(received).subarray(accept.length).toString("hex")).toContain(
     Buffer.concat(Array.from({ length: 20 }, () => pong)).toString("hex"),
@@ -294,9 +295,11 @@ test("close sees the peer's end also with unread frames", async () => {
   const small = encodeFrame(FrameKind.data, Uint8Array.of(1));
   client.write(Buffer.concat([small, small]));
   await first;
-  // The second frame fills the queue. What comes now is more than the system's buffers hold: it has to be read away.
-  for (let n = 0; n < 16; n += 1)
+  // The second frame fills the queue. What comes now is more than the system's buffers hold: it has
+  // to be read away.
+  for (let n = 0; n < 16; n += 1) {
     client.write(encodeFrame(FrameKind.data, new Uint8Array(1024 * 1024)));
+  }
   client.end(encodeFrame(FrameKind.goodbye, new Uint8Array(0)));
   await accepted[0]!.close();
   expect(await accepted[0]!.closed).toBeUndefined();

@@ -40,14 +40,16 @@ test("unread frames slow their sender down, and none is lost", async () => {
   const sending = (async () => {
     for (; sent < 100; sent += 1) await near.send(new Uint8Array(frameBytes).fill(sent));
   })();
-  // Everything happens in microtasks here: no progress for a few event-loop iterations means a stall.
+  // Everything happens in microtasks here: no progress for a few event-loop iterations means a
+  // stall.
   for (let n = 0; n < 20; n += 1) await nextIteration();
   // Ten frames or 100 KB in each of two queues, 64 KB on the way, and what one record may add.
   expect(sent).toBeLessThan(30);
   const frames = far.frames[Symbol.asyncIterator]();
   // `toEqual` takes seconds for so many bytes.
-  for (let n = 0; n < 100; n += 1)
+  for (let n = 0; n < 100; n += 1) {
     deepStrictEqual((await frames.next()).value, Buffer.alloc(frameBytes, n));
+  }
   await sending;
 });
 

@@ -114,7 +114,8 @@ test("any changed byte of any handshake message is refused", async () => {
         const tap: Tap = (frame, number) => [number === message ? flip(frame, at) : frame];
         const { dialer, address, accepted } = await world({ taps: { [direction]: tap } });
         const error: unknown = await dialer.dial(address, raft).catch((thrown: unknown) => thrown);
-        // The listener hangs up without a word on what it cannot accept: the dialer sees that it was refused.
+        // The listener hangs up without a word on what it cannot accept: the dialer sees that it
+        // was refused.
         const code = isTransportError(error) ? error.code : "none";
         expect(["unauthenticated", "refused"], `${direction} ${message} ${at}`).toContain(code);
         // Only the last message, `ready`, comes after the dialer has proved itself to the listener.

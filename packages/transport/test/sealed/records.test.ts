@@ -150,7 +150,8 @@ test("a side's own records sent back to it break the connection", async () => {
       if (number >= FIRST_RECORD) own.push(frame);
       return [frame];
     },
-    // Its own second record, where the other side's second one is due: the number fits, the key must not.
+    // Its own second record, where the other side's second one is due: the number fits, the key
+    // must not.
     in: (frame, number) => (number < 2 ? [frame] : [own[1]!]),
   });
   await near.send(Uint8Array.of(1));

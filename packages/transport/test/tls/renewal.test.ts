@@ -49,7 +49,9 @@ test("a root that is no longer trusted opens no new connection, and ends no old 
   expect(frame.value).toEqual(Buffer.of(1));
 });
 
-/** Completes the framing's handshake and returns the session of the last ticket, if there was one. */
+/**
+ * Completes the framing's handshake and returns the session of the last ticket, if there was one.
+ */
 async function talk(socket: TLSSocket): Promise<Buffer | undefined> {
   let session: Buffer | undefined;
   socket.on("session", (each) => (session = each));

@@ -11,7 +11,10 @@ import { HOST } from "../host.ts";
 
 const root = issue({ name: "authority", ca: true });
 const good = credentialsFrom(root);
-/** Both sides share one event loop, so on a busy machine the default timeouts end waiting handshakes. */
+/**
+ * Both sides share one event loop, so on a busy machine the default timeouts end waiting
+ * handshakes.
+ */
 const patient = { connectTimeoutMs: 60_000, handshakeTimeoutMs: 60_000, idleTimeoutMs: 60_000 };
 const hello = encodeFrame(FrameKind.hello, Buffer.from("WGTR\u0001test/1", "latin1"));
 

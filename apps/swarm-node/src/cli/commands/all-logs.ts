@@ -19,7 +19,10 @@ interface Selection {
   readonly list: () => Promise<readonly Source[]>;
 }
 
-/** Prints the logs of all sources. With `follow`, continues until Ctrl-C, or until no source is left. */
+/**
+ * Prints the logs of all sources. With `follow`, continues until Ctrl-C, or until no source is
+ * left.
+ */
 export async function printAllLogs(
   client: FullClient,
   selection: Selection,
@@ -29,12 +32,16 @@ export async function printAllLogs(
   const options = { warnings: new Set<string>(), ...given };
   if (options.follow) return followLogs(client, selection, options, io);
   const reads = selection.sources.map(({ ID }) => printLogs(client, ID, options, io));
-  // Let all reads finish before throwing, so that one failure does not hide the other services' logs.
+  // Let all reads finish before throwing, so that one failure does not hide the other services'
+  // logs.
   await Promise.allSettled(reads);
   await Promise.all(reads);
 }
 
-/** Follows logs, picks up new services, and reopens broken streams. A service's stream already includes its new tasks. */
+/**
+ * Follows logs, picks up new services, and reopens broken streams. A service's stream already
+ * includes its new tasks.
+ */
 async function followLogs(
   client: FullClient,
   { sources, list }: Selection,
@@ -70,8 +77,9 @@ async function followLogs(
   while (!signal.aborted && (current.length > 0 || reading.size > 0)) {
     for (const { ID: id } of current) if (!reading.has(id)) reading.set(id, read(id));
     await sleep(LOGS_POLL_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
-    if (!io.signal.aborted)
+    if (!io.signal.aborted) {
       current = await list().catch((error: unknown) => (report(error), current));
+    }
   }
   await Promise.all(reading.values());
   over.signal.throwIfAborted();

@@ -30,10 +30,12 @@ export function addAutolockCommands(program: CliCommand, io: CliIo): void {
     .flag("--rotate", "generate a new key first; managers that are down still need the old one")
     .formatOption()
     .clientAction(async ({ swarm }, options: KeyOptions) => {
-      if ((await swarm.unlockKey()) === "")
+      if ((await swarm.unlockKey()) === "") {
         throw refusal("there is no unlock key. Create one with `swarm-node autolock on`.");
-      if (options.rotate === true)
+      }
+      if (options.rotate === true) {
         await swarm.update((spec) => spec, { rotateManagerUnlockKey: true });
+      }
       const unlockKey = await swarm.unlockKey();
       if (options.quiet === true) io.out(`${unlockKey}\n`);
       else print({ unlockKey }, describeKey, options, io);

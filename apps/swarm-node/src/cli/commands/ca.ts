@@ -120,13 +120,15 @@ async function rotate(client: Client, io: CliIo, options: RotateOptions): Promis
     ),
   );
   io.out("The root and the join tokens were replaced.\n");
-  if (options.compromised)
+  if (options.compromised) {
     io.out("If autolock is on, store the new key: `swarm-node unlock-key`.\n");
+  }
   // A manager of an earlier release has no such list.
-  if (options.compromised && (await client.certificates.list().catch(() => [])).length > 0)
+  if (options.compromised && (await client.certificates.list().catch(() => [])).length > 0) {
     io.out(
       "Routes have a new root, and no ACME account: see `swarm-node certificate root` and `certificate authority set`.\n",
     );
+  }
   if (late === 0) return;
   const outcome = options.compromised
     ? "must join again"

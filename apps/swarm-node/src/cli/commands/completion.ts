@@ -2,7 +2,10 @@ import { Argument } from "commander";
 import type { CliIo } from "../../io/cli-io.ts";
 import type { CliCommand } from "../context.ts";
 
-/** Each script passes the line up to the cursor to `swarm-node complete`. If that prints nothing, it completes file names. */
+/**
+ * Each script passes the line up to the cursor to `swarm-node complete`. If that prints nothing, it
+ * completes file names.
+ */
 const SCRIPTS = {
   bash: `_swarm_node() {
   local word _
@@ -53,7 +56,8 @@ export function addCompletionCommands(program: CliCommand, io: CliIo): void {
     .argument("<line>", "the command line up to the cursor")
     .action(async (line: string) => {
       const { complete } = await import("../complete.ts");
-      for (const candidate of await complete(program, line, io))
+      for (const candidate of await complete(program, line, io)) {
         io.out(`${candidate.join("\t")}\n`);
+      }
     });
 }

@@ -1,4 +1,5 @@
-// Confirmation prompts that list the data a command would delete, with its size. They appear only in a terminal.
+// Confirmation prompts that list the data a command would delete, with its size. They appear only
+// in a terminal.
 import type { Client, VolumeRestores, PinnedVolumeJson, VolumeCopyJson } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
 import type { CliIo } from "../../io/cli-io.ts";
@@ -24,7 +25,10 @@ export function shouldPrompt({ io, yes }: Pick<PromptContext, "io" | "yes">): bo
   return !yes && io.confirm !== undefined;
 }
 
-/** Confirms the deletion of all copies of these volumes. Resolves to whether it prompted. @throws if the user declines. */
+/**
+ * Confirms the deletion of all copies of these volumes. Resolves to whether it prompted.
+ * @throws if the user declines.
+ */
 export async function confirmVolumeRemoval(
   promptContext: PromptContext,
   names: readonly string[],
@@ -58,7 +62,10 @@ export async function confirmCopyRemoval(
   });
 }
 
-/** Confirms `volume move --replace`, including the volumes that move with this one. @throws if the user declines. */
+/**
+ * Confirms `volume move --replace`, including the volumes that move with this one.
+ * @throws if the user declines.
+ */
 export async function confirmReplacingMove(
   promptContext: PromptContext,
   name: string,
@@ -79,7 +86,10 @@ export async function confirmReplacingMove(
   });
 }
 
-/** Confirms `volume import --replace`. `node` defaults to the volume's node. @throws if the user declines. */
+/**
+ * Confirms `volume import --replace`. `node` defaults to the volume's node.
+ * @throws if the user declines.
+ */
 export async function confirmReplacingImport(
   promptContext: PromptContext,
   name: string,
@@ -98,7 +108,11 @@ export async function confirmReplacingImport(
   });
 }
 
-/** Confirms the forced removal of a node. Its files stay on its disk, but the swarm cannot reach them. @throws if the user declines. */
+/**
+ * Confirms the forced removal of a node. Its files stay on its disk, but the swarm cannot reach
+ * them.
+ * @throws if the user declines.
+ */
 export async function confirmNodeRemoval(
   promptContext: PromptContext,
   node: string,
@@ -107,11 +121,12 @@ export async function confirmNodeRemoval(
   const { ID: nodeId } = await promptContext.client.nodes.inspect(node);
   const volumes = await listVolumesWithSizes(promptContext).catch(emptyIfUnsupported);
   const lines = volumes.flatMap((volume) => {
-    if (volume.Node?.ID === nodeId)
+    if (volume.Node?.ID === nodeId) {
       return [
         lineOf(volume, copyOn(volume, nodeId) ?? { Node: volume.Node }),
         ...pointLines(volume, nodeId),
       ];
+    }
     const isHomeLost = ["down", "removed"].includes(volume.Node?.State ?? "removed");
     const isLastCopy = isHomeLost && volume.Standby?.Copy?.Node.ID === nodeId;
     return [
@@ -122,7 +137,10 @@ export async function confirmNodeRemoval(
   await confirm(promptContext, { heading, lines, question: "Remove the node?" });
 }
 
-/** Handles a failed listing of volumes. Managers of earlier releases lack the route, and have no volumes. */
+/**
+ * Handles a failed listing of volumes. Managers of earlier releases lack the route, and have no
+ * volumes.
+ */
 export function emptyIfUnsupported(error: unknown): PinnedVolumeJson[] {
   if (isNotFound(error)) return [];
   throw error;
@@ -148,11 +166,15 @@ async function confirm(
 ): Promise<void> {
   if (lines.length === 0) return;
   io.err(renderLines([heading]) + lines.map((line) => `  ${oneLine(line)}\n`).join(""));
-  if ((await io.confirm?.(question)) !== true)
+  if ((await io.confirm?.(question)) !== true) {
     throw new Error("the answer was no. Nothing changed.");
+  }
 }
 
-/** Lists volumes with their sizes. Measuring is slow, so the list is empty if the command will not prompt. */
+/**
+ * Lists volumes with their sizes. Measuring is slow, so the list is empty if the command will not
+ * prompt.
+ */
 async function listVolumesWithSizes(
   promptContext: PromptContext,
 ): Promise<readonly PinnedVolumeJson[]> {
@@ -172,7 +194,10 @@ function copyOn(volume: PinnedVolumeJson, nodeId: string): VolumeCopyJson | unde
   return allCopiesOf(volume).find(({ Node }) => Node.ID === nodeId);
 }
 
-/** Returns all copies of a volume. Managers of earlier releases send no `Copies`, so the volume's current node is added. */
+/**
+ * Returns all copies of a volume. Managers of earlier releases send no `Copies`, so the volume's
+ * current node is added.
+ */
 function allCopiesOf(volume: PinnedVolumeJson): readonly VolumeCopyJson[] {
   const { Node, Copies } = volume;
   return Copies === undefined && Node !== undefined
@@ -189,15 +214,19 @@ function lineOf({ Name, Node: home }: PinnedVolumeJson, { Node, Bytes }: VolumeC
 function standbyLines({ Name, Standby }: PinnedVolumeJson): string[] {
   const { Copy: copy, Points: points } = Standby ?? {};
   const ofPoints = points && `${counted(points.Count, "point")} in time`;
-  if (copy === undefined)
+  if (copy === undefined) {
     return points ? [`${ofPoints} of ${Name} on ${nodeText(points.Node)}`] : [];
+  }
   const size = sizeText(copy.Bytes + (points?.Bytes ?? 0));
   return [
     `the standby copy of ${Name} on ${nodeText(copy.Node)}${points ? `, with ${ofPoints}` : ""}, ${size}`,
   ];
 }
 
-/** Describes the volume's earlier standby copies. Omits copies that the swarm merely discovered on a node, because they are not deleted. */
+/**
+ * Describes the volume's earlier standby copies. Omits copies that the swarm merely discovered on a
+ * node, because they are not deleted.
+ */
 function earlierLines({ Name, OtherStores = [] }: PinnedVolumeJson): string[] {
   return OtherStores.filter(({ Until }) => Until !== undefined).map(
     ({ Node }) =>

@@ -128,12 +128,18 @@ function addUserContextCommands(group: CliCommand, io: CliIo): void {
     });
 }
 
-/** Whether an argument of `context add` is an invitation or an exported context, or stands for one on standard input. */
+/**
+ * Whether an argument of `context add` is an invitation or an exported context, or stands for one
+ * on standard input.
+ */
 function isSecretArgument(text: string): boolean {
   return text === "-" || /^\s*WGL(?:INV|CTX)-/.test(text);
 }
 
-/** Implements `context add` for an invitation or exported context. Without `given`, that secret is read from an environment variable. */
+/**
+ * Implements `context add` for an invitation or exported context. Without `given`, that secret is
+ * read from an environment variable.
+ */
 async function addUserContext(
   name: string,
   given: string | undefined,
@@ -144,13 +150,15 @@ async function addUserContext(
     given === "-"
       ? await readKey(io, "Invitation")
       : (given ?? variable(io.env, "WAGGLE_INVITATION") ?? variable(io.env, "WAGGLE_CREDENTIALS"));
-  if (secret === undefined)
+  if (secret === undefined) {
     throw new InvalidArgumentError(
       "add ssh://USER@HOST of a manager, or an invitation. It can also be in WAGGLE_INVITATION, or on standard input with -.",
     );
+  }
   const known = contexts.readContexts(io.env).all.find((context) => context.name === name);
-  if (known !== undefined && !contexts.isUserContext(known))
+  if (known !== undefined && !contexts.isUserContext(known)) {
     throw new InvalidArgumentError(`the context ${name} uses ssh. Choose another name.`);
+  }
   const machines = addresses.map(contexts.readTlsAddress);
   if (secret.trim().startsWith(contexts.EXPORT_PREFIX)) {
     const exported = contexts.parseExport(secret, "this");

@@ -10,7 +10,10 @@ interface CopyOptions {
   readonly archive: boolean;
 }
 
-/** Matches `TASK:PATH`. As with docker, a path that begins with `/` or `.` is local, even if it contains a colon. */
+/**
+ * Matches `TASK:PATH`. As with docker, a path that begins with `/` or `.` is local, even if it
+ * contains a colon.
+ */
 const IN_TASK = /^([^/.:][^/:]*):(.*)$/s;
 
 /** `cp` */
@@ -34,19 +37,22 @@ export function addCopyCommand(program: CliCommand, io: CliIo): void {
     async (client, source: string, destination: string, options: CopyOptions) => {
       const [from, to] = [IN_TASK.exec(source), IN_TASK.exec(destination)];
       const [, name, path = ""] = (from === null ? to : to === null ? from : null) ?? [];
-      if (name === undefined || path === "")
+      if (name === undefined || path === "") {
         throw new InvalidArgumentError(
           "one side must be SERVICE:PATH, and the other one a path of this machine, as in: swarm-node cp web:/etc/hosts .",
         );
+      }
       const [full = name] = await expandNames(cp, "task", [name], { client, io });
       const tasks = await findExecTargets(client, full, options.index);
       const [first = full, ...others] = (tasks ?? []).map(({ ID }) => ID);
       const { download, upload } = await import("../../io/copy-files.ts");
       if (from !== null) return download(client, { task: first, path }, destination);
-      if (source === "-" && others.length > 0)
+      if (source === "-" && others.length > 0) {
         throw new InvalidArgumentError(`${full} has several tasks. Choose one with --index.`);
-      for (const task of [first, ...others])
+      }
+      for (const task of [first, ...others]) {
         await upload(client, source, { task, path }, options.archive);
+      }
     },
   );
 }

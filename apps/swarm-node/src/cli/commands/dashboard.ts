@@ -28,7 +28,10 @@ export function addDashboardCommand(program: CliCommand, io: CliIo): void {
     });
 }
 
-/** Forwards a local port to the dashboard, and resolves to its link. The listener keeps the process alive. */
+/**
+ * Forwards a local port to the dashboard, and resolves to its link. The listener keeps the process
+ * alive.
+ */
 async function forwardDashboard(context: SshContext, io: CliIo): Promise<string> {
   const { Ssh, withMachines } = await import("@waggle/client/internal/machines");
   const { forwardPort } = await import("../../remote/forward-port.ts");
@@ -76,11 +79,15 @@ export function dashboardSettings(
   };
 }
 
-/** Prints the dashboard link. The token is included only in a terminal, because other users may be able to read a log. */
+/**
+ * Prints the dashboard link. The token is included only in a terminal, because other users may be
+ * able to read a log.
+ */
 function printLink(link: string): void {
   const shown = isatty(STDOUT)
     ? link
     : `${new URL(link).origin} (\`swarm-node dashboard\` prints the link with its token)`;
-  // Avoids `process.stdout`, whose errors exit the process. The reader may have closed the pipe long ago.
+  // Avoids `process.stdout`, whose errors exit the process. The reader may have closed the pipe
+  // long ago.
   write(STDOUT, `dashboard: ${shown}\n`, () => undefined);
 }

@@ -111,7 +111,10 @@ export function renderDisks(reports: readonly NodeDisksJson[], options: DfOption
   return parts.filter((part) => part !== "").join("\n");
 }
 
-/** Keeps the largest items, and sums up the rest. Items of unknown size are kept, since they may be large. */
+/**
+ * Keeps the largest items, and sums up the rest. Items of unknown size are kept, since they may be
+ * large.
+ */
 function foldSmallItems(uses: readonly DiskUseJson[]): DiskUseJson[] {
   const sorted = uses.toSorted((a, b) => (b.Bytes ?? -1) - (a.Bytes ?? -1));
   const isShown = ({ Bytes }: DiskUseJson, rank: number): boolean =>

@@ -54,7 +54,10 @@ export function addEnvCommands(program: CliCommand, io: CliIo): void {
   for (const command of [env, ...env.commands]) addProjectOptions(command);
 }
 
-/** Describes the variables that remain after `stack rm`. Ignores errors, because the removal has already succeeded. */
+/**
+ * Describes the variables that remain after `stack rm`. Ignores errors, because the removal has
+ * already succeeded.
+ */
 export async function describeKeptVariables(
   { variables }: FullClient,
   stack: string,
@@ -79,13 +82,17 @@ async function readAssignments(words: readonly string[], io: CliIo): Promise<Map
     const at = word.indexOf("=");
     if (at >= 0) values.set(word.slice(0, at), word.slice(at + 1));
     else if (words.length === 1) values.set(word, await readValue(io));
-    else
+    else {
       throw refusal(`argument ${index + 1} is not NAME=value`, "Put a value with spaces in quotes");
+    }
   }
   return values;
 }
 
-/** Reads a value from standard input. Strips the trailing newline of a single line, which `echo` adds. Multi-line values keep theirs, because private keys need it. */
+/**
+ * Reads a value from standard input. Strips the trailing newline of a single line, which `echo`
+ * adds. Multi-line values keep theirs, because private keys need it.
+ */
 async function readValue(io: CliIo): Promise<string> {
   const text = process.stdin.isTTY ? await readKey(io, "Value") : await readText("-", io);
   const value = text.replace(/^(.*)\r?\n$/, "$1");
@@ -110,14 +117,16 @@ async function remove(
 ): Promise<void> {
   const { all } = command.opts<{ all: boolean }>();
   const isClear = all ? given.length === 0 && givenStack(command) !== undefined : given.length > 0;
-  if (!isClear)
+  if (!isClear) {
     throw refusal("it is not clear what to remove", "Give either names, or --all with -p STACK");
+  }
   const stored = (await client.variables.list(stack)).map(({ Name }) => Name);
   const unknown = given.find((name) => !stored.includes(name))?.replace(/=.*/s, "=…");
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw new Error(
       `${stack} has no stored variable ${unknown}. Nothing changed. See \`swarm-node env ls\`.`,
     );
+  }
   const names = all ? stored : given;
   await client.variables.update(stack, { Remove: names });
   io.out(`Removed for the next deployment of ${stack}: ${names.join(", ") || "none"}\n`);
@@ -135,13 +144,15 @@ async function importFile(target: Target, file: string): Promise<void> {
   io.err(renderLines(read.notices.map(formatNotice)));
   const values = await valuesToImport(read.values, options);
   if (values.size === 0) throw refusal("the input has no variables", example);
-  // Refuse a file that names another stack. Otherwise `env import .env.staging` would overwrite the production values.
+  // Refuse a file that names another stack. Otherwise `env import .env.staging` would overwrite the
+  // production values.
   const named = values.get("COMPOSE_PROJECT_NAME");
-  if (named && named !== stack && givenStack(command) === undefined)
+  if (named && named !== stack && givenStack(command) === undefined) {
     throw refusal(
       `the file is for the stack ${named}, but this project is ${stack}`,
       "Choose one with -p",
     );
+  }
   const replaced = Object.keys(storedEnv).filter(
     (name) => values.has(name) && values.get(name) !== storedEnv[name],
   );
@@ -150,10 +161,11 @@ async function importFile(target: Target, file: string): Promise<void> {
     if (agrees !== true) throw new Error("the answer was no. Nothing changed.");
   }
   await store(target, values);
-  if (named === stack)
+  if (named === stack) {
     io.err(
       `A stored COMPOSE_PROJECT_NAME does not name the stack. Without the file, use -p ${stack}, or write \`name: ${stack}\` in the Compose file.\n`,
     );
+  }
 }
 
 function refusal(reason: string, advice: string): InvalidArgumentError {

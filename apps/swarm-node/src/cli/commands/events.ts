@@ -37,11 +37,14 @@ export function addEventsCommand(program: CliCommand, io: CliIo): void {
   addProjectOptions(events).clientAction(
     async (client, { since, until, filter, format }: EventsOptions) => {
       const filters = { ...filter };
-      for (const kind of ["service", "task", "network", "volume"])
-        if (filters[kind] !== undefined)
+      for (const kind of ["service", "task", "network", "volume"]) {
+        if (filters[kind] !== undefined) {
           filters[kind] = await expandNames(events, kind, [filters[kind]].flat(), { client, io });
-      for await (const event of client.events({ since, until, filters, signal: io.signal }))
+        }
+      }
+      for await (const event of client.events({ since, until, filters, signal: io.signal })) {
         io.out(`${format === "json" ? event.json : describe(event)}\n`);
+      }
     },
   );
 }

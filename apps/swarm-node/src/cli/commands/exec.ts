@@ -62,7 +62,9 @@ export function addExecCommand(program: CliCommand, io: CliIo): void {
     });
 }
 
-/** Applies Compose's defaults for a service name: attach stdin, and allocate a TTY in a terminal. */
+/**
+ * Applies Compose's defaults for a service name: attach stdin, and allocate a TTY in a terminal.
+ */
 function asCompose(options: ExecOptions): ExecFlags {
   const { detach, interactive, tty = !detach && isatty(0) && isatty(1) } = options;
   return { ...options, tty, interactive: interactive || !tty || isatty(0) };
@@ -77,8 +79,9 @@ async function runExec(
 ): Promise<number> {
   const { tty, interactive, detach, env, user, workdir } = flags;
   const { stdin, stdout } = process;
-  if (tty && interactive && !detach && !stdin.isTTY)
+  if (tty && interactive && !detach && !stdin.isTTY) {
     throw new InvalidArgumentError("the input is not a terminal: omit --tty.");
+  }
   const config = { Cmd: argv, Env: env, User: user, WorkingDir: workdir, Tty: tty };
   try {
     if (detach) {
@@ -96,7 +99,10 @@ async function runExec(
   }
 }
 
-/** Adds advice to an error. A name that matches no task is passed to the Docker Engine, whose error mentions only containers. */
+/**
+ * Adds advice to an error. A name that matches no task is passed to the Docker Engine, whose error
+ * mentions only containers.
+ */
 async function withAdvice(error: unknown, client: Client): Promise<unknown> {
   if (!isClientError(error) || error.code !== "refused") return error;
   const isManager = (await client.info()).Swarm.ControlAvailable;
@@ -116,8 +122,9 @@ async function copyStreams(exec: Exec, { tty, interactive }: ExecFlags): Promise
   if (tty && interactive) stdin.setRawMode(true);
   if (interactive) stdin.pipe(exec.stdin);
   try {
-    for await (const { stream, data } of exec.output)
+    for await (const { stream, data } of exec.output) {
       if (!process[stream].write(data)) await once(process[stream], "drain");
+    }
   } catch {
     // The caller checks whether the command has exited.
   } finally {

@@ -34,8 +34,9 @@ export function addFileCommands(program: CliCommand, noun: "secret" | "config", 
     .formatOption()
     .action(async (name: string, file: string, options: CreateOptions, command: Command) => {
       const content = await readBytes(file, io);
-      if (content.length === 0)
+      if (content.length === 0) {
         throw new InvalidArgumentError(`the content of the ${noun} is empty. Nothing changed.`);
+      }
       const spec = {
         Name: name,
         Labels: pairs(options.label),
@@ -66,8 +67,9 @@ export function addFileCommands(program: CliCommand, noun: "secret" | "config", 
   addObjectCommands(group, kind, io).inspect.addOption(
     new Option("--pretty", help).conflicts("json"),
   );
-  if (noun === "config")
+  if (noun === "config") {
     group.addHelpText("after", `\n${CONFIG_ADVICE}`).showHelpAfterError(CONFIG_ADVICE);
+  }
 }
 
 function rowOf({ ID, Spec, CreatedAt, UpdatedAt }: FileJson): string[] {

@@ -100,13 +100,19 @@ function timeText(time: string): string {
   return `${time.slice(0, 10)} ${time.slice(11, 16)} UTC`;
 }
 
-/** How long to wait for the remaining output after a run has ended. The log stream of a lost node would never end. */
+/**
+ * How long to wait for the remaining output after a run has ended. The log stream of a lost node
+ * would never end.
+ */
 const LAST_LINES_WAIT_MS = 5_000;
 
 /** States of tasks that can have output. */
 const STARTED = ["running", "complete", "failed", "shutdown"];
 
-/** Prints the output of a run until it ends. Returns 0 if it succeeded, and otherwise the failed task's exit code, or 1 if that is unknown. */
+/**
+ * Prints the output of a run until it ends. Returns 0 if it succeeded, and otherwise the failed
+ * task's exit code, or 1 if that is unknown.
+ */
 async function followRun(
   client: FullClient,
   name: string,
@@ -125,8 +131,9 @@ async function followRun(
     const id = ids.filter((each) => !streams.has(each));
     if (id.length === 0) return;
     for (const { ID, Status } of await client.tasks.list({ filters: { id } }).catch(() => [])) {
-      if (Status.State === "pending" && (Status.Err ?? obstacle) !== obstacle)
+      if (Status.State === "pending" && (Status.Err ?? obstacle) !== obstacle) {
         io.err(`waiting: ${oneLine((obstacle = Status.Err ?? ""))}\n`);
+      }
       if (!STARTED.includes(Status.State)) continue;
       const printed = printLogs(client, ID, { ...options, raw }, { ...io, signal: over.signal });
       streams.set(
@@ -163,11 +170,12 @@ async function printRunLogs(
   io: CliIo,
 ): Promise<void> {
   const options = { follow: false, timestamps: false, raw: ids.length === 1, format };
-  for (const id of ids)
+  for (const id of ids) {
     await printLogs(client, id, options, io).catch((error: unknown) => {
       warn(error, io);
       process.exitCode = 1;
     });
+  }
   if (message !== "") io.err(`the run did not succeed: ${oneLine(message)}\n`);
 }
 

@@ -23,8 +23,8 @@ export interface LogOptions extends FormatOptions {
 }
 
 /**
- * Prints each line to the stream that its task used. JSON is one object per line, on standard output. Resolves to whether
- * there was a line.
+ * Prints each line to the stream that its task used. JSON is one object per line, on standard
+ * output. Resolves to whether there was a line.
  * @throws Error at the end, if logs of current tasks are missing.
  */
 export async function printLogEntries(

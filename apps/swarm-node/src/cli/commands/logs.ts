@@ -87,8 +87,9 @@ async function printProjectLogs(
     if (sources.length === 0) throw new Error(`there is no replica with the number ${index}.`);
     return printAllLogs(client, { sources, list }, shown(services), io);
   }
-  if (names.length === 0)
+  if (names.length === 0) {
     return printStackLogs(client, { stack: await requireStack(command, io) }, shown, io);
+  }
 
   const sources: ServiceJson[] = [];
   for (const name of new Set(names)) {
@@ -109,7 +110,10 @@ async function printProjectLogs(
   await printAllLogs(client, { sources, list }, shown(sources), io);
 }
 
-/** Prints a stack's logs. `notFound` replaces the error for an unknown stack, if the name may mean something else. */
+/**
+ * Prints a stack's logs. `notFound` replaces the error for an unknown stack, if the name may mean
+ * something else.
+ */
 export async function printStackLogs(
   client: FullClient,
   { stack, notFound }: { readonly stack: string; readonly notFound?: Error },
@@ -121,21 +125,23 @@ export async function printStackLogs(
   const options = optionsFor(sources);
   if (sources.length === 0 || isSearch(options)) {
     const result = await printSearch(client, { stack }, options, io);
-    if (sources.length === 0 && result !== "printed")
+    if (sources.length === 0 && result !== "printed") {
       throw (
         notFound ??
         new Error(
           `no service belongs to a stack ${stack}, and no retained logs of it were found. \`swarm-node stack ls\` lists the stacks.`,
         )
       );
+    }
     if (result !== "unsupported") return;
   }
   await printAllLogs(client, { sources, list }, options, io);
 }
 
 /**
- * Creates line prefixes such as `web.1`, padded to one width. Services of several stacks keep their full names. A terminal and `--grep` also get
- * the id of the task. Scripts rely on the prefix, so in a pipe a note on standard error marks each further task of a replica.
+ * Creates line prefixes such as `web.1`, padded to one width. Services of several stacks keep their
+ * full names. A terminal and `--grep` also get the id of the task. Scripts rely on the prefix, so
+ * in a pipe a note on standard error marks each further task of a replica.
  */
 function createPrefixes(
   services: readonly ServiceJson[],
@@ -154,8 +160,9 @@ function createPrefixes(
     const suffix = global.includes(service) ? node : replica;
     const name = suffix === undefined ? shortOf(service) : `${shortOf(service)}.${suffix}`;
     if (showsTask) return `${name.padEnd(width)} ${shortId(taskId)}`;
-    if ((lastTasks.get(name) ?? taskId) !== taskId)
+    if ((lastTasks.get(name) ?? taskId) !== taskId) {
       io.err(`${name} continues with task ${shortId(taskId)} on ${node}\n`);
+    }
     lastTasks.set(name, taskId);
     return name.padEnd(width);
   };

@@ -38,8 +38,9 @@ export function addMachineCommands(program: CliCommand, io: CliIo): void {
       const { listMachines } = await import("@waggle/machines");
       const rows = await listMachines(sessionOfCommand(command, io));
       print(rows, renderMachines, options, io);
-      for (const { hostname, problem } of rows)
+      for (const { hostname, problem } of rows) {
         if (problem !== undefined) io.err(`${oneLine(`${hostname}: ${problem}`)}\n`);
+      }
     });
   group
     .subcommand(
@@ -116,8 +117,9 @@ function addAddCommand(group: CliCommand, io: CliIo): void {
     .addOption(nodeArchiveOption())
     .action(async (machine: string, _options: unknown, command: Command) => {
       const address = readSshAddress(machine);
-      if (address.socket !== undefined)
+      if (address.socket !== undefined) {
         throw new InvalidArgumentError("the node gets the usual socket: leave out the path.");
+      }
       const { current, all } = readContexts(io.env);
       await runMachineOperation(command, io, async ({ addMachine }, options, session) => {
         const context = readContextName(session.context);

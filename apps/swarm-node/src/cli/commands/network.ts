@@ -105,8 +105,9 @@ function bySubnet(flag: string, values: readonly string[], subnets: readonly str
     const subnet =
       subnets.find((cidr) => contains(cidr, value.replace(/\/\d+$/, ""))) ??
       refuse(`${flag} ${value} is in no --subnet. Nothing changed.`);
-    if (found.has(subnet))
+    if (found.has(subnet)) {
       refuse(`the subnet ${subnet} has more than one ${flag}. Nothing changed.`);
+    }
     found.set(subnet, value);
   }
   return found;

@@ -96,7 +96,10 @@ function warnOfManagerCount(count: number | undefined, io: CliIo): void {
   if (warning !== undefined) io.err(`Warning: ${warning}\n`);
 }
 
-/** Fills in an empty host name, which the command's output promises. The API omits it until a node has described itself. */
+/**
+ * Fills in an empty host name, which the command's output promises. The API omits it until a node
+ * has described itself.
+ */
 function withHostname(node: NodeJson): NodeJson {
   return { ...node, Description: { Hostname: "", ...node.Description } };
 }
@@ -106,9 +109,10 @@ async function removeNode(client: Client, name: string, force: boolean, io: CliI
   const volumes = await client.volumes.list().catch(emptyIfUnsupported);
   const id = volumes.length === 0 ? name : (await client.nodes.inspect(name)).ID;
   await client.nodes.remove(id, { force });
-  for (const line of volumes.flatMap((volume) => pointLines(volume, id)))
+  for (const line of volumes.flatMap((volume) => pointLines(volume, id))) {
     io.err(`The swarm has lost ${oneLine(line)}. The data stays on the machine's disk.\n`);
-  for (const { Name: volume, Standby } of volumes.filter(({ Node: node }) => node?.ID === id))
+  }
+  for (const { Name: volume, Standby } of volumes.filter(({ Node: node }) => node?.ID === id)) {
     io.err(
       `Volume ${volume} was on this node, so its tasks wait.` +
         (Standby?.Copy
@@ -117,6 +121,7 @@ async function removeNode(client: Client, name: string, force: boolean, io: CliI
         ` If the machine joins again: \`swarm-node volume move ${volume} NODE --no-copy\`.` +
         ` To restore an export: \`swarm-node volume import ${volume} FILE --node NODE\`. To start empty: \`swarm-node volume release ${volume}\`.\n`,
     );
+  }
 }
 
 function changedSpec(spec: NodeSpecJson, options: NodeUpdateOptions): NodeSpecJson {
@@ -149,8 +154,9 @@ async function printNodes(
   io.out(renderTable(head, rows, options));
   warnOfManagerCount(swarm.Managers, io);
   const troubled = nodes.find(({ Status }) => Status.Conditions !== undefined);
-  if (troubled !== undefined)
+  if (troubled !== undefined) {
     io.err(`For the problems of a node, run \`swarm-node explain node ${troubled.ID}\`.\n`);
+  }
 }
 
 /** Formats a node's status, such as `ready (problem: disk, port)`. */

@@ -75,8 +75,9 @@ export function addOnceCommand(program: CliCommand, io: CliIo): void {
 function configOf(argv: readonly string[], flags: OnceFlags): Omit<OneOffConfigJson, "Service"> {
   const { stdin, stdout } = process;
   const { tty = stdin.isTTY && stdout.isTTY } = flags;
-  if (tty && !stdin.isTTY)
+  if (tty && !stdin.isTTY) {
     throw new InvalidArgumentError("the input is not a terminal: omit --tty.");
+  }
   return {
     Cmd: argv,
     Entrypoint: flags.entrypoint,
@@ -89,7 +90,10 @@ function configOf(argv: readonly string[], flags: OnceFlags): Omit<OneOffConfigJ
   };
 }
 
-/** Finds the service for a one-off command. A deployed service is used as it is. Any other one is read from the project, and its image is built or uploaded. */
+/**
+ * Finds the service for a one-off command. A deployed service is used as it is. Any other one is
+ * read from the project, and its image is built or uploaded.
+ */
 async function findService(
   command: Command,
   key: string,
@@ -106,10 +110,11 @@ async function findService(
   const options = { ...(await loadOptions(command, io)), service: key };
   const project = await readProject(options, (stack) => fetchStoredVariables(client, stack));
   io.err(renderOverrides(project));
-  if (!Object.hasOwn(project.model.services, key))
+  if (!Object.hasOwn(project.model.services, key)) {
     throw new Error(
       `the project ${project.model.name} has no service ${key}, and none of this name is deployed.`,
     );
+  }
   const [{ shipService }, { serviceName }, { createProgressPrinter }] = await Promise.all([
     import("@waggle/deploy"),
     import("@waggle/compose/stack"),
@@ -136,7 +141,10 @@ async function findService(
   return { Service, Stack };
 }
 
-/** Whether a rollback has removed this job before it finished. In that case the project folder is not used, because it may still contain the failed revision. */
+/**
+ * Whether a rollback has removed this job before it finished. In that case the project folder is
+ * not used, because it may still contain the failed revision.
+ */
 async function isCancelledJob(client: Client, stack: string, name: string): Promise<boolean> {
   const found = (await client.stacks.list()).find(({ Name }) => Name === stack);
   return (
@@ -158,8 +166,9 @@ async function runOnce(client: Client, config: OneOffConfigJson, io: CliIo): Pro
     if (loss === undefined) return await oneOff.exitCode();
     io.signal.throwIfAborted();
     if (codeOf(loss) === "EPIPE") return CLOSED_PIPE_EXIT_CODE;
-    if (!isClientError(loss))
+    if (!isClientError(loss)) {
       throw new Error(`the output is incomplete (${codeOf(loss)}), so the command was stopped.`);
+    }
     io.err(`swarm-node: ${describeError(loss)}\n`);
     const code = await oneOff.exitCode().catch((error: unknown) => {
       if (error !== loss) throw error;
@@ -174,7 +183,10 @@ async function runOnce(client: Client, config: OneOffConfigJson, io: CliIo): Pro
   }
 }
 
-/** Connects the command to this process's streams. Resolves to the error that cut the output short, if any. */
+/**
+ * Connects the command to this process's streams. Resolves to the error that cut the output short,
+ * if any.
+ */
 async function copyStreams(oneOff: OneOff, tty: boolean, signal: AbortSignal): Promise<unknown> {
   const { stdin, stdout } = process;
   const resize = (): void => void oneOff.resize(stdout.rows, stdout.columns);
@@ -188,8 +200,9 @@ async function copyStreams(oneOff: OneOff, tty: boolean, signal: AbortSignal): P
   if (tty) stdin.setRawMode(true);
   stdin.pipe(oneOff.stdin);
   try {
-    for await (const { stream, data } of oneOff.output)
+    for await (const { stream, data } of oneOff.output) {
       if (!process[stream].write(data)) await once(process[stream], "drain", { signal });
+    }
     return failed.signal.reason;
   } catch (error) {
     return failed.signal.reason ?? error;

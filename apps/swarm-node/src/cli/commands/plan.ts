@@ -86,11 +86,15 @@ export function addPlanCommands(program: CliCommand, io: CliIo): void {
   })).argument("<node>", NODE_NAME);
 }
 
-/** Reads a service spec. Also accepts a service, or a list with one, as `service inspect` prints it. The node checks the fields. */
+/**
+ * Reads a service spec. Also accepts a service, or a list with one, as `service inspect` prints it.
+ * The node checks the fields.
+ */
 async function readSpec(file: string, io: CliIo): Promise<ServiceSpecJson> {
   const [json, ...more] = [await readJson(file, io)].flat();
-  if (typeof json !== "object" || json === null || more.length > 0)
+  if (typeof json !== "object" || json === null || more.length > 0) {
     throw new InvalidArgumentError(`${file} must contain one service, as a JSON object.`);
+  }
   return ("Spec" in json ? json.Spec : json) as ServiceSpecJson;
 }
 
@@ -98,8 +102,9 @@ function renderPlan(plan: PlanJson, options?: TableOptions): string {
   const rows: string[][] = [];
   for (const list of ["Stop", "Start", "Pending"] as const) {
     const effect = list.toLowerCase();
-    for (const task of plan[list].slice(0, PLAN_ROWS_MAX))
+    for (const task of plan[list].slice(0, PLAN_ROWS_MAX)) {
       rows.push([effect, task.Name, task.Node?.Hostname ?? "", task.Reason ?? ""]);
+    }
     const more = plan.Counts[list] - PLAN_ROWS_MAX;
     if (more > 0) rows.push([effect, `and ${more} more`, "", ""]);
   }

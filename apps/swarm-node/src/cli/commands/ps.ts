@@ -16,7 +16,9 @@ interface PsOptions extends FormatOptions {
 
 const ENDED = ["complete", "failed", "shutdown", "rejected", "orphaned", "remove"];
 
-/** A service, its tasks with the newest of each replica first, and those of them that are listed. */
+/**
+ * A service, its tasks with the newest of each replica first, and those of them that are listed.
+ */
 interface Group {
   readonly service: ServiceJson;
   readonly tasks: readonly TaskJson[];
@@ -47,8 +49,9 @@ export function addPsCommand(program: CliCommand, io: CliIo): void {
       else {
         io.out(await renderGroups(client, groups, options));
         const idle = groups.filter((group) => !listed.includes(group) && !isIdleService(group));
-        if (idle.length > 0)
+        if (idle.length > 0) {
           io.err(`Not running: ${idle.map(nameOf).join(", ")}. --all lists ended tasks.\n`);
+        }
       }
     });
 }
@@ -107,7 +110,10 @@ async function renderGroups(
   return renderTable(["NAME", "IMAGE", "NODE", "PORTS", "STATUS"], rows, options);
 }
 
-/** Formats a status such as `running for 3 minutes`. A task that waits for its start also names the failure of the task before it. */
+/**
+ * Formats a status such as `running for 3 minutes`. A task that waits for its start also names the
+ * failure of the task before it.
+ */
 function statusOf(task: TaskJson, all: readonly TaskJson[]): string {
   const { State: state, Timestamp: time, Err: error = "" } = task.Status;
   const why = error && `: ${error}`;

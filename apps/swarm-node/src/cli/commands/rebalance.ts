@@ -39,8 +39,9 @@ async function rebalance(
   if (dryRun) return;
   const moved = await moveTasks(client, preview, io);
   // A preview lists a limited number of moves, so repeat until it is complete.
-  if (!preview.Complete && moved > 0 && !io.signal.aborted)
+  if (!preview.Complete && moved > 0 && !io.signal.aborted) {
     await rebalance(client, services, options);
+  }
 }
 
 /** Moves the tasks of one service after the other. Returns their number. */
@@ -61,7 +62,9 @@ async function moveTasks(client: Client, preview: RebalanceJson, io: CliIo): Pro
   return moved;
 }
 
-/** The moves as a table. Services that cannot be rebalanced are listed only if the user named them. */
+/**
+ * The moves as a table. Services that cannot be rebalanced are listed only if the user named them.
+ */
 export function describeMoves(
   { Moves: moves, Skipped: skipped, Complete: isComplete }: RebalanceJson,
   isNamed: boolean,

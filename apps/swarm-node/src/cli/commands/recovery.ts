@@ -11,7 +11,9 @@ export interface RecoveryOptions {
   readonly format: Format;
 }
 
-/** `init --force-new-cluster`: recovers the swarm, or with `--dry-run` says what that would change. */
+/**
+ * `init --force-new-cluster`: recovers the swarm, or with `--dry-run` says what that would change.
+ */
 export async function recoverSwarm(
   client: Client,
   options: RecoveryOptions,

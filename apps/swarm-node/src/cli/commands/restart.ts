@@ -29,12 +29,13 @@ export function addRestartCommand(program: CliCommand, io: CliIo): void {
       if (names.length > 0) selected.forEach(requireRestartable);
       const services = await sortByDependencies(client, selected.filter(hasTasksToReplace));
       if (services.length === 0) throw new Error("the stack has no service with tasks to replace.");
-      for (const [at, service] of services.entries())
+      for (const [at, service] of services.entries()) {
         await restart(client, service, detach, io).catch((cause: unknown) => {
           const left = services.slice(at + 1).map(({ Spec }) => Spec.Name);
           if (left.length > 0) io.err(`Not restarted: ${left.join(", ")}.\n`);
           throw cause;
         });
+      }
     });
 }
 
@@ -53,7 +54,10 @@ function requireRestartable(service: ServiceJson): void {
   );
 }
 
-/** Sorts services in their stack's order, dependencies first. @throws Error during a deployment, whose outcome a restart would affect. */
+/**
+ * Sorts services in their stack's order, dependencies first.
+ * @throws Error during a deployment, whose outcome a restart would affect.
+ */
 async function sortByDependencies(
   client: Client,
   services: readonly ServiceJson[],
@@ -67,16 +71,20 @@ async function sortByDependencies(
         if (!isNotFound(error)) throw error;
         return undefined;
       });
-    if (stack?.Revision.State === "deploying")
+    if (stack?.Revision.State === "deploying") {
       throw new Error(
         `revision ${stack.Revision.Number} of ${name} is being deployed. Nothing changed. Restart after it, or end it with \`swarm-node stack rollback ${name}\`.`,
       );
+    }
     order.push(...(stack?.Services ?? []).map(({ Name }) => Name));
   }
   return services.toSorted((a, b) => order.indexOf(a.Spec.Name) - order.indexOf(b.Spec.Name));
 }
 
-/** Restarts a service through `ForceUpdate`. Deployments ignore that field, so the next one finds no change. */
+/**
+ * Restarts a service through `ForceUpdate`. Deployments ignore that field, so the next one finds no
+ * change.
+ */
 async function restart(
   client: Client,
   { ID: id, Spec: { Name: name } }: ServiceJson,
@@ -111,7 +119,10 @@ async function restart(
   io.out(`${name}: restarted\n`);
 }
 
-/** Prints the missing cluster members for which the managers delay the restart. The restart has begun even if this request fails. */
+/**
+ * Prints the missing cluster members for which the managers delay the restart. The restart has
+ * begun even if this request fails.
+ */
 async function printMissingMembers({ services }: Client, id: string, io: CliIo): Promise<void> {
   const findings = (await services.explain(id).catch(() => undefined))?.Findings ?? [];
   io.err(renderFindings(findings.filter(({ Cause }) => Cause === "cluster-member-missing")));

@@ -5,7 +5,10 @@ import { unavailable } from "../../errors.ts";
 import type { CliIo } from "../../io/cli-io.ts";
 import { waitForVolumeTasks } from "./volume-tasks.ts";
 
-/** Waits after a restore until the tasks that mount pinned volumes run. Skips services scaled to 0, and paused or drained nodes. Rejects if a task cannot run. */
+/**
+ * Waits after a restore until the tasks that mount pinned volumes run. Skips services scaled to 0,
+ * and paused or drained nodes. Rejects if a task cannot run.
+ */
 export async function untilRestoredServicesRun(
   client: {
     readonly volumes: Pick<Client["volumes"], "list">;
@@ -26,10 +29,11 @@ export async function untilRestoredServicesRun(
   const missing = used.filter(({ Name }) =>
     outcomes.some((outcome) => outcome.Name === Name && outcome.State === "missing"),
   );
-  if (missing.length > 0 && availability === "active")
+  if (missing.length > 0 && availability === "active") {
     throw unavailable(
       `the swarm is restored, but the data of ${namesOf(missing).join(", ")} are missing, so their tasks do not run. \`swarm-node explain service NAME\` names the ways out.`,
     );
+  }
   const wanted = used.filter((volume) => !missing.includes(volume) && takesTasks(volume));
   if (wanted.length > 0) await waitForVolumeTasks(client, namesOf(wanted), io);
 }

@@ -7,12 +7,18 @@ import { oneLine, sizeText } from "../../io/output.ts";
 import { givenStack, requireStack } from "../project.ts";
 import { type LogOptions, printLogEntries } from "./log-output.ts";
 
-/** Whether the options request a search of past logs. Otherwise a name that is in use selects only its current services. */
+/**
+ * Whether the options request a search of past logs. Otherwise a name that is in use selects only
+ * its current services.
+ */
 export function isSearch({ follow, grep, since, tail = "all" }: LogOptions): boolean {
   return !follow && (grep !== undefined || (since !== undefined && tail === "all"));
 }
 
-/** Prints the results of a log search. `unsupported` means that the manager runs an earlier release, and nothing was printed. */
+/**
+ * Prints the results of a log search. `unsupported` means that the manager runs an earlier release,
+ * and nothing was printed.
+ */
 export async function printSearch(
   client: FullClient,
   selection: Pick<LogSearchOptions, "stack" | "names">,
@@ -32,7 +38,10 @@ export async function printSearch(
   }
 }
 
-/** Prints the retained logs for a name that no service or task has. Resolves to whether there was a line. */
+/**
+ * Prints the retained logs for a name that no service or task has. Resolves to whether there was a
+ * line.
+ */
 export async function printRemoved(
   client: FullClient,
   { name, command }: { readonly name: string; readonly command: Command },
@@ -60,8 +69,9 @@ export async function pruneLogs(
   const describe = ({ node, bytes, error }: PrunedLogsJson): string =>
     `${oneLine(`${node}: ${error ?? `deleted ${sizeText(bytes)}`}`)}\n`;
   print(nodes, () => nodes.map(describe).join(""), options, io);
-  if (nodes.some(({ error }) => error !== undefined))
+  if (nodes.some(({ error }) => error !== undefined)) {
     throw new Error(
       "some nodes may still have retained logs. Repeat the command when they respond.",
     );
+  }
 }

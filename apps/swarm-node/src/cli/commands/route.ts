@@ -43,10 +43,11 @@ export function addRouteCommands(program: CliCommand, io: CliIo): void {
         });
         const stored = await readProxies(client);
         // A manager of an earlier release ignores the field.
-        if (stored.Subnets?.length === 0)
+        if (stored.Subnets?.length === 0) {
           throw new Error(
             "trusted proxies need a newer release on every manager. Nothing was changed.",
           );
+        }
         io.out(renderProxies(stored));
       },
     );

@@ -136,8 +136,9 @@ function electionTimeoutOption(): Option {
 
 function diskWarningOption(): Option {
   const check = (text: string): string => {
-    if (!/^\d+%?$/.test(text) || Number.parseInt(text, 10) > 50)
+    if (!/^\d+%?$/.test(text) || Number.parseInt(text, 10) > 50) {
       throw new InvalidArgumentError("It must be a whole number from 0 to 50.");
+    }
     return text;
   };
   return new Option(
@@ -244,9 +245,9 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
     const { createLogger } = await import("../../logger.ts");
     const { startNode } = await import("@waggle/node");
     const logger = createLogger(options.logLevel);
-    if (options.takeDockerSocket)
+    if (options.takeDockerSocket) {
       restoreSocket = await takeDockerSocket({ ...files, socketGroup, logger });
-    else if (isRoot()) await restoreDockerSocket(files.socketPath);
+    } else if (isRoot()) await restoreDockerSocket(files.socketPath);
     const isShared =
       isRoot() && process.platform === "linux" && namedSocket(options, io) === undefined;
     const node = await startNode({
@@ -289,9 +290,9 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
 }
 
 /**
- * Normally a signal during the start takes effect when the node has started. If the start hangs, for example because a
- * file system does not respond, this kills the process. Stored data stays intact. Returns a function to call after the
- * start.
+ * Normally a signal during the start takes effect when the node has started. If the start hangs,
+ * for example because a file system does not respond, this kills the process. Stored data stays
+ * intact. Returns a function to call after the start.
  */
 function killIfStartHangs({ signal, err }: CliIo): () => void {
   let timer: NodeJS.Timeout | undefined;
@@ -309,12 +310,16 @@ function killIfStartHangs({ signal, err }: CliIo): () => void {
   };
 }
 
-/** Adds Node.js to the PATH that tasks inherit. A system service's PATH contains only the system folders. */
+/**
+ * Adds Node.js to the PATH that tasks inherit. A system service's PATH contains only the system
+ * folders.
+ */
 function addNodeToPath(): void {
   const { PATH: path } = process.env;
   const folder = dirname(process.execPath);
-  if (path && !path.split(delimiter).includes(folder))
+  if (path && !path.split(delimiter).includes(folder)) {
     process.env["PATH"] = path + delimiter + folder;
+  }
 }
 
 function readHostname(given: string): string {

@@ -35,8 +35,9 @@ export function addLogsCommand(service: CliCommand, io: CliIo): void {
     .argument("<service>", `${OBJECT_NAME}; or a task ID`)
     .clientAction((client, name: string, options: LogOptions, command: Command) =>
       printLogs(client, name, options, io).catch(async (error: unknown) => {
-        if (!isNotFound(error) || !(await printRemoved(client, { name, command }, options, io)))
+        if (!isNotFound(error) || !(await printRemoved(client, { name, command }, options, io))) {
           throw error;
+        }
       }),
     );
 }
@@ -80,11 +81,15 @@ export async function printLogs(
     source.name === undefined
       ? "unsupported"
       : await printSearch(client, { names: [source.name] }, options, io);
-  if (result === "unsupported")
+  if (result === "unsupported") {
     await printLogEntries(readCurrentLogs(source, options, io), options, io);
+  }
 }
 
-/** Reads the logs of current tasks through Docker's endpoints, which support neither removed tasks nor search. */
+/**
+ * Reads the logs of current tasks through Docker's endpoints, which support neither removed tasks
+ * nor search.
+ */
 async function* readCurrentLogs(source: Source, options: LogOptions, { signal }: CliIo) {
   const { follow, since, tail, grep = "" } = options;
   const writers = new Map<string, LineOrigin>();
@@ -126,7 +131,10 @@ function localSource({ tasks }: Client, name: string, { hostname }: LocalTasks):
   };
 }
 
-/** Looks up the origin of a log line. Tolerates a removed task or node, so that the line is still printed. */
+/**
+ * Looks up the origin of a log line. Tolerates a removed task or node, so that the line is still
+ * printed.
+ */
 async function findLineOrigin(
   { tasks, nodes }: Client,
   service: ServiceJson,

@@ -9,7 +9,10 @@ export const MODES = {
   "global-job": { GlobalJob: {} },
 } as const satisfies Record<string, ServiceModeJson>;
 
-/** Changes how many tasks a service has. @throws InvalidArgumentError for a number that the mode does not have. */
+/**
+ * Changes how many tasks a service has.
+ * @throws InvalidArgumentError for a number that the mode does not have.
+ */
 export function changedMode(
   mode: ServiceModeJson,
   change: { readonly replicas?: number; readonly maxConcurrent?: number },
@@ -19,12 +22,14 @@ export function changedMode(
     const { replicas = total, maxConcurrent = most ?? replicas } = change;
     return { ReplicatedJob: { MaxConcurrent: maxConcurrent, TotalCompletions: replicas } };
   }
-  if (change.maxConcurrent !== undefined)
+  if (change.maxConcurrent !== undefined) {
     throw new InvalidArgumentError("--max-concurrent can only be used in mode replicated-job.");
-  if (isGlobal(mode))
+  }
+  if (isGlobal(mode)) {
     throw new InvalidArgumentError(
       `--replicas cannot be used in mode ${modeName(mode)}: it has a task on each node.`,
     );
+  }
   return { Replicated: { Replicas: change.replicas } };
 }
 

@@ -9,9 +9,10 @@ const ADVICE: Partial<Record<ClientErrorCode, string>> = {
 };
 
 /**
- * Waits until the tasks of a service run or have completed, and prints the progress. Ctrl-C stops waiting; the service
- * is not affected.
- * @throws ClientError if an update is paused or rolled back, or if tasks cannot run without a change.
+ * Waits until the tasks of a service run or have completed, and prints the progress. Ctrl-C stops
+ * waiting; the service is not affected.
+ * @throws ClientError if an update is paused or rolled back, or if tasks cannot run without a
+ *   change.
  */
 export async function awaitConvergence(
   client: Client,

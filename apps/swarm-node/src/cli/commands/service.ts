@@ -63,8 +63,9 @@ async function waitUnlessDetached(
   id: string,
   io: CliIo,
 ): Promise<void> {
-  if (command.getOptionValue("detach") !== true)
+  if (command.getOptionValue("detach") !== true) {
     await awaitConvergence(client, id, io, command.name() === "rollback");
+  }
 }
 
 function addCreate(service: CliCommand, io: CliIo): void {
@@ -182,7 +183,10 @@ export function replicasText(service: ServiceJson): string {
   return total === undefined ? counts : `${counts} (${completed}/${total} completed)`;
 }
 
-/** Formats ports as docker does: `*:8080-8081->80-81/tcp`. Ports that are open only on the nodes of tasks begin with `host`. */
+/**
+ * Formats ports as docker does: `*:8080-8081->80-81/tcp`. Ports that are open only on the nodes of
+ * tasks begin with `host`.
+ */
 export function portsText(ports: readonly PortJson[]): string {
   const sorted = ports.toSorted(
     (a, b) =>

@@ -30,8 +30,9 @@ export function addStackConfigCommand(stack: CliCommand, io: CliIo): void {
         await import("../../deploy/variables.ts");
       const project = await readProject(await loadOptions(command, io), async (name) => {
         try {
-          if (stored && hasSwarm(command.optsWithGlobals(), io))
+          if (stored && hasSwarm(command.optsWithGlobals(), io)) {
             return await withClient(command, io, (client) => fetchStoredVariables(client, name));
+          }
         } catch (error) {
           if (io.signal.aborted) throw error;
           io.err(`Stored variables are left out, because ${describeError(error)}\n`);

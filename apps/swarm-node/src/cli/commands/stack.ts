@@ -119,8 +119,9 @@ function addRemoveCommand(stack: CliCommand, io: CliIo): void {
       if (implied !== undefined) stacks.push(implied);
       // The command deletes only the volumes that the prompt listed.
       const volumesByStack = new Map<string, string[]>();
-      for (const name of volumes ? stacks : [])
+      for (const name of volumes ? stacks : []) {
         volumesByStack.set(name, await listStackVolumes(client, name));
+      }
       const question = `Remove ${stacks.length === 1 ? "the stack" : "the stacks"} ${stacks.join(", ")}, and delete this data?`;
       const hasAsked =
         volumes &&
@@ -129,8 +130,9 @@ function addRemoveCommand(stack: CliCommand, io: CliIo): void {
           [...volumesByStack.values()].flat(),
           question,
         ));
-      if (implied !== undefined && !hasAsked)
+      if (implied !== undefined && !hasAsked) {
         await confirmImpliedStack(rm, { name: implied, yes }, io);
+      }
       await removeEach(stacks, io, async (name) => {
         const names = volumesByStack.get(name);
         await (names
@@ -147,7 +149,10 @@ interface RemoveOptions {
   readonly yes: boolean;
 }
 
-/** Confirms a stack that was selected implicitly. An environment file without a project name selects the folder's own stack, which is often production. */
+/**
+ * Confirms a stack that was selected implicitly. An environment file without a project name selects
+ * the folder's own stack, which is often production.
+ */
 async function confirmImpliedStack(
   command: Command,
   { name, yes }: { readonly name: string; readonly yes: boolean },

@@ -76,12 +76,14 @@ export function addSwarmCommands(program: CliCommand, io: CliIo): void {
     .formatOption()
     .clientAction(async (client, role: string, options: TokenOptions) => {
       const key = role === "worker" ? "Worker" : "Manager";
-      if (options.rotate)
+      if (options.rotate) {
         await client.swarm.update((spec) => spec, { [`rotate${key}Token`]: true });
+      }
       const token = (await client.swarm.inspect()).JoinTokens[key];
       // Non-administrators receive this placeholder instead of a token.
-      if (token === "only-for-administrators")
+      if (token === "only-for-administrators") {
         throw new Error("only administrators see the join tokens");
+      }
       const managers = ((await client.info()).Swarm.RemoteManagers ?? []).map((peer) => peer.Addr);
       const text =
         `To add a ${role}, run on its machine:\n\n` +
@@ -113,10 +115,12 @@ function addInit(program: CliCommand, io: CliIo): void {
     .formatOption()
     .action(async (options: AddressOptions & RecoveryOptions & Settings, command: Command) => {
       if (options.forceNewCluster) {
-        if (command.getOptionValueSource("availability") !== "default")
+        if (command.getOptionValueSource("availability") !== "default") {
           command.error("error: --availability cannot be used with --force-new-cluster");
-        if (hasNodeTimeouts(options) || options.encryptNetworks === true)
+        }
+        if (hasNodeTimeouts(options) || options.encryptNetworks === true) {
           command.error("error: use `swarm-node update` after the recovery");
+        }
         await withClient(command, io, (client) => recoverSwarm(client, options, io));
         return;
       }
@@ -141,8 +145,9 @@ function addInit(program: CliCommand, io: CliIo): void {
         if (
           options.encryptNetworks !== true &&
           isPublicAddress(info.Swarm.NodeAddr.replace(/^\[|]$/g, ""))
-        )
+        ) {
           printWarnings([UNENCRYPTED_WARNING], io);
+        }
       });
     });
 }
@@ -168,7 +173,10 @@ function addJoin(program: CliCommand, io: CliIo): void {
     });
 }
 
-/** Warns about a loopback address, with which the printed join command would not work on other machines. */
+/**
+ * Warns about a loopback address, with which the printed join command would not work on other
+ * machines.
+ */
 function loopbackNote(address: string | undefined): string {
   if (address === undefined || !isLoopback(address.replace(/^\[|]?:\d+$/g, ""))) return "";
   return (
@@ -186,8 +194,9 @@ function renderInfo({ Swarm: swarm }: InfoJson): string {
       `Managers:  ${(swarm.RemoteManagers ?? []).map((peer) => peer.Addr).join(", ")}`,
     );
   }
-  if (swarm.Nodes !== undefined)
+  if (swarm.Nodes !== undefined) {
     lines.push(`Nodes:     ${swarm.Nodes} (${counted(swarm.Managers ?? 0, "manager")})`);
+  }
   if (swarm.Raft !== undefined) lines.push(`Raft:      ${raftLine(swarm.Raft)}`);
   if (swarm.AloneSince !== undefined) {
     const since = `${swarm.AloneSince.replace(/\.\d+/, "")} (${ago(swarm.AloneSince)})`;
@@ -234,7 +243,9 @@ function restartWaitOption(): Option {
   ).argParser(readTimeout);
 }
 
-/** Converts the node timeouts to a partial swarm spec. The API leaves omitted timeouts unchanged. */
+/**
+ * Converts the node timeouts to a partial swarm spec. The API leaves omitted timeouts unchanged.
+ */
 function nodeTimeoutsSpec({ downAfter, restartWait }: NodeTimeouts): SwarmSpecJson {
   const nanoseconds = (ms: number | undefined, factor: number): number | undefined =>
     ms === undefined ? undefined : Math.round(ms) * factor * 1e6;
@@ -280,10 +291,11 @@ function addUpdateCommand(program: CliCommand, io: CliIo): void {
       if (
         !hasNodeTimeouts(options) &&
         (PinVolumes ?? EncryptNetworks ?? ExpectBackup) === undefined
-      )
+      ) {
         command.error(
           "error: use --down-after or --restart-wait, or --pin-volumes or --no-pin-volumes, or --encrypt-networks or --no-encrypt-networks, or --expect-backup",
         );
+      }
       await withClient(command, io, async ({ swarm }) => {
         await swarm.update((spec) => ({
           ...spec,
@@ -292,11 +304,13 @@ function addUpdateCommand(program: CliCommand, io: CliIo): void {
           EncryptNetworks,
           ExpectBackup,
         }));
-        // An earlier release ignores the field. Its user would then rely on an alert that never comes.
-        if ((ExpectBackup ?? 0) > 0 && (await swarm.inspect()).Spec.ExpectBackup === undefined)
+        // An earlier release ignores the field. Its user would then rely on an alert that never
+        // comes.
+        if ((ExpectBackup ?? 0) > 0 && (await swarm.inspect()).Spec.ExpectBackup === undefined) {
           throw new Error(
             "this manager has an earlier release, so the swarm expects no backup. Update all managers first.",
           );
+        }
       });
       io.out("Swarm updated.\n");
     });

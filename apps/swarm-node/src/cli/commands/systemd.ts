@@ -19,7 +19,9 @@ Plain \`docker\` and \`docker -H ssh://…\` do not reach the swarm on this mach
 To change that, run this command again with --take-docker-socket.
 `;
 
-/** `systemd`: runs the node as a system service. The command `service` is for services of the swarm. */
+/**
+ * `systemd`: runs the node as a system service. The command `service` is for services of the swarm.
+ */
 export function addSystemdCommands(program: CliCommand, io: CliIo): void {
   const group = program.subcommand("systemd", "run the node as a systemd service");
   const run = program.commands.find((command) => command.name() === "run");
@@ -61,11 +63,12 @@ export function addSystemdCommands(program: CliCommand, io: CliIo): void {
 
 async function installService(unit: string, io: CliIo): Promise<void> {
   const target = findSystemd(io);
-  if (swarmNodeProgram().some((part) => part.includes(`${sep}_npx${sep}`)))
+  if (swarmNodeProgram().some((part) => part.includes(`${sep}_npx${sep}`))) {
     throw refusal(
       "npx may delete this copy of swarm-node at any time. Nothing was changed. Install swarm-node with `npm install --global`" +
         " first. Without root, add `--prefix ~/.local`.",
     );
+  }
   const isChanged = await installUnit(target, unit);
   const { folder, options } = target;
   const isUser = options.includes("--user");

@@ -22,7 +22,8 @@ export async function printTasks(
   io: CliIo,
 ): Promise<void> {
   const tasks = await client.tasks.list({ filters });
-  // The API omits `Slot` and `NodeID` if they are zero. Add them, because this command's JSON output has always included them.
+  // The API omits `Slot` and `NodeID` if they are zero. Add them, because this command's JSON
+  // output has always included them.
   const complete = () => tasks.map((task) => ({ Slot: 0, NodeID: "", ...task }));
   io.out(
     options.format === "json" ? renderJson(complete()) : await renderTasks(client, tasks, options),
@@ -56,7 +57,9 @@ async function renderTasks(
   return renderTable(["ID", "NAME", "IMAGE", "NODE", "DESIRED", "CURRENT", "ERROR"], rows, options);
 }
 
-/** The image of a service or of one of its tasks. Only the spec that has this image knows its tag. */
+/**
+ * The image of a service or of one of its tasks. Only the spec that has this image knows its tag.
+ */
 export function shownImage(image: string, service: ServiceJson | undefined): string {
   if (service === undefined) return image;
   const spec = [service.Spec, service.PreviousSpec].find(
@@ -77,8 +80,9 @@ export interface LocalTasks {
 }
 
 /**
- * The fallback for a manager-only request that failed with `error`. Returns the node's own tasks with these names, or
- * all of them, if the node is a worker or has no quorum. Otherwise throws `error` again.
+ * The fallback for a manager-only request that failed with `error`. Returns the node's own tasks
+ * with these names, or all of them, if the node is a worker or has no quorum. Otherwise throws
+ * `error` again.
  */
 export async function fallBackToLocalTasks(
   client: Client,
@@ -127,7 +131,8 @@ export function renderLocalTasks({ tasks, hostname }: LocalTasks, options: Forma
 
 /** Orders the tasks of one service. In each slot, the newest comes first. */
 export function bySlot(a: TaskJson | LocalTaskJson, b: TaskJson | LocalTaskJson): number {
-  // Sort by creation time where available. In a start-first update, the old task's last status is newer than the new task's.
+  // Sort by creation time where available. In a start-first update, the old task's last status is
+  // newer than the new task's.
   const timeOf = (task: typeof a): number =>
     Date.parse("CreatedAt" in task ? task.CreatedAt : task.Status.Timestamp);
   const newer = timeOf(b) - timeOf(a);

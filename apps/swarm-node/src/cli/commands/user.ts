@@ -74,8 +74,9 @@ function addChangeCommands(group: CliCommand, io: CliIo): void {
     .addOption(roleOption())
     .listOption("--stack <name>", "replace the list of stacks for the deploy role (repeatable)")
     .clientAction(async (client, name: string, { role, stack }: RightsOptions) => {
-      if (role === undefined && stack.length === 0)
+      if (role === undefined && stack.length === 0) {
         throw new InvalidArgumentError("add --role or --stack.");
+      }
       const rights = { ...(role && { Role: role }), ...(stack.length > 0 && { Stacks: stack }) };
       io.out(`${describeUser(await client.users.update(name, rights))}\n`);
       await mentionVariables(client, name, stack, io);
@@ -91,7 +92,10 @@ function addChangeCommands(group: CliCommand, io: CliIo): void {
     });
 }
 
-/** Points out the stored variables of stacks given to a user. Variables outlive their stack, so a reused name may expose another team's passwords. */
+/**
+ * Points out the stored variables of stacks given to a user. Variables outlive their stack, so a
+ * reused name may expose another team's passwords.
+ */
 async function mentionVariables(
   { variables }: FullClient,
   user: string,
@@ -103,16 +107,19 @@ async function mentionVariables(
     const list = `\`swarm-node env ls -p ${stack}\``;
     try {
       const { length } = await variables.list(stack);
-      if (length > 0)
+      if (length > 0) {
         io.err(
           `${subject}: ${list} lists ${counted(length, "name")}. If they belong to an earlier stack of this name, delete them: \`swarm-node env rm --all -p ${stack}\`.\n`,
         );
+      }
     } catch (error) {
-      // The stack was granted, so only warn. Status 404 means a manager on an older release, which stores no variables.
-      if (!isNotFound(error))
+      // The stack was granted, so only warn. Status 404 means a manager on an older release, which
+      // stores no variables.
+      if (!isNotFound(error)) {
         io.err(
           `${subject}, if it has any. See ${list}. This command could not list them: ${describeError(error)}\n`,
         );
+      }
     }
   }
 }

@@ -42,7 +42,10 @@ export function addFailoverCommand(volume: CliCommand, nameHelp: string, io: Cli
     });
 }
 
-/** Shows what a failover would lose, and prompts for confirmation. Resolves to the copy store shown, unless it is the standby's own. */
+/**
+ * Shows what a failover would lose, and prompts for confirmation. Resolves to the copy store shown,
+ * unless it is the standby's own.
+ */
 export async function confirmFailover(
   { volumes }: { readonly volumes: Pick<FullClient["volumes"], "history" | "list"> },
   { name, yes }: { readonly name: string; readonly yes: boolean },
@@ -75,16 +78,21 @@ export async function confirmFailover(
     ...(copy.Store === undefined ? [] : (history?.Warnings ?? [])),
   ];
   io.err(renderLines(lines.filter((line) => line !== false)));
-  if (!yes && io.confirm === undefined)
+  if (!yes && io.confirm === undefined) {
     throw new InvalidArgumentError(
       "there is no terminal to confirm the failover. Nothing changed. Add --yes to start it.",
     );
-  if (!yes && !(await io.confirm?.("Start from this copy?")))
+  }
+  if (!yes && !(await io.confirm?.("Start from this copy?"))) {
     throw new Error("the failover was not started. Nothing changed.");
+  }
   return copy.Store;
 }
 
-/** The copy of the standby, with the time that its node reports. Without one, the newest that a node has. */
+/**
+ * The copy of the standby, with the time that its node reports. Without one, the newest that a node
+ * has.
+ */
 function copyOf(
   name: string,
   all: readonly PinnedVolumeJson[],

@@ -30,8 +30,9 @@ export async function followVolumeMove(
     .filter(({ Name, Move }) => Name !== name && Move?.GroupID === group)
     .map(({ Name }) => Name);
   const isFailover = begun.Move?.Failover === true;
-  if (others.length > 0 && !isFailover && describe === undefined)
+  if (others.length > 0 && !isFailover && describe === undefined) {
     io.err(`${name}: its services also mount ${others.join(", ")}, so all move together\n`);
+  }
   // A newer copy may have arrived while the user was reading the prompt.
   const copyTime = begun.Move?.CopyTime?.replace(/\.\d+/, "");
   if (copyTime !== undefined) io.err(`${name}: starting from the copy of ${copyTime}\n`);
@@ -53,12 +54,13 @@ export async function followVolumeMove(
     begun.Node !== undefined &&
     begun.Node.State !== "removed" &&
     begun.Node.ID !== node?.ID
-  )
+  ) {
     io.out(
       isFailover
         ? `The later writes stay on node ${nodeText(begun.Node)}. No task uses them, even if that node returns.\n`
         : `Node ${nodeText(begun.Node)} keeps its copy, which no task uses.\n`,
     );
+  }
   if (begun.Move === undefined) return;
   await waitForVolumeTasks(client, [name, ...others], io);
   const idle = await describeIdleServices(client, [name, ...others]);

@@ -39,14 +39,16 @@ export function describeEntry({
 }: VolumeHistoryEntryJson): string {
   const when =
     Time === undefined ? "an unknown time" : `${withoutFraction(Time)}, ${formatAge(AgeMs)} ago`;
-  if (Store === undefined)
+  if (Store === undefined) {
     return `the copy ${ID} on node ${nodeText(Node)}, last changed at ${when}`;
+  }
   return `the point ${ID}${Name === undefined ? "" : ` (${Name})`} of ${when}`;
 }
 
 /**
  * The entry that a user means: by its id, by its name, or the last point at or before a time.
- * @throws Error if there is none, the time is in the future, or a node that has not answered may have a better one.
+ * @throws Error if there is none, the time is in the future, or a node that has not answered may
+ *   have a better one.
  */
 export function findEntry(
   { Entries: entries, Warnings: warnings, Incomplete, CompleteAfter = "" }: VolumeHistoryJson,
@@ -81,7 +83,10 @@ export function findEntry(
   );
 }
 
-/** Rejects a time in the future. The newest recovery point counts as past, because its node's clock may be ahead. */
+/**
+ * Rejects a time in the future. The newest recovery point counts as past, because its node's clock
+ * may be ahead.
+ */
 function refuseFuture(text: string, timeMs: number, newest?: VolumeHistoryEntryJson): void {
   const nowMs = Math.max(Date.now(), Date.parse(newest?.Time ?? "") || 0);
   if (Math.round(timeMs) > nowMs) {
@@ -92,7 +97,10 @@ function refuseFuture(text: string, timeMs: number, newest?: VolumeHistoryEntryJ
   }
 }
 
-/** Parses a time as seconds, or returns `NaN`. A plain number is rejected, because it is more likely the id of a deleted recovery point. */
+/**
+ * Parses a time as seconds, or returns `NaN`. A plain number is rejected, because it is more likely
+ * the id of a deleted recovery point.
+ */
 function parseUnixSeconds(text: string): number {
   try {
     return /^\d+$/.test(text) ? NaN : Number(readTime(text.replace(/\s*ago$/, "")));

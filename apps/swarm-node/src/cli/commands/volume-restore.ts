@@ -90,8 +90,9 @@ export function addRestoreCommands(volume: CliCommand, nameHelp: string, io: Cli
     .flag("-d, --detach", DETACH_OPTION_HELP)
     .clientAction(
       async (client, name: string, point: string | undefined, options: RestoreOptions) => {
-        if (options.into === "")
+        if (options.into === "") {
           throw new InvalidArgumentError("the name after --into is empty. Nothing changed.");
+        }
         const given = options.into === undefined ? [] : [options.into];
         const [into] = await expandNames(command, "volume", given, { client, io });
         await restore(client, { name, point }, { ...options, into }, io);
@@ -106,8 +107,9 @@ async function restore(
   io: CliIo,
 ): Promise<void> {
   const { into = name, backup } = options;
-  if (backup !== undefined && point !== undefined)
+  if (backup !== undefined && point !== undefined) {
     throw new InvalidArgumentError("name either a point or --backup. Nothing changed.");
+  }
   if (backup !== undefined && options.alone !== true) await refuseArchiveOfMember(client, into);
   const source =
     backup === undefined
@@ -150,16 +152,18 @@ async function pointSource(
   { into, only, alone, allMembers }: RestoreOptions,
 ): Promise<Source> {
   const { volumes } = client;
-  if (point === undefined && into === undefined)
+  if (point === undefined && into === undefined) {
     throw new InvalidArgumentError(
       `name a point or a time, or add --backup. Nothing changed. \`swarm-node volume history ${name}\` lists the points.`,
     );
-  if (point === undefined || point === "now")
+  }
+  if (point === undefined || point === "now") {
     return {
       text: `${name} as it is now`,
       others: [],
       begin: (node) => volumes.restore(name, "now", { into, node, alone }),
     };
+  }
   const entry = findEntry(await volumes.history(name), name, point);
   const isInPlace = (into ?? name) === name;
   const points = allMembers ? await findMemberPoints(client, { name, entry }, point) : [];
@@ -200,7 +204,10 @@ async function backupSource(
   };
 }
 
-/** Shows what the restore replaces, and prompts for confirmation. A new volume replaces nothing, so it needs no confirmation. */
+/**
+ * Shows what the restore replaces, and prompts for confirmation. A new volume replaces nothing, so
+ * it needs no confirmation.
+ */
 async function confirm(
   { text, warning, skew, members = [] }: Source,
   {
@@ -225,10 +232,12 @@ async function confirm(
   ];
   io.err(renderLines(lines.filter((line) => typeof line === "string")));
   if (yes || before.length === 0) return;
-  if (io.confirm === undefined)
+  if (io.confirm === undefined) {
     throw new InvalidArgumentError(
       "there is no terminal to confirm the restore. Nothing changed. Add --yes to start it.",
     );
-  if (!(await io.confirm("Restore this data?")))
+  }
+  if (!(await io.confirm("Restore this data?"))) {
     throw new Error("the restore was not started. Nothing changed.");
+  }
 }

@@ -124,8 +124,9 @@ function otherCopiesText(volume: PinnedVolumeJson): string {
 }
 
 function standbyText({ Standby: standby, OtherStores: [other] = [] }: PinnedVolumeJson): string {
-  if (standby === undefined && other !== undefined)
+  if (standby === undefined && other !== undefined) {
     return `${nodeText(other.Node)}, ${other.Until === undefined ? "found" : `kept until ${other.Until.slice(0, 10)}`}`;
+  }
   if (standby?.Copy === undefined) return standby?.State ?? "";
   return `${nodeText(standby.Copy.Node)}, ${formatAge(standby.Copy.AgeMs)} old`;
 }
@@ -147,8 +148,9 @@ export function statusOf(volume: PinnedVolumeJson): string {
       move.Problem === undefined || move.Phase !== "checking"
         ? ""
         : ` (last attempt: ${move.Problem})`;
-    if (move.Restore === true)
+    if (move.Restore === true) {
       return `restoring on ${nodeText(move.To)}: ${move.Phase}${move.TasksRun === true ? " while its tasks run" : ""}${copied}${problem}`;
+    }
     const verb = move.Failover === true ? "failing over" : "moving";
     const early =
       move.Phase === "copying" ? " while its tasks run" : " the nodes, and loading images";
@@ -164,11 +166,13 @@ export function statusOf(volume: PinnedVolumeJson): string {
           : `pinned; node: ${node.State}`;
   const state = pin + newerDataText(volume);
   if (failure !== undefined) return `${state}; last move failed: ${failure}`;
-  if (volume.Standby?.Copy !== undefined && ["down", "removed"].includes(node?.State ?? ""))
+  if (volume.Standby?.Copy !== undefined && ["down", "removed"].includes(node?.State ?? "")) {
     return `${state}; to start from the standby copy: swarm-node volume failover ${volume.Name}`;
+  }
   const stuck = Waiting.find(({ Problem }) => Problem !== undefined);
-  if (stuck?.Problem !== undefined)
+  if (stuck?.Problem !== undefined) {
     return `${state}; ${stuck.Service} does not run: ${stuck.Problem}`;
+  }
   const problem = volume.Standby?.Problem;
   return problem === undefined ? state : `${state}; standby: ${problem}`;
 }

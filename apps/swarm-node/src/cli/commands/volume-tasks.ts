@@ -25,14 +25,18 @@ export async function removeVolume(
       return;
     } catch (error) {
       if (!isClientError(error) || error.status !== 503 || Date.now() > endMs) throw error;
-      if (isFirst)
+      if (isFirst) {
         io.err(`${oneLine(name)}: waiting until its tasks have stopped, and its nodes answer\n`);
+      }
     }
     await delay(RETRY_MS, undefined, { signal });
   }
 }
 
-/** The names of the volumes that a stack has created, and of its bind-mount paths that are pinned to a node. */
+/**
+ * The names of the volumes that a stack has created, and of its bind-mount paths that are pinned to
+ * a node.
+ */
 export async function listStackVolumes(client: Client, stack: string): Promise<string[]> {
   const services = await listStackServices(client, stack);
   return (await client.volumes.list({ all: true }))
@@ -60,7 +64,10 @@ export async function removeStackWithVolumes(
   await removeEach(names, { out }, (name) => removeVolume(client, { name }, io));
 }
 
-/** Whether the service creates this volume. Used where the volume's record names no stack: for global services and earlier releases. An external volume has no label. */
+/**
+ * Whether the service creates this volume. Used where the volume's record names no stack:
+ * for global services and earlier releases. An external volume has no label.
+ */
 function createsVolume({ Spec }: ServiceJson, name: string): boolean {
   const stack = Spec.Labels[STACK_LABEL];
   return (
@@ -118,7 +125,10 @@ export async function waitForVolumeTasks(
   );
 }
 
-/** One line for each replicated service of these volumes that has no running task. Call it after {@link waitForVolumeTasks}. */
+/**
+ * One line for each replicated service of these volumes that has no running task. Call it after
+ * {@link waitForVolumeTasks}.
+ */
 export async function describeIdleServices(
   client: {
     readonly volumes: Pick<Client["volumes"], "list">;
@@ -131,8 +141,13 @@ export async function describeIdleServices(
   if (serviceNames.length === 0) return "";
   const services = await client.services.list({ status: true, filters: { name: serviceNames } });
   const lines = services.flatMap(({ Spec: { Name: name, Mode }, ServiceStatus: status }) => {
-    if (!serviceNames.includes(name) || Mode.Replicated === undefined || status?.RunningTasks !== 0)
+    if (
+      !serviceNames.includes(name) ||
+      Mode.Replicated === undefined ||
+      status?.RunningTasks !== 0
+    ) {
       return [];
+    }
     return Mode.Replicated.Replicas === 0
       ? `${name} is scaled to 0, so it does not run. To start it: swarm-node service scale ${name}=1`
       : `${name} has ended, and does not run. To run it again: swarm-node service update --force ${name}`;

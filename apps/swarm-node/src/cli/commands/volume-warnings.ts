@@ -13,12 +13,18 @@ interface Move {
   readonly replace: boolean;
 }
 
-/** The volumes with their copies, as the nodes report them now. Empty after an error, which the command itself then reports. */
+/**
+ * The volumes with their copies, as the nodes report them now. Empty after an error, which the
+ * command itself then reports.
+ */
 export function measureCopies({ volumes }: Pick<Client, "volumes">): Promise<PinnedVolumeJson[]> {
   return volumes.list({ all: true, size: true }).catch(() => []);
 }
 
-/** One warning for each newer copy that a move with `--replace` deletes, or that one with `--no-copy` leaves unused. */
+/**
+ * One warning for each newer copy that a move with `--replace` deletes, or that one with
+ * `--no-copy` leaves unused.
+ */
 export function newerDataWarnings(
   volumes: readonly PinnedVolumeJson[],
   { name, targetId, replace }: Move,

@@ -1,4 +1,5 @@
-// The kinds of rows in the table of options. Each yields the flags of `service create` and `service update`.
+// The kinds of rows in the table of options. Each yields the flags of `service create` and
+// `service update`.
 import type { Client, ServiceSpecJson } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
 import { pairs, type Reader } from "./values.ts";
@@ -115,15 +116,19 @@ export function list<T>(
       const isRemoved = removes(text);
       return async (spec, context) => {
         const kept: T[] = [];
-        for (const item of at.read(spec) ?? [])
+        for (const item of at.read(spec) ?? []) {
           if (!(await isRemoved(item, context))) kept.push(item);
+        }
         return at.write(spec, kept);
       };
     },
   );
 }
 
-/** Adds or replaces list items. A replaced item keeps its position, so adding an existing one restarts no task. */
+/**
+ * Adds or replaces list items. A replaced item keeps its position, so adding an existing one
+ * restarts no task.
+ */
 export function add<T>(
   at: SpecField<readonly T[]>,
   items: ListItemRules<T>,
@@ -152,7 +157,9 @@ export function setKey(at: SpecField<TextMap>, text: string): SpecChange {
   return (spec) => at.write(spec, { ...at.read(spec), ...entry });
 }
 
-/** Creates the `-rm` and `-add` flags. Removal is applied first, so one update can replace an item. */
+/**
+ * Creates the `-rm` and `-add` flags. Removal is applied first, so one update can replace an item.
+ */
 function addAndRemove(flag: Flag, removedBy: string, remove: Flag["read"]): Flag[] {
   const long = longName(flag.usage);
   const argument = flag.usage.slice(flag.usage.indexOf("<"));

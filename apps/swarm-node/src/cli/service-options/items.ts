@@ -69,8 +69,9 @@ export const ulimits: ListItemRules<ItemOf<ContainerSpecJson["Ulimits"]>> = {
     if (name === undefined) refuse("write NAME=SOFT or NAME=SOFT:HARD, such as nofile=1024:4096.");
     const [Soft, Hard] = [integer(soft), integer(hard)];
     // -1 is no limit.
-    if (Hard !== -1 && (Soft === -1 || Soft > Hard))
+    if (Hard !== -1 && (Soft === -1 || Soft > Hard)) {
       refuse("the soft limit is above the hard one.");
+    }
     return [{ Name: ulimitName(name), Soft, Hard }];
   },
   keyOf: ({ Name }) => Name,
@@ -135,8 +136,9 @@ export const mounts: ListItemRules<MountJson> = {
   read: (text) => {
     const mount = { Type: "volume" as const, ...fields(text, MOUNT_FIELDS) };
     const { BindOptions: bind, VolumeOptions: volume, TmpfsOptions: tmpfs } = mount;
-    for (const [type, given] of Object.entries({ bind, volume, tmpfs }))
+    for (const [type, given] of Object.entries({ bind, volume, tmpfs })) {
       if (given !== undefined && type !== mount.Type) refuse(`fields ${type}-… need type=${type}.`);
+    }
     return mount.Target === undefined ? refuse("a mount needs target=PATH.") : [mount];
   },
   keyOf: ({ Target = "" }) => Target,
@@ -147,8 +149,9 @@ export const devices: ListItemRules<ItemOf<ContainerSpecJson["Devices"]>> = {
   read: (text) => {
     const [, PathOnHost, PathInContainer, CgroupPermissions] =
       /^(\/[^:]+)(?::(\/[^:]+))?(?::([rwm]{1,3}))?$/.exec(text) ?? [];
-    if (PathOnHost === undefined)
+    if (PathOnHost === undefined) {
       refuse("write a path such as /dev/fuse, or /dev/sdb:/dev/xvda:r.");
+    }
     return [{ PathOnHost, PathInContainer, CgroupPermissions }];
   },
   keyOf: ({ PathOnHost, PathInContainer = PathOnHost }) => PathInContainer,
@@ -194,11 +197,13 @@ function targetOf(given: PortJson): string {
 function readShortPorts(text: string): PortJson[] {
   const [, ip, outer, inner, kind = "tcp"] =
     /^(?:(?:\[?([\da-f.:]+)]?:)?([\d-]+):)?([\d-]+)(?:\/(\w+))?$/i.exec(text) ?? [];
-  if (inner === undefined)
+  if (inner === undefined) {
     refuse("write ports such as 8080:3000, 5353:53/udp, 3000 or 127.0.0.1:8080:3000.");
+  }
   const [targets, published] = [portRange(inner), outer === undefined ? [] : portRange(outer)];
-  if (outer !== undefined && published.length !== targets.length)
+  if (outer !== undefined && published.length !== targets.length) {
     refuse("both ranges must have the same number of ports.");
+  }
   return targets.map((target, index) => ({
     Protocol: protocol(kind.toLowerCase()),
     TargetPort: target,
@@ -235,7 +240,10 @@ export const networks: ListItemRules<Attachment> = {
   removes: (name) => async (known, context) => known.Target === (await networkId(name, context)),
 };
 
-/** Resolves a network name to its id. Specs store the names of predefined networks, because their ids differ between nodes. */
+/**
+ * Resolves a network name to its id. Specs store the names of predefined networks, because their
+ * ids differ between nodes.
+ */
 async function networkId(name: string, { client }: SpecChangeContext): Promise<string> {
   if (["host", "bridge", "none"].includes(name)) return name;
   const found = await client.networks.inspect(name).catch((error: unknown) => {
@@ -265,7 +273,10 @@ function readFile(text: string): readonly [name: string, file: FileTarget] {
   return [source, { Name: source, UID: "0", GID: "0", Mode: 0o444, ...file }];
 }
 
-/** Resolves a secret or config by its exact name. Matching an id prefix could give a task the wrong secret. */
+/**
+ * Resolves a secret or config by its exact name. Matching an id prefix could give a task the wrong
+ * secret.
+ */
 async function fileId(kind: "secret" | "config", name: string, { client }: SpecChangeContext) {
   const [found] = await client[`${kind}s`].list({ filters: { names: name } });
   if (found === undefined) throw missing(kind, name);

@@ -20,10 +20,13 @@ class SpecOption extends Option {
 }
 
 function withOptions<T extends Command>(command: T, action: "create" | "update"): T {
-  for (const [heading, rows] of Object.entries(SERVICE_OPTIONS))
-    for (const flag of rows.flat())
-      if ((flag.only ?? action) === action)
+  for (const [heading, rows] of Object.entries(SERVICE_OPTIONS)) {
+    for (const flag of rows.flat()) {
+      if ((flag.only ?? action) === action) {
         command.addOption(new SpecOption(flag).helpGroup(`${heading}:`));
+      }
+    }
+  }
   return command;
 }
 

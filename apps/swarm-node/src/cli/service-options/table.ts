@@ -1,5 +1,5 @@
-// The options of `service create`, `service update` and their plans. A new option is one row. Rows are applied from top
-// to bottom, whatever their order on the command line.
+// The options of `service create`, `service update` and their plans. A new option is one row. Rows
+// are applied from top to bottom, whatever their order on the command line.
 import type { UpdateConfigJson } from "@waggle/client";
 import { readText } from "../../io/read-file.ts";
 import { splitWords } from "../arguments.ts";
@@ -52,7 +52,8 @@ export const SERVICE_OPTIONS: Readonly<Record<string, readonly (Flag | readonly 
     { ...value("--image <image>", container.at("Image"), String, "new image"), only: "update" },
     { ...value("--args <command>", container.at("Args"), splitWords, "new command and arguments as a single string; quote arguments that contain spaces"), only: "update" },
     value("--entrypoint <command>", container.at("Command"), splitWords, "override the image's entrypoint"),
-    // Node.js takes `--env-file` for itself, even after the script, and applies the NODE_OPTIONS in the file.
+    // Node.js takes `--env-file` for itself, even after the script, and applies the NODE_OPTIONS in
+    // the file.
     { usage: "--env-from <file>", only: "create", help: "file of KEY=value lines, like docker's --env-file (repeatable)", read: addVariablesOf },
     alsoInUpdate(list("-e, --env <KEY=value>", env, items.variables, "environment variable")),
     value("-w, --workdir <directory>", container.at("Dir"), String, "working directory"),
@@ -146,7 +147,10 @@ function inMode(usage: string, key: "replicas" | "maxConcurrent", help: string):
   return { usage, help, read };
 }
 
-/** Makes `service update` also accept the `create` form of a flag, for compatibility with earlier releases. */
+/**
+ * Makes `service update` also accept the `create` form of a flag, for compatibility with earlier
+ * releases.
+ */
 function alsoInUpdate(flags: readonly Flag[]): Flag[] {
   const help = "same as the -add form of this option";
   const more = flags.filter(({ only }) => only === "create");
@@ -169,7 +173,10 @@ function replaceConstraints(text: string, isFirst: boolean): SpecChange {
   return isFirst ? set(constraints, [text]) : add(constraints, expressions, [text]);
 }
 
-/** Adds the variables of a file. As with docker, values are taken as they are, with their quotes. A name without a value is skipped if it is unset. */
+/**
+ * Adds the variables of a file. As with docker, values are taken as they are, with their quotes. A
+ * name without a value is skipped if it is unset.
+ */
 function addVariablesOf(file: string): SpecChange {
   return async (spec, context) => {
     const lines = (await readText(file, context.io)).split(/\r?\n/).map((line) => line.trimStart());
@@ -184,7 +191,10 @@ function addVariablesOf(file: string): SpecChange {
 
 type Capabilities = "CapabilityAdd" | "CapabilityDrop";
 
-/** Creates `--cap-add` or `--cap-drop`. As with docker, an update only removes a capability from the opposite list if it is there, and `RESET` empties the list. */
+/**
+ * Creates `--cap-add` or `--cap-drop`. As with docker, an update only removes a capability from the
+ * opposite list if it is there, and `RESET` empties the list.
+ */
 function capability(
   usage: string,
   own: Capabilities,

@@ -85,7 +85,9 @@ export function pairs(labels: readonly string[]): Record<string, string> {
   return Object.fromEntries(parts.map(([key = "", ...value]) => [key, value.join("=")]));
 }
 
-/** For each key, the part of an object that it sets. Keys with aliases are written as `source|src`. */
+/**
+ * For each key, the part of an object that it sets. Keys with aliases are written as `source|src`.
+ */
 export interface Fields<T> {
   readonly texts: Readonly<Record<string, (text: string) => T>>;
   readonly switches?: Readonly<Record<string, (isOn: boolean) => T>>;
@@ -100,8 +102,9 @@ export function fields<T extends object>(text: string, { texts, switches = {} }:
     const [, toggle] = Object.entries(switches).find(isKey) ?? [];
     if (toggle !== undefined) return toggle(boolean(value));
     const [, read] = Object.entries(texts).find(isKey) ?? [];
-    if (read !== undefined)
+    if (read !== undefined) {
       return read(value ?? refuse(`${key} has no value: write ${key}=VALUE.`));
+    }
     const known = Object.keys({ ...texts, ...switches }).map((names) => names.split("|")[0]);
     return refuse(`there is no field "${key}". The fields are ${known.join(", ")}.`);
   });
@@ -113,7 +116,8 @@ function merge(before: unknown, added: unknown): unknown {
   if (typeof before !== "object" || typeof added !== "object") return added;
   if (Array.isArray(before)) return before.concat(added);
   const merged = new Map<string, unknown>(Object.entries(before ?? {}));
-  for (const [key, value] of Object.entries(added ?? {}))
+  for (const [key, value] of Object.entries(added ?? {})) {
     merged.set(key, merge(merged.get(key), value));
+  }
   return Object.fromEntries(merged);
 }

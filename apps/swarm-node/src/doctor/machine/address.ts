@@ -3,7 +3,10 @@ import { describeLostAddress, isLost, readAddressRecord } from "@waggle/node/mai
 import { reportOn } from "./report.ts";
 import type { LocalNodeFacts } from "./local-node-facts.ts";
 
-/** Whether the machine still has the address of a node that does not run. A running one reports that itself. */
+/**
+ * Whether the machine still has the address of a node that does not run. A running one reports that
+ * itself.
+ */
 export async function checkAddress(
   { running, identity, address }: Pick<LocalNodeFacts, "running" | "identity" | "address">,
   dataDirectory: string,
@@ -17,7 +20,10 @@ export async function checkAddress(
   return message === undefined ? [] : [reportOn("address").fault(message.replace(/\.$/, ""))];
 }
 
-/** Checks that the swarm knows this manager's current address. After an address change, firewalls that allow only the former address may block the manager. */
+/**
+ * Checks that the swarm knows this manager's current address. After an address change, firewalls
+ * that allow only the former address may block the manager.
+ */
 export function checkAddressIsKnown({
   running,
   address,

@@ -35,7 +35,8 @@ export interface MachineOptions {
 }
 
 /**
- * Checks what a node needs of this machine. It runs in the command's own process, so the node need not run.
+ * Checks what a node needs of this machine. It runs in the command's own process, so the node need
+ * not run.
  * @throws NodeError `invalid-argument` for an invalid address in the options.
  */
 export async function checkMachine(options: MachineOptions): Promise<readonly Finding[]> {
@@ -79,7 +80,10 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
   ];
 }
 
-/** Checks network encryption. Only a manager knows the networks of the swarm. If it does not answer, another finding reports that. */
+/**
+ * Checks network encryption. Only a manager knows the networks of the swarm. If it does not answer,
+ * another finding reports that.
+ */
 async function checkSwarmEncryption(
   { running, identity }: LocalNodeFacts,
   socketPath: string,
@@ -126,8 +130,9 @@ async function checkOwnCertificates(
     return [warning(message, "start the node, then swarm-node unlock")];
   }
   const { credentials, trust } = identity;
-  if (credentials !== undefined && trust !== undefined)
+  if (credentials !== undefined && trust !== undefined) {
     return checkCertificates({ chain: credentials.chain, root: trust.root }, probes, Date.now());
+  }
   const message = "none: this swarm still uses the shared secret of an earlier release";
   return [warning(message, "update all managers, and start them without --hold-upgrade")];
 }

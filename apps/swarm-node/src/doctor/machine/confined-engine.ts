@@ -4,12 +4,16 @@ import { type Finding, isRoot } from "@waggle/node/internal";
 import { engineSeesPath } from "@waggle/swarm-agent/internal";
 import { reportOn } from "./report.ts";
 
-/** Asks the Engine whether it sees the data directory. If either cannot be used, other findings report that. */
+/**
+ * Asks the Engine whether it sees the data directory. If either cannot be used, other findings
+ * report that.
+ */
 export async function checkEngineView(
   socket: string | undefined,
   dataDirectory: string,
 ): Promise<Finding[]> {
-  // Test an entry inside the data directory, because a confined Engine may have an empty directory at the same path.
+  // Test an entry inside the data directory, because a confined Engine may have an empty directory
+  // at the same path.
   const entries = await readdir(dataDirectory, { withFileTypes: true }).catch(() => []);
   const entry = entries.find((each) => !each.isSymbolicLink());
   if (socket === undefined || entry === undefined) return [];

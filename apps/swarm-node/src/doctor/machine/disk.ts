@@ -11,7 +11,10 @@ const BLOCK_BYTES = 4_096;
 const MOVE_ADVICE = "move the data directory to a local SSD: swarm-node run --data-dir PATH";
 const latency = reportOn("disk-latency", "disk latency");
 
-/** Checks the disk of the data directory. If that does not exist yet, checks the disk on which it would be. */
+/**
+ * Checks the disk of the data directory. If that does not exist yet, checks the disk on which it
+ * would be.
+ */
 export async function checkDisk(dataDirectory: string, isWorker: boolean): Promise<Finding[]> {
   let directory = resolve(dataDirectory);
   while (!existsSync(directory) && directory !== dirname(directory)) directory = dirname(directory);
@@ -63,7 +66,10 @@ export function judgeSpace(directory: string, freeBytes: number): Finding {
   return space[level](message, "delete files there, or unused images: docker image prune --all");
 }
 
-/** Rates the disk's sync latency. Only managers depend on it, because every change to the swarm needs a sync. */
+/**
+ * Rates the disk's sync latency. Only managers depend on it, because every change to the swarm
+ * needs a sync.
+ */
 export function judgeLatency(durationsMs: readonly number[], isWorker: boolean): Finding {
   const sorted = durationsMs.toSorted((a, b) => a - b);
   const median = sorted[sorted.length >> 1] ?? 0;

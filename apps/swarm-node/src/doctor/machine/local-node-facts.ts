@@ -44,12 +44,18 @@ export async function querySocket(path: string): Promise<SocketInfo | Error> {
   }
 }
 
-/** The node's own version. A node with a Docker Engine reports the Engine's version, and lists its own as a component. */
+/**
+ * The node's own version. A node with a Docker Engine reports the Engine's version, and lists its
+ * own as a component.
+ */
 export function ownComponent({ version }: SocketInfo): string | undefined {
   return version.Components?.find(({ Name: name }) => name === "Waggle")?.Version;
 }
 
-/** Returns Docker Swarm's VXLAN port, if the response is from an Engine in a Docker Swarm. Ignores a response from a Waggle node, which may have taken over the Engine's socket. */
+/**
+ * Returns Docker Swarm's VXLAN port, if the response is from an Engine in a Docker Swarm. Ignores a
+ * response from a Waggle node, which may have taken over the Engine's socket.
+ */
 export function dockerSwarmPortOf(answer: SocketInfo | Error): number | undefined {
   if (answer instanceof Error || ownComponent(answer) !== undefined) return undefined;
   const { LocalNodeState: state, Cluster: cluster } = answer.swarm;
@@ -87,8 +93,9 @@ export async function readLocalNodeFacts(
 
 function unreadable(error: unknown): Finding {
   const { warning, fault } = reportOn("identity");
-  if (error instanceof Error && codeOf(error.cause) === "EACCES")
+  if (error instanceof Error && codeOf(error.cause) === "EACCES") {
     return warning("this user may not read it, so some checks are left out", AS_ROOT);
+  }
   return fault(messageOf(error).replace(/\.$/, ""));
 }
 

@@ -32,13 +32,16 @@ export async function checkPort(
 ): Promise<Finding> {
   const state = running?.swarm.LocalNodeState ?? "inactive";
   const unknown = notChecked("the data directory does not name it", "--data-dir PATH");
-  if (state !== "inactive" && state !== "locked")
+  if (state !== "inactive" && state !== "locked") {
     return address === undefined ? unknown : checkOwnPort(address, identity?.listenAddress);
+  }
   if (given !== undefined) return checkFreePort(await resolveListenAddress(given, systemNetwork));
   if (identity !== undefined) return checkFreePort(parseAddress(identity.listenAddress));
-  if (address === undefined)
+  if (address === undefined) {
     return state === "locked" ? unknown : checkFreePort({ host: "0.0.0.0", port: DEFAULT_PORT });
-  // With autolock, only the advertised address can be read. The node may listen on one interface, or on another port.
+  }
+  // With autolock, only the advertised address can be read. The node may listen on one interface,
+  // or on another port.
   const guessed = await checkFreePort({ host: "0.0.0.0", port: parseAddress(address).port });
   if (guessed.level === "ok") return guessed;
   const reason = `autolock encrypts the listen address (${guessed.message})`;
@@ -65,7 +68,10 @@ export async function checkFreePort(listen: Address): Promise<Finding> {
   }
 }
 
-/** Where this machine reaches its own node. Many routers do not forward connections that come from inside. */
+/**
+ * Where this machine reaches its own node. Many routers do not forward connections that come from
+ * inside.
+ */
 export function ownPortOf(advertiseAddress: string, listenAddress?: string): string {
   const { host, port } = parseAddress(advertiseAddress);
   if (!isBehindNat(host, systemNetwork)) return advertiseAddress;
@@ -77,8 +83,9 @@ async function checkOwnPort(address: string, listening: string | undefined): Pro
   const tried = ownPortOf(address, listening);
   const error = await systemNetwork.probe(parseAddress(tried)).then(() => undefined, codeOf);
   const note = `. Its address ${address} is on no interface: \`swarm-node doctor network\` checks that NAT leads here`;
-  if (error === undefined)
+  if (error === undefined) {
     return report.ok(`${tried} accepts connections${tried === address ? "" : note}`);
+  }
   const message = `this machine cannot connect to its own port at ${tried} (${error})`;
   return report.warning(message, "swarm-node run --advertise-addr ADDRESS");
 }
@@ -138,15 +145,19 @@ export async function checkNames(known: KnownAddresses, host: Host): Promise<Fin
     const fix = `correct it in DNS or /etc/hosts, and test it: getent hosts ${name}`;
     if (found.length === 0) return fault("does not resolve", fix);
     const message = `is ${found.join(", ")}`;
-    if (spansMachines && found.every(isLoopback))
+    if (spansMachines && found.every(isLoopback)) {
       return warning(`${message}, which other machines cannot reach`, fix);
+    }
     if (ms < DOCTOR_LOOKUP_WARNING_MS) return ok(message);
     const slow = `${message}, but each connection waits ${ms} ms for that`;
     return warning(slow, "remove servers that do not answer from /etc/resolv.conf");
   });
 }
 
-/** Checks the interfaces that lead to the managers. Outside of a swarm, checks all that lead to other machines. */
+/**
+ * Checks the interfaces that lead to the managers. Outside of a swarm, checks all that lead to
+ * other machines.
+ */
 export async function checkMtu(
   known: KnownAddresses,
   host: Host,

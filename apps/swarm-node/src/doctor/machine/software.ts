@@ -28,10 +28,12 @@ export async function checkEngine(
   { socket, isGiven }: EngineChoice,
   running: SocketInfo | undefined,
 ): Promise<Finding> {
-  if (!isGiven && running !== undefined && ownComponent(running) !== undefined)
+  if (!isGiven && running !== undefined && ownComponent(running) !== undefined) {
     return judgeVersion(running);
-  if (socket === undefined)
+  }
+  if (socket === undefined) {
     return engine.ok("none, so this node runs only tasks with the image `process`");
+  }
   const answer = await querySocket(socket);
   if (answer instanceof Error) {
     const isForbidden = existsSync(socket) && codeOf(answer) === "EACCES";
@@ -48,7 +50,10 @@ function judgeVersion({ version: { Version: version, ApiVersion: api } }: Socket
   return engine.fault(`version ${version} is too old`, "install 20.10 or later");
 }
 
-/** Checks for conflicts with Docker Swarm. The Engine may be in one, if the two swarms use different ports. */
+/**
+ * Checks for conflicts with Docker Swarm. The Engine may be in one, if the two swarms use different
+ * ports.
+ */
 export async function checkDockerSwarm(
   { socket }: EngineChoice,
   { identity }: Pick<LocalNodeFacts, "identity">,
@@ -56,10 +61,12 @@ export async function checkDockerSwarm(
   const port = socket === undefined ? undefined : dockerSwarmPortOf(await querySocket(socket));
   if (port === undefined) return [];
   const { ok, fault } = reportOn("docker-swarm", "Docker Swarm");
-  if (identity === undefined)
+  if (identity === undefined) {
     return [ok(`runs here too. Use other ports, such as --listen-addr ${LISTEN_BESIDE_DOCKER}`)];
-  if (port !== (identity.trust?.dataPathPort ?? DATA_PATH_PORT))
+  }
+  if (port !== (identity.trust?.dataPathPort ?? DATA_PATH_PORT)) {
     return [ok("runs here too, with other ports")];
+  }
   const fix = `docker -H unix://${socket} swarm leave, or create this swarm again with another --data-path-port`;
   return [fault(`runs here too, and both swarms use UDP port ${port} for their networks`, fix)];
 }
@@ -76,8 +83,9 @@ const PACKAGES = {
 /** Finds missing programs that a node needs when it runs as root on Linux. */
 export async function checkPrograms(run: typeof runProgram = runProgram): Promise<Finding[]> {
   const missing: [program: string, debianPackage: string][] = [];
-  for (const entry of Object.entries(PACKAGES))
+  for (const entry of Object.entries(PACKAGES)) {
     await run(entry[0], ["-V"]).catch(() => missing.push(entry));
+  }
   if (missing.length === 0) return [];
   const names = missing.map(([program]) => program).join(", ");
   const packages = new Set(missing.map(([, debianPackage]) => debianPackage));

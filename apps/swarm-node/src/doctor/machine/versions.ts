@@ -6,7 +6,9 @@ import { ownComponent, type SocketInfo } from "./local-node-facts.ts";
 const NEW_RUNTIME =
   "swarm-node machine update, or swarm-node machine add, with Waggle's newest release. Both bring their own Node.js";
 
-/** Compares the releases of this command and of the running node, and checks the Node.js of each. */
+/**
+ * Compares the releases of this command and of the running node, and checks the Node.js of each.
+ */
 export function checkVersions(
   running: SocketInfo | undefined,
   nowMs: number = Date.now(),
@@ -25,7 +27,10 @@ export function checkVersions(
   ];
 }
 
-/** The node's Node.js version. A node without a Docker Engine reports it in the field for Docker's Go version. */
+/**
+ * The node's Node.js version. A node without a Docker Engine reports it in the field for Docker's
+ * Go version.
+ */
 function runtimeOf({ version }: SocketInfo): string | undefined {
   const own = version.Components?.find(({ Name: name }) => name === "Waggle");
   return /^node v(\d\S*)$/.exec(String(own?.Details?.["Runtime"] ?? version["GoVersion"]))?.[1];
@@ -39,8 +44,9 @@ function checkRuntime(user: string, runtime: string, nowMs: number): Finding[] {
 }
 
 /**
- * The last day of support for a major release, by the schedule of the Node.js project. Until 26 there were two releases a
- * year, and only the even one had long-term support. From 27 on there is one a year, with long-term support.
+ * The last day of support for a major release, by the schedule of the Node.js project. Until 26
+ * there were two releases a year, and only the even one had long-term support. From 27 on there is
+ * one a year, with long-term support.
  */
 function endOfLife(major: number): string {
   if (major >= 27) return `${2003 + major}-04-30`;

@@ -2,7 +2,10 @@ import axe from "axe-core";
 import { expect, test } from "vitest";
 import type { Cases } from "./stage.ts";
 
-/** All rules of axe run. Without `resultTypes`, it also describes each element that passes, which is slow. */
+/**
+ * All rules of axe run. Without `resultTypes`, it also describes each element that passes, which is
+ * slow.
+ */
 const VIOLATIONS = `axe
   .run({ preload: false, resultTypes: ["violations"] })
   .then(({ violations }) => violations.map(({ id, nodes }) => id + ": " + nodes[0].html))`;

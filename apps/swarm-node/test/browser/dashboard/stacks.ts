@@ -11,7 +11,9 @@ const SERVER =
   "http.createServer((q, a) => { console.log('GET', q.url); a.writeHead(+q.url.slice(1)).end() }).listen(process.env.PORT)";
 const FILE = { Name: "key", UID: "0", GID: "0", Mode: 0o400 };
 
-/** `api` waits until the job `migrate` has completed, and that waits until the file `gate` exists. */
+/**
+ * `api` waits until the job `migrate` has completed, and that waits until the file `gate` exists.
+ */
 function shop(gate: string, replicas: number): StackSpecJson {
   const job = (name: string, script: string) => ({
     Name: name,

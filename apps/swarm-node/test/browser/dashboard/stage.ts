@@ -75,7 +75,8 @@ export async function startStage(): Promise<Stage> {
   await swarm.running(web, 4);
   const context = await browser.newContext({
     permissions: ["clipboard-read", "clipboard-write"],
-    // Animations cost much time without a graphics card, and their half transparent texts fail the check of contrasts.
+    // Animations cost much time without a graphics card, and their half transparent texts fail the
+    // check of contrasts.
     reducedMotion: "reduce",
   });
   context.setDefaultTimeout(40_000);

@@ -32,7 +32,10 @@ function offers(page: Page): Promise<string[]> {
   return page.locator("main :is(button, .tabs a)").allInnerTexts();
 }
 
-/** Users on other machines. They need the stack of the earlier cases. The first user stays, and keeps the port open. */
+/**
+ * Users on other machines. They need the stack of the earlier cases. The first user stays, and
+ * keeps the port open.
+ */
 export const userCases: Cases = (stage) => {
   test("the role deploy changes only its stack, with its name, until it loses the role", async () => {
     const { swarm, web } = stage();

@@ -56,8 +56,9 @@ describe("stored variables", { timeout: TIMEOUT_MS }, () => {
     await writeFile(file, "COMPOSE_PROJECT_NAME=staging\nKEY=other");
     const io = { confirm: () => Promise.resolve(false) };
     await expect(run(`env import -p wiki ${file}`, {}, io)).rejects.toThrow("the answer was no");
-    for (const line of ["set KEY=a b", "rm KEY TYPO", "rm", "rm --all", `import ${file}`])
+    for (const line of ["set KEY=a b", "rm KEY TYPO", "rm", "rm --all", `import ${file}`]) {
       await expect(run(`env ${line}`)).rejects.toThrow("Nothing changed");
+    }
     expect(await run("env ls --json")).toBe(before);
   });
 

@@ -6,7 +6,10 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { createProgram } from "../../../src/cli/program.ts";
 
-/** Runs a command against a manager that has these nodes. Its lists are filtered only by the role `manager`. */
+/**
+ * Runs a command against a manager that has these nodes. Its lists are filtered only by the role
+ * `manager`.
+ */
 async function run(line: string, nodes: readonly { ID: string; Spec?: { Role: string } }[]) {
   const directory = await mkdtemp(join(tmpdir(), "waggle-cli-"));
   const socket = join(directory, "api.sock");

@@ -41,8 +41,9 @@ describe("kept logs", { timeout: TIMEOUT_MS }, () => {
       "logs -p shop web",
       "stack logs -f shop",
       "service logs shop_web",
-    ])
+    ]) {
       expect(await cli(`${command} --raw`), command).toBe("old\nold\n");
+    }
     await expect(cli("logs shop_wbe")).rejects.toThrow("shop_wbe not found");
     await expect(cli("logs -p blog shop_web")).rejects.toThrow("shop_web not found");
   });

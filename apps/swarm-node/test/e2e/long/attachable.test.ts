@@ -67,11 +67,13 @@ describe("containers of `docker run` in the swarm's networks", { tags }, () => {
       ...["run", "-d", "--name", "db", "--network", "front", "--ip", "10.20.0.200"],
       ...["--network-alias", "store", ...server("db")],
     );
-    for (const name of ["web", "web-1", task, "tasks.web.front"])
+    for (const name of ["web", "web-1", task, "tasks.web.front"]) {
       await untilAnswer([worker, "db"], name, "web");
+    }
     expect(await docker(manager, "exec", task, "cat", "/etc/resolv.conf")).toContain("ndots:2");
-    for (const name of ["db", "store", "10.20.0.200"])
+    for (const name of ["db", "store", "10.20.0.200"]) {
       await untilAnswer([manager, task], name, "db");
+    }
     const format = "{{range .Containers}}{{.Name}} {{.IPv4Address}}{{end}}";
     expect(await docker(worker, "network", "inspect", "-f", format, "front")).toBe(
       "db 10.20.0.200/24",
@@ -218,7 +220,8 @@ describe("containers of `docker run` in the swarm's networks", { tags }, () => {
       (await worker.host.docker(lookUp)).includes("10.20.0.200"),
     );
     await docker(manager, "service", "rm", "who");
-    // As if the agent was killed between the removal of the task's container and that of its networks.
+    // As if the agent was killed between the removal of the task's container and that of its
+    // networks.
     const who = await worker.host.docker(["ps", "-aq", "--filter", "name=who"]);
     await worker.host.docker(["rm", "-f", "late", ...lines(who)]);
     await worker.host.run(["ip", "link", "set", "eth0", "mtu", "1400"]);
@@ -237,10 +240,11 @@ describe("containers of `docker run` in the swarm's networks", { tags }, () => {
       [worker, "db"],
       [manager, task],
       [manager, "new"],
-    ] as const)
+    ] as const) {
       await until(`the MTU of ${container}`, async () => {
         return (await docker(machine, "exec", container, "ip", "link")).includes("mtu 1350");
       });
+    }
     await docker(manager, "exec", task, "sh", "-c", "head -c 300000 /dev/zero >/tmp/large");
     const script = "timeout 20 wget -qO- http://web/large | wc -c";
     expect(await docker(worker, "exec", "db", "sh", "-c", script)).toBe("300000");

@@ -51,7 +51,10 @@ interface ProcessLeft {
   readonly command: string;
 }
 
-/** Returns all processes with the demo's directory in their environment, arguments or working directory. */
+/**
+ * Returns all processes with the demo's directory in their environment, arguments or working
+ * directory.
+ */
 function processesLeft(): ProcessLeft[] {
   const left: ProcessLeft[] = [];
   for (const entry of readdirSync("/proc")) {

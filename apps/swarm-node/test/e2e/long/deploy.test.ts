@@ -11,7 +11,10 @@ const timeoutMs = 200_000;
 /** For polls that run a command over ssh, which keeps one core busy for half a second. */
 const RARELY = { interval: 2_000 };
 
-/** The story of docs/GET-STARTED.md. Only the laptop has the public images, and there is no registry. */
+/**
+ * The story of docs/GET-STARTED.md. Only the laptop has the public images, and there is no
+ * registry.
+ */
 describe("examples/shop, from a laptop to three hosts", { tags: ["engines", ...programs] }, () => {
   let laptop: Laptop;
   let cwd: string;
@@ -55,7 +58,8 @@ describe("examples/shop, from a laptop to three hosts", { tags: ["engines", ...p
     await compose("kill");
   });
 
-  // It installs three machines and ships all images. Beside other tests, that takes over four minutes.
+  // It installs three machines and ships all images. Beside other tests, that takes over four
+  // minutes.
   test("three commands make a swarm, and one deploys the shop", async () => {
     for (const { name } of laptop.servers) await run(`machine add deploy@${name}`);
     // So that the leader does not get the database, and can stay away in the next test.

@@ -47,8 +47,9 @@ test(
       "containers +db +2.0 MB",
       "logs +db +1.\\d MB",
       "images .* MB",
-    ])
+    ]) {
       expect(shown).toMatch(new RegExp(`^h1 +${row}`, "m"));
+    }
     expect(shown).toContain("swarm-node volume rm NAME");
     expect(shown).toMatch(/other files: .*du -xah DISK/);
   },

@@ -65,8 +65,9 @@ describe("the sockets of a node that root runs", { tags: ["hosts", "curl", "setp
     const shared = await socketOf(run("a"));
     const old = join(host.directory, "a", "docker.sock");
     const matrix: string[][] = [];
-    for (const socket of [shared, await socketOf(own), old])
+    for (const socket of [shared, await socketOf(own), old]) {
       matrix.push(await Promise.all(["root", "deploy", "guest"].map((as) => whoIsAt(socket, as))));
+    }
     expect(matrix).toEqual([
       ["Waggle", "Waggle", ""],
       ["Waggle", "", "Waggle"],

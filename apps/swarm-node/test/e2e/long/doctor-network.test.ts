@@ -37,7 +37,10 @@ describe("doctor network", { tags }, () => {
   const doctor = (...args: string[]): Promise<CommandResult> =>
     tryInProcess(nodes[0]!, ["doctor", "network", ...args]);
 
-  /** Waits until the doctor reports exactly these problems, and returns them. A busy machine may cause others at first. */
+  /**
+   * Waits until the doctor reports exactly these problems, and returns them. A busy machine may
+   * cause others at first.
+   */
   async function untilProblems(args: string[], expected: readonly string[]): Promise<Finding[]> {
     let problems: Finding[] = [];
     const look = async (): Promise<string[]> => {
@@ -165,8 +168,9 @@ describe("doctor network", { tags }, () => {
     const host = hosts.get("h3");
     const bin = join(host.directory, "bin");
     await mkdir(bin);
-    for (const name of ["ip", "bridge", "sh"])
+    for (const name of ["ip", "bridge", "sh"]) {
       await symlink((await host.run(["which", name])).trim(), join(bin, name));
+    }
     await restartThird(["env", `PATH=${bin}`]);
     const [program] = await untilProblems(["h3", "h3"], ["fault h3 overlay"]);
     expect(program?.fix).toBe("on h3: apt-get install nftables && systemctl restart swarm-node");

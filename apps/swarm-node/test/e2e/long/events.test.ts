@@ -43,8 +43,9 @@ test("docker events and swarm-node events show secrets, configs and networks", a
     ["config", "create", "conf", "-"],
     ["network", "create", "-d", "overlay", "net"],
     ["secret", "rm", "key"],
-  ])
+  ]) {
     await docker(manager).run(...args);
+  }
   const names = ["key", "conf", "net"].flatMap((name) => ["--filter", `secret=${name}`]);
   const args = [
     "events",
@@ -84,8 +85,9 @@ test("each manager reports on all managers, and on the load of all nodes", async
     "manager-3",
   ]);
   expect(Managers.map(({ NodeID }) => NodeID)).toContain(Leader);
-  for (const { Raft } of Managers)
+  for (const { Raft } of Managers) {
     expect(Raft!.Latency.Apply.Max.some((ms) => ms !== null)).toBe(true);
+  }
   const loads = await waitUntil("three loads", async () => {
     const { Nodes } = await swarm.managers[2]!.client.swarm.load();
     return Nodes.length === 3 ? Nodes : undefined;

@@ -94,7 +94,10 @@ test("a detached command runs on", async () => {
   await expect.poll(() => readFile(file, "utf8")).toBe("done\n");
 });
 
-/** Runs a client in a terminal. Its command changes the size of that terminal, and waits until its own has followed. */
+/**
+ * Runs a client in a terminal. Its command changes the size of that terminal, and waits until its
+ * own has followed.
+ */
 function inTerminal(command: string, target = "web.1"): Promise<CommandResult> {
   const inner = [
     'until [ "$(stty size)" = "30 100" ]; do sleep 0.05; done',

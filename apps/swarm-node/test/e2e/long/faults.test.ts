@@ -16,7 +16,10 @@ beforeAll(async () => {
 
 afterAll(() => swarm.stop());
 
-/** The process of each task. If it is the same before and after a fault, no task was restarted or moved. */
+/**
+ * The process of each task. If it is the same before and after a fault, no task was restarted or
+ * moved.
+ */
 function processes(tasks: readonly TaskJson[]): Record<string, number | undefined> {
   return Object.fromEntries(tasks.map((task) => [task.ID, task.Status.ContainerStatus?.PID]));
 }
@@ -114,8 +117,8 @@ describe("a swarm under faults", () => {
     const workerId = await swarm.nodeIdOf(worker);
     const own = before.filter((task) => task.NodeID === workerId);
     expect(own.length).toBeGreaterThan(0);
-    // The other nodes are frozen during the restart, because it can take longer on this machine than the time after
-    // which they consider the worker failed.
+    // The other nodes are frozen during the restart, because it can take longer on this machine
+    // than the time after which they consider the worker failed.
     const others = swarm.nodes.filter((node) => node !== worker && node.pid !== undefined);
     for (const node of others) swarm.freeze(node);
     await swarm.kill(worker);

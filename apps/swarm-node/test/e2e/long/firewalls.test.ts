@@ -74,8 +74,9 @@ describe("machines whose firewalls allow only ssh", { tags, timeout: 600_000 }, 
     expect(await run("machine add root@h2 --open-ports")).not.toContain("blocked");
     for (const address of ["10.88.0.1", "10.88.0.2"]) {
       const ask = `curl -sk -m 5 --connect-to ::${address}: https://shop.test/`;
-      for (const task of ["h1", "h2"])
+      for (const task of ["h1", "h2"]) {
         await expect.poll(() => laptop.shell(ask).catch(String)).toBe(task);
+      }
       const connect = `curl -s -m 1 -w %{num_connects} ${address}:2377 || true`;
       expect(await laptop.shell(connect)).toBe("0");
     }
@@ -121,7 +122,8 @@ test(
     const outputs = await Promise.all([add("root@h2 --role worker"), add("root@h3 --role worker")]);
     // A lost rule would be added again.
     expect(outputs.join().match(/Added .* root@h1/g)).toHaveLength(2);
-    for (const host of hosts)
+    for (const host of hosts) {
       expect((await host.run(["ufw", "show", "added"])).match(/allow from/g)).toHaveLength(4);
+    }
   },
 );

@@ -14,9 +14,10 @@ const tags = ["hosts", "curl", "docker", "nft"];
 const LARGE = 300_000;
 
 /**
- * Answers with its slot and the client's address, by TCP and UDP. `/large` is a long answer, `/get/URL` the length of
- * another server's answer, and `/udp/HOST` that of the answer to a datagram as large as the first MTU allows. `/kept/URL` also
- * says whether it used the connection of the last such request.
+ * Answers with its slot and the client's address, by TCP and UDP. `/large` is a long answer,
+ * `/get/URL` the length of another server's answer, and `/udp/HOST` that of the answer to a
+ * datagram as large as the first MTU allows. `/kept/URL` also says whether it used the connection
+ * of the last such request.
  */
 const SERVER = `
   const { createSocket } = require("node:dgram");
@@ -161,8 +162,9 @@ describe("networks that adapt to their hosts", { tags }, () => {
     const format = "{{range .Endpoint.VirtualIPs}}{{println .Addr}}{{end}}";
     const addresses = lines(await docker.run("service", "inspect", "-f", format, "web"));
     const inFront = addresses.find((each) => each.startsWith("10.60.0."))!.replace("/25", "");
-    for (const target of [`${first.address}:80`, `${inFront}:3000`])
+    for (const target of [`${first.address}:80`, `${inFront}:3000`]) {
       await untilAnswer(second, `${web}/db:3000/get/${target}/`, "ENETUNREACH".length);
+    }
   });
 
   test("with a label, tasks on all nodes see the client's address", async () => {
@@ -196,8 +198,9 @@ describe("networks that adapt to their hosts", { tags }, () => {
       "127.0.0.1:8080",
       "127.0.0.1/get/direct:3000",
       `${second.address}:8080`,
-    ].flatMap((each) => [each, each]))
+    ].flatMap((each) => [each, each])) {
       expect(await get(first, `http://${url}/`)).toMatch(/^\d/);
+    }
     expect(await get(small, `http://${first.address}/`)).toMatch(/^1 10\.60\.2\./);
   });
 

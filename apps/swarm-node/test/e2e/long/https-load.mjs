@@ -1,6 +1,6 @@
-// https-load.mjs ROOT HOST ADDRESS...: sends GET and POST requests for the host name to each address.
-// Port 9000 has what it saw as JSON, and records each request for /report?TIME.
-// A request for /slow lets the clients pause longer between their requests, until one for /fast.
+// https-load.mjs ROOT HOST ADDRESS...: sends GET and POST requests for the host name to each
+// address. Port 9000 has what it saw as JSON, and records each request for /report?TIME. A request
+// for /slow lets the clients pause longer between their requests, until one for /fast.
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";

@@ -73,7 +73,10 @@ describe("an application with HTTPS and a schedule, on three hosts", { tags }, (
   const setPace = (pace: "slow" | "fast") =>
     laptop.host.run(["curl", "-sSf", `${laptop.host.address}:9000/${pace}`]);
   const countReports = async () => (await seen()).reports.length;
-  /** This may take a minute in which nothing else changes, so the clients send fewer requests meanwhile. */
+  /**
+   * This may take a minute in which nothing else changes, so the clients send fewer requests
+   * meanwhile.
+   */
   const untilReports = async (count: number): Promise<void> => {
     await setPace("slow");
     await expect.poll(countReports, WAIT).toBeGreaterThanOrEqual(count);
@@ -121,8 +124,9 @@ describe("an application with HTTPS and a schedule, on three hosts", { tags }, (
       alive.map(({ address }) => address),
     );
     const input = `nameserver ${laptop.host.address}\n`;
-    for (const server of alive)
+    for (const server of alive) {
       await server.run(["sh", "-c", "rm -f /etc/resolv.conf && cat > /etc/resolv.conf"], { input });
+    }
   });
 
   afterAll(async () => {
@@ -180,10 +184,11 @@ describe("an application with HTTPS and a schedule, on three hosts", { tags }, (
     await untilReports((await countReports()) + 1);
     await renew();
     // A GET is repeated at another task. A POST is not, because the lost task may have handled it.
-    for (const { method, failures: lost } of await clients())
+    for (const { method, failures: lost } of await clients()) {
       expect(lost).toEqual(
         method === "GET" || lost.length === 0 ? [] : [expect.stringMatching(/^502/)],
       );
+    }
   });
 
   test("a user with the role deploy updates the stack without SSH, and is refused another", async () => {

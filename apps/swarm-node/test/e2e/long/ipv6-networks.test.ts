@@ -15,7 +15,10 @@ const tags = ["engines", "curl", "nft", "wg", "wireguard-go"];
 
 const WAIT = { pollMs: 200 };
 
-/** Answers with the client's address, and at `/NAME` with the status from the IPv6 address of that name. */
+/**
+ * Answers with the client's address, and at `/NAME` with the status from the IPv6 address of that
+ * name.
+ */
 const SERVER = `
   const http = require("node:http");
   http.createServer(({ url, socket }, response) => {

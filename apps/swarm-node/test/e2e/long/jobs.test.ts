@@ -26,7 +26,10 @@ async function replicas(name: string): Promise<string> {
   return docker.run("service", "ls", "--filter", `name=${name}`, "--format", "{{.Replicas}}");
 }
 
-/** Largest number of completed tasks that ran at the same time. Both times are from the leader's clock. */
+/**
+ * Largest number of completed tasks that ran at the same time. Both times are from the leader's
+ * clock.
+ */
 function concurrency(tasks: readonly TaskJson[]): number {
   const beginOf = (task: TaskJson): number => Date.parse(task.CreatedAt);
   const endOf = (task: TaskJson): number => Date.parse(task.UpdatedAt);
@@ -98,7 +101,8 @@ describe("a rollback", () => {
     const id = lines(created)[0]!;
     await swarm.running(id, 3);
     await docker.run("service", "update", "--env-add", "A=1", "web");
-    // The command line monitors the tasks by its own clock. It can return before the update has ended.
+    // The command line monitors the tasks by its own clock. It can return before the update has
+    // ended.
     await expect.poll(status).toBe("completed: update completed\n");
     const replaced = await swarm.running(id, 3);
     await docker.run("service", "rollback", "--detach", "web");

@@ -155,8 +155,9 @@ describe("the page on load balancers", { tags }, () => {
       `certificate authority set ${directoryUrl} --ca-file ${serverRootFile} --accept-terms`,
     );
     const words = ["--cacert", issuingRootFile, ...FORGED, "-L", `http://${SHOP}`];
-    for (const { address } of [balancer, balancer, h2])
+    for (const { address } of [balancer, balancer, h2]) {
       await expect.poll(() => curl(address, ...words), WAIT).toBe(`${client.address} https`);
+    }
   });
 
   test("a node with another program of Node replaces its relay, and loses no request", async () => {
@@ -176,10 +177,11 @@ describe("the page on load balancers", { tags }, () => {
   test("with TLS ended in front, tasks see the client, and certificates are renewed", async () => {
     await follow("End TLS");
     const words = ["--cacert", file("both.pem"), ...FORGED, "-L", `http://${SHOP}`];
-    for (const version of ["--http1.1", "--http2"])
+    for (const version of ["--http1.1", "--http2"]) {
       await expect
         .poll(() => curl(balancer.address, version, ...words), WAIT)
         .toBe(`${client.address} https`);
+    }
     expect(await run(`certificate renew ${SHOP}`)).toContain("Renewed.");
   });
 

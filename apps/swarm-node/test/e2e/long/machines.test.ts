@@ -61,8 +61,9 @@ describe("machines over a real ssh", { tags: ["hosts", "sshd", "sudo"] }, () => 
     const pid = () => laptop.hosts.get("h1").run(["cat", "/var/lib/waggle/node.pid"]);
     const before = await pid();
     // The launcher tells which release a machine has.
-    for (const server of [laptop.hosts.get("h1"), h3])
+    for (const server of [laptop.hosts.get("h1"), h3]) {
       await server.run(["sh", "-c", "echo '# earlier' >>/usr/local/bin/swarm-node"]);
+    }
     await h3.run(["mv", "/var/lib/waggle/node.pid", "/var/lib/waggle/pid"]);
     await expect(asGuest("machine update")).rejects.toThrow(/stopped at h3.*Not changed: h1/s);
     expect(await pid()).toBe(before);

@@ -6,7 +6,10 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 const PAGE = resolve(import.meta.dirname, "../../../../../docs/MOVING.md");
 
-/** `web` fetches a page from `db` on the other host, again and again. Docker Swarm needs IPVS for virtual IPs and ingress ports. */
+/**
+ * `web` fetches a page from `db` on the other host, again and again. Docker Swarm needs IPVS for
+ * virtual IPs and ingress ports.
+ */
 const stackOf = (port: number): string => `
 version: "3.8"
 x-common: &common { image: "waggle-test:1", stop_grace_period: 0s }

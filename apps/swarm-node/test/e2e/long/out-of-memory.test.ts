@@ -21,9 +21,11 @@ test(
     const Labels = { "waggle.route.host": "web.test", "waggle.route.port": "80" };
     await services.create({ ...specOf("web", "process", "sleep 600"), Labels });
     const relay = await waitUntil("the relay", async () => {
-      for (const pid of await host.processes())
-        if (/relay(-main\.ts|\.js)/.test(await readFile(`/proc/${pid}/cmdline`, "utf8")))
+      for (const pid of await host.processes()) {
+        if (/relay(-main\.ts|\.js)/.test(await readFile(`/proc/${pid}/cmdline`, "utf8"))) {
           return pid;
+        }
+      }
       return undefined;
     });
 

@@ -96,8 +96,8 @@ describe("processes in networks", { tags }, () => {
   };
 
   /**
-   * Returns what tasks have on the hosts: folders, devices and network namespaces. The machine lists the namespaces of
-   * all hosts.
+   * Returns what tasks have on the hosts: folders, devices and network namespaces. The machine
+   * lists the namespaces of all hosts.
    */
   const traces = async (taskIds: readonly string[]): Promise<string[]> => {
     const folders = nodes.map(({ dataDirectory }) => readdir(join(dataDirectory, "processes")));

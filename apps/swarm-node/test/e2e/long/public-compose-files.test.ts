@@ -1,4 +1,5 @@
-// Compose files as people wrote them. They are only planned, never run: they mount paths of the host.
+// Compose files as people wrote them. They are only planned, never run: they mount paths of the
+// host.
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createClient } from "@waggle/client";

@@ -10,7 +10,10 @@ import {
 import { createHosts, type Host } from "@waggle/test-hosts";
 import { expect, onTestFinished, test } from "vitest";
 
-/** Answers with its slot and pid, also when it is unhealthy or should stop. At `/names`, counts the addresses of `web`. */
+/**
+ * Answers with its slot and pid, also when it is unhealthy or should stop. At `/names`, counts the
+ * addresses of `web`.
+ */
 const SERVER = `process.on("SIGTERM", () => undefined);
   require("node:http").createServer(async ({ url }, response) => response.end(url === "/names"
     ? String((await require("node:dns").promises.resolve4("tasks.web")).length)
@@ -58,8 +61,9 @@ test(
     );
     const untilServing = async (...slots: string[]): Promise<void> => {
       const slotsOn = async (host: Host) => (await answersOf(host)).map((answer) => answer[0]);
-      for (const host of [owner, overlay, relay])
+      for (const host of [owner, overlay, relay]) {
         await expect.poll(() => slotsOn(host)).toEqual(slots);
+      }
       const names = `http://${overlay.address}:8081/names`;
       await expect.poll(() => get(overlay, names)).toBe(String(slots.length));
     };

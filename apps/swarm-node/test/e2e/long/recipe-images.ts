@@ -12,7 +12,10 @@ const FILES = [
   "lib/dict_snowball.so",
 ];
 
-/** As in the official image, only a new database takes the password, and only other hosts must give it. */
+/**
+ * As in the official image, only a new database takes the password, and only other hosts must give
+ * it.
+ */
 const ENTRYPOINT = `set -e
 [ "$1" = postgres ] || exec "$@"
 mkdir -p "$PGDATA"

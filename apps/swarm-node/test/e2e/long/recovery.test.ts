@@ -55,7 +55,10 @@ async function shell(script: string): Promise<string> {
   return stdout;
 }
 
-/** Types a block of commands under a heading, with the values of this test in place of the page's examples. */
+/**
+ * Types a block of commands under a heading, with the values of this test in place of the page's
+ * examples.
+ */
 function type(heading: string, values: Record<string, string> = {}, block = 0): Promise<string> {
   const section = PAGE.split("\n## ").find((text) => text.startsWith(`${heading}\n`))!;
   let script = [...section.matchAll(/```sh\n(.*?)```/gs)][block]![1]!;

@@ -22,7 +22,10 @@ const tags = ["engines", "curl", "nft", "setpriv"];
 
 const EXAMPLE = resolve(import.meta.dirname, "../../../../../examples/counter");
 
-/** Sends requests until SIGTERM, each on a new connection. Prints a line at its first answer, and its failures at the end. */
+/**
+ * Sends requests until SIGTERM, each on a new connection. Prints a line at its first answer, and
+ * its failures at the end.
+ */
 const CLIENT = `
   const failures = [];
   let isDone = false;
@@ -37,7 +40,10 @@ const CLIENT = `
     console.log(JSON.stringify(failures));
   })();`;
 
-/** Opens one connection for each replica, several times over. Prints when all were answered, and each error. */
+/**
+ * Opens one connection for each replica, several times over. Prints when all were answered, and
+ * each error.
+ */
 const IDLE_CLIENT = `
   let waiting = 9;
   for (let at = 0; at < 9; at++)
@@ -46,7 +52,10 @@ const IDLE_CLIENT = `
       .on("error", ({ code }) => console.log(code))
       .write("POST / HTTP/1.1\\r\\nHost: web\\r\\nContent-Length: 9\\r\\n\\r\\n");`;
 
-/** h1 has overlay networks and an Engine. h2 runs without root. h3 has an Engine, and no overlay networks. */
+/**
+ * h1 has overlay networks and an Engine. h2 runs without root. h3 has an Engine, and no overlay
+ * networks.
+ */
 describe("a swarm with and without overlay networks", { tags }, () => {
   let set: Hosts | undefined;
   let hosts: readonly [Host, Host, Host];
@@ -201,8 +210,9 @@ describe("a swarm with and without overlay networks", { tags }, () => {
       ...["proxied", "--label", "waggle.proxy-protocol=2", ...on(hosts[0]), "-p", "8300:3000"],
       ...["process", process.execPath, "-e", server],
     );
-    for (const host of [hosts[0], hosts[2]])
+    for (const host of [hosts[0], hosts[2]]) {
       await untilAnswers(() => from(host, 8300), [hosts[1].address]);
+    }
   });
 
   test("the example's stack runs as containers", async () => {

@@ -44,8 +44,9 @@ describe("who reaches what through relays", { tags }, () => {
 
   beforeAll(async () => {
     hosts = await createHosts({ count: 3, engines: false });
-    for (const host of hosts.all)
+    for (const host of hosts.all) {
       await host.run(["ip", "addr", "add", `${ipv6Of(host)}/64`, "dev", "eth0", "nodad"]);
+    }
     const h1 = hosts.get("h1");
     const manager = createTestNode({
       name: h1.name,
@@ -84,13 +85,16 @@ describe("who reaches what through relays", { tags }, () => {
     ]);
     if (name !== "h3") addresses.push("127.0.0.1");
     const expected = new Map<string, string>();
-    for (const address of addresses)
-      for (const protocol of ["tcp", "udp"])
-        for (const service of SERVICES)
+    for (const address of addresses) {
+      for (const protocol of ["tcp", "udp"]) {
+        for (const service of SERVICES) {
           expected.set(
             [protocol, address, service.port].join(),
             service.isReady ? `${service.name}.1` : "",
           );
+        }
+      }
+    }
 
     const unanswered = new Set(expected.keys());
     const wrong: string[] = [];
@@ -118,7 +122,8 @@ describe("who reaches what through relays", { tags }, () => {
       await expect(decoy(`/via/${name}_ADDRESS`)).rejects.toThrow(/502/);
     }
     const port = await decoy("/env/FAR_PORT");
-    for (const address of [h2.address, `[${ipv6Of(h2)}]`])
+    for (const address of [h2.address, `[${ipv6Of(h2)}]`]) {
       await expect(get(h3, `http://${address}:${port}/`)).rejects.toThrow(/Couldn't connect/);
+    }
   });
 });

@@ -21,7 +21,9 @@ describe("certificates of routes", { tags: ["hosts", "pebble"] }, () => {
 
   const certificate = async (host: string) =>
     (await follower.client.certificates.list()).find(({ Host }) => Host === host);
-  /** The body and the serial number, as a client that trusts only this root gets them from a node. */
+  /**
+   * The body and the serial number, as a client that trusts only this root gets them from a node.
+   */
   const fetchFrom = async (node: string, host: string, rootFile: string): Promise<string> => {
     const to = ["--resolve", `${host}:443:${hosts.get(node).address}`, `https://${host}`];
     const curl = [
@@ -40,8 +42,9 @@ describe("certificates of routes", { tags: ["hosts", "pebble"] }, () => {
   };
   const expectServed = async (host: string, rootFile: string): Promise<void> => {
     const { Serial: serial } = (await certificate(host))!;
-    for (const node of ["h1", "h2"])
+    for (const node of ["h1", "h2"]) {
       await expect.poll(() => fetchFrom(node, host, rootFile), WAIT).toBe(`hello ${serial}`);
+    }
   };
 
   beforeAll(async () => {

@@ -20,7 +20,10 @@ const PORTS = ["--http-port=8080", "--https-port=8443"];
 /** For the password `secret`. */
 const HTPASSWD = "ann:$2b$04$SCrqykRFHtcPmHXhTT9IvOvMM.0JNiCym.ektCGXjtnn2y2JNpLny";
 
-/** Answers with its version and replica, and echoes after an upgrade. The second version is slow to start, and then fails for a while. */
+/**
+ * Answers with its version and replica, and echoes after an upgrade. The second version is slow to
+ * start, and then fails for a while.
+ */
 const SERVER = `const { env } = process;
   let errors = env.VERSION === "two" ? 3 : 0;
   const server = require("node:http").createServer((request, response) =>
@@ -202,8 +205,9 @@ describe("routes on nodes without root", { tags: ["hosts", "curl", "setpriv"] },
     await expect
       .poll(() => run("service update -d --label-add waggle.route.4.host=three.test shop_web"))
       .toBeDefined();
-    for (const address of ADDRESSES)
+    for (const address of ADDRESSES) {
       await expect.poll(() => curl(address, "http://three.test:8080")).toMatch(/^two\./);
+    }
     await expectNoFailure("restart");
 
     for (const name of ["n2", "n3"]) await run(`node update --availability drain ${name}`);
@@ -227,8 +231,9 @@ describe("routes on nodes without root", { tags: ["hosts", "curl", "setpriv"] },
     const restartWithout = async (folders: readonly string[]): Promise<void> => {
       await worker.stop();
       // A relay ends when its folder is deleted.
-      for (const path of [join(worker.dataDirectory, "relay"), ...folders])
+      for (const path of [join(worker.dataDirectory, "relay"), ...folders]) {
         await rm(path, { recursive: true });
+      }
       await expect.poll(() => isOpen("127.0.0.2", 8443)).toBe(false);
       await worker.start();
       await expect.poll(() => statusOf("https://www.web.test:8443")).toMatch(/^30/);
@@ -247,7 +252,8 @@ describe("routes on nodes without root", { tags: ["hosts", "curl", "setpriv"] },
 
   test("the ports close with the last route", async () => {
     await run("service rm shop_web shop_chat");
-    for (const address of ADDRESSES)
+    for (const address of ADDRESSES) {
       for (const port of [8080, 8443]) await expect.poll(() => isOpen(address, port)).toBe(false);
+    }
   });
 });

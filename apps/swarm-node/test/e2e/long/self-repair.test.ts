@@ -20,7 +20,9 @@ const tags = ["engines", "curl", "nft", "conntrack"];
 const BY_EVENT_MS = 30_000;
 const AFTER_START_MS = 120_000;
 
-/** Port 3000 answers with the node's name and the page of the service `page`. Port 3001 is an echo. */
+/**
+ * Port 3000 answers with the node's name and the page of the service `page`. Port 3001 is an echo.
+ */
 const SERVER = `
   require("node:http").createServer(async (request, response) => {
     const page = await fetch("http://page/hostname", { signal: AbortSignal.timeout(2000) }).catch(() => undefined);
@@ -30,7 +32,8 @@ const SERVER = `
   const echo = require("node:dgram").createSocket("udp4").bind(3001);
   echo.on("message", (data, { address, port }) => echo.send(data, port, address));`;
 
-// The manager h1 and the worker h2 each run a process. Only h2 has an Engine and a container. Clients are on h3.
+// The manager h1 and the worker h2 each run a process. Only h2 has an Engine and a container.
+// Clients are on h3.
 describe("the networks of a worker repair themselves", { tags }, () => {
   let hosts: Hosts | undefined;
   let host: Host;
@@ -68,7 +71,10 @@ describe("the networks of a worker repair themselves", { tags }, () => {
     await hosts?.close();
   });
 
-  /** These paths use the published port, the tunnel in both directions, DNS, a virtual IP and the container. */
+  /**
+   * These paths use the published port, the tunnel in both directions, DNS, a virtual IP and the
+   * container.
+   */
   async function untilAllPathsWork(timeoutMs: number): Promise<void> {
     const seen = new Set<string>();
     const ask = async (): Promise<true | undefined> => {

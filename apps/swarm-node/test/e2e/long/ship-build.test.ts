@@ -122,7 +122,8 @@ describe("a build", { tags: ["engines"] }, () => {
         expect(events.splice(0).filter(({ type }) => type === "uploading")).toHaveLength(1);
       }
 
-      // Without `pull`, the Engine's own image of that name comes first. Only that one lacks the folder.
+      // Without `pull`, the Engine's own image of that name comes first. Only that one lacks the
+      // folder.
       await host.docker(["tag", "waggle-test:1", image]);
       const Dockerfile = `FROM ${image}\nRUN --mount=target=/app test ! -e /base`;
       const build = { context: await folderWith({ Dockerfile }), network: "none" };

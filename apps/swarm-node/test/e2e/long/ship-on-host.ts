@@ -1,4 +1,5 @@
-// Builds a folder with the Engine in DOCKER_HOST, and prints the name of the image. Arguments: a node's socket, the folder.
+// Builds a folder with the Engine in DOCKER_HOST, and prints the name of the image. Arguments: a
+// node's socket, the folder.
 import { createClient } from "@waggle/client";
 import { createDeployment } from "../../../../../packages/deploy/src/deployment.ts";
 import { shipSources } from "../../../../../packages/deploy/src/ship.ts";

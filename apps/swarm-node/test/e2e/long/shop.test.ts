@@ -20,7 +20,8 @@ const LOAD_PAUSE_MS = 100;
 const flags = ["--resume-tasks=safe", "--store-secrets"];
 const onWorkers = { constraints: ["node.role==worker"] };
 const restart_policy = { delay: "1s" };
-// Shorter than users would set them. With more retries, a slow start still does not count as a failure.
+// Shorter than users would set them. With more retries, a slow start still does not count as a
+// failure.
 const healthcheck = { interval: "2s", retries: 30 };
 const services = {
   web: {
@@ -55,8 +56,9 @@ describe("the stack of examples/shop on three hosts", { tags }, () => {
     swarm = await HostSwarm.create({ managers: 1, workers: 2, keepsTasks: true, flags });
     await Promise.all([loadShopImages(swarm.hosts), swarm.start()]);
     before = await Promise.all(swarm.machines.map(readTraces));
-    for (const { host } of swarm.machines.filter(({ isManager }) => isManager))
+    for (const { host } of swarm.machines.filter(({ isManager }) => isManager)) {
       await swarm.docker(["node", "update", "--label-add=role=manager", host.name]);
+    }
     shop = await Shop.create({ swarm, directory: swarm.hosts.all[0]!.directory, services });
   });
 
@@ -126,8 +128,9 @@ describe("the stack of examples/shop on three hosts", { tags }, () => {
     await expectAlone(machineOf(packer), packer);
 
     const crashed = new Map<ShopTask, string>();
-    for (const task of tasks)
+    for (const task of tasks) {
       if (machineOf(task) === second) crashed.set(task, await untilRunning(task));
+    }
     await swarm.crash(second);
     await swarm.restart(second);
     // The only replica of a service waits for the managers.

@@ -153,7 +153,8 @@ describe("a Compose file without a version", () => {
 
   test("restarts nothing when it is deployed again", async () => {
     await docker.run("stack", "deploy", "--detach", "-c", COMPOSE, "jobs");
-    // This change replaces tasks. So if the previous deployment had replaced any, they would be visible by now.
+    // This change replaces tasks. So if the previous deployment had replaced any, they would be
+    // visible by now.
     await docker.run("service", "scale", "-d", "jobs_worker=3");
     const id = await serviceId("jobs_worker");
     const grown = await swarm.running(id, 3);

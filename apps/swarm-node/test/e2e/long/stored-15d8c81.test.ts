@@ -42,11 +42,14 @@ async function visitShop(port: number): Promise<string> {
 }
 
 async function expectObjects({ client }: LocalNode): Promise<void> {
-  for (const kind of ["services", "secrets", "networks", "stacks"] as const)
-    for (const [name, value] of Object.entries(VALUES[kind]))
+  for (const kind of ["services", "secrets", "networks", "stacks"] as const) {
+    for (const [name, value] of Object.entries(VALUES[kind])) {
       await expect.poll(() => client[kind].inspect(name)).toMatchObject(value);
-  for (const kind of ["jobs", "routes", "users"] as const)
+    }
+  }
+  for (const kind of ["jobs", "routes", "users"] as const) {
     expect(await client[kind].list()).toMatchObject(Object.values(VALUES[kind]));
+  }
   for (const [name, runs] of Object.entries(VALUES.runs)) {
     const found = (await client.jobs.runs(name)).map((each) => [each.Number, each]);
     expect(Object.fromEntries(found)).toMatchObject(runs);
@@ -64,9 +67,11 @@ test("a swarm of 15d8c81 has all its objects, serves its route and user, and rol
   const { client } = manager;
   await expectObjects(manager);
   expect(await client.swarm.inspect()).toMatchObject(VALUES.swarm);
-  for (const kind of ["nodes", "volumes"] as const)
-    for (const [name, value] of Object.entries(VALUES[kind]))
+  for (const kind of ["nodes", "volumes"] as const) {
+    for (const [name, value] of Object.entries(VALUES[kind])) {
       expect(await client[kind].inspect(name)).toMatchObject(value);
+    }
+  }
 
   const env = { WAGGLE_CREDENTIALS: readFileSync(join(FOLDER, "ci.credentials"), "utf8") };
   await expect

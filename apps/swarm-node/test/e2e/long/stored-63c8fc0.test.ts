@@ -20,9 +20,11 @@ beforeAll(async () => {
 afterAll(() => swarm.close());
 
 async function expectObjects({ client }: LocalNode): Promise<void> {
-  for (const kind of ["services", "secrets", "configs", "networks"] as const)
-    for (const [name, value] of Object.entries(VALUES[kind]))
+  for (const kind of ["services", "secrets", "configs", "networks"] as const) {
+    for (const [name, value] of Object.entries(VALUES[kind])) {
       await expect.poll(() => client[kind].inspect(name)).toMatchObject(value);
+    }
+  }
 }
 
 test("the managers of 63c8fc0 have the same state hash", async () => {
@@ -36,11 +38,13 @@ test("a swarm of 63c8fc0 has all its objects, and runs its services but not its 
   const { client } = manager;
   await expectObjects(manager);
   expect(await client.swarm.inspect()).toMatchObject(VALUES.swarm);
-  for (const [name, value] of Object.entries(VALUES.nodes))
+  for (const [name, value] of Object.entries(VALUES.nodes)) {
     expect(await client.nodes.inspect(name)).toMatchObject(value);
+  }
 
-  for (const [name, replicas] of Object.entries({ web: 3, each: 4, api: 2 }))
+  for (const [name, replicas] of Object.entries({ web: 3, each: 4, api: 2 })) {
     await swarm.runningAgain(name, replicas);
+  }
   const job = await client.tasks.list({ filters: { service: "once" } });
   expect(job.map(({ ID }) => ID).sort()).toEqual(Object.keys(VALUES.job));
 

@@ -48,8 +48,9 @@ test(
     const base = layerOf(dirname(busybox), "busybox");
     const [first, second] = [imageOf(base), imageOf(base, layerOf("/etc", "group"))];
     const upload = async ({ digest, blobs }: typeof first): Promise<void> => {
-      for (const { descriptor, bytes } of blobs)
+      for (const { descriptor, bytes } of blobs) {
         await node.client.artifacts.upload({ ...descriptor, content: Readable.from([bytes]) });
+      }
       await node.client.artifacts.create(digest);
     };
     const statusOf = (service: string) =>

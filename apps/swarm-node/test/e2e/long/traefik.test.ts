@@ -42,7 +42,10 @@ test("Traefik, deployed over ssh, routes after restarts and updates", { tags }, 
       TRAEFIK: traefik.trim(),
       VERSION,
     });
-  /** Traefik asks each task once in a round, but the order changes. Five requests always contain a whole round of three. */
+  /**
+   * Traefik asks each task once in a round, but the order changes. Five requests always contain a
+   * whole round of three.
+   */
   const answers = async (): Promise<string[]> => {
     const urls = [...Array<string>(5).fill("http://blog.test/"), "http://wiki.test/"];
     const text = await second.run([

@@ -39,7 +39,8 @@ describe("a pinned volume on hosts with Engines", { tags: ["engines"] }, () => {
     waitUntil(text, async () => (await explanation()).includes(text) || undefined);
 
   beforeAll(async () => {
-    // A manager that reaches no other node waits 30 s longer before it calls one down. So there is a third node.
+    // A manager that reaches no other node waits 30 s longer before it calls one down. So there is
+    // a third node.
     swarm = await HostSwarm.create({ managers: 1, workers: 2, engines: ["h1", "h2"] });
     [manager, worker] = swarm.machines as [Machine, Machine];
     await Promise.all([swarm.start(), loadTestImage([manager.host, worker.host])]);

@@ -10,7 +10,9 @@ import {
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 const WRITERS = 64;
-/** The managers are killed after this many acknowledged writes. Each writer has made some by then. */
+/**
+ * The managers are killed after this many acknowledged writes. Each writer has made some by then.
+ */
 const WRITES = 5 * WRITERS;
 
 /** Names of services. */

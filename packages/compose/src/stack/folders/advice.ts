@@ -1,4 +1,5 @@
-// Advice on how a path becomes files or a volume. Each must lead to a project that deploys, without the opposite advice.
+// Advice on how a path becomes files or a volume. Each must lead to a project that deploys, without
+// the opposite advice.
 import type { Stats } from "node:fs";
 import type { ServiceContext } from "../context.ts";
 import { FILE_BYTES_END } from "../limits.ts";
@@ -10,8 +11,11 @@ export function howToWrite({ project, folders }: ServiceContext, path: string): 
   const keys = [...new Set(folders.uses.filter((use) => use.path === path).map(({ key }) => key))];
   const users = keys.flatMap((key) => project.model.services[key] ?? []);
   // Processes have no volumes, and those of global services cannot be filled.
-  if (users.some(({ image, deploy }) => image === "process" || deploy?.mode?.startsWith("global")))
+  if (
+    users.some(({ image, deploy }) => image === "process" || deploy?.mode?.startsWith("global"))
+  ) {
     return "If the service writes to it, mount an absolute path of the nodes";
+  }
   const choice = choiceText(project, displayPath(project, path), "volume");
   const tasks = users.reduce((sum, { deploy, scale }) => sum + (deploy?.replicas ?? scale ?? 1), 0);
   if (tasks <= 1) return `If the service writes to it, write ${choice}`;
@@ -31,7 +35,10 @@ export function howToWrite({ project, folders }: ServiceContext, path: string): 
     : `If a task writes to it, and all ${tasks} tasks may run on one node, write ${choice}`;
 }
 
-/** Advice on how a path that is a volume becomes files. Empty for a file that may be too large for that. */
+/**
+ * Advice on how a path that is a volume becomes files. Empty for a file that may be too large for
+ * that.
+ */
 export function howToSend(
   { project }: ServiceContext,
   shown: string,

@@ -18,8 +18,9 @@ export function choicesOf(
   const choices = new Map<string, FolderChoice>();
   const given = project.model["x-folders"] ?? {};
   for (const [key, service] of Object.entries(project.model.services)) {
-    if (service["x-folders"] !== undefined)
+    if (service["x-folders"] !== undefined) {
       root.at("services", key, "x-folders").refuse("write it at the top level of the file");
+    }
   }
   if (typeof given !== "object" || Array.isArray(given)) {
     root.at("x-folders").refuse("must be a mapping, such as `{ ./data: volume, ./src: files }`");
@@ -32,8 +33,9 @@ export function choicesOf(
     const choice = CHOICES.find((each) => each === type);
     if (choice === undefined) report.refuse("must be files, volume or empty");
     else choices.set(path, choice);
-    if (!uses.some((use) => pathWithin(path, use.path) !== undefined))
+    if (!uses.some((use) => pathWithin(path, use.path) !== undefined)) {
       report.notice("has no effect: no service mounts this as a relative path");
+    }
   }
   return choices;
 }
@@ -41,12 +43,16 @@ export function choicesOf(
 /** An entry is a choice, or a mapping with `type` and `x-standby`. */
 function typeOf(entry: unknown, report: Diagnostics): unknown {
   if (typeof entry !== "object" || entry === null || Array.isArray(entry)) return entry;
-  for (const key of Object.keys(entry).filter((each) => each !== "type" && each !== STANDBY_KEY))
+  for (const key of Object.keys(entry).filter((each) => each !== "type" && each !== STANDBY_KEY)) {
     report.at(key).refuse(`unknown key. Write \`type\` or \`${STANDBY_KEY}\``);
+  }
   return "type" in entry ? entry.type : "volume";
 }
 
-/** Returns the YAML snippet that selects this choice for a path such as `./data`. It includes the `x-folders` key only if pasting it cannot duplicate that key. */
+/**
+ * Returns the YAML snippet that selects this choice for a path such as `./data`. It includes the
+ * `x-folders` key only if pasting it cannot duplicate that key.
+ */
 export function choiceText({ model }: Project, shown: string, choice: FolderChoice): string {
   const entry = `${/^[\w./-]+$/.test(shown) ? shown : JSON.stringify(shown)}: ${choice}`;
   const mounts = Object.values(model.services).flatMap(({ volumes = [] }) => volumes);

@@ -1,4 +1,5 @@
-// Decides what each relative path becomes: first `x-folders`, then what it became earlier, and last a guess.
+// Decides what each relative path becomes: first `x-folders`, then what it became earlier, and last
+// a guess.
 import type { Stats } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { basename, dirname, relative } from "node:path";
@@ -19,19 +20,26 @@ import {
   relativeMountsOf,
 } from "./paths.ts";
 
-// Guesses whether a folder holds data, if neither `x-folders` nor an earlier deployment decides it. A wrong guess drops no file, and has a notice.
+// Guesses whether a folder holds data, if neither `x-folders` nor an earlier deployment decides it.
+// A wrong guess drops no file, and has a notice.
 
 const DATA_NAME =
   /(?:(?<!meta|test)data|\b(?:db|database|storage|state|volumes?|uploads?|downloads|media|logs?|cache|tmp|backups?|letsencrypt))$/i;
 
-/** Matches the names of folders whose files people edit. For these, the folder's owner and mount target do not matter. */
+/**
+ * Matches the names of folders whose files people edit. For these, the folder's owner and mount
+ * target do not matter.
+ */
 const CODE_NAME =
   /\b(?:src|site|static|public|dist|templates|scripts|migrations|dashboards|provisioning|conf\.d)$/i;
 
 /** Databases, logs, and the certificates of Traefik. */
 const DATA_FILE_NAME = /(?:\.(?:db|sqlite3?|log)|^acme\.json)$/i;
 
-/** Whether the application evidently writes to this mount. `owner` is the uid that owns the project folder. */
+/**
+ * Whether the application evidently writes to this mount. `owner` is the uid that owns the project
+ * folder.
+ */
 async function isData(
   { source = "", target = "", read_only: isReadOnly }: Mount,
   stats: Stats,
@@ -54,7 +62,10 @@ export type PathStorage = { readonly reason: "chosen" | "earlier" | "guessed" } 
   | { readonly kind: "volume"; readonly volume: FolderVolume; readonly subpath: string }
 );
 
-/** Decides how each relative path of a project is stored on the nodes. The decision applies to all services, including those that only read the path. */
+/**
+ * Decides how each relative path of a project is stored on the nodes. The decision applies to all
+ * services, including those that only read the path.
+ */
 export class ProjectFolders {
   readonly history: MountHistory;
   readonly uses: readonly RelativeMount[];
@@ -97,7 +108,10 @@ export class ProjectFolders {
     return this.#storageByPath.get(path) ?? { kind: "files", reason: "guessed" };
   }
 
-  /** Whether the notice about a guess is reported at this mount: the first one of its path that can write, or else the first. */
+  /**
+   * Whether the notice about a guess is reported at this mount: the first one of its path that can
+   * write, or else the first.
+   */
   explainsGuess(mount: Mount): boolean {
     const all = this.uses.filter(({ path }) => path === mount.source).map((use) => use.mount);
     const first = all.find(({ read_only: isReadOnly }) => isReadOnly !== true) ?? all[0];
@@ -122,8 +136,9 @@ export class ProjectFolders {
     if (own !== undefined && this.history.mountsOf(own).length > 0) return own;
     const name = this.history.volumeOf(folder);
     const mounts = name === undefined ? [] : this.history.mountsOf(name);
-    if (mounts.some(({ VolumeOptions: at }) => (at?.Subpath ?? "") === relative(folder, path)))
+    if (mounts.some(({ VolumeOptions: at }) => (at?.Subpath ?? "") === relative(folder, path))) {
       return name;
+    }
     return folder === dirname(folder) ? undefined : this.#mountedVolumeOf(path, dirname(folder));
   }
 
@@ -132,16 +147,19 @@ export class ProjectFolders {
     if (choice === "files") return { kind: "files", reason: "chosen" };
     const uses = this.uses.filter((use) => use.path === path);
     const isInVolume = this.#mountedVolumeOf(path) !== undefined;
-    if (choice === undefined && !isInVolume && this.history.isSentAsFiles(path, uses))
+    if (choice === undefined && !isInVolume && this.history.isSentAsFiles(path, uses)) {
       return { kind: "files", reason: "earlier" };
+    }
     const reason = choice === undefined ? "guessed" : "chosen";
     const stats = await tryStat(path);
     const isFolder = stats?.isDirectory() ?? true;
-    if (stats?.isDirectory() !== true && this.history.fileVolumeOf(path) !== undefined)
+    if (stats?.isDirectory() !== true && this.history.fileVolumeOf(path) !== undefined) {
       return { ...this.#fileVolume(path), reason: choice ? "chosen" : "earlier" };
+    }
     const earlier = isFolder ? this.history.volumeOf(path) : undefined;
-    if (earlier !== undefined)
+    if (earlier !== undefined) {
       return { ...this.#ownVolume(path, earlier), reason: choice ? "chosen" : "earlier" };
+    }
     const outer = this.#storageByPath.get(dirname(path));
     if (outer?.kind === "volume") return { ...outer, subpath: relative(outer.volume.path, path) };
     if (uses.length === 0) return undefined;
@@ -162,7 +180,10 @@ export class ProjectFolders {
     return { ...this.#ownVolume(path, nameOfPath(this.#project, path, isAround)), reason };
   }
 
-  /** Whether this mount writes a data file that needs a volume. Processes have no volumes, and those of global services cannot be filled. */
+  /**
+   * Whether this mount writes a data file that needs a volume. Processes have no volumes, and those
+   * of global services cannot be filled.
+   */
   #writesData({ key, path, mount }: RelativeMount): boolean {
     const { image, deploy } = this.#project.model.services[key] ?? {};
     if (image === "process" || deploy?.mode?.startsWith("global") === true) return false;

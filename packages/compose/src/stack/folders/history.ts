@@ -1,4 +1,5 @@
-// What the paths of a project became in earlier deployments. The services and volumes of the swarm show that.
+// What the paths of a project became in earlier deployments. The services and volumes of the swarm
+// show that.
 import { join, posix } from "node:path";
 import type { MountJson, ServiceSpecJson } from "@waggle/client";
 import type { Project } from "../../model/project.ts";
@@ -12,7 +13,10 @@ import {
   type RelativeMount,
 } from "./paths.ts";
 
-/** On a service: the folders that it gets as files, as a JSON list. The digest of a bundle does not name its folder. */
+/**
+ * On a service: the folders that it gets as files, as a JSON list. The digest of a bundle does not
+ * name its folder.
+ */
 export const FOLDERS_LABEL = "waggle.folders";
 
 /** Looks up how the deployed stack mounts the project's paths. */
@@ -47,7 +51,10 @@ export class MountHistory {
     return Mounts.find(({ Type, Target }) => Type === "bind" && Target === target)?.Source;
   }
 
-  /** Whether a service mounts this host path, or has left a pin for it, such as `shop_db.1:/srv/data`. */
+  /**
+   * Whether a service mounts this host path, or has left a pin for it, such as
+   * `shop_db.1:/srv/data`.
+   */
   hasNodePath(path: string): boolean {
     const { services, volumes } = this.#deployed;
     const mounted = services
@@ -88,8 +95,9 @@ export class MountHistory {
   /** Whether a service gets the path as a bundle, config or secret. */
   isSentAsFiles(path: string, uses: readonly RelativeMount[]): boolean {
     const listed = JSON.stringify(displayPath(this.#project, path));
-    if (this.#deployed.services.some(({ Labels }) => Labels?.[FOLDERS_LABEL]?.includes(listed)))
+    if (this.#deployed.services.some(({ Labels }) => Labels?.[FOLDERS_LABEL]?.includes(listed))) {
       return true;
+    }
     return uses.some(({ service, mount: { target = "" } }) => {
       const spec = this.#specOf(service);
       const { Configs = [], Secrets = [], Mounts = [] } = spec?.TaskTemplate.ContainerSpec ?? {};
@@ -102,7 +110,10 @@ export class MountHistory {
     });
   }
 
-  /** The folders in this one whose own volumes the service has mounted in it. The file may no longer name them. */
+  /**
+   * The folders in this one whose own volumes the service has mounted in it. The file may no longer
+   * name them.
+   */
   volumesInside({ service, path, mount: { target = "" } }: RelativeMount): string[] {
     const { Mounts = [] } = this.#specOf(service)?.TaskTemplate.ContainerSpec ?? {};
     return Mounts.flatMap(({ Source, Target = "" }) => {

@@ -43,7 +43,11 @@ export function displayPath({ directory }: Project, path: string): string {
     : `./${relativePath}`;
 }
 
-/** The name of the path's volume, config or secret. A folder that encloses older volumes gets a different name, because those are mounted inside it. A volume with the plain name might contain files there, which the mounts would hide. */
+/**
+ * The name of the path's volume, config or secret. A folder that encloses older volumes gets a
+ * different name, because those are mounted inside it. A volume with the plain name might contain
+ * files there, which the mounts would hide.
+ */
 export function nameOfPath(project: Project, path: string, isAround = false): string {
   const relativePath = relative(project.directory, path).replaceAll(sep, "/");
   return distinctName(
@@ -52,7 +56,10 @@ export function nameOfPath(project: Project, path: string, isAround = false): st
   );
 }
 
-/** The name of the volume that has only this file. It differs from the volume of a folder that once had the same path. */
+/**
+ * The name of the volume that has only this file. It differs from the volume of a folder that once
+ * had the same path.
+ */
 export function nameOfFileVolume(project: Project, path: string): string {
   const relativePath = relative(project.directory, path).replaceAll(sep, "/");
   return distinctName(`${project.model.name}_${relativePath}//file`, FILE_NAME_LENGTH_MAX);

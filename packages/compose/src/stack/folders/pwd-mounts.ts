@@ -1,4 +1,5 @@
-// `${PWD}/file` names a file of this machine, as `./file` does. But a stack may have data at that path of a node.
+// `${PWD}/file` names a file of this machine, as `./file` does. But a stack may have data at that
+// path of a node.
 import { realpath } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import type { Project } from "../../model/project.ts";
@@ -17,7 +18,10 @@ interface PwdMount {
   readonly deployed: string | undefined;
 }
 
-/** Returns the project with bind mounts that begin with `${PWD}` treated as relative, unless the deployed stack already uses them as host paths. */
+/**
+ * Returns the project with bind mounts that begin with `${PWD}` treated as relative, unless the
+ * deployed stack already uses them as host paths.
+ */
 export async function withPwdMounts(
   project: Project,
   history: MountHistory,
@@ -30,10 +34,11 @@ export async function withPwdMounts(
     const kept = deployed ?? sharedPathOf(local, mounts);
     sources.set(mount, kept ?? local);
     if (kept === undefined) relatives.add([...report.path, "source"].join("/"));
-    else
+    else {
       report.notice(
         `${kept} stays a path of the nodes, because the stack may have data there. To keep it, write that path. To use the files of this machine instead, write ${displayPath(project, local)}`,
       );
+    }
   }
   const services = Object.entries(project.model.services).map(([key, service]) => {
     const volumes = service.volumes?.map((mount) => {
@@ -59,8 +64,9 @@ async function findPwdMounts(
   for (const [key, { volumes = [] }] of Object.entries(project.model.services)) {
     for (const [index, mount] of volumes.entries()) {
       const report = root.at("services", key, "volumes", index);
-      if (mount.type !== "bind" || project.beganWithPwd?.([...report.path, "source"]) !== true)
+      if (mount.type !== "bind" || project.beganWithPwd?.([...report.path, "source"]) !== true) {
         continue;
+      }
       // If PWD does not exist on this machine, the user set it deliberately to a path on the nodes.
       if ((await tryStat(pwd)) === undefined) continue;
       const { source = "", target = "" } = mount;
@@ -79,7 +85,10 @@ async function findPwdMounts(
   return found;
 }
 
-/** Resolves a source that begins with PWD. The shell's PWD keeps symbolic links. The name of a volume must not depend on them. */
+/**
+ * Resolves a source that begins with PWD. The shell's PWD keeps symbolic links. The name of a
+ * volume must not depend on them.
+ */
 async function resolveLocalPath(
   { directory }: Project,
   pwd: string,
@@ -90,13 +99,18 @@ async function resolveLocalPath(
   return relativePath === undefined ? path : join(directory, relativePath);
 }
 
-/** Returns the host path for a new mount that overlaps an already deployed host mount, so that both see the same files. */
+/**
+ * Returns the host path for a new mount that overlaps an already deployed host mount, so that both
+ * see the same files.
+ */
 function sharedPathOf(path: string, mounts: readonly PwdMount[]): string | undefined {
-  for (const { local, deployed } of mounts)
+  for (const { local, deployed } of mounts) {
     if (
       deployed !== undefined &&
       (pathWithin(local, path) ?? pathWithin(path, local)) !== undefined
-    )
+    ) {
       return join(deployed, relative(local, path));
+    }
+  }
   return undefined;
 }

@@ -26,25 +26,29 @@ export async function folderVolumeMount(
   const shown = displayPath(project, source);
   const stats = await tryStat(source);
   const instead = howToSend(context, shown, stats);
-  if (isProcess)
+  if (isProcess) {
     report.refuse(
       `${shown} holds data, and a process cannot have a volume. Mount an absolute path of the node, or use a container image${instead}`,
     );
+  }
   const mounted = folders.history.mountsOf(volume.name, context.name);
   const isWhole = volume.path === source;
   if (!isWhole) {
-    if (folders.choiceOf(source) === "empty")
+    if (folders.choiceOf(source) === "empty") {
       report.refuse(`${shown} cannot start empty: it is a part of the volume of ${volume.shown}`);
-    if (!mounted.some(({ VolumeOptions: at }) => at?.Subpath === subpath))
+    }
+    if (!mounted.some(({ VolumeOptions: at }) => at?.Subpath === subpath)) {
       report.notice(
         `${shown} lies in ${volume.shown}, so it is a part of the volume ${volume.name}${instead}`,
       );
-  } else if (reason === "earlier" && mounted.length === 0)
+    }
+  } else if (reason === "earlier" && mounted.length === 0) {
     report.notice(`${shown} stays the volume ${volume.name}${instead}`);
-  else if (folders.explainsGuess(mount))
+  } else if (folders.explainsGuess(mount)) {
     report.notice(
       `${shown} ${stats === undefined ? "does not exist" : "seems to be written to"}, so it becomes the volume ${volume.name}${instead}`,
     );
+  }
   const common = { Target: escapeTemplate(target), ReadOnly };
   if (isWhole) return { ...common, ...(await wholeVolume(context, volume)) };
   // A file that the volume lacks must not become a folder.
@@ -57,14 +61,18 @@ export async function folderVolumeMount(
   return { ...common, Type: "volume", Source: volume.name, VolumeOptions };
 }
 
-/** Mounts a whole volume. Without `NoCopy`, the Engine gives an empty volume the files and the owner of the image's folder. A bind mount never gets those. */
+/**
+ * Mounts a whole volume. Without `NoCopy`, the Engine gives an empty volume the files and the owner
+ * of the image's folder. A bind mount never gets those.
+ */
 async function wholeVolume(
   { project, folders }: ServiceContext,
   { name, path, file, isFilled }: FolderVolume,
 ): Promise<MountJson> {
   const Labels = { [STACK_LABEL]: project.model.name };
-  if (file !== undefined)
+  if (file !== undefined) {
     return { Type: "volume", Source: name, VolumeOptions: { NoCopy: true, Subpath: file, Labels } };
+  }
   const earlier = folders.history.mountsOf(name).find(({ VolumeOptions: at }) => !at?.Subpath);
   const isOwn =
     earlier === undefined
@@ -73,7 +81,10 @@ async function wholeVolume(
   return { Type: "volume", Source: name, VolumeOptions: { NoCopy: isOwn || undefined, Labels } };
 }
 
-/** Returns the additional mounts for subfolders that have their own volumes. `mounts` are the service's existing mounts. */
+/**
+ * Returns the additional mounts for subfolders that have their own volumes. `mounts` are the
+ * service's existing mounts.
+ */
 export async function innerMounts(
   context: ServiceContext,
   mounts: readonly MountJson[],
@@ -92,14 +103,16 @@ export async function innerMounts(
       );
       if (isCovered === true) continue;
       const why = whyNotMountable(context, path, volume, [...mounts, ...inner]);
-      if (why === undefined)
+      if (why === undefined) {
         inner.push({
           Target: escapeTemplate(place),
           ReadOnly,
           ...(await wholeVolume(context, volume)),
         });
-      if (why === undefined && folders.history.mountsOf(volume.name, context.name).length > 0)
+      }
+      if (why === undefined && folders.history.mountsOf(volume.name, context.name).length > 0) {
         continue;
+      }
       const subject = `${volume.shown} lies within ${displayPath(project, path)}`;
       report.notice(
         why === undefined
@@ -120,17 +133,20 @@ function whyNotMountable(
 ): string | undefined {
   const { history, uses } = folders;
   const outer = folders.storageOf(folder);
-  if (outer.kind === "volume" && outer.volume.name === nameOfPath(project, outer.volume.path))
+  if (outer.kind === "volume" && outer.volume.name === nameOfPath(project, outer.volume.path)) {
     return "an earlier deployment gave each of the two folders a volume, and both are kept";
+  }
   if (isProcess) return "a process cannot have a volume";
   if (history.mountsOf(volume.name, name).length > 0) return undefined;
-  if (service.deploy?.mode?.startsWith("global") === true)
+  if (service.deploy?.mode?.startsWith("global") === true) {
     return "a global service also runs on other nodes";
+  }
   const { placement } = service.deploy ?? {};
   const users = uses.filter(({ path }) => path === volume.path);
   const placements = users.map(({ key }) => project.model.services[key]?.deploy?.placement);
-  if (placement !== undefined && !placements.some((other) => isDeepStrictEqual(other, placement)))
+  if (placement !== undefined && !placements.some((other) => isDeepStrictEqual(other, placement))) {
     return "the service has another `deploy.placement` than the users of that volume";
+  }
   const names = [volume.name, ...mounts.map(({ Source = "" }) => Source)];
   const nodes = new Set(names.flatMap((each) => history.nodeOf(each) ?? []));
   return nodes.size > 1 ? "the other volumes of the service are on another node" : undefined;

@@ -29,8 +29,8 @@ const ENGINE_MODES = /^(|default|bridge|host|none|container:.*)$/;
 const HOSTNAME = /^(?=.{1,64}$)[\w-]{1,63}(\.[\w-]{1,63})*$/;
 
 /**
- * Containers belong to the node's Docker Engine. Only requests that may name a swarm network are handled here: the
- * Engine knows these networks by other names.
+ * Containers belong to the node's Docker Engine. Only requests that may name a swarm network are
+ * handled here: the Engine knows these networks by other names.
  */
 export function addAttachmentHandlers(router: Router): void {
   router.on("POST", "/containers/create", "admin", createContainer);
@@ -39,8 +39,8 @@ export function addAttachmentHandlers(router: Router): void {
 }
 
 /**
- * Creates a container. For each swarm network, the Engine gets the name of its own network, and an address from the
- * managers. Other requests are forwarded unchanged.
+ * Creates a container. For each swarm network, the Engine gets the name of its own network, and an
+ * address from the managers. Other requests are forwarded unchanged.
  */
 async function createContainer(exchange: Exchange): Promise<Reply> {
   const engine = requireEngine(exchange.ports);
@@ -91,7 +91,10 @@ async function inspect({ ports }: Exchange, container: unknown): Promise<Fields>
   return fieldsOf(await queryEngineJson(ports, path));
 }
 
-/** Refuses to connect a task's container to another network. Its address there would count as free, and be allocated twice. */
+/**
+ * Refuses to connect a task's container to another network. Its address there would count as free,
+ * and be allocated twice.
+ */
 function refuseTask(container: Fields, network: string): void {
   const labels = fieldsOf(fieldsOf(container["Config"])["Labels"]);
   if (labels["com.docker.swarm.task.id"] === undefined) return;
@@ -102,8 +105,9 @@ function refuseTask(container: Fields, network: string): void {
 }
 
 /**
- * Reverts a failed connect. If Engine 20.10 fails in the middle, the container keeps the network in its settings, and cannot restart when that is
- * gone. The Engine deletes such an entry of a running container only if the network is gone, so call it after `finish`.
+ * Reverts a failed connect. If Engine 20.10 fails in the middle, the container keeps the network in
+ * its settings, and cannot restart when that is gone. The Engine deletes such an entry of a running
+ * container only if the network is gone, so call it after `finish`.
  */
 async function undoConnect(
   exchange: Exchange,
@@ -113,7 +117,8 @@ async function undoConnect(
   const networks = fieldsOf((await inspect(exchange, container))["NetworkSettings"])["Networks"];
   const addressIn = (fields: unknown): unknown =>
     fieldsOf(fieldsOf(fields)["IPAMConfig"])["IPv4Address"];
-  // A different address means that the container was connected before this request, so keep that connection.
+  // A different address means that the container was connected before this request, so keep that
+  // connection.
   if (addressIn(fieldsOf(networks)[engineNetwork]) !== addressIn(settings)) return;
   const answer = await proxyModifiedRequest(requireEngine(exchange.ports), exchange, {
     path: `/networks/${engineNetwork}/disconnect`,
@@ -122,21 +127,26 @@ async function undoConnect(
   answer.resume();
 }
 
-/** `docker start` and `docker restart`. The container's networks may have been pruned a moment ago. */
+/**
+ * `docker start` and `docker restart`. The container's networks may have been pruned a moment ago.
+ */
 export async function startContainer(exchange: Exchange): Promise<Reply> {
   await exchange.ports.attachments?.()?.repair?.();
   return forwardToEngine(exchange);
 }
 
-/** `docker network disconnect`. It needs no manager: the address is freed as soon as one responds. */
+/**
+ * `docker network disconnect`. It needs no manager: the address is freed as soon as one responds.
+ */
 async function disconnectContainer(exchange: Exchange): Promise<Reply> {
   const { ports, request, response, params } = exchange;
   const engine = requireEngine(ports);
   const attachments = ports.attachments?.();
   const name = params["id"] ?? "";
   const network = attachments?.networks().find(({ id, spec }) => name === id || name === spec.name);
-  if (network === undefined || (await findNodeNetworkStrictly(ports, name)) !== undefined)
+  if (network === undefined || (await findNodeNetworkStrictly(ports, name)) !== undefined) {
     return forwardToEngine(exchange);
+  }
   const answer = await proxyModifiedRequest(engine, exchange, {
     path: pathFor(exchange, ENGINE_NETWORK_PREFIX + network.id),
     body: fieldsOf(parseJson(request, await readBytes(request))),
@@ -145,7 +155,10 @@ async function disconnectContainer(exchange: Exchange): Promise<Reply> {
   return proxyResponse(answer, response);
 }
 
-/** Prepares a container's endpoint in a swarm network. Returns `undefined` for other networks. As in Docker, a node-local network of the same name takes precedence. */
+/**
+ * Prepares a container's endpoint in a swarm network. Returns `undefined` for other networks. As in
+ * Docker, a node-local network of the same name takes precedence.
+ */
 async function prepare(
   ports: EnginePorts,
   name: string,
@@ -184,7 +197,10 @@ function dnsOf(container: Fields): NonNullable<WantedEndpoint["dns"]> {
   return { servers: read("Dns"), search: read("DnsSearch"), options: read("DnsOptions") };
 }
 
-/** The settings for each network of a new container, by the name that the user gave. That of `NetworkMode` is first. */
+/**
+ * The settings for each network of a new container, by the name that the user gave. That of
+ * `NetworkMode` is first.
+ */
 function endpointsOf(body: Fields): ReadonlyMap<string, Fields> {
   const given = spelledAs(fieldsOf(body["NetworkingConfig"])["EndpointsConfig"], []);
   const mode = fieldsOf(body["HostConfig"])["NetworkMode"];
@@ -228,7 +244,10 @@ function withEndpoints(
   };
 }
 
-/** Builds the endpoint settings without aliases, which the Engine would resolve to this node's containers only. */
+/**
+ * Builds the endpoint settings without aliases, which the Engine would resolve to this node's
+ * containers only.
+ */
 function settingsFor(given: Fields, { settings }: PreparedEndpoint): object {
   refuseMac(given);
   const { IPv6Address: ipv6, LinkLocalIPs: linkLocal } = fieldsOf(given["IPAMConfig"]);

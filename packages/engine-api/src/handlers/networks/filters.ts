@@ -51,8 +51,8 @@ export function parseNetworkFilters(query: URLSearchParams): Filters {
 }
 
 /**
- * Docker accepts regular expressions here, mostly used to anchor a name. Only `^` and `$` are supported, because a
- * client's expression could block the event loop.
+ * Docker accepts regular expressions here, mostly used to anchor a name. Only `^` and `$` are
+ * supported, because a client's expression could block the event loop.
  */
 function parsePattern(pattern: string): Readonly<Record<"start" | "middle" | "end", string>> {
   const [, start = "", middle = "", end = ""] = /^(\^?)(.*?)(\$?)$/s.exec(pattern) ?? [];

@@ -50,8 +50,8 @@ function networksOfWorker(ports: EnginePorts): readonly Network[] {
 }
 
 /**
- * Finds the network from the URL path in the swarm. Returns `undefined` for a network of this node. A full id or name takes
- * precedence.
+ * Finds the network from the URL path in the swarm. Returns `undefined` for a network of this node.
+ * A full id or name takes precedence.
  * @throws EngineApiError 404, 400
  */
 async function findInSwarm({ ports, params, query }: Exchange): Promise<Network | undefined> {
@@ -140,7 +140,9 @@ async function create(exchange: Exchange): Promise<Reply> {
   return json({ Id: id, Warning: [...ignored, ...warnings].join(" ") }, 201);
 }
 
-/** Whether a request to create a network concerns the swarm. Other networks exist only on this node. */
+/**
+ * Whether a request to create a network concerns the swarm. Other networks exist only on this node.
+ */
 function isForSwarm(body: unknown): boolean {
   const { Driver, Scope, Ingress } = spelledAs(body, ["Driver", "Scope", "Ingress"]);
   return Driver === "overlay" || Scope === "swarm" || Ingress === true;

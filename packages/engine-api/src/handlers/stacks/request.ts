@@ -104,7 +104,8 @@ const deployRequest = record("DeployRequest", {
     withData: field("WithData", zeroAsAbsent(flag)),
     points: field("Points", nullable(list(text))),
   },
-  // Reject unknown fields: a request without `Spec` is a rollback, so a misspelling would start one.
+  // Reject unknown fields: a request without `Spec` is a rollback, so a misspelling would start
+  // one.
   isStrict: true,
 });
 
@@ -114,8 +115,9 @@ export async function readDeployRequest({ request, params }: Exchange): Promise<
   const limits = { bytes: STACK_BODY_BYTES_MAX, values: STACK_JSON_VALUES_MAX };
   const { spec, ...rest } = deployRequest.read(await readJson(request, limits), "");
   if (spec === undefined) return { ...rest, name };
-  if (spec.name !== name)
+  if (spec.name !== name) {
     throw new EngineApiError(400, `the spec is that of stack ${spec.name}, not of ${name}`);
+  }
   return { ...rest, name, spec: await readStackSpec(spec) };
 }
 

@@ -1,4 +1,5 @@
-// The manager's `VolumeExport` directs an export. These handlers read the request, and write the archives.
+// The manager's `VolumeExport` directs an export. These handlers read the request, and write the
+// archives.
 import { setTimeout as delay } from "node:timers/promises";
 import type { ExportNoteJson } from "@waggle/client";
 import type { ExportedVolume, VolumeExport } from "@waggle/swarm-manager/internal";
@@ -30,7 +31,8 @@ export async function exportVolume(exchange: Exchange, name: string): Promise<Ha
   });
   const warning = warningOf(volume);
   if (warning !== undefined) response.setHeader("Waggle-Warning", encodeURIComponent(warning));
-  // An error before the first write replaces this header, see `sendError`. A later error can only close the connection.
+  // An error before the first write replaces this header, see `sendError`. A later error can only
+  // close the connection.
   response.setHeader("Content-Type", "application/x-tar");
   const writer = createStreamWriter(response);
   for await (const data of archiveOf(volume)) await writer.write(data);
@@ -39,8 +41,9 @@ export async function exportVolume(exchange: Exchange, name: string): Promise<Ha
 }
 
 /**
- * Exports a consistent snapshot of volumes on one node as Docker's multiplexed stream: the archives are its standard output, and each
- * frame of standard error is an {@link ExportNoteJson}. So progress and a late error reach the client too.
+ * Exports a consistent snapshot of volumes on one node as Docker's multiplexed stream: the archives
+ * are its standard output, and each frame of standard error is an {@link ExportNoteJson}. So
+ * progress and a late error reach the client too.
  */
 export async function exportTogether(
   exchange: ExchangeFor<"exportVolumes">,
@@ -67,7 +70,8 @@ export async function exportTogether(
     if (!response.headersSent) throw withStatus(error);
     await writer.write(encodeFrame("systemError", Buffer.from(escapeControls(messageOf(error)))));
   } finally {
-    // Wait for the cleanup, because the next export may need the disk space. Limit the wait, so that the client does not time out.
+    // Wait for the cleanup, because the next export may need the disk space. Limit the wait, so
+    // that the client does not time out.
     await Promise.race([volumeExport.cleanUp(), delay(EXPORT_CLEANUP_WAIT_MS, 0, { ref: false })]);
   }
   response.end();
@@ -125,8 +129,9 @@ function archiveOf({ archive, engineReason }: ExportedVolume): AsyncIterable<Uin
 function warningOf(volume: ExportedVolume): string | undefined {
   const { name, node, engineReason, standbyAtMs, pointAtMs } = volume;
   if (pointAtMs !== undefined) return `These are the data of ${name} from ${toTime(pointAtMs)}.`;
-  if (standbyAtMs !== undefined)
+  if (standbyAtMs !== undefined) {
     return `The node of ${name} is down or removed. This is its standby copy of ${toTime(standbyAtMs)}.`;
+  }
   return engineReason === undefined ? undefined : engineWarning(node, engineReason);
 }
 

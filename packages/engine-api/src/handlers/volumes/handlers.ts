@@ -137,7 +137,10 @@ async function readVolumeJson(
   return volume;
 }
 
-/** Returns warnings about a node's copy method. Never rejects: the move has started, and reports its own errors. */
+/**
+ * Returns warnings about a node's copy method. Never rejects: the move has started, and reports its
+ * own errors.
+ */
 async function fetchCopyWarnings(exchange: Exchange, nodeId: string): Promise<string[]> {
   const queryNode = async (): Promise<string[]> => {
     const { node, access } = await openNodeVolumes(exchange, nodeId);
@@ -151,7 +154,10 @@ async function fetchCopyWarnings(exchange: Exchange, nodeId: string): Promise<st
   return Promise.race([queryNode(), late]).catch(() => unknown);
 }
 
-/** Imports an archive through a staging volume, so that a failed upload stops no task and replaces nothing. */
+/**
+ * Imports an archive through a staging volume, so that a failed upload stops no task and replaces
+ * nothing.
+ */
 async function importVolume(
   exchange: Exchange,
   { isRestore }: { readonly isRestore: boolean },
@@ -166,30 +172,33 @@ async function importVolume(
   const nodeId = await resolveTargetNode(control, name, query.get("node") ?? "");
   const { node, access } = await openNodeVolumes(exchange, nodeId);
   const existing = await access.inspect(name);
-  if (existing !== undefined && !replace && !isRestore)
+  if (existing !== undefined && !replace && !isRestore) {
     throw new EngineApiError(
       409,
       `the node has a volume ${name} already. Nothing changed. Add --replace to delete its data.`,
     );
+  }
   const uploadId = newId();
   const labels = (await readVolumeLabels(exchange, name)) ?? existing?.labels ?? {};
   const options = { moveId: uploadId, attempt: 0, labels };
   const copyMethod = await chooseCopyMethod(access);
-  if (isRestore && copyMethod.name !== "changes")
+  if (isRestore && copyMethod.name !== "changes") {
     throw new EngineApiError(
       409,
       `node ${hostnameOf(node)} cannot set the current data aside, because ${copyMethod.reason}. Nothing changed.`,
     );
+  }
   const warnings = copyMethod.name === "engine" ? [engineWarning(node, copyMethod.reason)] : [];
   limitIdleUpload(request, VOLUME_UPLOAD_IDLE_MS_MAX);
   await streamBody(request, async (archive) => {
-    if (copyMethod.name !== "engine")
+    if (copyMethod.name !== "engine") {
       warnings.push(...(await copyMethod.files.stage(name, archive, options)));
-    else
+    } else {
       await access.write(stagingVolumeName(uploadId), validateArchiveStream(archive), {
         ...options,
         replaces: false,
       });
+    }
   }).catch((cause: unknown) => {
     throw withContext("the upload failed, so nothing changed", cause);
   });
@@ -197,9 +206,11 @@ async function importVolume(
     if (isRestore) await control.restoreVolume({ name, nodeId, uploadId, alone });
     else await control.moveVolume({ name, nodeId, replace, uploadId, alone });
   } catch (error) {
-    // Status 500 leaves the outcome unknown. The move may have begun, and then needs the staging volume.
-    if (toApiError(error).status !== 500)
+    // Status 500 leaves the outcome unknown. The move may have begun, and then needs the staging
+    // volume.
+    if (toApiError(error).status !== 500) {
       await access.discard(stagingVolumeName(uploadId), uploadId).catch(() => undefined);
+    }
     throw error;
   }
   return json({
@@ -208,7 +219,10 @@ async function importVolume(
   });
 }
 
-/** The labels that the volume has on its node, or else those that its services give it. `undefined` if neither is known. */
+/**
+ * The labels that the volume has on its node, or else those that its services give it. `undefined`
+ * if neither is known.
+ */
 async function readVolumeLabels(exchange: Exchange, name: string): Promise<Labels | undefined> {
   const views = await requireControl(exchange.ports).listVolumes();
   const found = views.find(({ volume }) => volume.name === name);

@@ -8,14 +8,18 @@ import { abortSignalOnClose } from "../../http/stream-writer.ts";
 import { findById } from "../../lookups/objects.ts";
 import type { EnginePorts } from "../../ports.ts";
 
-/** Connects to the volumes of a node, until the client disconnects. @throws EngineApiError 409 if the node is down or removed. */
+/**
+ * Connects to the volumes of a node, until the client disconnects.
+ * @throws EngineApiError 409 if the node is down or removed.
+ */
 export async function openNodeVolumes(
   { ports, response }: Exchange,
   nodeId: string,
 ): Promise<{ readonly node: Node; readonly access: VolumeAccess }> {
   const { node } = (await findById(nodeId, (id) => requireControl(ports).getNode(id))) ?? {};
-  if (node !== undefined && node.status.state !== "down")
+  if (node !== undefined && node.status.state !== "down") {
     return { node, access: await connectNodeVolumes(ports, node, abortSignalOnClose(response)) };
+  }
   const fate = node === undefined ? `${nodeId} was removed` : `${hostnameOf(node)} is down`;
   throw new EngineApiError(
     409,
@@ -29,8 +33,9 @@ export async function connectNodeVolumes(
   node: Node,
   signal: AbortSignal,
 ): Promise<VolumeAccess> {
-  if (ports.volumes === undefined)
+  if (ports.volumes === undefined) {
     throw unimplemented("this node cannot reach the volumes of nodes");
+  }
   return ports.volumes(node, signal);
 }
 

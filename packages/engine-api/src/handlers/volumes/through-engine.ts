@@ -13,7 +13,10 @@ export function engineWarning(node: Node, reason: string): string {
   );
 }
 
-/** Passes an Engine archive through, and fails if the Engine would refuse to unpack it. The beginning is buffered, because an error after the first write can only close the connection. */
+/**
+ * Passes an Engine archive through, and fails if the Engine would refuse to unpack it. The
+ * beginning is buffered, because an error after the first write can only close the connection.
+ */
 export async function* checkImportable(
   archive: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {

@@ -16,8 +16,9 @@ async function exportWithLink(target: string): Promise<Buffer> {
 }
 
 test("an export through the Engine fails at a link that the Engine would not import", async () => {
-  for (const target of ["../files", "/etc/localtime"])
+  for (const target of ["../files", "/etc/localtime"]) {
     expect((await exportWithLink(target)).includes(target)).toBe(true);
+  }
   await expect(exportWithLink("../../files")).rejects.toThrow(
     "the link ./public/storage -> ../../files leads out of the volume",
   );

@@ -1,6 +1,7 @@
 /*
- * LZW as in GIF, least significant bit first, with bytes as literals. Codes 0 to 255 are the bytes themselves. Both
- * sides assign further codes to the same strings in the same order, and use one more bit as soon as a code needs it.
+ * LZW as in GIF, least significant bit first, with bytes as literals. Codes 0 to 255 are the bytes
+ * themselves. Both sides assign further codes to the same strings in the same order, and use one
+ * more bit as soon as a code needs it.
  */
 
 /** Clears the table of strings. */

@@ -4,7 +4,10 @@ import { clearCode, codeBitsMax, codeBitsMin, endCode } from "./codes.ts";
 const codeMax = 2 ** codeBitsMax - 1;
 const hashFactor = 0x9e37_79b1;
 
-/** Produces the same bytes as Go's `compress/lzw`. Returns undefined if the result would exceed `bytesMax`. */
+/**
+ * Produces the same bytes as Go's `compress/lzw`. Returns undefined if the result would exceed
+ * `bytesMax`.
+ */
 export function compressLzw(bytes: Uint8Array, bytesMax: number): Uint8Array | undefined {
   const writer = new CodeWriter(Math.min(bytesMax, worstBytes(bytes.length)));
   const strings = new StringTable(bytes.length);
@@ -65,7 +68,10 @@ class CodeWriter {
     }
   }
 
-  /** Assigns the next code; call it after writing each code. Returns false when the codes are exhausted, and the table is then cleared. */
+  /**
+   * Assigns the next code; call it after writing each code. Returns false when the codes are
+   * exhausted, and the table is then cleared.
+   */
   count(): boolean {
     this.codeLast += 1;
     if (this.codeLast === 1 << this.#width) this.#width += 1;
@@ -83,8 +89,8 @@ class CodeWriter {
 }
 
 /**
- * Maps a string, given by the code of its prefix and its last byte, to its code: a hash table with linear probing. Each
- * slot holds all three; 0 is an empty slot.
+ * Maps a string, given by the code of its prefix and its last byte, to its code: a hash table with
+ * linear probing. Each slot holds all three; 0 is an empty slot.
  */
 class StringTable {
   readonly #slots: Int32Array;

@@ -4,11 +4,13 @@ import { clearCode, codeBitsMax, codeBitsMin, endCode } from "./codes.ts";
 const codeCount = 2 ** codeBitsMax;
 
 /**
- * Reverses `compressLzw`. Allocates memory only for actual data. Returns an error code if the data is invalid:
- * `too-large` above `bytesMax`, `truncated` without an end code, `malformed` for an unassigned code.
+ * Reverses `compressLzw`. Allocates memory only for actual data. Returns an error code if the data
+ * is invalid: `too-large` above `bytesMax`, `truncated` without an end code, `malformed` for an
+ * unassigned code.
  */
 export function decompressLzw(bytes: Uint8Array, bytesMax: number): Uint8Array | CodecErrorCode {
-  // The table stores only offsets and lengths: each string already occurs in the output, as an earlier string followed by one more byte.
+  // The table stores only offsets and lengths: each string already occurs in the output, as an
+  // earlier string followed by one more byte.
   const numbers = Math.min(codeCount, endCode + bytes.length + 2);
   const starts = new Int32Array(numbers);
   const lengths = new Int32Array(numbers);

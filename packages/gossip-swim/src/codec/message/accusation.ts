@@ -22,7 +22,9 @@ export function writeAccusation(packer: Packer, message: SuspectMessage | DeadMe
   packer.text(message.name);
 }
 
-/** Reads a `suspect` or `dead` message after its type byte. Returns an error code if it is invalid. */
+/**
+ * Reads a `suspect` or `dead` message after its type byte. Returns an error code if it is invalid.
+ */
 export function readAccusation(
   type: "suspect" | "dead",
   bytes: Uint8Array,
@@ -33,7 +35,7 @@ export function readAccusation(
   let name = "";
   let incarnation = 0;
   let from = "";
-  for (let field = reader.field(); field !== undefined; field = reader.field())
+  for (let field = reader.field(); field !== undefined; field = reader.field()) {
     switch (field) {
       case "From":
         from = reader.text(nameBytesMax);
@@ -45,6 +47,7 @@ export function readAccusation(
         name = reader.text(nameBytesMax);
         break;
     }
+  }
   if (reader.fault !== undefined) return reader.fault;
   return name === "" ? "malformed" : { type, name, incarnation, from };
 }

@@ -37,7 +37,7 @@ export function readAck(
   const reader = new StructReader(ack, bytes, start, end);
   let sequence = 0;
   let payload = noBytes;
-  for (let field = reader.field(); field !== undefined; field = reader.field())
+  for (let field = reader.field(); field !== undefined; field = reader.field()) {
     switch (field) {
       case "Payload":
         payload = reader.bytes(end - start);
@@ -46,6 +46,7 @@ export function readAck(
         sequence = reader.uint(sequenceMax);
         break;
     }
+  }
   return reader.fault ?? { type: "ack", sequence, payload };
 }
 

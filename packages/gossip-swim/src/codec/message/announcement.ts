@@ -15,7 +15,10 @@ import type { AliveMessage, Announcement, StateEntry } from "../wire-messages.ts
 import { ipBytesMax, isIp, portMax } from "./fields.ts";
 import { defaultVersions, readVersions } from "./versions.ts";
 
-/** The shapes of an `alive` message and of a push/pull entry. The entry calls `Node` `Name`, and adds `State`. */
+/**
+ * The shapes of an `alive` message and of a push/pull entry. The entry calls `Node` `Name`, and
+ * adds `State`.
+ */
 const alive = extendedShapeOf(["Incarnation", "Node", "Addr", "Port", "Meta", "Vsn"], ["Ext"]);
 const entry = extendedShapeOf(
   ["Name", "Addr", "Port", "Meta", "Incarnation", "State", "Vsn"],
@@ -106,7 +109,7 @@ function readStruct(
   let versions = defaultVersions;
   let state = states[0];
   let extensions = 0;
-  for (let field = reader.field(); field !== undefined; field = reader.field())
+  for (let field = reader.field(); field !== undefined; field = reader.field()) {
     switch (field) {
       case "Addr":
         ip = reader.sharedBytes(ipBytesMax);
@@ -134,6 +137,7 @@ function readStruct(
         versions = readVersions(reader);
         break;
     }
+  }
   if (reader.fault !== undefined) return reader.fault;
   if (name === "" || !isIp(ip) || state === undefined) return "malformed";
   return { announcement: { name, incarnation, ip, port, meta, versions, extensions }, state };

@@ -8,7 +8,8 @@ import { readAlive } from "./announcement.ts";
 import { readIndirectPing, readPing } from "./ping.ts";
 
 /**
- * Decodes a message with its type byte. Returns an error code if it is invalid. The result does not refer to `bytes`.
+ * Decodes a message with its type byte. Returns an error code if it is invalid. The result does not
+ * refer to `bytes`.
  */
 export function decodeMessage(
   bytes: Uint8Array,

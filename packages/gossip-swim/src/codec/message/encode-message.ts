@@ -7,16 +7,17 @@ import { writeAlive } from "./announcement.ts";
 import { writeIndirectPing, writePing } from "./ping.ts";
 
 /**
- * Buffers for encoding. Messages that are sent immediately and messages that wait for gossip use different ones, so
- * that a waiting message does not keep a large buffer in memory. All callers share them; no state remains between
- * calls.
+ * Buffers for encoding. Messages that are sent immediately and messages that wait for gossip use
+ * different ones, so that a waiting message does not keep a large buffer in memory. All callers
+ * share them; no state remains between calls.
  */
 const immediatePacker = new Packer(8192);
 const gossipPacker = new Packer(1024);
 
 /**
- * Encodes a message with its type byte, byte for byte as memberlist does. The result is a complete packet, or a part
- * for `packParts`. Do not modify the bytes or transfer their buffer, because other messages share it.
+ * Encodes a message with its type byte, byte for byte as memberlist does. The result is a complete
+ * packet, or a part for `packParts`. Do not modify the bytes or transfer their buffer, because
+ * other messages share it.
  */
 export function encodeMessage(message: PacketMessage): Uint8Array {
   const packer = isGossiped(message) ? gossipPacker : immediatePacker;

@@ -81,7 +81,7 @@ export function readPing(
   let name = "";
   let ip = noBytes;
   let port = 0;
-  for (let field = reader.field(); field !== undefined; field = reader.field())
+  for (let field = reader.field(); field !== undefined; field = reader.field()) {
     switch (field) {
       case "Node":
         target = reader.text(nameBytesMax);
@@ -99,6 +99,7 @@ export function readPing(
         port = reader.uint(portMax);
         break;
     }
+  }
   if (reader.fault !== undefined) return reader.fault;
   if (ip.length > 0 && !isIp(ip)) return "malformed";
   return { type: "ping", sequence, target, source: sourceOf(name, ip, port) };
@@ -119,7 +120,7 @@ export function readIndirectPing(
   let sourceName = "";
   let sourceIp = noBytes;
   let sourcePort = 0;
-  for (let field = reader.field(); field !== undefined; field = reader.field())
+  for (let field = reader.field(); field !== undefined; field = reader.field()) {
     switch (field) {
       case "Nack":
         wantsNack = reader.bool();
@@ -146,13 +147,17 @@ export function readIndirectPing(
         ip = reader.sharedBytes(ipBytesMax);
         break;
     }
+  }
   if (reader.fault !== undefined) return reader.fault;
   if (!isIp(ip) || (sourceIp.length > 0 && !isIp(sourceIp))) return "malformed";
   const source = sourceOf(sourceName, sourceIp, sourcePort);
   return { type: "indirect-ping", sequence, target, ip, port, wantsNack, source };
 }
 
-/** Builds the reply address of a ping. If the IP or the port is missing, the response goes to the packet's source instead. */
+/**
+ * Builds the reply address of a ping. If the IP or the port is missing, the response goes to the
+ * packet's source instead.
+ */
 function sourceOf(name: string, ip: Uint8Array, port: number): PingSource | undefined {
   return ip.length > 0 && port > 0 ? { name, ip, port } : undefined;
 }

@@ -5,8 +5,8 @@ import { versionsBytes } from "../../limits.ts";
 export const defaultVersions: Uint8Array = Uint8Array.of(1, 5, 2, 0, 0, 0);
 
 /**
- * Reads the versions of a member. Replaces missing or all-zero versions by the default, because forwarding them would
- * make memberlist reject every later state exchange.
+ * Reads the versions of a member. Replaces missing or all-zero versions by the default, because
+ * forwarding them would make memberlist reject every later state exchange.
  */
 export function readVersions(reader: StructReader<string>): Uint8Array {
   const all = reader.sharedBytes(0xff);

@@ -3,8 +3,9 @@ import { copyTo } from "../bytes.ts";
 import { encodeText } from "../text.ts";
 
 /**
- * Writes raw bytes and msgpack like Go's encoder: the oldest formats for text and bytes, the smallest for unsigned
- * integers. Consecutive messages share one buffer, because allocating small arrays takes longer than filling them.
+ * Writes raw bytes and msgpack like Go's encoder: the oldest formats for text and bytes, the
+ * smallest for unsigned integers. Consecutive messages share one buffer, because allocating small
+ * arrays takes longer than filling them.
  */
 export class Packer {
   readonly #blockBytes: number;
@@ -24,8 +25,8 @@ export class Packer {
   }
 
   /**
-   * Returns the bytes since `begin` as a view of the shared buffer. Do not keep it for long, because it keeps the
-   * buffer in memory.
+   * Returns the bytes since `begin` as a view of the shared buffer. Do not keep it for long,
+   * because it keeps the buffer in memory.
    */
   take(): Uint8Array {
     const bytes = this.#block.subarray(this.#start, this.#at);

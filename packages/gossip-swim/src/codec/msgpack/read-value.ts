@@ -3,7 +3,10 @@ import { copyOf } from "../bytes.ts";
 import { decodeText } from "../text.ts";
 import { ValueScanner } from "./value-scanner.ts";
 
-/** A msgpack value. Text is bytes too, because Go writes both alike. Nil and unsupported types are undefined. */
+/**
+ * A msgpack value. Text is bytes too, because Go writes both alike. Nil and unsupported types are
+ * undefined.
+ */
 export type Value =
   | undefined
   | boolean
@@ -16,7 +19,8 @@ export type Value =
 const DEPTH_MAX = 8;
 
 /**
- * Reads the value at `start`. For rare messages with nested structs; frequent ones have specialised readers.
+ * Reads the value at `start`. For rare messages with nested structs; frequent ones have specialised
+ * readers.
  * @throws CodecError `truncated`, `malformed`
  */
 export function readValue(

@@ -16,12 +16,18 @@ export interface Shape<Name extends string> extends Fields<Name> {
   readonly keys: Readonly<Record<Name, Uint8Array>>;
 }
 
-/** Describes a struct with these fields in Go's declaration order. Names have at most 31 ASCII characters. */
+/**
+ * Describes a struct with these fields in Go's declaration order. Names have at most 31 ASCII
+ * characters.
+ */
 export function shapeOf<const Name extends string>(...declared: readonly Name[]): Shape<Name> {
   return extendedShapeOf(declared, []);
 }
 
-/** As `shapeOf`, with additional fields of this package that Go ignores. They occur in maps only, never in lists. */
+/**
+ * As `shapeOf`, with additional fields of this package that Go ignores. They occur in maps only,
+ * never in lists.
+ */
 export function extendedShapeOf<const Name extends string>(
   declared: readonly Name[],
   own: readonly Name[],

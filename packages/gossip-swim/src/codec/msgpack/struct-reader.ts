@@ -8,9 +8,9 @@ import { ValueScanner } from "./value-scanner.ts";
 const nil = 0xc0;
 
 /**
- * Reads one struct, in every form that Go's decoder accepts: keys in any order, unknown keys, lists instead of maps,
- * any width of integers and lengths, nil for any value. Call `field` and then the method for the field's type, until
- * `field` returns undefined.
+ * Reads one struct, in every form that Go's decoder accepts: keys in any order, unknown keys, lists
+ * instead of maps, any width of integers and lengths, nil for any value. Call `field` and then the
+ * method for the field's type, until `field` returns undefined.
  *
  * It never throws. After an error, `field` returns undefined and values are zero or empty.
  */
@@ -118,7 +118,10 @@ export class StructReader<Name extends string> {
     return nil;
   }
 
-  /** Reads a big-endian number of `width` bytes. Above 53 bits, it is inexact, and too large for any field. */
+  /**
+   * Reads a big-endian number of `width` bytes. Above 53 bits, it is inexact, and too large for any
+   * field.
+   */
   #number(width: number): number {
     if (width > this.#end - this.#at) {
       this.#fail("truncated");

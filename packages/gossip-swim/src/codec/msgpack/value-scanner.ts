@@ -1,6 +1,6 @@
 /*
- * The structure of values with first byte 0xc0 to 0xdf: the number of fixed bytes, the width of the length field, and
- * what the length counts.
+ * The structure of values with first byte 0xc0 to 0xdf: the number of fixed bytes, the width of the
+ * length field, and what the length counts.
  */
 const fixedBytes = [
   1, 1, 1, 1, 1, 1, 1, 2, 2, 2, 5, 9, 2, 3, 5, 9, 2, 3, 5, 9, 3, 4, 6, 10, 18, 1, 1, 1, 1, 1, 1, 1,
@@ -12,16 +12,16 @@ const firstArray = 0xdc;
 const firstMap = 0xde;
 
 /**
- * Finds the end of a msgpack value in bytes that arrive in pieces. It reads each byte once. It is not recursive: it
- * only counts the remaining values.
+ * Finds the end of a msgpack value in bytes that arrive in pieces. It reads each byte once. It is
+ * not recursive: it only counts the remaining values.
  */
 export class ValueScanner {
   #values = 1;
   #passed = 0;
 
   /**
-   * Returns the offset after the value at `start`, or -1 if it does not end before `end`. After -1, call it again with
-   * more bytes; otherwise the next call starts a new value.
+   * Returns the offset after the value at `start`, or -1 if it does not end before `end`. After -1,
+   * call it again with more bytes; otherwise the next call starts a new value.
    */
   endOf(bytes: Uint8Array, start: number, end: number): number {
     let at = start + this.#passed;

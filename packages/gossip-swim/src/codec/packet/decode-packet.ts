@@ -14,7 +14,9 @@ import { crc32 } from "./crc32.ts";
 /** The content of a packet. */
 export interface DecodedPacket {
   readonly messages: readonly PacketMessage[];
-  /** Number of parts that were skipped because they were truncated, malformed or of unknown type. */
+  /**
+   * Number of parts that were skipped because they were truncated, malformed or of unknown type.
+   */
   readonly dropped: number;
 }
 
@@ -26,24 +28,28 @@ const checksumBytes = 5;
  * @throws CodecError if no message can be decoded
  */
 export function decodePacket(bytes: Uint8Array): DecodedPacket {
-  if (bytes.length > packetBytesReceivedMax)
+  if (bytes.length > packetBytesReceivedMax) {
     throw new CodecError("too-large", `the packet has ${bytes.length} bytes`);
+  }
   const opened = new OpenedPacket();
   opened.read(bytes, checkedStart(bytes), bytes.length, 0);
   const { messages, dropped, fault } = opened;
-  if (messages.length === 0)
+  if (messages.length === 0) {
     throw new CodecError(fault ?? "malformed", "the packet has no valid message");
+  }
   return { messages, dropped };
 }
 
 /** Verifies the checksum, if there is one, and returns the start of the content. */
 function checkedStart(bytes: Uint8Array): number {
   if (bytes[0] !== messageTypes.checksum) return 0;
-  if (bytes.length <= checksumBytes)
+  if (bytes.length <= checksumBytes) {
     throw new CodecError("truncated", "the packet ends after its checksum");
+  }
   const expected = new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
-  if (crc32(bytes, checksumBytes) !== expected)
+  if (crc32(bytes, checksumBytes) !== expected) {
     throw new CodecError("malformed", "the checksum does not match");
+  }
   return checksumBytes;
 }
 

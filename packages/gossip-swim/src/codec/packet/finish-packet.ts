@@ -18,8 +18,8 @@ const envelopeBytesMin = 13;
 const packer = new Packer(16_384);
 
 /**
- * Compresses a packet if that makes it smaller, then adds the checksum (5 bytes). Encryption follows later. Does not
- * modify the packet. Do not modify the result; see `packParts`.
+ * Compresses a packet if that makes it smaller, then adds the checksum (5 bytes). Encryption
+ * follows later. Does not modify the packet. Do not modify the result; see `packParts`.
  */
 export function finishPacket(packet: Uint8Array, form: PacketForm): Uint8Array {
   const payload = form.compress ? compressed(packet) : packet;

@@ -15,9 +15,11 @@ const partBytesMax = 0xffff;
 const packer = new Packer(16_384);
 
 /**
- * Combines messages from `encodeMessage` into a packet: a single one unchanged, 2 to `packetPartsMax` as a compound.
+ * Combines messages from `encodeMessage` into a packet: a single one unchanged, 2 to
+ * `packetPartsMax` as a compound.
  *
- * Send the result immediately. Do not modify its bytes or transfer their buffer, because later packets share it.
+ * Send the result immediately. Do not modify its bytes or transfer their buffer, because later
+ * packets share it.
  */
 export function packParts(parts: readonly Uint8Array[]): Uint8Array {
   const [first] = parts;

@@ -22,8 +22,9 @@ export class ByteQueue {
 
   /** Copies the chunk. Each byte is copied only a few times in total, even with tiny chunks. */
   append(chunk: Uint8Array): void {
-    if (chunk.length > this.bytes.length - this.end)
+    if (chunk.length > this.bytes.length - this.end) {
       this.#ensureCapacity(this.length + chunk.length);
+    }
     this.bytes.set(chunk, this.end);
     this.end += chunk.length;
   }
@@ -38,7 +39,10 @@ export class ByteQueue {
     this.end = waiting.length;
   }
 
-  /** Consumes the next msgpack value and returns its start offset. The value ends at the queue's new `start`. Both offsets are valid until the next chunk. */
+  /**
+   * Consumes the next msgpack value and returns its start offset. The value ends at the queue's new
+   * `start`. Both offsets are valid until the next chunk.
+   */
   *value(): IncrementalParser<number> {
     const scanner = new ValueScanner();
     let end = scanner.endOf(this.bytes, this.start, this.end);
@@ -53,11 +57,12 @@ export class ByteQueue {
 
   /** Returns a copy of the next bytes. @throws CodecError `too-large`, before the bytes arrive */
   *raw(length: number, bytesMax: number): IncrementalParser<Uint8Array> {
-    if (length > bytesMax)
+    if (length > bytesMax) {
       throw new CodecError(
         "too-large",
         `the sender announces ${length} bytes; the limit is ${bytesMax}`,
       );
+    }
     while (this.length < length) yield;
     this.start += length;
     return copyOf(this.bytes, this.start - length, this.start);

@@ -14,8 +14,8 @@ const entryBytes = 112;
 const otherBytes = 256;
 
 /**
- * Encodes a message for a stream, before encryption. `compress` always compresses, as memberlist does; this takes about
- * 1 ms per 100 kB.
+ * Encodes a message for a stream, before encryption. `compress` always compresses, as memberlist
+ * does; this takes about 1 ms per 100 kB.
  */
 export function encodeStream(
   message: StreamMessage,

@@ -21,7 +21,10 @@ export function writeExtension(packer: Packer, { kind, body }: ExtensionMessage)
   packer.raw(body);
 }
 
-/** Reads an extension message after its type byte. @throws CodecError `too-large` if the body exceeds `bytesMax` */
+/**
+ * Reads an extension message after its type byte.
+ * @throws CodecError `too-large` if the body exceeds `bytesMax`
+ */
 export function* readExtension(
   queue: ByteQueue,
   bytesMax: number,

@@ -64,7 +64,7 @@ function readHeader(bytes: Uint8Array, start: number, end: number) {
   let isJoin = false;
   let nodes = 0;
   let userStateLength = 0;
-  for (let field = reader.field(); field !== undefined; field = reader.field())
+  for (let field = reader.field(); field !== undefined; field = reader.field()) {
     switch (field) {
       case "Join":
         isJoin = reader.bool();
@@ -76,12 +76,15 @@ function readHeader(bytes: Uint8Array, start: number, end: number) {
         userStateLength = reader.uint(u32Max);
         break;
     }
-  if (reader.fault !== undefined)
+  }
+  if (reader.fault !== undefined) {
     throw new CodecError(reader.fault, "invalid header of a state exchange");
-  if (nodes > stateEntriesMax)
+  }
+  if (nodes > stateEntriesMax) {
     throw new CodecError(
       "too-large",
       `the sender announces ${nodes} members; the limit is ${stateEntriesMax}`,
     );
+  }
   return { isJoin, nodes, userStateLength };
 }

@@ -10,7 +10,10 @@ import { readExtension } from "./extension.ts";
 import { type DropCounter, readPushPull } from "./push-pull.ts";
 import { readUser } from "./user.ts";
 
-/** Assembles the single message of a stream. A message of more than `bytesMax` bytes, compressed or not, is `too-large`. */
+/**
+ * Assembles the single message of a stream. A message of more than `bytesMax` bytes, compressed or
+ * not, is `too-large`.
+ */
 export class StreamReader {
   readonly #bytesMax: number;
   readonly #queue = new ByteQueue();
@@ -30,8 +33,8 @@ export class StreamReader {
   }
 
   /**
-   * Accepts the next decrypted bytes; keeps no reference to them. Returns the message once it is complete. Later bytes
-   * are ignored.
+   * Accepts the next decrypted bytes; keeps no reference to them. Returns the message once it is
+   * complete. Later bytes are ignored.
    * @throws CodecError if the message is invalid
    */
   push(chunk: Uint8Array): StreamMessage | undefined {
@@ -41,8 +44,9 @@ export class StreamReader {
     this.#bytes += chunk.length;
     const { done, value } = this.#reading.next();
     const bytes = done === true ? this.#bytes - this.#queue.length : this.#bytes;
-    if (bytes > this.#bytesMax)
+    if (bytes > this.#bytesMax) {
       throw new CodecError("too-large", `the message exceeds ${this.#bytesMax} bytes`);
+    }
     this.#isOver = done === true;
     return value;
   }

@@ -24,7 +24,8 @@ export function* readUser(queue: ByteQueue): IncrementalParser<UserMessage> {
   const reader = new StructReader(header, queue.bytes, start, queue.start);
   let length = 0;
   while (reader.field() !== undefined) length = reader.uint(0xffff_ffff);
-  if (reader.fault !== undefined)
+  if (reader.fault !== undefined) {
     throw new CodecError(reader.fault, "invalid header of an application message");
+  }
   return { type: "user", payload: yield* queue.raw(length, userBytesMax) };
 }

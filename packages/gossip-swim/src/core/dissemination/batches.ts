@@ -1,4 +1,6 @@
-// Sends membership updates through the distributor, the member of a large cluster that delivers them to all others in batches. Updates that do not come back in a batch fall back to gossip, so a failed distributor only delays them.
+// Sends membership updates through the distributor, the member of a large cluster that delivers
+// them to all others in batches. Updates that do not come back in a batch fall back to gossip, so a
+// failed distributor only delays them.
 import type { AliveMessage, DeadMessage } from "../../codec/wire-messages.ts";
 import type { Context } from "../context.ts";
 import type { Slot } from "../members/directory.ts";
@@ -10,7 +12,10 @@ const WAIT_ROUNDS = 2;
 /** Number of times a member retransmits a batched update to members that may have missed it. */
 const REPEATS = 3;
 
-/** Sends the queued update about a member to the distributor instead of gossiping it. Used for updates that originate on this node. */
+/**
+ * Sends the queued update about a member to the distributor instead of gossiping it. Used for
+ * updates that originate on this node.
+ */
 export function sendToDistributor(ctx: Context, name: string): void {
   const { batched, distributor, rumours, roster, config, nowMs } = ctx;
   if (distributor === undefined || distributor === roster.self) return;
@@ -31,7 +36,10 @@ export function gossipOverdueUpdates({ batched, rumours }: Context, dueMs: numbe
   }
 }
 
-/** Stops gossiping a message that arrived in a batch, since all members receive it, unless this node has newer information. Call it after handling the message. */
+/**
+ * Stops gossiping a message that arrived in a batch, since all members receive it, unless this node
+ * has newer information. Call it after handling the message.
+ */
 export function noteBatched(ctx: Context, message: AliveMessage | DeadMessage): void {
   const { batched, roster, hasLeft } = ctx;
   const { name, incarnation } = message.type === "alive" ? message.announcement : message;
@@ -43,10 +51,14 @@ export function noteBatched(ctx: Context, message: AliveMessage | DeadMessage): 
   if (part !== undefined) batched.received.put(name, part);
 }
 
-/** Resends recent batches to a member whose view differs. That member gossips any updates that are new to it. */
+/**
+ * Resends recent batches to a member whose view differs. That member gossips any updates that are
+ * new to it.
+ */
 export function repeatBatches(ctx: Context, slot: Slot): void {
   const { received } = ctx.batched;
   let left = received.size;
-  for (let packets = 0; left > 0 && packets < batchPacketsMax; packets += 1)
+  for (let packets = 0; left > 0 && packets < batchPacketsMax; packets += 1) {
     left -= sendQueued(ctx, ctx.roster.addressOf(slot), received, REPEATS);
+  }
 }

@@ -12,7 +12,9 @@ interface Delivery {
   readonly receivers: Slot[];
 }
 
-/** The distributor role: collects membership updates and sends them in batches, once to each member. */
+/**
+ * The distributor role: collects membership updates and sends them in batches, once to each member.
+ */
 export class BatchDistributor {
   readonly #ctx: Context;
   readonly #round: RoundTimer;
@@ -25,7 +27,10 @@ export class BatchDistributor {
     this.#round = new RoundTimer(ctx, "batch");
   }
 
-  /** Schedules the next batch; called after every input. After an idle period, the batch is sent immediately. */
+  /**
+   * Schedules the next batch; called after every input. After an idle period, the batch is sent
+   * immediately.
+   */
   wake(): void {
     const { size, lowPrioritySize } = this.#ctx.batched.collected;
     if (size === 0 || this.#delivery !== undefined) return;
@@ -61,8 +66,9 @@ export class BatchDistributor {
   #nextDelivery(): Delivery {
     const { roster } = this.#ctx;
     const packets: Uint8Array[] = [];
-    while (this.#ctx.batched.collected.size > 0 && packets.length < batchPacketsMax)
+    while (this.#ctx.batched.collected.size > 0 && packets.length < batchPacketsMax) {
       packets.push(packBatch(this.#ctx, this.#ctx.batched.collected));
+    }
     const receivers: Slot[] = [];
     roster.each((slot) => {
       if (slot !== roster.self) receivers.push(slot);

@@ -4,15 +4,18 @@ import { RoundTimer } from "../round.ts";
 import { sendGossip } from "./packets.ts";
 
 /**
- * Gossip rounds: each sends the queued messages to a few members. There are no rounds while the queue is empty or no
- * other member is known.
+ * Gossip rounds: each sends the queued messages to a few members. There are no rounds while the
+ * queue is empty or no other member is known.
  */
 export class Gossip {
   readonly #ctx: Context;
   readonly #round: RoundTimer;
   /** Rounds start at this offset in every interval, whichever event triggered them. */
   readonly #phaseMs: number;
-  /** The number of gossip intervals for which the next round was scheduled; Infinity if none is scheduled. */
+  /**
+   * The number of gossip intervals for which the next round was scheduled; Infinity if none is
+   * scheduled.
+   */
   #intervals = Infinity;
 
   constructor(ctx: Context) {

@@ -10,7 +10,11 @@ import {
 } from "../../codec/packet/pack-parts.ts";
 import { type BroadcastQueue, retransmitLimit } from "./queue.ts";
 
-/** Marker at the start of a packet whose updates need no gossip, because the sender notifies every affected member. No probe uses this sequence number, so memberlist and earlier releases ignore the marker and gossip the updates as usual. */
+/**
+ * Marker at the start of a packet whose updates need no gossip, because the sender notifies every
+ * affected member. No probe uses this sequence number, so memberlist and earlier releases ignore
+ * the marker and gossip the updates as usual.
+ */
 export const NO_GOSSIP = { type: "nack", sequence: 0 } as const;
 
 /** Sends messages in one packet and fills it with queued gossip. */
@@ -32,7 +36,10 @@ export function packBatch(ctx: Context, queue: BroadcastQueue): Uint8Array {
   return pack(ctx, parts, ctx.config.crc);
 }
 
-/** Sends one packet of messages from this queue and returns their count. A message leaves the queue after `limit` transmissions. */
+/**
+ * Sends one packet of messages from this queue and returns their count. A message leaves the queue
+ * after `limit` transmissions.
+ */
 export function sendQueued(
   ctx: Context,
   to: Address,
@@ -74,7 +81,11 @@ function remainingPacketBytes({ config }: Context, parts: readonly Uint8Array[])
   return leftBytes;
 }
 
-/** Fills a packet with queued gossip. Membership updates go first, except that application messages take priority in a random third of the gossip packets; being larger, they would otherwise never fit. */
+/**
+ * Fills a packet with queued gossip. Membership updates go first, except that application messages
+ * take priority in a random third of the gossip packets; being larger, they would otherwise never
+ * fit.
+ */
 function fill(
   ctx: Context,
   parts: Uint8Array[],

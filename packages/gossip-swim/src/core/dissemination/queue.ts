@@ -24,24 +24,26 @@ const SKIPPED_MAX = 16;
 const PART_BYTES_MIN = 8;
 
 /**
- * Messages that wait for gossip, at most one per key: a newer one replaces the older. Those that were sent least often
- * go first; among equals, the oldest.
+ * Messages that wait for gossip, at most one per key: a newer one replaces the older. Those that
+ * were sent least often go first; among equals, the oldest.
  */
 export class BroadcastQueue {
   /**
-   * One map per priority: first the messages under `firstKey`, then the others by how often they were sent. Maps keep
-   * the insertion order.
+   * One map per priority: first the messages under `firstKey`, then the others by how often they
+   * were sent. Maps keep the insertion order.
    */
   readonly #tiers: Map<string, Broadcast>[] = [];
   readonly #byKey = new Map<string, Broadcast>();
   readonly #lowPriority = new Set<string>();
   readonly #firstKey: string | undefined;
-  /** Called with the key when a message was sent for the last time. Not called when it is replaced. */
+  /**
+   * Called with the key when a message was sent for the last time. Not called when it is replaced.
+   */
   onFinished: (key: string) => void = () => undefined;
 
   /**
-   * The message under `firstKey` always goes first, however often it was sent. It is this node's own announcement,
-   * which may refute a suspicion.
+   * The message under `firstKey` always goes first, however often it was sent. It is this node's
+   * own announcement, which may refute a suspicion.
    */
   constructor(firstKey?: string) {
     this.#firstKey = firstKey;
@@ -89,8 +91,8 @@ export class BroadcastQueue {
   }
 
   /**
-   * Adds messages to a packet with `freeBytes` free, and returns the remaining free bytes. Each counts as sent once; at
-   * `limit` it leaves the queue. Without a limit, nothing is counted.
+   * Adds messages to a packet with `freeBytes` free, and returns the remaining free bytes. Each
+   * counts as sent once; at `limit` it leaves the queue. Without a limit, nothing is counted.
    */
   take(parts: Uint8Array[], freeBytes: number, limit: number | undefined): number {
     let leftBytes = freeBytes;
@@ -99,8 +101,9 @@ export class BroadcastQueue {
     for (const tier of this.#tiers) {
       if (tier.size === 0) continue;
       for (const broadcast of tier.values()) {
-        if (leftBytes < PART_BYTES_MIN || skipped > SKIPPED_MAX || parts.length >= packetPartsMax)
+        if (leftBytes < PART_BYTES_MIN || skipped > SKIPPED_MAX || parts.length >= packetPartsMax) {
           break;
+        }
         const bytes = broadcast.part.length + partOverheadBytes;
         if (bytes > leftBytes) {
           skipped += 1;

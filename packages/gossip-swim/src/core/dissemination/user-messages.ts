@@ -3,7 +3,10 @@ import { encodeMessage } from "../../codec/message/encode-message.ts";
 import { userMessagesMax } from "../../limits.ts";
 import { BroadcastQueue } from "./queue.ts";
 
-/** Application messages that wait for gossip. This node's own messages go into a packet first; forwarded ones fill the remaining space. */
+/**
+ * Application messages that wait for gossip. This node's own messages go into a packet first;
+ * forwarded ones fill the remaining space.
+ */
 export class UserMessages {
   readonly #own = new BroadcastQueue();
   readonly #forwarded = new BroadcastQueue();

@@ -14,9 +14,10 @@ export type AnnouncementId = number;
 const NONE = -1;
 
 /**
- * Maps names and announcements to small integers. Each core has its own directory, unless several cores of a process
- * share one: a simulation of 10 000 nodes then stores each name and announcement once, not 10 000 times. Ids are
- * reference-counted; call release for each retain, so that they can be reused.
+ * Maps names and announcements to small integers. Each core has its own directory, unless several
+ * cores of a process share one: a simulation of 10 000 nodes then stores each name and announcement
+ * once, not 10 000 times. Ids are reference-counted; call release for each retain, so that they can
+ * be reused.
  */
 export class Directory {
   readonly #slots = new Map<string, Slot>();

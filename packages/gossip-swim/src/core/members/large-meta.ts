@@ -4,14 +4,19 @@ import type { Slot } from "./directory.ts";
 import { noBytes } from "../../codec/bytes.ts";
 import { isSameBytes } from "../../internal/bytes.ts";
 
-/** Stores member metadata that is too large for a packet: this node's own, and that fetched from other members. Announcements carry only its digest. */
+/**
+ * Stores member metadata that is too large for a packet: this node's own, and that fetched from
+ * other members. Announcements carry only its digest.
+ */
 export class LargeMeta {
   readonly #bodies = new Map<
     Slot,
     { readonly metaDigest: Uint8Array; readonly meta: Uint8Array }
   >();
 
-  /** Stores this node's meta if it is too large for an announcement. Returns the meta to announce. */
+  /**
+   * Stores this node's meta if it is too large for an announcement. Returns the meta to announce.
+   */
   storeLocal(self: Slot, meta: Uint8Array): Uint8Array {
     const metaDigest = announcedMeta(meta);
     if (metaDigest === meta) this.#bodies.delete(self);
@@ -19,10 +24,14 @@ export class LargeMeta {
     return metaDigest;
   }
 
-  /** Keeps a member's current small meta visible until its new large meta is fetched. Call it before replacing the announcement. */
+  /**
+   * Keeps a member's current small meta visible until its new large meta is fetched. Call it before
+   * replacing the announcement.
+   */
   keepPrevious(slot: Slot, { meta }: Announcement, next: Announcement): void {
-    if (isMetaDigest(next.meta) && !isMetaDigest(meta))
+    if (isMetaDigest(next.meta) && !isMetaDigest(meta)) {
       this.#bodies.set(slot, { metaDigest: noBytes, meta });
+    }
   }
 
   /** Returns a member's meta. While new large meta is being fetched: the previous one, or empty. */

@@ -29,7 +29,10 @@ export class LocalMember {
     this.#ctx.broadcast(announcement.name, { type: "alive", announcement });
   }
 
-  /** Handles an announcement under this node's name: forwarded by others, or from another node with the same name. */
+  /**
+   * Handles an announcement under this node's name: forwarded by others, or from another node with
+   * the same name.
+   */
   handleAlive(received: Announcement): void {
     const own = this.announcement;
     if (this.#ctx.hasLeft || received.incarnation < own.incarnation) return;
@@ -51,9 +54,11 @@ export class LocalMember {
       return;
     }
     this.#raise(incarnation, slowdown > 1 ? SLOW : own.extensions);
-    // The next round of gossip may be too late for an accuser that is not slowed down. The packet carries the refutation.
-    if (!this.#answerDirectly(accuser) && slowdown > 1 && accuser !== undefined)
+    // The next round of gossip may be too late for an accuser that is not slowed down. The packet
+    // carries the refutation.
+    if (!this.#answerDirectly(accuser) && slowdown > 1 && accuser !== undefined) {
       sendGossip(this.#ctx, roster.addressOf(accuser));
+    }
     this.#ctx.health.worsen();
     this.#ctx.notify({ type: "accused", by: from, incarnation: this.announcement.incarnation });
   }
@@ -61,8 +66,9 @@ export class LocalMember {
   /** Announces whether this node is slow, if that has changed. */
   setSlow(isSlow: boolean): void {
     const extensions = isSlow ? SLOW : 1;
-    if (extensions !== this.announcement.extensions && !this.#ctx.hasLeft)
+    if (extensions !== this.announcement.extensions && !this.#ctx.hasLeft) {
       this.#raise(0, extensions);
+    }
   }
 
   /** Changes meta or address and broadcasts the new announcement. */
@@ -84,7 +90,10 @@ export class LocalMember {
     this.#ctx.broadcast(name, { type: "dead", name, incarnation, from: name });
   }
 
-  /** Sends the refutation directly to an accuser. A refutation that is waiting for a batch is not piggybacked on acks, so it needs its own packet. */
+  /**
+   * Sends the refutation directly to an accuser. A refutation that is waiting for a batch is not
+   * piggybacked on acks, so it needs its own packet.
+   */
   #answerDirectly(accuser: Slot | undefined): boolean {
     const { roster, distributor } = this.#ctx;
     if (accuser === undefined || accuser === roster.self || distributor === undefined) return false;
@@ -107,8 +116,8 @@ export class LocalMember {
   }
 
   /**
-   * Reports a name conflict and returns true, at most once per probe interval. Two nodes with the same name would otherwise raise their incarnations at
-   * gossip speed.
+   * Reports a name conflict and returns true, at most once per probe interval. Two nodes with the
+   * same name would otherwise raise their incarnations at gossip speed.
    */
   #mayAnswerConflict(received: Announcement): boolean {
     const { nowMs, config } = this.#ctx;

@@ -104,7 +104,10 @@ export class Membership {
     this.handleSuspect(rumour, reason, this.#ctx.keepsSuspicionsLocal);
   }
 
-  /** Resends unconfirmed local suspicions to their suspects. They may have been lost, and gossip does not retransmit them. */
+  /**
+   * Resends unconfirmed local suspicions to their suspects. They may have been lost, and gossip
+   * does not retransmit them.
+   */
   remindSuspects(): void {
     if (!this.#ctx.keepsSuspicionsLocal || this.#suspicions.size === 0) return;
     for (const slot of this.#suspicions.unconfirmed()) this.#requestRefutation(slot);
@@ -124,9 +127,11 @@ export class Membership {
     roster.setIncarnation(slot, incarnation);
     const outcome = hasLeft ? ({ type: "left" } as const) : ({ type: "failed", by: from } as const);
     const suspectedMs = this.#endSuspicion(slot, outcome);
-    // The member died without a suspicion on this node, so the history of an older suspicion must not explain its death.
-    if (suspectedMs === undefined && !hasLeft)
+    // The member died without a suspicion on this node, so the history of an older suspicion must
+    // not explain its death.
+    if (suspectedMs === undefined && !hasLeft) {
       this.#histories.set(name, { accusers: [from], startedMs: nowMs, endedMs: nowMs, outcome });
+    }
     roster.setState(slot, hasLeft ? "left" : "dead", nowMs);
     this.#ctx.broadcast(name, rumour);
     const member = this.memberAt(slot);
@@ -134,8 +139,8 @@ export class Membership {
   }
 
   /**
-   * Merges one member of a peer's state. A member that the peer considers dead is only suspected here, so that it can
-   * refute.
+   * Merges one member of a peer's state. A member that the peer considers dead is only suspected
+   * here, so that it can refute.
    */
   merge({ announcement, state }: StateEntry): void {
     const { name, incarnation } = announcement;
@@ -194,7 +199,12 @@ export class Membership {
     return false;
   }
 
-  /** Handles an announcement with an old incarnation from a member that this node considers dead or left. Within `gossipToTheDeadMs`, it is just delayed gossip. Later, it means that the member rejoined through nodes that had forgotten it, and does not know which incarnation to exceed. This node then sends it a suspicion to refute. */
+  /**
+   * Handles an announcement with an old incarnation from a member that this node considers dead or
+   * left. Within `gossipToTheDeadMs`, it is just delayed gossip. Later, it means that the member
+   * rejoined through nodes that had forgotten it, and does not know which incarnation to exceed.
+   * This node then sends it a suspicion to refute.
+   */
   #informReturnedMember(slot: Slot): void {
     const { roster, config, nowMs } = this.#ctx;
     if (nowMs - roster.changedMsOf(slot) > config.gossipToTheDeadMs) this.#requestRefutation(slot);
@@ -205,11 +215,15 @@ export class Membership {
     const { roster, order, config } = this.#ctx;
     const count = 2 * config.suspicionConfirmations;
     const witnesses = order.sample(count, (other) => roster.isAlive(other));
-    for (const member of [slot, ...witnesses])
+    for (const member of [slot, ...witnesses]) {
       sendWithoutGossip(this.#ctx, roster.addressOf(member), suspicion);
+    }
   }
 
-  /** Sends a confirmation directly to the members that accused the suspect. They decide, and wait for confirmations. */
+  /**
+   * Sends a confirmation directly to the members that accused the suspect. They decide, and wait
+   * for confirmations.
+   */
   #confirmToAccusers(slot: Slot, confirmation: SuspectMessage): void {
     const { roster } = this.#ctx;
     for (const name of this.#suspicions.about(slot)?.accusers ?? []) {
@@ -231,14 +245,15 @@ export class Membership {
     const { roster } = this.#ctx;
     const known = roster.announcementOf(slot);
     if (!isAtSameAddress(known, received)) return;
-    // A member that restarted quickly may announce other content under the same incarnation. Only it knows which is
-    // current.
+    // A member that restarted quickly may announce other content under the same incarnation. Only
+    // it knows which is current.
     if (!isSameMeta(known, received)) this.#requestRefutation(slot);
-    // Other implementations drop our extensions when they forward an announcement. If they are there, it came from a
-    // node of this package.
+    // Other implementations drop our extensions when they forward an announcement. If they are
+    // there, it came from a node of this package.
     const { incarnation, extensions } = received;
-    if (extensions > known.extensions)
+    if (extensions > known.extensions) {
       roster.setAnnouncement(slot, { ...known, incarnation, extensions });
+    }
   }
 
   #add(received: Announcement): void {
@@ -269,8 +284,9 @@ export class Membership {
     const isSlowdownChange =
       isSame && previous === "alive" && known.extensions !== received.extensions;
     this.#spreadAnnouncement(slot, isSlowdownChange);
-    if (suspectedMs !== undefined && this.#ctx.keepsSuspicionsLocal)
+    if (suspectedMs !== undefined && this.#ctx.keepsSuspicionsLocal) {
       sendToDistributor(this.#ctx, received.name);
+    }
     const member = this.memberAt(slot);
     if (isBack) this.#ctx.notify({ type: "join", member, previous });
     if (suspectedMs !== undefined) this.#ctx.notify({ type: "refuted", member, suspectedMs });

@@ -3,7 +3,10 @@ import type { Slot } from "./directory.ts";
 
 const CAPACITY_MIN = 16;
 
-/** Round-robin order of all other members, reshuffled after each pass (lap). Each member is selected once per pass, so the time between selections is bounded, unlike with independent random choices. */
+/**
+ * Round-robin order of all other members, reshuffled after each pass (lap). Each member is selected
+ * once per pass, so the time between selections is bounded, unlike with independent random choices.
+ */
 export class MemberOrder {
   readonly #random: RandomSource;
   #slots = new Uint32Array(CAPACITY_MIN);
@@ -67,8 +70,8 @@ export class MemberOrder {
   }
 
   /**
-   * Returns up to `count` different matching members, at random. In large clusters it gives up after three attempts per
-   * member.
+   * Returns up to `count` different matching members, at random. In large clusters it gives up
+   * after three attempts per member.
    */
   sample(count: number, isWanted: (slot: Slot) => boolean): Slot[] {
     const chosen: Slot[] = [];

@@ -7,14 +7,15 @@ export interface KnownState {
 }
 
 /**
- * Effect of an accusation. `suspect`: a suspicion starts, or restarts under a higher incarnation · `confirm`: one more
- * accuser · `bury`: the member becomes dead or left · `ignore`: outdated or already known.
+ * Effect of an accusation. `suspect`: a suspicion starts, or restarts under a higher incarnation ·
+ * `confirm`: one more accuser · `bury`: the member becomes dead or left · `ignore`: outdated or
+ * already known.
  */
 export type AccusationEffect = "suspect" | "confirm" | "bury" | "ignore";
 
 /**
- * SWIM's precedence rules: an accusation needs at least the known incarnation; a dead member returns only by an `alive`
- * message.
+ * SWIM's precedence rules: an accusation needs at least the known incarnation; a dead member
+ * returns only by an `alive` message.
  */
 export function judgeAccusation(
   held: KnownState,

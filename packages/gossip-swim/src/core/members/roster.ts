@@ -19,8 +19,9 @@ export const DIGEST_BUCKETS = 64;
 export type RosterChange = "added" | "forgotten" | "revived";
 
 /**
- * All known members, including the local one. Stores one column per property, indexed by the directory's slots. This
- * takes a fifth of the memory of one object per member; a simulation holds a hundred million of them.
+ * All known members, including the local one. Stores one column per property, indexed by the
+ * directory's slots. This takes a fifth of the memory of one object per member; a simulation holds
+ * a hundred million of them.
  */
 export class Roster {
   readonly directory: Directory;
@@ -214,8 +215,8 @@ export class Roster {
   #toggleDigest(slot: Slot): void {
     if (!this.isActive(slot)) return;
     const hash = this.directory.hashOf(slot);
-    // Includes the content, because a member that restarted quickly may announce other content under the same
-    // incarnation.
+    // Includes the content, because a member that restarted quickly may announce other content
+    // under the same incarnation.
     const content = hash ^ this.directory.markOf(this.#announcementIds[slot] ?? 0);
     this.digest.toggle(hash, mix32(content + Math.imul(this.#incarnations[slot] ?? 0, 0x9e3779b1)));
   }

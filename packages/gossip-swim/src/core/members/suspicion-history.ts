@@ -2,7 +2,9 @@
 export interface SuspicionRecord {
   /** Names of the members that suspected it, the first accuser first. Unknown ones are left out. */
   readonly accusers: readonly string[];
-  /** Time of the clock that drives the core; with the driver's default clock: `performance.now()`. */
+  /**
+   * Time of the clock that drives the core; with the driver's default clock: `performance.now()`.
+   */
   readonly startedMs: number;
   /** Undefined while the suspicion lasts. */
   readonly endedMs: number | undefined;

@@ -8,11 +8,14 @@ import { Extension } from "../sync/digest.ts";
 
 const DIGEST_BYTES = 5;
 
-/** Builds the ack payload. It is empty if the application supplies its own payload or user state. */
+/**
+ * Builds the ack payload. It is empty if the application supplies its own payload or user state.
+ */
 export function ackPayload(ctx: Context): Uint8Array {
   const { roster, config, hooks, slowdown } = ctx;
-  if (!config.syncDigests || (hooks.ackPayload ?? hooks.onRoundTrip ?? hooks.userState))
+  if (!config.syncDigests || (hooks.ackPayload ?? hooks.onRoundTrip ?? hooks.userState)) {
     return noBytes;
+  }
   const { total } = roster.digest;
   const digest = Uint8Array.of(Extension.digest, total >>> 24, total >>> 16, total >>> 8, total);
   return slowdown > 1 && ctx.keepsSuspicionsLocal ? Uint8Array.of(...digest, slowdown) : digest;

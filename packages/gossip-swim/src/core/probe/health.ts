@@ -1,6 +1,7 @@
 /**
- * Local health (Lifeguard): 0 is healthy. It gets worse through missing nacks after a failed probe, accusations by
- * other members, and stalls of this process. The worse it is, the longer this node waits before it suspects others.
+ * Local health (Lifeguard): 0 is healthy. It gets worse through missing nacks after a failed probe,
+ * accusations by other members, and stalls of this process. The worse it is, the longer this node
+ * waits before it suspects others.
  */
 export class LocalHealth {
   readonly #scoreMax: number;

@@ -2,8 +2,8 @@ import type { Slot } from "../members/directory.ts";
 import type { Roster } from "../members/roster.ts";
 
 /**
- * The successor of this node on a ring, ordered by the hash of names. Each member is the successor of exactly one
- * other, so each is probed in every interval. The result is cached until it changes.
+ * The successor of this node on a ring, ordered by the hash of names. Each member is the successor
+ * of exactly one other, so each is probed in every interval. The result is cached until it changes.
  */
 export class Neighbour {
   readonly #roster: Roster;
@@ -15,12 +15,16 @@ export class Neighbour {
 
   /** Returns the successor, or undefined if there is no other member. */
   get(): Slot | undefined {
-    if (this.#slot === undefined || !this.#roster.isActive(this.#slot))
+    if (this.#slot === undefined || !this.#roster.isActive(this.#slot)) {
       this.#slot = this.#find((slot) => this.#roster.isActive(slot));
+    }
     return this.#slot;
   }
 
-  /** The nearest successor that is not suspect. Its own predecessor may be dead, and then no other member watches it. */
+  /**
+   * The nearest successor that is not suspect. Its own predecessor may be dead, and then no other
+   * member watches it.
+   */
   firstAlive(): Slot | undefined {
     const next = this.get();
     if (next === undefined || this.#roster.isAlive(next)) return next;

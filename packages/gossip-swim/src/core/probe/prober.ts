@@ -53,7 +53,10 @@ interface ProberDependencies {
   readonly streams: Streams;
 }
 
-/** The failure detector. Probes one member per interval in round-robin order, the ring successor, and any member on request. */
+/**
+ * The failure detector. Probes one member per interval in round-robin order, the ring successor,
+ * and any member on request.
+ */
 export class Prober {
   readonly #ctx: Context;
   readonly #deps: ProberDependencies;
@@ -111,7 +114,10 @@ export class Prober {
     this.#probeBeyondSuspects();
   }
 
-  /** Probes the member that a suspect successor would normally monitor. This is needed because a local suspicion does not make other members probe more. */
+  /**
+   * Probes the member that a suspect successor would normally monitor. This is needed because a
+   * local suspicion does not make other members probe more.
+   */
   #probeBeyondSuspects(): void {
     if (!this.#ctx.keepsSuspicionsLocal || !this.#ctx.config.neighbourProbe) return;
     const next = this.neighbour.firstAlive();
@@ -131,15 +137,16 @@ export class Prober {
   }
 
   /**
-   * Probes a member that others suspect: soon enough for a confirmation, but in a large cluster only from some of the
-   * members.
+   * Probes a member that others suspect: soon enough for a confirmation, but in a large cluster
+   * only from some of the members.
    */
   maybeConfirm(slot: Slot): void {
     const { roster, config, random, hasLeft } = this.#ctx;
     if (!config.confirmAtOnce || hasLeft || !roster.isActive(slot)) return;
     const wanted = 2 * (config.suspicionConfirmations + 1);
-    if (random.next() < wanted / roster.activeCount / this.#ctx.slowdownWith(slot))
+    if (random.next() < wanted / roster.activeCount / this.#ctx.slowdownWith(slot)) {
       this.probe(slot);
+    }
   }
 
   #begin(slot: Slot, { isUrgent = false } = {}): boolean {
@@ -168,19 +175,23 @@ export class Prober {
   /** Drops the probes of a forgotten member, because its slot can be reused. */
   forget(slot: Slot): void {
     this.#probed.delete(slot);
-    for (const [sequence, probe] of this.#probes)
+    for (const [sequence, probe] of this.#probes) {
       if (probe.slot === slot) this.#probes.delete(sequence);
+    }
   }
 
   /**
-   * Pings a suspect once more before it is declared dead. A probe that is already in flight may end too early for that.
+   * Pings a suspect once more before it is declared dead. A probe that is already in flight may end
+   * too early for that.
    */
   pingSuspect(slot: Slot): void {
     this.#probed.delete(slot);
     this.#begin(slot);
   }
 
-  /** The direct ping was not acknowledged in time: asks other members to ping, and tries a stream. */
+  /**
+   * The direct ping was not acknowledged in time: asks other members to ping, and tries a stream.
+   */
   timeout(sequence: number): void {
     const probe = this.#probes.get(sequence);
     if (probe === undefined) return;
@@ -206,7 +217,8 @@ export class Prober {
       };
       sendPacket(this.#ctx, roster.addressOf(helper), [request]);
     }
-    // Skip the TCP probe for a suspect: several members probe it concurrently, and their connections would overwhelm a node that is merely slow.
+    // Skip the TCP probe for a suspect: several members probe it concurrently, and their
+    // connections would overwhelm a node that is merely slow.
     if (!roster.isAlive(slot)) return;
     if (!config.streamProbe || !understands(versions, UNDERSTANDS_STREAM_PING)) return;
     const ping: PingMessage = { type: "ping", sequence, target, source: this.#ownSource() };
@@ -230,7 +242,10 @@ export class Prober {
     this.#probeBeyondSuspects();
   }
 
-  /** Counts missing nacks against this node's own health: silent relays suggest that its own connection is bad. */
+  /**
+   * Counts missing nacks against this node's own health: silent relays suggest that its own
+   * connection is bad.
+   */
   nacksDue(sequence: number): void {
     const probe = this.#probes.get(sequence);
     if (probe?.isOver !== true) return;
@@ -277,8 +292,8 @@ export class Prober {
   }
 
   /**
-   * Answers a ping, unless it is for another node. A pinging member that is suspect or dead here learns this with the
-   * answer.
+   * Answers a ping, unless it is for another node. A pinging member that is suspect or dead here
+   * learns this with the answer.
    */
   answer(from: Address, ping: PingMessage): void {
     const { localName, hooks, roster } = this.#ctx;
@@ -287,8 +302,9 @@ export class Prober {
     const supportsExtensions = sender !== undefined && roster.announcementOf(sender).extensions > 0;
     const payload = hooks.ackPayload?.() ?? (supportsExtensions ? ackPayload(this.#ctx) : noBytes);
     const messages: PacketMessage[] = [{ type: "ack", sequence: ping.sequence, payload }];
-    if (sender !== undefined && this.#ctx.config.lastPing)
+    if (sender !== undefined && this.#ctx.config.lastPing) {
       messages.push(...this.#accusation(sender));
+    }
     sendPacket(this.#ctx, sourceAddress(ping.source, from), messages);
   }
 
@@ -303,7 +319,8 @@ export class Prober {
       { kind: "relay-timeout", sequence },
       this.#ctx.slowdown * config.nackAfterMs,
     );
-    // Uses the known address if the target is a member, so that a request cannot direct these pings elsewhere.
+    // Uses the known address if the target is a member, so that a request cannot direct these pings
+    // elsewhere.
     const slot = roster.find(target);
     const to =
       slot === undefined

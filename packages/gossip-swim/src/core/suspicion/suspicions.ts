@@ -54,14 +54,15 @@ export class Suspicions {
   }
 
   /**
-   * Adds an accuser. Returns true if it is new and still counts: then the time to refute is shorter, and the message is
-   * worth forwarding.
+   * Adds an accuser. Returns true if it is new and still counts: then the time to refute is
+   * shorter, and the message is worth forwarding.
    */
   confirm(slot: Slot, by: string): boolean {
     const suspicion = this.#bySlot.get(slot);
     if (suspicion === undefined || by === "" || suspicion.accusers.has(by)) return false;
     const counts = suspicion.confirmations < suspicion.bounds.confirmationsMax;
-    // Further confirmations no longer shorten the timeout. This node's own is still recorded, because only accusers may declare the suspect dead without an extra delay.
+    // Further confirmations no longer shorten the timeout. This node's own is still recorded,
+    // because only accusers may declare the suspect dead without an extra delay.
     if (!counts && by !== this.#ctx.localName) return false;
     suspicion.accusers.add(by);
     if (counts) suspicion.confirmations += 1;
@@ -110,11 +111,14 @@ export class Suspicions {
 
   /** The suspects whose only accuser is this node. */
   *unconfirmed(): Iterable<Slot> {
-    for (const [slot, { accusers }] of this.#bySlot)
+    for (const [slot, { accusers }] of this.#bySlot) {
       if (accusers.size === 1 && accusers.has(this.#ctx.localName)) yield slot;
+    }
   }
 
-  /** Gives every suspect more time after a stall of this node, which may have missed a refutation. */
+  /**
+   * Gives every suspect more time after a stall of this node, which may have missed a refutation.
+   */
   prolong(byMs: number): void {
     const { nowMs } = this.#ctx;
     for (const [slot, suspicion] of this.#bySlot) {
@@ -135,7 +139,8 @@ export class Suspicions {
       notBeforeMs,
     );
     if (config.lastPing) {
-      // A node that is not an accuser waits one more probe interval, so that an accuser normally declares the death first.
+      // A node that is not an accuser waits one more probe interval, so that an accuser normally
+      // declares the death first.
       if (!accusers.has(localName)) dueMs += slowdown * config.probeIntervalMs;
       if (pingedMs === undefined) dueMs -= slowdown * config.probeTimeoutMs;
       else dueMs = Math.max(dueMs, pingedMs + slowdown * config.probeTimeoutMs);

@@ -8,7 +8,10 @@ export interface SuspicionBounds {
   readonly confirmationsMax: number;
 }
 
-/** Returns how long a suspect has to refute in a cluster of this size (Lifeguard's dynamic suspicion timeout). */
+/**
+ * Returns how long a suspect has to refute in a cluster of this size (Lifeguard's dynamic suspicion
+ * timeout).
+ */
 export function suspicionBounds(
   members: number,
   config: Pick<
@@ -30,7 +33,10 @@ export function suspicionBounds(
   return { minMs, maxMs, confirmationsMax };
 }
 
-/** Total time to refute after a number of confirmations. It falls with their logarithm from maximum to minimum. */
+/**
+ * Total time to refute after a number of confirmations. It falls with their logarithm from maximum
+ * to minimum.
+ */
 export function suspicionTimeoutMs(bounds: SuspicionBounds, confirmations: number): number {
   const { minMs, maxMs, confirmationsMax } = bounds;
   if (confirmationsMax < 1) return minMs;

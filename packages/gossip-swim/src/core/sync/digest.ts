@@ -18,7 +18,10 @@ export function digestMessage({ roster }: Context): ExtensionMessage {
   return { type: "extension", kind: Extension.digest, body: roster.digest.encode() };
 }
 
-/** Responds to a digest with the members of the buckets that differ, if any. Returns undefined if the digest is invalid. */
+/**
+ * Responds to a digest with the members of the buckets that differ, if any. Returns undefined if
+ * the digest is invalid.
+ */
 export function answerDigest(ctx: Context, digest: Uint8Array): ExtensionMessage | undefined {
   const buckets = ctx.roster.digest.compare(digest);
   if (buckets === undefined) return undefined;
@@ -38,8 +41,8 @@ function encodeBuckets(ctx: Context, buckets: Uint8Array): Uint8Array {
 }
 
 /**
- * Merges the difference. Returns what the peer is missing, or undefined if nothing. Returns false if the message is
- * malformed.
+ * Merges the difference. Returns what the peer is missing, or undefined if nothing. Returns false
+ * if the message is malformed.
  */
 export function mergeDifference(
   ctx: Context,

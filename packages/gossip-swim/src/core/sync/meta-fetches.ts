@@ -6,7 +6,10 @@ import { encodeText } from "../../codec/text.ts";
 import { metaFetchesMax } from "../../limits.ts";
 import { Extension } from "./digest.ts";
 
-/** Fetches large meta from its owners, a few at a time. Failed fetches are retried with the next state exchange. */
+/**
+ * Fetches large meta from its owners, a few at a time. Failed fetches are retried with the next
+ * state exchange.
+ */
 export class MetaFetches {
   readonly #ctx: Context;
   readonly #streams: Streams;
@@ -47,8 +50,9 @@ export class MetaFetches {
     const { roster } = this.#ctx;
     const slot = roster.find(name);
     // The member is gone or has small meta now. A later announcement adds it again.
-    if (slot === undefined || !roster.isActive(slot) || !this.#membership.isMetaMissing(slot))
+    if (slot === undefined || !roster.isActive(slot) || !this.#membership.isMetaMissing(slot)) {
       return;
+    }
     const body = encodeText(name);
     const request: ExtensionMessage = { type: "extension", kind: Extension.meta, body };
     const onAnswer = (answer: StreamMessage | undefined): boolean => {

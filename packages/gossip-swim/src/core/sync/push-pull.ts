@@ -48,7 +48,10 @@ function bytesOf({ announcement: { name, meta } }: StateEntry): number {
   return stateEntryBytes + 3 * name.length + meta.length;
 }
 
-/** Merges a peer's state. Returns false if the application refuses the join, or if the peer is this node. */
+/**
+ * Merges a peer's state. Returns false if the application refuses the join, or if the peer is this
+ * node.
+ */
 export function mergeState(
   ctx: Context,
   membership: Membership,
@@ -62,7 +65,8 @@ export function mergeState(
   }
   for (const entry of entries) membership.merge(entry);
   if (userState.length > 0) hooks.mergeUserState?.(userState, isJoin);
-  // Detect an exchange with this node itself: nodes of this package list themselves first. Other implementations may list this node first by chance, but they drop its extensions.
+  // Detect an exchange with this node itself: nodes of this package list themselves first. Other
+  // implementations may list this node first by chance, but they drop its extensions.
   const [first] = entries;
   return first?.announcement.name !== localName || first.announcement.extensions === 0;
 }

@@ -6,8 +6,8 @@ import { seedsMax } from "../../limits.ts";
 const ATTEMPTS_PER_DEAD = 3;
 
 /**
- * Chooses addresses to try again: dead members, and addresses of `join` where no member is known. Without this, the
- * halves of a partition that lasted long enough would never merge again.
+ * Chooses addresses to try again: dead members, and addresses of `join` where no member is known.
+ * Without this, the halves of a partition that lasted long enough would never merge again.
  */
 export class Reconnection {
   readonly #ctx: Context;
@@ -24,13 +24,16 @@ export class Reconnection {
     if (this.#seeds.length > seedsMax) this.#seeds.shift();
   }
 
-  /** Returns the seed to try now, if any. The larger the cluster, the less often each node tries. */
+  /**
+   * Returns the seed to try now, if any. The larger the cluster, the less often each node tries.
+   */
   choose(): Seed | undefined {
     const { roster, random } = this.#ctx;
     const wantedMax = roster.deadCount + this.#seeds.length;
     if (wantedMax === 0) return undefined;
     const drawn = (random.next() * roster.activeCount) / ATTEMPTS_PER_DEAD;
-    // Finding the seeds without an active member scans all members. Compare with the upper bound first, which usually avoids the scan in a large cluster.
+    // Finding the seeds without an active member scans all members. Compare with the upper bound
+    // first, which usually avoids the scan in a large cluster.
     if (drawn >= wantedMax) return undefined;
     const seeds = this.#strandedSeeds();
     const wanted = roster.deadCount + seeds.length;

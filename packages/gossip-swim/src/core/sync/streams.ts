@@ -4,7 +4,9 @@ import type { Context } from "../context.ts";
 import type { StreamId } from "../effects.ts";
 import { streamsMax } from "../../limits.ts";
 
-/** Called once with the response, or with undefined if there is none. Returns whether it was useful. */
+/**
+ * Called once with the response, or with undefined if there is none. Returns whether it was useful.
+ */
 export type ResponseHandler = (answer: StreamMessage | undefined) => boolean;
 
 /** Streams that the core requested and that are not answered yet. */

@@ -19,7 +19,10 @@ import { MetaFetches } from "./meta-fetches.ts";
 import { mergeState, stateMessage } from "./push-pull.ts";
 import { addressesOf, Reconnection } from "./reconnection.ts";
 
-/** Fraction of state exchanges that still run while updates about joins or slow members are spreading. Views differ during that time, but gossip reconciles them. */
+/**
+ * Fraction of state exchanges that still run while updates about joins or slow members are
+ * spreading. Views differ during that time, but gossip reconciles them.
+ */
 const SYNC_FRACTION_DURING_GOSSIP = 1 / 4;
 
 /** State exchanges: when joining, periodically with a random member, and with unreachable ones. */
@@ -48,7 +51,10 @@ export class Sync {
     this.#reconnectRound.set(this.#ctx.jitter(config.reconnectIntervalMs));
   }
 
-  /** Exchanges the whole state with all addresses of a seed except the local one. Returns the streams. */
+  /**
+   * Exchanges the whole state with all addresses of a seed except the local one. Returns the
+   * streams.
+   */
   join(seed: Seed): StreamId[] {
     const { roster } = this.#ctx;
     const own = roster.addressOf(roster.self);
@@ -58,7 +64,10 @@ export class Sync {
     return others.flatMap((address) => this.#request(address, true) ?? []);
   }
 
-  /** Compares digests with a random member, or exchanges the whole state: the latter less often in larger clusters. */
+  /**
+   * Compares digests with a random member, or exchanges the whole state: the latter less often in
+   * larger clusters.
+   */
   syncRound(generation: number): void {
     if (!this.#syncRound.isDue(generation)) return;
     const { config, hooks, roster, order, random, slowdown, isViewShared } = this.#ctx;
@@ -67,9 +76,11 @@ export class Sync {
     );
     this.metaFetches.retry();
     this.#ctx.isViewShared = false;
-    // Skip exchanges that are unlikely to help: a stream with a TLS handshake costs as much as a hundred packets.
-    if (isViewShared || (this.#isGossipPending() && random.next() > SYNC_FRACTION_DURING_GOSSIP))
+    // Skip exchanges that are unlikely to help: a stream with a TLS handshake costs as much as a
+    // hundred packets.
+    if (isViewShared || (this.#isGossipPending() && random.next() > SYNC_FRACTION_DURING_GOSSIP)) {
       return;
+    }
     const [peer] = order.sample(1, (slot) => roster.isAlive(slot));
     if (peer === undefined || !this.#ctx.shouldContact(peer)) return;
     const supportsExtensions = roster.announcementOf(peer).extensions > 0;
@@ -96,12 +107,15 @@ export class Sync {
     const own = stateMessage(this.#ctx, { isJoin: message.isJoin });
     mergeState(this.#ctx, this.#membership, message);
     const [sender] = message.entries;
-    if (message.isJoin && sender !== undefined)
+    if (message.isJoin && sender !== undefined) {
       sendToDistributor(this.#ctx, sender.announcement.name);
+    }
     return own;
   }
 
-  /** Answers one of this package's own messages. Returns undefined if it is malformed or refused. */
+  /**
+   * Answers one of this package's own messages. Returns undefined if it is malformed or refused.
+   */
   answerExtension({ kind, body }: ExtensionMessage): ExtensionMessage | undefined {
     switch (kind) {
       case Extension.digest:
@@ -136,12 +150,17 @@ export class Sync {
     return this.#streams.open(to, request, { onAnswer });
   }
 
-  /** Cancels the broadcasts queued by joining a large cluster. Only the joining node lacked these members; gossiping them would take minutes and delay real updates. */
+  /**
+   * Cancels the broadcasts queued by joining a large cluster. Only the joining node lacked these
+   * members; gossiping them would take minutes and delay real updates.
+   */
   #dropRumours({ entries }: PushPullMessage): void {
     const { localName } = this.#ctx;
-    for (const { announcement, state } of entries)
-      if (state === "alive" && announcement.name !== localName)
+    for (const { announcement, state } of entries) {
+      if (state === "alive" && announcement.name !== localName) {
         this.#ctx.cancelBroadcast(announcement.name);
+      }
+    }
     sendToDistributor(this.#ctx, localName);
   }
 

@@ -5,8 +5,8 @@ import { CodecError } from "../../errors.ts";
 import { lamportTimeMax } from "./limits.ts";
 
 /**
- * Reads the fields of one of Serf's structs. Missing and nil fields are zero or empty. All methods throw CodecError
- * `malformed` and `too-large`.
+ * Reads the fields of one of Serf's structs. Missing and nil fields are zero or empty. All methods
+ * throw CodecError `malformed` and `too-large`.
  */
 export class MessageBody {
   readonly #fields: ReadonlyMap<string, Value>;
@@ -39,8 +39,9 @@ export class MessageBody {
   bytes(name: string, bytesMax: number): Uint8Array {
     const value = this.#fields.get(name) ?? noBytes;
     if (!(value instanceof Uint8Array)) throw malformed(name);
-    if (value.length > bytesMax)
+    if (value.length > bytesMax) {
       throw new CodecError("too-large", `${name} exceeds ${bytesMax} bytes`);
+    }
     return value;
   }
 

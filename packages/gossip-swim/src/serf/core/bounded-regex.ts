@@ -5,7 +5,10 @@ import { expressionLengthMax, expressionStepsMax } from "./limits.ts";
 type Matcher = (starts: ReadonlySet<number>) => ReadonlySet<number>;
 
 const isWord = (character: string): boolean => /\w/.test(character);
-/** Zero-width assertions, which test the characters on both sides of a position. Before the first and after the last one, the character is empty. */
+/**
+ * Zero-width assertions, which test the characters on both sides of a position. Before the first
+ * and after the last one, the character is empty.
+ */
 const assertions = new Map<string, (before: string, after: string) => boolean>([
   ["^", (before) => before === ""],
   ["$", (_before, after) => after === ""],
@@ -21,9 +24,10 @@ const repetition = /(?:([*+?])|\{(\d+)(,?)(\d*)\})\??/y;
 const characterPattern = /\[\^?\]?(?:\\.|[^\]\\])*\]|\\[pP]\{\w+\}|\\x\w\w|\\.|[^\\[*+?()|]/suy;
 
 /**
- * Whether a regular expression matches anywhere in a text. The expression comes from the network, and the platform's
- * engine can take years for a malicious one. This implementation follows all paths in parallel and stops after a number
- * of steps. It supports what Go and JavaScript have in common.
+ * Whether a regular expression matches anywhere in a text. The expression comes from the network,
+ * and the platform's engine can take years for a malicious one. This implementation follows all
+ * paths in parallel and stops after a number of steps. It supports what Go and JavaScript have in
+ * common.
  * @throws CodecError `unsupported`, `too-large`
  */
 export function matchesRegex(text: string, expression: string): boolean {
@@ -58,8 +62,9 @@ class Parser {
 
   #sequence(): Matcher {
     const parts: Matcher[] = [];
-    while (this.#at < this.#source.length && !"|)".includes(this.#source.charAt(this.#at)))
+    while (this.#at < this.#source.length && !"|)".includes(this.#source.charAt(this.#at))) {
       parts.push(this.#repeated(this.#atom()));
+    }
     return (starts) => parts.reduce((ends, part) => part(ends), starts);
   }
 
@@ -74,8 +79,9 @@ class Parser {
     if (form === undefined) throw this.#unsupported();
     const characters = this.#characters;
     const assertion = assertions.get(form);
-    if (assertion !== undefined)
+    if (assertion !== undefined) {
       return this.#where((at) => assertion(characters[at - 1] ?? "", characters[at] ?? ""), 0);
+    }
     const matchesCharacter = this.#character(form);
     return this.#where((at) => at < characters.length && matchesCharacter(characters[at] ?? ""), 1);
   }

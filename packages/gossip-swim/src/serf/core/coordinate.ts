@@ -4,12 +4,15 @@ import { CodecError } from "../../errors.ts";
 import { MessageBody, numberOf } from "./body.ts";
 
 /**
- * A position in a space where distances are round-trip times in seconds. It gives an estimate between any two members
- * without a measurement; `serf rtt` uses it.
+ * A position in a space where distances are round-trip times in seconds. It gives an estimate
+ * between any two members without a measurement; `serf rtt` uses it.
  */
 export interface Coordinate {
   readonly vector: readonly number[];
-  /** The part of each round trip that does not depend on the other member: this member's access link. */
+  /**
+   * The part of each round trip that does not depend on the other member: this member's access
+   * link.
+   */
   readonly height: number;
   /** Average difference between measured round trips and distances. */
   readonly adjustment: number;
@@ -75,8 +78,9 @@ export function encodeCoordinate({ vector, height, adjustment, error }: Coordina
 
 /** Decodes a coordinate from another member. @throws CodecError */
 export function decodeCoordinate(bytes: Uint8Array): Coordinate {
-  if (bytes[0] !== MARK)
+  if (bytes[0] !== MARK) {
     throw new CodecError("unsupported", "the coordinate has an unknown version");
+  }
   const body = new MessageBody(readValue(bytes, 1).value);
   const coordinate = {
     vector: body.list("Vec").map(numberOf),
@@ -85,7 +89,8 @@ export function decodeCoordinate(bytes: Uint8Array): Coordinate {
     error: body.number("Error"),
   };
   const { vector, height, error } = coordinate;
-  if (vector.length === DIMENSIONS && height >= 0 && error >= 0 && isFinitePosition(coordinate))
+  if (vector.length === DIMENSIONS && height >= 0 && error >= 0 && isFinitePosition(coordinate)) {
     return coordinate;
+  }
   throw new CodecError("malformed", "the coordinate is not a finite position");
 }

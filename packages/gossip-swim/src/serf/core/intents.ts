@@ -2,13 +2,16 @@ import type { Intent } from "./messages.ts";
 import { intentRetentionMs, intentsMax } from "./limits.ts";
 
 /**
- * Join and leave intents of unknown nodes: gossip may deliver a leave intent before the member itself. Keeps the latest
- * one per node.
+ * Join and leave intents of unknown nodes: gossip may deliver a leave intent before the member
+ * itself. Keeps the latest one per node.
  */
 export class Intents {
   readonly #byName = new Map<string, { readonly intent: Intent; readonly heardMs: number }>();
 
-  /** Stores an intent. Returns false if it is outdated or the buffer is full. Intents that are not stored must not be forwarded, or they would circulate forever. */
+  /**
+   * Stores an intent. Returns false if it is outdated or the buffer is full. Intents that are not
+   * stored must not be forwarded, or they would circulate forever.
+   */
   put(intent: Intent, nowMs: number): boolean {
     this.#forget(nowMs);
     const known = this.#byName.get(intent.name);

@@ -2,7 +2,9 @@ import { readValue } from "../../codec/msgpack/read-value.ts";
 import { MessageBody } from "./body.ts";
 import { encodeSerf, serfTypes } from "./messages.ts";
 
-/** The encryption keys of this node. Methods throw errors with a reason. A `KeyRing` implements it. */
+/**
+ * The encryption keys of this node. Methods throw errors with a reason. A `KeyRing` implements it.
+ */
 export interface KeyPort {
   /** In base64, the primary key first. */
   list(): string[];
@@ -20,7 +22,9 @@ const changes = {
   "_serf_remove-key": "remove",
 } as const;
 
-/** Executes a query of `serf keys` and returns the response. Returns undefined for other queries. */
+/**
+ * Executes a query of `serf keys` and returns the response. Returns undefined for other queries.
+ */
 export function answerKeyQuery(
   { name, payload }: { readonly name: string; readonly payload: Uint8Array },
   { keys, onKeysChange }: { readonly keys: KeyPort | undefined; readonly onKeysChange: () => void },

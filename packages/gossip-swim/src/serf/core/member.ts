@@ -10,7 +10,10 @@ export interface TaggedMember extends Member {
   readonly status: SerfStatus;
 }
 
-/** A change in this node's view of another member. `leave` and `failed` follow Serf's rules. @sealed */
+/**
+ * A change in this node's view of another member. `leave` and `failed` follow Serf's rules.
+ * @sealed
+ */
 export type TaggedMemberEvent = MemberEvent & { readonly member: TaggedMember };
 
 /** An event that a member sent to all members, including this one. @sealed */
@@ -18,7 +21,10 @@ export interface SerfUserEvent {
   readonly type: "user";
   readonly name: string;
   readonly payload: Uint8Array;
-  /** Whether events with the same name that arrive close together may be coalesced into the last one. */
+  /**
+   * Whether events with the same name that arrive close together may be coalesced into the last
+   * one.
+   */
   readonly coalesce: boolean;
 }
 

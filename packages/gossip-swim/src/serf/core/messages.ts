@@ -21,8 +21,8 @@ export const serfTypes = {
 } as const;
 
 /**
- * A leave intent: the member is about to leave, or an operator removed it. A join intent: it joined, or cancels its
- * leave.
+ * A leave intent: the member is about to leave, or an operator removed it. A join intent: it
+ * joined, or cancels its leave.
  */
 export interface Intent {
   readonly type: "leave" | "join";
@@ -39,7 +39,10 @@ export interface UserEvent {
   readonly time: number;
   readonly name: string;
   readonly payload: Uint8Array;
-  /** Whether events with the same name that arrive close together may be coalesced into the last one. */
+  /**
+   * Whether events with the same name that arrive close together may be coalesced into the last
+   * one.
+   */
   readonly coalesce: boolean;
 }
 
@@ -142,7 +145,8 @@ export function encodeRelay({ name, ip, port }: Destination, message: Uint8Array
 }
 
 /**
- * Decodes a message. Returns undefined for types newer than Serf 0.10, and for types that occur only inside others.
+ * Decodes a message. Returns undefined for types newer than Serf 0.10, and for types that occur
+ * only inside others.
  * @throws CodecError
  */
 export function decodeSerf(bytes: Uint8Array): SerfMessage | undefined {

@@ -21,12 +21,15 @@ export interface OwnQuery extends QueryFilters {
 
 /** Validates a query. @throws SwimError `invalid-argument` */
 export function checkQuery({ name, timeoutMs, relays }: OwnQuery): void {
-  if (name.startsWith(INTERNAL))
+  if (name.startsWith(INTERNAL)) {
     throw invalid(`names that start with ${INTERNAL} are reserved for Serf`);
-  if (!(timeoutMs > 0 && timeoutMs <= queryTimeoutMsMax))
+  }
+  if (!(timeoutMs > 0 && timeoutMs <= queryTimeoutMsMax)) {
     throw invalid(`timeoutMs must be above 0, and at most ${queryTimeoutMsMax}`);
-  if (!Number.isInteger(relays) || relays < 0 || relays > 255)
+  }
+  if (!Number.isInteger(relays) || relays < 0 || relays > 255) {
     throw invalid("relays must be 0 to 255");
+  }
 }
 
 function invalid(message: string): SwimError {

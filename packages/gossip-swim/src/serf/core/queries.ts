@@ -75,7 +75,10 @@ export class QueryResponder {
     return answerKeyQuery(query, this.#deps, responseBytesMax - RESPONSE_HEADER_BYTES);
   }
 
-  /** Responds to a name-conflict query, in which one of two nodes with the same name asks which address the others know. */
+  /**
+   * Responds to a name-conflict query, in which one of two nodes with the same name asks which
+   * address the others know.
+   */
   #answerConflict(payload: Uint8Array): Uint8Array | undefined {
     const name = decodeText(payload, 0, payload.length);
     const member = name === this.#deps.name ? undefined : this.#deps.member(name);

@@ -2,7 +2,8 @@ import { LamportClock } from "./lamport-clock.ts";
 import { messagesRememberedMax, timesRemembered } from "./limits.ts";
 
 /**
- * Recent messages by Lamport time, and their clock. Gossip delivers each message many times; only the first one counts.
+ * Recent messages by Lamport time, and their clock. Gossip delivers each message many times; only
+ * the first one counts.
  */
 export class RecentMessages<Message> {
   readonly clock: LamportClock = new LamportClock();

@@ -33,8 +33,8 @@ export interface SerfDependencies extends Omit<
 }
 
 /**
- * HashiCorp Serf's layer above SWIM: graceful leaves and failures, application events, and queries. It has no I/O and
- * no timers. Messages may arrive in any order, repeatedly, or never.
+ * HashiCorp Serf's layer above SWIM: graceful leaves and failures, application events, and queries.
+ * It has no I/O and no timers. Messages may arrive in any order, repeatedly, or never.
  */
 export class Serf {
   readonly #deps: SerfDependencies;
@@ -92,7 +92,10 @@ export class Serf {
     else this.#deps.notify({ type: "failed", member, by: "by" in event ? event.by : name });
   }
 
-  /** Handles a message from a member or from gossip. @throws CodecError, and any error of the application's handler */
+  /**
+   * Handles a message from a member or from gossip.
+   * @throws CodecError, and any error of the application's handler
+   */
   handleMessage(bytes: Uint8Array, nowMs: number): void {
     const message = decodeSerf(bytes);
     switch (message?.type) {
@@ -125,10 +128,14 @@ export class Serf {
     return encodeCoordinate(this.#vivaldi.own);
   }
 
-  /** Handles Serf's part of an ack from another member; empty if it has no coordinates. @throws CodecError */
+  /**
+   * Handles Serf's part of an ack from another member; empty if it has no coordinates.
+   * @throws CodecError
+   */
   handleRoundTrip(name: string, roundTripMs: number, payload: Uint8Array): void {
-    if (payload.length > 0)
+    if (payload.length > 0) {
       this.#vivaldi.measure(name, roundTripMs / 1000, decodeCoordinate(payload));
+    }
   }
 
   /** Returns Serf's part of a state exchange. */
@@ -160,7 +167,10 @@ export class Serf {
     for (const event of state.events) this.#handleEvent(event);
   }
 
-  /** Broadcasts a join intent, which overrides earlier leave intents of this node. Does nothing while it is leaving. */
+  /**
+   * Broadcasts a join intent, which overrides earlier leave intents of this node. Does nothing
+   * while it is leaving.
+   */
   broadcastJoinIntent(): void {
     if (!this.#isLeaving) this.#deps.broadcast(this.#createIntent("join"));
   }
@@ -185,8 +195,8 @@ export class Serf {
   }
 
   /**
-   * Sends a query to all matching members, and reports their responses until `stopQuery`. Pass the result to `answer`,
-   * so that this node answers too.
+   * Sends a query to all matching members, and reports their responses until `stopQuery`. Pass the
+   * result to `answer`, so that this node answers too.
    * @throws SwimError `invalid-argument` if it is too large for gossip
    */
   startQuery(asked: OwnQuery, onAnswer: (answer: SerfQueryResponse) => void): Query {
@@ -239,7 +249,8 @@ export class Serf {
   #handleIntent(intent: Intent, nowMs: number, { isState = false } = {}): boolean {
     const { name, type } = intent;
     if (name === this.#deps.name && type === "leave") {
-      // Refute a leave intent about this node. It dates from before a restart, or is an operator's mistake.
+      // Refute a leave intent about this node. It dates from before a restart, or is an operator's
+      // mistake.
       if (this.#statuses.isNewer(intent)) this.broadcastJoinIntent();
       return false;
     }
@@ -247,8 +258,9 @@ export class Serf {
     const outcome = isState
       ? this.#statuses.handleStateIntent(intent, nowMs)
       : this.#statuses.handleIntent(intent, nowMs);
-    if (outcome === "left" && member !== undefined)
+    if (outcome === "left" && member !== undefined) {
       this.#deps.notify({ type: "leave", member: { ...member, status: "left" } });
+    }
     return outcome !== "old";
   }
 
@@ -260,7 +272,10 @@ export class Serf {
     return true;
   }
 
-  /** Rebroadcasts a message unless it is too large: Serf can be configured for larger messages than this package supports. */
+  /**
+   * Rebroadcasts a message unless it is too large: Serf can be configured for larger messages than
+   * this package supports.
+   */
   #forward(message: Uint8Array): void {
     if (message.length <= userMessageBytesMax) {
       this.#deps.broadcast(message, { isPassedOn: true });
@@ -270,6 +285,7 @@ export class Serf {
 
 /** @throws SwimError `invalid-argument` if a message is too large for gossip */
 function checkSize({ length }: Uint8Array, what: string): void {
-  if (length > userMessageBytesMax)
+  if (length > userMessageBytesMax) {
     throw new SwimError("invalid-argument", `${what} must not exceed ${userMessageBytesMax} bytes`);
+  }
 }

@@ -2,8 +2,8 @@ import type { Intent } from "./messages.ts";
 import { Intents } from "./intents.ts";
 
 /**
- * Status of a member in Serf. `leaving`: it announced its leave and still answers · `left`: it left gracefully, or an
- * operator removed it · `failed`: it disappeared without notice.
+ * Status of a member in Serf. `leaving`: it announced its leave and still answers · `left`: it left
+ * gracefully, or an operator removed it · `failed`: it disappeared without notice.
  */
 export type SerfStatus = "alive" | "leaving" | "left" | "failed";
 
@@ -11,7 +11,10 @@ interface MemberRecord {
   status: SerfStatus;
   /** Lamport time of the latest accepted intent. */
   time: number;
-  /** Whether `time` is that of a join in a peer's state. Serf's agent reports a leaving member as joined, too. */
+  /**
+   * Whether `time` is that of a join in a peer's state. Serf's agent reports a leaving member as
+   * joined, too.
+   */
   isUncertain: boolean;
   /** Whether an operator wants it forgotten as soon as it is gone. */
   isPruned: boolean;
@@ -46,8 +49,9 @@ export class Statuses {
   /** A member is gone. Returns its new status; undefined if it was gone already. */
   markGone(name: string): "left" | "failed" | undefined {
     const record = this.#records.get(name);
-    if (record === undefined || record.status === "left" || record.status === "failed")
+    if (record === undefined || record.status === "left" || record.status === "failed") {
       return undefined;
+    }
     record.status = record.status === "leaving" ? "left" : "failed";
     this.#prune(name, record);
     return record.status;
@@ -59,7 +63,8 @@ export class Statuses {
   }
 
   /**
-   * Handles an intent. `old`: ignore it · `news`: forward it · `left`: forward it; a failed member now counts as left.
+   * Handles an intent. `old`: ignore it · `news`: forward it · `left`: forward it; a failed member
+   * now counts as left.
    */
   handleIntent(intent: Intent, nowMs: number): "old" | "news" | "left" {
     const record = this.#records.get(intent.name);
@@ -72,8 +77,8 @@ export class Statuses {
   }
 
   /**
-   * Handles an intent from a peer's state. At an equal time, it can tell that a gone member has left, but not that an
-   * alive one is leaving, because that one may have returned since.
+   * Handles an intent from a peer's state. At an equal time, it can tell that a gone member has
+   * left, but not that an alive one is leaving, because that one may have returned since.
    */
   handleStateIntent(intent: Intent, nowMs: number): "old" | "news" | "left" {
     const record = this.#records.get(intent.name);

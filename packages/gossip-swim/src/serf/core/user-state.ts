@@ -39,8 +39,9 @@ export function encodeUserState(state: UserState): Uint8Array {
 
 /** Decodes a peer's state. @throws CodecError */
 export function decodeUserState(bytes: Uint8Array): UserState {
-  if (bytes[0] !== serfTypes.state)
+  if (bytes[0] !== serfTypes.state) {
     throw new CodecError("unsupported", "the state exchange has no data of Serf");
+  }
   const body = new MessageBody(readValue(bytes, 1).value);
   const left = new Set(body.list("LeftMembers").map(textOf));
   return {

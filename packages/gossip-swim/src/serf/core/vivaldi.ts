@@ -20,16 +20,16 @@ const POSITION_SHARE = 0.25;
 /** Number of measurements for the adjustment. */
 const ADJUSTMENT_WINDOW = 20;
 /**
- * The farther a coordinate is beyond this distance, the stronger it is pulled towards the origin. Otherwise all
- * coordinates would drift away together.
+ * The farther a coordinate is beyond this distance, the stronger it is pulled towards the origin.
+ * Otherwise all coordinates would drift away together.
  */
 const GRAVITY_REACH = 150;
 /** Smaller values must not be used as divisors. */
 const TINY = 1e-6;
 
 /**
- * Estimates this node's position from round trips to members with known positions. The algorithm is Vivaldi with Serf's
- * additions: height, adjustment, and gravity towards the origin.
+ * Estimates this node's position from round trips to members with known positions. The algorithm is
+ * Vivaldi with Serf's additions: height, adjustment, and gravity towards the origin.
  */
 export class Vivaldi {
   readonly #random: RandomSource;
@@ -71,7 +71,10 @@ export class Vivaldi {
     return latest.toSorted((a, b) => a - b)[Math.floor(latest.length / 2)] ?? seconds;
   }
 
-  /** Moves so that the distance fits better. A more accurate position of the other member has more influence. */
+  /**
+   * Moves so that the distance fits better. A more accurate position of the other member has more
+   * influence.
+   */
   #approach(other: Coordinate, roundTrip: number): Coordinate {
     const own = this.#own;
     const expected = distance(own, other);

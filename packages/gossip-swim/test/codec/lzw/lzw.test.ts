@@ -83,7 +83,8 @@ test("decompresses up to a limit", () => {
 });
 
 test("continues without new table entries when there is no clear code", () => {
-  // 4 000 times the letter 0, then the last string that got a number; each in as many bits as are due.
+  // 4 000 times the letter 0, then the last string that got a number; each in as many bits as are
+  // due.
   const bits: number[] = [];
   const put = (code: number, width: number) => {
     for (let bit = 0; bit < width; bit += 1) bits.push((code >> bit) & 1);

@@ -168,6 +168,7 @@ test("the same report from many nodes is stored once", () => {
     if (message?.type !== "alive") throw new Error("not an announcement");
     return message.announcement;
   });
-  for (const field of ["ip", "meta", "versions"] as const)
+  for (const field of ["ip", "meta", "versions"] as const) {
     expect(announcements[0]![field]).toBe(announcements[1]![field]);
+  }
 });

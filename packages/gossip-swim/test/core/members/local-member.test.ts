@@ -110,6 +110,7 @@ test("a node starts with the given incarnation, so news of an earlier run needs 
   const left = { type: "dead", name: "a", incarnation: 99, from: "a" } as const;
   expect(told(node.receive("b", left))).toEqual([]);
   expect(sent(node.pass(300))).toContain("b < alive a 100");
-  for (const incarnation of [0, 1.5, 2 ** 31 + 1])
+  for (const incarnation of [0, 1.5, 2 ** 31 + 1]) {
     expect(() => setup({}, { incarnation })).toThrow("incarnation must be an integer from 1 to");
+  }
 });

@@ -50,7 +50,8 @@ test("a suspicion reports accuser, confirmations, duration and outcome", () => {
   node.receive("e", dead("c", "e"));
   const story = { accusers: ["b", "d"], startedMs: 50, endedMs: 250 };
   expect(node.core.explain("c")).toEqual({ ...story, outcome: { type: "failed", by: "e" } });
-  // Declared dead by one whose suspicion was never heard here: that is the story now, not the one before.
+  // Declared dead by one whose suspicion was never heard here: that is the story now, not the one
+  // before.
   node.receive("c", alive("c", 2));
   node.jump(50);
   node.receive("e", dead("c", "e", 2));

@@ -34,8 +34,9 @@ test("members that are dead or left do not extend the time of a suspicion", () =
     for (const from of gone) node.receive("b", { type: "dead", name: from, incarnation: 1, from });
     node.receive("b", suspect("c", "b"));
     let passedMs = 0;
-    for (; node.core.member("c")!.state === "suspect"; passedMs += 50)
+    for (; node.core.member("c")!.state === "suspect"; passedMs += 50) {
       answerPings(node, node.pass(50), ["c"]);
+    }
     return passedMs;
   };
   expect(timeAmong(["d", "e"])).toBe(timeAmong([]));
@@ -85,8 +86,9 @@ test("an ack clears a suspect even if it arrives after its probe has ended", () 
   const known = Array.from({ length: 40 }, (_, n) => says(`m${n}`));
   const node = setup({ confirmAtOnce: false, suspicionConfirmations: 0 }, { known });
   const pass = (forMs: number): void => {
-    for (let passedMs = 0; passedMs < forMs; passedMs += 50)
+    for (let passedMs = 0; passedMs < forMs; passedMs += 50) {
       answerPings(node, node.pass(50), ["m0"]);
+    }
   };
   node.receive("m1", suspect("m0", "m1"));
   pass(2600);
@@ -119,15 +121,18 @@ test("with many suspects, each one that answers its last ping stays alive", () =
   const node = setup();
   const names = Array.from({ length: 150 }, (_, n) => `m${n}`);
   node.receive("x", ...names.map((name) => alive(name)));
-  for (const name of names)
+  for (const name of names) {
     node.receive("x", suspect(name, "x"), suspect(name, "y"), suspect(name, "z"));
+  }
   const told: string[] = [];
   for (let passedMs = 0; passedMs < 20_000; passedMs += 100) {
     const effects = node.pass(100);
     answerPings(node, effects);
-    for (const effect of effects)
-      if (effect.type === "notify" && effect.event.type === "failed")
+    for (const effect of effects) {
+      if (effect.type === "notify" && effect.event.type === "failed") {
         told.push(effect.event.member.name);
+      }
+    }
   }
   expect(told).toEqual([]);
 });

@@ -8,7 +8,8 @@ const asked = (effects: readonly Effect[]): string[] =>
     effect.type === "open-stream" && effect.request.type === "push-pull" ? [nameAt(effect.to)] : [],
   );
 
-// Two reconnect intervals, in which nobody dies of silence and no exchange with a random living member is due.
+// Two reconnect intervals, in which nobody dies of silence and no exchange with a random living
+// member is due.
 const config = { syncIntervalMs: 1_000_000, suspicionMultiplier: 1000 };
 const aWhileMs = 12_000;
 
@@ -60,11 +61,13 @@ test("concurrent exchanges and remembered addresses are limited, and addresses a
   expect(join(hosts)).toBe(64);
   for (let n = 0; n < 70; n += 1) join(["h69"]);
   const tried = new Set<string>();
-  for (let n = 0; n < 2000; n += 1)
-    for (const effect of node.pass(100))
+  for (let n = 0; n < 2000; n += 1) {
+    for (const effect of node.pass(100)) {
       if (effect.type === "open-stream") {
         tried.add(nameAt(effect.to));
         node.run((core, now) => core.handleStreamFailure(effect.streamId, now));
       }
+    }
+  }
   expect(tried).toEqual(new Set(hosts.slice(6)));
 });

@@ -25,11 +25,12 @@ test("full state exchanges become rarer as the cluster grows", () => {
     const known = Array.from({ length: members - 1 }, (_, n) => says(`m${n}`));
     const node = setup(quiet, { known });
     let count = 0;
-    for (let turn = 0; turn < 400; turn += 1)
+    for (let turn = 0; turn < 400; turn += 1) {
       for (const { streamId } of streams(node.pass(1000))) {
         count += 1;
         node.run((core, now) => core.handleStreamFailure(streamId, now));
       }
+    }
     return count;
   };
   // memberlist's factor: 1 up to 32 members, then one more, and one more with each doubling.
@@ -50,7 +51,9 @@ test("invalid members in a peer's additions are counted, and the others are acce
   expect(node.core.counts().malformed).toBe(3);
 });
 
-/** Lets one node compare itself with another, and passes on all that they say; returns the messages. */
+/**
+ * Lets one node compare itself with another, and passes on all that they say; returns the messages.
+ */
 function compare(node: Node, other: Node): readonly StreamMessage[] {
   const said: StreamMessage[] = [];
   let open = streams(node.pass(1200)).slice(0, 1);

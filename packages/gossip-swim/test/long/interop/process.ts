@@ -24,11 +24,12 @@ export function startProcess(command: string, args: readonly string[]): TestProc
   const lines: string[] = [];
   const waiting = new Set<() => void>();
   const wake = (): void => waiting.forEach((look) => look());
-  for (const output of [child.stdout, child.stderr])
+  for (const output of [child.stdout, child.stderr]) {
     createInterface({ input: output }).on("line", (line) => {
       lines.push(line);
       wake();
     });
+  }
   // Before the test looks at it, a failure is nobody's.
   ended.then(wake, wake);
   const end = async (signal: "SIGINT" | "SIGKILL"): Promise<number | null> => {
@@ -49,9 +50,9 @@ export function startProcess(command: string, args: readonly string[]): TestProc
         const look = (): void => {
           const line = lines.find(isWanted);
           if (line !== undefined) resolve(line);
-          else if (child.exitCode !== null || child.pid === undefined)
+          else if (child.exitCode !== null || child.pid === undefined) {
             reject(new Error(`${command} ended:\n${lines.join("\n")}`));
-          else return;
+          } else return;
           waiting.delete(look);
         };
         waiting.add(look);

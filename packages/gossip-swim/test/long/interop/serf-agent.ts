@@ -5,7 +5,10 @@ import { HOST, openSockets } from "../../node/open-sockets.ts";
 import type { Agent, AgentOptions, View } from "./agents.ts";
 import { startProcess } from "./process.ts";
 
-/** An agent takes its addresses only after a moment, in which the system may choose their ports again. */
+/**
+ * An agent takes its addresses only after a moment, in which the system may choose their ports
+ * again.
+ */
 const givenAddresses = new Set<string>();
 
 export interface SerfAgent extends Agent {
@@ -61,7 +64,10 @@ export async function startSerf(
   };
 }
 
-/** Asks until the answer is as expected: on a busy machine those of the members may come after the time that Serf waits for them. */
+/**
+ * Asks until the answer is as expected: on a busy machine those of the members may come after the
+ * time that Serf waits for them.
+ */
 export async function insist(
   serf: SerfAgent,
   command: readonly [string, ...string[]],

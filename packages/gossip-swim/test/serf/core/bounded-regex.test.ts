@@ -72,8 +72,9 @@ test("syntax that is invalid or specific to Go is refused", () => {
     "\\1",
     "a{2}{3}",
     "\\",
-  ])
+  ]) {
     expect(() => matchesRegex("a", expression), expression).toThrow(
       expect.objectContaining({ code: "unsupported" }) as Error,
     );
+  }
 });

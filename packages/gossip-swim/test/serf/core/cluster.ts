@@ -52,8 +52,9 @@ export function createSerfCluster(...names: string[]): Record<string, SerfNode> 
     };
     nodes[name] = { serf, told, spread: 0, passedOn: 0, swim };
   }
-  for (const name of names)
+  for (const name of names) {
     for (const other of names) if (other !== name) nodes[name]!.swim("join", other);
+  }
   for (const { told } of Object.values(nodes)) told.length = 0;
   return nodes;
 }

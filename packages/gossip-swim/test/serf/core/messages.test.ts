@@ -84,8 +84,9 @@ test("damaged data and values out of range are refused", () => {
     "019101",
     "0181a54c54696d65cfffffffffffffffff",
   ];
-  for (const bytes of bad)
+  for (const bytes of bad) {
     expect(() => decodeSerf(hex(bytes)), bytes).toThrow(
       expect.objectContaining({ name: "CodecError" }) as Error,
     );
+  }
 });

@@ -33,8 +33,9 @@ test("a state is equal after encoding and decoding", () => {
 });
 
 test("an invalid Serf state is refused", () => {
-  for (const bytes of ["", "03", "0180", "0291c0", "0281ac5374617475734c54696d657381a26131a0"])
+  for (const bytes of ["", "03", "0180", "0291c0", "0281ac5374617475734c54696d657381a26131a0"]) {
     expect(() => decodeUserState(hex(bytes)), bytes).toThrow(
       expect.objectContaining({ name: "CodecError" }) as Error,
     );
+  }
 });

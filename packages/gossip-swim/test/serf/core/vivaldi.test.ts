@@ -12,7 +12,8 @@ test("the first measurement updates error and position by Vivaldi's formulas", (
   const place = new Vivaldi(createRandom(1));
   place.measure("b", 0.1, at(0.05));
   const [x = 0, ...others] = place.own.vector;
-  // Both errors are 1.5, so w = 1/2; from 0.05002 s expected to 0.1 s measured the force is 0.25 · w · 0.04998.
+  // Both errors are 1.5, so w = 1/2; from 0.05002 s expected to 0.1 s measured the force is 0.25 ·
+  // w · 0.04998.
   const force = 0.25 * 0.5 * (0.1 - 0.05002);
   expect(x).toBeCloseTo(-force, 8);
   expect(others.every((value) => value === 0)).toBe(true);
@@ -73,11 +74,12 @@ test("members on a grid learn their distances, also those that never exchanged a
   const truth = (a: Node, b: Node): number => 0.01 * Math.hypot(a.x - b.x, a.y - b.y) + 0.002;
   // Neighbours on one diagonal never measure.
   const meet = (a: Node, b: Node): boolean => a !== b && (a.x + a.y + b.x + b.y) % 5 !== 0;
-  for (let round = 0; round < 1000; round += 1)
+  for (let round = 0; round < 1000; round += 1) {
     for (const a of nodes) {
       const b = random.pick(nodes);
       if (meet(a, b)) a.place.measure(b.name, truth(a, b), b.place.own);
     }
+  }
   const errors = nodes.flatMap((a) =>
     nodes
       .filter((b) => a !== b)

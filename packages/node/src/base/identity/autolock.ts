@@ -13,7 +13,10 @@ export function formatUnlockKey(key: string): string {
   return PREFIX + key.replace(/=+$/, "");
 }
 
-/** Returns the key in base64. Ignores spaces and quotes around it. @throws NodeError `invalid-argument` */
+/**
+ * Returns the key in base64. Ignores spaces and quotes around it.
+ * @throws NodeError `invalid-argument`
+ */
 export function parseUnlockKey(text: string): string {
   const [, digits] = /^["']?SWMKEY-1-([A-Za-z0-9+/]{43})=?["']?$/.exec(text.trim()) ?? [];
   if (digits !== undefined) return `${digits}=`;

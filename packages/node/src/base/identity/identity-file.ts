@@ -17,7 +17,10 @@ function checksumOf(fields: object): string {
   return createHash("sha256").update(JSON.stringify(fields)).digest("hex");
 }
 
-/** For files without a checksum: checks that id, key and certificates fit together. May also throw if they do not. */
+/**
+ * For files without a checksum: checks that id, key and certificates fit together. May also throw
+ * if they do not.
+ */
 function areCredentialsConsistent({ nodeId, credentials, trust }: Identity): boolean {
   if (credentials === undefined || trust === undefined) return true;
   const { chain, key, issuer } = credentials;
@@ -96,7 +99,10 @@ function decode(text: string): Identity | LockedIdentity {
   return stored;
 }
 
-/** Adds a checksum to the identity file if an earlier release wrote it. Never rejects: without a checksum, the file still works. */
+/**
+ * Adds a checksum to the identity file if an earlier release wrote it. Never rejects: without a
+ * checksum, the file still works.
+ */
 export async function addChecksum(
   disk: Disk,
   directory: string,
@@ -125,7 +131,10 @@ export async function writeIdentity(
   await disk.replace(join(directory, FILE_NAME), `${encodeIdentity(identity)}\n`);
 }
 
-/** Removes the file, and an unfinished one that a crash left behind, because both contain keys. Syncs the directory. */
+/**
+ * Removes the file, and an unfinished one that a crash left behind, because both contain keys.
+ * Syncs the directory.
+ */
 export async function removeIdentity(disk: Disk, directory: string): Promise<void> {
   const path = join(directory, FILE_NAME);
   await disk.remove(path);
@@ -146,7 +155,8 @@ export function encodeIdentity(identity: Identity): string {
       logKey: manager.logKey && toBase64(manager.logKey),
       formerLogKey: manager.formerLogKey && toBase64(manager.formerLogKey),
     },
-    // Write only the unlock key that encrypts this file. A newer key in the trust must not reach the disk before the file is encrypted with it.
+    // Write only the unlock key that encrypts this file. A newer key in the trust must not reach
+    // the disk before the file is encrypted with it.
     trust: trust && { ...trust, unlockKey },
   };
   if (unlockKey === undefined) return JSON.stringify(withChecksum(fields), undefined, 2);

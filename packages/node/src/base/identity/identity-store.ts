@@ -8,7 +8,10 @@ import { type Identity, withoutUnusedKeys } from "./identity.ts";
 
 type Listener = (identity: Identity, before: Identity) => void;
 
-/** The identity of a running member. Changes take effect immediately, and are written one after the other. */
+/**
+ * The identity of a running member. Changes take effect immediately, and are written one after the
+ * other.
+ */
 export class IdentityStore {
   readonly #write: (identity: Identity) => Promise<void>;
   readonly #logger: Logger;
@@ -51,7 +54,10 @@ export class IdentityStore {
     this.#listeners.push(listener);
   }
 
-  /** Resolves when the change is on disk. A failed write is logged and repeated, so callers may ignore the result. */
+  /**
+   * Resolves when the change is on disk. A failed write is logged and repeated, so callers may
+   * ignore the result.
+   */
   update(change: Partial<Identity>): Promise<void> {
     const before = this.#current;
     this.#current = withoutUnusedKeys({ ...before, ...change });
@@ -62,8 +68,8 @@ export class IdentityStore {
 
   /**
    * Adopts the trust bundle unless it is older than the current one.
-   * @param options - `isLatest`: the leader has confirmed the bundle. A worker then adopts even an older one, because the swarm may have been restored from a
-   * backup.
+   * @param options - `isLatest`: the leader has confirmed the bundle. A worker then adopts even an
+   *   older one, because the swarm may have been restored from a backup.
    */
   adoptTrust(trust: Trust, { isLatest = false }: { readonly isLatest?: boolean } = {}): void {
     const { trust: currentTrust, manager } = this.#current;

@@ -24,10 +24,16 @@ export const knownManagersSchema = z.array(knownManager).max(1_000);
 export const grantSchema = z.object({ trust, certificate: certificate.optional() });
 
 export const identitySchema = z.object({
-  /** The format version. It is 1 while the node has `nodeKey`, so that earlier releases can read the file. */
+  /**
+   * The format version. It is 1 while the node has `nodeKey`, so that earlier releases can read the
+   * file.
+   */
   version: z.literal([1, 2]),
   nodeId: z.string().regex(/^[0-9a-z]{25}$/),
-  /** The key that all nodes of earlier releases share. Deleted when the swarm has changed to certificates. */
+  /**
+   * The key that all nodes of earlier releases share. Deleted when the swarm has changed to
+   * certificates.
+   */
   nodeKey: key.optional(),
   /** Only on managers. */
   manager: z
@@ -50,9 +56,15 @@ export const identitySchema = z.object({
       formerRaftIds: z.array(raftId).max(FORMER_RAFT_IDS_MAX).optional(),
     })
     .optional(),
-  /** The node's certificate and private key. A provisional certificate is renewed as soon as there is a leader. */
+  /**
+   * The node's certificate and private key. A provisional certificate is renewed as soon as there
+   * is a leader.
+   */
   credentials: certificate.extend({ key: z.string(), isProvisional: z.boolean() }).optional(),
-  /** The private key of a requested certificate. It is stored first, so that the request can be repeated after a crash. */
+  /**
+   * The private key of a requested certificate. It is stored first, so that the request can be
+   * repeated after a crash.
+   */
   nextKey: z.string().optional(),
   trust: trust.optional(),
   /** As `host:port`. */

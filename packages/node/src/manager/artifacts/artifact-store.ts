@@ -35,7 +35,10 @@ export interface ArtifactStoreOptions extends Pick<
   readonly control: FullControlApi;
 }
 
-/** A manager's images and bundles. It takes uploads, keeps a copy of every artifact, and serves `blobs/1`. */
+/**
+ * A manager's images and bundles. It takes uploads, keeps a copy of every artifact, and serves
+ * `blobs/1`.
+ */
 export class ArtifactStore implements ArtifactsPort {
   readonly own: LocalBlobs;
   readonly #options: ArtifactStoreOptions;
@@ -78,9 +81,11 @@ export class ArtifactStore implements ArtifactsPort {
     this.own.want(blob.digest);
     if (blob.size < EARLY_COPY_BYTES_MIN) return;
     const delta = bases instanceof DeltaBases ? await this.#storeDelta(blob, bases) : undefined;
-    // The other managers replicate this blob while the client sends the next. `create` reports failures.
-    for (const other of this.#others())
+    // The other managers replicate this blob while the client sends the next. `create` reports
+    // failures.
+    for (const other of this.#others()) {
       other.copy([blob], this.own.nodeId, this.#stopped.signal, delta).catch(() => undefined);
+    }
   }
 
   basesOf(digests: readonly string[]): DeltaBases {
@@ -152,13 +157,17 @@ export class ArtifactStore implements ArtifactsPort {
     );
   }
 
-  /** Stores a small delta upload as a blob of its own, from which the other managers rebuild the full blob. No artifact references it, so it is deleted after a day. */
+  /**
+   * Stores a small delta upload as a blob of its own, from which the other managers rebuild the
+   * full blob. No artifact references it, so it is deleted after a day.
+   */
   async #storeDelta(
     { size }: BlobReference,
     { artifacts, delta }: DeltaBases,
   ): Promise<StoredDelta | undefined> {
-    if (delta === undefined || delta.length > size / 2 || this.#others().length === 0)
+    if (delta === undefined || delta.length > size / 2 || this.#others().length === 0) {
       return undefined;
+    }
     const digest = `sha256:${createHash("sha256").update(delta).digest("hex")}`;
     this.own.want(digest);
     return this.#files.writeChecked({ digest, size: delta.length }, Readable.from([delta])).then(
@@ -182,7 +191,10 @@ export class ArtifactStore implements ArtifactsPort {
     return write.finally(() => this.#replicator.check([]));
   }
 
-  /** Resolves to the managers that have the blobs, as soon as they are a majority. The others continue copying. */
+  /**
+   * Resolves to the managers that have the blobs, as soon as they are a majority. The others
+   * continue copying.
+   */
   #copyToMajority(blobs: readonly BlobReference[]): Promise<string[]> {
     const { nodeId, store, platform } = this.#options;
     const others = this.#others();

@@ -12,7 +12,10 @@ import { BLOB_FOLDER } from "../../member-files.ts";
 import { BLOB_SYNC_BYTES } from "./limits.ts";
 import { BlobSpaceGuard } from "./blob-space-guard.ts";
 
-/** The blobs of a manager, as files that are named by their digests. A file gets its name when it is complete and durable. */
+/**
+ * The blobs of a manager, as files that are named by their digests. A file gets its name when it is
+ * complete and durable.
+ */
 export class BlobFiles {
   readonly room: BlobSpaceGuard;
   readonly #disk: Disk;
@@ -34,9 +37,11 @@ export class BlobFiles {
   /** The digests of all files. Deletes what interrupted writes have left. */
   async list(): Promise<string[]> {
     const names = (await this.#vfs.list(this.#folder).catch(ignoreMissing)) ?? [];
-    for (const name of names)
-      if (name.endsWith(".part") && !this.#partial.has(name))
+    for (const name of names) {
+      if (name.endsWith(".part") && !this.#partial.has(name)) {
         await this.#disk.remove(join(this.#folder, name));
+      }
+    }
     return names.map((name) => `sha256:${name}`).filter(isDigest);
   }
 
@@ -58,7 +63,10 @@ export class BlobFiles {
     return { size, chunks: withPeriodicGc(this.#chunks(digest, offset, size)) };
   }
 
-  /** Reads a blob from this byte on, and resolves to the filled part of `into`. That is empty at the end, and after a failure. */
+  /**
+   * Reads a blob from this byte on, and resolves to the filled part of `into`. That is empty at the
+   * end, and after a failure.
+   */
   async readAt(
     { digest, size }: BlobReference,
     offset: number,
@@ -73,7 +81,10 @@ export class BlobFiles {
     }
   }
 
-  /** Deletes the file if it does not match its digest, or cannot be read. Resolves to whether it did. */
+  /**
+   * Deletes the file if it does not match its digest, or cannot be read. Resolves to whether it
+   * did.
+   */
   async removeIfDamaged(digest: string): Promise<boolean> {
     const hash = createHash("sha256");
     try {
@@ -88,7 +99,8 @@ export class BlobFiles {
 
   /**
    * Verifies and stores a blob.
-   * @throws NodeError `invalid-argument` if the content does not match the digest, `unavailable` if the disk is full. No file is left then.
+   * @throws NodeError `invalid-argument` if the content does not match the digest, `unavailable` if
+   *   the disk is full. No file is left then.
    */
   write(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> {
     return this.writeChecked(blob, verifyDigest(blob, content));
@@ -132,8 +144,9 @@ export class BlobFiles {
     try {
       for await (const chunk of withPeriodicGc(content)) {
         if (written + chunk.length > size) throw mismatch(digest, size);
-        for (let at = 0; at < chunk.length;)
+        for (let at = 0; at < chunk.length;) {
           at += await file.write(chunk.subarray(at), written + at);
+        }
         written += chunk.length;
         claim.bytes = size - written;
         if (written - synced < BLOB_SYNC_BYTES) continue;

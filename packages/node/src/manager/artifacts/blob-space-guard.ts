@@ -34,7 +34,11 @@ export class BlobSpaceGuard {
     return free - STORE_RESERVE_BYTES;
   }
 
-  /** Reserves disk space for a write. Repeat it during a long write, because other programs use the disk too. @throws NodeError `unavailable` */
+  /**
+   * Reserves disk space for a write. Repeat it during a long write, because other programs use the
+   * disk too.
+   * @throws NodeError `unavailable`
+   */
   async claim(claim: SpaceReservation): Promise<void> {
     this.#claims.add(claim);
     const available = await this.available();

@@ -1,4 +1,5 @@
-// The base artifacts of a packed (delta) upload. Offsets refer to the concatenation of their blobs, in the order in which the state lists them.
+// The base artifacts of a packed (delta) upload. Offsets refer to the concatenation of their blobs,
+// in the order in which the state lists them.
 import {
   applyDelta,
   decodeBlocks,
@@ -30,7 +31,10 @@ export class DeltaBases {
   delta: Uint8Array | undefined;
   readonly #files: BlobFiles;
   readonly #blobs: PlacedBlob[] = [];
-  /** Cached chunks, most recent first. Reads are mostly sequential, but a duplicated file causes a jump and a return. */
+  /**
+   * Cached chunks, most recent first. Reads are mostly sequential, but a duplicated file causes a
+   * jump and a return.
+   */
   #chunks: Chunk[] = [];
 
   constructor(files: BlobFiles, view: View, artifacts: readonly string[]) {
@@ -43,7 +47,10 @@ export class DeltaBases {
     }
   }
 
-  /** Indexes the pieces as they are on disk now, so a damaged file merely contributes fewer useful ones. */
+  /**
+   * Indexes the pieces as they are on disk now, so a damaged file merely contributes fewer useful
+   * ones.
+   */
   index(except: readonly string[]): AsyncIterable<Uint8Array> {
     return writeIndex(this.#open(new Set(except)));
   }
@@ -74,8 +81,9 @@ export class DeltaBases {
 
   *#open(skipped: Set<string>): Generator<IndexedBlob> {
     for (const blob of this.#blobs) {
-      if (!skipped.has(blob.digest))
+      if (!skipped.has(blob.digest)) {
         yield { ...blob, content: withPeriodicGc(this.#readable(blob)) };
+      }
       skipped.add(blob.digest);
     }
   }
@@ -101,7 +109,8 @@ export class DeltaBases {
 
   async #readFrom(start: number): Promise<Chunk> {
     const blob = this.#blobs.find(({ position, size }) => start < position + size);
-    // Reuse the evicted chunk's buffer: chunks live so long that only a full garbage collection would free it.
+    // Reuse the evicted chunk's buffer: chunks live so long that only a full garbage collection
+    // would free it.
     const oldest = this.#chunks.length < BASE_CHUNKS_MAX ? undefined : this.#chunks.pop();
     const buffer = oldest?.buffer ?? Buffer.allocUnsafe(BLOB_CHUNK_BYTES);
     const bytes = blob && (await this.#files.readAt(blob, start - blob.position, buffer));

@@ -1,16 +1,28 @@
 /** Space that blobs leave free on a manager's disk, for the Raft log and its snapshots. */
 export const STORE_RESERVE_BYTES = 1_000_000_000;
 
-/** Bytes of a blob between two syncs. The Raft log may have to wait for all that the disk has not written yet. */
+/**
+ * Bytes of a blob between two syncs. The Raft log may have to wait for all that the disk has not
+ * written yet.
+ */
 export const BLOB_SYNC_BYTES: number = 16 * 1024 * 1024;
 
-/** Minimum size of a blob that other managers replicate right after its upload. For smaller blobs, the request costs more than it saves. */
+/**
+ * Minimum size of a blob that other managers replicate right after its upload. For smaller blobs,
+ * the request costs more than it saves.
+ */
 export const EARLY_COPY_BYTES_MIN: number = 1024 * 1024;
 
-/** Bytes of a packed upload that a manager keeps in memory, to pass it on. After a larger one, the others copy the whole blob. */
+/**
+ * Bytes of a packed upload that a manager keeps in memory, to pass it on. After a larger one, the
+ * others copy the whole blob.
+ */
 export const DELTA_BYTES_MAX: number = 2 * 1024 * 1024;
 
-/** Blobs of one artifact that a manager fetches at the same time. A small change has three: manifest, configuration and layer. */
+/**
+ * Blobs of one artifact that a manager fetches at the same time. A small change has three:
+ * manifest, configuration and layer.
+ */
 export const BLOB_FETCHES_AT_ONCE = 3;
 
 /** Chunks of earlier layers that a packed upload keeps in memory. */
@@ -22,7 +34,10 @@ export const MANIFEST_BYTES_MAX: number = 4 * 1024 * 1024;
 /** How long an unreferenced blob is kept after its last upload or lookup. */
 export const BLOB_KEEP_MS: number = 24 * 3_600_000;
 
-/** Time after which a manager reads a blob again, to find damage while others still have a good copy. */
+/**
+ * Time after which a manager reads a blob again, to find damage while others still have a good
+ * copy.
+ */
 export const BLOB_VERIFY_MS: number = 7 * 24 * 3_600_000;
 
 /** Interval in which a manager compares all its files with the state. */

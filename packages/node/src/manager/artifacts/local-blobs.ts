@@ -24,13 +24,19 @@ interface BlobUse {
   readonly catchUp: () => Promise<unknown>;
 }
 
-/** When a blob was last wanted and last verified, in monotonic time. A restart resets both, which only delays a deletion or a check. */
+/**
+ * When a blob was last wanted and last verified, in monotonic time. A restart resets both, which
+ * only delays a deletion or a check.
+ */
 interface BlobTimes {
   wantedAtMs: number;
   verifiedAtMs: number;
 }
 
-/** Fetches, checks and deletes this manager's blobs. Concurrent fetches or checks of the same blob are deduplicated. */
+/**
+ * Fetches, checks and deletes this manager's blobs. Concurrent fetches or checks of the same blob
+ * are deduplicated.
+ */
 export class LocalBlobs implements BlobReplica {
   readonly nodeId: string;
   readonly #options: LocalBlobsOptions;
@@ -69,7 +75,8 @@ export class LocalBlobs implements BlobReplica {
 
   /**
    * Fetches those of the blobs that are missing.
-   * @param rebuild - A cheaper source of the content. If it fails, or gives other bytes, the holders are asked.
+   * @param rebuild - A cheaper source of the content. If it fails, or gives other bytes, the
+   *   holders are asked.
    */
   async fetch(
     blobs: readonly BlobReference[],
@@ -117,8 +124,9 @@ export class LocalBlobs implements BlobReplica {
       if (isOld(wantedAtMs, BLOB_KEEP_MS) && !isUsed(digest)) {
         this.#times.delete(digest);
         await files.remove(digest);
-      } else if (present.has(digest) && isOld(verifiedAtMs, BLOB_VERIFY_MS))
+      } else if (present.has(digest) && isOld(verifiedAtMs, BLOB_VERIFY_MS)) {
         await this.verify({ digest });
+      }
     }
   }
 

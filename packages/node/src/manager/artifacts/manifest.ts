@@ -26,7 +26,8 @@ export async function listUploadedBlobs(
   const blobs = new Map([[digest, { digest, size }]]);
   for (const blob of [manifest.config, ...manifest.layers]) {
     if (!(await files.has(blob))) {
-      // Delete a truncated file. While it exists, clients consider the blob present and never upload it again.
+      // Delete a truncated file. While it exists, clients consider the blob present and never
+      // upload it again.
       await files.removeIfDamaged(blob.digest).catch(() => undefined);
       throw notUploaded(`${blob.digest} of ${blob.size} bytes`);
     }

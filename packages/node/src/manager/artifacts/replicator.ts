@@ -24,14 +24,20 @@ export interface ArtifactReplicatorOptions {
   readonly signal: AbortSignal;
 }
 
-/** Work queue keys other than artifact ids. They run after those, in this order. Keys that have failed run last. */
+/**
+ * Work queue keys other than artifact ids. They run after those, in this order. Keys that have
+ * failed run last.
+ */
 const DISK_SPACE_KEY = "disk-space";
 const TIDY = "tidy";
 
 /** No other manager has delivered the blobs of an artifact, or this one could not store them. */
 class CopyError extends Error {}
 
-/** Makes this manager's files match the artifacts of the state, and records there which of them it has. */
+/**
+ * Makes this manager's files match the artifacts of the state, and records there which of them it
+ * has.
+ */
 export class ArtifactReplicator {
   /** The bytes that further blobs may take, as of the last check. */
   availableBytes: number | undefined;
@@ -47,7 +53,8 @@ export class ArtifactReplicator {
         DISK_SPACE_KEY,
         TIDY,
       ],
-      // Also artifacts that this manager holds: after a restart, the last entries are applied only now.
+      // Also artifacts that this manager holds: after a restart, the last entries are applied only
+      // now.
       keysOf: ({ type, object }) =>
         object.kind === "artifact" && type !== "delete" ? [object.id] : [],
       placeOf: (key) => {
@@ -65,8 +72,9 @@ export class ArtifactReplicator {
       retry: { minMs: STORE_RETRY_MS, maxMs: STORE_RETRY_MS },
     };
     const warn = (error: unknown): void => {
-      if (!options.signal.aborted)
+      if (!options.signal.aborted) {
         logger.warn("cannot check the blobs", { error: messageOf(error) });
+      }
     };
     this.#queue = new WorkQueue(reconciler, {
       store,
@@ -90,7 +98,10 @@ export class ArtifactReplicator {
     this.#options.conditions.set("store", []);
   }
 
-  /** Fetches the missing blobs of an artifact. @throws CopyError; ControlError if the state cannot be written. */
+  /**
+   * Fetches the missing blobs of an artifact.
+   * @throws CopyError; ControlError if the state cannot be written.
+   */
   async #fetchMissing(id: string): Promise<void> {
     const { store, control, files, own, others } = this.#options;
     const { nodeId } = own;
@@ -103,20 +114,25 @@ export class ArtifactReplicator {
     const missing = [];
     for (const blob of blobs) if (!(await files.has(blob).catch(() => false))) missing.push(blob);
     if (missing.length > 0) {
-      if (holders().includes(nodeId))
+      if (holders().includes(nodeId)) {
         await control.updateArtifact({ digest, nodeId, hasBlobs: false });
+      }
       const sources = others().filter((other) => holders().includes(other.nodeId));
-      // No manager has the blobs. `swarm-node explain` reports that, and a new upload updates the artifact, which queues it again.
+      // No manager has the blobs. `swarm-node explain` reports that, and a new upload updates the
+      // artifact, which queues it again.
       if (sources.length === 0) return;
       await own.fetch(missing, sources).catch((cause: unknown) => {
         throw new CopyError(messageOf(cause), { cause });
       });
     }
-    if (missing.length > 0 || !holders().includes(nodeId))
+    if (missing.length > 0 || !holders().includes(nodeId)) {
       await control.updateArtifact({ digest, nodeId, hasBlobs: true });
+    }
   }
 
-  /** Reports a full disk or a failed copy. Resolves to the time of the next check of a full disk. */
+  /**
+   * Reports a full disk or a failed copy. Resolves to the time of the next check of a full disk.
+   */
   async #report(): Promise<number | undefined> {
     const { files, conditions, clock } = this.#options;
     const { room: spaceGuard } = files;

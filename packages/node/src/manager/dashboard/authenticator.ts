@@ -12,7 +12,10 @@ export interface AuthenticatedClient {
   readonly api: Pick<ClientRequestArgs, "socketPath" | "agent" | "createConnection">;
 }
 
-/** Authenticates dashboard requests. Loopback and HTTPS each have an implementation. Its methods throw `EngineApiError`. */
+/**
+ * Authenticates dashboard requests. Loopback and HTTPS each have an implementation. Its methods
+ * throw `EngineApiError`.
+ */
 export interface Authenticator {
   /** Sets the headers that every response has, and checks what every request needs. */
   receive(exchange: Omit<Exchange, "url">): void;

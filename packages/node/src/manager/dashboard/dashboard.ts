@@ -111,7 +111,10 @@ export function serveBrowsers(server: Server, options: HandlerOptions): void {
   });
 }
 
-/** Limits connections, evicting unauthenticated ones first. Returns a function that marks a connection as authenticated. */
+/**
+ * Limits connections, evicting unauthenticated ones first. Returns a function that marks a
+ * connection as authenticated.
+ */
 function limitConnections(server: Server): (socket: Socket) => void {
   const unauthenticated = new Set<Socket>();
   let open = 0;

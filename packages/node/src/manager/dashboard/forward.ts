@@ -6,7 +6,10 @@ import { isAllowed } from "./allowlist.ts";
 import type { AuthenticatedClient } from "./authenticator.ts";
 import type { Exchange } from "./http.ts";
 
-/** Passes a request for `/api/PATH` to this node's Engine API, without the browser's headers. @throws EngineApiError */
+/**
+ * Passes a request for `/api/PATH` to this node's Engine API, without the browser's headers.
+ * @throws EngineApiError
+ */
 export async function forwardToEngineApi(
   { request, response, url }: Exchange,
   { api }: AuthenticatedClient,

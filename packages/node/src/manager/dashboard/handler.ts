@@ -59,7 +59,10 @@ async function readHistory(store: Pick<SwarmStore, "view">, serviceId: string): 
   };
 }
 
-/** Creates the request handler. Static files and `/proof` need no token, because they reveal nothing about the swarm. */
+/**
+ * Creates the request handler. Static files and `/proof` need no token, because they reveal nothing
+ * about the swarm.
+ */
 export async function createHandler(options: HandlerOptions): Promise<RequestListener> {
   const handler = new Handler(options, pageFilesOf(await options.loadPage()));
   return (request, response) => {
@@ -98,9 +101,9 @@ class Handler {
       const client = await this.#authenticator.admit({ request, response, url });
       if (response.destroyed) return;
       this.#options.onAuthorized?.(request.socket);
-      if (isGet && url.pathname === pageEndpoints.streamState.path)
+      if (isGet && url.pathname === pageEndpoints.streamState.path) {
         await this.#streamLive(response, client);
-      else await this.#route({ request, response, url }, client);
+      } else await this.#route({ request, response, url }, client);
     }
   }
 

@@ -30,7 +30,10 @@ const POLICY = [
 /** Any port, because a tunnel can have another one than the server. */
 const LOOPBACK = /^(?:127\.0\.0\.1|localhost|\[::1\])(?::\d{1,5})?$/;
 
-/** @param managers - A pattern for the origins of other managers. The page looks for one when its own has stopped. */
+/**
+ * @param managers - A pattern for the origins of other managers. The page looks for one when its
+ *   own has stopped.
+ */
 export function setSecurityHeaders(response: ServerResponse, managers: string): void {
   response.setHeader("Content-Security-Policy", `${POLICY}; connect-src 'self' ${managers}/proof`);
   response.setHeader("Cross-Origin-Opener-Policy", "same-origin");
@@ -40,7 +43,11 @@ export function setSecurityHeaders(response: ServerResponse, managers: string): 
   response.setHeader("Cache-Control", "no-store");
 }
 
-/** Checks the Host header against DNS rebinding, in which another site points its own name at 127.0.0.1. @throws EngineApiError */
+/**
+ * Checks the Host header against DNS rebinding, in which another site points its own name at
+ * 127.0.0.1.
+ * @throws EngineApiError
+ */
 export function assertLoopbackHost({ headers }: IncomingMessage): void {
   if (LOOPBACK.test(headers.host ?? "")) return;
   throw new EngineApiError(403, "the dashboard answers only to the names 127.0.0.1 and localhost");
@@ -54,7 +61,10 @@ export function assertSameOrigin({ headers }: IncomingMessage, scheme: "http" | 
   throw new EngineApiError(403, "the request comes from another site. Nothing changed");
 }
 
-/** Lets the dashboards of other managers read the response. @throws EngineApiError for pages that are not on loopback. */
+/**
+ * Lets the dashboards of other managers read the response.
+ * @throws EngineApiError for pages that are not on loopback.
+ */
 export function allowLoopbackOrigin({ headers }: IncomingMessage, response: ServerResponse): void {
   const { origin } = headers;
   if (origin === undefined) return;

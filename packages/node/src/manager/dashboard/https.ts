@@ -23,7 +23,8 @@ export function createHttpsDashboard(
     createAuthenticator: () => createUserAuthenticator(options),
     onAuthorized: (socket) => authenticate.get(socket)?.(),
   });
-  // Node's HTTP server starts enforcing its timeouts on this event, and this server never listens itself.
+  // Node's HTTP server starts enforcing its timeouts on this event, and this server never listens
+  // itself.
   server.emit("listening");
   const contexts = new WeakMap<KeyedCertificate, SecureContext>();
   return {
@@ -31,8 +32,9 @@ export function createHttpsDashboard(
       // Without a context, the port's own certificate is used.
       SNICallback: (name, done) => {
         const issued = validCertificate(manager.store.view(), name, clock.now());
-        if (issued !== undefined && !contexts.has(issued))
+        if (issued !== undefined && !contexts.has(issued)) {
           contexts.set(issued, createSecureContext({ cert: issued.chain, key: issued.key }));
+        }
         done(null, issued && contexts.get(issued));
       },
     },

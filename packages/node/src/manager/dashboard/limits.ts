@@ -1,10 +1,19 @@
-/** Ports that a manager tries from the default one upwards. If all are taken, the system chooses one. */
+/**
+ * Ports that a manager tries from the default one upwards. If all are taken, the system chooses
+ * one.
+ */
 export const PORT_ATTEMPTS_MAX = 10;
-/** Maximum browser connections. A new one evicts the oldest unauthenticated connection, or is closed if there is none. */
+/**
+ * Maximum browser connections. A new one evicts the oldest unauthenticated connection, or is closed
+ * if there is none.
+ */
 export const BROWSER_CONNECTIONS_MAX = 256;
 /** Time for a browser to send a complete request. After it the connection is closed. */
 export const BROWSER_REQUEST_TIMEOUT_MS = 10_000;
-/** Requests on one connection over HTTPS. The browser then opens another, and the limits for handshakes apply again. */
+/**
+ * Requests on one connection over HTTPS. The browser then opens another, and the limits for
+ * handshakes apply again.
+ */
 export const REQUESTS_PER_CONNECTION_MAX = 100;
 /** Validity of a user's link: 12 hours. Then its streams are closed. */
 export const USER_TOKEN_MS: number = 12 * 3_600_000;
@@ -12,13 +21,21 @@ export const USER_TOKEN_MS: number = 12 * 3_600_000;
 export const LIVE_STREAMS_MAX = 32;
 /** Time for which changes are collected before they are sent to a page. */
 export const LIVE_DELAY_MS = 30;
-/** Interval at which a page receives new events and the leader's id. This heartbeat also lets the page detect a frozen manager. */
+/**
+ * Interval at which a page receives new events and the leader's id. This heartbeat also lets the
+ * page detect a frozen manager.
+ */
 export const LIVE_HEARTBEAT_MS = 1_000;
-/** How often a page gets the load of nodes, the reports of managers, and the suspicions of gossip. */
+/**
+ * How often a page gets the load of nodes, the reports of managers, and the suspicions of gossip.
+ */
 export const MEASURE_INTERVAL_MS = 3_000;
 /** Objects that are read and sent before yielding to the event loop. */
 export const ROWS_PER_BATCH = 500;
-/** Maximum changed objects queued for a slow page. Beyond it, the stream is closed and the page reloads the state. */
+/**
+ * Maximum changed objects queued for a slow page. Beyond it, the stream is closed and the page
+ * reloads the state.
+ */
 export const LIVE_BACKLOG_MAX = 100_000;
 /** Ended tasks in the history of a service. Older ones are omitted. */
 export const HISTORY_TASKS_MAX = 200;
@@ -28,5 +45,8 @@ export const HISTORY_VERSIONS_MAX = 20;
 export const RECENT_CHANGES_MAX = 30;
 /** Characters of a command, message or error in lists. The rest is omitted. */
 export const ROW_TEXT_LENGTH_MAX = 500;
-/** A task counts as a restart of its replica's earlier tasks that exited on their own within this time before its creation. */
+/**
+ * A task counts as a restart of its replica's earlier tasks that exited on their own within this
+ * time before its creation.
+ */
 export const RESTART_WINDOW_MS = 300_000;

@@ -28,8 +28,9 @@ export interface LiveOptions {
 }
 
 /**
- * Sends the state, and then its changes and measurements, as server-sent events. Remembers only the ids of changed
- * objects, and reads the objects when it sends them. So a slow page skips states, and needs little memory.
+ * Sends the state, and then its changes and measurements, as server-sent events. Remembers only the
+ * ids of changed objects, and reads the objects when it sends them. So a slow page skips states,
+ * and needs little memory.
  */
 export class LiveStream {
   readonly #response: ServerResponse;
@@ -77,14 +78,16 @@ export class LiveStream {
   #recordChanges({ changes, restored }: ChangeEvent): void {
     for (const { object } of changes) {
       const { kind, id } = object;
-      if (kind === "node" || kind === "service" || kind === "stack" || kind === "task")
+      if (kind === "node" || kind === "service" || kind === "stack" || kind === "task") {
         this.#changed.set(id, kind);
+      }
       // The row of a job or set-up service has the outcome of its run.
       if (
         kind === "task" &&
         (mayComplete(object.service) || (object.jobIteration !== undefined && hasEnded(object)))
-      )
+      ) {
         this.#changed.set(object.serviceId, "service");
+      }
       if (kind === "cluster") this.#checkToken();
     }
     // The page then connects again, and reads the whole state.
@@ -167,7 +170,10 @@ export class LiveStream {
     this.#write({ type: "leader", nodeId: this.#options.manager.leaderId() ?? "" });
   }
 
-  /** Sends a message, and waits for the connection to drain if necessary. Rejects if the stream has ended. */
+  /**
+   * Sends a message, and waits for the connection to drain if necessary. Rejects if the stream has
+   * ended.
+   */
   async #send(message: LiveMessage): Promise<void> {
     const { signal } = this.#ended;
     signal.throwIfAborted();

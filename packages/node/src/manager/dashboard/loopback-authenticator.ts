@@ -49,8 +49,9 @@ export function createLoopbackAuthenticator(
     admit: ({ request, response, url }) => {
       assertSameOrigin(request, "http");
       const token = requireToken();
-      if (!isSameToken(request.headers.authorization ?? "", `Bearer ${token}`))
+      if (!isSameToken(request.headers.authorization ?? "", `Bearer ${token}`)) {
         throw invalidToken();
+      }
       // The live stream ends itself, with a last message.
       if (url.pathname !== pageEndpoints.streamState.path) responses.set(response, token);
       response.once("close", () => responses.delete(response));

@@ -1,4 +1,5 @@
-// The messages that a manager sends to the page, apart from Engine API responses. Times are Unix milliseconds.
+// The messages that a manager sends to the page, apart from Engine API responses. Times are Unix
+// milliseconds.
 import type { GossipJson, LoadJson, ManagersJson } from "@waggle/engine-api";
 import type { RevisionChange, StandbyStatus } from "@waggle/swarm-manager";
 import type { Caller, Deployment, PortConfig, Volume } from "@waggle/swarm-state";
@@ -107,7 +108,10 @@ export interface ChangeRow {
   /** Unix microseconds. */
   readonly timeUs: number;
   readonly text: string;
-  /** The user who made the change. Absent for the managers' own changes, and for an administrator who is not signed in as a user. */
+  /**
+   * The user who made the change. Absent for the managers' own changes, and for an administrator
+   * who is not signed in as a user.
+   */
   readonly user?: string | undefined;
   /** The object that changed. */
   readonly kind: string;
@@ -123,10 +127,11 @@ export interface Server {
 }
 
 /**
- * The server-sent events of `GET /live`. First come `hello`, `rows` with all objects except ended tasks, and `complete`.
- * Then `rows` has the changed objects, and `changes` the recent events. `leader` comes every second; its id is empty while
- * there is none. `load`, `managers` and `gossip` come every few seconds. `expired` ends the stream when the token has
- * changed. Without a `caller`, the user is an administrator.
+ * The server-sent events of `GET /live`. First come `hello`, `rows` with all objects except ended
+ * tasks, and `complete`. Then `rows` has the changed objects, and `changes` the recent events.
+ * `leader` comes every second; its id is empty while there is none. `load`, `managers` and `gossip`
+ * come every few seconds. `expired` ends the stream when the token has changed. Without a `caller`,
+ * the user is an administrator.
  */
 export type LiveMessage =
   | ({ readonly type: "hello"; readonly caller?: Caller | undefined } & Server)
@@ -170,7 +175,10 @@ export interface Storage {
   readonly configs: readonly UsedObject[];
 }
 
-/** The response of `GET /proof?nonce=TEXT`. The page checks it before it sends its token to another process. */
+/**
+ * The response of `GET /proof?nonce=TEXT`. The page checks it before it sends its token to another
+ * process.
+ */
 export interface Proof {
   /** HMAC-SHA256 of `NONCE NODE_ID PORT` with the token as key, in base64. Empty over HTTPS. */
   readonly proof: string;

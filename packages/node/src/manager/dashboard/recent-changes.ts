@@ -19,7 +19,10 @@ const UPDATES: Readonly<Record<string, string>> = {
   rollback_paused: "has a paused rollback",
 };
 
-/** Formats the swarm's events for one page. Task events are omitted, because the page derives them from its rows. */
+/**
+ * Formats the swarm's events for one page. Task events are omitted, because the page derives them
+ * from its rows.
+ */
 export class RecentChanges {
   readonly #history: Pick<EventHistory, "after">;
   #readUntilUs = 0;
@@ -43,8 +46,9 @@ export class RecentChanges {
         failed !== undefined ||
         node === "down" ||
         update?.endsWith("paused") === true;
-      if (changes.unshift({ timeUs, text, user, kind, id, isProblem }) === RECENT_CHANGES_MAX)
+      if (changes.unshift({ timeUs, text, user, kind, id, isProblem }) === RECENT_CHANGES_MAX) {
         break;
+      }
     }
     return changes;
   }
@@ -53,17 +57,19 @@ export class RecentChanges {
 function textOf({ type, action, attributes }: SwarmEvent): string | undefined {
   const { name = "", user } = attributes;
   const done = DONE[action];
-  if (done === undefined)
+  if (done === undefined) {
     return action === "exec"
       ? `A command ran in ${attributes["task.name"]?.replace(/\.\w+$/, "")}`
       : undefined;
+  }
   if (type === "stack" && action !== "remove") return `${name}: ${deploymentText(attributes)}`;
   if (type === "variables") return `${name}: the stored variables were changed`;
   if (type === "node" && action === "create") return undefined;
   const subject = type === "service" || type === "node" ? name : `The ${type} ${name}`;
   const change = changeText(attributes);
   if (change !== undefined) return `${subject} ${change}`;
-  // Hide routine events: the managers constantly update objects, and create a stack's networks, secrets and configs.
+  // Hide routine events: the managers constantly update objects, and create a stack's networks,
+  // secrets and configs.
   const matters =
     user !== undefined || (action !== "update" && ["service", "node", "stack"].includes(type));
   return matters ? `${subject} was ${done}` : undefined;

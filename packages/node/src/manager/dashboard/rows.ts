@@ -97,8 +97,9 @@ function serviceRow(service: Service, view: View): ServiceRow {
 
 /** Computes a job's outcome, which the page cannot do because it receives no ended tasks. */
 function outcomeOf({ id, spec, jobStatus }: Service, view: View): ServiceRow["outcome"] {
-  if (jobStatus === undefined)
+  if (jobStatus === undefined) {
     return mayComplete(spec) && hasCompleted(view, id) ? "completed" : undefined;
+  }
   if (view.countBy("task", "job", jobKey(id, jobStatus.iteration)) > 0) return undefined;
   const [started, completed] = [new Set<string>(), new Set<string>()];
   for (const task of view.tasksOfService(id)) {

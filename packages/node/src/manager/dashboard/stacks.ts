@@ -1,4 +1,5 @@
-// What the page of a stack shows besides the live stream. It comes from this manager's state, so it needs no quorum.
+// What the page of a stack shows besides the live stream. It comes from this manager's state, so it
+// needs no quorum.
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { revisionChanges, standbyOf } from "@waggle/swarm-manager/internal";
 import {
@@ -34,15 +35,19 @@ export async function readRevisions(store: Store, stackId: string): Promise<Revi
   return revisions;
 }
 
-/** Returns a stack's volumes, secrets and configs. One of its services identifies the stack, whose name may be any label text. */
+/**
+ * Returns a stack's volumes, secrets and configs. One of its services identifies the stack, whose
+ * name may be any label text.
+ */
 export async function readStorage(store: Store, serviceId: string): Promise<Storage> {
   const stack = store.view().get("service", serviceId)?.spec.labels[STACK_LABEL];
   const label = `${STACK_LABEL}=${stack ?? ""}`;
   const services: Service[] = [];
   for await (const batch of inBatches((after) =>
     store.view().listBy("service", "label", label, after),
-  ))
+  )) {
     services.push(...batch);
+  }
   const view = store.view();
   const files = (kind: "secrets" | "configs"): UsedObject[] =>
     usedBy(services, ({ spec }) => spec.task.container[kind]?.map(({ name }) => name) ?? []);
@@ -54,7 +59,10 @@ export async function readStorage(store: Store, serviceId: string): Promise<Stor
   return { volumes, secrets: files("secrets"), configs: files("configs") };
 }
 
-/** The names of a service's volumes. Templated names, such as `data-{{.Task.Slot}}`, and volumes declared by the image are read from its tasks. */
+/**
+ * The names of a service's volumes. Templated names, such as `data-{{.Task.Slot}}`, and volumes
+ * declared by the image are read from its tasks.
+ */
 function volumesOf(view: View, { id, spec }: Service): string[] {
   const { mounts = [] } = spec.task.container;
   const sources = mounts
@@ -72,8 +80,9 @@ function usedBy(
 ): UsedObject[] {
   const users = new Map<string, string[]>();
   for (const service of services) {
-    for (const name of new Set(namesOf(service)))
+    for (const name of new Set(namesOf(service))) {
       users.set(name, [...(users.get(name) ?? []), service.id]);
+    }
   }
   return Array.from(users, ([name, serviceIds]) => ({ name, serviceIds }));
 }

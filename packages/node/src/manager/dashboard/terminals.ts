@@ -5,17 +5,24 @@ import { EngineApiError } from "@waggle/engine-api";
 import type { AuthenticatedClient } from "./authenticator.ts";
 
 /**
- * Connects browser tabs to exec sessions in tasks. The Engine API uses one connection for both directions, which a browser cannot do.
- * So one response carries the output, and further requests carry the input.
+ * Connects browser tabs to exec sessions in tasks. The Engine API uses one connection for both
+ * directions, which a browser cannot do. So one response carries the output, and further requests
+ * carry the input.
  */
 export class Terminals {
-  /** Open terminals by exec id. Each occupies a browser connection, so the connection limit bounds this map. */
+  /**
+   * Open terminals by exec id. Each occupies a browser connection, so the connection limit bounds
+   * this map.
+   */
   readonly #open = new Map<
     string,
     { readonly terminal: Duplex; readonly user: string | undefined }
   >();
 
-  /** Starts an exec and sends its output. When the page closes the response, the terminal is hung up. */
+  /**
+   * Starts an exec and sends its output. When the page closes the response, the terminal is hung
+   * up.
+   */
   async start(
     execId: string,
     response: ServerResponse,
@@ -53,16 +60,21 @@ export class Terminals {
     }
   }
 
-  /** Passes the body of the request to the command, if the same user has started it. @throws EngineApiError */
+  /**
+   * Passes the body of the request to the command, if the same user has started it.
+   * @throws EngineApiError
+   */
   async write(
     execId: string,
     request: IncomingMessage,
     { caller }: AuthenticatedClient,
   ): Promise<void> {
     const { terminal, user } = this.#open.get(execId) ?? {};
-    if (terminal === undefined || user !== caller?.name)
+    if (terminal === undefined || user !== caller?.name) {
       throw new EngineApiError(404, "this terminal is closed");
-    for await (const chunk of request)
+    }
+    for await (const chunk of request) {
       await new Promise((resolve) => terminal.write(chunk, resolve));
+    }
   }
 }

@@ -4,8 +4,9 @@ import { clusterOf, type User, type View } from "@waggle/swarm-state";
 import type { Credential } from "../users/sessions.ts";
 
 /**
- * The token of the dashboard. It is derived from the join token for managers, so it is valid at every manager and changes
- * with that one. `undefined` until this manager has the state of the swarm.
+ * The token of the dashboard. It is derived from the join token for managers, so it is valid at
+ * every manager and changes with that one. `undefined` until this manager has the state of the
+ * swarm.
  */
 export function tokenOf(view: View): string | undefined {
   const cluster = clusterOf(view);
@@ -15,8 +16,8 @@ export function tokenOf(view: View): string | undefined {
 }
 
 /**
- * A token of a user, which every manager accepts: `USER_EXPIRY_MAC`. It depends on the user's first key, so it ends when the keys
- * are revoked. `undefined` for a user without a key.
+ * A token of a user, which every manager accepts: `USER_EXPIRY_MAC`. It depends on the user's first
+ * key, so it ends when the keys are revoked. `undefined` for a user without a key.
  */
 export function userTokenOf(view: View, user: User, expiresAtMs: number): string | undefined {
   const secret = clusterOf(view)?.keys?.userAuthority?.key;
@@ -36,8 +37,9 @@ export function readUserToken(
   const [user, expiresAtMs] = [view.get("user", userId), Number.parseInt(expiry, 36)];
   const keyHash = user?.keys[0]?.keyHash;
   const expected = user && userTokenOf(view, user, expiresAtMs);
-  if (keyHash === undefined || expected === undefined || !isSameToken(token, expected))
+  if (keyHash === undefined || expected === undefined || !isSameToken(token, expected)) {
     return undefined;
+  }
   return { userId, keyHash, expiresAtMs };
 }
 
@@ -47,7 +49,10 @@ export function isSameToken(given: string, token: string): boolean {
   return timingSafeEqual(hash(given), hash(token));
 }
 
-/** Computes the proof that this process knows the token. It covers the node id and port, so another process cannot relay it as its own. */
+/**
+ * Computes the proof that this process knows the token. It covers the node id and port, so another
+ * process cannot relay it as its own.
+ */
 export function proofOf(token: string, nonce: string, { nodeId, port }: Server): string {
   return createHmac("sha256", token).update(`${nonce} ${nodeId} ${port}`).digest("base64");
 }

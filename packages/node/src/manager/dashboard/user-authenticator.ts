@@ -25,7 +25,8 @@ export function createUserAuthenticator({
 }: UserAuthenticatorOptions): Authenticator {
   return {
     receive: ({ response }) => setSecurityHeaders(response, "https://*:*"),
-    // TLS has already authenticated the server. A manager without a leader rejects all tokens, so 503 makes the page use another one.
+    // TLS has already authenticated the server. A manager without a leader rejects all tokens, so
+    // 503 makes the page use another one.
     prove: ({ response }) => {
       const hasLeader = manager.leaderId() !== undefined;
       response.setHeader("Access-Control-Allow-Origin", "*");

@@ -1,4 +1,5 @@
-// Commands and errors can contain secrets. As in the Engine API, users see them only in their own stacks.
+// Commands and errors can contain secrets. As in the Engine API, users see them only in their own
+// stacks.
 import { canAccessStack, redactError, redactCause } from "@waggle/engine-api/internal";
 import { type Caller, executorFor, STACK_LABEL, type View } from "@waggle/swarm-state";
 import type { RevisionDetails, RevisionRow, Rows, ServiceRow, TaskRow } from "./protocol.ts";
@@ -38,7 +39,10 @@ export function visibleTask(row: TaskRow, { caller, view }: Viewer): TaskRow {
   return canAccessStack(caller, stack) ? row : { ...row, error: redactError(row.error) };
 }
 
-/** Redacts a revision's changes, which contain variable names, label names, and setting values after a colon. */
+/**
+ * Redacts a revision's changes, which contain variable names, label names, and setting values after
+ * a colon.
+ */
 export function visibleDetails(
   row: RevisionDetails,
   stackId: string,

@@ -10,11 +10,12 @@ import {
 export function jobMetrics(store: Pick<SwarmStore, "view">): MetricFamily[] {
   const perJob = (read: (schedule: Schedule) => number | undefined) =>
     function* (): Generator<MetricSample> {
-      for (const mode of ["replicated-job", "global-job"])
+      for (const mode of ["replicated-job", "global-job"]) {
         for (const { spec, schedule } of [...store.view().listBy("service", "mode", mode)]) {
           const value = schedule && read(schedule);
           if (value !== undefined) yield { labels: { service: spec.name }, value };
         }
+      }
     };
   return [
     gauge(
@@ -44,7 +45,10 @@ function lastEnded({ runs }: Schedule): Schedule["runs"][number] | undefined {
   return runs.findLast(({ state }) => state !== "running");
 }
 
-/** Whether a scheduled job is failing. A successful run excuses the occurrences that were skipped while it ran. */
+/**
+ * Whether a scheduled job is failing. A successful run excuses the occurrences that were skipped
+ * while it ran.
+ */
 function isFailing(schedule: Schedule): boolean {
   const { state = "succeeded", iteration = 0 } = lastEnded(schedule) ?? {};
   const { reason = "paused", afterIteration = 0 } = schedule.skipped.at(-1) ?? {};

@@ -18,7 +18,10 @@ import { RaftRecorder } from "./raft-recorder.ts";
 import { RaftReports } from "./raft-reports.ts";
 import { storeMetrics, swarmMetrics } from "./state-metrics.ts";
 
-/** Metrics of the Raft group that the Raft node does not register itself. `nodeIdOf` translates a Raft id. */
+/**
+ * Metrics of the Raft group that the Raft node does not register itself. `nodeIdOf` translates a
+ * Raft id.
+ */
 function raftGroupMetrics(
   raft: Pick<RaftNode, "status">,
   nodeIdOf: (raftId: number) => string,
@@ -76,7 +79,10 @@ export interface PreparedMonitor {
   start(raft: RaftNode, manager: Pick<Manager, "sessions" | "failingWork">): ManagerMonitor;
 }
 
-/** Prepares a manager's monitor. Call it before Raft starts: the entries that Raft applies from its log restore the history of events. */
+/**
+ * Prepares a manager's monitor. Call it before Raft starts: the entries that Raft applies from its
+ * log restore the history of events.
+ */
 export function prepareMonitor(options: ManagerMonitorOptions): PreparedMonitor {
   const { nodeId, store, peers, gossip } = options;
   const { clock, machine } = options.platform;

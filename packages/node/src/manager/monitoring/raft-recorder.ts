@@ -82,15 +82,19 @@ export class RaftRecorder {
     return RaftRecorder.#followSnapshots(new WeakRef(this), raft.id);
   }
 
-  /** Records snapshots through a weak reference. The diagnostics channel is global, and must not keep a node in memory that is never stopped, as in a simulation. */
+  /**
+   * Records snapshots through a weak reference. The diagnostics channel is global, and must not
+   * keep a node in memory that is never stopped, as in a simulation.
+   */
   static #followSnapshots(weak: WeakRef<RaftRecorder>, raftId: number): () => void {
     const stop = (): void => void unsubscribe(SNAPSHOT_CHANNEL, onSnapshot);
     const onSnapshot = (message: unknown): void => {
       const snapshot = message as SnapshotDiagnostics;
       const recorder = weak.deref();
       if (recorder === undefined) stop();
-      else if (snapshot.node === raftId && snapshot.type === "taken")
+      else if (snapshot.node === raftId && snapshot.type === "taken") {
         recorder.#snapshotIndex = snapshot.index;
+      }
     };
     subscribe(SNAPSHOT_CHANNEL, onSnapshot);
     return stop;

@@ -12,7 +12,10 @@ export interface RaftReportResult {
   readonly Error: string;
 }
 
-/** Fetches other managers' Raft reports. It uses dedicated connections, so that closing one never interrupts a forwarded write. */
+/**
+ * Fetches other managers' Raft reports. It uses dedicated connections, so that closing one never
+ * interrupts a forwarded write.
+ */
 export class RaftReports {
   readonly #clients = new Map<number, RpcClient>();
   readonly #clock: Clock;

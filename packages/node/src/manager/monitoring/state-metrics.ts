@@ -44,7 +44,9 @@ export function storeMetrics(store: Store): MetricFamily[] {
   ];
 }
 
-/** Metrics of the whole swarm. They have values only on the leader, so that each is scraped once. */
+/**
+ * Metrics of the whole swarm. They have values only on the leader, so that each is scraped once.
+ */
 export function swarmMetrics(
   store: Store,
   isLeader: () => boolean,
@@ -86,9 +88,11 @@ function serviceMetrics(store: Store): MetricFamily[] {
       "service_tasks",
       "Stored tasks by observed state; states without tasks are left out",
       function* () {
-        for (const [{ spec }, { states }] of each())
-          for (const [state, value] of Object.entries(states))
+        for (const [{ spec }, { states }] of each()) {
+          for (const [state, value] of Object.entries(states)) {
             if (value > 0) yield { labels: { service: spec.name, state }, value };
+          }
+        }
       },
     ),
     gauge(
@@ -139,9 +143,11 @@ function nodeMetrics(store: Store): MetricFamily[] {
       for (const node of [...store.view().list("node")]) yield sampleOf(node);
     }),
     gauge("node_condition", "1 for each kind of problem that a node reports", function* () {
-      for (const node of [...store.view().list("node")])
-        for (const kind of new Set(conditionsOf(node).map((condition) => condition.kind)))
+      for (const node of [...store.view().list("node")]) {
+        for (const kind of new Set(conditionsOf(node).map((condition) => condition.kind))) {
           yield { labels: { node_id: node.id, hostname: hostnameOf(node), kind }, value: 1 };
+        }
+      }
     }),
     gauge("root_certificate_expiry_timestamp_seconds", "End of the swarm's root certificate", () =>
       seconds(clusterOf(store.view())?.authority?.root.notAfterMs),

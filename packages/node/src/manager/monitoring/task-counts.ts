@@ -7,13 +7,21 @@ export interface ServiceCounts {
   readonly states: Partial<Record<TaskState, number>>;
   /** Tasks that should run now or soon. */
   wanted: number;
-  /** Tasks that run and should. A task of a failed node keeps its state, but is no longer wanted. */
+  /**
+   * Tasks that run and should. A task of a failed node keeps its state, but is no longer wanted.
+   */
   running: number;
-  /** Tasks that failed or were rejected since this manager started, except by a stop of their machine or Engine. */
+  /**
+   * Tasks that failed or were rejected since this manager started, except by a stop of their
+   * machine or Engine.
+   */
   failures: number;
 }
 
-/** Counts the tasks of each service as the state changes. The map has the services that exist, by id. */
+/**
+ * Counts the tasks of each service as the state changes. The map has the services that exist, by
+ * id.
+ */
 export function countTasks(
   store: Pick<SwarmStore, "view" | "subscribe">,
 ): ReadonlyMap<string, Readonly<ServiceCounts>> {
@@ -35,14 +43,16 @@ export function countTasks(
     if (change.type !== "update" || change.previous?.kind !== "task") return;
     add(change.previous, -1);
     const counts = services.get(object.serviceId);
-    if (counts !== undefined && hasFailed(object) && !hasFailed(change.previous))
+    if (counts !== undefined && hasFailed(object) && !hasFailed(change.previous)) {
       counts.failures += 1;
+    }
   };
   const countAll = (): void => {
     const before = new Map(services);
     services.clear();
-    for (const { id } of store.view().list("service"))
+    for (const { id } of store.view().list("service")) {
       services.set(id, { ...noTasks(), failures: before.get(id)?.failures ?? 0 });
+    }
     for (const task of store.view().list("task")) add(task, 1);
   };
   countAll();

@@ -11,7 +11,8 @@ import { openLog } from "./open-log.ts";
 const ENCRYPTED_FOLDER = "raft-0";
 
 /**
- * Replaces the unencrypted log of the first release with an encrypted copy. Writing the identity is the commit point, so after a crash either the old or the new log is in use.
+ * Replaces the unencrypted log of the first release with an encrypted copy. Writing the identity is
+ * the commit point, so after a crash either the old or the new log is in use.
  */
 export async function encryptLog(
   { dataDirectory, platform, logger }: Pick<NodeContext, "dataDirectory" | "platform" | "logger">,
@@ -57,8 +58,9 @@ async function copyLog(from: RaftStore, to: RaftStore): Promise<void> {
   if (metadata !== undefined) await to.writeMetadata?.(metadata);
   const reader = await from.openSnapshot();
   try {
-    if (reader !== undefined)
+    if (reader !== undefined) {
       await to.saveSnapshot(reader.metadata, reader.chunks(), { truncateLog: true });
+    }
   } finally {
     await reader?.close();
   }

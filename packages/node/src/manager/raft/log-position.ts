@@ -20,8 +20,8 @@ export function logPosition(raft: Pick<RaftNode, "status">): LogPosition {
 }
 
 /**
- * Returns the manager with the latest log of those that respond, if it is later than this one's. As in an election, the last
- * term counts first.
+ * Returns the manager with the latest log of those that respond, if it is later than this one's. As
+ * in an election, the last term counts first.
  */
 export async function findLaterLog(
   own: LogPosition,

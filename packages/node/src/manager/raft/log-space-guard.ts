@@ -4,10 +4,14 @@ import { LOG_SEGMENT_BYTES } from "../limits.ts";
 
 /** Tracks whether the Raft log has enough disk space. */
 export interface LogSpaceGuard {
-  /** Reports that the log could not allocate its next segment. Further writes use the rest of the current one. */
+  /**
+   * Reports that the log could not allocate its next segment. Further writes use the rest of the
+   * current one.
+   */
   reportFull(): void;
   /**
-   * Checks the disk space before a non-essential change. A refused change is thus never applied later, and the rest of the segment is left for essential ones.
+   * Checks the disk space before a non-essential change. A refused change is thus never applied
+   * later, and the rest of the segment is left for essential ones.
    * @throws ControlError `unavailable` while the disk is full.
    */
   check(): Promise<void>;

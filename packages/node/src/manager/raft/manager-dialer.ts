@@ -21,7 +21,10 @@ export interface InboundManager {
 /**
  * Connects to managers by their Raft ids.
  *
- * A manager that was offline may have missed the entry that added the current leader, and receives that entry only if it can respond to the leader. So a manager that is not in the peer directory is dialed too, as long as it has an inbound Raft connection. Raft limits these connections, and the network closes them when their certificate is revoked.
+ * A manager that was offline may have missed the entry that added the current leader, and receives
+ * that entry only if it can respond to the leader. So a manager that is not in the peer directory
+ * is dialed too, as long as it has an inbound Raft connection. Raft limits these connections, and
+ * the network closes them when their certificate is revoked.
  */
 export class ManagerDialer {
   readonly #options: ManagerDialerOptions;
@@ -51,7 +54,8 @@ export class ManagerDialer {
     if (known !== undefined) return { nodeId: known.nodeId, stored: parseAddress(known.address) };
     for (const [{ remote }, sender] of this.#senders) {
       if (sender.raftId !== raftId) continue;
-      // Guess that the peer uses this node's port, as in most swarms. Gossip supplies the real one, unless this node has also missed a new gossip key.
+      // Guess that the peer uses this node's port, as in most swarms. Gossip supplies the real one,
+      // unless this node has also missed a new gossip key.
       return { nodeId: sender.nodeId, stored: { host: remote.host, port: network.address.port } };
     }
     throw new NodeError("unavailable", `the address of manager ${raftId} is unknown`);

@@ -17,8 +17,10 @@ const LOG_KEY_ID = "log";
 export type LogKeys = Pick<ManagerKeys, "logKey" | "formerLogKey">;
 
 /**
- * Opens a manager's Raft log, which is encrypted if there is a `logKey`. `keys` is called again by `rotateKeys`.
- * @throws NodeError `damaged` if the log has another key; the store's error if the log is damaged, lost or in use.
+ * Opens a manager's Raft log, which is encrypted if there is a `logKey`. `keys` is called again by
+ * `rotateKeys`.
+ * @throws NodeError `damaged` if the log has another key; the store's error if the log is damaged,
+ *   lost or in use.
  */
 export async function openLog(
   disk: Disk,

@@ -22,8 +22,8 @@ export interface RebuildLogOptions extends NewLog {
 }
 
 /**
- * Writes the log of a new Raft group with the state of the old one, and this node as its only manager. Nothing refers to the
- * new log yet when this resolves.
+ * Writes the log of a new Raft group with the state of the old one, and this node as its only
+ * manager. Nothing refers to the new log yet when this resolves.
  * @throws like `recoverGroup`; ControlError if the log has no state of this node's swarm.
  */
 export async function rebuildLog(
@@ -41,8 +41,8 @@ export async function rebuildLog(
 }
 
 /**
- * An empty store without a Raft group. `newGroup` returns the options for a group that starts from its state, after `change`
- * has written to it.
+ * An empty store without a Raft group. `newGroup` returns the options for a group that starts from
+ * its state, after `change` has written to it.
  */
 export function createDetachedState({ clock, disk }: LogPlatform) {
   let apply: Parameters<NonNullable<NewGroupOptions["amend"]>>[0];

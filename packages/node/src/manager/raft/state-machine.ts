@@ -5,7 +5,8 @@ import { TASK_BYTES_MIN } from "../limits.ts";
 
 /**
  * Makes the store the state machine of a Raft node.
- * @param sliceMs - Returns for how long entries are applied before yielding to the event loop. Default: without a limit.
+ * @param sliceMs - Returns for how long entries are applied before yielding to the event loop.
+ *   Default: without a limit.
  */
 export function createStoreStateMachine(
   store: SwarmStore,
@@ -17,10 +18,11 @@ export function createStoreStateMachine(
   let releasedBytes = 0;
   store.subscribe(({ changes }) => {
     for (const { type, object } of changes) {
-      if (object.kind === "task" && type !== "update")
+      if (object.kind === "task" && type !== "update") {
         releasedBytes += type === "delete" ? TASK_BYTES_MIN : -TASK_BYTES_MIN;
-      else if (type === "delete" && (object.kind === "secret" || object.kind === "config"))
+      } else if (type === "delete" && (object.kind === "secret" || object.kind === "config")) {
         releasedBytes += object.spec.data.length;
+      }
     }
   });
   return {

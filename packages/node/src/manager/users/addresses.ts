@@ -40,7 +40,10 @@ export function publicAddressOf(
   return { host: settings.publicNames?.[0] ?? own, port };
 }
 
-/** The names in the ports' certificate. The docker command line and browsers need the one that they dialled. */
+/**
+ * The names in the ports' certificate. The docker command line and browsers need the one that they
+ * dialled.
+ */
 export function certifiedNames(machine: UserPortContext, listening: readonly Address[]): string[] {
   const names = [
     ...(machine.settings.publicNames ?? []),

@@ -40,7 +40,11 @@ export function hashSecret(secret: string): string {
   return createHash("sha256").update(secret).digest("hex");
 }
 
-/** Serves the Engine API to clients that have a user's key. The TLS handshake proves possession of the key; the rest of the client certificate is ignored. Any other client may send one request, which can only accept an invitation. */
+/**
+ * Serves the Engine API to clients that have a user's key. The TLS handshake proves possession of
+ * the key; the rest of the client certificate is ignored. Any other client may send one request,
+ * which can only accept an invitation.
+ */
 export function createApiService(options: ApiServiceOptions): TlsService {
   const refused = new WeakMap<Socket, RefusedConnection>();
   const others = createServer({ maxHeaderSize: UNAUTHENTICATED_HEADER_BYTES_MAX });
@@ -99,7 +103,10 @@ async function serveUser(
   api.serveConnection(socket, () => sessions.resolveCaller(credential));
 }
 
-/** Handles the one request of an unauthenticated client. Resolves if it accepts an invitation, and rejects otherwise. */
+/**
+ * Handles the one request of an unauthenticated client. Resolves if it accepts an invitation, and
+ * rejects otherwise.
+ */
 async function handleUnauthenticated(
   { method, url, headers, socket }: IncomingMessage,
   { keyHash, reason }: RefusedConnection,

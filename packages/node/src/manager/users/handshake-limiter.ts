@@ -19,7 +19,10 @@ interface PendingEntry {
   readonly drop: () => void;
 }
 
-/** Limits the memory and processor time that clients get before they authenticate. Handshakes share a thread with Raft. */
+/**
+ * Limits the memory and processor time that clients get before they authenticate. Handshakes share
+ * a thread with Raft.
+ */
 export class HandshakeLimiter {
   readonly #clock: Pick<Clock, "setTimer">;
   /** The oldest first. */
@@ -31,7 +34,10 @@ export class HandshakeLimiter {
     this.#clock = clock;
   }
 
-  /** Admits a connection, or returns `undefined` if it must be refused. `close` is called if it later exceeds a limit. */
+  /**
+   * Admits a connection, or returns `undefined` if it must be refused. `close` is called if it
+   * later exceeds a limit.
+   */
   admit(address: string, close: () => void): PendingConnection | undefined {
     const ofAddress = (all: Set<PendingEntry>) =>
       [...all].filter((each) => each.address === address);

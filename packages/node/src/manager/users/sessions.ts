@@ -29,8 +29,8 @@ const NO_QUORUM =
   "this manager cannot reach a majority of the managers, so it cannot check users. Nothing changed. Try again, or use another manager";
 
 /**
- * Looks up the user of each request, and closes a user's connections when the user loses a permission. A manager without a quorum may
- * have missed a removal, so it serves no user.
+ * Looks up the user of each request, and closes a user's connections when the user loses a
+ * permission. A manager without a quorum may have missed a removal, so it serves no user.
  */
 export class UserSessions {
   readonly #manager: SessionSource;
@@ -61,7 +61,10 @@ export class UserSessions {
     return requireCaller(await this.confirmedView(), credential);
   }
 
-  /** Calls `close` when the user loses a right, or the quorum is lost. Returns a cancel function. @throws EngineApiError 401, 429 */
+  /**
+   * Calls `close` when the user loses a right, or the quorum is lost. Returns a cancel function.
+   * @throws EngineApiError 401, 429
+   */
   open(credential: Credential, close: () => void): () => void {
     const caller = requireCaller(this.#manager.store.view(), credential);
     const own = [...this.#open].filter(({ userId }) => userId === credential.userId);

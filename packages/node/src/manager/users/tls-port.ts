@@ -10,7 +10,9 @@ import { KEEP_ALIVE_MS } from "./limits.ts";
 /** What is served on a port. */
 export interface TlsService {
   readonly tls: TlsOptions;
-  /** Called after the handshake. The connection is closed soon, unless `authenticated` is called. */
+  /**
+   * Called after the handshake. The connection is closed soon, unless `authenticated` is called.
+   */
   serve(socket: TLSSocket, authenticated: () => void): void;
   close(): void;
 }
@@ -43,7 +45,10 @@ export async function openTlsPort(
   const { port } = tcp.address() as AddressInfo;
   const service = createService(port);
   const limiter = new HandshakeLimiter(clock);
-  /** Open connections, keyed by {@link connectionKey}, because Node does not expose the TCP socket of a TLS socket. */
+  /**
+   * Open connections, keyed by {@link connectionKey}, because Node does not expose the TCP socket
+   * of a TLS socket.
+   */
   const open = new Map<
     string,
     { readonly socket: Socket; readonly admission: PendingConnection }

@@ -30,8 +30,9 @@ function createInviter(manager: SessionSource, clock: Clock): UsersPort["invite"
     const view = (): View => manager.store.view();
     // Wait for the managers' user ports, which open only once the first user exists.
     const isReady = (): boolean => view().index >= user.version && haveAllReported(view());
-    for (let waitedMs = 0; waitedMs < PORTS_WAIT_MS && !isReady(); waitedMs += POLL_MS)
+    for (let waitedMs = 0; waitedMs < PORTS_WAIT_MS && !isReady(); waitedMs += POLL_MS) {
       await sleep(clock, POLL_MS);
+    }
     const authority = clusterOf(view())?.keys?.userAuthority;
     if (authority === undefined) {
       throw new Error(
@@ -65,7 +66,10 @@ export interface UserAccess extends UsersPort {
   close(): Promise<void>;
 }
 
-/** Starts remote user access, whose ports are open while the swarm has users. Problems are reported as node conditions. */
+/**
+ * Starts remote user access, whose ports are open while the swarm has users. Problems are reported
+ * as node conditions.
+ */
 export function startUserAccess(options: UserAccessOptions): UserAccess {
   const { context, settings, identity, manager, onChanged } = options;
   const { dashboard, logger } = context;

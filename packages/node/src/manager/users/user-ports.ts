@@ -42,7 +42,9 @@ const PORTS = "ports";
 const NO_AUTHORITY =
   "the rotation of a compromised root has ended the access of all users. Invite each again with `swarm-node user invite NAME`";
 
-/** Keeps a manager's ports for users open while there is a user, each with a current certificate. */
+/**
+ * Keeps a manager's ports for users open while there is a user, each with a current certificate.
+ */
 export class UserPorts {
   /** The public addresses of the open ports. `undefined` while none should be open. */
   report: UserPortAddresses | undefined;

@@ -9,7 +9,10 @@ import {
   readAddressRecord,
 } from "../../peer/network/address-record.ts";
 
-/** Finds the address that the node may adopt in place of its lost one. The code is loaded lazily, because few nodes ever need it. */
+/**
+ * Finds the address that the node may adopt in place of its lost one. The code is loaded lazily,
+ * because few nodes ever need it.
+ */
 export async function findReplacementAddress(
   context: NodeContext,
   lost: AddressRecord,
@@ -18,7 +21,10 @@ export async function findReplacementAddress(
   return replacementAddressOf(lost, context, context.platform.network);
 }
 
-/** Stores and returns the identity at the machine's new address. Returns the given one if the node stays where it is. */
+/**
+ * Stores and returns the identity at the machine's new address. Returns the given one if the node
+ * stays where it is.
+ */
 export async function followAddress(context: NodeContext, identity: Identity): Promise<Identity> {
   const { dataDirectory, platform, logger } = context;
   const record = await readAddressRecord(platform.disk, dataDirectory);

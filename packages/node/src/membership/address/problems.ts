@@ -6,7 +6,10 @@ import type { MemberAddresses } from "../../peer/network/member-addresses.ts";
 import { DEFAULT_PORT } from "../../peer/network/address-option.ts";
 import { NAMED_ADDRESSES_MAX } from "../limits.ts";
 
-/** Describes a lost address. `undefined` if the machine has no other address either, and so is merely offline. */
+/**
+ * Describes a lost address. `undefined` if the machine has no other address either, and so is
+ * merely offline.
+ */
 export function describeLostAddress(
   { address: lost, interfaceName }: AddressRecord,
   { advertiseAddress }: MemberAddresses,

@@ -20,8 +20,10 @@ export function replacementAddressOf(
   const current = addressesOn(interfaceName, addressesLike(lost, host));
   const [added, ...more] = current.filter((address) => !others.includes(address));
   if (isExplicit || added === undefined || more.length > 0) return undefined;
-  // If another address of the interface is gone too, the new one may be its replacement, and the node's own may still come back.
+  // If another address of the interface is gone too, the new one may be its replacement, and the
+  // node's own may still come back.
   if (!others.every((address) => current.includes(address))) return undefined;
-  // A public address would expose traffic that is not encrypted, and a private one is out of reach for nodes elsewhere.
+  // A public address would expose traffic that is not encrypted, and a private one is out of reach
+  // for nodes elsewhere.
   return isPublicAddress(added) === isPublicAddress(lost) ? added : undefined;
 }

@@ -27,7 +27,10 @@ export interface AddressWatchOptions {
   readonly signal: AbortSignal;
 }
 
-/** Notices that a running member is no longer at its address. It asks for a restart at the new one, or reports a condition. */
+/**
+ * Notices that a running member is no longer at its address. It asks for a restart at the new one,
+ * or reports a condition.
+ */
 export class AddressWatch {
   readonly #context: NodeContext;
   readonly #options: AddressWatchOptions;
@@ -75,20 +78,27 @@ export class AddressWatch {
     if (record !== undefined && !isDeepStrictEqual(record, this.#record)) await this.#store(record);
   }
 
-  /** Moves to the replacement address. Two checks must agree, because an administrator may still be changing the interface. */
+  /**
+   * Moves to the replacement address. Two checks must agree, because an administrator may still be
+   * changing the interface.
+   */
   async #follow(lost: AddressRecord): Promise<void> {
     const before = this.#replacement;
     const host = (this.#replacement = await findReplacementAddress(this.#context, lost));
     if (host === undefined || host !== before) return;
-    // Before stopping the member, check that it can start again: the port must be free and the disk writable.
+    // Before stopping the member, check that it can start again: the port must be free and the disk
+    // writable.
     const listen = parseAddress(this.#options.addresses.listenAddress);
-    if (listen.host === lost.address)
+    if (listen.host === lost.address) {
       await assertCanListen(this.#context.platform.network, { ...listen, host });
+    }
     await this.#store(lost);
     this.#context.onNewAddress?.(this.#options.signal);
   }
 
-  /** Detects that the NAT router's public address has changed, which only other nodes can observe. */
+  /**
+   * Detects that the NAT router's public address has changed, which only other nodes can observe.
+   */
   async #problemBehindNat(machine: Host): Promise<string | undefined> {
     const { addresses, network, peers, signal } = this.#options;
     const { clock } = this.#context.platform;

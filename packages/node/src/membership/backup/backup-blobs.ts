@@ -4,8 +4,8 @@ import type { BlobFiles } from "../../manager/artifacts/blob-files.ts";
 import { damaged } from "./frames.ts";
 
 /*
- * In a backup with layers, the snapshot is followed by the blobs. Each one is an empty part, a part with its digest, and
- * parts with its bytes.
+ * In a backup with layers, the snapshot is followed by the blobs. Each one is an empty part, a part
+ * with its digest, and parts with its bytes.
  */
 
 /** The blobs of all artifacts that a manager still has, each one once. */

@@ -8,8 +8,8 @@ import { damaged, readFrames, writeFrames } from "./frames.ts";
 const KEY_BYTES = 32;
 
 /*
- * Version 2 is a backup with volumes. Each frame after its header begins with one of these bytes. An encrypted frame also
- * authenticates the SHA-256 of all plain frames before it.
+ * Version 2 is a backup with volumes. Each frame after its header begins with one of these bytes.
+ * An encrypted frame also authenticates the SHA-256 of all plain frames before it.
  */
 const [SEALED, PLAIN] = [0, 1];
 
@@ -30,7 +30,10 @@ const headerSchema = z.object({
 /** The first frame of a backup, which is not encrypted. */
 export type BackupHeader = z.output<typeof headerSchema>;
 
-/** Returns the bytes of a backup file. Each part is encrypted on its own. `key` is in base64. With a clock, other work runs between the parts. */
+/**
+ * Returns the bytes of a backup file. Each part is encrypted on its own. `key` is in base64. With a
+ * clock, other work runs between the parts.
+ */
 export function sealBackup(
   header: Omit<BackupHeader, "salt">,
   key: string,
@@ -58,7 +61,10 @@ export function sealBackup(
   return writeFrames(frames(), plain === undefined ? 1 : 2);
 }
 
-/** Reads the whole file and checks its checksum. This needs no key. @throws NodeError `invalid-argument` */
+/**
+ * Reads the whole file and checks its checksum. This needs no key.
+ * @throws NodeError `invalid-argument`
+ */
 export async function checkBackup(file: AsyncIterable<Uint8Array>): Promise<BackupHeader> {
   let first: Buffer | undefined;
   for await (const frame of readFrames(file)) first ??= frame;
@@ -66,8 +72,9 @@ export async function checkBackup(file: AsyncIterable<Uint8Array>): Promise<Back
 }
 
 /**
- * Opens a backup. Iterating over `parts` throws NodeError `wrong-key`, or `invalid-argument` if the file is damaged. A
- * plain part can be trusted only after the next encrypted one. An empty part is always an encrypted one.
+ * Opens a backup. Iterating over `parts` throws NodeError `wrong-key`, or `invalid-argument` if the
+ * file is damaged. A plain part can be trusted only after the next encrypted one. An empty part is
+ * always an encrypted one.
  * @throws NodeError `invalid-argument`
  */
 export async function openBackup(
@@ -112,7 +119,10 @@ function headerOf(frame: Buffer | undefined): BackupHeader {
   }
 }
 
-/** Derives a file's key. Each file has its own key, so nonces can count from 0. A changed header gives another key. */
+/**
+ * Derives a file's key. Each file has its own key, so nonces can count from 0. A changed header
+ * gives another key.
+ */
 function fileKeyOf(key: string, header: Buffer): Buffer {
   return Buffer.from(
     hkdfSync("sha256", Buffer.from(key, "base64"), header, "waggle backup", KEY_BYTES),

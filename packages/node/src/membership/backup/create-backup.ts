@@ -7,8 +7,9 @@ import { blobParts, blobsToSave } from "./backup-blobs.ts";
 import { sealBackup } from "./backup-file.ts";
 
 /**
- * Captures the state with all changes that were acknowledged before the call, and returns the bytes of a backup file. The
- * swarm continues meanwhile. The first part has this manager's identity, the others the snapshot and any blobs.
+ * Captures the state with all changes that were acknowledged before the call, and returns the bytes
+ * of a backup file. The swarm continues meanwhile. The first part has this manager's identity, the
+ * others the snapshot and any blobs.
  * @param givenKey - The key in its user-facing format. Empty: the swarm's unlock key.
  * @throws NodeError `not-manager`, `invalid-argument`; ControlError if there is no leader.
  */
@@ -20,8 +21,9 @@ export async function createBackup(
   const manager = member?.manager;
   await manager?.control.getCluster();
   const keys = member?.identity.manager;
-  if (member === undefined || manager === undefined || keys === undefined)
+  if (member === undefined || manager === undefined || keys === undefined) {
     throw new NodeError("not-manager", "This node is not a swarm manager.");
+  }
   const view = manager.store.view();
   const cluster = clusterOf(view);
   const key = givenKey === "" ? cluster?.keys?.unlock : parseUnlockKey(givenKey);

@@ -3,8 +3,9 @@ import { NodeError } from "../../base/errors.ts";
 import { BACKUP_FRAME_BYTES_MAX } from "../limits.ts";
 
 /*
- * A backup file is MAGIC, then frames, then an empty frame, then the SHA-256 of all bytes before it. A frame is its length
- * in four bytes, big-endian, and its content. The checksum needs no key, so it tells a damaged file from a wrong key.
+ * A backup file is MAGIC, then frames, then an empty frame, then the SHA-256 of all bytes before
+ * it. A frame is its length in four bytes, big-endian, and its content. The checksum needs no key,
+ * so it tells a damaged file from a wrong key.
  */
 const MAGIC = { 1: Buffer.from("waggle-backup 1\n"), 2: Buffer.from("waggle-backup 2\n") };
 const LENGTH_BYTES = 4;
@@ -57,11 +58,12 @@ export async function* readFrames(file: AsyncIterable<Uint8Array>): AsyncGenerat
   };
   try {
     const magic = await take(MAGIC[1].length);
-    if (!Object.values(MAGIC).some((known) => known.equals(magic)))
+    if (!Object.values(MAGIC).some((known) => known.equals(magic))) {
       throw new NodeError(
         "invalid-argument",
         "this file is not a backup that this release can read. Nothing changed.",
       );
+    }
     hash.update(magic);
     for (;;) {
       const length = (await takeHashed(LENGTH_BYTES)).readUInt32BE();
@@ -69,8 +71,9 @@ export async function* readFrames(file: AsyncIterable<Uint8Array>): AsyncGenerat
       if (length > BACKUP_FRAME_BYTES_MAX) throw damaged("a part has an impossible length");
       yield await takeHashed(length);
     }
-    if (!(await take(CHECKSUM_BYTES + 1)).equals(hash.digest()))
+    if (!(await take(CHECKSUM_BYTES + 1)).equals(hash.digest())) {
       throw damaged("its checksum is wrong");
+    }
   } finally {
     await chunks.return?.();
   }

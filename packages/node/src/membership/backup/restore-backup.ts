@@ -44,8 +44,9 @@ interface LoadedBackup {
 }
 
 /**
- * Makes this node the only manager of the backup's swarm. It takes the id and the certificate of the manager that made the
- * backup, so that the workers accept it. Writing the identity file is the commit point: a crash before it leaves an empty node.
+ * Makes this node the only manager of the backup's swarm. It takes the id and the certificate of
+ * the manager that made the backup, so that the workers accept it. Writing the identity file is the
+ * commit point: a crash before it leaves an empty node.
  * @throws NodeError; nothing changed then, except that blobs may wait for the next attempt.
  */
 export async function restoreBackup(
@@ -80,7 +81,10 @@ export async function restoreBackup(
   return { member, result: { ...content, address: member.identity.advertiseAddress } };
 }
 
-/** Waits until this node is ready. An import needs this machine's description rather than the restored one. */
+/**
+ * Waits until this node is ready. An import needs this machine's description rather than the
+ * restored one.
+ */
 async function untilReady({ manager, identity }: Member, { clock }: Platform): Promise<void> {
   for (let waitedMs = 0; waitedMs < JOIN_TIMEOUT_MS; waitedMs += RESTORED_CHECK_MS) {
     if (manager?.store.view().get("node", identity.nodeId)?.status.state === "ready") return;
@@ -179,7 +183,10 @@ function identityAt(
   };
 }
 
-/** Checks that the old managers are gone. A restored manager contacts the old nodes. If their swarm still works, workers would get two different states. */
+/**
+ * Checks that the old managers are gone. A restored manager contacts the old nodes. If their swarm
+ * still works, workers would get two different states.
+ */
 async function assertManagersLost(platform: Platform, view: View): Promise<void> {
   const managers = [...view.list("node")].flatMap((node) =>
     node.manager === undefined ? [] : [{ node, address: parseAddress(node.manager.address) }],

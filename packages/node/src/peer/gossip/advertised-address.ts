@@ -8,7 +8,8 @@ import type { Platform } from "../../base/platform.ts";
 const FIRST_LOOKUP_MS = 1_000;
 
 /**
- * The address at which other nodes reach this one, with a host name or IP address, and the address on which it listens.
+ * The address at which other nodes reach this one, with a host name or IP address, and the address
+ * on which it listens.
  */
 export interface AdvertisedAddress {
   readonly platform: Pick<Platform, "clock" | "network">;
@@ -16,7 +17,10 @@ export interface AdvertisedAddress {
   readonly listening: Address;
 }
 
-/** Resolves the advertised host name. Returns the listen address if DNS does not respond within a second. */
+/**
+ * Resolves the advertised host name. Returns the listen address if DNS does not respond within a
+ * second.
+ */
 export async function firstAddress(options: AdvertisedAddress, logger: Logger): Promise<Address> {
   const { advertise, listening } = options;
   const found = await orTimeout(
@@ -39,7 +43,10 @@ export interface FollowNameOptions extends AdvertisedAddress {
   readonly signal: AbortSignal;
 }
 
-/** Calls `announce` whenever the address of the advertised host name changes, until `signal` is aborted. */
+/**
+ * Calls `announce` whenever the address of the advertised host name changes, until `signal` is
+ * aborted.
+ */
 export async function followName(
   options: FollowNameOptions,
   announce: (address: Address) => void,
@@ -56,8 +63,9 @@ export async function followName(
 }
 
 /**
- * Resolves the advertised name to the single IP address that gossip announces. If the name has several, this is the one announced already, otherwise one of
- * the same IP version as the listen address. `undefined` if the name does not resolve.
+ * Resolves the advertised name to the single IP address that gossip announces. If the name has
+ * several, this is the one announced already, otherwise one of the same IP version as the listen
+ * address. `undefined` if the name does not resolve.
  */
 async function lookUp(
   { advertise: { host, port }, listening, platform }: AdvertisedAddress,

@@ -28,13 +28,18 @@ function slowdownOf(driver: SwimDriver, nodeId: string): number {
   return isSlow ? profileConfig("lan").healthFactorMax : (driver.counts().slowdown ?? 1);
 }
 
-/** How many times fewer packets than usual this node gets. A silence counts as shorter by this factor. */
+/**
+ * How many times fewer packets than usual this node gets. A silence counts as shorter by this
+ * factor.
+ */
 function packetIntervalFactor(driver: SwimDriver): number {
   const { slowdown = 1, stretch } = driver.counts();
   return Math.max(slowdown, stretch);
 }
 
-/** Passes the packets of gossip to the driver, and notes their times. Returns `GossipPort.silence`. */
+/**
+ * Passes the packets of gossip to the driver, and notes their times. Returns `GossipPort.silence`.
+ */
 function receivePackets(network: NodeNetwork, driver: SwimDriver): () => GossipSilence {
   // This clock includes the time while the machine is suspended.
   const now = network.clock.monotonic;
@@ -62,8 +67,8 @@ function receivePackets(network: NodeNetwork, driver: SwimDriver): () => GossipS
 const REJOIN_INTERVAL_MS = 2_000;
 
 /**
- * Joins the seeds again whenever no other node is alive: after a start of this node or the others, or a network
- * partition. Ends when `signal` is aborted.
+ * Joins the seeds again whenever no other node is alive: after a start of this node or the others,
+ * or a network partition. Ends when `signal` is aborted.
  */
 async function keepJoined(
   driver: SwimDriver,
@@ -90,9 +95,11 @@ async function keepJoined(
 }
 
 /**
- * Settings of the swarm's gossip. It detects failures faster than the default: declaring a node dead only diverts its traffic, which is reversible. When idle, a node of a small swarm probes its successor each second, and another member every 5 s.
- * Joins may spread slowly, because the managers learn of them from the nodes themselves. Compression would take a fifth of
- * the CPU time, and save no packet.
+ * Settings of the swarm's gossip. It detects failures faster than the default: declaring a node
+ * dead only diverts its traffic, which is reversible. When idle, a node of a small swarm probes its
+ * successor each second, and another member every 5 s. Joins may spread slowly, because the
+ * managers learn of them from the nodes themselves. Compression would take a fifth of the CPU time,
+ * and save no packet.
  */
 const SWARM_GOSSIP = {
   suspicionScaleMin: 2,
@@ -139,12 +146,18 @@ export interface GossipNetwork extends GossipPort {
   loads(): Promise<LoadJson["Nodes"]>;
   /** Recent suspicions, newest first. */
   suspicions(max: number): readonly Suspicion[];
-  /** Announces that this node leaves, so that the others do not consider it dead. Resolves when they know. */
+  /**
+   * Announces that this node leaves, so that the others do not consider it dead. Resolves when they
+   * know.
+   */
   leave(signal: AbortSignal): Promise<void>;
   stop(): void;
 }
 
-/** The initial incarnation number: seconds since 2020. A restarted node thereby overrides its own leave message, which may still be circulating. */
+/**
+ * The initial incarnation number: seconds since 2020. A restarted node thereby overrides its own
+ * leave message, which may still be circulating.
+ */
 function incarnationAt(nowMs: number): number {
   const seconds = Math.floor((nowMs - Date.UTC(2020, 0)) / 1_000);
   return Math.min(Math.max(seconds, 1), 2 ** 31);
@@ -174,8 +187,9 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
     onCoreEvent: (event) => {
       if (event.type !== "name-conflict") logger.debug("gossip", { event });
       // The only sign of a data directory that was copied to a second machine.
-      else
+      else {
         logger.warn("another node uses this node's id: was the data directory copied?", { event });
+      }
     },
     onListenerError: (error) =>
       logger.error("error in a gossip listener", { error: messageOf(error) }),

@@ -27,13 +27,17 @@ export async function openKnownPeers(context: Context): Promise<KnownPeers> {
     const { peers } = fileSchema.parse(JSON.parse(await context.platform.disk.read(file)));
     return new KnownPeers(context, new Map(peers));
   } catch (error) {
-    if (codeOf(error) !== "ENOENT")
+    if (codeOf(error) !== "ENOENT") {
       context.logger.warn("ignored a damaged list of nodes", { file, error: messageOf(error) });
+    }
     return new KnownPeers(context, new Map());
   }
 }
 
-/** The stored addresses of a few other nodes. Through them, a node that starts without managers finds the gossip. */
+/**
+ * The stored addresses of a few other nodes. Through them, a node that starts without managers
+ * finds the gossip.
+ */
 export class KnownPeers {
   readonly #context: Context;
   /** By node id. */
@@ -63,7 +67,10 @@ export class KnownPeers {
     return this.#writing;
   }
 
-  /** Updates the list from a gossip member. Only a live node replaces an entry, so the list survives a partition. */
+  /**
+   * Updates the list from a gossip member. Only a live node replaces an entry, so the list survives
+   * a partition.
+   */
   #updatePeer({ name, state, address }: Member): void {
     const known = this.#peers.get(name);
     if (state === "alive") this.#absent.delete(name);

@@ -35,7 +35,10 @@ const messageSchema = z.discriminatedUnion("type", [
 ]);
 type Message = z.output<typeof messageSchema>;
 
-/** Queries all nodes for their load, with one datagram each way, and responds to such queries. Sends nothing unsolicited. */
+/**
+ * Queries all nodes for their load, with one datagram each way, and responds to such queries. Sends
+ * nothing unsolicited.
+ */
 export class LoadExchange {
   readonly #driver: Driver;
   readonly #measure: () => Promise<MachineLoad>;
@@ -52,7 +55,9 @@ export class LoadExchange {
     driver.subscribeMessages((payload) => this.#receive(payload));
   }
 
-  /** The loads of this node and of those that respond in time. All callers share recent responses. */
+  /**
+   * The loads of this node and of those that respond in time. All callers share recent responses.
+   */
   loads(): Promise<Loads> {
     if (this.#round === undefined || this.#clock.awake() >= this.#validUntilMs) {
       this.#validUntilMs = Infinity;
@@ -68,7 +73,8 @@ export class LoadExchange {
       .filter(({ name, state }) => name !== from && state === "alive");
     this.#responses = [{ NodeID: from, At: this.#clock.now(), ...(await this.#measure()) }];
     for (const [at, { name }] of others.entries()) {
-      // Simultaneous responses would overflow the socket's buffer, and gossip would lose the responses to its probes.
+      // Simultaneous responses would overflow the socket's buffer, and gossip would lose the
+      // responses to its probes.
       if (at > 0 && at % LOAD_QUERY_BATCH_SIZE === 0) await sleep(this.#clock, PAUSE_MS);
       this.#awaited.add(name);
       this.#send(name, { type: "get-load", from });
@@ -77,8 +83,9 @@ export class LoadExchange {
       let waitedMs = 0;
       this.#awaited.size > 0 && waitedMs < LOAD_QUERY_TIMEOUT_MS;
       waitedMs += PAUSE_MS
-    )
+    ) {
       await sleep(this.#clock, PAUSE_MS);
+    }
     this.#awaited.clear();
     this.#validUntilMs =
       this.#clock.awake() + Math.max(LOAD_CACHE_MS, others.length * LOAD_CACHE_MS_PER_NODE);
@@ -96,8 +103,9 @@ export class LoadExchange {
   }
 
   #send(to: string, message: Message): void {
-    if (this.#driver.status() === "running")
+    if (this.#driver.status() === "running") {
       this.#driver.sendTo(to, Buffer.from(JSON.stringify(message)));
+    }
   }
 }
 

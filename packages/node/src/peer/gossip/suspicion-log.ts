@@ -17,7 +17,10 @@ const OUTCOMES: Partial<Record<MemberEvent["type"], Suspicion["outcome"]>> = {
   leave: "left",
 };
 
-/** Records the driver's suspicions. Call it before others subscribe to the driver, so that they find the suspicion of an event. `now` is Unix time. */
+/**
+ * Records the driver's suspicions. Call it before others subscribe to the driver, so that they find
+ * the suspicion of an event. `now` is Unix time.
+ */
 export function recordSuspicions(
   driver: Pick<SwimDriver, "subscribe" | "explain">,
   now: () => number,
@@ -41,8 +44,9 @@ export function recordSuspicions(
     const outcome = OUTCOMES[event.type];
     if (outcome === undefined) return;
     // The news of a death can arrive without the suspicion before it.
-    if (event.type === "failed" && log[lastIndexOf(name)]?.outcome !== "open")
+    if (event.type === "failed" && log[lastIndexOf(name)]?.outcome !== "open") {
       begin(name, event.by, "accused");
+    }
     const at = lastIndexOf(name);
     const open = log[at];
     if (open?.outcome !== "open") return;

@@ -7,8 +7,8 @@ import { NodeError } from "../../base/errors.ts";
 export const DEFAULT_PORT = 2377;
 
 /**
- * An address as typed by a user: `host`, `host:port`, `ipv6`, `[ipv6]` or `[ipv6]:port`. The host can be a network
- * interface.
+ * An address as typed by a user: `host`, `host:port`, `ipv6`, `[ipv6]` or `[ipv6]:port`. The host
+ * can be a network interface.
  */
 export interface AddressOption {
   readonly host: string;
@@ -51,8 +51,8 @@ export function invalidAddress(text: string, name: string, reason: string): Node
 }
 
 /**
- * Reads a typed address, and adds the IP addresses of its host: an IP address itself, the address of a network
- * interface, or those of a host name.
+ * Reads a typed address, and adds the IP addresses of its host: an IP address itself, the address
+ * of a network interface, or those of a host name.
  * @throws NodeError `invalid-argument` if the address is invalid, or its host has no IP address.
  */
 export async function resolveTypedAddress(
@@ -88,7 +88,10 @@ function interfaceAddresses(interfaceName: string, host: Host): readonly string[
   return ipv4.length > 0 ? ipv4 : ipv6;
 }
 
-/** Resolves the value of `--listen-addr`, or of a similar option. @throws NodeError `invalid-argument` */
+/**
+ * Resolves the value of `--listen-addr`, or of a similar option.
+ * @throws NodeError `invalid-argument`
+ */
 export async function resolveListenAddress(
   text: string,
   host: Host,

@@ -1,4 +1,5 @@
-// Records the node's last local address, to distinguish a lost address from one behind NAT. Neither is on any interface.
+// Records the node's last local address, to distinguish a lost address from one behind NAT. Neither
+// is on any interface.
 import { isIP } from "node:net";
 import { join } from "node:path";
 import { parseAddress } from "@waggle/transport";
@@ -40,7 +41,10 @@ export function writeAddressRecord(
   return disk.replace(join(directory, ADDRESS_FILE), JSON.stringify(record));
 }
 
-/** The record for this moment. `undefined` if none of the member's addresses is on an interface to other machines. */
+/**
+ * The record for this moment. `undefined` if none of the member's addresses is on an interface to
+ * other machines.
+ */
 export function observeAddress(addresses: MemberAddresses, host: Host): AddressRecord | undefined {
   for (const address of hostsOf(addresses)) {
     const all = addressesLike(address, host);
@@ -61,7 +65,10 @@ export function isLost(
   return hostsOf(addresses).includes(address) && !isLocalAddress(address, host);
 }
 
-/** The machine's outside addresses of the same IP version, without those that it gives itself while DHCP fails. */
+/**
+ * The machine's outside addresses of the same IP version, without those that it gives itself while
+ * DHCP fails.
+ */
 export function addressesLike(like: string, host: Host): readonly HostAddress[] {
   return outsideAddresses(host).filter(
     ({ address }) => isIP(address) === isIP(like) && !address.startsWith("169.254."),

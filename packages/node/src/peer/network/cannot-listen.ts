@@ -3,7 +3,8 @@ import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import type { NetworkPort } from "../../base/platform.ts";
 
 /**
- * Checks at the start of a node whether it will be able to listen on the address when it is in a swarm.
+ * Checks at the start of a node whether it will be able to listen on the address when it is in a
+ * swarm.
  * @throws NodeError `unavailable`
  */
 export async function assertCanListen(network: NetworkPort, address: Address): Promise<void> {

@@ -10,7 +10,10 @@ import { DIAL_TIMEOUT_MS } from "../limits.ts";
 
 type Side = "dialer" | "listener";
 
-/** Proves that one side of a connection has a key. The proof is worthless on any other connection, and for the other side. */
+/**
+ * Proves that one side of a connection has a key. The proof is worthless on any other connection,
+ * and for the other side.
+ */
 export function proveKey(
   { peer, protocol }: TlsConnection,
   side: Side,
@@ -21,7 +24,8 @@ export function proveKey(
 }
 
 /**
- * Both sides prove that they have one of the current gossip keys. A removed node still has a valid certificate, but no such key.
+ * Both sides prove that they have one of the current gossip keys. A removed node still has a valid
+ * certificate, but no such key.
  * @throws if the peer does not. The connection is closed then.
  */
 export async function exchangeGossipProofs(

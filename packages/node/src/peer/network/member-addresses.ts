@@ -17,7 +17,10 @@ import {
   resolveTypedAddress,
 } from "./address-option.ts";
 
-/** An address for documentation (RFC 5737). The route to it is the default route. Nothing is sent there. */
+/**
+ * An address for documentation (RFC 5737). The route to it is the default route. Nothing is sent
+ * there.
+ */
 const DEFAULT_ROUTE_PROBE = "192.0.2.1";
 /** The docker command sends this if its user gives no `--listen-addr`. */
 const DOCKER_LISTEN_DEFAULT = "0.0.0.0:2377";
@@ -39,8 +42,9 @@ export interface ChosenAddresses {
 }
 
 /**
- * Chooses the addresses of a new member. Without `--listen-addr` it listens on the advertised address. If there is
- * none, or if it belongs to a router that does NAT, the member listens on all addresses of this machine.
+ * Chooses the addresses of a new member. Without `--listen-addr` it listens on the advertised
+ * address. If there is none, or if it belongs to a router that does NAT, the member listens on all
+ * addresses of this machine.
  * @throws NodeError `invalid-argument` if other nodes could not reach this one.
  */
 export async function chooseAddresses(
@@ -52,7 +56,9 @@ export async function chooseAddresses(
   return chosen;
 }
 
-/** As {@link chooseAddresses}, with the addresses of `run` for those that the request does not have. */
+/**
+ * As {@link chooseAddresses}, with the addresses of `run` for those that the request does not have.
+ */
 export function chooseNewAddresses(
   context: NodeContext,
   request: Omit<AddressRequest, "started">,
@@ -87,8 +93,9 @@ async function assertDataPath(
 async function choose(request: AddressRequest, host: Host): Promise<ChosenAddresses> {
   const named = await namedListenAddress(request, host);
   if (request.advertiseAddress === "") {
-    if (named !== undefined && !isUnspecified(named.host))
+    if (named !== undefined && !isUnspecified(named.host)) {
       return { listen: named, advertise: { ...named, port: 0 } };
+    }
     const outside = await outsideAddress(
       request.remote ?? (named ? undefined : DEFAULT_ROUTE_PROBE),
       host,
@@ -116,7 +123,8 @@ async function choose(request: AddressRequest, host: Host): Promise<ChosenAddres
   const leadsHere =
     isUnspecified(listen.host) ||
     (own === undefined ? !isLoopback(listen.host) : own.host === listen.host);
-  // A host name can resolve to another address on other machines. But they never reach a node that listens on loopback.
+  // A host name can resolve to another address on other machines. But they never reach a node that
+  // listens on loopback.
   if (!leadsHere && (!isName || isLoopback(listen.host))) {
     const advised = own === undefined ? "HOST:PORT" : formatAddress(own);
     throw invalidAddress(
@@ -134,7 +142,8 @@ function allAddresses(like: string, port = DEFAULT_PORT): Address {
 }
 
 /**
- * The addresses of a member that gets a new `--advertise-addr`, or keeps its own. Its listen address stays the same.
+ * The addresses of a member that gets a new `--advertise-addr`, or keeps its own. Its listen
+ * address stays the same.
  * @throws NodeError `invalid-argument` for addresses that other nodes cannot use.
  */
 export async function renewAddresses(
@@ -168,7 +177,10 @@ export function memberAddresses(listening: Address, advertise: Address): MemberA
   };
 }
 
-/** The value of `--listen-addr`. That of `run` has priority, because it is used again after a restart. */
+/**
+ * The value of `--listen-addr`. That of `run` has priority, because it is used again after a
+ * restart.
+ */
 async function namedListenAddress(
   { started, listenAddress }: AddressRequest,
   host: Host,
@@ -188,8 +200,8 @@ async function namedListenAddress(
 }
 
 /**
- * For a node that listens on all addresses: the source address of packets to `remote`, or the only address that
- * other machines can reach.
+ * For a node that listens on all addresses: the source address of packets to `remote`, or the only
+ * address that other machines can reach.
  */
 async function outsideAddress(remote: string | undefined, host: Host): Promise<string> {
   const source = remote === undefined ? undefined : await host.sourceTowards(remote);
@@ -213,7 +225,10 @@ export function isLocalAddress(address: string, host: Pick<Host, "addresses">): 
   return isLoopback(address) || host.addresses().some((own) => own.address === address);
 }
 
-/** The address of this machine at which packets for the advertised address arrive, and from which replies leave. */
+/**
+ * The address of this machine at which packets for the advertised address arrive, and from which
+ * replies leave.
+ */
 export async function resolveLocalAddress(addresses: MemberAddresses, host: Host): Promise<string> {
   const advertised = parseAddress(addresses.advertiseAddress).host;
   if (!isBehindNat(advertised, host)) return advertised;

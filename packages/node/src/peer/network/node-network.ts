@@ -44,7 +44,8 @@ export interface DialNodeOptions {
 
 /**
  * Opens the port. It accepts nothing before `setIdentity`.
- * @throws NodeError `unavailable` if the port is in use or the address does not belong to this machine.
+ * @throws NodeError `unavailable` if the port is in use or the address does not belong to this
+ *   machine.
  */
 export async function openNodeNetwork(
   context: NetworkContext,
@@ -56,8 +57,8 @@ export async function openNodeNetwork(
 }
 
 /**
- * The node's TCP and UDP port. It checks both sides of each connection against `PROTOCOLS`, and passes incoming ones to the
- * handler of their protocol.
+ * The node's TCP and UDP port. It checks both sides of each connection against `PROTOCOLS`, and
+ * passes incoming ones to the handler of their protocol.
  */
 export class NodeNetwork {
   /** The address on which it listens, with the actual port. */
@@ -102,7 +103,8 @@ export class NodeNetwork {
     protocol: ProtocolName,
     options: DialNodeOptions = {},
   ): Promise<Connection> {
-    // Choose the handshake from stored state, never from a failed attempt, which would allow a downgrade attack.
+    // Choose the handshake from stored state, never from a failed attempt, which would allow a
+    // downgrade attack.
     const isShared =
       protocol === PROTOCOLS.renew.name
         ? this.#identity.credentials === undefined
@@ -132,7 +134,10 @@ export class NodeNetwork {
     this.#datagramHandler = handler;
   }
 
-  /** Registers a filter that sees each datagram first. The regular handler receives the datagram only if the filter returns false. Returns a function that removes the filter. */
+  /**
+   * Registers a filter that sees each datagram first. The regular handler receives the datagram
+   * only if the filter returns false. Returns a function that removes the filter.
+   */
   interceptDatagrams(intercept: (data: Uint8Array) => boolean): () => void {
     this.#interceptors.add(intercept);
     return () => void this.#interceptors.delete(intercept);
@@ -147,7 +152,10 @@ export class NodeNetwork {
     }
   }
 
-  /** Calls `handler` with the `Refusal` when a connection fails in a way that this node's certificate or trust may cause. */
+  /**
+   * Calls `handler` with the `Refusal` when a connection fails in a way that this node's
+   * certificate or trust may cause.
+   */
   onRefused(handler: (reason: string) => void): void {
     this.#refusalHandler = handler;
   }
@@ -183,7 +191,10 @@ export class NodeNetwork {
     return this.#port.close();
   }
 
-  /** Reopens long-lived connections before they are all cut simultaneously: Raft first, then the workers' sessions, spread out. */
+  /**
+   * Reopens long-lived connections before they are all cut simultaneously: Raft first, then the
+   * workers' sessions, spread out.
+   */
   #moveToTls({ role, swarmSize }: Trust): void {
     const protocol = role === "manager" ? PROTOCOLS.raft.name : PROTOCOLS.session.name;
     const delayMs =
@@ -191,14 +202,19 @@ export class NodeNetwork {
     this.clock.setTimer(delayMs, () => this.#open.cutShared(protocol), { ref: false });
   }
 
-  /** The address to dial. A node reaches itself directly: a laptop may have lost its advertised address, and the router may not support hairpin NAT. */
+  /**
+   * The address to dial. A node reaches itself directly: a laptop may have lost its advertised
+   * address, and the router may not support hairpin NAT.
+   */
   #reachable(to: Address): Address {
     const { host, port } = this.address;
     const { listenAddress, advertiseAddress } = this.#identity;
     if (formatAddress(to) !== advertiseAddress) return to;
-    // A dial-only network, as in `findOriginal`, does not listen on the node's address, so it must not connect to itself.
-    if (!isUnspecified(host))
+    // A dial-only network, as in `findOriginal`, does not listen on the node's address, so it must
+    // not connect to itself.
+    if (!isUnspecified(host)) {
       return formatAddress(this.address) === listenAddress ? this.address : to;
+    }
     return { host: host.includes(":") ? "::1" : "127.0.0.1", port };
   }
 
@@ -234,8 +250,9 @@ export class NodeNetwork {
       // If this node does not accept the listener, its own root or its clock may be the cause.
       const mayBeLocalFault = reason === "untrusted" || reason === "expired";
       const counts = isByManager || (mayBeLocalFault && protocol === PROTOCOLS.session.name);
-      if (counts && reason !== undefined && credentials === this.#identity.credentials)
+      if (counts && reason !== undefined && credentials === this.#identity.credentials) {
         this.#refusalHandler?.(reason);
+      }
       throw error;
     }
   }
@@ -248,7 +265,8 @@ export class NodeNetwork {
 
   async #acceptTls(connection: TlsConnection): Promise<void> {
     const peer = this.#peers.get(connection.peer);
-    // Raise the frame size limit only for managers, because a removed worker still has a valid certificate. Gossip and sessions raise it after their own checks.
+    // Raise the frame size limit only for managers, because a removed worker still has a valid
+    // certificate. Gossip and sessions raise it after their own checks.
     if (connection.keyId === "manager") connection.setFrameBytesMax?.(FRAME_BYTES_MAX_DEFAULT);
     try {
       await this.#establish(connection, "listener", ruleOf(connection.protocol)?.dialers);
@@ -280,7 +298,8 @@ export class NodeNetwork {
   }
 
   /**
-   * Completes a TLS connection: tracks it if the peer must be a manager, and exchanges key proofs for gossip.
+   * Completes a TLS connection: tracks it if the peer must be a manager, and exchanges key proofs
+   * for gossip.
    * @param allowed - The peer kinds that the protocol accepts.
    */
   async #establish(

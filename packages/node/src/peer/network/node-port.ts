@@ -23,7 +23,10 @@ export interface PortReceivers {
   readonly onDatagram: (datagram: Datagram) => void;
 }
 
-/** One port number for TLS, for sealed datagrams, and for the sealed connections of earlier releases. */
+/**
+ * One port number for TLS, for sealed datagrams, and for the sealed connections of earlier
+ * releases.
+ */
 export class NodePort {
   readonly tls: ReturnType<NetworkPort["createTransports"]>["tls"];
   readonly sealed: SealedTransport;
@@ -45,7 +48,10 @@ export class NodePort {
     return this.#socket;
   }
 
-  /** Opens the port. A TLS listener needs a certificate. Until there is one, the sealed listener holds the port. */
+  /**
+   * Opens the port. A TLS listener needs a certificate. Until there is one, the sealed listener
+   * holds the port.
+   */
   async open(address: Address): Promise<Address> {
     const { onSealed: onConnection, onDatagram } = this.#receivers;
     try {
@@ -64,8 +70,9 @@ export class NodePort {
     const { authorize, onTls, onSealed } = this.#receivers;
     return this.#serialize(async () => {
       const frameBytesMax = UNAUTHENTICATED_FRAME_BYTES_MAX;
-      if (!this.#acceptsTls)
+      if (!this.#acceptsTls) {
         await this.tls.listen({ address, authorize, frameBytesMax, onConnection: onTls });
+      }
       this.#acceptsTls = true;
       if (alsoSealed) {
         this.#sealedListener ??= await this.sealed.listen({ address, onConnection: onSealed });

@@ -4,7 +4,10 @@ import { checkChain, type TlsConnection } from "@waggle/transport/tls";
 import { X509Certificate } from "node:crypto";
 import type { Peer } from "./peer.ts";
 
-/** Connections that must end when their peer loses its rights. TLS checks a certificate only at the handshake. */
+/**
+ * Connections that must end when their peer loses its rights. TLS checks a certificate only at the
+ * handshake.
+ */
 export class OpenConnections {
   readonly #shared = new Set<Connection>();
   readonly #managers = new Map<TlsConnection, Peer>();
@@ -28,10 +31,14 @@ export class OpenConnections {
     }
   }
 
-  /** Cuts the connections of managers that were demoted, and those with a certificate of a compromised root. */
+  /**
+   * Cuts the connections of managers that were demoted, and those with a certificate of a
+   * compromised root.
+   */
   cutFormerManagers(before: Trust, trust: Trust): void {
     const known = new Set(before.revoked.map(({ keyHash }) => keyHash));
-    // Match by node id, because a long-lived connection may use a key that is older than all revoked ones.
+    // Match by node id, because a long-lived connection may use a key that is older than all
+    // revoked ones.
     const demoted = new Set(
       trust.revoked.filter((key) => !known.has(key.keyHash)).map((key) => key.nodeId),
     );

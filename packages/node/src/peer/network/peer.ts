@@ -61,7 +61,10 @@ export function identifyPeer(
   }
 }
 
-/** Builds the peer for a certificate that this swarm signed. A certificate that is not valid yet is accepted, because only clock skew can cause that. */
+/**
+ * Builds the peer for a certificate that this swarm signed. A certificate that is not valid yet is
+ * accepted, because only clock skew can cause that.
+ */
 export function peerOf(
   content: NodeCertificate,
   { revoked }: Pick<Trust, "revoked">,
@@ -80,7 +83,10 @@ export function peerOf(
   };
 }
 
-/** Returns the kind of the peer. @throws TransportError with a {@link Refusal} if it is not one of `allowed`. */
+/**
+ * Returns the kind of the peer.
+ * @throws TransportError with a {@link Refusal} if it is not one of `allowed`.
+ */
 export function requireKind(
   peer: Peer | undefined,
   allowed: readonly PeerKind[] | undefined,
@@ -91,8 +97,9 @@ export function requireKind(
   if (peer === undefined) throw refuse("untrusted", "the certificate is not from this swarm");
   if (peer.isRevoked) throw refuse("revoked", `node ${peer.nodeId} is no longer a manager`);
   if (!peer.isOutdated) throw refuse("wrong-role", `node ${peer.nodeId} is a ${peer.role}`);
-  if (peer.notAfterMs >= nowMs)
+  if (peer.notAfterMs >= nowMs) {
     throw refuse("old-root", "the root of the certificate was replaced");
+  }
   const end = new Date(peer.notAfterMs).toISOString();
   throw refuse(
     "expired",

@@ -1,7 +1,8 @@
 /**
  * What a certificate proves.
  *
- * - `manager`, `worker`: a valid certificate of this swarm. A revoked certificate of a manager counts as a worker's.
+ * - `manager`, `worker`: a valid certificate of this swarm. A revoked certificate of a manager
+ *   counts as a worker's.
  * - `outdated`: a certificate of this swarm that has expired, or whose root was replaced.
  * - `stranger`: no certificate, or any other.
  */
@@ -15,9 +16,15 @@ export interface ProtocolRule {
   readonly name: string;
   readonly dialers: readonly PeerKind[];
   readonly listeners: readonly PeerKind[];
-  /** Keys that are accepted instead, until the swarm has changed to certificates. Dialers use the first. */
+  /**
+   * Keys that are accepted instead, until the swarm has changed to certificates. Dialers use the
+   * first.
+   */
   readonly sharedKeys: readonly [SharedKeyId, ...SharedKeyId[]];
-  /** Whether it leads to a first certificate. Then shared keys are accepted until `swarm-node ca finish`. */
+  /**
+   * Whether it leads to a first certificate. Then shared keys are accepted until
+   * `swarm-node ca finish`.
+   */
   readonly issuesCertificates?: boolean;
 }
 
@@ -34,18 +41,25 @@ const TO_MANAGERS = {
 
 /** The protocols between nodes, and who may use them. */
 export const PROTOCOLS = {
-  /** Peers are not checked against the state: a manager that was offline may not know the current leader yet. */
+  /**
+   * Peers are not checked against the state: a manager that was offline may not know the current
+   * leader yet.
+   */
   raft: { name: "raft/1", ...BETWEEN_MANAGERS },
   raftSnapshot: { name: "raft-snapshot/1", ...BETWEEN_MANAGERS },
   /** The dialer must be a manager in the state too. */
   managerCalls: { name: "manager/1", ...BETWEEN_MANAGERS },
-  /** The state must have the dialer's key. An outdated one learns only whether its node was removed. */
+  /**
+   * The state must have the dialer's key. An outdated one learns only whether its node was removed.
+   */
   session: { name: "session/1", ...TO_MANAGERS },
   /** The state must have the dialer's key. */
   renew: { name: "renew/1", ...TO_MANAGERS, issuesCertificates: true },
   /** The state must have the dialer's key. A node can change only its own attachments. */
   attach: { name: "attach/1", dialers: MEMBERS, listeners: MANAGERS, sharedKeys: MEMBER_KEYS },
-  /** Images and bundles. The state must have a worker's key, and a task of it that needs the blob. */
+  /**
+   * Images and bundles. The state must have a worker's key, and a task of it that needs the blob.
+   */
   blobs: { name: "blobs/1", dialers: MEMBERS, listeners: MANAGERS, sharedKeys: MANAGERS },
   /** Both sides must prove a gossip key too, because workers cannot look up removed nodes. */
   gossip: { name: "gossip/1", dialers: MEMBERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
@@ -54,7 +68,10 @@ export const PROTOCOLS = {
   logs: { name: "logs/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
   /** Searches in all logs of a node, and the deletion of those that it has kept. */
   logSearch: { name: "log-search/1", ...FROM_MANAGERS },
-  /** Exec and file copies. The other shared key is known to every node, so until a swarm uses certificates, only tasks on managers can be reached. */
+  /**
+   * Exec and file copies. The other shared key is known to every node, so until a swarm uses
+   * certificates, only tasks on managers can be reached.
+   */
   taskAccess: { name: "task-access/1", ...FROM_MANAGERS },
   /** The streams of one-off commands, in the format of `task-access/1`. */
   oneOff: { name: "one-off/1", ...FROM_MANAGERS },

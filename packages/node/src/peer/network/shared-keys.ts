@@ -7,7 +7,10 @@ import { ruleOf, type SharedKeyId } from "./protocols.ts";
 
 type KeyHolder = Pick<Identity, "nodeKey" | "manager" | "credentials" | "trust">;
 
-/** The secret of a swarm that an earlier release created. Only its managers have it, until `swarm-node ca finish`. */
+/**
+ * The secret of a swarm that an earlier release created. Only its managers have it, until
+ * `swarm-node ca finish`.
+ */
 export function sharedSecretOf({ manager, trust }: KeyHolder): Uint8Array | undefined {
   if (manager === undefined) return undefined;
   return trust?.sharedSecret === undefined ? manager.swarmSecret : fromBase64(trust.sharedSecret);
@@ -27,7 +30,10 @@ export function acceptsSharedKey(holder: KeyHolder, protocol: string, keyId: str
     : holder.nodeKey !== undefined;
 }
 
-/** The keys of the sealed transport: gossip keys for datagrams, and shared keys while the swarm has some. */
+/**
+ * The keys of the sealed transport: gossip keys for datagrams, and shared keys while the swarm has
+ * some.
+ */
 export function sealedKeysOf(
   holder: KeyHolder,
   joinSecrets: Cluster["joinSecrets"] | undefined,

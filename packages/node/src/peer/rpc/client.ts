@@ -19,7 +19,10 @@ export class RemoteError extends Error {
   }
 }
 
-/** The connection ended before the response arrived. If `sent` is true, the call may have been executed. */
+/**
+ * The connection ended before the response arrived. If `sent` is true, the call may have been
+ * executed.
+ */
 export class RpcLostError extends Error {
   override readonly name = "RpcLostError";
   readonly code = "unavailable";
@@ -65,9 +68,13 @@ export class RpcClient {
     this.#clock = clock;
   }
 
-  /** @throws RemoteError, RpcLostError, NodeError `timeout` (the call may have been executed) or `unavailable`. */
+  /**
+   * @throws RemoteError, RpcLostError, NodeError `timeout` (the call may have been executed) or
+   *   `unavailable`.
+   */
   async call(method: string, params: unknown, options: RpcCallOptions = {}): Promise<unknown> {
-    // Checked before connecting, so that the number of calls that wait for the connection is limited too.
+    // Checked before connecting, so that the number of calls that wait for the connection is
+    // limited too.
     if (this.#calls >= RPC_CALLS_IN_FLIGHT_MAX) {
       throw new NodeError(
         "unavailable",
@@ -160,7 +167,10 @@ export class RpcClient {
   }
 }
 
-/** Whether the frame was refused before any of it was sent. After other errors, the other side may have received it. */
+/**
+ * Whether the frame was refused before any of it was sent. After other errors, the other side may
+ * have received it.
+ */
 function isUnsent(error: unknown): boolean {
   return isTransportError(error) && error.code === "queue-full";
 }

@@ -14,7 +14,10 @@ export interface ManagerChannelsOptions {
 
 /** Calls to other managers, over one connection to each recent leader. */
 export interface ClosableManagerChannels extends ManagerChannels {
-  /** Uses new connections for later calls. The current ones stay open for their responses, until the network cuts them. */
+  /**
+   * Uses new connections for later calls. The current ones stay open for their responses, until the
+   * network cuts them.
+   */
   reconnect(): void;
   /** Closes all connections. Later calls fail. */
   close(): void;

@@ -5,7 +5,10 @@ import { RPC_CALLS_IN_FLIGHT_MAX } from "../limits.ts";
 import type { RpcConnection } from "./client.ts";
 import { decodeRpcRequest, encodeRpc, type RpcRequest } from "./messages.ts";
 
-/** Handles the calls of a connection until it ends. Calls run concurrently. An invalid frame closes the connection. */
+/**
+ * Handles the calls of a connection until it ends. Calls run concurrently. An invalid frame closes
+ * the connection.
+ */
 export async function serveRpc(connection: RpcConnection, handler: Server): Promise<void> {
   let inFlight = 0;
   try {

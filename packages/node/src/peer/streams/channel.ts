@@ -8,7 +8,10 @@ import { STREAM_FRAME_BYTES, STREAM_FRAMES_IN_FLIGHT, STREAM_MESSAGES_MAX } from
 /** The first byte of a frame. */
 const KIND = { message: 0, stdout: 1, stderr: 2, end: 3, acknowledgement: 4 } as const;
 
-/** Creates the errors with which a channel ends. A protocol can tell its users more than the default ones. */
+/**
+ * Creates the errors with which a channel ends. A protocol can tell its users more than the default
+ * ones.
+ */
 export interface ChannelErrors {
   /** The connection has ended, or was closed by this side. */
   readonly lost: (cause?: unknown) => TaskAccessError;
@@ -24,8 +27,9 @@ const DEFAULT_ERRORS: ChannelErrors = {
 };
 
 /**
- * Messages in JSON and a stream of data, in both directions of one connection. The receiver acknowledges each frame of data
- * when it has used it. So a slow reader stops the data, but not the messages or the end of the connection.
+ * Messages in JSON and a stream of data, in both directions of one connection. The receiver
+ * acknowledges each frame of data when it has used it. So a slow reader stops the data, but not the
+ * messages or the end of the connection.
  */
 export class Channel {
   readonly errors: ChannelErrors;
@@ -52,7 +56,10 @@ export class Channel {
     this.#send(KIND.message, Buffer.from(JSON.stringify(message)));
   }
 
-  /** Sends data, and resolves when the flow control window allows more. One call at a time. @throws TaskAccessError `unavailable` */
+  /**
+   * Sends data, and resolves when the flow control window allows more. One call at a time.
+   * @throws TaskAccessError `unavailable`
+   */
   async sendData(data: Uint8Array, stream: ExecOutput["stream"] = "stdout"): Promise<void> {
     for (let at = 0; at < data.length; at += STREAM_FRAME_BYTES) {
       this.signal.throwIfAborted();

@@ -24,7 +24,10 @@ export class OpenCall<Answer> {
     this.#options = options;
   }
 
-  /** Reads a message that comes before the response. If the server sends an error instead, the call ends. */
+  /**
+   * Reads a message that comes before the response. If the server sends an error instead, the call
+   * ends.
+   */
   async nextMessage<T>(schema: z.ZodType<T>): Promise<T> {
     const { format, toError } = this.#options;
     try {
@@ -46,7 +49,11 @@ export class OpenCall<Answer> {
     return (answerSchema === undefined ? undefined : answer) as Answer;
   }
 
-  /** Uploads data. Rejects only if `source` fails; the end marker is then not sent, so the server cannot mistake a partial upload for a complete one. If the connection closes, {@link readResponse} reports why. */
+  /**
+   * Uploads data. Rejects only if `source` fails; the end marker is then not sent, so the server
+   * cannot mistake a partial upload for a complete one. If the connection closes,
+   * {@link readResponse} reports why.
+   */
   async upload(source: AsyncIterable<Uint8Array>): Promise<void> {
     for await (const data of source) {
       await this.channel.sendData(data).catch(() => undefined);

@@ -22,19 +22,28 @@ export type StreamHandlers<T extends StreamTable> = {
   readonly [Name in keyof T]: Handler<T[Name], RequestOf<T, Name>>;
 };
 
-/** A handler without its specific types. The request has already been validated against the call table. */
+/**
+ * A handler without its specific types. The request has already been validated against the call
+ * table.
+ */
 type CheckedHandler = (request: object, streams: object) => unknown;
 
 export interface StreamServerOptions<T extends StreamTable> {
   readonly clock: Clock;
-  /** Gets the checked request. It may throw to refuse the call. `signal` aborts when the connection ends. */
+  /**
+   * Gets the checked request. It may throw to refuse the call. `signal` aborts when the connection
+   * ends.
+   */
   readonly accept: (
     request: RequestOf<T>,
     signal: AbortSignal,
   ) => StreamHandlers<T> | Promise<StreamHandlers<T>>;
 }
 
-/** Serves the one call of a connection. Resolves to the error that the caller was sent, if any. Never rejects. */
+/**
+ * Serves the one call of a connection. Resolves to the error that the caller was sent, if any.
+ * Never rejects.
+ */
 export async function serveStream<T extends StreamTable>(
   connection: Connection,
   { calls, format }: StreamProtocol<T>,
@@ -44,7 +53,8 @@ export async function serveStream<T extends StreamTable>(
   const finish = (lastMessage: object): void => {
     channel.endData();
     channel.sendMessage(lastMessage);
-    // The caller closes the connection. If this node did so while data still arrive, the response could be lost.
+    // The caller closes the connection. If this node did so while data still arrive, the response
+    // could be lost.
     closeLater(channel, clock);
   };
   try {
@@ -75,7 +85,10 @@ async function readRequest(
   return { call, request: { type: message.type, ...channel.check(message, call.request) } };
 }
 
-/** Waits for the `result` of a handler, and sends it if it is a download. Resolves to the fields of the response. */
+/**
+ * Waits for the `result` of a handler, and sends it if it is a download. Resolves to the fields of
+ * the response.
+ */
 async function awaitAnswer(channel: Channel, call: StreamCall, result: unknown): Promise<object> {
   if (call.receives === "bytes") {
     for await (const data of result as AsyncIterable<Uint8Array>) await channel.sendData(data);
@@ -85,7 +98,9 @@ async function awaitAnswer(channel: Channel, call: StreamCall, result: unknown):
   return call.answer === undefined ? {} : answer;
 }
 
-/** Returns a throttled function that sends at most one progress message per `STREAM_PROGRESS_MS`. */
+/**
+ * Returns a throttled function that sends at most one progress message per `STREAM_PROGRESS_MS`.
+ */
 function progressSender(channel: Channel, clock: Clock): () => void {
   let sentAtMs = clock.now();
   return () => {

@@ -21,7 +21,8 @@ export interface StreamCall {
    *
    * - `bytes`: a download.
    * - `progress`: signs that the work advances.
-   * - `conversation`: messages and data that the call defines itself. Both sides use the channel directly.
+   * - `conversation`: messages and data that the call defines itself. Both sides use the channel
+   *   directly.
    */
   readonly receives?: "bytes" | "progress" | "conversation";
   /** The fields of the response. Default: it has none. */
@@ -31,7 +32,10 @@ export interface StreamCall {
 /** The calls of a protocol, by the names that are sent. */
 export type StreamTable = Readonly<Record<string, StreamCall>>;
 
-/** How a call's last message distinguishes a response from an error. Each released protocol must keep its format. */
+/**
+ * How a call's last message distinguishes a response from an error. Each released protocol must
+ * keep its format.
+ */
 export interface ResponseFormat {
   readonly encodeAnswer: (answer: object) => object;
   readonly encodeError: (error: SerializedError) => object;

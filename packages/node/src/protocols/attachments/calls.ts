@@ -57,8 +57,9 @@ export function serveAttachments(
 ): void {
   serveRpcFor(connection, clock, ATTACH_CALL_TIMEOUT_MS, (method, params) => {
     // This manager may be behind, so the caller tries another one.
-    if (peer === undefined || !isKeyOfNode(store.view(), peer))
+    if (peer === undefined || !isKeyOfNode(store.view(), peer)) {
       throw new ControlError("unavailable", "this node has no current certificate of the swarm");
+    }
     return attachmentServer(control, peer.nodeId)(method, params);
   });
 }

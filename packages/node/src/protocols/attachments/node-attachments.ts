@@ -23,7 +23,10 @@ export interface NodeAttachmentsOptions extends ManagerStoreOptions {
   readonly logger: Logger;
 }
 
-/** The containers of `docker run` in the swarm's networks. Does nothing on a node that never had one. */
+/**
+ * The containers of `docker run` in the swarm's networks. Does nothing on a node that never had
+ * one.
+ */
 export class NodeAttachments implements AttachmentsPort {
   readonly #options: NodeAttachmentsOptions;
   /** This node's networks and attachments in the session with the managers, by `dependencyKey`. */
@@ -54,7 +57,8 @@ export class NodeAttachments implements AttachmentsPort {
       if (item.kind !== "member" || item.containerId === undefined) continue;
       if (item.nodeId === this.#options.nodeId) this.#own.add(dependencyKey(item));
     }
-    // Check the new attachments: a container may have been removed while the agent was offline, or before a slow request was stored.
+    // Check the new attachments: a container may have been removed while the agent was offline, or
+    // before a slow request was stored.
     if (this.#own.size > before) void this.#catchUp();
   }
 
@@ -93,9 +97,11 @@ export class NodeAttachments implements AttachmentsPort {
     if (this.#options.networks.drivers.length === 0) return;
     try {
       await (await this.#open())?.disconnectAll();
-      // Try briefly to release the addresses. If that fails, they are released when the node is removed.
-      if (this.#own.size > 0)
+      // Try briefly to release the addresses. If that fails, they are released when the node is
+      // removed.
+      if (this.#own.size > 0) {
         await orTimeout(this.#options.network.clock, DETACH_TIMEOUT_MS, this.synchronise());
+      }
     } catch (error) {
       const fields = { error: messageOf(error) };
       this.#options.logger.warn("containers may still be in the swarm's networks", fields);
@@ -140,7 +146,10 @@ export class NodeAttachments implements AttachmentsPort {
     });
   }
 
-  /** Waits for an attachment's network. A manager's response can arrive before the session delivers it. */
+  /**
+   * Waits for an attachment's network. A manager's response can arrive before the session delivers
+   * it.
+   */
   async #join(attachment: Attachment): Promise<TaskNetwork> {
     const { networks, signal } = this.#options;
     const { clock } = this.#options.network;

@@ -20,8 +20,8 @@ export interface FetchOptions {
 }
 
 /**
- * The bytes of a blob. If a manager fails or hangs, the next one continues at the same byte. The last chunk comes only if
- * all bytes match the digest, unless `readerChecks` is set.
+ * The bytes of a blob. If a manager fails or hangs, the next one continues at the same byte. The
+ * last chunk comes only if all bytes match the digest, unless `readerChecks` is set.
  * @throws NodeError `unavailable`; the reason of `signal`.
  */
 export async function* fetchBlob(
@@ -84,7 +84,10 @@ export interface ArtifactSourceOptions extends BlobDialer {
   readonly random: Pick<Random, "next">;
 }
 
-/** Reads from the node's own disk if possible. Otherwise from a random manager; those that have failed come last. */
+/**
+ * Reads from the node's own disk if possible. Otherwise from a random manager; those that have
+ * failed come last.
+ */
 export function createArtifactSource(options: ArtifactSourceOptions): ArtifactSource {
   const { clock } = options.network;
   const failed = new Set<string>();

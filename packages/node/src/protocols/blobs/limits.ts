@@ -10,7 +10,10 @@ export const BLOB_BUSY_INTERVAL_MS = 3_000;
 /** Time for which a manager waits for a node that does not read. The node can continue later. */
 export const BLOB_READER_IDLE_MS = 120_000;
 
-/** Consecutive rounds over all managers without progress, after which a fetch fails. A manager may not know a new task yet. */
+/**
+ * Consecutive rounds over all managers without progress, after which a fetch fails. A manager may
+ * not know a new task yet.
+ */
 export const BLOB_ROUNDS_MAX = 3;
 
 /** The pause between these rounds. */

@@ -2,16 +2,19 @@ import { isDigest } from "@waggle/swarm-state/internal";
 import * as z from "zod";
 
 /*
- * `blobs/1` has one request for each connection, in JSON. The manager answers in JSON, too: any number of times `busy`, and
- * then `done` or `failed`. For `read`, frames with the bytes follow. The dialer closes the connection.
- * If both sides say `isPacked`, each of these frames is one of `compressForLink`. Earlier releases ignore that field.
+ * `blobs/1` has one request for each connection, in JSON. The manager answers in JSON, too: any
+ * number of times `busy`, and then `done` or `failed`. For `read`, frames with the bytes follow.
+ * The dialer closes the connection. If both sides say `isPacked`, each of these frames is one of
+ * `compressForLink`. Earlier releases ignore that field.
  */
 
 const digest = z.string().refine(isDigest);
 const size = z.int().min(0);
 const isPacked = z.boolean().optional();
 
-/** `artifact` names the image or bundle that entitles a worker to the blob. Managers may omit it. */
+/**
+ * `artifact` names the image or bundle that entitles a worker to the blob. Managers may omit it.
+ */
 const wanted = { digest, artifact: digest.optional() };
 
 /** A packed upload, stored as a blob of its own, and the artifacts that it copies from. */
@@ -29,7 +32,10 @@ export const requestSchema = z.discriminatedUnion("type", [
     type: z.literal("copy"),
     from: z.string(),
     blobs: z.array(z.object({ digest, size })).readonly(),
-    /** A delta that rebuilds the single requested blob. Earlier releases ignore it, and fetch the whole blob. */
+    /**
+     * A delta that rebuilds the single requested blob. Earlier releases ignore it, and fetch the
+     * whole blob.
+     */
     delta: z.object({ digest, bases: z.array(digest).readonly() }).optional(),
   }),
 ]);
@@ -45,7 +51,9 @@ export type BlobRequest = z.output<typeof requestSchema>;
 export type BlobResponse = z.output<typeof answerSchema>;
 export type WantedBlob = Pick<Extract<BlobRequest, { type: "verify" }>, "digest" | "artifact">;
 
-/** The size of a blob, and its bytes from the offset that was asked for. They are not checked yet. */
+/**
+ * The size of a blob, and its bytes from the offset that was asked for. They are not checked yet.
+ */
 export interface OpenBlob {
   readonly size: number;
   /** It holds a file or connection until the iteration ends. */

@@ -120,17 +120,22 @@ function withKeepalive<T>(connection: Connection, clock: Clock, work: Promise<T>
 /** The tasks of a node, and those whose volumes are moving there. */
 function* tasksFor(view: View, nodeId: string): Generator<Task> {
   yield* view.tasksOfNode(nodeId);
-  for (const { name, move } of view.listBy("volume", "state", "moving"))
+  for (const { name, move } of view.listBy("volume", "state", "moving")) {
     if (move?.toNodeId === nodeId) yield* view.listBy("task", "volume", name);
+  }
 }
 
-/** Authorizes a worker's request. It may read only the blobs of its tasks, and of the images that a failover to it would need. */
+/**
+ * Authorizes a worker's request. It may read only the blobs of its tasks, and of the images that a
+ * failover to it would need.
+ */
 function assertNeeded(view: View, worker: Peer, request: BlobRequest): void {
   if (request.type !== "copy" && isKeyOfNode(view, worker)) {
     const { artifact = "", digest } = request;
     const isPart = findArtifact(view, artifact)?.blobs.some((blob) => blob.digest === digest);
-    for (const task of isPart === true ? tasksFor(view, worker.nodeId) : [])
+    for (const task of isPart === true ? tasksFor(view, worker.nodeId) : []) {
       if (!hasEnded(task) && artifactsOf(task.spec.container).includes(artifact)) return;
+    }
     if (isPart === true && isStandbyImage(view, worker.nodeId, artifact)) return;
   }
   throw new NodeError("unavailable", "no task of this node needs it");

@@ -12,7 +12,9 @@ const request = z.string().max(REQUEST_LENGTH_MAX);
 const answer = grantSchema.extend({ managers: knownManagersSchema });
 export type AuthorityResponse = z.output<typeof answer>;
 
-/** The calls of `renew/1`, one per connection. `CertificateService` of swarm-manager describes them. */
+/**
+ * The calls of `renew/1`, one per connection. `CertificateService` of swarm-manager describes them.
+ */
 export const RENEW_CALLS = {
   /** `nodeId` counts only for a node without a certificate. */
   issue: { request: z.object({ nodeId: z.string().max(64), request }), answer },

@@ -37,7 +37,10 @@ export function isAccepted(chain: string, { root }: Trust, nowMs: number): boole
   return !isIdentityError(content) && content.notAfterMs > nowMs + PROVISIONAL_MARGIN_MS;
 }
 
-/** Whether the certificate is due for renewal. The renewal time is derived from the key, so it is random but stable across restarts. */
+/**
+ * Whether the certificate is due for renewal. The renewal time is derived from the key, so it is
+ * random but stable across restarts.
+ */
 export function isDueByClock(credentials: Credentials, nowMs: number): boolean {
   const content = parseOwnCertificate(credentials);
   const random = Number.parseInt(content.keyHash.slice(0, 8), 16) / 2 ** 32;

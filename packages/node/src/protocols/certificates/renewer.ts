@@ -28,7 +28,10 @@ import {
 
 const JOIN_AGAIN = "Run `docker swarm leave --force` on this node, then join again.";
 
-/** Tells users why this node gets no certificate, and what to do. Empty if another attempt may succeed. */
+/**
+ * Tells users why this node gets no certificate, and what to do. Empty if another attempt may
+ * succeed.
+ */
 function explainRefusal(error: unknown): string {
   if (codeOf(error) === "not-found") {
     return `The managers refuse this node: it was removed from the swarm. ${JOIN_AGAIN}`;
@@ -36,8 +39,9 @@ function explainRefusal(error: unknown): string {
   if (codeOf(error) === "failed-precondition") {
     return `The managers refuse this node: ${messageOf(error)}. ${JOIN_AGAIN}`;
   }
-  if (codeOf(error) === "wrong-clock")
+  if (codeOf(error) === "wrong-clock") {
     return `This node cannot renew its certificate, because ${messageOf(error)}.`;
+  }
   if (!isTransportError(error)) return "";
   if (error.reason === "untrusted") {
     return (
@@ -67,7 +71,10 @@ export interface CertificateRenewerOptions {
   readonly signal: AbortSignal;
 }
 
-/** Obtains the node certificate, and renews it when it nears expiry, or when the node's role or the root CA changes. */
+/**
+ * Obtains the node certificate, and renews it when it nears expiry, or when the node's role or the
+ * root CA changes.
+ */
 export class CertificateRenewer {
   /** Why this node gets no certificate, for users. Empty if there is no lasting reason. */
   problem = "";
@@ -79,7 +86,9 @@ export class CertificateRenewer {
   #woken = new AbortController();
   #needsTrustRefresh = false;
   #isClockBehind = false;
-  /** For a wrong clock: the delays between renewals, and the time of the next one by `clock.awake`. */
+  /**
+   * For a wrong clock: the delays between renewals, and the time of the next one by `clock.awake`.
+   */
   readonly #clockBackoff = new Backoff(CERTIFICATE_CHECK_MS, WRONG_CLOCK_RENEWAL_MS_MAX);
   #pausedUntilMs = 0;
 
@@ -101,7 +110,10 @@ export class CertificateRenewer {
     this.wasRemoved = false;
   }
 
-  /** Requests the current trust bundle from a manager. Call it after a manager has refused this node. */
+  /**
+   * Requests the current trust bundle from a manager. Call it after a manager has refused this
+   * node.
+   */
   refreshTrust(): void {
     this.#needsTrustRefresh = true;
     this.check();
@@ -136,8 +148,9 @@ export class CertificateRenewer {
     const { identity, remote, signal } = this.#options;
     if (identity.current.credentials === undefined) {
       const { trust, manager } = identity.current;
-      if (trust !== undefined || (needsRefresh && manager === undefined))
+      if (trust !== undefined || (needsRefresh && manager === undefined)) {
         await this.#renew("first");
+      }
       return;
     }
     // First, because other managers may wait for this one to have a valid certificate.
@@ -156,7 +169,10 @@ export class CertificateRenewer {
     else if (needsRefresh) await sleep(this.#clock, 10 * RENEWAL_RETRY_MS_MIN, signal);
   }
 
-  /** Obtains a provisional certificate, which breaks a deadlock: renewal needs a leader, and an election needs valid certificates. */
+  /**
+   * Obtains a provisional certificate, which breaks a deadlock: renewal needs a leader, and an
+   * election needs valid certificates.
+   */
   async #getProvisional(): Promise<void> {
     const { identity, local, remote, logger } = this.#options;
     const { credentials, trust, manager } = identity.current;
@@ -164,8 +180,9 @@ export class CertificateRenewer {
     if (
       ownPeer(identity.current, this.#clock.now())?.role !== "manager" ||
       isAccepted(credentials.chain, trust, this.#clock.now())
-    )
+    ) {
       return;
+    }
     const { request, key } = createCertificateRequest(credentials.key, this.#random);
     const { certificate } = await callAnyManager(
       [...local(), ...remote()],
@@ -198,14 +215,16 @@ export class CertificateRenewer {
     signal.throwIfAborted();
     const { request, key } = createCertificateRequest(nextKey, this.#random);
     await identity.update({ nextKey: key });
-    // A manager requests its first certificate only from itself, because the others cannot authenticate it yet.
+    // A manager requests its first certificate only from itself, because the others cannot
+    // authenticate it yet.
     const managers = [...local(), ...(reason === "first" && manager !== undefined ? [] : remote())];
     const known = identity.current.trust;
     const answer = await callAnyManager(managers, (each) => each.issue({ nodeId, request }));
     if (answer.certificate === undefined) throw new TypeError("the answer has no certificate");
     const credentials = { ...answer.certificate, key, isProvisional: false };
-    if (parseOwnCertificate(credentials).notAfterMs < this.#clock.now())
+    if (parseOwnCertificate(credentials).notAfterMs < this.#clock.now()) {
       throw new NodeError("wrong-clock", describeClocks(credentials, this.#clock.now()));
+    }
     // The session may have brought later changes meanwhile.
     identity.adoptTrust(answer.trust, { isLatest: identity.current.trust === known });
     await identity.update({ credentials, nextKey: undefined });
@@ -222,7 +241,10 @@ export class CertificateRenewer {
       : isAccepted(credentials.chain, trust, this.#clock.now());
   }
 
-  /** Backs off if a new certificate is already due for renewal: a clock is wrong then, and renewing again would not help. */
+  /**
+   * Backs off if a new certificate is already due for renewal: a clock is wrong then, and renewing
+   * again would not help.
+   */
   #checkClock(credentials: Credentials): void {
     if (!isDueByClock(credentials, this.#clock.now())) {
       this.#clockBackoff.reset();
@@ -235,8 +257,9 @@ export class CertificateRenewer {
 
   #warnIfBehind(credentials: Credentials): void {
     const isBehind = this.#clock.now() < parseOwnCertificate(credentials).notBeforeMs;
-    if (isBehind && !this.#isClockBehind)
+    if (isBehind && !this.#isClockBehind) {
       this.#options.logger.warn(describeClocks(credentials, this.#clock.now()));
+    }
     this.#isClockBehind = isBehind;
   }
 }

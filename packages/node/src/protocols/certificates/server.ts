@@ -10,10 +10,16 @@ import { type AuthorityResponse, type AuthorityClient, RENEW_CALLS } from "./cal
 
 type Authority = Pick<Manager, "certificates" | "managers">;
 
-/** The holder of a certificate, or a node without one: this manager itself (`new`), or a worker of an earlier release. */
+/**
+ * The holder of a certificate, or a node without one: this manager itself (`new`), or a worker of
+ * an earlier release.
+ */
 export type Caller = Peer | "new" | "shared-secret";
 
-/** Serves one connection of `renew/1`. It allows one call, so that a node cannot keep the manager busy with signatures. */
+/**
+ * Serves one connection of `renew/1`. It allows one call, so that a node cannot keep the manager
+ * busy with signatures.
+ */
 export function serveRenewal(
   connection: Connection,
   caller: Caller,

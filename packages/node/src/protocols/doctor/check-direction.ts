@@ -40,7 +40,10 @@ const DISCARD_PORT = 9;
 /** Datagrams are sent once before each of these waits. */
 const ROUND_WAITS_MS = [25, 100, 400, 1_500];
 
-/** Sends real packets from one node to the other. Returns one finding for each fault, or one that says what passed. */
+/**
+ * Sends real packets from one node to the other. Returns one finding for each fault, or one that
+ * says what passed.
+ */
 export async function checkDirection(direction: Direction): Promise<Finding[]> {
   const subject = `${direction.from.name} -> ${direction.to.name}`;
   const outcomes = (await Promise.all([checkTcp(direction), checkUdp(direction)])).flat();
@@ -92,10 +95,11 @@ function probesOf({ to }: Direction, port: number, receiver: "node" | "host"): P
 async function checkUdp(direction: Direction): Promise<CheckResult[]> {
   const { from, to, vxlanPort, encryptsAll } = direction;
   const gossip = probesOf(direction, to.address.port, "node");
-  if (!haveOverlay(direction))
+  if (!haveOverlay(direction)) {
     return [
       evaluatePort(direction, "gossip-port", gossip, await exchange(direction, [gossip.inside])),
     ];
+  }
   const vxlan = probesOf(direction, vxlanPort, "host");
   const wireGuard = probesOf(direction, WIREGUARD_PORT_DEFAULT, "host");
   const canEncrypt = [from, to].every(({ facts }) => facts.noEncryption === undefined);
@@ -118,11 +122,13 @@ async function checkUdp(direction: Direction): Promise<CheckResult[]> {
     !isVxlanOpen &&
     arrived.has(vxlan.outside) &&
     !tunnels.some(({ datagram }) => arrived.has(datagram));
-  if (!encryptsAll || isVxlanOpen)
+  if (!encryptsAll || isVxlanOpen) {
     outcomes.push(evaluatePort(direction, "vxlan-port", vxlan, arrived));
+  }
   // Without a tunnel to try, a rule for the devices of WireGuard may allow the port.
-  else if (isBlockedInside)
+  else if (isBlockedInside) {
     outcomes.push({ ...blockedInside(direction), isHarmless: tunnels.length === 0 });
+  }
   if (canEncrypt) {
     const isHarmless = !encryptsAll && !tunnels.some(({ spec }) => spec.encrypted === true);
     outcomes.push({ ...evaluatePort(direction, "wireguard-port", wireGuard, arrived), isHarmless });
@@ -135,8 +141,9 @@ async function checkUdp(direction: Direction): Promise<CheckResult[]> {
     encrypted === true
       ? arrived.has(wireGuard.inside) && !isBlockedInside
       : isVxlanOpen && !hasOtherSource;
-  for (const { spec, datagram } of tunnels)
+  for (const { spec, datagram } of tunnels) {
     if (shouldWork(spec)) outcomes.push(evaluateTunnel(direction, spec, arrived.has(datagram)));
+  }
   return outcomes;
 }
 
@@ -168,7 +175,10 @@ function evaluatePort(
   return { check, what: `UDP ${port}`, problem: arrived.has(inside) ? undefined : problem };
 }
 
-/** The result for a host firewall that blocks VXLAN inside WireGuard. Decrypted packets traverse that firewall too. */
+/**
+ * The result for a host firewall that blocks VXLAN inside WireGuard. Decrypted packets traverse
+ * that firewall too.
+ */
 function blockedInside({ to, vxlanPort }: Direction): CheckResult {
   const message = `the firewall of ${to.name} blocks UDP port ${vxlanPort}. Encrypted networks need that port over IPv6 on its devices wgle-*`;
   const problem = {

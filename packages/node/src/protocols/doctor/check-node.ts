@@ -53,9 +53,11 @@ function* checkSoftware(node: CheckedNode, needsWireGuard: boolean): Generator<P
     const fix = onNode(node, "apt-get install conntrack");
     yield { level: "warning", check: "conntrack", message, fix };
   }
-  for (const { kind, subject = kind, message } of conditionsOf(node.node))
-    if (kind === "host" && subject !== "conntrack" && subject !== "wireguard")
+  for (const { kind, subject = kind, message } of conditionsOf(node.node)) {
+    if (kind === "host" && subject !== "conntrack" && subject !== "wireguard") {
       yield { level: "fault", check: subject, message };
+    }
+  }
   for (const message of portProblems) {
     const fix = onNode(node, "ss -lntup");
     yield { level: "fault", check: "published-port", message, fix };
@@ -70,7 +72,8 @@ function checkOverlap(
   const overlaps = facts.routes.filter(
     (route) => contains(subnet, route.subnet) || contains(route.subnet, subnet),
   );
-  // The network wins against a wider route through a gateway. That matters only for addresses that are in use.
+  // The network wins against a wider route through a gateway. That matters only for addresses that
+  // are in use.
   const conflict = overlaps.find((route) => route.isDirect || contains(subnet, route.subnet));
   const hidesNode =
     otherHost !== undefined && isIPv4(otherHost) && contains(subnet, `${otherHost}/32`);
@@ -90,7 +93,10 @@ function checkOverlap(
   ];
 }
 
-/** Probes DNS and forwarding from a temporary endpoint in one of the node's networks. Returns `undefined` if the node is in none. */
+/**
+ * Probes DNS and forwarding from a temporary endpoint in one of the node's networks. Returns
+ * `undefined` if the node is in none.
+ */
 async function checkAsMember(
   node: CheckedNode,
   otherHost: string | undefined,

@@ -7,7 +7,8 @@ import { checkNode } from "./check-node.ts";
 import { type CheckedNode, type Checker, reachNode } from "./checked-node.ts";
 
 /**
- * Checks two nodes and the path between them in both directions. If both ids are the same, checks only that node.
+ * Checks two nodes and the path between them in both directions. If both ids are the same, checks
+ * only that node.
  * @throws NodeError `unavailable` if this manager does not know a node.
  */
 export async function checkPath(

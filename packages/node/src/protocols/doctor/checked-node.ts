@@ -45,12 +45,13 @@ export async function reachNode(
     check: "node-port",
     subject: `${checker.name} -> ${name}`,
   } as const;
-  if (node.description === undefined)
+  if (node.description === undefined) {
     return {
       ...fault,
       message: "it has never had a session",
       fix: `on ${name}: swarm-node doctor`,
     };
+  }
   const address = parseAddress(node.description.address);
   const client = new RpcClient(
     () => dialNode(checker.network, node, PROTOCOLS.doctor.name),

@@ -4,7 +4,10 @@ import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import type { Datagrams } from "./messages.ts";
 import { type CounterRule, countPackets, type PacketCounters } from "./packet-counters.ts";
 
-/** A probe begins with eight zeros, which are no valid header of VXLAN or WireGuard. Then follow its token and index. */
+/**
+ * A probe begins with eight zeros, which are no valid header of VXLAN or WireGuard. Then follow its
+ * token and index.
+ */
 const TOKEN_AT = 8;
 const INDEX_AT = 12;
 const PAYLOAD_BYTES_MIN = 14;

@@ -20,7 +20,9 @@ interface FirewallRule {
   readonly nft: readonly string[];
 }
 
-/** The command that restarts a node, which probes its host only at startup. Its tasks keep running. */
+/**
+ * The command that restarts a node, which probes its host only at startup. Its tasks keep running.
+ */
 export const RESTART = "systemctl restart swarm-node";
 
 /** Opens all ports that nodes need in ufw and firewalld, and only for nodes. */
@@ -46,7 +48,10 @@ const DNS: FirewallRule = {
   nft: ['iifname "wgl-*" ct status dnat'],
 };
 
-/** How to let packets reach a port of a node. With the IP address `source`, it is opened for no other. */
+/**
+ * How to let packets reach a port of a node. With the IP address `source`, it is opened for no
+ * other.
+ */
 export function portFix(
   node: FixTarget,
   protocol: "tcp" | "udp",
@@ -87,7 +92,10 @@ function tunnelRule(port: number): FirewallRule {
   };
 }
 
-/** How to let VXLAN pass inside of WireGuard. `undefined` if no known rules of this node can block it. */
+/**
+ * How to let VXLAN pass inside of WireGuard. `undefined` if no known rules of this node can block
+ * it.
+ */
 export function tunnelFix(node: FixTarget, port: number): string | undefined {
   return firewallCommand(node, tunnelRule(port));
 }
@@ -116,10 +124,12 @@ export function prerequisiteFix(
   missing: MissingPart | undefined,
 ): string | undefined {
   if (missing === undefined) return undefined;
-  if (missing.kind === "package")
+  if (missing.kind === "package") {
     return onNode(node, `apt-get install ${missing.name} && ${RESTART}`);
-  if (missing.kind === "kernel-module")
+  }
+  if (missing.kind === "kernel-module") {
     return onNode(node, `modprobe ${missing.name} && ${RESTART}`);
+  }
   // Root has another data directory, so it starts a new node.
   return onNode(node, "leave the swarm, start a node with `sudo swarm-node run`, and join again");
 }
@@ -128,12 +138,15 @@ export function onNode({ name }: FixTarget, command: string): string {
   return `on ${name}: ${command}`;
 }
 
-/** The command that opens the firewall. `undefined` if none of this node's rules can be the cause. */
+/**
+ * The command that opens the firewall. `undefined` if none of this node's rules can be the cause.
+ */
 function firewallCommand(node: FixTarget, rule: FirewallRule): string | undefined {
   const { manager, chains = [] } = node.firewall ?? {};
   if (manager === "ufw") return onNode(node, rule.ufw);
-  if (manager === "firewalld")
+  if (manager === "firewalld") {
     return onNode(node, `firewall-cmd --permanent ${rule.firewalld} && firewall-cmd --reload`);
+  }
   const all = chains.filter(
     ({ hook, family }) =>
       hook === rule.hook && (family === "inet" || family === (rule.family ?? family)),
@@ -141,8 +154,9 @@ function firewallCommand(node: FixTarget, rule: FirewallRule): string | undefine
   // The node opens the FORWARD chain of iptables itself.
   const others = all.filter(({ table, name }) => table !== "filter" || name !== "FORWARD");
   const commands = (others.length > 0 ? others : all).map(({ family, table, name, hook }) => {
-    if (family !== "inet" && name === hook.toUpperCase())
+    if (family !== "inet" && name === hook.toUpperCase()) {
       return iptablesCommand(`${family}tables`, table, name, rule);
+    }
     const rules = rule.nft.map((match) => `insert rule ${family} ${table} ${name} ${match} accept`);
     return `nft '${rules.join("; ")}'`;
   });

@@ -6,8 +6,8 @@ import { countPackets } from "./packet-counters.ts";
 import { runProgram } from "./run-program.ts";
 
 /**
- * Runs in a new network namespace, which disappears with its devices when the script ends. Arguments: the pid of the node,
- * bridge, device, own address, gateway, and a command.
+ * Runs in a new network namespace, which disappears with its devices when the script ends.
+ * Arguments: the pid of the node, bridge, device, own address, gateway, and a command.
  */
 const CONNECT = `
   node=$1 bridge=$2 device=$3 address=$4 gateway=$5; shift 5
@@ -18,7 +18,10 @@ const CONNECT = `
   ip route add default via "$gateway" dev eth0 onlink
   exec "$@"`;
 
-/** Arguments: gateway, timeout, and addresses for datagrams. The node answers the query itself, with a name or an error. */
+/**
+ * Arguments: gateway, timeout, and addresses for datagrams. The node answers the query itself, with
+ * a name or an error.
+ */
 const PROBE = `
   const [gateway, timeoutMs, ...targets] = process.argv.slice(1);
   const resolver = new dns.promises.Resolver({ timeout: Math.floor(timeoutMs / 3), tries: 1 });
@@ -35,8 +38,9 @@ const PROBE = `
   })();`;
 
 /**
- * Connects a temporary member to a network, and tests what tasks need of their host: its DNS server, and forwarding within
- * the network and to the address `outside`. The datagrams are dropped before they leave the host.
+ * Connects a temporary member to a network, and tests what tasks need of their host: its DNS
+ * server, and forwarding within the network and to the address `outside`. The datagrams are dropped
+ * before they leave the host.
  */
 export async function probeAsMember(
   { bridge, gateway }: { readonly bridge: string; readonly gateway: string },

@@ -22,7 +22,10 @@ const firewallSchema = z.object({
 });
 export type Firewall = z.output<typeof firewallSchema>;
 
-/** The prerequisite that a node lacks. Earlier releases do not report it, and later ones may report other kinds. */
+/**
+ * The prerequisite that a node lacks. Earlier releases do not report it, and later ones may report
+ * other kinds.
+ */
 const missingPart = z
   .discriminatedUnion("kind", [
     z.object({ kind: z.enum(["package", "kernel-module"]), name }),
@@ -32,7 +35,10 @@ const missingPart = z
   .catch(undefined);
 
 const factsSchema = z.object({
-  /** Present if the node has no overlay networks. `isExpected`: its user or system cannot have them, or they are off. */
+  /**
+   * Present if the node has no overlay networks. `isExpected`: its user or system cannot have them,
+   * or they are off.
+   */
   noOverlay: z.object({ reason: text, isExpected: z.boolean(), missing: missingPart }).optional(),
   noEncryption: text.optional(),
   missingForEncryption: missingPart,
@@ -54,9 +60,15 @@ export type DoctorFacts = z.output<typeof factsSchema>;
 const datagramSchema = address.extend({
   /** Size of the IP packet. */
   bytes: z.number().int().min(0).max(65_535),
-  /** `node`: for the node's own socket. `host`: counted after the host's firewall. `tunnel`: counted before it. */
+  /**
+   * `node`: for the node's own socket. `host`: counted after the host's firewall. `tunnel`: counted
+   * before it.
+   */
   receiver: z.enum(["node", "host", "tunnel"]),
-  /** If set, the datagram is sent from the tunnels' local address, and counts only if it arrives with this source address. */
+  /**
+   * If set, the datagram is sent from the tunnels' local address, and counts only if it arrives
+   * with this source address.
+   */
   source: z.union([z.ipv4(), z.ipv6()]).optional(),
 });
 export type Datagram = z.output<typeof datagramSchema>;
@@ -76,7 +88,10 @@ export const DOCTOR_CALLS = {
     request: z.object({ networks: z.array(networkAddress).max(DOCTOR_NETWORKS_MAX) }),
     answer: factsSchema,
   },
-  /** Sends from a temporary member of a network: a DNS query, and datagrams that the host must forward. */
+  /**
+   * Sends from a temporary member of a network: a DNS query, and datagrams that the host must
+   * forward.
+   */
   probeAsMember: {
     request: z.object({ network: networkAddress, outside: z.ipv4().optional() }),
     answer: z.object({ resolves: z.boolean(), forwards: z.boolean() }),

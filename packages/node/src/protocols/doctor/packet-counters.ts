@@ -19,11 +19,13 @@ export interface PacketCounters {
 }
 
 /**
- * Counts probes in a temporary nftables table, and drops them there. This also works for ports that the kernel or another program has bound.
+ * Counts probes in a temporary nftables table, and drops them there. This also works for ports that
+ * the kernel or another program has bound.
  */
 export async function countPackets(counts: readonly CounterRule[]): Promise<PacketCounters> {
-  if (counts.length === 0)
+  if (counts.length === 0) {
     return { read: () => Promise.resolve([]), remove: () => Promise.resolve() };
+  }
   const table = ["inet", `waggle_doctor_${randomBytes(4).toString("hex")}`];
   const name = table.join(" ");
   const commands = [

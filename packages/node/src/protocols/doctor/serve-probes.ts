@@ -22,7 +22,10 @@ const listingSchema = z.object({
   ),
 });
 
-/** Finds the chains of other programs that may drop packets. `undefined` without root or without `nft`. */
+/**
+ * Finds the chains of other programs that may drop packets. `undefined` without root or without
+ * `nft`.
+ */
 async function readFirewall(): Promise<Firewall | undefined> {
   const listing = await runProgram("nft", ["-j", "list", "chains"]).catch(() => undefined);
   if (listing === undefined) return undefined;
@@ -59,7 +62,10 @@ export interface ProbedNode {
   readonly containerNetworks: NodeNetworks;
 }
 
-/** Handles the calls of a manager's `doctor network`. Leaves nothing behind when the connection ends. */
+/**
+ * Handles the calls of a manager's `doctor network`. Leaves nothing behind when the connection
+ * ends.
+ */
 export async function serveProbes(connection: Connection, node: ProbedNode): Promise<void> {
   let expected: Promise<PacketCounters> | undefined;
   const forget = async (): Promise<void> => {

@@ -24,7 +24,10 @@ export const HOLDER_CALLS = {
   identify: { request: claimSchema, answer: z.string() },
   /** To a manager: at which address does the caller's node run already? */
   "find-holder": { answer: z.string().nullable() },
-  /** To a node: if it does not reach the caller at this address, from which other host does the call come? */
+  /**
+   * To a node: if it does not reach the caller at this address, from which other host does the call
+   * come?
+   */
   "where-seen": { request: z.string().max(64), answer: z.string().max(64).nullable() },
 };
 
@@ -32,8 +35,8 @@ export const HOLDER_CALLS = {
 export type Dialer = Pick<NodeNetwork, "dial" | "clock">;
 
 /**
- * Asks the node at this address for the id of its run. Returns an empty id for a node of an earlier release, and `undefined`
- * if the node is not there. `signal` is the deadline.
+ * Asks the node at this address for the id of its run. Returns an empty id for a node of an earlier
+ * release, and `undefined` if the node is not there. `signal` is the deadline.
  */
 export async function identify(
   network: Dialer,
@@ -62,8 +65,9 @@ export interface HolderSearch {
 }
 
 /**
- * Returns the id of the run that responds as this node at its stored address, as {@link identify} does. A holder that is
- * only slow must not lose its identity, so it gets more time while gossip sees it alive there.
+ * Returns the id of the run that responds as this node at its stored address, as {@link identify}
+ * does. A holder that is only slow must not lose its identity, so it gets more time while gossip
+ * sees it alive there.
  * @param unwanted - Ends the search.
  */
 export async function findHolder(
@@ -96,7 +100,10 @@ export async function findHolder(
   }
 }
 
-/** Decides for a manager's dispatcher whether another process than the one of a new session holds the node's identity. */
+/**
+ * Decides for a manager's dispatcher whether another process than the one of a new session holds
+ * the node's identity.
+ */
 export async function hasOtherHolder(
   search: HolderSearch,
   node: Node,

@@ -6,7 +6,10 @@ import { clientOf, overNewConnection } from "../../peer/rpc/client.ts";
 import { type Dialer, HOLDER_CALLS } from "./calls.ts";
 import { CALL_BACK_MS, HOLDER_CHECK_MS, WITNESSES_MAX } from "./limits.ts";
 
-/** Asks peers to connect back to `own`. If none can, returns the different source IP address that they observe for this node. Never rejects. */
+/**
+ * Asks peers to connect back to `own`. If none can, returns the different source IP address that
+ * they observe for this node. Never rejects.
+ */
 export async function queryObservedAddress(
   network: Dialer,
   own: string,

@@ -20,7 +20,10 @@ export interface HolderServerOptions extends HolderSearch {
   readonly signal: AbortSignal;
 }
 
-/** Serves `holder/1`, and reports a condition while a copy of this node asks for its identity. Returns the id of this run. */
+/**
+ * Serves `holder/1`, and reports a condition while a copy of this node asks for its identity.
+ * Returns the id of this run.
+ */
 export function serveHolder(options: HolderServerOptions): string {
   const { nodeId, network, gossip, conditions, signal } = options;
   const runId = createObjectId(network.random.bytes);
@@ -40,7 +43,8 @@ export function serveHolder(options: HolderServerOptions): string {
   signal.addEventListener("abort", forgetCopy, { once: true });
   network.serve(PROTOCOLS.holder.name, (connection, peer) => {
     const { host } = connection.remote;
-    // Cancel the search when the caller disconnects. It may then have started at the node's address, and would mistake the query for that of a duplicate.
+    // Cancel the search when the caller disconnects. It may then have started at the node's
+    // address, and would mistake the query for that of a duplicate.
     const gone = new AbortController();
     void connection.closed.then(() => gone.abort());
     const handlers: Handlers<typeof HOLDER_CALLS> = {
@@ -52,13 +56,15 @@ export function serveHolder(options: HolderServerOptions): string {
           : reportObservedAddress(network, { nodeId: peer.nodeId, host }, address),
       identify: (claim) => {
         const isTrusted = peer?.role === "manager" || peer?.nodeId === nodeId;
-        // A manager may pass on this node's own request late. A copy on this machine also asks directly.
+        // A manager may pass on this node's own request late. A copy on this machine also asks
+        // directly.
         const mayBeOwn =
           claim.runId === "" &&
           claim.host !== undefined &&
           claim.host === gossip.addressOf(nodeId)?.host;
-        if (isTrusted && claim.runId !== runId && !mayBeOwn && !signal.aborted)
+        if (isTrusted && claim.runId !== runId && !mayBeOwn && !signal.aborted) {
           reportCopy(claim.host ?? host);
+        }
         return runId;
       },
     };

@@ -13,12 +13,16 @@ export interface ReachabilityOptions {
   readonly manager: Pick<Manager, "managers">;
   /** Rejects with the reason if nothing listens at the address. */
   readonly probe: (address: string) => Promise<void>;
-  /** Whether the IP address belongs to this machine, so that a node there can reach its loopback addresses. */
+  /**
+   * Whether the IP address belongs to this machine, so that a node there can reach its loopback
+   * addresses.
+   */
   readonly isThisMachine: (host: string) => boolean;
 }
 
 /**
- * Checks that a joining node is reachable. Otherwise an unreachable member would be listed as ready, but its logs and gossip would not work.
+ * Checks that a joining node is reachable. Otherwise an unreachable member would be listed as
+ * ready, but its logs and gossip would not work.
  * @throws NodeError `invalid-argument`
  */
 export async function assertReachable(
@@ -49,14 +53,16 @@ export async function assertReachable(
     throw refuse("only its own machine reaches that address", LISTEN_ELSEWHERE);
   }
   const advice = isFromOutside ? adviceFor(tried, from) : LISTEN_ELSEWHERE;
-  // Machines of different clouds can have the same private address. The probe would then reach this manager.
+  // Machines of different clouds can have the same private address. The probe would then reach this
+  // manager.
   const isOwnPort =
     isFromOutside &&
     !isThisMachine(from) &&
     isThisMachine(tried.host) &&
     managers.some((known) => parseAddress(known).port === tried.port);
-  if (isOwnPort || managers.includes(address))
+  if (isOwnPort || managers.includes(address)) {
     throw refuse("that is the address of a manager", advice);
+  }
   try {
     await probe(address);
   } catch (cause) {
@@ -68,8 +74,9 @@ export async function assertReachable(
 function adviceFor({ host, port }: Address, from: string): string {
   const seen = `Nothing changed. The manager saw this node's connection come from ${from}.`;
   const open = `open TCP and UDP port ${port} of this node in all firewalls, such as a security group`;
-  if (from === host)
+  if (from === host) {
     return `${seen} Check that the node listens on that port, and ${open}; then join again.`;
+  }
   const advised = port === DEFAULT_PORT ? from : formatAddress({ host: from, port });
   return `${seen} If that address leads to this machine, join again with \`--advertise-addr ${advised}\`. Otherwise ${open}.`;
 }

@@ -12,7 +12,8 @@ import type { JoinMessageOf } from "./messages.ts";
 import { isTls, TOKEN_ADVICE } from "./token-proof.ts";
 
 /**
- * Checks that the other side is a manager of the swarm that the token names, and that the clocks agree.
+ * Checks that the other side is a manager of the swarm that the token names, and that the clocks
+ * agree.
  * @throws NodeError `bad-token`, `invalid-argument`
  */
 export function checkManager(

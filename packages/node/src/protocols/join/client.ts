@@ -32,8 +32,9 @@ export interface JoinOptions {
 export interface AcceptedJoin {
   readonly answer: JoinMessageOf<"accepted">;
   /**
-   * `complete`: this node is a member. `lost`: there was no response, so it may be one, and must continue. If the others
-   * count it as a voter and it stops, the swarm can lose its quorum permanently.
+   * `complete`: this node is a member. `lost`: there was no response, so it may be one, and must
+   * continue. If the others count it as a voter and it stops, the swarm can lose its quorum
+   * permanently.
    * @throws NodeError if the join was refused. The node is then not a member.
    */
   ready(): Promise<"complete" | "lost">;
@@ -86,9 +87,11 @@ async function requestFrom(remote: Address, options: JoinOptions): Promise<Accep
     await connection.send(encodeJoinMessage({ type: "join", ...options.request, proof }));
     const answer = await receive(inbox, options.signal);
     if (answer.type === "accepted") {
-      // Require the token proof: a former manager still has a certificate, and only members know that it is revoked.
-      if (!isSameProof(expected, answer.proof))
+      // Require the token proof: a former manager still has a certificate, and only members know
+      // that it is revoked.
+      if (!isSameProof(expected, answer.proof)) {
         throw impostor(connection, "it does not know the token");
+      }
       return acceptedJoin(connection, inbox, answer, options.signal);
     }
     if (answer.type === "refused" && answer.code === "bad-token") {
@@ -113,8 +116,9 @@ interface ManagerConnection {
 }
 
 /**
- * Connects to a manager, and sends nothing about this machine before the manager has named the swarm of the token. A
- * manager of an earlier release cannot name it; its join secret is the only proof then.
+ * Connects to a manager, and sends nothing about this machine before the manager has named the
+ * swarm of the token. A manager of an earlier release cannot name it; its join secret is the only
+ * proof then.
  * @throws NodeError `bad-token` if it is another swarm.
  */
 async function dialSwarm(remote: Address, options: JoinOptions): Promise<ManagerConnection> {

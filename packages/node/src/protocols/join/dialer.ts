@@ -22,7 +22,9 @@ export function createJoinDialer(network: NetworkPort, token: JoinToken): JoinDi
     : sealedDialer(network, joinKey(token.secret));
 }
 
-/** Dials over TLS. The manager is checked when it has sent its root certificate: see `checkManager`. */
+/**
+ * Dials over TLS. The manager is checked when it has sent its root certificate: see `checkManager`.
+ */
 export function tlsDialer(network: NetworkPort): JoinDialer {
   const { tls: transport } = network.createTransports({
     authorize: () => "stranger",
@@ -35,7 +37,10 @@ export function tlsDialer(network: NetworkPort): JoinDialer {
   };
 }
 
-/** Dials with a token of the old format. A token does not contain its role, and a manager accepts it only with the key id of that role. */
+/**
+ * Dials with a token of the old format. A token does not contain its role, and a manager accepts it
+ * only with the key id of that role.
+ */
 function sealedDialer(network: NetworkPort, secret: Uint8Array): JoinDialer {
   const { plain: tcp } = network.createTransports({ connectTimeoutMs: DIAL_TIMEOUT_MS });
   const transport = createSealedTransport(tcp, { keys: sharedKeys.map((id) => ({ id, secret })) });

@@ -9,7 +9,10 @@ const bytes = z.base64().max(1_024);
 const schema = z.discriminatedUnion("type", [
   /** Joiner → manager: asks for the swarm's fingerprint. Managers of earlier releases refuse it. */
   z.object({ type: z.literal("identify") }),
-  /** Manager → joiner: the fingerprint, as in the join tokens of the swarm. Over TLS, also its root certificate. */
+  /**
+   * Manager → joiner: the fingerprint, as in the join tokens of the swarm. Over TLS, also its root
+   * certificate.
+   */
   z.object({
     type: z.literal("identity"),
     fingerprint: z.string().max(255),
@@ -29,7 +32,10 @@ const schema = z.discriminatedUnion("type", [
     /** Over TLS: proves the secret of the join token. */
     proof: bytes.optional(),
   }),
-  /** Manager → joiner: id and certificate of the new node. Shared keys only while the swarm uses them. */
+  /**
+   * Manager → joiner: id and certificate of the new node. Shared keys only while the swarm uses
+   * them.
+   */
   z.object({
     type: z.literal("accepted"),
     nodeId: z.string(),
@@ -44,15 +50,18 @@ const schema = z.discriminatedUnion("type", [
   /** Manager → joiner: the address of the leader, if it is another manager. */
   z.object({ type: z.literal("redirect"), address }),
   z.object({ type: z.literal("refused"), code: z.string(), message: z.string() }),
-  /** Joiner → manager: Raft listens at the address of the first message. Only managers send this. */
+  /**
+   * Joiner → manager: Raft listens at the address of the first message. Only managers send this.
+   */
   z.object({ type: z.literal("ready") }),
   /** Manager → joiner: the node is a member. */
   z.object({ type: z.literal("complete") }),
 ]);
 
 /**
- * Messages of the join protocol. `identify` → `identity` comes first.
- * Then a worker needs `join` → `accepted`. A manager also needs `ready` → `complete`, so that it counts in the quorum only when it can respond.
+ * Messages of the join protocol. `identify` → `identity` comes first. Then a worker needs `join` →
+ * `accepted`. A manager also needs `ready` → `complete`, so that it counts in the quorum only when
+ * it can respond.
  */
 export type JoinMessage = z.output<typeof schema>;
 export type JoinMessageOf<T extends JoinMessage["type"]> = Extract<JoinMessage, { type: T }>;

@@ -27,12 +27,18 @@ export interface JoinServerOptions extends ReachabilityOptions {
   readonly clock: Clock;
 }
 
-/** Returns a function that serves one joining machine. Errors are sent to it and end only its connection. */
+/**
+ * Returns a function that serves one joining machine. Errors are sent to it and end only its
+ * connection.
+ */
 export function createJoinServer(
   options: JoinServerOptions,
 ): (connection: Connection) => Promise<void> {
   const all = new Set<Connection>();
-  /** Connections that have not presented a valid token yet, oldest first. They must not starve others. */
+  /**
+   * Connections that have not presented a valid token yet, oldest first. They must not starve
+   * others.
+   */
   const unauthenticated = new Set<Connection>();
   const forget = (connection: Connection): void => {
     all.delete(connection);

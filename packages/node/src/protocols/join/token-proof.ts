@@ -9,7 +9,10 @@ export const TOKEN_ADVICE =
   "Nothing changed. The token may have been replaced, also by a root rotation, or be that of another swarm: a manager prints" +
   ' the valid one with "docker swarm join-token worker".';
 
-/** Whether the connection uses TLS. Tokens of the old form use a sealed connection instead, whose handshake proves their secret. */
+/**
+ * Whether the connection uses TLS. Tokens of the old form use a sealed connection instead, whose
+ * handshake proves their secret.
+ */
 export function isTls(connection: Connection): connection is TlsConnection {
   return "peer" in connection;
 }

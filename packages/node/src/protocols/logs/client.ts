@@ -14,14 +14,15 @@ export interface ReadTaskLogsOptions {
   /** Approximate number of bytes that are read ahead. Default: as few as possible. */
   readonly readAheadBytes?: number | undefined;
   /**
-   * Called before the first line with the number of lines that exist. Nodes up to version 0.1 do not send it, nor does a node that
-   * does not know.
+   * Called before the first line with the number of lines that exist. Nodes up to version 0.1 do
+   * not send it, nor does a node that does not know.
    */
   readonly onBacklog?: ((lines: number) => void) | undefined;
 }
 
 /**
- * Reads the output of a task from the node that runs it, several lines at a time. Ends without an error when `signal` is aborted.
+ * Reads the output of a task from the node that runs it, several lines at a time. Ends without an
+ * error when `signal` is aborted.
  * @throws NodeError `unavailable` if the node reports a failure; errors of `dial`.
  */
 export async function* readTaskLogs(
@@ -58,7 +59,10 @@ export async function* readTaskLogs(
   }
 }
 
-/** Ignores a node's refusal of a task that it has not received yet, or has removed without any output. No lines are lost in those cases. */
+/**
+ * Ignores a node's refusal of a task that it has not received yet, or has removed without any
+ * output. No lines are lost in those cases.
+ */
 export async function* ignoreAbsentTask<T>(
   log: AsyncIterable<T>,
   mayBeAbsent: () => boolean,

@@ -74,8 +74,9 @@ export async function* decodeFindings(
       if (end > 0) yield decode(rest.subarray(0, end));
       rest = rest.subarray(end + 1);
     }
-    if (rest.length > 2 * LOG_FRAME_BYTES_MAX)
+    if (rest.length > 2 * LOG_FRAME_BYTES_MAX) {
       throw new NodeError("protocol", "it sent a line that is too long");
+    }
     await yieldToEventLoop(clock);
   }
 }

@@ -14,8 +14,9 @@ export interface LineSender {
 }
 
 /**
- * Sends many lines in each frame. Lines that are read in the same event-loop iteration are sent together. At most
- * `framesInFlight` frames wait for their acknowledgement, so a slow client needs little memory on both sides.
+ * Sends many lines in each frame. Lines that are read in the same event-loop iteration are sent
+ * together. At most `framesInFlight` frames wait for their acknowledgement, so a slow client needs
+ * little memory on both sides.
  */
 export class BatchSender implements LineSender {
   readonly #connection: Connection;
@@ -47,7 +48,8 @@ export class BatchSender implements LineSender {
 
   async flush(): Promise<void> {
     await this.#sending;
-    // Wait for all acknowledgements. One that arrives after the close could reset the connection, and the last lines would be lost.
+    // Wait for all acknowledgements. One that arrives after the close could reset the connection,
+    // and the last lines would be lost.
     while (this.#inFlight > 0) await this.#acknowledged.promise;
   }
 
@@ -67,12 +69,18 @@ export class BatchSender implements LineSender {
     }
   }
 
-  /** The current window size. While a frame is in flight, lines are batched into a full one, since many small frames are expensive. */
+  /**
+   * The current window size. While a frame is in flight, lines are batched into a full one, since
+   * many small frames are expensive.
+   */
   #inFlightMax(): number {
     return this.#bytes < LOG_BATCH_BYTES ? 1 : this.#framesInFlight;
   }
 
-  /** Counts acknowledgements until the connection closes. The connection's next `send` reports the close. */
+  /**
+   * Counts acknowledgements until the connection closes. The connection's next `send` reports the
+   * close.
+   */
   async #readAcknowledgements(): Promise<void> {
     try {
       const frames = this.#connection.frames[Symbol.asyncIterator]();

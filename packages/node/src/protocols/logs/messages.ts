@@ -15,13 +15,16 @@ const requestSchema = z.object({
   /** Only lines that contain it. Nodes on an older release ignore it. */
   text: z.string().max(LOG_SEARCH_TEXT_BYTES_MAX).optional(),
   /**
-   * How many frames may be unacknowledged. Setting it enables frames with multiple lines. Managers up to version 0.1
-   * do not send this; nodes up to that version ignore it and send single lines.
+   * How many frames may be unacknowledged. Setting it enables frames with multiple lines. Managers
+   * up to version 0.1 do not send this; nodes up to that version ignore it and send single lines.
    */
   framesInFlight: z.number().int().min(1).max(LOG_FRAMES_IN_FLIGHT_MAX).optional(),
   /** Whether to send first how many lines exist. Only with `framesInFlight`. */
   backlog: z.boolean().optional(),
-  /** Whether the client reads attributes. Only with `framesInFlight`. Nodes on an older release ignore it, and send none. */
+  /**
+   * Whether the client reads attributes. Only with `framesInFlight`. Nodes on an older release
+   * ignore it, and send none.
+   */
   attributes: z.boolean().optional(),
 });
 
@@ -74,7 +77,10 @@ export function encodeLogLine(line: LogLine): Uint8Array {
   return frame;
 }
 
-/** The most bytes that a line takes in a frame with many lines. It includes the entry that ends its attributes. */
+/**
+ * The most bytes that a line takes in a frame with many lines. It includes the entry that ends its
+ * attributes.
+ */
 export function batchedLineBytes({ text, attributes }: LogLine): number {
   const more = attributes === undefined ? 0 : 2 * LISTED_LINE_HEADER_BYTES + attributes.length;
   return LISTED_LINE_HEADER_BYTES + text.length + more;
@@ -116,7 +122,10 @@ export function encodeLogFailure(message: string): Uint8Array {
   return Buffer.concat([Buffer.from([KIND_FAILED]), Buffer.from(message)]);
 }
 
-/** @throws NodeError `unavailable` with the reason of a failed stream, `protocol` if the frame is invalid. */
+/**
+ * @throws NodeError `unavailable` with the reason of a failed stream, `protocol` if the frame is
+ *   invalid.
+ */
 export function decodeLogMessage(bytes: Uint8Array): LogMessage {
   const frame = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   if (frame.length > LOG_FRAME_BYTES_MAX) throw invalidFrame();

@@ -5,7 +5,9 @@ import { LOG_RESUME_DELAY_MS } from "../limits.ts";
 
 type Lines = readonly LogLine[];
 
-/** The position in a log: the time of the last line, and how many lines with this time were read. */
+/**
+ * The position in a log: the time of the last line, and how many lines with this time were read.
+ */
 interface Position {
   readonly timestampMs: number;
   readonly lines: number;
@@ -13,15 +15,21 @@ interface Position {
 
 export interface ResumedLogOptions {
   /**
-   * Opens the log. Call it with `sinceMs` to read only lines from this time on. Throws if the node of the task is down or gone. Then
-   * the log cannot continue.
+   * Opens the log. Call it with `sinceMs` to read only lines from this time on. Throws if the node
+   * of the task is down or gone. Then the log cannot continue.
    */
   readonly open: (sinceMs?: number) => AsyncIterable<Lines>;
-  /** Whether the node has not reported the task yet. Then it may not know the task, and a failure is not final. */
+  /**
+   * Whether the node has not reported the task yet. Then it may not know the task, and a failure is
+   * not final.
+   */
   readonly isNew: () => boolean;
   /** Whether the task has ended or was removed. */
   readonly hasEnded: () => boolean;
-  /** Whether its node is down, but the task may continue when the node returns. The log then waits for it. */
+  /**
+   * Whether its node is down, but the task may continue when the node returns. The log then waits
+   * for it.
+   */
   readonly isAway?: () => boolean;
   readonly signal: AbortSignal;
   readonly clock: Clock;
@@ -30,8 +38,8 @@ export interface ResumedLogOptions {
 }
 
 /**
- * Follows the log of a task until the task has ended, also when its node restarts or a connection is lost. If the log cannot be
- * read at all, throws that error.
+ * Follows the log of a task until the task has ended, also when its node restarts or a connection
+ * is lost. If the log cannot be read at all, throws that error.
  */
 export async function* followResumed(options: ResumedLogOptions): AsyncGenerator<Lines> {
   const { open, isNew, hasEnded, isAway, signal, delayMs = LOG_RESUME_DELAY_MS } = options;

@@ -49,7 +49,10 @@ export async function serveLogSearch(
   await serveStream(connection, PROTOCOL, { clock, accept });
 }
 
-/** The logs of another node. The calls fail with a TaskAccessError, whose message says why the node gave no response. */
+/**
+ * The logs of another node. The calls fail with a TaskAccessError, whose message says why the node
+ * gave no response.
+ */
 export function connectLogs(network: Pick<NodeNetwork, "dial" | "clock">, node: Node): NodeLogs {
   const { clock } = network;
   const dial = () =>
@@ -66,8 +69,9 @@ export function connectLogs(network: Pick<NodeNetwork, "dial" | "clock">, node: 
       const call = await connect(signal).open({ type: "search", ...search });
       try {
         yield* decodeFindings(withIdleTimeout(call.channel.bytes(), clock), clock);
-        if ((await orTimeout(clock, LOG_SEARCH_SILENCE_MS, call.readResponse())) === "timeout")
+        if ((await orTimeout(clock, LOG_SEARCH_SILENCE_MS, call.readResponse())) === "timeout") {
           throw noAnswer();
+        }
       } finally {
         call.channel.close();
       }

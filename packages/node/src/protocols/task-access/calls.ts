@@ -28,7 +28,10 @@ const stat: z.ZodType<PathStat> = z.object({
   linkTarget: z.string(),
 });
 
-/** The calls of `task-access/1`. Managers send `attach` over `one-off/1`. `terminal.ts` describes the conversations. */
+/**
+ * The calls of `task-access/1`. Managers send `attach` over `one-off/1`. `terminal.ts` describes
+ * the conversations.
+ */
 export const ACCESS_CALLS = {
   exec: {
     request: z.object({ taskId, command }),

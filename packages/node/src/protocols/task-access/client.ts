@@ -51,7 +51,10 @@ export function createRemoteAccess({ taskId, dial, signal }: RemoteAccessOptions
   };
 }
 
-/** Rethrows as a `TaskAccessError`. Any other error comes from a failed upload, which has closed the connection. */
+/**
+ * Rethrows as a `TaskAccessError`. Any other error comes from a failed upload, which has closed the
+ * connection.
+ */
 function rethrow(error: unknown): never {
   throw error instanceof TaskAccessError ? error : errors.lost(error);
 }

@@ -37,8 +37,9 @@ export function createAccessServer(options: AccessServerOptions): AccessServer {
     const error = await serveStream(connection, protocol, { clock, accept });
     openRequests -= 1;
     // The log has this error too, because a client cannot show one in the middle of an archive.
-    if (error?.code === "failed")
+    if (error?.code === "failed") {
       logger.warn("exec or cp in a task failed", { managerId, error: error.message });
+    }
   };
 }
 
@@ -57,8 +58,9 @@ function accessHandlers(
     },
     attach: async ({ taskId, position }, { channel }) => {
       const streams = attachTask?.(taskId, { position, input: channel.bytes(), signal });
-      if (streams === undefined)
+      if (streams === undefined) {
         throw new TaskAccessError("unimplemented", "the task's node runs no one-off commands");
+      }
       await serveTerminal(channel, streams);
     },
     stat: async ({ taskId, path }) => {

@@ -17,7 +17,10 @@ export const terminalSize: z.ZodType<TerminalSize> = z.object({
 
 const startedMessage = z.object({ type: z.literal("started") });
 
-/** The manager's side. Resolves when the command has started. Without `input`, the manager sends no data. */
+/**
+ * The manager's side. Resolves when the command has started. Without `input`, the manager sends no
+ * data.
+ */
 export async function joinTerminal(
   call: OpenCall<unknown>,
   input: AsyncIterable<Uint8Array> | undefined,
@@ -41,7 +44,10 @@ export async function serveTerminal(channel: Channel, streams: CommandStreams): 
   for await (const { stream, data } of streams.output) await channel.sendData(data, stream);
 }
 
-/** Applies terminal resizes. They arrive quickly while a window is dragged, so superseded ones are skipped. */
+/**
+ * Applies terminal resizes. They arrive quickly while a window is dragged, so superseded ones are
+ * skipped.
+ */
 async function followSizes(channel: Channel, streams: CommandStreams): Promise<never> {
   let latest: TerminalSize | undefined;
   let resizing: Promise<void> = Promise.resolve();

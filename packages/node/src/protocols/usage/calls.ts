@@ -44,7 +44,10 @@ interface UsageRequest {
   readonly withHistory: boolean;
 }
 
-/** Responds to managers with the CPU and memory of this node's tasks, and with the requests of its routes. */
+/**
+ * Responds to managers with the CPU and memory of this node's tasks, and with the requests of its
+ * routes.
+ */
 export function serveUsage(
   network: Pick<NodeNetwork, "serve" | "clock">,
   agent: Pick<Agent, "taskUsage">,
@@ -78,8 +81,9 @@ export function createUsageClient(clock: Clock): UsageClient {
   let nextDialMs = 0;
   const connect = async (network: Dialer, node: Node) => {
     const waitMs = Math.max(0, nextDialMs - clock.awake());
-    if (waitMs > USAGE_RESPONSE_TIMEOUT_MS)
+    if (waitMs > USAGE_RESPONSE_TIMEOUT_MS) {
       throw new NodeError("unavailable", "this manager has too many measurements to make");
+    }
     nextDialMs = clock.awake() + waitMs + USAGE_DIAL_GAP_MS;
     await sleep(clock, waitMs);
     const signal = timeoutSignal(clock, USAGE_RESPONSE_TIMEOUT_MS);
@@ -94,7 +98,10 @@ export function createUsageClient(clock: Clock): UsageClient {
   };
 }
 
-/** Rethrows as a `NodeError`. A refused protocol or an unknown call means that the node runs an earlier release. */
+/**
+ * Rethrows as a `NodeError`. A refused protocol or an unknown call means that the node runs an
+ * earlier release.
+ */
 function rethrow(cause: unknown): never {
   const isOld = ["refused", "unimplemented"].includes(codeOf(cause));
   const reason = isOld ? "it runs an earlier release" : "it does not answer";

@@ -19,7 +19,10 @@ import { FILE_CALLS, remoteFiles } from "./file-calls.ts";
 import { VOLUME_RESPONSE_FORMAT } from "./format.ts";
 import { POINT_CALLS, remotePoints } from "./point-calls.ts";
 
-/** Reaches the volumes of a node from this manager, with a connection for each call. Aborting `signal` closes them. */
+/**
+ * Reaches the volumes of a node from this manager, with a connection for each call. Aborting
+ * `signal` closes them.
+ */
 export function connectVolumes(
   network: Pick<NodeNetwork, "dial">,
   node: Node,

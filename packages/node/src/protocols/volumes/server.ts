@@ -42,8 +42,9 @@ function acceptEngineCall({ open, logger }: VolumeServerOptions): Accept<typeof 
 
 function acceptFileCall({ open, logger }: VolumeServerOptions): Accept<typeof FILE_CALLS> {
   return async (request, signal) => {
-    if ("name" in request)
+    if ("name" in request) {
       logger.info("volume access", { action: request.type, volume: request.name });
+    }
     const { files } = await open(signal);
     if (files === undefined) throw new TaskAccessError("failed", "its executor cannot copy files");
     return fileHandlers(files);
@@ -60,8 +61,9 @@ const LOGGED_COPY_CALLS = new Set<keyof typeof COPY_CALLS>([
 
 function acceptCopyCall({ open, logger }: VolumeServerOptions): Accept<typeof COPY_CALLS> {
   return async (request, signal) => {
-    if (LOGGED_COPY_CALLS.has(request.type))
+    if (LOGGED_COPY_CALLS.has(request.type)) {
       logger.info("volume access", { action: request.type, request });
+    }
     const { copies } = await open(signal);
     if (copies !== undefined) return copyHandlers(copies);
     throw new TaskAccessError("unimplemented", "its executor cannot copy changes", {
@@ -73,8 +75,9 @@ function acceptCopyCall({ open, logger }: VolumeServerOptions): Accept<typeof CO
 function acceptPointCall({ open, logger }: VolumeServerOptions): Accept<typeof POINT_CALLS> {
   return async (request, signal) => {
     if (request.type === "read") logger.info("volume access", { action: "read-point", request });
-    if (request.type === "sendStore" || request.type === "receiveStore")
+    if (request.type === "sendStore" || request.type === "receiveStore") {
       logger.info("volume access", { action: request.type, request });
+    }
     const { points } = await open(signal);
     if (points !== undefined) return pointHandlers(points);
     throw new TaskAccessError("unimplemented", "its executor keeps no points in time");

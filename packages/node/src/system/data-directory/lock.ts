@@ -7,9 +7,10 @@ import { isServed } from "../socket-path.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 
 /**
- * Locks the data directory until the returned function is called. The lock is a socket on which this process listens.
- * On Linux it is in the abstract namespace, with the directory's device and inode in its name, and disappears with the
- * process. On other systems it is a file in the directory, which is replaced if no process listens on it.
+ * Locks the data directory until the returned function is called. The lock is a socket on which
+ * this process listens. On Linux it is in the abstract namespace, with the directory's device and
+ * inode in its name, and disappears with the process. On other systems it is a file in the
+ * directory, which is replaced if no process listens on it.
  * @throws NodeError `unavailable` if another process has locked it.
  */
 export async function lockDataDirectory(
@@ -19,7 +20,8 @@ export async function lockDataDirectory(
   const path = await lockPath(directory, platform);
   const server = createServer((connection) => connection.destroy()).unref();
   try {
-    // If the directory is deleted while it is open, no new one gets its inode, and with it this lock.
+    // If the directory is deleted while it is open, no new one gets its inode, and with it this
+    // lock.
     const descriptor = openSync(directory, "r");
     server.once("close", () => closeSync(descriptor));
     await once(server.listen(path), "listening").catch(async (error: unknown) => {

@@ -9,9 +9,10 @@ import { lockDataDirectory } from "./lock.ts";
 const PROBE_BYTES = 4_096;
 
 /**
- * Creates the data directory if it does not exist, and locks it until the returned function is called.
- * With `isForGroup`, other users can enter a new folder of the socket.
- * @throws NodeError if another node uses the directory or the API's socket, or the directory is not writable.
+ * Creates the data directory if it does not exist, and locks it until the returned function is
+ * called. With `isForGroup`, other users can enter a new folder of the socket.
+ * @throws NodeError if another node uses the directory or the API's socket, or the directory is not
+ *   writable.
  */
 export async function openDataDirectory(
   directory: string,
@@ -64,7 +65,10 @@ async function makeDirectory(path: string, mode = 0o700): Promise<void> {
   }
 }
 
-/** Checks that the directory is writable. A member of a swarm can continue with a full disk, but a new node would fail at its first step. */
+/**
+ * Checks that the directory is writable. A member of a swarm can continue with a full disk, but a
+ * new node would fail at its first step.
+ */
 async function assertWritable(directory: string): Promise<void> {
   if (existsSync(join(directory, "identity.json"))) return access(directory, constants.W_OK);
   const probe = join(directory, "write-test");

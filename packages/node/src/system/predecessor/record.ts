@@ -16,13 +16,19 @@ const recordSchema = z.object({ directory: z.string(), tenants: z.array(tenantSc
 /** A node that has used the data directory, and may have left something on this machine. */
 export type DataDirectoryOwner = z.output<typeof tenantSchema>;
 
-/** The record's path. It is beside the data directory, so that it survives the directory's removal and a reboot. It contains no secret. */
+/**
+ * The record's path. It is beside the data directory, so that it survives the directory's removal
+ * and a reboot. It contains no secret.
+ */
 function pathOf(dataDirectory: string): string {
   const directory = resolve(dataDirectory);
   return join(dirname(directory), `.${basename(directory).replace(/^\./, "")}.nodes`);
 }
 
-/** Reads the nodes that have used the directory. Ignores a record that is damaged, belongs to another user, or was copied from another path. */
+/**
+ * Reads the nodes that have used the directory. Ignores a record that is damaged, belongs to
+ * another user, or was copied from another path.
+ */
 export async function readTenants(dataDirectory: string): Promise<readonly DataDirectoryOwner[]> {
   try {
     const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
@@ -54,7 +60,10 @@ export async function writeTenants(
   await rename(temporary, path);
 }
 
-/** If the data directory was moved, removes its node from the record of the earlier path. It is no predecessor there. */
+/**
+ * If the data directory was moved, removes its node from the record of the earlier path. It is no
+ * predecessor there.
+ */
 export async function forgetAtEarlierPath(dataDirectory: string, nodeId: string): Promise<void> {
   const file = join(dataDirectory, "last-path");
   const earlier = await readFile(file, "utf8").catch(() => "");

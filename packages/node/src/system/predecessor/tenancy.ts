@@ -29,7 +29,10 @@ function socketOf(nodeId: string): string {
   return `\0waggle-member-${nodeId}`;
 }
 
-/** Shows other nodes of this machine that this one runs, wherever its data directory is, until `signal` is aborted. */
+/**
+ * Shows other nodes of this machine that this one runs, wherever its data directory is, until
+ * `signal` is aborted.
+ */
 function announceRunning(nodeId: string, signal: AbortSignal): void {
   if (process.platform !== "linux") return;
   createServer((connection) => connection.destroy())
@@ -42,7 +45,10 @@ export async function isRunning(nodeId: string): Promise<boolean> {
   return process.platform === "linux" && isServed(socketOf(nodeId));
 }
 
-/** The file that names the owner of the overlay networks. They belong to a network namespace, and end with a reboot, as the files in `/run` do. */
+/**
+ * The file that names the owner of the overlay networks. They belong to a network namespace, and
+ * end with a reboot, as the files in `/run` do.
+ */
 async function overlayFile(): Promise<string> {
   return `/run/waggle-overlay-${(await stat("/proc/self/ns/net")).ino}`;
 }
@@ -52,7 +58,10 @@ async function takeOverlay(nodeId: string): Promise<void> {
   await writeFile(await overlayFile(), nodeId);
 }
 
-/** Calls `remove` if the overlay networks still belong to this node. Returns false if `remove` fails. */
+/**
+ * Calls `remove` if the overlay networks still belong to this node. Returns false if `remove`
+ * fails.
+ */
 async function releaseOverlay(nodeId: string, remove: () => Promise<boolean>): Promise<boolean> {
   const file = await overlayFile().catch(() => "");
   if ((await readFile(file, "utf8").catch(() => "")) !== nodeId) return true;
@@ -64,8 +73,8 @@ async function releaseOverlay(nodeId: string, remove: () => Promise<boolean>): P
 type TenancyOptions = Pick<NodeContext, "dataDirectory" | "engineSocket" | "lateEngine" | "logger">;
 
 /**
- * Removes the leftovers of a data directory's predecessors. A predecessor is a node that had this very path, whose identity is no longer there, and that does not run elsewhere on
- * the machine.
+ * Removes the leftovers of a data directory's predecessors. A predecessor is a node that had this
+ * very path, whose identity is no longer there, and that does not run elsewhere on the machine.
  */
 export class MachineTenancy implements DataDirectoryHistory {
   readonly #options: TenancyOptions;
@@ -88,21 +97,28 @@ export class MachineTenancy implements DataDirectoryHistory {
     const tenancy = new MachineTenancy(options);
     const { dataDirectory } = options;
     tenancy.#device = (await stat(dataDirectory).catch(() => undefined))?.dev;
-    for (const tenant of await readTenants(dataDirectory))
+    for (const tenant of await readTenants(dataDirectory)) {
       tenancy.#tenants.set(tenant.nodeId, tenant);
+    }
     return tenancy;
   }
 
-  /** Cleans up after predecessors. If the directory is now on another file system, a predecessor's disk may merely be unmounted, so the clean-up waits until this node becomes a member. */
+  /**
+   * Cleans up after predecessors. If the directory is now on another file system, a predecessor's
+   * disk may merely be unmounted, so the clean-up waits until this node becomes a member.
+   */
   async endPredecessors(): Promise<void> {
     const { dataDirectory } = this.#options;
     // Earlier releases wrote no record.
-    for (const nodeId of await findAbandonedNodes(join(dataDirectory, "processes")))
-      if (!this.#tenants.has(nodeId))
+    for (const nodeId of await findAbandonedNodes(join(dataDirectory, "processes"))) {
+      if (!this.#tenants.has(nodeId)) {
         this.#tenants.set(nodeId, { nodeId, device: this.#device, taskIds: [] });
+      }
+    }
     const certain = [...this.#tenants.values()].filter(({ device }) => device === this.#device);
-    if (certain.length > 0)
+    if (certain.length > 0) {
       await stopLeftoverRelay(systemDisk, dataDirectory).catch(() => undefined);
+    }
     await this.#cleanUpAll(certain);
   }
 
@@ -168,7 +184,8 @@ export class MachineTenancy implements DataDirectoryHistory {
     const isRetry = this.#retries.has(nodeId);
     clearTimeout(this.#retries.get(nodeId));
     try {
-      // If the node is still running, its directory was moved or this one is a copy, so remove nothing.
+      // If the node is still running, its directory was moved or this one is a copy, so remove
+      // nothing.
       if (!(await isRunning(nodeId))) await removeLeftovers(this.#options, tenant);
       this.#retries.delete(nodeId);
       this.#tenants.delete(nodeId);
@@ -179,8 +196,9 @@ export class MachineTenancy implements DataDirectoryHistory {
         error: messageOf(error),
       });
       const retry = (): void => void this.#cleanUp(tenant);
-      if (!this.#isClosed)
+      if (!this.#isClosed) {
         this.#retries.set(nodeId, setTimeout(retry, PREDECESSOR_RETRY_MS).unref());
+      }
     }
     this.#save();
     await this.#saved;

@@ -35,8 +35,8 @@ function mergeItems<T extends { readonly id: string }>(
 }
 
 /**
- * Applies changes of networks in order, and merges those that arrive meanwhile into one. The host network keeps what it cannot
- * apply yet, and tries it again.
+ * Applies changes of networks in order, and merges those that arrive meanwhile into one. The host
+ * network keeps what it cannot apply yet, and tries it again.
  */
 export class ChangeQueue {
   readonly #host: Pick<HostNetwork, "apply" | "replaceAll">;

@@ -10,7 +10,10 @@ export function fallbackDnsOptions({
   return { file: join(dataDirectory, "names.json"), command: program.nameStandIn };
 }
 
-/** Whether the fallback DNS server can outlive the node. It cannot in a container, which the node's image and Podman indicate with this variable. */
+/**
+ * Whether the fallback DNS server can outlive the node. It cannot in a container, which the node's
+ * image and Podman indicate with this variable.
+ */
 export function canRunFallbackDns(): boolean {
   return process.env["container"] === undefined;
 }

@@ -1,7 +1,10 @@
 import type { HostNetwork, HostNetworkObstacle } from "@waggle/host-network";
 import type { NodeCondition } from "@waggle/swarm-state";
 
-/** The node conditions caused by overlay network problems. A pending member or service is not one: all nodes see it, and its network works. */
+/**
+ * The node conditions caused by overlay network problems. A pending member or service is not one:
+ * all nodes see it, and its network works.
+ */
 export function networkConditions(
   { obstacles, problems }: Pick<HostNetwork, "obstacles" | "problems">,
   nameOf: (networkId: string) => string | undefined,

@@ -70,19 +70,24 @@ export interface NetworkTranslator {
   /** Converts an incremental update into a change. */
   toChange(update: Omit<NetworkUpdate, "complete">): NetworkChange;
   network(id: string): Network | undefined;
-  /** Sets the DNS servers of this node's attachment at this address. Returns the change, if it is one. */
+  /**
+   * Sets the DNS servers of this node's attachment at this address. Returns the change, if it is
+   * one.
+   */
   withResolvers(address: NetworkAddress, servers: readonly string[]): NetworkChange | undefined;
 }
 
 export interface NetworkTranslatorOptions {
   readonly ownNodeId: string;
-  /** MTU of networks without the option for it. Default: derived from the network between the hosts. */
+  /**
+   * MTU of networks without the option for it. Default: derived from the network between the hosts.
+   */
   readonly mtu: number | undefined;
 }
 
 /**
- * Creates the translator. The formats differ in two ways: in `@waggle/host-network`, this node's own address is part of the network and not a member, and members
- * on this node have no host.
+ * Creates the translator. The formats differ in two ways: in `@waggle/host-network`, this node's
+ * own address is part of the network and not a member, and members on this node have no host.
  */
 export function createNetworkTranslator({
   ownNodeId,
@@ -180,8 +185,9 @@ function toNetwork(
 }
 
 /**
- * Whether the item is a member whose host has no usable IP address. A node that was restarted with a host name as its address may still have tasks and containers. One such member would make
- * the host refuse all changes.
+ * Whether the item is a member whose host has no usable IP address. A node that was restarted with
+ * a host name as its address may still have tasks and containers. One such member would make the
+ * host refuse all changes.
  */
 function isUnreachable(item: NetworkUpdate["changed"][number]): boolean {
   return item.kind === "member" && !isIpAddress(item.host);

@@ -61,7 +61,10 @@ interface HostContext {
 
 /** What keeps a node from having all features of networks, for `doctor network`. */
 export interface NetworkDiagnosis {
-  /** Present if the node has no overlay networks. `isExpected`: its user or system cannot have them, or they are off. */
+  /**
+   * Present if the node has no overlay networks. `isExpected`: its user or system cannot have them,
+   * or they are off.
+   */
   readonly noOverlay?:
     | {
         readonly reason: string;
@@ -81,13 +84,19 @@ export interface NodeNetworks extends TaskNetworks {
   readonly drivers: readonly string[];
   /** The node's public key, if it supports encrypted networks. */
   readonly wireGuardKey?: string | undefined;
-  /** The networks of these addresses on this host. @throws ExecutorError `temporary` if one is not there yet. */
+  /**
+   * The networks of these addresses on this host.
+   * @throws ExecutorError `temporary` if one is not there yet.
+   */
   networksAt(addresses: readonly NetworkAddress[]): Promise<readonly TaskNetwork[]>;
   /** This node's address in a network, if it has one. */
   gatewayOf(networkId: string): string | undefined;
   /** Call it after a running container or process was connected to the network. */
   containerStarted(networkId: string): Promise<void>;
-  /** Sets the DNS servers of a container of `docker run` on this node, which the managers do not know. */
+  /**
+   * Sets the DNS servers of a container of `docker run` on this node, which the managers do not
+   * know.
+   */
   useResolvers(address: NetworkAddress, servers: readonly string[]): Promise<void>;
   /** What the managers must know of this machine's own networks. */
   describeHost(): Pick<NodeDescription, "overlayMtu" | "hostRoutes" | "ipv6HostRoutes">;
@@ -105,14 +114,18 @@ export interface NodeNetworks extends TaskNetworks {
 
 const ADVERTISES_NAME = "The node advertises a host name: give --advertise-addr an IP address.";
 
-/** Opens the node's overlay networks. If this host does not support overlay networks, `drivers` is empty and the log contains the reason. */
+/**
+ * Opens the node's overlay networks. If this host does not support overlay networks, `drivers` is
+ * empty and the log contains the reason.
+ */
 export async function openNodeNetworks(options: NodeNetworksOptions): Promise<NodeNetworks> {
   const fallbackDns = fallbackDnsOptions(options);
   const keys = await storedKeyOptions(options);
   if (options.usesOverlay === false) {
     await options.platform.disk.remove(fallbackDns.file).catch(() => undefined);
-    if ((await hasMarker(options)) && (await removeOverlayNetworks(options)))
+    if ((await hasMarker(options)) && (await removeOverlayNetworks(options))) {
       await setMarker(options, false);
+    }
     return withoutOverlay({ reason: "The node runs with --no-overlay.", isExpected: true });
   }
   try {
@@ -129,15 +142,17 @@ export async function openNodeNetworks(options: NodeNetworksOptions): Promise<No
     if (!isHostNetworkError(error)) throw error;
     const reason = error.message;
     options.logger.info("this node does not support overlay networks", { reason });
-    if (process.platform !== "linux")
+    if (process.platform !== "linux") {
       return withoutOverlay({ reason: "They need Linux.", isExpected: true });
+    }
     const missing = error instanceof UnableHostError ? error.missing : undefined;
     return withoutOverlay({ reason, missing, isExpected: process.getuid?.() !== 0 });
   }
 }
 
 /**
- * Removes the devices and rules that an earlier process left on this machine. Those of a running node stay.
+ * Removes the devices and rules that an earlier process left on this machine. Those of a running
+ * node stay.
  * @returns False if it failed. The log then has the reason.
  */
 export async function removeOverlayNetworks(context: HostContext): Promise<boolean> {
@@ -226,8 +241,9 @@ class HostNodeNetworks implements NodeNetworks {
     const { ipv6 = false, encryption: { publicKey, reason } = {} } = host.capabilities;
     this.drivers = [isIPv6(address) ? "overlay-over-ipv6" : "overlay", ...(ipv6 ? ["ipv6"] : [])];
     this.wireGuardKey = publicKey;
-    if (reason !== undefined)
+    if (reason !== undefined) {
       logger.info("this node does not support encrypted networks", { reason });
+    }
     this.#translator = createNetworkTranslator({
       ownNodeId: nodeId,
       mtu: isLoopback(address) ? LOOPBACK_NETWORK_MTU : undefined,
@@ -278,8 +294,9 @@ class HostNodeNetworks implements NodeNetworks {
     const isEncrypted = ({ networkId }: NetworkAddress): boolean =>
       this.#translator.network(networkId)?.spec.encrypted === true;
     const hasNewKey = this.#announcedKey !== undefined && this.#announcedKey !== this.wireGuardKey;
-    if (hasNewKey && task.addresses.some(isEncrypted))
+    if (hasNewKey && task.addresses.some(isEncrypted)) {
       throw new ExecutorError("temporary", NEW_KEY);
+    }
     return networks;
   }
 
@@ -352,10 +369,14 @@ class HostNodeNetworks implements NodeNetworks {
     for (const { networkId } of task.addresses ?? []) await this.#host.containerStarted(networkId);
   }
 
-  /** Waits until a stopping task has drained. The managers remove it from load balancing on all nodes, which takes time to propagate. */
+  /**
+   * Waits until a stopping task has drained. The managers remove it from load balancing on all
+   * nodes, which takes time to propagate.
+   */
   async leave(task: Task, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     if (task.addresses === undefined) return;
-    // All replicas that share a moving volume stop together, so no other task can take the traffic. Draining then only helps a route, which holds requests.
+    // All replicas that share a moving volume stop together, so no other task can take the traffic.
+    // Draining then only helps a route, which holds requests.
     const isShared = localSourcesOf(task.spec).some((source) => !source.includes("{{"));
     if (task.stopCause === "volume" && isShared && this.#options.isRouted?.(task) === false) return;
     await sleep(this.#options.platform.clock, TRAFFIC_DRAIN_MS, signal);
@@ -371,7 +392,8 @@ class HostNodeNetworks implements NodeNetworks {
   /** @throws ExecutorError `temporary` if the programs of the host hang. */
   async #untilApplied(): Promise<void> {
     const { clock } = this.#options.platform;
-    if ((await orTimeout(clock, NETWORK_CHANGES_WAIT_MS, this.#changes.applied)) === "timeout")
+    if ((await orTimeout(clock, NETWORK_CHANGES_WAIT_MS, this.#changes.applied)) === "timeout") {
       throw new ExecutorError("temporary", "this node is still changing its networks");
+    }
   }
 }

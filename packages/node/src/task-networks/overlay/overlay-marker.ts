@@ -5,8 +5,8 @@ import { messageOf } from "../../base/errors.ts";
 type Context = Pick<NodeContext, "dataDirectory" | "platform" | "logger">;
 
 /**
- * An empty file that says that the overlay networks of this machine belong to this node. Without it, they may belong to
- * another node of the machine that is restarting.
+ * An empty file that says that the overlay networks of this machine belong to this node. Without
+ * it, they may belong to another node of the machine that is restarting.
  */
 const FILE = "has-overlay";
 
@@ -17,7 +17,10 @@ export function hasMarker({ dataDirectory, platform }: Context): Promise<boolean
   );
 }
 
-/** Creates or deletes the marker. Never rejects: a full disk must not keep the node from starting or stopping. */
+/**
+ * Creates or deletes the marker. Never rejects: a full disk must not keep the node from starting or
+ * stopping.
+ */
 export async function setMarker(context: Context, exists: boolean): Promise<void> {
   const { disk } = context.platform;
   const file = join(context.dataDirectory, FILE);

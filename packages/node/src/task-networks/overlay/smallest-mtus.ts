@@ -1,7 +1,10 @@
 import type { NetworkUpdate } from "@waggle/swarm-agent";
 import type { NetworkMember } from "@waggle/swarm-state";
 
-/** Tracks the smallest MTU of the nodes in each network. A change costs the same however many nodes there are. */
+/**
+ * Tracks the smallest MTU of the nodes in each network. A change costs the same however many nodes
+ * there are.
+ */
 export class SmallestMtus {
   readonly #nodes = new Map<string, NetworkMember>();
   /** For each network, how many nodes have each MTU. */

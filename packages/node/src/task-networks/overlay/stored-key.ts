@@ -6,7 +6,10 @@ import { codeOf, messageOf } from "../../base/errors.ts";
 
 type Context = Pick<NodeContext, "dataDirectory" | "platform" | "logger" | "storesSecrets">;
 
-/** The file that persists the WireGuard key. Other nodes learn a new key only from the managers, so a reboot without managers needs the old one. */
+/**
+ * The file that persists the WireGuard key. Other nodes learn a new key only from the managers, so
+ * a reboot without managers needs the old one.
+ */
 export const WIREGUARD_KEY_FILE = "wireguard-key.json";
 
 const FORMAT = { format: "waggle-wireguard-key", version: 1 } as const;
@@ -16,7 +19,9 @@ const fileSchema = z.object({
   key: z.string().regex(/^[\dA-Za-z+/]{42}[AEIMQUYcgkosw048]=$/),
 });
 
-/** The options that keep the key on disk. Without `storesSecrets`, deletes it there. Never rejects. */
+/**
+ * The options that keep the key on disk. Without `storesSecrets`, deletes it there. Never rejects.
+ */
 export async function storedKeyOptions(
   context: Context,
 ): Promise<Pick<HostNetworkOptions, "wireGuardKey" | "onWireGuardKey">> {
@@ -36,8 +41,9 @@ export async function storedKeyOptions(
   return {
     wireGuardKey: stored,
     onWireGuardKey: (key) => {
-      if (key !== stored)
+      if (key !== stored) {
         disk.replace(file, JSON.stringify({ ...FORMAT, key })).catch(warnIn(context));
+      }
     },
   };
 }

@@ -4,14 +4,17 @@ import type { Network, NetworkAddress, Task } from "@waggle/swarm-state";
 import { followsCompose, ipv6AddressOf } from "@waggle/swarm-state/internal";
 import { canRunFallbackDns } from "./fallback-dns.ts";
 
-/** What an executor needs to give a task this IPv4 address, and the IPv6 address that belongs to it. */
+/**
+ * What an executor needs to give a task this IPv4 address, and the IPv6 address that belongs to it.
+ */
 export function toTaskNetwork(
   network: Network,
   { ipv6, ...bridge }: NetworkBridge,
   address: string,
 ): TaskNetwork {
   const { id: networkId, engineRange } = network;
-  // Without a fallback DNS server, add another node as a second server. That node may leave the network, but is better than none.
+  // Without a fallback DNS server, add another node as a second server. That node may leave the
+  // network, but is better than none.
   const dnsServers = canRunFallbackDns() ? [bridge.gateway] : bridge.dnsServers;
   const ipv4 = { ...bridge, networkId, address, engineRange, dnsServers };
   if (ipv6 === undefined) return ipv4;
@@ -22,8 +25,9 @@ export function toTaskNetwork(
 }
 
 /**
- * The redirect for a task's ingress address, if any. Under Compose, a published port reaches a server that listens only on its own name. So connections to the task's ingress address
- * continue to the address of that name: the one in its first network by name, with internal networks last.
+ * The redirect for a task's ingress address, if any. Under Compose, a published port reaches a
+ * server that listens only on its own name. So connections to the task's ingress address continue
+ * to the address of that name: the one in its first network by name, with internal networks last.
  */
 export function ingressRedirectOf(
   { addresses = [], service, spec }: Pick<Task, "addresses" | "service" | "spec">,

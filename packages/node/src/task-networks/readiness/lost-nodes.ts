@@ -12,12 +12,18 @@ export interface LostNodesOptions {
   readonly reachability: Pick<Reachability, "nodeChanged" | "allChanged">;
 }
 
-/** Decides which nodes get no traffic: those that gossip declares dead. Nodes that have left, or that gossip does not know, are left to the managers to judge; without managers, they count as lost too. */
+/**
+ * Decides which nodes get no traffic: those that gossip declares dead. Nodes that have left, or
+ * that gossip does not know, are left to the managers to judge; without managers, they count as
+ * lost too.
+ */
 export class LostNodes {
   readonly #options: LostNodesOptions;
   #hasManagers = true;
   #cancelTimer: (() => void) | undefined;
-  /** Nodes that have just left, and may only restart. With the function that cancels their timer. */
+  /**
+   * Nodes that have just left, and may only restart. With the function that cancels their timer.
+   */
   readonly #restarting = new Map<string, () => void>();
 
   constructor(options: LostNodesOptions) {
@@ -28,7 +34,8 @@ export class LostNodes {
     const member = this.#options.gossip.member(nodeId);
     if (member === undefined) return !this.#hasManagers;
     if (member.state === "left" && !this.#hasManagers && !this.#restarting.has(nodeId)) return true;
-    // A lost node stays lost while it is starting: its machine may have rebooted, so its tasks may be gone.
+    // A lost node stays lost while it is starting: its machine may have rebooted, so its tasks may
+    // be gone.
     return member.state === "dead" || (wasLost && isStartingNotice(member.meta));
   }
 
@@ -50,7 +57,8 @@ export class LostNodes {
       this.#options.reachability.allChanged();
     };
     this.#cancelTimer?.();
-    // A node that has just started needs a moment to learn of the others. It never learns of the dead ones.
+    // A node that has just started needs a moment to learn of the others. It never learns of the
+    // dead ones.
     if (isIsolated) this.#cancelTimer = this.#options.clock.setTimer(GOSSIP_JOINED_MS, follow);
     else follow();
   }

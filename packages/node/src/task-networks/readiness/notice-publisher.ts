@@ -32,7 +32,11 @@ export interface NoticePublisherOptions {
   readonly random: () => number;
 }
 
-/** Publishes this node's readiness notice. Notices share gossip bandwidth with failure detection, so, as in RTCP, the interval between changes grows with the number of recent senders. Only a task's exit is published immediately, if no manager can report it. */
+/**
+ * Publishes this node's readiness notice. Notices share gossip bandwidth with failure detection,
+ * so, as in RTCP, the interval between changes grows with the number of recent senders. Only a
+ * task's exit is published immediately, if no manager can report it.
+ */
 export class NoticePublisher {
   readonly #options: NoticePublisherOptions;
   /** Whether each task runs, as last published. The oldest entry is the first. */
@@ -50,7 +54,10 @@ export class NoticePublisher {
     this.#options = options;
   }
 
-  /** Starts publishing. With `isResumed`, immediately replaces the previous process's notice, without waiting for the managers' view of the tasks. */
+  /**
+   * Starts publishing. With `isResumed`, immediately replaces the previous process's notice,
+   * without waiting for the managers' view of the tasks.
+   */
   start({ isResumed }: { readonly isResumed: boolean }): void {
     this.#checkFromMs = -Infinity;
     if (isResumed) {
@@ -135,13 +142,17 @@ export class NoticePublisher {
     return ready || (isStarting && taskStateRank(task.status.state) > taskStateRank("starting"));
   }
 
-  /** Drops the entries that the replicated state has caught up with, except the newest `pastMax`, because other nodes may lag behind. */
+  /**
+   * Drops the entries that the replicated state has caught up with, except the newest `pastMax`,
+   * because other nodes may lag behind.
+   */
   #trimmed(
     entries: ReadonlyMap<string, boolean>,
     tasks: readonly OwnTask[],
     pastMax: number,
   ): Map<string, boolean> {
-    // Also keep tasks that are assigned to serve: after a reboot, the network members may not be known yet.
+    // Also keep tasks that are assigned to serve: after a reboot, the network members may not be
+    // known yet.
     const wanted = new Set(tasks.filter(shouldServe).map(({ id }) => id));
     const past = [...entries].filter(([id, isRunning]) => {
       const member = this.#options.memberOf(id);
@@ -158,8 +169,9 @@ export class NoticePublisher {
     this.#published = entries;
     this.#publishedAtMs = nowMs;
     this.#gapFactor = 0.5 + random();
-    if (entries.size > NOTICE_ENTRIES_ANNOUNCED_MAX)
+    if (entries.size > NOTICE_ENTRIES_ANNOUNCED_MAX) {
       this.#checkFromMs = nowMs + NOTICE_LARGE_GAP_MS;
+    }
     publish(encodeNotice(entries));
   }
 
@@ -174,7 +186,10 @@ export class NoticePublisher {
   }
 }
 
-/** Whether the task is assigned to serve traffic: it should be running, is not part of a job, and is in a network. */
+/**
+ * Whether the task is assigned to serve traffic: it should be running, is not part of a job, and is
+ * in a network.
+ */
 function shouldServe({ desiredState, jobIteration, addresses, relayNetworkIds }: OwnTask): boolean {
   const isInNetwork = (addresses ?? relayNetworkIds) !== undefined;
   return desiredState === "running" && jobIteration === undefined && isInNetwork;

@@ -7,7 +7,10 @@
 const Kind = { starting: 0, tasks: 1 } as const;
 const ENTRY_BYTES = 5;
 
-/** A readiness notice, which a node publishes through gossip: whether its tasks are running, by `hashOfTask`. It lists only tasks for which the replicated state may be wrong. */
+/**
+ * A readiness notice, which a node publishes through gossip: whether its tasks are running, by
+ * `hashOfTask`. It lists only tasks for which the replicated state may be wrong.
+ */
 export type ReadinessNotice = ReadonlyMap<number, boolean>;
 
 export const STARTING_NOTICE: Uint8Array = Uint8Array.of(Kind.starting);
@@ -20,12 +23,16 @@ export function isStartingNotice(meta: Uint8Array): boolean {
 export function encodeNotice(runs: ReadonlyMap<string, boolean>): Uint8Array {
   const meta = Buffer.alloc(1 + runs.size * ENTRY_BYTES);
   let offset = meta.writeUInt8(Kind.tasks);
-  for (const [taskId, isRunning] of runs)
+  for (const [taskId, isRunning] of runs) {
     offset = meta.writeUIntBE(hashOfTask(taskId) * 2 + Number(isRunning), offset, ENTRY_BYTES);
+  }
   return meta;
 }
 
-/** Decodes a notice from gossip metadata. Empty for an unknown format, such as that of a later release. */
+/**
+ * Decodes a notice from gossip metadata. Empty for an unknown format, such as that of a later
+ * release.
+ */
 export function decodeNotice(meta: Uint8Array): ReadinessNotice {
   const notice = new Map<number, boolean>();
   if (meta[0] !== Kind.tasks) return notice;
@@ -40,10 +47,14 @@ export function decodeNotice(meta: Uint8Array): ReadinessNotice {
 /** The largest prime below 2^39. */
 const MODULUS = 2 ** 39 - 7;
 
-/** Hashes a task id. The hash must be unique only among one node's tasks, and ids are random, so it need not mix well. */
+/**
+ * Hashes a task id. The hash must be unique only among one node's tasks, and ids are random, so it
+ * need not mix well.
+ */
 export function hashOfTask(taskId: string): number {
   let hash = 0;
-  for (let at = 0; at < taskId.length; at += 1)
+  for (let at = 0; at < taskId.length; at += 1) {
     hash = (hash * 10_007 + taskId.charCodeAt(at)) % MODULUS;
+  }
   return hash;
 }

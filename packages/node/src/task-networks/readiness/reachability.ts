@@ -12,8 +12,8 @@ export interface ReachabilityOptions {
 type MemberLocation = Pick<NetworkMember, "nodeId" | "host">;
 
 /**
- * Reports which nodes and hosts get no traffic. A host is lost while all nodes with members on it are. The result depends
- * only on the current members and lost nodes, not on the order of changes.
+ * Reports which nodes and hosts get no traffic. A host is lost while all nodes with members on it
+ * are. The result depends only on the current members and lost nodes, not on the order of changes.
  */
 export class Reachability {
   readonly #options: ReachabilityOptions;
@@ -44,10 +44,12 @@ export class Reachability {
       else this.#places.set(id, place);
     };
     if (complete) for (const id of this.#places.keys()) set(id, undefined);
-    for (const key of removed)
+    for (const key of removed) {
       if (key.startsWith("member/")) set(key.slice("member/".length), undefined);
-    for (const item of changed)
+    }
+    for (const item of changed) {
       if (item.kind === "member") set(item.id, { nodeId: item.nodeId, host: item.host });
+    }
     this.#decide(nodeIds);
   }
 

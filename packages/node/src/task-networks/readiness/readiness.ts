@@ -24,8 +24,8 @@ export interface ReadinessOptions extends Pick<ReachabilityOptions, "onNode" | "
 }
 
 /**
- * Decides which tasks get traffic from this node: from the managers' networks, the notices of other nodes, and its own
- * agent. Publishes this node's notice.
+ * Decides which tasks get traffic from this node: from the managers' networks, the notices of other
+ * nodes, and its own agent. Publishes this node's notice.
  */
 export class Readiness {
   readonly #options: ReadinessOptions;
@@ -33,7 +33,9 @@ export class Readiness {
   readonly #lost: LostNodes;
   readonly #reachability: Reachability;
   readonly #publisher: NoticePublisher;
-  /** The last notice of each node, unless it is empty. It stays while the node is offline or starts. */
+  /**
+   * The last notice of each node, unless it is empty. It stays while the node is offline or starts.
+   */
   readonly #notices = new Map<string, ReadinessNotice>();
   /** Whether each task of this node has the state `running`. */
   readonly #ownTasks = new Map<string, boolean>();
@@ -70,8 +72,13 @@ export class Readiness {
     this.#members.update(update);
     this.#reachability.update(update);
     const isOwn = (id: string): boolean => this.#ownTasks.has(id.replace("member/", ""));
-    if (update.complete || update.removed.some(isOwn) || update.changed.some(({ id }) => isOwn(id)))
+    if (
+      update.complete ||
+      update.removed.some(isOwn) ||
+      update.changed.some(({ id }) => isOwn(id))
+    ) {
       this.#publisher.changed();
+    }
   }
 
   /** Call it with each event of the agent, also during its start. */
@@ -134,7 +141,8 @@ export class Readiness {
   }
 
   #nodeChanged({ type, member: { name: nodeId, meta } }: MemberEvent): void {
-    // The stored networks may list hosts that are dead by now. The agent counts as isolated only later.
+    // The stored networks may list hosts that are dead by now. The agent counts as isolated only
+    // later.
     if (this.#isSearching) this.#lost.setIsolated(true);
     this.#isSearching = false;
     if (type === "leave") this.#lost.left(nodeId);
@@ -151,8 +159,10 @@ export class Readiness {
   }
 
   #forgetNotices(): void {
-    for (const nodeId of this.#notices.keys())
-      if (!this.#members.hasNode(nodeId) && this.#options.gossip.member(nodeId) === undefined)
+    for (const nodeId of this.#notices.keys()) {
+      if (!this.#members.hasNode(nodeId) && this.#options.gossip.member(nodeId) === undefined) {
         this.#notices.delete(nodeId);
+      }
+    }
   }
 }

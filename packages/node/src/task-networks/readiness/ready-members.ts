@@ -3,14 +3,17 @@ import type { NetworkMember } from "@waggle/swarm-state";
 import { Multimap } from "../../base/multimap.ts";
 
 export interface ReadyMembersOptions {
-  /** Whether the task runs, as its node reports it. `undefined`: the node reports nothing about it. */
+  /**
+   * Whether the task runs, as its node reports it. `undefined`: the node reports nothing about it.
+   */
   readonly runs: (member: NetworkMember) => boolean | undefined;
   readonly onUpdate: (update: NetworkUpdate) => void;
 }
 
 /**
- * Passes on the managers' updates of networks, with the readiness that each task's node reports. A report counts only
- * for a task that the state wants to run, so it cannot bring back one that was stopped or has ended.
+ * Passes on the managers' updates of networks, with the readiness that each task's node reports. A
+ * report counts only for a task that the state wants to run, so it cannot bring back one that was
+ * stopped or has ended.
  */
 export class ReadyMembers {
   readonly #options: ReadyMembersOptions;
@@ -39,8 +42,9 @@ export class ReadyMembers {
 
   update(update: NetworkUpdate): void {
     if (update.complete) for (const id of this.#members.keys()) this.#remove(id);
-    for (const key of update.removed)
+    for (const key of update.removed) {
       if (key.startsWith("member/")) this.#remove(key.slice("member/".length));
+    }
     const changed = update.changed.map((item) => {
       if (item.kind !== "member") return item;
       this.#members.set(item.id, item);

@@ -1,7 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Changes } from "@waggle/relay";
 
-/** Remembers the items that each owner has declared, and collects the differences. No two owners share an id. */
+/**
+ * Remembers the items that each owner has declared, and collects the differences. No two owners
+ * share an id.
+ */
 export class ChangeTracker<T extends { readonly id: string }> {
   readonly #ofOwner = new Map<string, readonly T[]>();
   readonly #put = new Map<string, T>();

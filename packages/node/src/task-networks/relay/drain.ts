@@ -17,8 +17,9 @@ export interface DrainOptions {
 }
 
 /**
- * Waits until a task that has left load balancing has answered the requests of routes, because many servers drop them
- * at the stop signal. Relays close their idle connections with such a task. So each open one carries a request, from any node.
+ * Waits until a task that has left load balancing has answered the requests of routes, because many
+ * servers drop them at the stop signal. Relays close their idle connections with such a task. So
+ * each open one carries a request, from any node.
  */
 export async function untilRequestsEnd(options: DrainOptions): Promise<void> {
   const { addresses, relayHosts, sockets, graceMs, clock, signal } = options;

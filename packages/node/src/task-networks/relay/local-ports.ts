@@ -51,16 +51,20 @@ export async function openLocalPorts(
     const stored = fileSchema.parse(JSON.parse(await platform.disk.read(file)));
     return new LocalPorts(platform, file, stored);
   } catch (error) {
-    if (codeOf(error) !== "ENOENT")
+    if (codeOf(error) !== "ENOENT") {
       logger.warn(
         "the ports of running tasks are unknown, so these get no traffic: replace them with docker service update --force",
         { file, error: messageOf(error) },
       );
+    }
     return new LocalPorts(platform, file, {});
   }
 }
 
-/** The local ports of this node's tasks. They are persisted, because tasks keep them when the node restarts. */
+/**
+ * The local ports of this node's tasks. They are persisted, because tasks keep them when the node
+ * restarts.
+ */
 export class LocalPorts {
   readonly #file: string;
   readonly #ofTask = new Map<string, PortReservation>();
@@ -111,7 +115,10 @@ export class LocalPorts {
     return chosen;
   }
 
-  /** Releases a task's ports. Returns whether the task had ports. The file keeps them until its next write, which does no harm. */
+  /**
+   * Releases a task's ports. Returns whether the task had ports. The file keeps them until its next
+   * write, which does no harm.
+   */
   release(taskId: string): boolean {
     const reservation = this.#ofTask.get(taskId);
     if (reservation === undefined) return false;
@@ -142,8 +149,9 @@ export class LocalPorts {
         links.push({ ...destination, localPort: known ?? (await this.#claims.claimFree()) });
       }
     } catch (error) {
-      for (const { localPort } of [...ports, ...links])
+      for (const { localPort } of [...ports, ...links]) {
         if (!this.#referenceCounts.has(localPort)) this.#claims.release(localPort);
+      }
       throw error;
     }
     const before = this.#ofTask.get(taskId);
@@ -162,8 +170,9 @@ export class LocalPorts {
 
   #drop(reservation: PortReservation): void {
     this.#count(reservation, -1);
-    for (const link of reservation.links)
+    for (const link of reservation.links) {
       if (!this.#referenceCounts.has(link.localPort)) this.#links.delete(keyOf(link));
+    }
   }
 
   #count({ ports, links }: PortReservation, change: 1 | -1): void {

@@ -41,7 +41,10 @@ export class NetworkIndex {
     return this.#relayed.has(`${networkId}/${serviceId}`);
   }
 
-  /** The service with this name in the first of the networks that has one. Of several, the one with the lowest id. */
+  /**
+   * The service with this name in the first of the networks that has one. Of several, the one with
+   * the lowest id.
+   */
   resolve(networkIds: readonly string[], name: string): NetworkService | undefined {
     for (const networkId of networkIds) {
       const [first] = [...this.#named.get(`${networkId}/${name}`)].sort((a, b) =>
@@ -55,12 +58,14 @@ export class NetworkIndex {
   /** All services of the networks, by each of their names in lower case. */
   servicesByName(networkIds: readonly string[]): ReadonlyMap<string, NetworkService> {
     const found = new Map<string, NetworkService>();
-    for (const id of networkIds)
-      for (const { networks } of this.servicesOfNetwork.get(id))
+    for (const id of networkIds) {
+      for (const { networks } of this.servicesOfNetwork.get(id)) {
         for (const name of networks.find(({ networkId }) => networkId === id)?.names ?? []) {
           const service = this.resolve(networkIds, name.toLowerCase());
           if (service !== undefined) found.set(name.toLowerCase(), service);
         }
+      }
+    }
     return found;
   }
 
@@ -79,8 +84,9 @@ export class NetworkIndex {
     for (const port of service.ports) this.servicesOfPort.set(portKey(port), service, isIn);
     for (const { networkId, names } of service.networks) {
       this.servicesOfNetwork.set(networkId, service, isIn);
-      for (const name of names)
+      for (const name of names) {
         this.#named.set(`${networkId}/${name.toLowerCase()}`, service, isIn);
+      }
     }
   }
 }

@@ -55,7 +55,10 @@ export class NodeRelay implements TaskRelay {
   readonly #conditions: PortConditions;
   readonly #localTasks = new Map<string, LocalTask & { readonly firstPid: number }>();
   readonly #lost = new Set<string>();
-  /** `undefined` before the first update. Until then, the relay keeps the state of the previous process. */
+  /**
+   * `undefined` before the first update. Until then, the relay keeps the state of the previous
+   * process.
+   */
   #state: RelayState | undefined;
   #serviceAddedAtMs = -Infinity;
   #servesIpv6 = false;
@@ -70,14 +73,16 @@ export class NodeRelay implements TaskRelay {
   }
 
   /**
-   * Applies an update from the managers. Returns the changes of the published ports that need the relay. The relay gets
-   * those immediately only if the update is complete, because the kernel may still serve them.
+   * Applies an update from the managers. Returns the changes of the published ports that need the
+   * relay. The relay gets those immediately only if the update is complete, because the kernel may
+   * still serve them.
    */
   update(update: NetworkUpdate): Required<Changes<Listener>> {
     const { ports, relay } = this.#options;
     const known = this.#state?.index.services;
-    if (update.changed.some(({ kind, id }) => kind === "endpoint" && known?.has(id) !== true))
+    if (update.changed.some(({ kind, id }) => kind === "endpoint" && known?.has(id) !== true)) {
       this.#serviceAddedAtMs = this.#options.clock.awake();
+    }
     const state = (update.complete ? undefined : this.#state) ?? this.#newState();
     this.#state = state;
     state.update(update);
@@ -122,7 +127,10 @@ export class NodeRelay implements TaskRelay {
     return published;
   }
 
-  /** The ports for routes. Where the setting is 0, the one that the relay has chosen, while it is open. */
+  /**
+   * The ports for routes. Where the setting is 0, the one that the relay has chosen, while it is
+   * open.
+   */
   get routePorts(): RoutePorts {
     const { relay, routePorts } = this.#options;
     const portOf = (serves: keyof RoutePorts): number =>
@@ -136,7 +144,10 @@ export class NodeRelay implements TaskRelay {
     return routes.map(({ id, status }) => ({ ...routeOfId(id), status }));
   }
 
-  /** From now on, also serves IPv6 clients of the ports that the kernel serves only for IPv4. Returns the changed published ports, like `update`. */
+  /**
+   * From now on, also serves IPv6 clients of the ports that the kernel serves only for IPv4.
+   * Returns the changed published ports, like `update`.
+   */
   serveIpv6(): Required<Changes<Listener>> | undefined {
     this.#servesIpv6 = true;
     this.#state?.serveIpv6();
@@ -207,8 +218,9 @@ export class NodeRelay implements TaskRelay {
       destinations.set(keyOf(destination), destination);
       return { host: name, port };
     });
-    if (task.relayNetworkIds === undefined)
+    if (task.relayNetworkIds === undefined) {
       return [...inNamespace, ...portVariables(task, (port) => port)];
+    }
 
     const { ports, links } = await this.#reserve(task, [...destinations.values()]);
     const linkPorts = new Map(links.map((link) => [keyOf(link), link.localPort]));
@@ -222,7 +234,10 @@ export class NodeRelay implements TaskRelay {
     ];
   }
 
-  /** Probes whether a task is ready for its routes. Without this, an update would stop the old task before the new one accepts requests. */
+  /**
+   * Probes whether a task is ready for its routes. Without this, an update would stop the old task
+   * before the new one accepts requests.
+   */
   async whyNotReady({ id, service }: Task): Promise<NotReadyReason | undefined> {
     const routed = this.#state?.routedAddressesOf(id) ?? [];
     for (const { port, address } of routed) {
@@ -242,7 +257,10 @@ export class NodeRelay implements TaskRelay {
     return undefined;
   }
 
-  /** Waits until a stopping task has drained. The managers remove it from load balancing on all nodes, which takes time to propagate. */
+  /**
+   * Waits until a stopping task has drained. The managers remove it from load balancing on all
+   * nodes, which takes time to propagate.
+   */
   async leave(task: Task, { signal }: StepOptions): Promise<void> {
     if (task.targetPorts === undefined) return;
     await sleep(this.#options.clock, TRAFFIC_DRAIN_MS, signal);
@@ -254,7 +272,10 @@ export class NodeRelay implements TaskRelay {
     return (this.#state?.routedAddressesOf(id).length ?? 0) > 0;
   }
 
-  /** Resolves when the task has finished its in-flight route requests, or the drain timeout has passed. */
+  /**
+   * Resolves when the task has finished its in-flight route requests, or the drain timeout has
+   * passed.
+   */
   async finishRequests(task: Task, { signal }: StepOptions): Promise<void> {
     const { tcpSockets, clock } = this.#options;
     const pid = task.relayNetworkIds ? "self" : this.#localTasks.get(task.id)?.firstPid;
@@ -280,7 +301,10 @@ export class NodeRelay implements TaskRelay {
     return state;
   }
 
-  /** Returns the relay state, which must include the task. After a restart, the agent continues its tasks before the managers have sent their networks. */
+  /**
+   * Returns the relay state, which must include the task. After a restart, the agent continues its
+   * tasks before the managers have sent their networks.
+   */
   #stateWith({ id }: Task): RelayState {
     if (this.#state?.index.members.has(id) === true) return this.#state;
     throw new ExecutorError("temporary", "the task's networks are not available on this node yet");
@@ -307,7 +331,10 @@ export class NodeRelay implements TaskRelay {
     return reservation;
   }
 
-  /** Waits until no new services arrive, because `docker stack deploy` creates them one after the other. */
+  /**
+   * Waits until no new services arrive, because `docker stack deploy` creates them one after the
+   * other.
+   */
   async #untilQuiet(signal: AbortSignal): Promise<void> {
     const deadlineMs = this.#options.clock.awake() + STACK_WAIT_MS_MAX;
     for (;;) {
@@ -327,8 +354,9 @@ export class NodeRelay implements TaskRelay {
   /** Awaits a change and reports any failure. Never rejects. */
   async #follow(applied: Promise<void>, { listeners }: RelayChange): Promise<void> {
     const error = await applied.then(() => undefined, messageOf);
-    if (error !== undefined)
+    if (error !== undefined) {
       this.#options.logger.warn("a change of the relay is not in effect", { error });
+    }
     if (listeners === undefined) return;
     this.#conditions.recordChange(listeners, error);
     this.#report();

@@ -15,7 +15,10 @@ export class PortConditions {
   /** Why the relay did not get a listener, by its id. */
   readonly #failures = new Map<string, string>();
 
-  /** @param sharesPorts - Whether other nodes run on this machine. A port that is in use is then no problem. */
+  /**
+   * @param sharesPorts - Whether other nodes run on this machine. A port that is in use is then no
+   *   problem.
+   */
   constructor(relay: Pick<Relay, "problems" | "portOf">, sharesPorts = false) {
     this.#relay = relay;
     this.#sharesPorts = sharesPorts;
@@ -38,10 +41,12 @@ export class PortConditions {
   list(): NodeCondition[] {
     const problems = new Map(this.#relay.problems.map((each) => [each.listenerId, each.message]));
     // The relay has got these by now.
-    for (const id of this.#failures.keys())
+    for (const id of this.#failures.keys()) {
       if (problems.has(id) || this.#relay.portOf(id) !== undefined) this.#failures.delete(id);
-    for (const { listenerId, code } of this.#relay.problems)
+    }
+    for (const { listenerId, code } of this.#relay.problems) {
       if (this.#sharesPorts && code === "EADDRINUSE") problems.delete(listenerId);
+    }
     return [...problems, ...this.#failures].map(([id, message]) => {
       // Ids of listeners end with `PROTOCOL/PORT`.
       const subject = id.split("/").slice(-2).reverse().join("/");

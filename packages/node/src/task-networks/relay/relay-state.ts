@@ -24,7 +24,10 @@ export interface RelayStateOptions {
   readonly routePorts: RoutePorts;
   /** The port that a task on this node uses in place of a target port. */
   readonly localPortOf: (taskId: string, targetPort: number) => number | undefined;
-  /** What the agent knows of a task on this node. The managers learn it later, or not at all while they are unreachable. */
+  /**
+   * What the agent knows of a task on this node. The managers learn it later, or not at all while
+   * they are unreachable.
+   */
   readonly localTaskOf?: (taskId: string) => LocalTask | undefined;
   /** Ids of the nodes that gossip has declared dead. Call `nodeChanged` after changing it. */
   readonly lost: ReadonlySet<string>;
@@ -41,7 +44,10 @@ export interface RelayStateChanges {
   readonly sites: SiteChanges;
 }
 
-/** Derives the state of this node's relay from the members and services of its networks. Does no I/O. */
+/**
+ * Derives the state of this node's relay from the members and services of its networks. Does no
+ * I/O.
+ */
 export class RelayState {
   readonly index = new NetworkIndex();
   readonly #options: RelayStateOptions;
@@ -161,13 +167,17 @@ export class RelayState {
     this.#staleMembers.add(id);
     this.#staleNodes.add(nodeId);
     if (networkIds.length > 0) this.#staleServices.add(serviceId);
-    for (const [at, networkId] of networkIds.entries())
-      if (index.hasRelayedMember(networkId) !== hadRelayed[at])
-        for (const other of index.servicesOfNetwork.get(networkId))
+    for (const [at, networkId] of networkIds.entries()) {
+      if (index.hasRelayedMember(networkId) !== hadRelayed[at]) {
+        for (const other of index.servicesOfNetwork.get(networkId)) {
           this.#staleServices.add(other.id);
+        }
+      }
+    }
     // The own addresses decide which tasks this node reaches directly.
-    if (id === this.#options.nodeId && !isDeepStrictEqual(before?.addresses, member?.addresses))
+    if (id === this.#options.nodeId && !isDeepStrictEqual(before?.addresses, member?.addresses)) {
       for (const planned of this.#plans.keys()) this.#markMembers(planned);
+    }
   }
 
   #setService(id: string, service: NetworkService | undefined): void {
@@ -184,7 +194,10 @@ export class RelayState {
     for (const { id } of this.index.membersOfService.get(serviceId)) this.#staleMembers.add(id);
   }
 
-  /** Resolves each link to its service. A link to a name that no service has yet gets a pool without targets. */
+  /**
+   * Resolves each link to its service. A link to a name that no service has yet gets a pool without
+   * targets.
+   */
   #resolveLinks(): void {
     const linked = new Set<string>();
     const listeners = this.#links.flatMap(({ networkIds, name, port, localPort }) => {
@@ -199,8 +212,9 @@ export class RelayState {
       }));
     });
     this.#listeners.set("links", listeners);
-    for (const id of [...linked, ...this.#linked])
+    for (const id of [...linked, ...this.#linked]) {
       if (linked.has(id) !== this.#linked.has(id)) this.#staleServices.add(id);
+    }
     this.#linked = linked;
     this.#areLinksStale = false;
   }
@@ -255,7 +269,10 @@ export class RelayState {
     });
   }
 
-  /** The address at which this relay reaches a task. `undefined` if only the relay on the task's node can. */
+  /**
+   * The address at which this relay reaches a task. `undefined` if only the relay on the task's
+   * node can.
+   */
   #addressOf(member: NetworkMember, { port }: TargetPort, ingressId = ""): Address | undefined {
     const { nodeId, hasOverlay, localPortOf } = this.#options;
     if (member.relayNetworkIds !== undefined) {
@@ -281,7 +298,10 @@ export class RelayState {
   }
 }
 
-/** Whether a task listens on a port. A task without addresses has only the ports that its service had when it started. */
+/**
+ * Whether a task listens on a port. A task without addresses has only the ports that its service
+ * had when it started.
+ */
 function listensOn(
   { relayNetworkIds, targetPorts = [] }: NetworkMember,
   wanted: TargetPort,

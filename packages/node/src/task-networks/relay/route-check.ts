@@ -4,13 +4,22 @@ import type { Clock } from "../../base/clock.ts";
 import type { HostNetworkPort } from "../../base/platform.ts";
 import { ROUTE_CHECK_MS, ROUTE_CHECK_REDIRECTS_MAX } from "../limits.ts";
 
-/** Why a task is not ready: a string while it is not listening, or a `failure` if it responded incorrectly. */
+/**
+ * Why a task is not ready: a string while it is not listening, or a `failure` if it responded
+ * incorrectly.
+ */
 export type NotReadyReason = string | { readonly failure: string };
 
-/** Error codes that mean "not listening yet". A Docker Engine accepts connections for such a container, and then closes them. */
+/**
+ * Error codes that mean "not listening yet". A Docker Engine accepts connections for such a
+ * container, and then closes them.
+ */
 const NOT_LISTENING = ["ECONNREFUSED", "ECONNRESET", "EPIPE"];
 
-/** Resolves to `undefined` if the task responds with a status from 200 to 299. It may first redirect within its host name. */
+/**
+ * Resolves to `undefined` if the task responds with a status from 200 to 299. It may first redirect
+ * within its host name.
+ */
 export function runRouteCheck(
   { askTask, clock }: { readonly askTask?: HostNetworkPort["askTask"]; readonly clock: Clock },
   address: Address,
@@ -28,8 +37,9 @@ export function runRouteCheck(
       if (status >= 200 && status < 300) return undefined;
       const where = url === first ? "" : ` at ${new URL(url).pathname}`;
       const result = `got status ${status}${where}${excerpt && ` (${excerpt})`}`;
-      if (status >= 400 || location === undefined || !URL.canParse(location, url))
+      if (status >= 400 || location === undefined || !URL.canParse(location, url)) {
         return failing(result);
+      }
       const next = new URL(location, url);
       if (next.origin !== origin) return failing(`${result}, a redirect to ${next.origin}`);
       if (redirects === ROUTE_CHECK_REDIRECTS_MAX) return failing(`${result}, too many redirects`);

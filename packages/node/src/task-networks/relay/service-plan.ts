@@ -4,13 +4,19 @@ import type { NetworkIndex } from "./network-index.ts";
 
 /** What this node's relay does for one service. */
 export interface ServicePlan {
-  /** The published ports that the relay serves. Their ids are `portKey`s, unless the kernel serves the port for IPv4. */
+  /**
+   * The published ports that the relay serves. Their ids are `portKey`s, unless the kernel serves
+   * the port for IPv4.
+   */
   readonly listeners: readonly Listener[];
   /** Empty if the service has neither published ports nor routes. */
   readonly ingressId: string;
   /** Ports on which this relay connects to all tasks of the service. */
   readonly used: readonly TargetPort[];
-  /** Ports on which this relay connects to the service's tasks on this node: `used`, and those for other relays. */
+  /**
+   * Ports on which this relay connects to the service's tasks on this node: `used`, and those for
+   * other relays.
+   */
   readonly offered: readonly TargetPort[];
 }
 
@@ -22,7 +28,9 @@ export interface PlanOptions {
   /** Whether a process on this node reaches the service through a local port. */
   readonly isLinked: boolean;
   readonly servesRoutes: boolean;
-  /** Whether this host has IPv6 clients that the kernel cannot send through this ingress network. */
+  /**
+   * Whether this host has IPv6 clients that the kernel cannot send through this ingress network.
+   */
   readonly needsIpv6: (ingressId: string) => boolean;
 }
 
@@ -31,12 +39,18 @@ export function idOf(ownerId: string, { protocol, port }: TargetPort): string {
   return `${ownerId}/${protocol}/${port}`;
 }
 
-/** The id of the service's ingress network, which is the one where it has no name. Empty if there is none. */
+/**
+ * The id of the service's ingress network, which is the one where it has no name. Empty if there is
+ * none.
+ */
 export function ingressIdOf({ networks }: NetworkService): string {
   return networks.find(({ names }) => names.length === 0)?.networkId ?? "";
 }
 
-/** Decides which of a service's ports the relay serves. With overlay networks, the kernel serves a port unless it cannot reach all tasks, or must send the PROXY protocol. */
+/**
+ * Decides which of a service's ports the relay serves. With overlay networks, the kernel serves a
+ * port unless it cannot reach all tasks, or must send the PROXY protocol.
+ */
 export function planService(service: NetworkService, options: PlanOptions): ServicePlan {
   const { index, hasOverlay, host, isLinked, servesRoutes, needsIpv6 } = options;
   const { id, networks, targetPorts = [], routedPorts = [] } = service;

@@ -33,7 +33,10 @@ export function routeOfId(id: string): { readonly host: string; readonly path: s
   return { host: id.slice(0, at), path: id.slice(at) };
 }
 
-/** Derives the routes, certificates and HTTP listeners of this node's relay from the sites. Does no I/O. */
+/**
+ * Derives the routes, certificates and HTTP listeners of this node's relay from the sites. Does no
+ * I/O.
+ */
 export class Sites {
   readonly #options: SitesOptions;
   readonly #hosts = { http: new Set<string>(), https: new Set<string>() };
@@ -67,7 +70,9 @@ export class Sites {
     this.#proxies = site?.proxies ?? NO_PROXIES;
   }
 
-  /** The HTTP listeners. A port is open only while a route needs it, and no service publishes it. */
+  /**
+   * The HTTP listeners. A port is open only while a route needs it, and no service publishes it.
+   */
   listeners(isPublished: (port: number) => boolean): readonly Listener[] {
     const { host, routePorts } = this.#options;
     return (["http", "https"] as const)

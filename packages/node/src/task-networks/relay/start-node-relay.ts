@@ -97,8 +97,9 @@ export async function stopLeftoverRelay(disk: Disk, dataDirectory: string): Prom
 }
 
 /**
- * The address that published ports bind to. They are open on all addresses, as in Docker. A node that listens on loopback keeps them there: it may
- * share its machine with other nodes, and is not meant to be reached from outside.
+ * The address that published ports bind to. They are open on all addresses, as in Docker. A node
+ * that listens on loopback keeps them there: it may share its machine with other nodes, and is not
+ * meant to be reached from outside.
  */
 function publishedHost({ network }: Platform, listenHost: string): string {
   if (listenHost.startsWith("127.") || listenHost === "::1") return listenHost;

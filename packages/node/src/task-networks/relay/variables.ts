@@ -14,8 +14,9 @@ export function numbersOf(ports: readonly TargetPort[] = []): readonly number[] 
 }
 
 /**
- * `PORT` and `PORT_<target>`. Those of the spec are replaced only if the task must use other numbers. Such a task also
- * gets `HOST`, so that it need not listen on all addresses of its machine.
+ * `PORT` and `PORT_<target>`. Those of the spec are replaced only if the task must use other
+ * numbers. Such a task also gets `HOST`, so that it need not listen on all addresses of its
+ * machine.
  */
 export function portVariables(task: Task, localPortOf: (port: number) => number): string[] {
   const own = variablesOf(task);
@@ -33,9 +34,10 @@ export function portVariables(task: Task, localPortOf: (port: number) => number)
 /**
  * The variables with which a process finds other services.
  *
- * - Variables of the spec that name a service and its port get the address of `locate`. See {@link translate}.
- * - Each other service with ports gets `NAME_HOST`, `NAME_PORT`, `NAME_ADDRESS`, and `NAME_PORT_<target>` for further
- *   ports, unless the spec sets one of the first three.
+ * - Variables of the spec that name a service and its port get the address of `locate`. See
+ *   {@link translate}.
+ * - Each other service with ports gets `NAME_HOST`, `NAME_PORT`, `NAME_ADDRESS`, and
+ *   `NAME_PORT_<target>` for further ports, unless the spec sets one of the first three.
  *
  * @param services - The services of the task's networks, by name in lower case.
  */
@@ -69,8 +71,9 @@ const NAMING_VARIABLE = /^(.+)_(ADDRESS|HOST|URL)$/;
 const LOCATION = /^((?:[a-z][\w+.:-]*\/\/(?:[^/@]*@)?)?)([\w.-]+)(?::(\d{1,5}))?((?:[/?#].*)?)$/is;
 
 /**
- * Translates `X_ADDRESS=web:3000`, `X_URL=http://web:3000/path`, and `X_HOST=web` with `X_PORT=3000`. `web` counts as a
- * service if one has this name now, or if `X` is `WEB`. In the second case the service may be created later.
+ * Translates `X_ADDRESS=web:3000`, `X_URL=http://web:3000/path`, and `X_HOST=web` with
+ * `X_PORT=3000`. `web` counts as a service if one has this name now, or if `X` is `WEB`. In the
+ * second case the service may be created later.
  */
 function translate(
   variable: string,
@@ -109,7 +112,10 @@ function prefixOf(name: string): string {
   return name.toUpperCase().replaceAll(/[^A-Z0-9]/g, "_");
 }
 
-/** The task's environment variables by name. An entry without a value unsets a variable, and counts as empty. */
+/**
+ * The task's environment variables by name. An entry without a value unsets a variable, and counts
+ * as empty.
+ */
 function variablesOf({ spec }: Task): ReadonlyMap<string, string> {
   return new Map(
     spec.container.env.map((entry) => {

@@ -2,7 +2,9 @@ import { endpoints } from "@waggle/client/internal/endpoints";
 import { expect, test } from "vitest";
 import { isAllowed } from "../../../src/manager/dashboard/allowlist.ts";
 
-/** Spelled out, so that a change to the endpoint table cannot widen a browser's access unnoticed. */
+/**
+ * Spelled out, so that a change to the endpoint table cannot widen a browser's access unnoticed.
+ */
 const EXPECTED = [
   /^GET \/(?:services|nodes|tasks|networks)\/\w+$/,
   /^GET \/(?:services|nodes|tasks)\/\w+\/explain$/,

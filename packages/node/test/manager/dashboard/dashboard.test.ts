@@ -117,8 +117,9 @@ function readMessages(
     while (messages.at(-1)?.type !== type) {
       const line = await lines.next();
       if (line.done === true) throw new Error(`the stream ended before ${type}`);
-      if (line.value !== "")
+      if (line.value !== "") {
         messages.push(JSON.parse(line.value.slice("data: ".length)) as LiveMessage);
+      }
     }
     return messages;
   };
@@ -242,8 +243,9 @@ describe("the live stream", () => {
   test("sends a large state in parts, and then only what changed", async () => {
     const { send, store } = await serve();
     const total = 2 * ROWS_PER_BATCH + 1;
-    for (let number = 1; number <= total; number++)
+    for (let number = 1; number <= total; number++) {
       await store.update((tx) => tx.create(nodeDraft(number, undefined)));
+    }
     const until = readMessages(await send("GET /live"));
     const parts = (await until("complete")).filter((message) => message.type === "rows");
     expect(parts.map(({ nodes }) => nodes.length)).toEqual([ROWS_PER_BATCH, ROWS_PER_BATCH, 1]);

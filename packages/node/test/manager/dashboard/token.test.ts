@@ -25,6 +25,11 @@ test("the token of a user is valid only for that user and that expiry", () => {
 
 test("it stays when the user adds a key, and ends with the user's keys or the authority", () => {
   expect(readUserToken(viewOf("key", userWith("rita", "r", "new")), token)).toBeDefined();
-  for (const later of [viewOf("key"), viewOf("key", userWith("rita", "new")), viewOf("new", rita)])
+  for (const later of [
+    viewOf("key"),
+    viewOf("key", userWith("rita", "new")),
+    viewOf("new", rita),
+  ]) {
     expect(readUserToken(later, token)).toBeUndefined();
+  }
 });

@@ -22,7 +22,7 @@ const step = fc.record({
 async function withServices(): Promise<SwarmStore> {
   const store = createLocalStore();
   await store.update((tx) => {
-    for (const number of [0, 1])
+    for (const number of [0, 1]) {
       tx.create<Service>({
         kind: "service",
         id: idOf(number),
@@ -40,6 +40,7 @@ async function withServices(): Promise<SwarmStore> {
         previousSpecVersion: undefined,
         updateStatus: undefined,
       });
+    }
   });
   return store;
 }
@@ -84,8 +85,9 @@ test("the counts are always those of the state", async () => {
     for (const { number, action, ...states } of steps) {
       if (action === "write") await write(store, number, states);
       else if (action === "restore") await store.restore(store.view().index, store.snapshot());
-      else if (store.view().get("task", idOf(number)))
+      else if (store.view().get("task", idOf(number))) {
         await store.update((tx) => tx.delete("task", idOf(number)));
+      }
     }
     for (const id of [idOf(0), idOf(1)]) {
       const tasks = [...store.view().tasksOfService(id)];

@@ -8,8 +8,8 @@ import { systemPlatform } from "../../../src/system/platform.ts";
 const listening = { host: "127.0.0.1", port: 1 };
 
 /**
- * Returns the announced addresses while the resolver gives these answers one after the other. An empty answer means an
- * unknown name.
+ * Returns the announced addresses while the resolver gives these answers one after the other. An
+ * empty answer means an unknown name.
  */
 async function announcedFor(host: string, answers: readonly string[][]): Promise<string[]> {
   const stopped = new AbortController();

@@ -50,8 +50,9 @@ test("a death without a suspicion is recorded, a graceful leave is not", () => {
 
 test("the oldest suspicions are forgotten", () => {
   const { log, emit } = setup();
-  for (let at = 0; at <= SUSPICIONS_MAX; at++)
+  for (let at = 0; at <= SUSPICIONS_MAX; at++) {
     emit({ type: "failed", member: member(`n${at}`), by: "b" });
+  }
   expect(log.suspicionOf("n0")).toBeUndefined();
   expect(log.suspicions(Infinity)).toHaveLength(SUSPICIONS_MAX);
 });

@@ -7,7 +7,10 @@ import { systemClock } from "../../../src/system/clock.ts";
 const stored: Address = { host: "10.0.0.1", port: 1 };
 const announced: Address = { host: "10.0.0.2", port: 1 };
 
-/** A network in which each host answers as told, or never. Counts the connections that were closed again. */
+/**
+ * A network in which each host answers as told, or never. Counts the connections that were closed
+ * again.
+ */
 function setup(answers: Readonly<Record<string, "accepts" | "refuses" | "late">>) {
   const dialled: string[] = [];
   const destroyed: string[] = [];

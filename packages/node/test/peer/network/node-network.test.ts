@@ -138,7 +138,8 @@ describe("a node's network", () => {
     await Promise.all(
       silent.map((socket) => new Promise((sent) => socket.write(Uint8Array.of(22), sent))),
     );
-    // This dial waits until the listener has accepted all those connections. That can exceed the usual timeout.
+    // This dial waits until the listener has accepted all those connections. That can exceed the
+    // usual timeout.
     const patient = { signal: AbortSignal.timeout(30_000), hasDeadline: true };
     const first = await dialer.dial(listener.address, PROTOCOLS.raft.name, patient);
     expect([first.keyId, (await dial()).keyId]).toEqual(["manager", "manager"]);
@@ -199,7 +200,8 @@ describe("a node's network", () => {
   });
 
   it("releases the TCP port if the UDP port with the same number is in use", async () => {
-    // Another program may use the TCP port with the number of any free UDP port, so a free pair is searched.
+    // Another program may use the TCP port with the number of any free UDP port, so a free pair is
+    // searched.
     const first = await open(asManager);
     const listen = first.address;
     await first.close();

@@ -43,8 +43,9 @@ async function fetchFrom(...managers: Parameters<typeof holder>[2][]) {
   const { signal } = new AbortController();
   let text = "";
   try {
-    for await (const chunk of fetchBlob({ digest }, { holders, clock, signal }))
+    for await (const chunk of fetchBlob({ digest }, { holders, clock, signal })) {
       text += Buffer.from(chunk).toString();
+    }
     return { text, calls };
   } catch (error) {
     return { text, calls, error: String(error) };

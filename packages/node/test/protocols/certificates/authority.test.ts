@@ -177,14 +177,16 @@ describe("secrets of the swarm", () => {
           isRemoval: random.chance(1 / seed ** 2),
         };
         const [removed, behind = now] = [history[second - 23], history[second - 9]];
-        if (removed?.isRemoval === true)
+        if (removed?.isRemoval === true) {
           expect(now.ids.filter((id) => removed.ids.includes(id))).toEqual([]);
+        }
         expect(behind.ids).toContain(now.primaryId);
         expect(now.ids).toContain(behind.primaryId);
         expect(now.ids.length).toBeLessThan(10);
         history.push(now);
-        if (now.isRemoval)
+        if (now.isRemoval) {
           await swarm.manager.control.removeNode({ id: await swarm.register(), force: true });
+        }
         await swarm.advance(1_000);
       }
     },
@@ -205,8 +207,9 @@ describe("root rotation", () => {
     expect(swarm.cluster.authority?.root.certificate).toBe(currentRoot);
 
     const { chain } = (await swarm.join()).credentials;
-    for (const root of [currentRoot, own.certificate])
+    for (const root of [currentRoot, own.certificate]) {
       expect(verifyPeer(chain, { authorities: [root] })).toHaveProperty("nodeId");
+    }
     await swarm.report(holder.nodeId, (await swarm.issue(first)).credentials);
     expect(swarm.cluster.authority).toMatchObject({
       root: { certificate: own.certificate },

@@ -40,8 +40,9 @@ it("a caller without a certificate can only ask for its first one", async () => 
   const swarm = await LocalSwarm.start();
   const nodeId = await swarm.register();
   const promotion = { raftId: 2, address: "a:1", stateVersion: 1 };
-  for (const type of ["refresh", "complete-promotion", "retire-member"])
+  for (const type of ["refresh", "complete-promotion", "retire-member"]) {
     await expect(call(swarm, "new", { type, ...promotion })).rejects.toThrow("needs a certificate");
+  }
   await expect(call(swarm, "new", { type: "issue", nodeId })).rejects.toMatchObject({
     code: "invalid-argument",
   });

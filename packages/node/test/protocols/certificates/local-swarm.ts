@@ -88,7 +88,10 @@ export class LocalSwarm {
     return [...this.store.view().list("cluster")][0]!;
   }
 
-  /** Takes at most 1,000 steps, because a manager has a timer every second. Timers can be late by one step. */
+  /**
+   * Takes at most 1,000 steps, because a manager has a timer every second. Timers can be late by
+   * one step.
+   */
   async advance(durationMs: number): Promise<void> {
     const endMs = this.nowMs + durationMs;
     for (;;) {

@@ -24,7 +24,10 @@ const worker: Identity = {
 };
 const WAIT = { timeout: 30_000 };
 
-/** Runs the certificate renewer of a worker whose certificate is due. `onRequest` returns the leader's time. */
+/**
+ * Runs the certificate renewer of a worker whose certificate is due. `onRequest` returns the
+ * leader's time.
+ */
 function keep(onRequest: (identity: IdentityStore, keyHash: string) => number) {
   const logger = createSilentLogger();
   const identity = new IdentityStore(worker, () => Promise.resolve(), logger, systemClock);

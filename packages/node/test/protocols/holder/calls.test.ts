@@ -11,7 +11,9 @@ import { credentialsOf, openTestNetwork, TRUST } from "../../support/test-author
 
 const gossip = { addressOf: () => undefined, probeNow: () => undefined };
 
-/** A manager whose state has node 1 at an address, and the port of the node that really is there. */
+/**
+ * A manager whose state has node 1 at an address, and the port of the node that really is there.
+ */
 async function setup(listenerId = nodeId(1)) {
   const open = (credentials: ReturnType<typeof credentialsOf>) =>
     openTestNetwork({ credentials, trust: TRUST });

@@ -15,7 +15,10 @@ const FINGERPRINT = "f".repeat(50);
 
 type Answers = (heard: JoinMessage, connection: Connection) => JoinMessage | undefined;
 
-/** Simulated managers by host name. All listen on port 1 and name the swarm of the token, unless `identify` differs. */
+/**
+ * Simulated managers by host name. All listen on port 1 and name the swarm of the token, unless
+ * `identify` differs.
+ */
 async function setup(
   managers: Readonly<Record<string, Answers>>,
   identify: Answers = () => ({ type: "identity", fingerprint: FINGERPRINT }),

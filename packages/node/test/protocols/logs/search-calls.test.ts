@@ -24,8 +24,9 @@ async function search(dial: () => Promise<Connection>): Promise<LogFinding[]> {
   const found: LogFinding[] = [];
   const read = async (): Promise<void> => {
     const { signal } = new AbortController();
-    for await (const each of connectLogs({ dial, clock }, node).search({}, signal))
+    for await (const each of connectLogs({ dial, clock }, node).search({}, signal)) {
       found.push(each);
+    }
   };
   const reading = read();
   await Promise.allSettled([reading, vi.advanceTimersByTimeAsync(3 * LOG_SEARCH_SILENCE_MS)]);

@@ -1,4 +1,5 @@
-// The stack of the model, and its programs: a database, a web server with uploads, a migration and a scheduled job.
+// The stack of the model, and its programs: a database, a web server with uploads, a migration and
+// a scheduled job.
 import type { Random } from "@waggle/simkit";
 import type { StackSpec } from "@waggle/swarm-manager";
 import { SCHEDULE_LABEL, STANDBY_EVERY_LABEL, STANDBY_KEEP_LABEL } from "@waggle/swarm-state";
@@ -77,7 +78,10 @@ interface Program {
   owesRow?: boolean;
 }
 
-/** Writes as the running programs would. A volume contains only the number of its last write, because each byte takes time to copy. */
+/**
+ * Writes as the running programs would. A volume contains only the number of its last write,
+ * because each byte takes time to copy.
+ */
 export class Application {
   /** All programs that have started, oldest first. */
   readonly started: Program[] = [];

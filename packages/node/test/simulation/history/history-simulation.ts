@@ -1,4 +1,5 @@
-// Random commands on a stack that keeps writing. After each one, its data must be those that the model names.
+// Random commands on a stack that keeps writing. After each one, its data must be those that the
+// model names.
 import { createRandom } from "@waggle/simkit";
 import { messageOf } from "../../../src/base/errors.ts";
 import { createSimulatedSwarm, type SimulatedSwarm } from "../../../src/testing/index.ts";

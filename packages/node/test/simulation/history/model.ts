@@ -1,4 +1,5 @@
-// The reference model: which data each command must leave in the volumes. It knows nothing about points, stores or managers.
+// The reference model: which data each command must leave in the volumes. It knows nothing about
+// points, stores or managers.
 
 export const [ROWS, UPLOADS] = ["shop_rows", "shop_uploads"];
 export const VOLUMES = [ROWS, UPLOADS];
@@ -74,8 +75,9 @@ function describe(write: Write | undefined): string {
 }
 
 function isMigrated({ data }: Pick<State, "data">, { schema }: Revision): boolean {
-  for (let write = data[ROWS]; write; write = write.previous)
+  for (let write = data[ROWS]; write; write = write.previous) {
     if (write.writer === "migration" && write.revision === schema) return true;
+  }
   return false;
 }
 
@@ -99,7 +101,10 @@ export class Model {
     return this.#periods.at(-1)!;
   }
 
-  /** Where a rollback with data goes. Without a number, it completes a rollback that has left the data, or undoes the last change. */
+  /**
+   * Where a rollback with data goes. Without a number, it completes a rollback that has left the
+   * data, or undoes the last change.
+   */
   targetOf(named: number | undefined): Period {
     const { cause, rollbackTo } = this.current;
     const wanted = named ?? (cause === "rollback" ? rollbackTo : undefined);
@@ -134,10 +139,14 @@ export class Model {
     this.#periods.push({ ...deployed, cause, fromMs, firstData, beganMigrated });
   }
 
-  /** A dead node may have had any moment. A healthy one takes along only the data that were set aside on it. */
+  /**
+   * A dead node may have had any moment. A healthy one takes along only the data that were set
+   * aside on it.
+   */
   removeNode(id: string, isDead: boolean): void {
-    for (const { moment } of this.#periods)
+    for (const { moment } of this.#periods) {
       if (moment && (isDead || moment.asideOn?.includes(id))) moment.isPromised = false;
+    }
   }
 
   /** Whether a healthy swarm must accept a rollback with data to this revision. */
@@ -152,8 +161,9 @@ export class Model {
 
   /** Call it after each command, and after the checks of the data that the command names. */
   checkNothingElse(): void {
-    for (const [volume, after] of this.#replaced)
+    for (const [volume, after] of this.#replaced) {
       check(false, "no data go back unasked", `${volume}: ${describe(after.data[volume])}`);
+    }
     const { cause, revision, fromMs } = this.current;
     if (cause === "rollback with data") this.#checkWriters(revision, VOLUMES, fromMs);
   }
@@ -169,7 +179,10 @@ export class Model {
     }
   }
 
-  /** Checks a rollback with data, whose output has these times. Returns the instant of the data that it has set aside. */
+  /**
+   * Checks a rollback with data, whose output has these times. Returns the instant of the data that
+   * it has set aside.
+   */
   checkRolledBack(target: Deployed, times: ReadonlyMap<string, number>): number {
     const isWhole = VOLUMES.every((volume) => times.has(volume));
     check(isWhole, "a rollback restores all volumes", `only ${[...times.keys()].join()}`);
@@ -179,8 +192,9 @@ export class Model {
     const period = this.#lastPeriodOf(target);
     check(period?.moment !== undefined, "a rollback without a moment is refused", got);
     const { moment, beganMigrated } = period;
-    if (beganMigrated)
+    if (beganMigrated) {
       check(isMigrated({ data }, target.revision), "code gets its own migration", got);
+    }
     for (const { volume, after } of swaps) {
       this.#checkTime(volume, data[volume], times.get(volume)!);
       this.#checkWriters(target.revision, [volume], after.fromMs);
@@ -193,18 +207,22 @@ export class Model {
       : "a rollback gives the latest moment";
     const detail = `${got}; the moment is from ${timeText(fromMs)} to ${timeText(toMs)}`;
     const matches = (state: State, volume: string) => state.data[volume] === data[volume];
-    for (const volume of VOLUMES)
+    for (const volume of VOLUMES) {
       check(
         states.some((state) => matches(state, volume)),
         rule,
         detail,
       );
+    }
     const isOneInstant = states.some((state) => VOLUMES.every((volume) => matches(state, volume)));
     check(isOneInstant, "all volumes show one instant", detail);
     return swapMs;
   }
 
-  /** Whether the period began with the run of the migration on which a deployment of its revision relied. */
+  /**
+   * Whether the period began with the run of the migration on which a deployment of its revision
+   * relied.
+   */
   #hasMigrationRun({ revision, firstData }: Period): boolean {
     return this.#periods.some((deployed) => {
       if (deployed.cause !== "deployment" || deployed.revision !== revision) return false;
@@ -231,7 +249,10 @@ export class Model {
     }
   }
 
-  /** A rollback with data that keeps the code rejects the data. Only their own number brings them back. */
+  /**
+   * A rollback with data that keeps the code rejects the data. Only their own number brings them
+   * back.
+   */
   #lastPeriodOf(target: Deployed): Period | undefined {
     return this.#periods.findLast(({ number, revision }, at) => {
       const next = this.#periods[at + 1];

@@ -64,8 +64,9 @@ export async function homeOf({ control, hosts }: Session, name: string): Promise
 /** Shows the model what the volumes contain. */
 export async function readVolumes(session: Session): Promise<void> {
   const { model, application, swarm } = session;
-  for (const name of VOLUMES)
+  for (const name of VOLUMES) {
     model.read(name, application.contentOf(await homeOf(session, name), name), swarm.nowMs);
+  }
 }
 
 /** Whether all nodes run, and no standby has a problem. */

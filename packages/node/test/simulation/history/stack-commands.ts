@@ -21,7 +21,9 @@ export async function deploy(session: Session, change: "migration" | "variable" 
   await changeCode(session, `deploy a ${change}`, { spec: specOf(revision, settings) }, revision);
 }
 
-/** Returns to other code and leaves the data: by a rollback, or by a deployment of the same content. */
+/**
+ * Returns to other code and leaves the data: by a rollback, or by a deployment of the same content.
+ */
 export async function returnToCode(session: Session): Promise<void> {
   const { random, model, revisions, settings } = session;
   const numbers = await goodNumbers(session);
@@ -64,8 +66,9 @@ async function changeCode(session: Session, command: string, request: Request, r
 export async function rollBackWithData(session: Session): Promise<void> {
   const { random, swarm } = session;
   const numbers = await goodNumbers(session);
-  if (session.hosts.every((host) => host.isStarted) && random.chance(0.15))
+  if (session.hosts.every((host) => host.isStarted) && random.chance(0.15)) {
     await random.pick([runJob, runOneOff])(session);
+  }
   const named = random.chance(0.4) ? random.pick(numbers) : undefined;
   if (!(await changeData(session, "rollback with data", named)) || random.chance(0.6)) return;
   await swarm.sleep(random.range(200, 800));
@@ -111,7 +114,9 @@ async function changeData(session: Session, command: string, rollbackTo: number 
   return true;
 }
 
-/** Returns the deployment that has succeeded, which may be an automatic rollback, or else the error. */
+/**
+ * Returns the deployment that has succeeded, which may be an automatic rollback, or else the error.
+ */
 async function submit(
   session: Session,
   command: string,
@@ -131,8 +136,9 @@ async function submit(
     async () => (await latest()).state !== "deploying",
   );
   const ended = await latest();
-  for (const each of [begun, ended])
+  for (const each of [begun, ended]) {
     revisions.set(each.number, revisions.get(each.rollbackTo ?? 0) ?? revision);
+  }
   return ended.failure?.message ?? ended;
 }
 

@@ -17,8 +17,9 @@ export async function restore(session: Session): Promise<void> {
   const { id, atMs = 0 } = random.pick(entries);
   say(session, `volume restore ${name} ${id}, of ${timeText(atMs - EPOCH_MS)}`);
   const beganMs = session.swarm.nowMs;
-  if (!(await follow(session, "restore", () => control.restoreVolume!({ name, point: id }))))
+  if (!(await follow(session, "restore", () => control.restoreVolume!({ name, point: id })))) {
     return;
+  }
   model.checkRestored(name, atMs - EPOCH_MS, beganMs);
   await untilServing(session, "restore");
 }
@@ -58,12 +59,13 @@ export async function failOver(session: Session): Promise<void> {
   }
   await untilServing(session, "failover");
   if (dies) await endOutage(session, home);
-  for (const name of names)
+  for (const name of names) {
     await eventually(session, "points leave the volume's node after a failover", async () => {
       const { nodeId } = await homeOf(session, name);
       const points = await pointsOf(session, [name]);
       return points.every(({ id }) => points.some((at) => at.id === id && at.nodeId !== nodeId));
     });
+  }
 }
 
 async function endOutage(session: Session, host: SimulatedHost): Promise<void> {
@@ -109,7 +111,9 @@ async function replaceNode(session: Session, host: SimulatedHost): Promise<void>
   report(session, "removal succeeded");
 }
 
-/** Waits for the end of a move, restore or failover. Returns its first answer, if it has succeeded. */
+/**
+ * Waits for the end of a move, restore or failover. Returns its first answer, if it has succeeded.
+ */
 async function follow(session: Session, command: string, begin: () => Promise<Volume>) {
   const mayFail = !(await isHealthy(session)) || (await hasActiveJob(session));
   const result = await attempt(

@@ -142,10 +142,11 @@ test("crash loops on 150 nodes cause at most 25 notices a second, and no end of 
   const nodes = Array.from({ length: 150 }, (_, seed) =>
     createNode(1, { isAlone: true, scheduler, seed }),
   );
-  for (const [at, node] of nodes.entries())
+  for (const [at, node] of nodes.entries()) {
     node.onPublish = () => {
       for (const other of nodes) if (other !== node) other.notice.recordSender(String(at));
     };
+  }
   for (let second = 0; second < 60; second += 2) {
     for (const node of nodes) node.set("t0", "failed");
     nodes[0]!.pass(100);

@@ -33,9 +33,9 @@ function setup() {
     },
     remove: (id: string, by: "change" | "complete set") => {
       members.delete(id);
-      if (by === "change")
+      if (by === "change") {
         reachability.update({ complete: false, changed: [], removed: [`member/${id}`] });
-      else reachability.update({ complete: true, changed: [...members.values()], removed: [] });
+      } else reachability.update({ complete: true, changed: [...members.values()], removed: [] });
     },
   };
 }

@@ -18,10 +18,12 @@ export function describeReady(
   const list = (title: string, items: readonly string[]): void => {
     if (items.length > 0) lines.push(title, ...items);
   };
-  if (softState !== undefined)
+  if (softState !== undefined) {
     lines.push(`Lead:${softState.leader} State:${ROLES[softState.role]}`);
-  if (hardState !== undefined && hardState.term + hardState.vote + hardState.commit > 0)
+  }
+  if (hardState !== undefined && hardState.term + hardState.vote + hardState.commit > 0) {
     lines.push(`HardState ${describeHardState(hardState)}`);
+  }
   if (readStates.length > 0) lines.push(`ReadStates [${describeReads(readStates)}]`);
   list("Entries:", entries.map(describeEntry));
   if (snapshot !== undefined) lines.push(`Snapshot ${describeSnapshot(snapshot.metadata)}`);

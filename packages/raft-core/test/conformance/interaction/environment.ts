@@ -153,8 +153,9 @@ class Environment {
     };
     const index = wholeOf(test, "index") ?? 0;
     const bootstrapped = index > 0 || confState.voters.length + confState.learners.length > 0;
-    if (bootstrapped && index <= 1)
+    if (bootstrapped && index <= 1) {
       throw new CommandError("index must be specified as > 1 due to bootstrap");
+    }
     const snapshot = bootstrapped
       ? { index: logIndex(index), term: term(1), confState }
       : undefined;
@@ -183,8 +184,9 @@ class Environment {
   #deliver(test: Case): void {
     const name = valueOf(test, "type");
     const delivered = new Set(plainIds(test));
-    if (idsOf(test, "drop").some((id) => delivered.has(id)))
+    if (idsOf(test, "drop").some((id) => delivered.has(id))) {
       throw new DataDrivenError(test.line, "delivered and dropped at once");
+    }
     let count = 0;
     const handle = (id: NodeId, drop: boolean): void => {
       const parcels = messagesOf(this.#network, id, { name, drop });
@@ -217,15 +219,17 @@ class Environment {
 
   #setLevel(name: string): void {
     const level = LEVELS.find((known) => known === name.toUpperCase());
-    if (level === undefined)
+    if (level === undefined) {
       throw new CommandError(`log levels must be either of [${LEVELS.join(" ")}]`);
+    }
     this.#output.level = level;
   }
 
   #writeLog({ storage }: Node): void {
     const { firstIndex, lastIndex, entries } = storage;
-    if (lastIndex < firstIndex)
+    if (lastIndex < firstIndex) {
       this.#output.write(`log is empty: first index=${firstIndex}, last index=${lastIndex}`);
+    }
     for (const entry of entries) this.#output.write(`${describeEntry(entry)}\n`);
   }
 
@@ -238,8 +242,9 @@ class Environment {
   }
 
   #writeStatus({ core }: Node): void {
-    for (const peer of core.status().peers)
+    for (const peer of core.status().peers) {
       this.#output.write(`${peer.id}: ${describePeer(peer)}\n`);
+    }
   }
 
   #setTimeout(test: Case): void {
@@ -269,8 +274,9 @@ class Environment {
 
   #transfer(test: Case): void {
     const [from, to] = [idsOf(test, "from")[0], idsOf(test, "to")[0]];
-    if (from === undefined || to === undefined)
+    if (from === undefined || to === undefined) {
       throw new DataDrivenError(test.line, "from and to are needed");
+    }
     try {
       this.#node(test, from).core.transferLeadership(to);
     } catch (error) {
@@ -289,8 +295,9 @@ class Environment {
   #propose(test: Case): void {
     const { core } = this.#nodeAt(test, 0);
     const [, data, ...more] = test.args;
-    if (data === undefined || data.values.length > 0 || more.length > 0)
+    if (data === undefined || data.values.length > 0 || more.length > 0) {
       throw new DataDrivenError(test.line, "exactly one word to propose is needed");
+    }
     proposing(() => core.propose([new TextEncoder().encode(data.key)]));
   }
 
@@ -307,8 +314,9 @@ class Environment {
     const changes = parseChanges(test.input);
     if (typeof changes === "string") throw new CommandError(changes);
     const [only] = changes;
-    if (v1 && (changes.length !== 1 || transition !== "auto"))
+    if (v1 && (changes.length !== 1 || transition !== "auto")) {
       throw new CommandError("v1 conf change can only have one operation and no transition");
+    }
     const context = new Uint8Array(0);
     const draft: EntryDraft =
       v1 && only !== undefined
@@ -320,8 +328,9 @@ class Environment {
 
 function optionsOf(test: Case): Partial<RaftOptions> {
   const readOnly = valueOf(test, "read-only") ?? "safe";
-  if (readOnly !== "safe" && readOnly !== "lease-based")
+  if (readOnly !== "safe" && readOnly !== "lease-based") {
     throw new CommandError(`invalid read-only option "${readOnly}"`);
+  }
   const unlimited = Number.MAX_SAFE_INTEGER;
   // All of them, so that the reference's defaults hold, and none of this package's.
   return {

@@ -27,8 +27,9 @@ export class MemoryStorage {
 
   /** What is wrong; undefined when the snapshot replaced everything. */
   applySnapshot({ metadata }: Pick<Snapshot, "metadata">): string | undefined {
-    if (this.snapshot !== undefined && this.snapshot.index >= metadata.index)
+    if (this.snapshot !== undefined && this.snapshot.index >= metadata.index) {
       return "requested index is older than the existing snapshot";
+    }
     this.snapshot = metadata;
     this.#dummy = { index: metadata.index, term: metadata.term };
     this.#entries = [];
@@ -39,8 +40,9 @@ export class MemoryStorage {
     const fresh = added.filter(({ index }) => index > this.#dummy.index);
     const first = fresh[0];
     if (first === undefined) return;
-    if (first.index > this.lastIndex + 1)
+    if (first.index > this.lastIndex + 1) {
       throw new Error(`missing log entry [last: ${this.lastIndex}, append at: ${first.index}]`);
+    }
     this.#entries = [...this.#entries.filter(({ index }) => index < first.index), ...fresh];
   }
 
@@ -48,8 +50,9 @@ export class MemoryStorage {
   compact(through: LogIndex): string | undefined {
     if (through <= this.#dummy.index) return "requested index is unavailable due to compaction";
     const entry = this.#entries.find(({ index }) => index === through);
-    if (entry === undefined)
+    if (entry === undefined) {
       throw new Error(`compact ${through} is out of bound lastindex(${this.lastIndex})`);
+    }
     this.#dummy = { index: through, term: entry.term };
     this.#entries = this.#entries.filter(({ index }) => index > through);
     return undefined;

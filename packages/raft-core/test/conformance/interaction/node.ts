@@ -100,8 +100,9 @@ export class Node {
     this.#post = post;
     this.#history = [...(kept?.history ?? [snapshot ?? NOTHING])];
     this.#hardState = kept?.storage.hardState;
-    if (kept === undefined && snapshot !== undefined)
+    if (kept === undefined && snapshot !== undefined) {
       this.storage.applySnapshot({ metadata: snapshot });
+    }
     const { index: commit } = snapshot ?? NOTHING;
     const fresh = {
       hardState: { term: term(0), vote: 0 as NodeId, commit },
@@ -141,8 +142,9 @@ export class Node {
 
   #trace(event: RaftTrace): void {
     if (event.type === "sent") this.#sent.set(event.message, this.#sent.size);
-    if (event.type === "proposal-dropped" || event.type === "answer-dropped")
+    if (event.type === "proposal-dropped" || event.type === "answer-dropped") {
       this.#dropped.add(event.type);
+    }
     const line = logLine(event, this.id);
     if (line !== undefined) this.#output.log(line.level, line.text);
   }
@@ -158,8 +160,9 @@ export class Node {
     }
     this.#offerSnapshot();
     if (this.#dropped.has("answer-dropped")) return "raft: cannot step as peer not found";
-    if (parcel.type === "propose" && this.#dropped.has("proposal-dropped"))
+    if (parcel.type === "propose" && this.#dropped.has("proposal-dropped")) {
       return "raft proposal dropped";
+    }
     return undefined;
   }
 
@@ -211,8 +214,8 @@ export class Node {
   }
 
   /**
-   * The reference has two queues: answers, and all the rest. Here requests for votes wait for the disk as well, so the
-   * order of sending has to be found again.
+   * The reference has two queues: answers, and all the rest. Here requests for votes wait for the
+   * disk as well, so the order of sending has to be found again.
    */
   #inOrder({ messages, messagesAfterPersist, storage }: Ready): readonly Parcel[] {
     const sent = new Map(this.#sent);
@@ -237,8 +240,9 @@ export class Node {
       this.storage.append(entries);
       return;
     }
-    if (entries.length > 0)
+    if (entries.length > 0) {
       throw new CommandError("can't apply snapshot and entries at the same time");
+    }
     const fault = this.storage.applySnapshot(snapshot);
     if (fault !== undefined) throw new CommandError(fault);
   }
@@ -282,7 +286,10 @@ export class Node {
     }
   }
 
-  /** The reference asks for a snapshot when it needs one; this core wants to know the newest one beforehand. */
+  /**
+   * The reference asks for a snapshot when it needs one; this core wants to know the newest one
+   * beforehand.
+   */
   #offerSnapshot(): void {
     const { log } = this.state;
     const newest = this.#history.findLast(({ index }) => index <= log.applied);

@@ -1,7 +1,9 @@
 import { LEVELS } from "./log-lines.ts";
 import type { Level } from "./log-lines.ts";
 
-/** What a case answers: text and log lines, from a level on. At NONE nothing is kept, not even text. */
+/**
+ * What a case answers: text and log lines, from a level on. At NONE nothing is kept, not even text.
+ */
 export class Output {
   level: Level = "DEBUG";
   #text = "";

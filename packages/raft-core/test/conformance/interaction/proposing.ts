@@ -15,8 +15,9 @@ export function proposing(propose: () => void): void {
   try {
     propose();
   } catch (error) {
-    if (isRaftError(error) && DROPPED.has(error.code))
+    if (isRaftError(error) && DROPPED.has(error.code)) {
       throw new CommandError("raft proposal dropped");
+    }
     throw error;
   }
 }

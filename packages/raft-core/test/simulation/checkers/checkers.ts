@@ -18,8 +18,8 @@ import { Violation } from "./violation.ts";
 const START: Base = { index: 0, term: 0 };
 
 /**
- * Watches all members from outside: what they hand out, send, hold on their disks, apply and report. Knows nothing of
- * how they work, and looks again after every event.
+ * Watches all members from outside: what they hand out, send, hold on their disks, apply and
+ * report. Knows nothing of how they work, and looks again after every event.
  */
 export class Checkers {
   readonly #group: GroupView = new Map();
@@ -62,8 +62,9 @@ export class Checkers {
       this.#logs.load(view.durable, base, after);
     });
     this.#logs.load(view.written, base, after);
-    if (this.#commits.last === 0)
+    if (this.#commits.last === 0) {
       this.#commits.founded(base.index, view.written.hashAt(base.index)!);
+    }
     if (hardState !== undefined) view.durableHard = hardState;
     this.#elections.started(view);
     this.#commits.started(view);
@@ -81,10 +82,11 @@ export class Checkers {
     // At the start the state is not known yet; nothing below happens then.
     if (view.state === undefined) return;
     if (event.type === "commit") this.#commits.committed(view, event.index);
-    else if (event.type === "members" && view.state.role === "leader")
+    else if (event.type === "members" && view.state.role === "leader") {
       this.#commits.reconfigured(view);
-    else if (event.type === "transfer" && event.outcome === "started")
+    } else if (event.type === "transfer" && event.outcome === "started") {
       this.#timers.transferStarted(view);
+    }
   }
 
   /** The core hands out a snapshot and entries to be written. */
@@ -108,16 +110,18 @@ export class Checkers {
 
   #restored(view: MemberView, { metadata }: Snapshot): void {
     const known = view.durable.termAt(metadata.index) === metadata.term;
-    if (known && view.durable.last > metadata.index)
+    if (known && view.durable.last > metadata.index) {
       throw new Violation(`${view.id} drops its log after ${metadata.index} for a snapshot of it`);
+    }
     this.#logs.rebase(view.durable, metadata);
   }
 
   /** A message leaves for the network. */
   sends(message: Message): void {
     // A request for a transfer is sent in the name of its target.
-    if (message.type !== "transfer-leader" && message.term > 0)
+    if (message.type !== "transfer-leader" && message.term > 0) {
       this.#promises.sends(this.#view(message.from), message);
+    }
   }
 
   receives(id: NodeId, from: NodeId): void {
@@ -150,20 +154,26 @@ export class Checkers {
     const { maxCommittedBytesPerReady } = state!.options;
     // One entry may always be applied, however large.
     const bytes = entries.length > 1 ? encodedBytesOf(entries) : 1;
-    if (waitingBytes + bytes > maxCommittedBytesPerReady)
+    if (waitingBytes + bytes > maxCommittedBytesPerReady) {
       throw new Violation(`${id} is to apply ${waitingBytes + bytes} bytes at once`);
+    }
   }
 
-  /** State-machine safety: only what is committed and durable, and all members in the same state after it. */
+  /**
+   * State-machine safety: only what is committed and durable, and all members in the same state
+   * after it.
+   */
   applied(id: NodeId, index: number, state: number): void {
     const view = this.#view(id);
     const hash = this.#commits.hashAt(index);
     if (hash === undefined) throw new Violation(`${id} applies ${index}, which is not committed`);
-    if (!view.durable.holds(index, hash))
+    if (!view.durable.holds(index, hash)) {
       throw new Violation(`${id} applies ${index}, and its disk holds something else`);
+    }
     const known = this.#states.get(index);
-    if (known !== undefined && known !== state)
+    if (known !== undefined && known !== state) {
       throw new Violation(`state-machine safety: ${id} differs from another after ${index}`);
+    }
     this.#states.set(index, state);
     view.appIndex = index;
   }

@@ -9,7 +9,10 @@ interface Seen {
   term: number;
 }
 
-/** One leader per term, elected by a quorum; one vote per member and term, across restarts; terms never go back. */
+/**
+ * One leader per term, elected by a quorum; one vote per member and term, across restarts; terms
+ * never go back.
+ */
 export class ElectionChecker {
   readonly #leaders = new Map<number, NodeId>();
   /** By term: who promised its vote to whom. */
@@ -22,15 +25,20 @@ export class ElectionChecker {
     return this.#leaders.get(term);
   }
 
-  /** A member starts, or starts again: in no term before what it promised, and with the vote that it gave. */
+  /**
+   * A member starts, or starts again: in no term before what it promised, and with the vote that it
+   * gave.
+   */
   started({ id, state }: MemberView): void {
     const { term, vote } = state!;
     const promised = this.#promised.get(id) ?? 0;
-    if (term < promised)
+    if (term < promised) {
       throw new Violation(`${id} starts in term ${term} and promised in ${promised}`);
+    }
     const given = this.#votes.get(term)?.get(id);
-    if (given !== undefined && given !== vote)
+    if (given !== undefined && given !== vote) {
       throw new Violation(`${id} forgot in term ${term} that it voted for ${given}`);
+    }
     this.#seen.set(id, { role: "follower", term });
   }
 
@@ -44,8 +52,9 @@ export class ElectionChecker {
     const votes = this.#votes.get(term) ?? new Map<NodeId, NodeId>();
     this.#votes.set(term, votes);
     const given = votes.get(from) ?? candidate;
-    if (given !== candidate)
+    if (given !== candidate) {
       throw new Violation(`${from} votes in term ${term} for ${candidate} after ${given}`);
+    }
     votes.set(from, candidate);
   }
 
@@ -53,8 +62,9 @@ export class ElectionChecker {
   observe(view: MemberView): boolean {
     const { term, role } = view.state!;
     const seen = this.#seen.get(view.id)!;
-    if (term < seen.term)
+    if (term < seen.term) {
       throw new Violation(`term of ${view.id} went back from ${seen.term} to ${term}`);
+    }
     const isNew = seen.role !== role || seen.term !== term;
     if (isNew && (role === "candidate" || role === "pre-candidate")) this.#mayCampaign(view);
     seen.role = role;
@@ -64,27 +74,34 @@ export class ElectionChecker {
     return true;
   }
 
-  /** A candidate is a voter as far as it knows, and knows the members as of all that it knows to be committed. */
+  /**
+   * A candidate is a voter as far as it knows, and knows the members as of all that it knows to be
+   * committed.
+   */
   #mayCampaign({ id, state, written }: MemberView): void {
     const { configuration, log } = state!;
-    if (!configuration.incoming.has(id) && !configuration.outgoing.has(id))
+    if (!configuration.incoming.has(id) && !configuration.outgoing.has(id)) {
       throw new Violation(`${id} campaigns and is no voter`);
-    if (isHandedOut(state!) && written.hasChange(log.applied, log.committed))
+    }
+    if (isHandedOut(state!) && written.hasChange(log.applied, log.committed)) {
       throw new Violation(`${id} campaigns before it applied a committed change of the members`);
+    }
   }
 
   #won({ id, state, durableHard }: MemberView): void {
     const { term, configuration } = state!;
     const known = this.#leaders.get(term) ?? id;
-    if (known !== id)
+    if (known !== id) {
       throw new Violation(`election safety: ${known} and ${id} both lead term ${term}`);
+    }
     this.#leaders.set(term, id);
     const votes = this.#votes.get(term);
     const votedFor = (voter: NodeId): boolean =>
       voter === id
         ? durableHard.term === term && durableHard.vote === id
         : votes?.get(voter) === id;
-    if (!isQuorum(configuration, votedFor))
+    if (!isQuorum(configuration, votedFor)) {
       throw new Violation(`election safety: ${id} leads term ${term} without a quorum of votes`);
+    }
   }
 }

@@ -46,12 +46,15 @@ export class LogMirror {
     return index < this.#base || this.hashAt(index) === hash;
   }
 
-  /** Puts an entry in its place; what stood there or after it is gone. Returns the hash up to it. */
+  /**
+   * Puts an entry in its place; what stood there or after it is gone. Returns the hash up to it.
+   */
   write(entry: Entry): number {
     const at = entry.index - this.#base;
     const before = this.#hashes[at - 1];
-    if (at < 1 || before === undefined)
+    if (at < 1 || before === undefined) {
       throw new Violation(`log matching: ${entry.index} is written with a gap`);
+    }
     const position = hashNumber(hashNumber(before, entry.index), entry.term);
     const hash = hashBytes(hashNumber(position, KINDS[entry.kind]), entry.data);
     this.#terms.length = at;

@@ -8,8 +8,8 @@ import { Violation } from "./violation.ts";
 const TERMS_MAX = 65_536;
 
 /**
- * Log matching (equal index and term, equal log up to there); leaders only append, and only leaders make entries; at most
- * one change of the members under way.
+ * Log matching (equal index and term, equal log up to there); leaders only append, and only leaders
+ * make entries; at most one change of the members under way.
  */
 export class LogChecker {
   readonly #elections: ElectionChecker;
@@ -37,22 +37,26 @@ export class LogChecker {
   }
 
   #checkOwn({ id, written, appIndex }: MemberView, { index, kind }: Entry): void {
-    if (index !== written.last + 1)
+    if (index !== written.last + 1) {
       throw new Violation(`leader append-only: ${id} overwrites ${index} of its own log`);
-    if (kind !== "normal" && written.hasChange(appIndex, index))
+    }
+    if (kind !== "normal" && written.hasChange(appIndex, index)) {
       throw new Violation(
         `configuration: ${id} proposes a change at ${index} while another is not applied`,
       );
+    }
   }
 
   #samePrefix(id: NodeId, { index, term }: Base, hash: number): void {
     const key = index * TERMS_MAX + term;
     const known = this.#prefixes.get(key);
     if (known === hash) return;
-    if (known !== undefined)
+    if (known !== undefined) {
       throw new Violation(`log matching: ${id} at ${index}:${term} differs from another`);
-    if (this.#elections.leaderOf(term) !== id)
+    }
+    if (this.#elections.leaderOf(term) !== id) {
       throw new Violation(`log matching: ${id} has ${index}:${term}, which no leader wrote`);
+    }
     this.#prefixes.set(key, hash);
   }
 
@@ -61,8 +65,9 @@ export class LogChecker {
     const key = base.index * TERMS_MAX + base.term;
     let hash = this.#prefixes.get(key);
     if (hash === undefined) {
-      if (base.index > 1)
+      if (base.index > 1) {
         throw new Violation(`log matching: a log begins at unknown ${base.index}:${base.term}`);
+      }
       hash = base.index;
       this.#prefixes.set(key, hash);
     }

@@ -35,8 +35,9 @@ export class ProgressChecker {
     let moved = reign.configuration !== state.configuration;
     reign.configuration = state.configuration;
     for (const [id, peer] of state.progress) {
-      if (peer.match >= peer.next)
+      if (peer.match >= peer.next) {
         throw new Violation(`${view.id} would send ${peer.next} to ${id}, which has ${peer.match}`);
+      }
       if (reign.matches.get(id) === peer.match) continue;
       reign.matches.set(id, peer.match);
       moved = true;
@@ -44,8 +45,9 @@ export class ProgressChecker {
     }
     if (moved) commitsAll(state, reign.first);
     const { uncommittedBytes, options } = state;
-    if (uncommittedBytes > options.maxUncommittedBytes + PROPOSAL_BYTES_MAX)
+    if (uncommittedBytes > options.maxUncommittedBytes + PROPOSAL_BYTES_MAX) {
       throw new Violation(`${view.id} lets ${uncommittedBytes} bytes wait for their commit`);
+    }
   }
 
   #holds({ id: leader, state, written }: MemberView, id: NodeId, match: number): void {
@@ -53,8 +55,9 @@ export class ProgressChecker {
     // One that went on to another term may have been told to drop what never was committed.
     if (match === 0 || peer === undefined || peer.durableHard.term > state!.term) return;
     const hash = written.hashAt(match);
-    if (hash !== undefined && !peer.durable.holds(match, hash))
+    if (hash !== undefined && !peer.durable.holds(match, hash)) {
       throw new Violation(`${leader} believes that ${id} has ${match}, which its disk has not`);
+    }
   }
 }
 
@@ -65,6 +68,7 @@ function commitsAll({ id, configuration, progress, log }: CoreState, firstOwn: n
   const next = Math.max(log.committed + 1, firstOwn);
   const isVoter = configuration.incoming.has(id) || configuration.outgoing.has(id);
   if (next > log.lastIndex || !isVoter) return;
-  if (isQuorum(configuration, (voter) => (progress.get(voter)?.match ?? 0) >= next))
+  if (isQuorum(configuration, (voter) => (progress.get(voter)?.match ?? 0) >= next)) {
     throw new Violation(`${id} does not commit ${next}, which a quorum holds`);
+  }
 }

@@ -40,17 +40,20 @@ export class PromiseChecker {
   }
 
   #durableTerm({ id, durableHard }: MemberView, { type, term }: Message): void {
-    if (durableHard.term < term)
+    if (durableHard.term < term) {
       throw new Violation(`${id} sends a ${type} of term ${term}, its disk is in another`);
+    }
     this.#elections.promised(id, term);
   }
 
   #durableVote(view: MemberView, message: Message, candidate: MemberView["id"]): void {
     this.#durableTerm(view, message);
     const { term, vote } = view.durableHard;
-    // In a later term the vote was cast and its answer is late: it waited for the disk behind other writes.
-    if (term === message.term && vote !== candidate)
+    // In a later term the vote was cast and its answer is late: it waited for the disk behind other
+    // writes.
+    if (term === message.term && vote !== candidate) {
       throw new Violation(`${view.id} promises its vote to ${candidate} before its disk has it`);
+    }
     this.#elections.voted(message, candidate);
   }
 
@@ -66,12 +69,14 @@ export class PromiseChecker {
     const { index, term, to } = message;
     // An answer that is late by itself: the disk has gone on to another term.
     if (index === 0 || durableHard.term !== term) return;
-    if (durable.last < index)
+    if (durable.last < index) {
       throw new Violation(`${id} acknowledges ${index}, its disk ends at ${durable.last}`);
+    }
     const leader = this.#group.get(to);
     if (leader?.state?.role !== "leader" || leader.state.term !== term) return;
     const expected = leader.written.hashAt(index);
-    if (expected !== undefined && !durable.holds(index, expected))
+    if (expected !== undefined && !durable.holds(index, expected)) {
       throw new Violation(`${id} acknowledges ${index} and holds another log than ${to}`);
+    }
   }
 }

@@ -16,11 +16,13 @@ export class ReadChecker {
   }
 
   answered(id: NodeId, index: number, least: number): void {
-    if (index < least)
+    if (index < least) {
       throw new Violation(
         `stale read: ${id} may read at ${index}, ${least} was committed before it asked`,
       );
-    if (index > this.#commits.last)
+    }
+    if (index > this.#commits.last) {
       throw new Violation(`${id} may read at ${index}, which nobody committed`);
+    }
   }
 }

@@ -13,7 +13,10 @@ interface Clock {
   readonly heard: Map<NodeId, number>;
 }
 
-/** A leader does not wait for ever: not for the target of a transfer, and not for a quorum that it checks. */
+/**
+ * A leader does not wait for ever: not for the target of a transfer, and not for a quorum that it
+ * checks.
+ */
 export class TimerChecker {
   readonly #clocks = new Map<NodeId, Clock>();
 
@@ -43,8 +46,9 @@ export class TimerChecker {
     clock.ticks += 1;
     const { role, transferee, configuration, options } = state!;
     if (role !== "leader") return;
-    if (transferee !== 0 && clock.ticks > clock.transferSince + options.electionTicks)
+    if (transferee !== 0 && clock.ticks > clock.transferSince + options.electionTicks) {
       throw new Violation(`${id} waits for ${transferee} to lead beyond an election timeout`);
+    }
     if (clock.configuration !== configuration) {
       // A new term, or new members: everybody has a period of grace.
       clock.configuration = configuration;
@@ -52,7 +56,8 @@ export class TimerChecker {
     }
     const since = clock.ticks - 2 * options.electionTicks - 1;
     const isHeard = (peer: NodeId): boolean => peer === id || (clock.heard.get(peer) ?? 0) >= since;
-    if (options.checkQuorum && !isQuorum(configuration, isHeard))
+    if (options.checkQuorum && !isQuorum(configuration, isHeard)) {
       throw new Violation(`${id} leads on without having heard from a quorum`);
+    }
   }
 }

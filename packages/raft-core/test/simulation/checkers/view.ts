@@ -36,7 +36,10 @@ export function isHandedOut({ log }: CoreState): boolean {
   return !log.hasUnwritten && log.unstable.unwrittenSnapshot === undefined;
 }
 
-/** A plain count, apart from the core's own: do the members for whom it holds make a majority of this half? */
+/**
+ * A plain count, apart from the core's own: do the members for whom it holds make a majority of
+ * this half?
+ */
 function isMajority(voters: ReadonlySet<NodeId>, holds: (id: NodeId) => boolean): boolean {
   let count = 0;
   for (const id of voters) if (holds(id)) count += 1;

@@ -11,7 +11,9 @@ export const AUTH_TAG_BYTES = 16;
 /** Bytes of the random salt for deriving a file's key. */
 export const KEY_SALT_BYTES = 16;
 
-/** Identifies a piece (a separately encrypted chunk) of a file. It must be unique within the file. */
+/**
+ * Identifies a piece (a separately encrypted chunk) of a file. It must be unique within the file.
+ */
 export interface CipherChunkId {
   /** 1 for the final piece of a file whose end is marked, otherwise 0. */
   readonly kind: 0 | 1;
@@ -21,10 +23,11 @@ export interface CipherChunkId {
 /**
  * Encrypts the pieces of one file with AES-256-GCM.
  *
- * Each file has its own key. It is derived (HKDF-SHA-256) from the data key, 16 random bytes and the file's header. So
- * no two files share a key, and a modified header makes decryption fail. The nonce is a counter of the pieces. It never
- * repeats for a key: only one process writes a file, from its beginning (a reopened store starts a new segment), and
- * the counter increases even if a write fails.
+ * Each file has its own key. It is derived (HKDF-SHA-256) from the data key, 16 random bytes and
+ * the file's header. So no two files share a key, and a modified header makes decryption fail. The
+ * nonce is a counter of the pieces. It never repeats for a key: only one process writes a file,
+ * from its beginning (a reopened store starts a new segment), and the counter increases even if a
+ * write fails.
  */
 export class FileCipher {
   readonly #key: KeyObject;
@@ -35,8 +38,8 @@ export class FileCipher {
   }
 
   /**
-   * Encrypts a piece; the result is {@link AUTH_TAG_BYTES} longer. `additionalData` is authenticated data, which must be the same
-   * for {@link open}.
+   * Encrypts a piece; the result is {@link AUTH_TAG_BYTES} longer. `additionalData` is
+   * authenticated data, which must be the same for {@link open}.
    */
   seal(piece: CipherChunkId, additionalData: Uint8Array, plain: Uint8Array): Uint8Array {
     const cipher = createCipheriv("aes-256-gcm", this.#key, nonceOf(piece));

@@ -34,7 +34,8 @@ export class KeyRing {
   }
 
   /**
-   * Reads and unwraps the keys without changing anything. Empty if there are none yet. @throws RaftStoreError
+   * Reads and unwraps the keys without changing anything. Empty if there are none yet.
+   * @throws RaftStoreError
    * `corrupt`, `wrong-key`.
    */
   static async load(location: KeyLocation): Promise<KeyRing> {
@@ -64,14 +65,16 @@ export class KeyRing {
   /** @throws RaftStoreError `wrong-key` if the data key is missing. */
   cipher(file: string, key: FileKey, header: Uint8Array): FileCipher {
     const dataKey = this.#keys.get(key.id);
-    if (dataKey === undefined)
+    if (dataKey === undefined) {
       throw wrongKey(file, `data key ${key.id} is missing in ${KEYS_NAME}`);
+    }
     return new FileCipher(dataKey, key.salt, header);
   }
 
   /**
-   * Adds a new data key and wraps all data keys with the provider's current key. Durable when it resolves; the
-   * provider's previous key is then no longer needed. @throws RaftStoreError `wrong-key`, `too-large`, and errors of
+   * Adds a new data key and wraps all data keys with the provider's current key. Durable when it
+   * resolves; the provider's previous key is then no longer needed.
+   * @throws RaftStoreError `wrong-key`, `too-large`, and errors of
    * the file system.
    */
   async rotate(): Promise<void> {

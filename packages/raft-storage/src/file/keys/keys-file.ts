@@ -4,8 +4,8 @@ import { KEY_ID_BYTES_MAX, KEYS_MAX, WRAPPED_KEY_BYTES_MAX } from "../../limits.
 import { readU16, readU32 } from "../../internal/integers.ts";
 
 /**
- * The data keys of a store, each wrapped by the key provider. All numbers are little-endian. The file is replaced as a
- * whole by renaming.
+ * The data keys of a store, each wrapped by the key provider. All numbers are little-endian. The
+ * file is replaced as a whole by renaming.
  *
  * ```
  *  0  magic "WAGGKEYS"
@@ -55,8 +55,9 @@ export function decodeKeys(bytes: Uint8Array): readonly StoredKey[] | string {
   const end = bytes.byteLength - CRC_BYTES;
   if (end < HEAD_BYTES) return "the file is shorter than its header";
   if (readU32(bytes, end) !== crc32(bytes.subarray(0, end))) return "the checksum does not match";
-  if (Buffer.from(bytes.subarray(0, 8)).toString("latin1") !== MAGIC)
+  if (Buffer.from(bytes.subarray(0, 8)).toString("latin1") !== MAGIC) {
     return "this is not a key file";
+  }
   const version = readU32(bytes, 8);
   if (version !== VERSION) return `unknown format version ${version}`;
   const count = readU32(bytes, 12);

@@ -10,15 +10,15 @@ export interface WrappedKey {
 }
 
 /**
- * Encrypts the data keys of a store, with keys from a file in another place, a device or a key service. If it throws,
- * the call of the store is rejected.
+ * Encrypts the data keys of a store, with keys from a file in another place, a device or a key
+ * service. If it throws, the call of the store is rejected.
  */
 export interface KeyProvider {
   /** Encrypts a data key of 32 bytes with the current key. */
   wrap(dataKey: Uint8Array): Promise<WrappedKey>;
   /**
-   * Decrypts the result of {@link KeyProvider.wrap}, including earlier ones. Must throw for a wrong key, never return
-   * wrong data.
+   * Decrypts the result of {@link KeyProvider.wrap}, including earlier ones. Must throw for a wrong
+   * key, never return wrong data.
    */
   unwrap(wrapped: WrappedKey): Promise<Uint8Array>;
 }
@@ -35,8 +35,9 @@ const TAG_BYTES = 16;
 const KEY_BYTES = 32;
 
 /**
- * Creates a provider that uses AES-256-GCM with the given keys. `held` is called each time, so you can add a key while
- * the store is open. Random nonces are safe here, because a key encrypts only a few data keys.
+ * Creates a provider that uses AES-256-GCM with the given keys. `held` is called each time, so you
+ * can add a key while the store is open. Random nonces are safe here, because a key encrypts only a
+ * few data keys.
  */
 export function createKeyProvider(held: () => HeldKeys): KeyProvider {
   const keyOf = (id: string): Uint8Array => {

@@ -3,7 +3,10 @@ import { encodeSegmentHeader, type SegmentHeader } from "../segment/format.ts";
 import type { KeyRing } from "./key-ring.ts";
 import { wrongKey } from "../../errors.ts";
 
-/** Returns the cipher of a segment; undefined if it is not encrypted. @throws RaftStoreError `wrong-key`. */
+/**
+ * Returns the cipher of a segment; undefined if it is not encrypted.
+ * @throws RaftStoreError `wrong-key`.
+ */
 export function segmentCipher(
   keys: KeyRing | undefined,
   file: string,

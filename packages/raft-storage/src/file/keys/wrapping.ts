@@ -7,7 +7,8 @@ import { KEY_ID_BYTES_MAX, KEY_PROVIDER_SLOW_MS, WRAPPED_KEY_BYTES_MAX } from ".
 export const DATA_KEY_BYTES = 32;
 
 /**
- * Wraps a data key and verifies that the provider can unwrap it. Otherwise total data loss would go unnoticed until the store is next opened.
+ * Wraps a data key and verifies that the provider can unwrap it. Otherwise total data loss would go
+ * unnoticed until the store is next opened.
  * @throws RaftStoreError `wrong-key`, `too-large`.
  */
 export async function wrapKey(
@@ -70,8 +71,9 @@ async function callProvider<T>(
 
 function checkSize({ keyId, bytes }: WrappedKey): void {
   const idBytes = Buffer.byteLength(keyId);
-  if (idBytes >= 1 && idBytes <= KEY_ID_BYTES_MAX && bytes.byteLength <= WRAPPED_KEY_BYTES_MAX)
+  if (idBytes >= 1 && idBytes <= KEY_ID_BYTES_MAX && bytes.byteLength <= WRAPPED_KEY_BYTES_MAX) {
     return;
+  }
   throw new RaftStoreError(
     "too-large",
     "the key provider returned a wrapped key that is too long, or an invalid key id",

@@ -5,8 +5,8 @@ import { crc32OfU32 } from "../../internal/crc32.ts";
 import { readU32, readU64, writeU32, writeU64 } from "../../internal/integers.ts";
 
 /**
- * The log on disk. A segment is a file of fixed size, filled with zeros in advance, so that appends do not change file
- * system metadata. All numbers are little-endian.
+ * The log on disk. A segment is a file of fixed size, filled with zeros in advance, so that appends
+ * do not change file system metadata. All numbers are little-endian.
  *
  * ```
  * segment header, 64 bytes                        record, a multiple of 8 bytes
@@ -22,13 +22,14 @@ import { readU32, readU64, writeU32, writeU64 } from "../../internal/integers.ts
  * 60  u32 crc32 of bytes 0..60
  * ```
  *
- * A record is one group commit and contains complete batches; its checksum makes it atomic. The checksum includes salt
- * and offset, so a record is valid only in its original place. Old data, or an entry that contains a copy of a log, is
- * never mistaken for a record. `durable` distinguishes an incomplete write from damage: an invalid record at offset X
- * is an incomplete write, unless a later record says that X had been synced.
+ * A record is one group commit and contains complete batches; its checksum makes it atomic. The
+ * checksum includes salt and offset, so a record is valid only in its original place. Old data, or
+ * an entry that contains a copy of a log, is never mistaken for a record. `durable` distinguishes
+ * an incomplete write from damage: an invalid record at offset X is an incomplete write, unless a
+ * later record says that X had been synced.
  *
- * An encrypted body is one piece (see keys/cipher.ts) that is bound to its offset and header. The checksum covers the
- * encrypted data, so damage can be detected without a key.
+ * An encrypted body is one piece (see keys/cipher.ts) that is bound to its offset and header. The
+ * checksum covers the encrypted data, so damage can be detected without a key.
  */
 export const SEGMENT_HEADER_BYTES = 64;
 /** Length of a record's header. */
@@ -83,10 +84,12 @@ export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
 /** Decodes a segment header. Returns an error message if it is invalid. */
 export function decodeSegmentHeader(bytes: Uint8Array): SegmentHeader | string {
   if (bytes.byteLength < SEGMENT_HEADER_BYTES) return "the file is shorter than its header";
-  if (MAGIC.some((byte, at) => bytes[at] !== byte))
+  if (MAGIC.some((byte, at) => bytes[at] !== byte)) {
     return "the file does not start with the expected magic bytes";
-  if (readU32(bytes, 60) !== crc32(bytes.subarray(0, 60)))
+  }
+  if (readU32(bytes, 60) !== crc32(bytes.subarray(0, 60))) {
     return "the checksum of the header does not match";
+  }
   const version = readU32(bytes, 8);
   if (version !== VERSION_PLAIN && version !== VERSION_SEALED) {
     return `unknown format version ${version}`;
@@ -115,8 +118,8 @@ export interface RecordLocation {
 }
 
 /**
- * Encrypts the body, if required, and fills in the header. The plain body must already be after the space for the
- * header.
+ * Encrypts the body, if required, and fills in the header. The plain body must already be after the
+ * space for the header.
  */
 export function sealRecord(record: Uint8Array, plainBytes: number, place: RecordLocation): void {
   const { seal, offset, durable } = place;
@@ -165,7 +168,10 @@ export function recordAt(
   return { body, durable, piece: readU32(segment, offset + 12), end };
 }
 
-/** Searches for a record that proves that an invalid record before it had been synced. Returns its offset, if any. */
+/**
+ * Searches for a record that proves that an invalid record before it had been synced. Returns its
+ * offset, if any.
+ */
 export function findCorruptionProof(
   segment: Uint8Array,
   bad: number,

@@ -123,7 +123,10 @@ export function batchBytes({ entries, hardState }: AppendBatch): number {
   return bytes;
 }
 
-/** Whether an entry has the same term and kind as the previous one, and so can use the short "next entry" encoding. */
+/**
+ * Whether an entry has the same term and kind as the previous one, and so can use the short "next
+ * entry" encoding.
+ */
 function isNext(entry: Entry, previous: Entry | undefined): boolean {
   return previous?.term === entry.term && previous.kind === entry.kind;
 }
@@ -305,8 +308,8 @@ class Cursor {
     return { kind, term, index: logIndex(index + 1), data: this.#data(this.u32()) };
   }
 
-  // Returns a view, because copying would take longer than everything else. A retained entry therefore keeps its whole
-  // segment in memory.
+  // Returns a view, because copying would take longer than everything else. A retained entry
+  // therefore keeps its whole segment in memory.
   #data(length: number): Uint8Array {
     const start = this.#bytes.byteOffset + this.#offset;
     return new Uint8Array(this.#buffer, start, this.#take(length) ? length : 0);

@@ -31,7 +31,10 @@ export interface Commit {
   readonly sync: boolean;
 }
 
-/** The list of segments. Data is appended to the last one; whole segments are deleted from the front. */
+/**
+ * The list of segments. Data is appended to the last one; whole segments are deleted from the
+ * front.
+ */
 export class SegmentLog {
   readonly #deps: SegmentLogDependencies;
   #segments: SegmentSummary[];
@@ -54,8 +57,8 @@ export class SegmentLog {
   }
 
   /**
-   * Appends one record, and makes everything durable if requested. Returns undefined if it completed synchronously.
-   * File system errors are thrown unchanged.
+   * Appends one record, and makes everything durable if requested. Returns undefined if it
+   * completed synchronously. File system errors are thrown unchanged.
    */
   commit(commit: Commit): Promise<void> | undefined {
     const { body, indexMax, sync } = commit;

@@ -19,7 +19,10 @@ export interface PreallocatorOptions {
   readonly onAllocationFailed: (cause: unknown) => void;
 }
 
-/** Preallocates the next segment file, so that appends do not wait for it and a full disk is detected while the current segment still has space. */
+/**
+ * Preallocates the next segment file, so that appends do not wait for it and a full disk is
+ * detected while the current segment still has space.
+ */
 export class SegmentPreallocator {
   readonly #options: PreallocatorOptions;
   #nextFile: Promise<PreallocatedFile | undefined> | undefined;
@@ -30,7 +33,8 @@ export class SegmentPreallocator {
   }
 
   /**
-   * Called when the current segment is written up to `end`. Starts to prepare the next file in the background once the segment is half full.
+   * Called when the current segment is written up to `end`. Starts to prepare the next file in the
+   * background once the segment is half full.
    */
   prepare(end: number): void {
     const { segmentBytes, onAllocationFailed } = this.#options;
@@ -44,7 +48,10 @@ export class SegmentPreallocator {
     });
   }
 
-  /** Returns a file of at least this size: the prepared one, or a new one. Throws file system errors. */
+  /**
+   * Returns a file of at least this size: the prepared one, or a new one. Throws file system
+   * errors.
+   */
   async take(bytes: number): Promise<PreallocatedFile> {
     const spare = await this.#nextFile;
     this.#nextFile = undefined;

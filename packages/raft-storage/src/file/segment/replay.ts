@@ -56,8 +56,9 @@ export class LogReplay {
   #takeEntry(entry: Entry): string | undefined {
     const first = this.#entries[0]?.index ?? entry.index;
     const next = first + this.#entries.length;
-    if (entry.index > next)
+    if (entry.index > next) {
       return `entries are missing: entry ${entry.index} follows entry ${next - 1}`;
+    }
     if (entry.index < next) this.#entries.length = Math.max(entry.index - first, 0);
     this.#entries.push(entry);
     return undefined;

@@ -27,8 +27,9 @@ async function* readAhead(
   { vfs, directory }: LogLocation,
   segments: readonly NamedSegment[],
 ): AsyncGenerator<ReadSegment> {
-  // Allocates all buffers at the start, while the heap is small: V8 scans its whole heap for each 64 MiB or so of
-  // external memory, and the heap grows with each entry. The memory is used only when a buffer is filled.
+  // Allocates all buffers at the start, while the heap is small: V8 scans its whole heap for each
+  // 64 MiB or so of external memory, and the heap grows with each entry. The memory is used only
+  // when a buffer is filled.
   const waiting = segments.map((segment) => ({
     segment,
     readBuffer: new Uint8Array(segment.fileBytes),
@@ -124,12 +125,14 @@ export async function readHeaders(
 }
 
 /**
- * Reads all records in order and finds the end of the log. Throws if `visit` rejects a record, and if data is damaged.
+ * Reads all records in order and finds the end of the log. Throws if `visit` rejects a record, and
+ * if data is damaged.
  *
- * An invalid record is an incomplete write, and so the end of the log, unless something proves that it had been synced:
- * a following segment, which is created only after everything before it is synced, or a later record, because each
- * record states how far the log was synced. Zeros, a wrong checksum or the end of the file prove nothing: disks write
- * sectors in any order, and damage can look like anything.
+ * An invalid record is an incomplete write, and so the end of the log, unless something proves that
+ * it had been synced: a following segment, which is created only after everything before it is
+ * synced, or a later record, because each record states how far the log was synced. Zeros, a wrong
+ * checksum or the end of the file prove nothing: disks write sectors in any order, and damage can
+ * look like anything.
  * @throws RaftStoreError `corrupt`.
  */
 export async function walkLog(
@@ -152,7 +155,8 @@ export async function walkLog(
     const cipher = segmentCipher(location.keys, path, segment.header);
     const isLast = segment === segments.at(-1);
     end = walkSegment({ path, segment, cipher, bytes, isLast, from: undefined }, visit);
-    // A running store may have been writing while the file was read, which looks like damage. Read it again: only real damage stays at the same offset.
+    // A running store may have been writing while the file was read, which looks like damage. Read
+    // it again: only real damage stays at the same offset.
     while (end.proof !== undefined) {
       const from: WalkedSegment = end;
       const again = await readWhole(location.vfs, path, new Uint8Array(segment.fileBytes));
@@ -166,7 +170,8 @@ export async function walkLog(
   return end;
 }
 
-// Checks that a segment ends where its successor says. A successor is created only once all of the segment's records are durable.
+// Checks that a segment ends where its successor says. A successor is created only once all of the
+// segment's records are durable.
 function checkSuccession(path: string, end: LogEnd, next: SegmentHeader): void {
   if (next.sequence !== end.header.sequence + 1) {
     throw corrupt(path, 0, `segment ${end.header.sequence + 1} is missing`);

@@ -19,14 +19,18 @@ import type { LogEnd } from "./walk.ts";
 /** Number of the first encrypted piece of a segment. */
 export const FIRST_PIECE = 0;
 
-/** Where a writer continues, and its cipher. An encrypted segment must not have been written by another process. */
+/**
+ * Where a writer continues, and its cipher. An encrypted segment must not have been written by
+ * another process.
+ */
 export interface WriterEnd extends Omit<LogEnd, "torn"> {
   readonly cipher: FileCipher | undefined;
 }
 
 /**
- * Writes the current segment. Records are collected in memory. A durable write includes all data since the last
- * successful one, so it does not rely on data that a failed write may have left in a cache.
+ * Writes the current segment. Records are collected in memory. A durable write includes all data
+ * since the last successful one, so it does not rely on data that a failed write may have left in a
+ * cache.
  */
 export class SegmentWriter {
   readonly sequence: number;
@@ -87,9 +91,10 @@ export class SegmentWriter {
   }
 
   /**
-   * Appends a record; check {@link hasSpace} first. With `sync`, it and all earlier records become durable. Otherwise,
-   * it may stay in memory until the next sync. Returns undefined if it completed synchronously, which avoids the cost
-   * of promises. If the disk is full, the log is unchanged for readers.
+   * Appends a record; check {@link hasSpace} first. With `sync`, it and all earlier records become
+   * durable. Otherwise, it may stay in memory until the next sync. Returns undefined if it
+   * completed synchronously, which avoids the cost of promises. If the disk is full, the log is
+   * unchanged for readers.
    */
   append(body: RecordBody, sync: boolean): Promise<void> | undefined {
     const before = { end: this.#end, marked: this.#marked };
@@ -103,7 +108,10 @@ export class SegmentWriter {
     return this.#write({ end: this.#end, marked: this.#marked });
   }
 
-  /** Makes all records durable, and appends a durable mark that says so. Does nothing if nothing was appended since. */
+  /**
+   * Makes all records durable, and appends a durable mark that says so. Does nothing if nothing was
+   * appended since.
+   */
   async mark(): Promise<void> {
     await this.sync();
     if (this.#marked || this.#end + this.#markBytes > this.#fileBytes) return;
@@ -115,7 +123,10 @@ export class SegmentWriter {
     }
   }
 
-  /** Frees the space after the last record. Call it only when the segment has a successor. Never rejects. */
+  /**
+   * Frees the space after the last record. Call it only when the segment has a successor. Never
+   * rejects.
+   */
   async trim(): Promise<void> {
     await this.#file.truncate?.(blockEnd(this.#end)).catch(() => undefined);
   }
@@ -131,7 +142,8 @@ export class SegmentWriter {
     return this.#writeInBackground(data, position, before);
   }
 
-  // Attempts a synchronous write. Returns false if that is unsupported, the write is short or the disk is full; the caller then retries in the background. Other errors are thrown.
+  // Attempts a synchronous write. Returns false if that is unsupported, the write is short or the
+  // disk is full; the caller then retries in the background. Other errors are thrown.
   #writeNow(data: Uint8Array, position: number): boolean {
     if (this.#file.writeDurablyNow === undefined) return false;
     const startedAt = performance.now();
@@ -157,7 +169,9 @@ export class SegmentWriter {
     this.#wrote(startedAt);
   }
 
-  /** Removes the last record, of which any part may be on disk. Without its header it is invalid. */
+  /**
+   * Removes the last record, of which any part may be on disk. Without its header it is invalid.
+   */
   async #removeLastRecord({ end, marked }: PreviousEnd): Promise<void> {
     this.#end = end;
     this.#marked = marked;
@@ -215,8 +229,9 @@ export function writeRecord(record: Uint8Array, body: RecordBody, place: RecordL
 }
 
 /**
- * The end of the log in memory. Disks write whole blocks, so the last block is kept and written again together with new
- * data. Its old content is the same in both versions, so either may survive a crash.
+ * The end of the log in memory. Disks write whole blocks, so the last block is kept and written
+ * again together with new data. Its old content is the same in both versions, so either may survive
+ * a crash.
  */
 class LogTail {
   #bytes = pageAligned(TAIL_BYTES);
@@ -229,7 +244,10 @@ class LogTail {
     this.#bytes.set(await readFully(file, this.#start, end - this.#start));
   }
 
-  /** Returns space for a record of this size at `offset`. Keeps the data between `needed` and `offset`. */
+  /**
+   * Returns space for a record of this size at `offset`. Keeps the data between `needed` and
+   * `offset`.
+   */
   place(offset: number, bytes: number, needed: number): Uint8Array {
     // Moves data to the front of the buffer, which is likely to be in the CPU cache.
     const start = blockStart(needed);
@@ -249,7 +267,8 @@ class LogTail {
     return { data, position };
   }
 
-  // Chooses the buffer size. Large records usually come in runs, so only a much smaller record shrinks the buffer.
+  // Chooses the buffer size. Large records usually come in runs, so only a much smaller record
+  // shrinks the buffer.
   #sizeFor(bytes: number): number {
     let size = TAIL_BYTES;
     while (size < bytes) size *= 2;

@@ -48,8 +48,8 @@ export class SnapshotCatalog {
   }
 
   /**
-   * Deletes snapshots that are neither kept nor being read. Those that are being read are deleted by a later call or by
-   * the next open.
+   * Deletes snapshots that are neither kept nor being read. Those that are being read are deleted
+   * by a later call or by the next open.
    */
   async prune(): Promise<void> {
     const { vfs, directory, nowMs } = this.#location;

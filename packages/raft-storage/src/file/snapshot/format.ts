@@ -25,8 +25,9 @@ import { metadataBytes, readMetadata, writeMetadata } from "../segment/items.ts"
  *  …  data
  * ```
  *
- * Encrypted data consists of pieces. All except the last one are full, and encryption makes each 16 bytes longer. Their
- * numbers ensure the order, and the last one is marked as last. Their key is bound to the header.
+ * Encrypted data consists of pieces. All except the last one are full, and encryption makes each 16
+ * bytes longer. Their numbers ensure the order, and the last one is marked as last. Their key is
+ * bound to the header.
  */
 export const SNAPSHOT_HEADER_BYTES = 64;
 /** Maximum size of the metadata: four full lists. */
@@ -105,8 +106,9 @@ export function encodeSnapshotHeader(
 /** Decodes the header. Returns an error message if it is invalid. */
 export function decodeSnapshotHeader(front: Uint8Array): SnapshotHeader | string {
   if (front.byteLength < SNAPSHOT_HEADER_BYTES) return "the file is shorter than its header";
-  if (MAGIC.some((byte, at) => front[at] !== byte))
+  if (MAGIC.some((byte, at) => front[at] !== byte)) {
     return "the file does not start with the expected magic bytes";
+  }
   const version = readU32(front, 8);
   if (version !== VERSION) return `unknown format version ${version}`;
   const dataOffset = SNAPSHOT_HEADER_BYTES + readU32(front, 12);
@@ -121,8 +123,9 @@ export function decodeSnapshotHeader(front: Uint8Array): SnapshotHeader | string
   }
   const dataCrc = readU32(front, 24);
   const pieceBytes = readU32(front, 44);
-  if (pieceBytes > SNAPSHOT_PIECE_BYTES)
+  if (pieceBytes > SNAPSHOT_PIECE_BYTES) {
     return `encrypted pieces of ${pieceBytes} bytes exceed the limit`;
+  }
   const key = { id: readU32(front, 40), salt: front.slice(48, SNAPSHOT_HEADER_BYTES) };
   const seal = pieceBytes === 0 ? undefined : { key, pieceBytes };
   return { metadata, dataBytes, dataCrc, dataOffset, takenAtMs, seal };

@@ -84,7 +84,8 @@ function readerOf(
   };
 }
 
-// Streams an unencrypted snapshot. The last chunk is yielded only after the overall checksum is verified.
+// Streams an unencrypted snapshot. The last chunk is yielded only after the overall checksum is
+// verified.
 async function* readChunks(file: VfsFile, head: SnapshotHeader): AsyncGenerator<Uint8Array> {
   let crc = 0;
   for (let done = 0; done < head.dataBytes;) {
@@ -100,7 +101,8 @@ async function* readChunks(file: VfsFile, head: SnapshotHeader): AsyncGenerator<
   }
 }
 
-// Streams an encrypted snapshot. Each piece is authenticated before it is yielded, and the final one must be marked as final.
+// Streams an encrypted snapshot. Each piece is authenticated before it is yielded, and the final
+// one must be marked as final.
 async function* readPieces(
   file: VfsFile,
   head: SnapshotHeader,

@@ -35,7 +35,8 @@ class PieceSealer {
   }
 
   /**
-   * Yields the pieces that this chunk completes. Keeps back the last one, because it may be the last of the snapshot.
+   * Yields the pieces that this chunk completes. Keeps back the last one, because it may be the
+   * last of the snapshot.
    */
   *take(chunk: Uint8Array): Generator<Uint8Array> {
     for (let at = 0; at < chunk.byteLength;) {

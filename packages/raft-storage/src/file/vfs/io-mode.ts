@@ -7,9 +7,9 @@ import {
 } from "../../limits.ts";
 
 /**
- * The disk I/O mode. `blocking`: synchronously, which is fastest for a fast disk but blocks the process.
- * `background`: in the thread pool, which adds about 0.1 ms and never blocks the event loop. `auto`: chooses by
- * measured latency.
+ * The disk I/O mode. `blocking`: synchronously, which is fastest for a fast disk but blocks the
+ * process. `background`: in the thread pool, which adds about 0.1 ms and never blocks the event
+ * loop. `auto`: chooses by measured latency.
  */
 export type DiskCalls = "auto" | "blocking" | "background";
 
@@ -17,7 +17,10 @@ export type DiskCalls = "auto" | "blocking" | "background";
 export class IoModeSelector {
   readonly #mode: DiskCalls;
   #blocking: boolean;
-  /** Fastest background call since the last decision. Slower ones may have waited for our own event loop. */
+  /**
+   * Fastest background call since the last decision. Slower ones may have waited for our own event
+   * loop.
+   */
   #fastestMs = Infinity;
   #samples = 0;
   #notBeforeMs = 0;

@@ -9,9 +9,10 @@ const LOCK_FILE_BYTES_MAX = 256;
 const ATTEMPTS_MAX = 3;
 
 /**
- * Locks a directory for this process. On Linux, the lock is a socket in the abstract namespace, named after the
- * directory's device and inode; the kernel removes it when the process ends. The lock file names the process. On other
- * systems, the file itself is the lock, and is taken over if its process (pid and start time) no longer runs.
+ * Locks a directory for this process. On Linux, the lock is a socket in the abstract namespace,
+ * named after the directory's device and inode; the kernel removes it when the process ends. The
+ * lock file names the process. On other systems, the file itself is the lock, and is taken over if
+ * its process (pid and start time) no longer runs.
  */
 export async function lockDirectory(directory: string): Promise<() => Promise<void>> {
   const socket = process.platform === "linux" ? await holdSocket(directory) : undefined;
@@ -90,7 +91,8 @@ async function readHolder(file: string): Promise<Holder | undefined> {
 }
 
 async function isAlive(holder: Holder): Promise<boolean> {
-  // On Linux, the socket already prevents a second lock in this process, so an entry with our own pid is outdated.
+  // On Linux, the socket already prevents a second lock in this process, so an entry with our own
+  // pid is outdated.
   if (holder.pid === process.pid && process.platform === "linux") return false;
   try {
     process.kill(holder.pid, 0);
@@ -100,7 +102,8 @@ async function isAlive(holder: Holder): Promise<boolean> {
   return (await readProcessStartTime(holder.pid)) === holder.start;
 }
 
-// Field 22 of /proc/<pid>/stat: start time of the process in ticks since boot. Detects a reused pid.
+// Field 22 of /proc/<pid>/stat: start time of the process in ticks since boot. Detects a reused
+// pid.
 async function readProcessStartTime(pid: number): Promise<string> {
   const text = await readFile(`/proc/${pid}/stat`, "utf8").catch(() => "");
   return text.slice(text.lastIndexOf(")") + 2).split(" ")[19] ?? "unknown";

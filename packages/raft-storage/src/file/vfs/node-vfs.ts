@@ -29,15 +29,17 @@ async function openFile(path: string, mode: "read" | "update" | "create"): Promi
 }
 
 /**
- * Flags for durable writes that bypass the page cache. They need one call instead of two, and a failed write leaves
- * nothing in the cache. Undefined on platforms without such flags.
+ * Flags for durable writes that bypass the page cache. They need one call instead of two, and a
+ * failed write leaves nothing in the cache. Undefined on platforms without such flags.
  */
 export function directFlags(platform: NodeJS.Platform): number | undefined {
   const { O_RDWR, O_DIRECT, O_DSYNC } = fs.constants;
   return platform === "linux" ? O_RDWR | O_DIRECT | O_DSYNC : undefined;
 }
 
-/** Uses a descriptor with these flags for durable writes, as long as the file system supports it. */
+/**
+ * Uses a descriptor with these flags for durable writes, as long as the file system supports it.
+ */
 function withDirectWrites(file: VfsFile, descriptor: number, flags: number): VfsFile {
   let direct: number | undefined;
   let isRefused = false;
@@ -87,7 +89,8 @@ function write(descriptor: number, data: Uint8Array, position: number): Promise<
   return settle((done) => fs.write(descriptor, data, 0, data.byteLength, position, done));
 }
 
-// Wraps a file descriptor. It uses the callback API, which is a third faster per commit than promise-based file handles.
+// Wraps a file descriptor. It uses the callback API, which is a third faster per commit than
+// promise-based file handles.
 function fileOf(path: string, descriptor: number): VfsFile {
   const sync = (): Promise<void> => settle((done) => fs.fdatasync(descriptor, done));
   return {

@@ -6,8 +6,9 @@ declare const WebAssembly: {
 const WASM_PAGE_BYTES = 65_536;
 
 /**
- * Returns at least this many zero bytes in page-aligned memory, which direct writes require. Nothing else in Node.js
- * provides it. If it is not available, returns ordinary memory; the system then rejects direct writes.
+ * Returns at least this many zero bytes in page-aligned memory, which direct writes require.
+ * Nothing else in Node.js provides it. If it is not available, returns ordinary memory; the system
+ * then rejects direct writes.
  */
 export function pageAligned(bytes: number): Uint8Array {
   try {

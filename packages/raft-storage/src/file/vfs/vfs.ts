@@ -3,8 +3,8 @@ import { basename } from "node:path";
 const CHUNK_BYTES = 1_048_576;
 
 /**
- * Durable writes start and end at multiples of this size, and file sizes are multiples of it. Large enough for every
- * disk.
+ * Durable writes start and end at multiples of this size, and file sizes are multiples of it. Large
+ * enough for every disk.
  */
 export const BLOCK_BYTES = 4_096;
 
@@ -19,15 +19,22 @@ export function blockEnd(offset: number): number {
 /** An open file. Positions and lengths are in bytes. */
 export interface VfsFile {
   readonly path: string;
-  /** Writes at a position. Resolves to the number of bytes written: at least 1 unless `data` is empty. */
+  /**
+   * Writes at a position. Resolves to the number of bytes written: at least 1 unless `data` is
+   * empty.
+   */
   write(data: Uint8Array, position: number): Promise<number>;
-  /** Reads into `target` from a position. Resolves to the number of bytes read, 0 at the end of the file. */
+  /**
+   * Reads into `target` from a position. Resolves to the number of bytes read, 0 at the end of the
+   * file.
+   */
   read(target: Uint8Array, position: number): Promise<number>;
   /** Makes all earlier writes durable (`fdatasync`). If it rejects, any of them may be lost. */
   sync(): Promise<void>;
   /**
-   * Like {@link VfsFile.write}, but the written bytes are durable. Earlier writes need not be. Rejects with an error
-   * for a full disk (`ENOSPC`, …) only if no cache holds the data that was not written.
+   * Like {@link VfsFile.write}, but the written bytes are durable. Earlier writes need not be.
+   * Rejects with an error for a full disk (`ENOSPC`, …) only if no cache holds the data that was
+   * not written.
    */
   writeDurably(data: Uint8Array, position: number): Promise<number>;
   /** Like {@link VfsFile.writeDurably}, but synchronous. Undefined if not available. */
@@ -39,29 +46,39 @@ export interface VfsFile {
 }
 
 /**
- * The file system operations that the file store needs. Errors have the system's `code` (`ENOSPC`, `EIO`, …). Renames,
- * creations and deletions are durable only after {@link Vfs.syncDirectory}.
+ * The file system operations that the file store needs. Errors have the system's `code` (`ENOSPC`,
+ * `EIO`, …). Renames, creations and deletions are durable only after {@link Vfs.syncDirectory}.
  */
 export interface Vfs {
   makeDirectory(path: string): Promise<void>;
   /** Names (not paths) in a directory. */
   list(directory: string): Promise<readonly string[]>;
-  /** `create` creates or empties the file and opens it for reading and writing. `update` requires an existing file. */
+  /**
+   * `create` creates or empties the file and opens it for reading and writing. `update` requires an
+   * existing file.
+   */
   open(path: string, mode: "read" | "update" | "create"): Promise<VfsFile>;
   /** Renames a file, atomically replacing any file at `to`. */
   rename(from: string, to: string): Promise<void>;
   remove(path: string): Promise<void>;
   syncDirectory(directory: string): Promise<void>;
-  /** Yields to the event loop, so that appends from pending events can share the next sync. If undefined, the store waits for one microtask. */
+  /**
+   * Yields to the event loop, so that appends from pending events can share the next sync. If
+   * undefined, the store waits for one microtask.
+   */
   turn?: (() => Promise<void>) | undefined;
   /**
-   * Locks the directory for this process; resolves to a release function. The lock ends with the process.
+   * Locks the directory for this process; resolves to a release function. The lock ends with the
+   * process.
    * @throws RaftStoreError `locked`.
    */
   lock(directory: string): Promise<() => Promise<void>>;
 }
 
-/** Lists a directory and validates the result. If it held anything but file names, the log would appear to be missing and be replaced by a new one. */
+/**
+ * Lists a directory and validates the result. If it held anything but file names, the log would
+ * appear to be missing and be replaced by a new one.
+ */
 export async function listNames(vfs: Vfs, directory: string): Promise<readonly string[]> {
   const names = await vfs.list(directory);
   if (names.every((name) => typeof name === "string" && name === basename(name))) return names;
@@ -81,7 +98,10 @@ export async function withFile<T>(
   }
 }
 
-/** Validates the byte count of a read or write. A wrong count would be mistaken for a complete write or for the end of the file. */
+/**
+ * Validates the byte count of a read or write. A wrong count would be mistaken for a complete write
+ * or for the end of the file.
+ */
 export function checkCount(method: keyof VfsFile, count: number, bytes: Uint8Array): number {
   if (Number.isInteger(count) && count >= 1 && count <= bytes.byteLength) return count;
   throw new RangeError(
@@ -148,7 +168,10 @@ export async function readInto(
   return target.subarray(0, filled);
 }
 
-/** Rethrows a sync error without its code, because a failed sync is fatal even if the cause was a full disk. */
+/**
+ * Rethrows a sync error without its code, because a failed sync is fatal even if the cause was a
+ * full disk.
+ */
 export function failedSync(cause: unknown): never {
   throw new Error("a sync failed", { cause });
 }
@@ -160,7 +183,10 @@ export function systemCode(error: unknown): string | undefined {
   return typeof code === "string" ? code : undefined;
 }
 
-/** Describes an error of the file system for users. Leaves out its path, which may be a random temporary name. */
+/**
+ * Describes an error of the file system for users. Leaves out its path, which may be a random
+ * temporary name.
+ */
 export function reasonOf(error: unknown): string {
   if (isOutOfSpace(error)) return "the disk is full";
   const code = systemCode(error);

@@ -33,18 +33,26 @@ export interface Origin {
 /** The other end of a connection. With the PROXY protocol, it is the one that the header names. */
 export interface Remote {
   readonly address: string;
-  /** Whether the header names no address. `address` is then that of its sender, and anyone may have written the requests. */
+  /**
+   * Whether the header names no address. `address` is then that of its sender, and anyone may have
+   * written the requests.
+   */
   readonly isUnknown: boolean;
 }
 
-/** The connection of an HTTP client, after its TLS handshake. Closes it when it is idle or too slow. */
+/**
+ * The connection of an HTTP client, after its TLS handshake. Closes it when it is idle or too slow.
+ */
 export class Client implements Origin, Remote {
   readonly socket: Socket;
   readonly address: string;
   readonly network: string;
   readonly scheme: Origin["scheme"];
   readonly isUnknown: boolean;
-  /** The name in the TLS handshake. `undefined` without TLS. Empty for a resumed session of TLS 1.2, whose name Node does not report. */
+  /**
+   * The name in the TLS handshake. `undefined` without TLS. Empty for a resumed session of TLS 1.2,
+   * whose name Node does not report.
+   */
   readonly serverName: string | undefined;
   readonly exchanges: Set<OpenExchange> = new Set<OpenExchange>();
   /** For HTTP/2: tells the client to start no further request. */
@@ -91,7 +99,10 @@ export class Client implements Origin, Remote {
     else if (this.isClosing) this.goAway();
   }
 
-  /** Counts a cancellation against the client's limit. A cancelled request costs the client almost nothing, but it costs a target a connection. */
+  /**
+   * Counts a cancellation against the client's limit. A cancelled request costs the client almost
+   * nothing, but it costs a target a connection.
+   */
   countCancel(): void {
     if (--this.#cancelsLeft < 0) this.socket.destroy();
   }
@@ -103,7 +114,9 @@ export class Client implements Origin, Remote {
     this.goAway?.();
   }
 
-  /** Closes a connection without a request. HTTP/2 has until the next tick to send its last frame. */
+  /**
+   * Closes a connection without a request. HTTP/2 has until the next tick to send its last frame.
+   */
   closeIdle(): void {
     this.close();
     this.#leftMs = 0;
@@ -140,7 +153,9 @@ export function plainAddress(address: string): string {
   return address.replace(/^::ffff:(?=\d+\.)/, "");
 }
 
-/** What counts as one client in limits: an IPv4 address, or the first 64 bits of an IPv6 address. */
+/**
+ * What counts as one client in limits: an IPv4 address, or the first 64 bits of an IPv6 address.
+ */
 export function networkOf(address: string): string {
   if (!isIPv6(address)) return address;
   const [start = [], end = []] = address.split("::").map((part) => part.match(/[^:]+/g) ?? []);

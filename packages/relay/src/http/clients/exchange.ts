@@ -48,7 +48,10 @@ export abstract class Exchange {
   }
 
   abstract readonly body: Readable;
-  /** Bytes of the body that the client may send while the relay does not read. HTTP/1.1 leaves them to the kernel. */
+  /**
+   * Bytes of the body that the client may send while the relay does not read. HTTP/1.1 leaves them
+   * to the kernel.
+   */
   readonly windowBytes: number = 0;
   /** Whether the client has sent its whole request. Node also ends a body that was cut off. */
   abstract readonly isComplete: boolean;
@@ -96,7 +99,10 @@ export abstract class Exchange {
     if (!this.isComplete) this.body.removeAllListeners("data").resume();
   }
 
-  /** Sends a response of the relay itself. Aborts the exchange if another response has begun. `cause` and `target` are for the log. */
+  /**
+   * Sends a response of the relay itself. Aborts the exchange if another response has begun.
+   * `cause` and `target` are for the log.
+   */
   respond(
     { status, text, field }: LocalResponse,
     cause: string = text.trim(),

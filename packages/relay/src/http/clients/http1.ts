@@ -7,7 +7,10 @@ import type { Client } from "./client.ts";
 import { Exchange, type ResponseHead } from "./exchange.ts";
 import { bytesOf, type RawRequest } from "./request.ts";
 
-/** Returns a function that reads HTTP/1.1 from a client, and passes on its requests one after the other. */
+/**
+ * Returns a function that reads HTTP/1.1 from a client, and passes on its requests one after the
+ * other.
+ */
 export function createHttp1(
   handle: (exchange: Exchange, request: RawRequest) => void,
 ): (client: Client) => void {
@@ -71,7 +74,10 @@ export function createHttp1(
   };
 }
 
-/** Whether the connection has reached its pipelining limit. A pipelined request uses memory before any other limit counts it. */
+/**
+ * Whether the connection has reached its pipelining limit. A pipelined request uses memory before
+ * any other limit counts it.
+ */
 function isFull({ exchanges }: Client): boolean {
   let bytes = 0;
   for (const { headBytes = 0 } of exchanges) bytes += headBytes;
@@ -90,7 +96,10 @@ function refusalOf({ code, rawPacket }: ParserError): LocalResponse {
   return code === "HPE_INVALID_METHOD" && hasMethod ? REFUSALS.unknownMethod : REFUSALS.badSyntax;
 }
 
-/** Tells Node which requests are upgrades. One with a body is an ordinary request until Node has read that body. */
+/**
+ * Tells Node which requests are upgrades. One with a body is an ordinary request until Node has
+ * read that body.
+ */
 class Incoming extends IncomingMessage {
   declare private asksForUpgrade: boolean;
 
@@ -151,8 +160,9 @@ class Http1Exchange extends Exchange {
 
   override sendInterim(status: number, fields: Fields): void {
     if (status === 100) this.#response.writeContinue();
-    else if (this.body.httpVersion !== "1.0")
+    else if (this.body.httpVersion !== "1.0") {
       this.client.socket.write(toHttp1(status, fields), "latin1");
+    }
   }
 
   override flush(): void {
@@ -177,7 +187,8 @@ class Http1Exchange extends Exchange {
 
   protected override sendEnd(trailers: Fields | undefined): void {
     if (trailers !== undefined) this.#response.addTrailers(trailers);
-    // Invalid bytes in the same read would close the connection before a refusal or an early response has left.
+    // Invalid bytes in the same read would close the connection before a refusal or an early
+    // response has left.
     if (this.observer === undefined || !this.isComplete) {
       this.#response.end();
       return;

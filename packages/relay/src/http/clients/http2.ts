@@ -13,7 +13,10 @@ import type { RawRequest } from "./request.ts";
 /** HTTP/2 adds this to the size of each field. */
 const FIELD_OVERHEAD_BYTES = 32;
 
-/** Browsers send each cookie as a field. Beyond this size Node resets the stream, and the client does not see status 431. */
+/**
+ * Browsers send each cookie as a field. Beyond this size Node resets the stream, and the client
+ * does not see status 431.
+ */
 const FIELD_LIST_BYTES_MAX = 2 * HEAD_BYTES_MAX;
 
 /** Options of both kinds of HTTP/2 connections: with clients and with targets. */

@@ -35,7 +35,10 @@ const AUTHORITY = /^([\w.-]{1,254}?|\[[\da-f:.]{2,45}\])\.?(?::\d{0,5})?$/;
 const WHOLE_URL = /^https?:\/\/([^/?]*)\/?(.*)$/is;
 const TARGET = /^\/[!"$-~\u0080-\u00FF]*$/;
 
-/** Headers that a client could spoof and a target would trust. CGI and its successors read `_` as `-`, and `proxy` as the variable `HTTP_PROXY`. */
+/**
+ * Headers that a client could spoof and a target would trust. CGI and its successors read `_` as
+ * `-`, and `proxy` as the variable `HTTP_PROXY`.
+ */
 const SPOOFABLE_FIELDS = /^(?:x[_-]forwarded[_-]|(?:x[_-]real[_-]ip|forwarded|proxy)$)/;
 
 /** The fields that the relay reads. Repeats are joined, which makes a host or a length invalid. */
@@ -58,15 +61,17 @@ export function readRequest(raw: RawRequest): Request | LocalResponse {
   const { method, rawHeaders } = raw;
   if (isTooLarge(rawHeaders)) return REFUSALS.largeHead;
   const { fields, read } = partitionFields(rawHeaders);
-  // Node 20.8 accepts names that are empty or have a space, and throws when they are sent with HTTP/2.
+  // Node 20.8 accepts names that are empty or have a space, and throws when they are sent with
+  // HTTP/2.
   if (!fields.every(([name]) => isToken(name))) return REFUSALS.badField;
   const url = raw.target.startsWith("/") ? null : WHOLE_URL.exec(raw.target);
   const named = (read.get(":authority") ?? read.get("host") ?? url?.[1] ?? "").toLowerCase();
   const authority = url?.[1]?.toLowerCase() ?? named;
   const host = hostOf(authority);
   const isSame = (read.get("host")?.toLowerCase() ?? named) === named;
-  if (host === undefined || !isSame || (url !== null && hostOf(named) !== host))
+  if (host === undefined || !isSame || (url !== null && hostOf(named) !== host)) {
     return REFUSALS.badHost;
+  }
   const target = url === null ? raw.target : `/${url[2] ?? ""}`;
   if (!TARGET.test(target) || !isToken(method) || method === "CONNECT") return REFUSALS.badTarget;
   const bodyBytes = bodyBytesOf(raw, read);
@@ -108,8 +113,9 @@ function partitionFields(rawHeaders: readonly string[]): { fields: Fields; read:
       read.set(name, before === undefined ? value : before + separator + value);
       if (name === "host" || name === "cookie" || name === "expect") continue;
     }
-    if (!name.startsWith(":") && isForwarded(name) && !SPOOFABLE_FIELDS.test(name))
+    if (!name.startsWith(":") && isForwarded(name) && !SPOOFABLE_FIELDS.test(name)) {
       fields.push([original, value]);
+    }
   }
   // HTTP/2 may split this field, but HTTP/1.1 may not.
   const cookie = read.get("cookie");
@@ -125,8 +131,9 @@ function hostOf(authority: string): string | undefined {
 function bodyBytesOf({ version, isOpen }: RawRequest, read: InspectedFields): number | undefined {
   const length = read.get("content-length");
   const coding = read.get("transfer-encoding")?.toLowerCase();
-  if (coding !== undefined)
+  if (coding !== undefined) {
     return coding === "chunked" && length === undefined && version === "1.1" ? undefined : NaN;
+  }
   if (length === undefined) return isOpen ? undefined : 0;
   return /^\d{1,15}$/.test(length) ? Number(length) : NaN;
 }

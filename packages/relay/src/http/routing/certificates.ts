@@ -8,7 +8,10 @@ interface ParsedCertificate {
   readonly leaf: X509Certificate;
 }
 
-/** Finds the certificate of a host name: its own, or else that of its wildcard. Parses each at its first use. */
+/**
+ * Finds the certificate of a host name: its own, or else that of its wildcard. Parses each at its
+ * first use.
+ */
 export class Certificates {
   readonly #all: ReadonlyMap<string, HostCertificate>;
   readonly #parsed = new WeakMap<HostCertificate, ParsedCertificate | undefined>();
@@ -21,7 +24,10 @@ export class Certificates {
     return this.#find(name)?.context;
   }
 
-  /** Whether the certificate of `serverName` is also valid for `host`. Browsers then use one connection for both. */
+  /**
+   * Whether the certificate of `serverName` is also valid for `host`. Browsers then use one
+   * connection for both.
+   */
   covers(serverName: string, host: string): boolean {
     const options = { subject: "never", partialWildcards: false } as const;
     return this.#find(serverName)?.leaf.checkHost(host, options) !== undefined;

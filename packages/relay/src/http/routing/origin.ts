@@ -38,8 +38,8 @@ export function toSubnetList({ subnets }: TrustedProxies): BlockList {
 }
 
 /**
- * The origin of a request. Each proxy appends the address of its own peer. So the client is the last
- * address that is not trusted, and the client itself has written all earlier ones.
+ * The origin of a request. Each proxy appends the address of its own peer. So the client is the
+ * last address that is not trusted, and the client itself has written all earlier ones.
  */
 export function originOf(
   client: Client,

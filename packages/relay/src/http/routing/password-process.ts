@@ -8,11 +8,17 @@ const IDLE_MS = 60_000;
 interface PasswordCheck {
   readonly password: string;
   readonly hash: string;
-  /** False for an unknown user name. `hash` is then another user's, so that the check takes as long as for a known name. */
+  /**
+   * False for an unknown user name. `hash` is then another user's, so that the check takes as long
+   * as for a known name.
+   */
   readonly isKnown: boolean;
 }
 
-/** Compares passwords with bcrypt hashes in a process of its own, which starts on demand. One comparison can take a second. */
+/**
+ * Compares passwords with bcrypt hashes in a process of its own, which starts on demand. One
+ * comparison can take a second.
+ */
 export class PasswordProcess {
   readonly #command: readonly [string, ...string[]];
   #child: ChildProcess | undefined;
@@ -64,7 +70,10 @@ export class PasswordProcess {
   }
 }
 
-/** The entry point of the child process that {@link PasswordProcess} starts. It exits with its parent. */
+/**
+ * The entry point of the child process that {@link PasswordProcess} starts. It exits with its
+ * parent.
+ */
 export async function runPasswordProcess(): Promise<void> {
   const { compareSync } = await import("bcryptjs");
   const reply = (message: boolean | "started"): void => {

@@ -8,13 +8,19 @@ import type { PasswordProcess } from "./password-process.ts";
 /** The refusal, or `undefined` if the password is right. */
 type AuthResult = LocalResponse | undefined;
 
-/** The users of one route. Passwords are cached only as salted digests of the `authorization` header. */
+/**
+ * The users of one route. Passwords are cached only as salted digests of the `authorization`
+ * header.
+ */
 interface Users {
   readonly htpasswd: string;
   readonly hashes: ReadonlyMap<string, string>;
   readonly right: Set<string>;
   readonly pending: Map<string, Promise<AuthResult>>;
-  /** The route's latest check. Each route has at most one in the shared queue, so routes are served round-robin. */
+  /**
+   * The route's latest check. Each route has at most one in the shared queue, so routes are served
+   * round-robin.
+   */
   last: Promise<unknown>;
 }
 
@@ -74,8 +80,9 @@ export class BasicAuthenticator {
     const hashes = new Map<string, string>();
     for (const line of htpasswd.split("\n")) {
       const [, name = "", hash = "", cost] = LINE.exec(line.trim()) ?? [];
-      if (Number(cost) >= BCRYPT_COST_MIN && Number(cost) <= BCRYPT_COST_MAX)
+      if (Number(cost) >= BCRYPT_COST_MIN && Number(cost) <= BCRYPT_COST_MAX) {
         hashes.set(name, hash);
+      }
     }
     const users: Users = {
       htpasswd,

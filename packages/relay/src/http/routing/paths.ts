@@ -1,6 +1,7 @@
 /*
- * The relay forwards a path unchanged, and servers differ in how they read it. Some decode `%2F`, ignore letter case, take `\` for `/`,
- * or drop `;a=b` and empty segments. So a path has one strict reading, which chooses the route, and loose ones.
+ * The relay forwards a path unchanged, and servers differ in how they read it. Some decode `%2F`,
+ * ignore letter case, take `\` for `/`, or drop `;a=b` and empty segments. So a path has one strict
+ * reading, which chooses the route, and loose ones.
  */
 import { ENCODED_PATH_BYTES_MAX } from "../../limits.ts";
 
@@ -10,7 +11,10 @@ export function strictSegments(path: string): string[] {
   return path.includes("%") ? segments.map(decode) : segments;
 }
 
-/** The segments as the most lenient servers parse them, which strip path parameters either before or after decoding. */
+/**
+ * The segments as the most lenient servers parse them, which strip path parameters either before or
+ * after decoding.
+ */
 function lenientInterpretations(path: string): string[][] {
   const variants = path.includes(";") ? [path, withoutParameters(path)] : [path];
   return variants.map((variant) =>
@@ -27,10 +31,15 @@ export function canonicalSegments(path: string): string[] {
   return normalizeSegments(lenientInterpretations(path)[0] ?? []);
 }
 
-/** All ways in which a backend might interpret a path: the lenient ones, and those of a backend that parses it as a URL, before or after decoding. Such a backend reads `x` in `//x/admin` as a host name, and ends the path at `?` or `#`. `undefined` if the path is too complex to check. */
+/**
+ * All ways in which a backend might interpret a path: the lenient ones, and those of a backend that
+ * parses it as a URL, before or after decoding. Such a backend reads `x` in `//x/admin` as a host
+ * name, and ends the path at `?` or `#`. `undefined` if the path is too complex to check.
+ */
 export function possibleInterpretations(path: string): string[][] | undefined {
-  if (path.length > ENCODED_PATH_BYTES_MAX && /[%;\\\u0080-\u00FF]|^\/\//.test(path))
+  if (path.length > ENCODED_PATH_BYTES_MAX && /[%;\\\u0080-\u00FF]|^\/\//.test(path)) {
     return undefined;
+  }
   const spellings = new Set([path, decode(path), decode(decode(path))]);
   const asAddresses = [...spellings].flatMap((spelling) => {
     const cut = spelling.replaceAll(/[\t\n\r]/g, "").replace(/[#?].*/s, "");
@@ -42,7 +51,10 @@ export function possibleInterpretations(path: string): string[][] | undefined {
     .map(normalizeSegments);
 }
 
-/** Normalizes segments. Some servers treat equivalent Unicode letters alike, or drop control characters. Windows drops dots at the end of a name. */
+/**
+ * Normalizes segments. Some servers treat equivalent Unicode letters alike, or drop control
+ * characters. Windows drops dots at the end of a name.
+ */
 function normalizeSegments(segments: readonly string[]): string[] {
   return Buffer.from(segments.join("/"), "latin1")
     .toString()
@@ -54,7 +66,10 @@ function normalizeSegments(segments: readonly string[]): string[] {
     .filter((segment) => segment !== "" && segment !== ".");
 }
 
-/** Whether a backend might read the path as containing a `.` or `..` segment (path traversal) or a NUL byte. Browsers and `curl` never send such a path. */
+/**
+ * Whether a backend might read the path as containing a `.` or `..` segment (path traversal) or a
+ * NUL byte. Browsers and `curl` never send such a path.
+ */
 export function isUnsafe(path: string): boolean {
   if (!/%|[/\\]\./.test(path)) return false;
   return lenientInterpretations(path).some((segments) =>

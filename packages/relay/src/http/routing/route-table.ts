@@ -24,7 +24,10 @@ export function wildcardOf(host: string): string {
   return host.replace(/^[^.]+(?=\.)/, "*");
 }
 
-/** Finds the route of a host name and a path. A name with routes of its own uses no route of its wildcard. */
+/**
+ * Finds the route of a host name and a path. A name with routes of its own uses no route of its
+ * wildcard.
+ */
 export class RouteTable {
   readonly #sites = new Map<string, Site>();
   readonly #hostOfRoute = new Map<string, string>();
@@ -55,7 +58,10 @@ export class RouteTable {
     return routes.some(({ passesChallenges }) => passesChallenges !== true);
   }
 
-  /** The route with the longest prefix. `unclear` if a server could read the path as that of another route with a password. */
+  /**
+   * The route with the longest prefix. `unclear` if a server could read the path as that of another
+   * route with a password.
+   */
   find(host: string, path: string): Route | "unclear" | undefined {
     const site = this.#siteOf(host);
     if (site === undefined) return undefined;

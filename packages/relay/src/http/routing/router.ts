@@ -89,7 +89,8 @@ export class Router {
     if (exchange.state !== "waiting") return;
     // Load balancers send health checks without a host name.
     if (pathOf(raw.target) === HEALTH_PATH) {
-      // A node delays its shutdown once a load balancer polls its health check. A one-off probe must not trigger that.
+      // A node delays its shutdown once a load balancer polls its health check. A one-off probe
+      // must not trigger that.
       if (raw.target !== `${HEALTH_PATH}?once`) this.healthChecksTotal++;
       exchange.respond(this.#health());
       return;
@@ -105,7 +106,8 @@ export class Router {
 
   #health(): LocalResponse {
     const { model, closeClients } = this.#options;
-    // Close existing connections while draining, because a load balancer sends only new ones to other hosts.
+    // Close existing connections while draining, because a load balancer sends only new ones to
+    // other hosts.
     if (model.isDraining) closeClients();
     else if (model.routes.size > 0) return { status: 200, text: "ok\n", field: NOT_CACHED };
     return {
@@ -115,7 +117,10 @@ export class Router {
     };
   }
 
-  /** Whether this connection may carry requests for the host. A proxy uses its connections for all names. A browser uses one for all names of the certificate. */
+  /**
+   * Whether this connection may carry requests for the host. A proxy uses its connections for all
+   * names. A browser uses one for all names of the certificate.
+   */
   #mayServeHost({ client, origin }: Exchange, host: string): boolean {
     const { serverName = "" } = client;
     if (serverName === "" || serverName === host || origin.isForwarded === true) return true;
@@ -127,8 +132,9 @@ export class Router {
     const { acmeThumbprint } = this.#options.model;
     const path = pathOf(target);
     const token = acmeThumbprint === "" ? undefined : CHALLENGE.exec(path)?.[1];
-    if (token !== undefined && this.#table.answersChallenges(host))
+    if (token !== undefined && this.#table.answersChallenges(host)) {
       return { status: 200, text: `${token}.${acmeThumbprint}` };
+    }
     const route = this.#table.find(host, path);
     return route === "unclear" ? REFUSALS.unclearPath : (route ?? REFUSALS.noRoute);
   }
@@ -143,9 +149,9 @@ export class Router {
     const proceed = (response: LocalResponse | undefined): void => {
       if (exchange.state !== "waiting") return;
       if (response !== undefined) exchange.respond(response);
-      else if ((request.bodyBytes ?? 0) > (route.bodyBytesMax ?? Infinity))
+      else if ((request.bodyBytes ?? 0) > (route.bodyBytesMax ?? Infinity)) {
         exchange.respond(REFUSALS.largeBody);
-      else if (!this.#requests.take(route.id, network)) exchange.respond(REFUSALS.busy);
+      } else if (!this.#requests.take(route.id, network)) exchange.respond(REFUSALS.busy);
       else {
         const onClose = (): void => this.#requests.release(route.id, network);
         const { connections } = this;
@@ -170,7 +176,8 @@ export class Router {
     const { host, target } = request;
     const isPlain = exchange.origin.scheme === "http";
     const { isForwarded = false } = exchange.origin;
-    // Prevent a redirect loop: the destination of a wildcard redirect matches that wildcard if it has no route of its own.
+    // Prevent a redirect loop: the destination of a wildcard redirect matches that wildcard if it
+    // has no route of its own.
     if (route.redirect === host) return REFUSALS.noRoute;
     if (route.redirect !== undefined) {
       const next = this.#table.find(route.redirect, pathOf(target));
@@ -181,15 +188,17 @@ export class Router {
     }
     if (!isPlain || route.tls === false) return undefined;
     // A proxy has its own certificate.
-    if (!isForwarded && this.certificates.contextOf(host) === undefined)
+    if (!isForwarded && this.certificates.contextOf(host) === undefined) {
       return REFUSALS.noCertificate;
+    }
     return redirect(`https://${host}${this.#portText("https", exchange, request)}${target}`);
   }
 
   #portText(scheme: Scheme, { client, origin }: Exchange, { authority }: Request): string {
     const current = origin.scheme;
     const named = Number(/:(\d+)$/.exec(authority)?.[1] ?? DEFAULT_PORTS[current]);
-    // The client used a default port that is not the listener's, so a NAT router in front maps the ports. Omit the port then.
+    // The client used a default port that is not the listener's, so a NAT router in front maps the
+    // ports. Omit the port then.
     const isMapped = named === DEFAULT_PORTS[current] && named !== client.socket.localPort;
     const port = scheme === current ? named : this.#options.portOf(scheme);
     return isMapped || port === undefined || port === DEFAULT_PORTS[scheme] ? "" : `:${port}`;

@@ -9,7 +9,10 @@ import { Http2Connection } from "./http2-connection.ts";
 /** The HTTP protocol of a target. */
 export type UpstreamProtocol = "http" | "h2c";
 
-/** The HTTP connections of one process with its targets. Keeps them for later requests while the target is in its pool. */
+/**
+ * The HTTP connections of one process with its targets. Keeps them for later requests while the
+ * target is in its pool.
+ */
 export class ConnectionPool {
   readonly balancer: Balancer;
   readonly #targets: ReadonlyMap<string, Target>;
@@ -24,7 +27,10 @@ export class ConnectionPool {
     this.#targets = targets;
   }
 
-  /** A connection that has been idle for at most `idleMsMax`. The target may have closed it a moment ago. */
+  /**
+   * A connection that has been idle for at most `idleMsMax`. The target may have closed it a moment
+   * ago.
+   */
   take(target: Target, protocol: UpstreamProtocol, idleMsMax: number): Connection | undefined {
     return this.#kept[protocol].get(target.id)?.take(performance.now() - idleMsMax);
   }
@@ -51,15 +57,17 @@ export class ConnectionPool {
 
   tick(): void {
     const limitMs = performance.now() - KEPT_CONNECTION_MS;
-    for (const byTarget of Object.values(this.#kept))
+    for (const byTarget of Object.values(this.#kept)) {
       for (const kept of byTarget.values()) kept.closeIdle(limitMs);
+    }
   }
 
   /** Stops keeping connections alive. */
   retire(): void {
     this.#isRetired = true;
-    for (const byTarget of Object.values(this.#kept))
+    for (const byTarget of Object.values(this.#kept)) {
       for (const id of byTarget.keys()) this.update(id);
+    }
   }
 
   #isWanted(target: Target): boolean {
@@ -92,8 +100,9 @@ class TargetKeepAlivePool implements KeepAlivePool {
   offer(connection: Connection): void {
     if (this.#connections.includes(connection)) return;
     if (this.#isClosed) connection.close();
-    else if (this.#connections.push(connection) > KEEP_ALIVE_CONNECTIONS_MAX)
+    else if (this.#connections.push(connection) > KEEP_ALIVE_CONNECTIONS_MAX) {
       this.#connections.shift()?.close();
+    }
   }
 
   forget(connection: Connection): void {

@@ -1,7 +1,9 @@
 import { Duplex } from "node:stream";
 import { Stream } from "../../forward/stream.ts";
 
-/** Makes a connection with a target usable as a stream of Node. `early` was read from it already. */
+/**
+ * Makes a connection with a target usable as a stream of Node. `early` was read from it already.
+ */
 export function toDuplex(upstream: Stream, early?: Buffer): Duplex {
   const adapter = new DuplexStream();
   if (early !== undefined && early.length > 0) adapter.duplex.push(Buffer.from(early));

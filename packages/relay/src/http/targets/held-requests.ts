@@ -15,7 +15,10 @@ import type { Request } from "../clients/request.ts";
 import type { RouteCounters } from "../route-counters.ts";
 import { Quota } from "../fair-share.ts";
 
-/** A request that is queued because it has no target, or because others are queued ahead of it. Its body stays unread, so the client can send at most one buffer. */
+/**
+ * A request that is queued because it has no target, or because others are queued ahead of it. Its
+ * body stays unread, so the client can send at most one buffer.
+ */
 export interface HeldRequest {
   /** Its route, as it was when the request arrived. */
   readonly route: Route;
@@ -27,7 +30,10 @@ export interface HeldRequest {
   readonly counters: RouteCounters;
   /** When it first found no target, as of `performance.now()`. */
   readonly sinceMs: number;
-  /** The targets that it could not reach. A target that has been changed since then is another object, and is tried again. */
+  /**
+   * The targets that it could not reach. A target that has been changed since then is another
+   * object, and is tried again.
+   */
   readonly tried: readonly Target[];
   /** The response to send if no target becomes available. */
   readonly failure: LocalResponse;
@@ -43,13 +49,17 @@ interface RouteQueue {
   readonly waiting: Set<HeldRequest>;
   /** Those that were sent to a target, and have no response yet. */
   readonly released: Set<HeldRequest>;
-  /** The limit on released requests. It grows over time, so that slow requests cannot block the rest. */
+  /**
+   * The limit on released requests. It grows over time, so that slow requests cannot block the
+   * rest.
+   */
   releasedMax: number;
 }
 
 /**
- * Holds the requests of one process while their route expects a target. Sends them on only as fast as the new target
- * accepts connections, because the kernel resets some of a burst that overflows a listen queue.
+ * Holds the requests of one process while their route expects a target. Sends them on only as fast
+ * as the new target accepts connections, because the kernel resets some of a burst that overflows a
+ * listen queue.
  */
 export class HeldRequests {
   readonly #routes: ReadonlyMap<string, Route>;
@@ -91,7 +101,10 @@ export class HeldRequests {
     }
   }
 
-  /** Dequeues a request. Call it when the request has a response, has ended, or must be queued again. */
+  /**
+   * Dequeues a request. Call it when the request has a response, has ended, or must be queued
+   * again.
+   */
   remove(waiter: HeldRequest): void {
     const queue = this.#queues.get(waiter.route.id);
     if (queue === undefined) return;
@@ -107,9 +120,9 @@ export class HeldRequests {
   tick(): void {
     for (const [routeId, queue] of this.#queues) {
       const { waiting, released } = queue;
-      if ([...released].some((waiter) => waiter.connectingMs() > SLOW_CONNECT_MS))
+      if ([...released].some((waiter) => waiter.connectingMs() > SLOW_CONNECT_MS)) {
         queue.releasedMax = Math.max(1, queue.releasedMax / 2);
-      else if (released.size >= queue.releasedMax) queue.releasedMax *= RELEASED_GROWTH;
+      } else if (released.size >= queue.releasedMax) queue.releasedMax *= RELEASED_GROWTH;
       this.#release(routeId, queue);
       for (const waiter of waiting) this.#endIfLate(queue, waiter);
       if (waiting.size === 0) this.#queues.delete(routeId);
@@ -119,8 +132,9 @@ export class HeldRequests {
   #endIfLate(queue: RouteQueue, waiter: HeldRequest): void {
     const pool = this.#poolFor(waiter);
     if (pool !== undefined) {
-      if (performance.now() - waiter.sinceMs >= holdMsOf(waiter.route))
+      if (performance.now() - waiter.sinceMs >= holdMsOf(waiter.route)) {
         this.#send(queue, waiter, pool);
+      }
     } else if (!this.#mayWait(waiter)) {
       this.#end(queue, waiter, "expired");
       waiter.refuse(waiter.failure);
@@ -139,7 +153,8 @@ export class HeldRequests {
   #send(queue: RouteQueue, waiter: HeldRequest, pool: string): void {
     this.#end(queue, waiter, "released");
     queue.released.add(waiter);
-    // Defer the call: a request that fails immediately would otherwise rejoin the queue while the caller iterates over it.
+    // Defer the call: a request that fails immediately would otherwise rejoin the queue while the
+    // caller iterates over it.
     queueMicrotask(() => waiter.resume(pool));
   }
 
@@ -155,13 +170,17 @@ export class HeldRequests {
     const holdMs = holdMsOf(route);
     const waitedMs = performance.now() - waiter.sinceMs;
     if (waitedMs >= holdMs) return false;
-    if (this.#pools.sizeOf(poolOf(route)) === 0)
+    if (this.#pools.sizeOf(poolOf(route)) === 0) {
       return this.#pools.emptyForMs(poolOf(route)) < holdMs;
+    }
     // A target that has crashed stays in its pool for a moment.
     return route.holdMs !== undefined && waitedMs < UNREACHABLE_WAIT_MS;
   }
 
-  /** The current route. `undefined` if it is gone, or if the request was admitted under another password or protocol. */
+  /**
+   * The current route. `undefined` if it is gone, or if the request was admitted under another
+   * password or protocol.
+   */
   #routeOf({ route }: HeldRequest): Route | undefined {
     const now = this.#routes.get(route.id);
     return now?.htpasswd === route.htpasswd && now?.protocol === route.protocol ? now : undefined;

@@ -65,10 +65,12 @@ export class Http1Connection
     for (const [name, value] of fields) head += `${name}: ${value}\r\n`;
     if (upgradeTo !== undefined) head += `Connection: Upgrade\r\nUpgrade: ${upgradeTo}\r\n`;
     if (isChunked) head += "Transfer-Encoding: chunked\r\n";
-    else if (bodyBytes > 0 || METHODS_WITH_BODY.has(method))
+    else if (bodyBytes > 0 || METHODS_WITH_BODY.has(method)) {
       head += `Content-Length: ${bodyBytes}\r\n`;
+    }
     this.onData(Buffer.from(`${head}\r\n`, "latin1"));
-    // Start reading only now, so that anything the target sent since accepting, such as a reset, fails this request.
+    // Start reading only now, so that anything the target sent since accepting, such as a reset,
+    // fails this request.
     if (!this.#isJoined) Stream.join(this, this.#upstream);
     this.#isJoined = true;
     return this;
@@ -76,10 +78,11 @@ export class Http1Connection
 
   sendBody(chunk: Buffer): boolean {
     if (this.#current?.isChunked !== true) this.onData(chunk);
-    else if (chunk.length > 0)
+    else if (chunk.length > 0) {
       this.onData(
         Buffer.concat([Buffer.from(`${chunk.length.toString(16)}\r\n`), chunk, LINE_END]),
       );
+    }
     return !this.#isTargetFull;
   }
 

@@ -14,7 +14,10 @@ const CHUNK_LINE = /^0*([\da-f]{1,12})[\t ]*(?:;|$)/i;
 const CONTROL_CHARACTERS = /[^\t -~\u0080-\u00FF]/g;
 const LINE_FEED = 10;
 
-/** Parses one HTTP/1.1 response from a target, and any interim responses before it. Rejects ambiguous framing: bytes of one response must never reach the client of the next. */
+/**
+ * Parses one HTTP/1.1 response from a target, and any interim responses before it. Rejects
+ * ambiguous framing: bytes of one response must never reach the client of the next.
+ */
 export class ResponseParser {
   state: "status" | "fields" | "body" | "size" | "chunk" | "chunk end" | "trailers" | "done" =
     "status";
@@ -51,11 +54,12 @@ export class ResponseParser {
    */
   push(chunk: Buffer): number {
     let at = 0;
-    while (at < chunk.length && this.state !== "done")
+    while (at < chunk.length && this.state !== "done") {
       at =
         this.state === "body" || this.state === "chunk"
           ? this.#data(chunk, at)
           : this.#text(chunk, at);
+    }
     return at;
   }
 
@@ -119,11 +123,12 @@ export class ResponseParser {
       if (this.fields.length > HEAD_FIELDS_MAX) throw new Error("the head has too many fields");
     } else if (name === "connection") this.#connection += (this.#connection && ",") + value;
     else if (name === "upgrade") this.protocol = value.replace(CONTROL_CHARACTERS, " ");
-    else if (name === "transfer-encoding")
+    else if (name === "transfer-encoding") {
       this.#coding = this.#coding === undefined ? value : `${this.#coding}, ${value}`;
-    else if (name === "content-length") {
-      if (!/^\d{1,15}$/.test(value) || (this.#length ?? value) !== value)
+    } else if (name === "content-length") {
+      if (!/^\d{1,15}$/.test(value) || (this.#length ?? value) !== value) {
         throw new Error("the length is invalid");
+      }
       this.#length = value;
     }
   }
@@ -138,9 +143,11 @@ export class ResponseParser {
       return;
     }
     const isChunked = this.#coding !== undefined;
-    if (isChunked && this.#coding?.toLowerCase() !== "chunked")
+    if (isChunked && this.#coding?.toLowerCase() !== "chunked") {
       throw new Error("the transfer coding is unknown");
-    // Chunked encoding overrides Content-Length. The target may have meant the length, so the connection is not reused.
+    }
+    // Chunked encoding overrides Content-Length. The target may have meant the length, so the
+    // connection is not reused.
     if (isChunked && this.#length !== undefined) this.isReusable = false;
     const hasLength = this.#length !== undefined && !isChunked && status !== 204;
     const length = hasLength ? Number(this.#length) : undefined;
@@ -156,7 +163,10 @@ export class ResponseParser {
   }
 }
 
-/** Strips surrounding blanks. `trim` would also remove the byte 0xA0, with which a character in UTF-8 can end. */
+/**
+ * Strips surrounding blanks. `trim` would also remove the byte 0xA0, with which a character in
+ * UTF-8 can end.
+ */
 function trimBlanks(text: string): string {
   let [start, end] = [0, text.length];
   while (start < end && " \t".includes(text.charAt(start))) start++;

@@ -42,7 +42,10 @@ export interface UpstreamRequestOptions {
 
 const IDEMPOTENT = new Set(["GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE"]);
 
-/** Proxies one request to a target of its route, and the response back. Bodies are streamed, not buffered. */
+/**
+ * Proxies one request to a target of its route, and the response back. Bodies are streamed, not
+ * buffered.
+ */
 export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
   readonly #options: UpstreamRequestOptions;
   readonly #exchange: Exchange;
@@ -93,7 +96,10 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     );
   }
 
-  /** Starts the request after the event loop has read all ready sockets. Batched writes use less CPU than writes interleaved with reads. */
+  /**
+   * Starts the request after the event loop has read all ready sockets. Batched writes use less CPU
+   * than writes interleaved with reads.
+   */
   start(): void {
     setImmediate(() => {
       const { held, route } = this.#options;
@@ -123,8 +129,9 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
   }
 
   onInterim(status: number, fields: Fields): void {
-    if (this.#exchange.state === "waiting" && this.#interims++ < INTERIM_RESPONSES_MAX)
+    if (this.#exchange.state === "waiting" && this.#interims++ < INTERIM_RESPONSES_MAX) {
       this.#exchange.sendInterim(status, fields);
+    }
   }
 
   onHead(head: ResponseHead): void {
@@ -166,15 +173,17 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     const closeBoth = (): void => {
       for (const side of [client, target]) side.destroy();
     };
-    for (const side of [client, target])
+    for (const side of [client, target]) {
       side.once("close", () => setTimeout(closeBoth, LINGER_MS).unref());
+    }
   }
 
   onFailure(cause: string, isSilent: boolean): void {
     this.#cause = cause;
     this.#release();
-    if (isSilent && this.#dialed !== undefined)
+    if (isSilent && this.#dialed !== undefined) {
       this.#options.connections.balancer.markFailed(this.#dialed);
+    }
     if (isSilent && this.#isRepeatable && this.#repeats++ < RETRIES_MAX) this.#tryNext();
     else this.#refuse(REFUSALS.badAnswer, cause);
   }
@@ -243,7 +252,10 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     held.add(this.#waiter);
   }
 
-  /** Monitors the target, because a keep-alive connection to a dead host reports no error for many minutes. */
+  /**
+   * Monitors the target, because a keep-alive connection to a dead host reports no error for many
+   * minutes.
+   */
   #watchTarget(): void {
     const { pools } = this.#options.connections.balancer;
     this.#leftMs = pools.has(this.#pool, this.#targetId) ? 0 : this.#leftMs + TICK_MS;
@@ -287,8 +299,9 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     const { request, route, backlogs } = this.#options;
     const { body } = this.#exchange;
     backlogs.remove(this.#upload);
-    if (request.expectsContinue && this.#exchange.state === "waiting")
+    if (request.expectsContinue && this.#exchange.state === "waiting") {
       this.#exchange.sendInterim(100, []);
+    }
     body.on("data", (chunk: Buffer) => {
       this.#bodyBytes += chunk.length;
       if (this.#bodyBytes > (route.bodyBytesMax ?? Infinity)) this.#refuse(REFUSALS.largeBody);
@@ -324,14 +337,19 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
 
   #addUploadBacklog(): void {
     const { bodyBytes } = this.#options.request;
-    if (bodyBytes !== 0)
+    if (bodyBytes !== 0) {
       this.#addBacklog(this.#upload, BACKLOG_BYTES + this.#exchange.windowBytes, bodyBytes);
+    }
   }
 
-  /** Accounts for a stalled buffer. A short body counts as three times its size: as read, as copied, and as encrypted. */
+  /**
+   * Accounts for a stalled buffer. A short body counts as three times its size: as read, as copied,
+   * and as encrypted.
+   */
   #addBacklog(flow: Flow, bytesMax: number, bodyBytes = Infinity): void {
-    if (this.#exchange.state !== "closed")
+    if (this.#exchange.state !== "closed") {
       this.#options.backlogs.add(flow, Math.min(bytesMax, 3 * bodyBytes));
+    }
   }
 
   #drop(): void {
@@ -348,7 +366,8 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
   #refuse(response: LocalResponse, cause?: string): void {
     if (this.#exchange.state === "waiting") this.#tally(response.status);
     this.#release()?.cancel();
-    if (this.#exchange.state !== "answered")
+    if (this.#exchange.state !== "answered") {
       this.#exchange.respond(response, cause, this.#targetId || undefined);
+    }
   }
 }

@@ -55,8 +55,9 @@ export class MessageReader {
       return { body: await this.#take(bytes), trailers: [] };
     }
     let body = "";
-    for (let size; (size = Number.parseInt(await this.line(), 16)) > 0; await this.line())
+    for (let size; (size = Number.parseInt(await this.line(), 16)) > 0; await this.line()) {
       body += await this.#take(size);
+    }
     return { body, trailers: fieldsOf(await this.#fields()) };
   }
 
@@ -67,8 +68,9 @@ export class MessageReader {
 
   async #fields(): Promise<string[]> {
     const raw: string[] = [];
-    for (let line; (line = await this.line()) !== "";)
+    for (let line; (line = await this.line()) !== "";) {
       raw.push(line.replace(/:.*/s, ""), line.replace(/^[^:]*: */, ""));
+    }
     return raw;
   }
 

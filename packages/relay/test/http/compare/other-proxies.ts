@@ -63,8 +63,9 @@ async function open(
   const { port, close } = await serve(() => undefined);
   close();
   const { chain, key } = certificateOf("shop.test");
-  for (const [name, text] of Object.entries({ "chain.pem": chain, "key.pem": key }))
+  for (const [name, text] of Object.entries({ "chain.pem": chain, "key.pem": key })) {
     writeFileSync(join(cwd, name), text);
+  }
   writeFileSync(join(cwd, "config"), configOf(port));
   const env = { ...process.env, XDG_DATA_HOME: cwd, XDG_CONFIG_HOME: cwd };
   const child = spawn(program, args, { cwd, env, stdio: "ignore" });

@@ -13,7 +13,10 @@ export interface Probe {
   readonly body?: string;
   /** For HTTP/2. */
   readonly trailers?: OutgoingHttpHeaders;
-  /** The bytes of HTTP/1.1, or the fields of HTTP/2 for the path `/h2c`. The task then closes the connection. */
+  /**
+   * The bytes of HTTP/1.1, or the fields of HTTP/2 for the path `/h2c`. The task then closes the
+   * connection.
+   */
   readonly answer?: string | OutgoingHttpHeaders;
   /** Whether the task answers without reading the body. */
   readonly isEarly?: boolean;

@@ -34,8 +34,9 @@ export async function attachContainer(
       (container) => container?.isRunning !== true,
       () => false,
     );
-    if (!isOver)
+    if (!isOver) {
       throw new TaskAccessError("failed", "the Docker Engine has closed the input and output");
+    }
   }
   return {
     output: read(socket),

@@ -52,7 +52,10 @@ export async function execInContainer(
   return { output: readExecOutput(socket, tty), resize, exitCode };
 }
 
-/** Starts a command while the container is not paused. The runtime refuses a command while the container is frozen for a copy of its volumes. */
+/**
+ * Starts a command while the container is not paused. The runtime refuses a command while the
+ * container is frozen for a copy of its volumes.
+ */
 async function betweenPauses<T>(
   context: ContainerContext,
   path: string,
@@ -87,8 +90,9 @@ export function pipeInput(
   socket.once("close", onAbort(signal, close));
   // The reader of the output gets the error.
   socket.on("error", () => undefined);
-  if (input !== undefined)
+  if (input !== undefined) {
     Readable.from(input, { objectMode: false }).on("error", close).pipe(socket, { end: endsInput });
+  }
 }
 
 export async function* readExecOutput(
@@ -100,7 +104,8 @@ export async function* readExecOutput(
     if (!tty) yield* framedPayloads(socket);
     else for await (const data of socket as AsyncIterable<Buffer>) yield { stream: "stdout", data };
   } catch {
-    // The Engine resets the connection if the command leaves input unread. Other failures show in `exitCode`.
+    // The Engine resets the connection if the command leaves input unread. Other failures show in
+    // `exitCode`.
   }
 }
 
@@ -112,7 +117,9 @@ function hasExited(exec: unknown): boolean {
   return at(exec, "Running") !== true && typeof at(exec, "ExitCode") === "number";
 }
 
-/** Polls an exec instance until it meets the condition. The Engine has no blocking call for that. */
+/**
+ * Polls an exec instance until it meets the condition. The Engine has no blocking call for that.
+ */
 async function pollExec(
   { engine, clock, signal }: ContainerContext,
   path: string,

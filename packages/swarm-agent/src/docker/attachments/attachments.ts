@@ -31,15 +31,25 @@ const EVENTS = {
   event: ["start", "die", "destroy", "rename", "connect", "disconnect"],
 };
 
-/** Reconciles the attachment store with the Engine's containers, which are the source of truth. Containers are matched by address, so this node records nothing, and one reconciliation handles requests, events and restarts. */
+/**
+ * Reconciles the attachment store with the Engine's containers, which are the source of truth.
+ * Containers are matched by address, so this node records nothing, and one reconciliation handles
+ * requests, events and restarts.
+ */
 export class Attachments implements ContainerAttachments {
   readonly #deps: Dependencies;
   readonly #options: AttachmentOptions;
   readonly #setup: ContainerSetup;
   readonly #closed = new AbortController();
-  /** Attachments whose container may not exist yet. The value is true once the Engine has responded to the create or connect request. */
+  /**
+   * Attachments whose container may not exist yet. The value is true once the Engine has responded
+   * to the create or connect request.
+   */
   readonly #preparing = new Map<string, boolean>();
-  /** Ids of the attached containers at the last reconciliation. `undefined` while they are being listed. */
+  /**
+   * Ids of the attached containers at the last reconciliation. `undefined` while they are being
+   * listed.
+   */
   #attached: ReadonlySet<string> | undefined;
   #last: Promise<void> = Promise.resolve();
   /** The queued reconciliation, which has not begun yet. */
@@ -107,7 +117,7 @@ export class Attachments implements ContainerAttachments {
     const { engine, engineNetworks } = this.#deps;
     const names = new Set<string>();
     const failures: string[] = [];
-    for (const { id, endpoints } of await listPlainContainers(engine))
+    for (const { id, endpoints } of await listPlainContainers(engine)) {
       for (const { networkId } of endpoints) {
         const name = engineNetworkName(networkId);
         const body = { Container: id, Force: true };
@@ -116,6 +126,7 @@ export class Attachments implements ContainerAttachments {
           .catch((error: unknown) => failures.push(textOf(error)));
         names.add(name);
       }
+    }
     await engineNetworks.release("", [...names]);
     throwIfAny(failures);
   }
@@ -138,8 +149,9 @@ export class Attachments implements ContainerAttachments {
       if (signal.aborted) return;
       const delayMs = this.#backoff.next();
       const message = "attached containers are not set up or reported yet; it is retried";
-      if (delayMs === ATTACHMENTS_RETRY_MS_MIN)
+      if (delayMs === ATTACHMENTS_RETRY_MS_MIN) {
         this.#deps.logger.warn(message, { error: textOf(error) });
+      }
       this.#scheduleReconcile(delayMs);
     }
   }
@@ -149,9 +161,13 @@ export class Attachments implements ContainerAttachments {
     this.#retry = this.#deps.clock.setTimer(delayMs, () => void this.synchronise());
   }
 
-  /** Reconciles once, and resolves to whether any attachments exist. Failures of single items are thrown after all items were processed. */
+  /**
+   * Reconciles once, and resolves to whether any attachments exist. Failures of single items are
+   * thrown after all items were processed.
+   */
   async #reconcile(): Promise<boolean> {
-    // Drop finished preparations only right before listing: a listing that began earlier may lack the container, and its address would be freed.
+    // Drop finished preparations only right before listing: a listing that began earlier may lack
+    // the container, and its address would be freed.
     for (const [id, isAnswered] of this.#preparing) if (isAnswered) this.#preparing.delete(id);
     this.#attached = undefined;
     const all = await listPlainContainers(this.#deps.engine, this.#closed.signal);
@@ -179,7 +195,8 @@ export class Attachments implements ContainerAttachments {
     const { store } = this.#options;
     const user = users.get(addressKey(attachment));
     if (user === undefined) {
-      // Release the Engine's network first, because the network's bridge disappears with the node's last address in it.
+      // Release the Engine's network first, because the network's bridge disappears with the node's
+      // last address in it.
       await this.#deps.engineNetworks.release(id, [engineNetworkName(networkId)]);
       await store.remove(id);
     } else if (
@@ -193,7 +210,10 @@ export class Attachments implements ContainerAttachments {
     }
   }
 
-  /** Reconciles after each event that may concern an attached container, and after each gap in the events. */
+  /**
+   * Reconciles after each event that may concern an attached container, and after each gap in the
+   * events.
+   */
   async #watch(): Promise<void> {
     const { engine, clock } = this.#deps;
     const { signal } = this.#closed;
@@ -220,7 +240,8 @@ export class Attachments implements ContainerAttachments {
     }
     const id = isOfNetwork ? textAt(actor, "Attributes", "container") : textAt(actor, "ID");
     if (this.#attached?.has(id) === false) return;
-    // The Engine sends these events before its list has the change. Inspecting the container waits for that.
+    // The Engine sends these events before its list has the change. Inspecting the container waits
+    // for that.
     if (isOfNetwork) {
       const options = { signal: this.#closed.signal };
       await this.#deps.engine.call("GET", `${pathOf(id)}/json`, options).catch(() => undefined);
@@ -238,8 +259,10 @@ function containersByAddress(
   containers: readonly PlainContainer[],
 ): Map<string, AttachedContainer> {
   const users = new Map<string, AttachedContainer>();
-  for (const { endpoints, id, name, isStopped } of containers)
-    for (const key of endpoints.map(addressKey))
+  for (const { endpoints, id, name, isStopped } of containers) {
+    for (const key of endpoints.map(addressKey)) {
       if (users.get(key)?.isStopped !== false) users.set(key, { id, name, isStopped });
+    }
+  }
   return users;
 }

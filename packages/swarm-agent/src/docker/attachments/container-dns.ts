@@ -6,7 +6,10 @@ import { DNS_LABEL } from "../labels.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
 import type { AttachmentOptions, PreparedEndpoint, WantedEndpoint } from "./types.ts";
 
-/** Notifies the node's DNS server about a new container, and returns what the container needs besides that server. */
+/**
+ * Notifies the node's DNS server about a new container, and returns what the container needs
+ * besides that server.
+ */
 export async function prepareDns(
   network: TaskNetwork,
   { dns }: WantedEndpoint,
@@ -17,7 +20,8 @@ export async function prepareDns(
   const hasOwn = dns.servers.length > 0 && dns.servers[0] !== network.gateway;
   if (hasOwn) await host.useResolvers?.(network, dns.servers);
   const { search, options } = resolverSettingsOf(dns, await readResolverOfNode());
-  // With `ndots`, the Engine passes on only names with a dot. The node answers `NAME.waggle-ID` in this network.
+  // With `ndots`, the Engine passes on only names with a dot. The node answers `NAME.waggle-ID` in
+  // this network.
   const domain = engineNetworkName(network.networkId);
   return {
     ...(hasOwn && { labels: { [DNS_LABEL]: dns.servers.join() } }),
@@ -27,8 +31,9 @@ export async function prepareDns(
 
 /** The servers of `--dns`, from the Engine's details of a running container. */
 export function ownServersOf(details: unknown, gateways: readonly string[]): readonly string[] {
-  if (at(details, "Config", "Labels", DNS_LABEL) !== undefined)
+  if (at(details, "Config", "Labels", DNS_LABEL) !== undefined) {
     return textAt(details, "Config", "Labels", DNS_LABEL).split(",");
+  }
   const servers = listAt(details, "HostConfig", "Dns").map(String);
   if (!gateways.includes(servers[0] ?? "")) return servers;
   // The list begins with addresses of nodes. Earlier releases set no label.

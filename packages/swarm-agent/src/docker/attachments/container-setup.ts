@@ -23,7 +23,10 @@ interface Connections {
   readonly hasLocalNames: boolean;
 }
 
-/** Configures, inside running containers, what `docker network connect` cannot: the DNS server, and on some Engines the MAC address. This must be repeated after each container start. */
+/**
+ * Configures, inside running containers, what `docker network connect` cannot: the DNS server, and
+ * on some Engines the MAC address. This must be repeated after each container start.
+ */
 export class ContainerSetup {
   readonly #deps: Pick<DockerDependencies, "engine">;
   readonly #host: Host;
@@ -35,7 +38,10 @@ export class ContainerSetup {
     this.#host = host;
   }
 
-  /** Sets up the containers whose endpoints have changed. Returns what failed; the next call tries that again. */
+  /**
+   * Sets up the containers whose endpoints have changed. Returns what failed; the next call tries
+   * that again.
+   */
   async update(containers: readonly PlainContainer[]): Promise<readonly string[]> {
     const failures: string[] = [];
     const before = this.#done;
@@ -67,12 +73,14 @@ export class ContainerSetup {
     if (pid === 0) return;
     const servers = ownServersOf(details, gateways);
     for (const endpoint of endpoints) await this.#host.useResolvers?.(endpoint, servers);
-    for (const { address, mac } of endpoints)
+    for (const { address, mac } of endpoints) {
       if (mac !== macOf(address)) await setMac(pid, address);
+    }
     const server = String(listAt(details, "HostConfig", "Dns")[0]);
     const target = gateways.includes(server) ? undefined : gateways[0];
     const own = endpoints[0]?.address ?? "";
-    // Verify that the pid is the container's, so that the rules are not installed in another network namespace.
+    // Verify that the pid is the container's, so that the rules are not installed in another
+    // network namespace.
     if (target !== undefined) await findDevice(pid, own);
     if (target !== undefined || !isFirst) {
       await setResolverSource(pid, target === undefined || hasLocalNames ? undefined : own);
@@ -83,11 +91,13 @@ export class ContainerSetup {
 }
 
 /**
- * Builds the nft commands that redirect the container's DNS queries to `server`, or remove the redirection if it is `undefined`. The source address must be the container's own
- * in that network, because it decides which names are visible.
+ * Builds the nft commands that redirect the container's DNS queries to `server`, or remove the
+ * redirection if it is `undefined`. The source address must be the container's own in that network,
+ * because it decides which names are visible.
  *
- * With local names, only the queries that the Engine's resolver passes on are redirected. That needs `--dns` since Engine
- * 28, which asks the machine's own DNS servers from outside of the container.
+ * With local names, only the queries that the Engine's resolver passes on are redirected. That
+ * needs `--dns` since Engine 28, which asks the machine's own DNS servers from outside of the
+ * container.
  */
 function redirection(server: string | undefined, hasLocalNames: boolean): string {
   const removal = `add table ${TABLE}; delete table ${TABLE}`;
@@ -108,7 +118,10 @@ function redirection(server: string | undefined, hasLocalNames: boolean): string
   ].join("; ");
 }
 
-/** Sets or resets the source address of queries to the Engine's resolver. From 127.0.0.1, they could not leave the container. */
+/**
+ * Sets or resets the source address of queries to the Engine's resolver. From 127.0.0.1, they could
+ * not leave the container.
+ */
 async function setResolverSource(pid: number, address: string | undefined): Promise<void> {
   const change =
     address === undefined
@@ -125,7 +138,8 @@ async function setMac(pid: number, address: string): Promise<void> {
 
 /**
  * Finds the network interface with this address in a process's namespace.
- * @throws if there is none. If this node runs in a container, the pid may belong to another process.
+ * @throws if there is none. If this node runs in a container, the pid may belong to another
+ *   process.
  */
 async function findDevice(pid: number, address: string): Promise<string> {
   const line = await runInside(pid, ["ip", "-o", "addr", "show", "to", address]);

@@ -7,7 +7,10 @@ import { engineNetworkName } from "../networks/engine-networks.ts";
 /** The connection of a container to a network of the swarm. */
 export interface ContainerEndpoint {
   readonly networkId: string;
-  /** The address that the container was created or connected with. It stays while the container is stopped. */
+  /**
+   * The address that the container was created or connected with. It stays while the container is
+   * stopped.
+   */
   readonly address: string;
   /** Empty while the container does not run. Each start gives a new id. */
   readonly id: string;
@@ -21,7 +24,10 @@ export interface ContainerEndpoint {
 /** A container that is not a task. */
 export interface PlainContainer extends AttachedContainer {
   readonly endpoints: readonly ContainerEndpoint[];
-  /** Whether it is also in a network that a user created in the Engine. Only the Engine knows the names there. */
+  /**
+   * Whether it is also in a network that a user created in the Engine. Only the Engine knows the
+   * names there.
+   */
   readonly hasLocalNames: boolean;
 }
 

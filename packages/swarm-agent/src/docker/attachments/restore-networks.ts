@@ -11,8 +11,11 @@ type Dependencies = Pick<DockerDependencies, "engine" | "engineNetworks">;
 type Host = Pick<AttachmentOptions, "networkAt">;
 
 /**
- * Recreates the networks of stopped containers, which cannot start after `docker network prune` has removed them, and connects the containers to them, which replaces the old network's id in their settings.
- * @returns What failed, for each container. @throws EngineError.
+ * Recreates the networks of stopped containers, which cannot start after `docker network prune` has
+ * removed them, and connects the containers to them, which replaces the old network's id in their
+ * settings.
+ * @returns What failed, for each container.
+ * @throws EngineError.
  */
 export async function restoreNetworks(
   deps: Dependencies,

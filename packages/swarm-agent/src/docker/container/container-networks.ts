@@ -35,7 +35,10 @@ export function networkNamesOf({ addresses = [] }: Task): readonly string[] {
   return addresses.map(({ networkId }) => engineNetworkName(networkId));
 }
 
-/** Calls a hook of the host's task networks. Failures are only logged: the task can start and stop anyway. */
+/**
+ * Calls a hook of the host's task networks. Failures are only logged: the task can start and stop
+ * anyway.
+ */
 async function notify(
   { task, deps }: PrepareContext,
   problem: string,

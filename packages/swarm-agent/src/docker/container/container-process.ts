@@ -13,11 +13,17 @@ import { exitUnobservedError } from "./exit.ts";
 
 type Dependencies = Pick<DockerDependencies, "processes" | "exits" | "clock">;
 
-/** The main process of a container. While the Engine is unreachable, the agent monitors and stops it directly. */
+/**
+ * The main process of a container. While the Engine is unreachable, the agent monitors and stops it
+ * directly.
+ */
 export class ContainerProcess {
   readonly #deps: Dependencies;
   #known: ContainerPid | undefined;
-  /** Whether the process was visible on this machine while the Engine reported it as running. `undefined`: only an earlier agent has seen it. */
+  /**
+   * Whether the process was visible on this machine while the Engine reported it as running.
+   * `undefined`: only an earlier agent has seen it.
+   */
   #wasFound: boolean | undefined;
 
   /** @param recorded What an earlier agent has seen. */
@@ -26,7 +32,9 @@ export class ContainerProcess {
     if (recorded !== undefined && recorded.pid > 0) this.#known = recorded;
   }
 
-  /** The last known pid, which the Engine forgets when the container ends. 0 if it has never run. */
+  /**
+   * The last known pid, which the Engine forgets when the container ends. 0 if it has never run.
+   */
   get pid(): number {
     return this.#known?.pid ?? 0;
   }
@@ -46,7 +54,10 @@ export class ContainerProcess {
     return (this.#wasFound ?? (await processes.isEngineLocal())) ? "ended" : "unknown";
   }
 
-  /** Calls `onExit` soon after the process of a task with traffic has ended. Returns a function that ends the watch. */
+  /**
+   * Calls `onExit` soon after the process of a task with traffic has ended. Returns a function that
+   * ends the watch.
+   */
   watchExit({ addresses, targetPorts }: Task, onExit: () => void): () => void {
     let unwatch = (): void => undefined;
     let isOver = (addresses ?? targetPorts) === undefined;
@@ -62,7 +73,10 @@ export class ContainerProcess {
     };
   }
 
-  /** Returns a check that throws if the process has ended, and the Engine had its time to report the exit code. */
+  /**
+   * Returns a check that throws if the process has ended, and the Engine had its time to report the
+   * exit code.
+   */
   failIfEnded({ jobIteration }: Task): () => Promise<void> {
     const waitMs = jobIteration === undefined ? INSPECT_RETRY_MS : JOB_EXIT_WAIT_MS;
     let endedAtMs: number | undefined;
@@ -74,14 +88,20 @@ export class ContainerProcess {
     };
   }
 
-  /** Sends the stop signal, and SIGKILL after the grace period. Resolves with whether the process is known to have ended. */
+  /**
+   * Sends the stop signal, and SIGKILL after the grace period. Resolves with whether the process is
+   * known to have ended.
+   */
   async stop(stopSignal: string, graceMs: number, signal: AbortSignal): Promise<boolean> {
     return (
       (await this.#signalAndWait(signalNumber(stopSignal), graceMs, signal)) || this.kill(signal)
     );
   }
 
-  /** Kills the main process. The kernel then kills the container's other processes; with `hostPid`, the containerd shim does. */
+  /**
+   * Kills the main process. The kernel then kills the container's other processes; with `hostPid`,
+   * the containerd shim does.
+   */
   kill(signal: AbortSignal): Promise<boolean> {
     return this.#signalAndWait(constants.signals.SIGKILL, KILL_TIMEOUT_MS, signal);
   }

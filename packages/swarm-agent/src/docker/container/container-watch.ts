@@ -34,9 +34,14 @@ export class ContainerWatch {
   #lastRunning: Container | undefined;
   /** Value of `watch.interruptions()` when the container was first seen running. */
   #interruptions = 0;
-  /** Start times of the consecutive failed health checks, excluding those that overlapped a pause. */
+  /**
+   * Start times of the consecutive failed health checks, excluding those that overlapped a pause.
+   */
   readonly #failures = new Set<number>();
-  /** Whether the Engine calls the container unhealthy only because of pauses. It sends no event for further failures. */
+  /**
+   * Whether the Engine calls the container unhealthy only because of pauses. It sends no event for
+   * further failures.
+   */
   #isUnhealthyFromPauses = false;
 
   constructor(options: ContainerWatchOptions) {
@@ -45,9 +50,10 @@ export class ContainerWatch {
   }
 
   /**
-   * Resolves with the container when `isWanted` returns true for it; `undefined` means that it does not exist or the
-   * watch was closed. While the Engine does not respond, keeps waiting: the container may still run. It then calls
-   * `whileUnreachable` repeatedly, which may end the wait with an error.
+   * Resolves with the container when `isWanted` returns true for it; `undefined` means that it does
+   * not exist or the watch was closed. While the Engine does not respond, keeps waiting: the
+   * container may still run. It then calls `whileUnreachable` repeatedly, which may end the wait
+   * with an error.
    */
   async until(
     isWanted: (container: Container | undefined) => boolean,
@@ -74,7 +80,10 @@ export class ContainerWatch {
     }
   }
 
-  /** What stopped the container from outside, if anything. The task then did not complete, even with exit code 0. */
+  /**
+   * What stopped the container from outside, if anything. The task then did not complete, even with
+   * exit code 0.
+   */
   interruptionOf({
     status,
     finishedAtMs,
@@ -89,25 +98,29 @@ export class ContainerWatch {
   }
 
   /**
-   * Whether the Engine found the container dead at startup, as after a power failure. It then reports its own start time as the exit time, and emits no event.
+   * Whether the Engine found the container dead at startup, as after a power failure. It then
+   * reports its own start time as the exit time, and emits no event.
    * @throws ExecutorError `temporary`.
    */
   async wasFoundDead(container: Container, signal: AbortSignal): Promise<boolean> {
     const wasSeen = this.#lastRunning !== undefined || this.#exitCode !== undefined;
     if (wasSeen || container.isRunning || container.exitCode !== FOUND_DEAD_EXIT_CODE) return false;
-    // The task counts as running until this returns, so wait for a late `die` event only if the container started during this agent's lifetime.
+    // The task counts as running until this returns, so wait for a late `die` event only if the
+    // container started during this agent's lifetime.
     const isNew = container.startedAtMs >= performance.timeOrigin;
     return !(await hasExitedUnsignalled(this.#options, container, signal, isNew));
   }
 
   /**
-   * Checks that the container was not stopped externally. The exit code cannot show that: a server exits with 0 after `docker stop`.
+   * Checks that the container was not stopped externally. The exit code cannot show that: a server
+   * exits with 0 after `docker stop`.
    * @throws ExecutorError `interrupted` if it was, or `temporary`.
    */
   async assertNotInterrupted(container: Container, { signal }: StepOptions): Promise<void> {
     if (container.exitCode !== 0) return;
-    if (this.#wasSignalled || !(await hasExitedUnsignalled(this.#options, container, signal)))
+    if (this.#wasSignalled || !(await hasExitedUnsignalled(this.#options, container, signal))) {
       throw stoppedFromOutside();
+    }
   }
 
   close(): void {
@@ -140,7 +153,8 @@ export class ContainerWatch {
         return this.#isUnhealthyFromPauses ? { ...container, health: "starting" } : container;
       }
       if (container === undefined || container.status === "created") return container;
-      // Inspect again, to find out whether the Engine's shutdown stopped the container: in that case it refuses the second request.
+      // Inspect again, to find out whether the Engine's shutdown stopped the container: in that
+      // case it refuses the second request.
       return await inspectContainer(engine, name, { signal });
     } catch (error) {
       if (!(error instanceof EngineError)) throw error;
@@ -148,7 +162,11 @@ export class ContainerWatch {
     }
   }
 
-  /** Whether the container is unhealthy only because of pauses. A health check that overlaps a pause fails, and the Engine counts it. The Engine's health log is short, so the real failures are collected here. */
+  /**
+   * Whether the container is unhealthy only because of pauses. A health check that overlaps a pause
+   * fails, and the Engine counts it. The Engine's health log is short, so the real failures are
+   * collected here.
+   */
   #failsByPauses({ id, health, failedChecks }: Container): boolean {
     const { count, latest, retries } = failedChecks;
     const pauses = this.#options.pauses.periodsOf(id);
@@ -161,7 +179,10 @@ export class ContainerWatch {
     return this.#failures.size < retries;
   }
 
-  /** Derives the container's state from events. An Engine that is shutting down refuses requests but still sends events. */
+  /**
+   * Derives the container's state from events. An Engine that is shutting down refuses requests but
+   * still sends events.
+   */
   #stateFromEvents(): Container | "away" {
     if (this.#lastRunning === undefined || this.#exitCode === undefined) return "away";
     this.#endedWithEngine = this.#wasSignalled;

@@ -65,12 +65,18 @@ export class ContainerController implements Controller {
   #watch: ContainerWatch | undefined;
   /** The last known state. */
   #container: Container | undefined;
-  /** The process for which the networks were set up. `docker restart` gives the container another one. */
+  /**
+   * The process for which the networks were set up. `docker restart` gives the container another
+   * one.
+   */
   #connectedPid: number;
   /** The last creation or start; never rejects. The next step waits for it. */
   #change: Promise<void> = Promise.resolve();
   #removed = false;
-  /** Whether a stop was attempted. After a failed stop, the container keeps running and may have to be reported as serving again. */
+  /**
+   * Whether a stop was attempted. After a failed stop, the container keeps running and may have to
+   * be reported as serving again.
+   */
   #wasStopping = false;
 
   constructor(preparation: PrepareContext) {
@@ -87,8 +93,9 @@ export class ContainerController implements Controller {
       await orAborted(this.#change, options.signal);
       const hasImage = (await this.#inspect(options.signal)) !== undefined;
       await this.#create({ ...options, hasImage });
-      if (this.#preparation.task.keptVolumes !== undefined)
+      if (this.#preparation.task.keptVolumes !== undefined) {
         this.#reportVolumes(await this.#inspect(options.signal), options);
+      }
     } catch (error) {
       options.signal.throwIfAborted();
       if (isDiskFull(error)) await pruneIfWanted(this.#preparation.deps);
@@ -267,8 +274,9 @@ export class ContainerController implements Controller {
     } else if (container.status !== "created") return;
     // An earlier attempt to start the container failed.
     else if (container.exitCode !== 0) throw new EngineError(400, container.error);
-    else if (lacksResolverFile(container, task.id))
+    else if (lacksResolverFile(container, task.id)) {
       await this.#create({ ...options, hasImage: true });
+    }
     await writeFiles(this.#preparation, options);
     await provideSubpaths(deps, task);
     await deps.sockets.provide(task);
@@ -301,8 +309,9 @@ export class ContainerController implements Controller {
       );
       if (!container.isRunning) {
         await this.#removeFiles();
-        if (mayComplete(task.service))
+        if (mayComplete(task.service)) {
           await this.#openWatch().assertNotInterrupted(container, options);
+        }
         return exitOf(container);
       }
       if (container.health === "unhealthy") throw await this.#stopUnhealthy(container, options);
@@ -318,19 +327,24 @@ export class ContainerController implements Controller {
 
   #reportVolumes(container: Container | undefined, { onVolumes }: StepOptions): void {
     const { task, deps } = this.#preparation;
-    if (container !== undefined && container.volumes.length > 0)
+    if (container !== undefined && container.volumes.length > 0) {
       onVolumes?.(unnamedVolumesOf(task, deps.node, container));
+    }
   }
 
   /** Stops the container without the Engine. Resolves with whether that has worked. */
   async #stopProcess(graceSeconds: number, signal: AbortSignal): Promise<boolean> {
     const { stopSignal } = this.#container ?? this.#preparation.task.spec.container;
-    if ((await this.#process.state()) === "running")
+    if ((await this.#process.state()) === "running") {
       await leaveBalancing(this.#preparation, signal);
+    }
     return this.#process.stop(stopSignal, graceSeconds * 1000, signal);
   }
 
-  /** Sets up the networks again after a container restart, which creates new devices and a new network namespace. */
+  /**
+   * Sets up the networks again after a container restart, which creates new devices and a new
+   * network namespace.
+   */
   async #reconnect(container: Container, signal: AbortSignal): Promise<void> {
     await announceStart(this.#preparation, signal);
     await orAborted(configureNetworks(this.#preparation, container), signal).catch(
@@ -339,7 +353,10 @@ export class ContainerController implements Controller {
     this.#connectedPid = container.pid;
   }
 
-  /** Runs a request that changes the container. Cancelling the step does not cancel the request, because the Engine would complete it anyway. */
+  /**
+   * Runs a request that changes the container. Cancelling the step does not cancel the request,
+   * because the Engine would complete it anyway.
+   */
   async #alter(signal: AbortSignal, change: () => Promise<void>): Promise<void> {
     const done = change();
     this.#change = done.catch(() => undefined);
@@ -403,7 +420,10 @@ export class ContainerController implements Controller {
     }
   }
 
-  /** Deletes the task's secrets and configs. This happens when the task ends, since its removal may be days later. */
+  /**
+   * Deletes the task's secrets and configs. This happens when the task ends, since its removal may
+   * be days later.
+   */
   async #removeFiles(): Promise<void> {
     const { task, deps } = this.#preparation;
     // The removal of the task tries again, and reports a failure.

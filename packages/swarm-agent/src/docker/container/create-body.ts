@@ -14,8 +14,8 @@ import { type ContainerPlan, hostConfigOf, portKey } from "./host-config.ts";
 const NANOSECONDS_PER_MILLISECOND = 1_000_000;
 
 /**
- * The body of `POST /containers/create`. Values that the spec does not set are omitted, so that the defaults of image
- * and Engine apply.
+ * The body of `POST /containers/create`. Values that the spec does not set are omitted, so that the
+ * defaults of image and Engine apply.
  */
 export function createBodyOf(plan: ContainerPlan): object {
   const { task, node, apiMinor } = plan;
@@ -59,7 +59,10 @@ function networkingOf({ task, networks, apiMinor }: ContainerPlan): object {
   };
 }
 
-/** Expands the templates in the value of `KEY=value`. A bare `KEY`, which unsets the image's variable, is unchanged. */
+/**
+ * Expands the templates in the value of `KEY=value`. A bare `KEY`, which unsets the image's
+ * variable, is unchanged.
+ */
 function expandValue(entry: string, expand: (text: string) => string): string {
   const at = entry.indexOf("=") + 1;
   return at === 0 ? entry : entry.slice(0, at) + expand(entry.slice(at));
@@ -77,7 +80,10 @@ function labelsOf(task: Task): Labels {
   };
 }
 
-/** The container's stop signal setting. The spec's default must not override the stop signal of an image such as nginx. */
+/**
+ * The container's stop signal setting. The spec's default must not override the stop signal of an
+ * image such as nginx.
+ */
 function stopSignalOf(signal: string): object {
   if (signal === "" || signal === DEFAULT_STOP_SIGNAL) return {};
   return { StopSignal: signal === EXPLICIT_SIGTERM ? "SIGTERM" : signal };

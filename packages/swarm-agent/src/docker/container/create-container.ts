@@ -12,7 +12,8 @@ import type { ContainerPlan } from "./host-config.ts";
 
 /**
  * Creates the task's container if it does not exist, and connects it to all of its networks.
- * @param needed - The plan without the mounts that the caller can leave out. Only its paths must be visible to the Engine.
+ * @param needed - The plan without the mounts that the caller can leave out. Only its paths must be
+ *   visible to the Engine.
  * @throws EngineError; ExecutorError `start-failed` if another container has its name.
  */
 export async function ensureContainer(
@@ -24,8 +25,9 @@ export async function ensureContainer(
   try {
     await engine.call("POST", "/containers/create", { query: { name }, body: createBodyOf(plan) });
   } catch (error) {
-    if (error instanceof EngineError && error.status === 400)
+    if (error instanceof EngineError && error.status === 400) {
       await assertEngineSees(engine, mountedPaths(needed));
+    }
     if (!isRefusal(error, 409, /name .*is already in use/i)) throw error;
   }
   const container = await inspectContainer(engine, name);

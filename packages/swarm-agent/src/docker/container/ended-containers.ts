@@ -15,7 +15,11 @@ import { STRAY_GRACE_SECONDS } from "../limits.ts";
 import type { DockerDependencies } from "../dependencies.ts";
 import { assertOwn } from "./create-container.ts";
 
-/** Returns a function that stops a finished task's container if it is running. A user may have started it, or a hung Engine may have executed an abandoned start request. It would otherwise run beside its replacement, with an address that has been released. */
+/**
+ * Returns a function that stops a finished task's container if it is running. A user may have
+ * started it, or a hung Engine may have executed an abandoned start request. It would otherwise run
+ * beside its replacement, with an address that has been released.
+ */
 export function createStrayContainerStopper(
   { engine, logger }: Pick<DockerDependencies, "engine" | "logger">,
   nodeId: string,
@@ -40,12 +44,17 @@ export function createStrayContainerStopper(
   };
 }
 
-/** The name of the container of the run before the task's last restart. It is kept for its output. */
+/**
+ * The name of the container of the run before the task's last restart. It is kept for its output.
+ */
 export function previousNameOf(task: Task): string {
   return `${taskNameOf(task)}.previous`;
 }
 
-/** Frees the container's name for a new container, so that a restarted task gets a fresh file system, as a replacement would. */
+/**
+ * Frees the container's name for a new container, so that a restarted task gets a fresh file
+ * system, as a replacement would.
+ */
 export async function retainPreviousContainer(engine: EngineClient, task: Task): Promise<void> {
   const name = previousNameOf(task);
   try {

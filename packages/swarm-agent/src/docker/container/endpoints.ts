@@ -27,8 +27,8 @@ export function endpointsOf(
 }
 
 /**
- * Number of endpoints that a request to create a container can have: one before API 1.44. Others are connected before
- * the container is started.
+ * Number of endpoints that a request to create a container can have: one before API 1.44. Others
+ * are connected before the container is started.
  */
 export function endpointsAtCreation(apiMinor: number): number {
   return apiMinor >= 44 ? Infinity : 1;

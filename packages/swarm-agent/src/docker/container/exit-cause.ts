@@ -8,8 +8,8 @@ import { EngineError } from "../engine/errors.ts";
 import { CALL_TIMEOUT_MS } from "../limits.ts";
 
 /**
- * Whether the Engine remembers that the container ended, and that it got no signal. An Engine keeps its last events, but
- * not across its own restart, which also stops containers.
+ * Whether the Engine remembers that the container ended, and that it got no signal. An Engine keeps
+ * its last events, but not across its own restart, which also stops containers.
  * @param awaitsEvent - Whether to wait up to 2 s for an event that has not come yet.
  * @throws ExecutorError `temporary`.
  */
@@ -26,8 +26,9 @@ export async function hasExitedUnsignalled(
     : (Date.now() / 1_000).toFixed(3);
   const query = { filters, since: 1, until };
   const read = async (signal: AbortSignal): Promise<boolean> => {
-    for await (const event of jsonLines(await engine.stream("GET", "/events", { query, signal })))
+    for await (const event of jsonLines(await engine.stream("GET", "/events", { query, signal }))) {
       return textAt(event, "Action") === "die";
+    }
     return false;
   };
   try {

@@ -90,7 +90,10 @@ export function hostConfigOf(plan: ContainerPlan, expand: (text: string) => stri
   };
 }
 
-/** The soft memory limit for a reservation. In Docker Swarm only the scheduler uses reservations; under Compose the kernel does too. */
+/**
+ * The soft memory limit for a reservation. In Docker Swarm only the scheduler uses reservations;
+ * under Compose the kernel does too.
+ */
 function softLimitOf({ service, spec: { limits, reservations } }: Task): object {
   const bytes = Math.min(reservations.memoryBytes, limits.memoryBytes || Infinity);
   return followsCompose(service) && bytes >= SOFT_LIMIT_BYTES_MIN
@@ -104,7 +107,10 @@ function networkModeOf({ task, networks }: ContainerPlan): string {
   return task.spec.container.engineNetwork ?? "default";
 }
 
-/** The DNS servers of one network come first. They resolve the service names of all networks of the task. */
+/**
+ * The DNS servers of one network come first. They resolve the service names of all networks of the
+ * task.
+ */
 function dnsOf({ task, networks }: ContainerPlan): object {
   const { servers = [], search = [], options = [] } = task.spec.container.dns ?? {};
   const own = sortInternalLast(networks)[0]?.dnsServers ?? [];
@@ -120,11 +126,12 @@ function bindingsOf({
     const HostPort = port.publishedPort === 0 ? "" : String(port.publishedPort);
     (bindings[portKey(port)] ??= []).push({ HostIp: port.address, HostPort });
   }
-  for (const port of localPorts)
+  for (const port of localPorts) {
     (bindings[portKey(port)] ??= []).push({
       HostIp: "127.0.0.1",
       HostPort: String(port.localPort),
     });
+  }
   return bindings;
 }
 

@@ -24,7 +24,10 @@ interface WatchedContainer {
   ) => Promise<Container>;
 }
 
-/** Waits for the result of the health check. The image may define it, so only the Engine knows how long that may take. */
+/**
+ * Waits for the result of the health check. The image may define it, so only the Engine knows how
+ * long that may take.
+ */
 export async function waitForHealthCheck(
   preparation: PrepareContext,
   { latest, until }: WatchedContainer,
@@ -66,8 +69,8 @@ interface EngineChecks extends Pick<WatchedContainer, "latest"> {
 }
 
 /**
- * Waits for the Engine's result. For a Compose service, also runs the health check itself, and resolves as soon as that
- * passes. The Engine alone decides whether the container is unhealthy.
+ * Waits for the Engine's result. For a Compose service, also runs the health check itself, and
+ * resolves as soon as that passes. The Engine alone decides whether the container is unhealthy.
  */
 function untilFirstResult(
   preparation: PrepareContext,
@@ -92,16 +95,21 @@ function untilFirstResult(
   });
 }
 
-/** Runs the health check once. The Engine cannot kill a command, so this waits for a hanging check rather than starting a second one. */
+/**
+ * Runs the health check once. The Engine cannot kill a command, so this waits for a hanging check
+ * rather than starting a second one.
+ */
 async function runHealthCheck(
   { task, deps: { engine, clock, pauses } }: PrepareContext,
   container: Container | undefined,
   signal: AbortSignal,
 ): Promise<boolean> {
   if (container?.healthCheck === undefined || !container.isRunning) return false;
-  // Database images prepare an empty volume with a temporary server. It passes their usual checks, but has no open port.
-  if (container.exposesTcp && !(await readTcpSockets(container.pid)).some(isPublicListener))
+  // Database images prepare an empty volume with a temporary server. It passes their usual checks,
+  // but has no open port.
+  if (container.exposesTcp && !(await readTcpSockets(container.pid)).some(isPublicListener)) {
     return false;
+  }
   const { argv, timeoutMs } = container.healthCheck;
   const { execInContainer } = await import("../access/exec.ts");
   const streams = { tty: false, stdin: false, stdout: true, stderr: true };

@@ -1,6 +1,9 @@
 import type { Labels, Mount } from "@waggle/swarm-state";
 
-/** An item of `Binds`, for which every Engine creates a missing source. `undefined` if that format cannot express the mount. */
+/**
+ * An item of `Binds`, for which every Engine creates a missing source. `undefined` if that format
+ * cannot express the mount.
+ */
 export function creatingBindOf(
   { source, target, readOnly, bind = {} }: Mount,
   relabel = "",
@@ -11,7 +14,10 @@ export function creatingBindOf(
   return `${source}:${target}:${options.join(",")}`;
 }
 
-/** The fields `Mounts` and `Tmpfs` of a container. Only the second takes all options of a tmpfs, on every Engine. */
+/**
+ * The fields `Mounts` and `Tmpfs` of a container. Only the second takes all options of a tmpfs, on
+ * every Engine.
+ */
 export function mountsOf(mounts: readonly Mount[], expand: (text: string) => string): object {
   const hasOptions = ({ type, tmpfs }: Mount): boolean =>
     type === "tmpfs" && tmpfs?.options !== undefined;
@@ -36,8 +42,8 @@ function tmpfsOptionsOf({
 }
 
 /**
- * A mount in the Engine's format. Replaces placeholders in source, target, and the labels and driver options of a
- * volume.
+ * A mount in the Engine's format. Replaces placeholders in source, target, and the labels and
+ * driver options of a volume.
  */
 function mountOf(mount: Mount, expand: (text: string) => string): object {
   const { type, source, target, readOnly, bind, volume, tmpfs } = mount;

@@ -13,7 +13,11 @@ import { referencedFiles } from "../../files/referenced-files.ts";
 import { writeOwned } from "../../files/write-owned.ts";
 import type { MountedFile, TaskFiles } from "../files/task-files.ts";
 
-/** Writes a `resolv.conf` for a task with the option `ndots`. If the Engine saw that option, it would not forward single-label names such as service names. Returns no file if the task needs none. */
+/**
+ * Writes a `resolv.conf` for a task with the option `ndots`. If the Engine saw that option, it
+ * would not forward single-label names such as service names. Returns no file if the task needs
+ * none.
+ */
 export async function writeResolverFile(
   task: Task,
   files: Pick<TaskFiles, "folder">,
@@ -34,7 +38,8 @@ export async function withoutNdots(task: Task): Promise<Task> {
   const settings = await settingsWithNdots(task);
   if (settings === undefined) return task;
   const others = settings.options.filter((option) => !isNdots(option));
-  // With an empty list, the Engine would use the host's options. `attempts:2` is the resolver's default, so it changes nothing.
+  // With an empty list, the Engine would use the host's options. `attempts:2` is the resolver's
+  // default, so it changes nothing.
   const options = others.length > 0 ? others : ["attempts:2"];
   const dns = { servers: [], search: [], ...task.spec.container.dns, options };
   return { ...task, spec: { ...task.spec, container: { ...task.spec.container, dns } } };

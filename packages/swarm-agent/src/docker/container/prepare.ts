@@ -87,7 +87,10 @@ export async function planContainer(
   return { task: forEngine, node, networks, localPorts, files, relabels, apiMinor, oomScoreBase };
 }
 
-/** Writes the task's bundles, secrets, configs and `resolv.conf`. Called again before the start, because a reboot deletes them. */
+/**
+ * Writes the task's bundles, secrets, configs and `resolv.conf`. Called again before the start,
+ * because a reboot deletes them.
+ */
 export async function writeFiles(
   { task, context, deps }: PrepareContext,
   options: StepOptions,

@@ -6,7 +6,10 @@ import { COPY_BLOCK_BYTES, COPY_STEP_BYTES } from "./limits.ts";
 import type { BlocksRecord, CopyRecord } from "./records.ts";
 
 export const HASH_BYTES = 8;
-/** xxHash is four times as fast as hardware SHA-256, which shortens container pauses by the same factor. */
+/**
+ * xxHash is four times as fast as hardware SHA-256, which shortens container pauses by the same
+ * factor.
+ */
 const hasher = await xxhash();
 const ZEROS = Buffer.alloc(COPY_BLOCK_BYTES);
 const HASH_OF_ZEROS = Buffer.alloc(HASH_BYTES);
@@ -19,11 +22,16 @@ export interface DataFileState {
   readonly file: number;
   /** The last name that it was sent for. */
   path?: string;
-  /** The block hashes, concatenated, with one character per byte. Blocks beyond them count as zeros, and become holes in the store. */
+  /**
+   * The block hashes, concatenated, with one character per byte. Blocks beyond them count as zeros,
+   * and become holes in the store.
+   */
   hashes: string;
 }
 
-/** The blocks that differ from `content`, and then the file's size and digest. Updates `content`. */
+/**
+ * The blocks that differ from `content`, and then the file's size and digest. Updates `content`.
+ */
 export function* changedBlocks(path: string, content: DataFileState): Generator<CopyRecord> {
   const { file } = content;
   const fd = openSync(path, "r");
@@ -34,8 +42,9 @@ export function* changedBlocks(path: string, content: DataFileState): Generator<
     let size = 0;
     for (let read = COPY_STEP_BYTES; size < sizeMax && read === COPY_STEP_BYTES; size += read) {
       read = readSync(fd, buffer, 0, Math.min(COPY_STEP_BYTES, sizeMax - size), size);
-      for (const [from, to] of compare(read, hashes.subarray(hashBytesOf(size))))
+      for (const [from, to] of compare(read, hashes.subarray(hashBytesOf(size)))) {
         yield { type: "blocks", file, at: size + from, data: buffer.subarray(from, to) };
+      }
       if (read === COPY_STEP_BYTES) yield { type: "busy" };
     }
     content.hashes = hashes.toString("latin1", 0, hashBytesOf(size));
@@ -80,7 +89,10 @@ export class DigestBuilder {
   }
 }
 
-/** Reads the blocks of a stored data file: all, or those with a 1 in `marks`. Each buffer is valid until the next record. */
+/**
+ * Reads the blocks of a stored data file: all, or those with a 1 in `marks`. Each buffer is valid
+ * until the next record.
+ */
 export function* storedBlocks(
   path: string,
   file: number,
@@ -103,7 +115,10 @@ export function* storedBlocks(
   }
 }
 
-/** Splits a record into the runs of blocks that satisfy `isWanted`, which is called once with each block's index in the file. */
+/**
+ * Splits a record into the runs of blocks that satisfy `isWanted`, which is called once with each
+ * block's index in the file.
+ */
 export function* runsOf(
   blocks: BlocksRecord,
   isWanted: (block: number, data: Buffer) => boolean,

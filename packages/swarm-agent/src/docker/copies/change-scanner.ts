@@ -26,7 +26,10 @@ interface OpenEntry extends EntryStat {
   readonly fd: number;
 }
 
-/** Which entries to read again although their metadata is unchanged. `unsure`: those whose timestamps may hide a change. */
+/**
+ * Which entries to read again although their metadata is unchanged. `unsure`: those whose
+ * timestamps may hide a change.
+ */
 type RescanMode = "none" | "unsure" | "all";
 
 /** The differences between the volumes and the stored copy. */
@@ -43,9 +46,14 @@ export interface VolumeDiff {
 
 /** Options of one pass over the changed entries. */
 export interface PassOptions {
-  /** Whether a write through `mmap` now changes the times of its file. It does not if the page is dirty already. */
+  /**
+   * Whether a write through `mmap` now changes the times of its file. It does not if the page is
+   * dirty already.
+   */
   readonly isSynced: boolean;
-  /** Large files are cloned where the file system can do that, and added here instead of being read. */
+  /**
+   * Large files are cloned where the file system can do that, and added here instead of being read.
+   */
   readonly clones?: Map<string, DataFileState>;
 }
 
@@ -80,8 +88,9 @@ export class ChangeScanner {
       const root = Buffer.from(folder).toString("latin1");
       const visit = (pathInVolume: string, stamp: string): void => {
         count++;
-        if (count > COPY_ENTRIES_MAX)
+        if (count > COPY_ENTRIES_MAX) {
           throw beyondLimit(`the volumes have more than ${COPY_ENTRIES_MAX} files`);
+        }
         const path = pathInVolume === "" ? name : `${name}/${pathInVolume}`;
         const sent = this.#index.entries.get(path);
         if (sent !== undefined) sent.seen = listing;
@@ -98,7 +107,10 @@ export class ChangeScanner {
     return { changed, removed, inodes, problem, atMs };
   }
 
-  /** Reads the changed entries, and yields their records. It updates the index, as if the store had got them. */
+  /**
+   * Reads the changed entries, and yields their records. It updates the index, as if the store had
+   * got them.
+   */
   async *send(
     difference: VolumeDiff,
     { isSynced, clones }: PassOptions,
@@ -139,7 +151,10 @@ export class ChangeScanner {
     return paths;
   }
 
-  /** Opens the entries that still exist, and counts the others as missed. The caller must close them. */
+  /**
+   * Opens the entries that still exist, and counts the others as missed. The caller must close
+   * them.
+   */
   #open(entries: readonly ChangedEntry[]): OpenEntry[] {
     const opened: OpenEntry[] = [];
     try {
@@ -176,10 +191,11 @@ function needsRescan({ isSure }: SentEntry, rescanMode: RescanMode): boolean {
 
 function refuseHugeSparseFile(path: string, { size, bytesOnDisk }: EntryStat): void {
   const isMostlyHoles = size > 20 * bytesOnDisk;
-  if (size > COPY_SPARSE_BYTES_MAX && isMostlyHoles)
+  if (size > COPY_SPARSE_BYTES_MAX && isMostlyHoles) {
     throw beyondLimit(
       `${path} has over ${COPY_SPARSE_BYTES_MAX / 1e9} GB, and consists mostly of holes`,
     );
+  }
 }
 
 /** Completes an entry with the fields that its stamp lacks. */

@@ -2,7 +2,10 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ignoreMissing, writeFileAtomically } from "../../system/files.ts";
 
-/** Marks the copy `id` as damaged or unpacked, so that it is not used as the base of an incremental copy. */
+/**
+ * Marks the copy `id` as damaged or unpacked, so that it is not used as the base of an incremental
+ * copy.
+ */
 export interface CopyStatus {
   readonly id: string;
   readonly damage?: string | undefined;

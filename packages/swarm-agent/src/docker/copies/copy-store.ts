@@ -28,11 +28,14 @@ export interface InspectedCopy extends StoredCopy {
 }
 
 /**
- * A copy store: a folder with one complete copy of a set of volumes. It never uses a path sent by another node.
+ * A copy store: a folder with one complete copy of a set of volumes. It never uses a path sent by
+ * another node.
  *
  * - `manifest` lists names and attributes. `data/` holds the file contents, as numbered data files.
- * - `incoming/` receives the next manifest, new data files in `data/`, and a `journal` of writes to existing ones.
- * - Renaming it to `complete/` commits the copy. Every operation first applies that folder, also after a crash.
+ * - `incoming/` receives the next manifest, new data files in `data/`, and a `journal` of writes to
+ *   existing ones.
+ * - Renaming it to `complete/` commits the copy. Every operation first applies that folder, also
+ *   after a crash.
  * - `points/` holds reverse deltas, which rebuild earlier copies; see `DeltaChain`.
  *
  * Calls must not overlap.
@@ -83,7 +86,10 @@ export class CopyStore {
     return { afterMs: end.afterMs, pauseMs: end.pauseMs, bytes, volumes, thinningError };
   }
 
-  /** Verifies the digests of all data files. @throws TaskAccessError `unavailable` if one differs: the next copy then sends everything. */
+  /**
+   * Verifies the digests of all data files.
+   * @throws TaskAccessError `unavailable` if one differs: the next copy then sends everything.
+   */
   async verify({ id }: CopySummary): Promise<void> {
     const manifest = await this.manifest(id);
     for (const content of manifest.files.values()) await this.verifyContent(id, manifest, content);
@@ -103,7 +109,10 @@ export class CopyStore {
     });
   }
 
-  /** Prunes recovery points. Resolves to an error message on failure, which only leaves surplus points. */
+  /**
+   * Prunes recovery points. Resolves to an error message on failure, which only leaves surplus
+   * points.
+   */
   async #prune(latest: CopySummary, { keepMs = 0 }: ReceiveOptions): Promise<string | undefined> {
     try {
       await prunePoints(this.folder, { latest, keepMs }, this.#progress);
@@ -131,7 +140,8 @@ export class CopyStore {
   /** Applies the committed copy in `complete/`, if there is one. */
   async #apply(): Promise<void> {
     if (!pathExistsSync(this.#path("complete"))) return;
-    // The commit must be durable before a data file changes, even if the call that renamed the folder has failed.
+    // The commit must be durable before a data file changes, even if the call that renamed the
+    // folder has failed.
     await syncEntries(this.folder);
     if (pathExistsSync(this.#path("complete/manifest"))) {
       await this.#applyContents();
@@ -148,23 +158,30 @@ export class CopyStore {
       writeInto(this.#path("data"), change);
       this.#progress();
     }
-    // New data files replace existing ones by a rename, so the files of an unpacked copy are never written to.
-    for (const name of readdirSync(this.#path("complete/data")))
+    // New data files replace existing ones by a rename, so the files of an unpacked copy are never
+    // written to.
+    for (const name of readdirSync(this.#path("complete/data"))) {
       renameSync(this.#path(`complete/data/${name}`), this.#path(`data/${name}`));
-    for (const name of readdirSync(this.#path("data")))
+    }
+    for (const name of readdirSync(this.#path("data"))) {
       if (!files.has(Number(name))) this.#remove(`data/${name}`);
+    }
   }
 
   /** Installs the new manifest, once all data files are durable. */
   async #applyManifest(): Promise<void> {
-    // The manifest gets a later time than all data files. So a data file with a later time was changed manually.
+    // The manifest gets a later time than all data files. So a data file with a later time was
+    // changed manually.
     utimesSync(this.#path("complete/manifest"), new Date(), new Date(Date.now() + 1));
     await syncFileSystem(this.folder);
     renameSync(this.#path("complete/manifest"), this.#path("manifest"));
     await syncEntries(this.folder);
   }
 
-  /** Checks for damage using metadata only. Unpacking sets the data files' timestamps, so they are meaningless afterwards. */
+  /**
+   * Checks for damage using metadata only. Unpacking sets the data files' timestamps, so they are
+   * meaningless afterwards.
+   */
   async #findDamage(
     { files, bytes }: CopySummary,
     note: CopyStatus | undefined,
@@ -178,8 +195,9 @@ export class CopyStore {
       found.bytes += size;
       found.isNewer ||= note === undefined && Number(entry.mtime) * 1_000 > mtimeMs;
     });
-    if (problem !== undefined && pathExistsSync(this.#path("data")))
+    if (problem !== undefined && pathExistsSync(this.#path("data"))) {
       return `its files cannot be listed: ${problem}`;
+    }
     const isSame = found.files === files && found.bytes === bytes && !found.isNewer;
     return isSame ? undefined : "its files were changed or deleted";
   }

@@ -1,4 +1,5 @@
-// The entry point of a thread that does one job on the files of volumes or of a copy store. thread.ts starts it.
+// The entry point of a thread that does one job on the files of volumes or of a copy store.
+// thread.ts starts it.
 import { once } from "node:events";
 import { parentPort, workerData } from "node:worker_threads";
 import { serializeError } from "@waggle/swarm-state/internal";
@@ -40,8 +41,9 @@ const JOBS: CopyJobs = {
 };
 
 async function send(changes: AsyncIterable<object>): Promise<void> {
-  for await (const data of encodeWireRecords(changes))
+  for await (const data of encodeWireRecords(changes)) {
     await new Promise((resolve) => process.stdout.write(data, resolve));
+  }
 }
 
 const { name, request, stop } = workerData as CopyThreadData;

@@ -97,8 +97,9 @@ export class EngineCopies {
       check: (storeId, progress) =>
         this.#withLock(storeId, { signal, kind: "check" }, async (lockSignal) => {
           const folder = await this.#volumes.find(storeId);
-          if (folder !== undefined)
+          if (folder !== undefined) {
             await runInThread("check", { folder }, { signal: lockSignal, progress });
+          }
         }),
     };
   }
@@ -163,11 +164,12 @@ export class EngineCopies {
       async (lockSignal) =>
         receive(await this.#volumes.provide(request.storeId, request), lockSignal, askedAtNs),
     );
-    if (thinningError !== undefined)
+    if (thinningError !== undefined) {
       this.#deps.logger.warn("could not remove old points in time; the next copy tries again", {
         storeId: request.storeId,
         error: thinningError,
       });
+    }
     return { ...result, ageMs: performance.now() - startMs - afterMs };
   }
 
@@ -185,7 +187,10 @@ export class EngineCopies {
     });
   }
 
-  /** Moves an unpacked folder into the staging volume of its move, unless an earlier attempt has begun the swap. */
+  /**
+   * Moves an unpacked folder into the staging volume of its move, unless an earlier attempt has
+   * begun the swap.
+   */
   async #makeStage(unpacked: UnpackedVolume, signal: AbortSignal): Promise<void> {
     if ((await this.#folders.stateOf(unpacked.moveId)) === "swapping") return;
     await this.#folders.stage(unpacked.name, { ...unpacked, signal }, async (emptyFolder) => {
@@ -239,16 +244,21 @@ export class EngineCopies {
     return openSource(this.#deps, request, (at) => this.#barriers.wait(request, at, signal));
   }
 
-  /** Checks that this node can copy volumes, which needs the GNU tools. Another cp may truncate a file instead of setting its attributes. */
+  /**
+   * Checks that this node can copy volumes, which needs the GNU tools. Another cp may truncate a
+   * file instead of setting its attributes.
+   */
   async #requireUsable(): Promise<void> {
     if (this.#isUsable) return;
     let obstacle = await this.#folders.obstacle();
-    for (const program of ["cp", "find"])
+    for (const program of ["cp", "find"]) {
       if (!(await isGnuProgram(program))) obstacle ??= `it has no GNU ${program}`;
-    if (obstacle !== undefined)
+    }
+    if (obstacle !== undefined) {
       throw new TaskAccessError("unimplemented", `cannot copy changes, because ${obstacle}`, {
         reason: "cannot-copy-changes",
       });
+    }
     this.#isUsable = true;
   }
 }

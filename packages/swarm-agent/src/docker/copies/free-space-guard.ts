@@ -15,7 +15,10 @@ export interface FreeSpaceGuardOptions {
   readonly reclaimSpace?: (bytes: number) => Promise<boolean>;
 }
 
-/** Creates a guard that stops a copy from filling the disk that it shares with other volumes and the Raft log. Call the guard before each write. */
+/**
+ * Creates a guard that stops a copy from filling the disk that it shares with other volumes and the
+ * Raft log. Call the guard before each write.
+ */
 export function createFreeSpaceGuard(
   folder: string,
   { isTemporary, afterStep, reclaimSpace }: FreeSpaceGuardOptions,
@@ -28,12 +31,13 @@ export function createFreeSpaceGuard(
       const disk = await readDiskSpace(folder);
       const reserve = reserveOf(disk, isTemporary);
       bytesUntilCheck = Math.min(COPY_SYNC_BYTES, usableBytesOf(disk, reserve) - bytes);
-      if (bytesUntilCheck < 0 && (await reclaimSpace?.(-bytesUntilCheck)) !== true)
+      if (bytesUntilCheck < 0 && (await reclaimSpace?.(-bytesUntilCheck)) !== true) {
         throw new TaskAccessError(
           "failed",
           `its disk is full: a copy leaves ${Math.round(reserve / 1e6)} MB and 5 % of the inodes free`,
           { reason: "disk-full" },
         );
+      }
     }
   };
 }
@@ -64,7 +68,10 @@ function usableBytesOf(
   return Math.min(freeBytes - reserve, usableInodes * BYTES_PER_INODE);
 }
 
-/** Translates a sender's disk-full error to the code that makes a move fall back to tar, which needs no disk space on the sender. */
+/**
+ * Translates a sender's disk-full error to the code that makes a move fall back to tar, which needs
+ * no disk space on the sender.
+ */
 export function translateDiskError(error: unknown): unknown {
   const reason = lacksSpace(error) ? "disk-full" : undefined;
   const isReadOnly = systemCodeOf(error) === "EROFS";

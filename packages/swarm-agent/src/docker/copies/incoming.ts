@@ -33,13 +33,19 @@ interface Receiver {
 interface IncomingState {
   readonly head: CopyHeader;
   readonly manifest: Manifest;
-  /** The data files that already exist in the store. Writes to them are journalled, so that the previous copy stays intact. */
+  /**
+   * The data files that already exist in the store. Writes to them are journalled, so that the
+   * previous copy stays intact.
+   */
   readonly existingFiles: ReadonlySet<number>;
   /** The previous copy, if it becomes a recovery point. */
   readonly last: { readonly summary: CopySummary; readonly manifest: Manifest } | undefined;
 }
 
-/** Receives a copy into the store's `incoming/` folder. Leaves the current copy unchanged, and reserves the disk space to apply the new one. */
+/**
+ * Receives a copy into the store's `incoming/` folder. Leaves the current copy unchanged, and
+ * reserves the disk space to apply the new one.
+ */
 export class IncomingCopy {
   readonly #store: Receiver;
   readonly #options: ReceiveOptions;
@@ -67,10 +73,12 @@ export class IncomingCopy {
     mkdirSync(this.#path("data"), { recursive: true, mode: 0o700 });
     await writeRecords(this.#path("journal"), this.#journal(changes));
     const [state, end] = [this.#state, this.#end];
-    if (state === undefined || end === undefined)
+    if (state === undefined || end === undefined) {
       throw new TaskAccessError("unavailable", "the copy is incomplete");
-    if (!end.isWhole && !isTemporary)
+    }
+    if (!end.isWhole && !isTemporary) {
       throw new TaskAccessError("failed", "the files changed during a copy without a pause");
+    }
 
     const { head, manifest, last } = state;
     const atMs = nowMs + end.afterMs;
@@ -105,8 +113,9 @@ export class IncomingCopy {
     const stored = await this.#store.inspect();
     const own = stored?.summary.volumes.filter(({ name }) => !restored.includes(name)) ?? [];
     requireSameVolumes(head, [...known, ...own]);
-    if (head.base !== "" && head.base !== stored?.base)
+    if (head.base !== "" && head.base !== stored?.base) {
       throw new TaskAccessError("unavailable", "the store has changed since this copy began");
+    }
     const manifest = head.base === "" ? new Manifest() : await this.#store.manifest(head.base);
     const state = {
       head,
@@ -125,7 +134,10 @@ export class IncomingCopy {
     return { ...state, last: lastManifest && { summary, manifest: lastManifest } };
   }
 
-  /** Writes the reverse delta that rebuilds the previous copy. If disk space is short, all recovery points are dropped, because a fresh copy matters more. */
+  /**
+   * Writes the reverse delta that rebuilds the previous copy. If disk space is short, all recovery
+   * points are dropped, because a fresh copy matters more.
+   */
   async #saveLastCopy({ head, manifest: later, last }: IncomingState): Promise<void> {
     if (last === undefined) return;
     const { summary, manifest: earlier } = last;
@@ -138,7 +150,8 @@ export class IncomingCopy {
         : deltaOfChanges(replacement, this.#overwritten);
     const path = this.#chain.pathFrom(head);
     mkdirSync(this.#chain.folder, { recursive: true });
-    // A copy that has failed may have left its delta. An unreadable point must not stop copies; pruning reports it.
+    // A copy that has failed may have left its delta. An unreadable point must not stop copies;
+    // pruning reports it.
     await this.#chain.removeOrphans().catch(ignoreCodes("EIO"));
     try {
       await writeDelta(path, delta, this.#reserveSpace);
@@ -167,16 +180,20 @@ function addToManifest(manifest: Manifest, change: CopyRecord): void {
   if (manifest.entries.size > 2 * COPY_ENTRIES_MAX) throw new Error("the copy has too many files");
 }
 
-/** @throws TaskAccessError `not-found` if a volume has the name of a previously copied volume, but is a different one. */
+/**
+ * @throws TaskAccessError `not-found` if a volume has the name of a previously copied volume, but
+ *   is a different one.
+ */
 function requireSameVolumes(head: CopyHeader, earlier: readonly CopiedVolume[]): void {
   for (const { name, identity } of earlier) {
     const isReplaced = head.volumes.some(
       (each) => each.name === name && each.identity !== identity,
     );
-    if (isReplaced)
+    if (isReplaced) {
       throw new TaskAccessError(
         "not-found",
         `volume ${name} was deleted and created again, so it does not overwrite the copy of the earlier data`,
       );
+    }
   }
 }

@@ -1,4 +1,7 @@
-/** The unit in which changes of a file are found and sent. The hashes of these blocks take 1 MB for each GB. */
+/**
+ * The unit in which changes of a file are found and sent. The hashes of these blocks take 1 MB for
+ * each GB.
+ */
 export const COPY_BLOCK_BYTES: number = 8 * 1024;
 
 /** Bytes that are read, hashed or compressed in one step. */
@@ -7,22 +10,33 @@ export const COPY_STEP_BYTES: number = 1024 * 1024;
 /** The largest record that a node accepts from another. */
 export const COPY_RECORD_BYTES_MAX: number = 8 * 1024 * 1024;
 
-/** Files, folders and links in the volumes of one copy. While it runs, each takes about 600 bytes of memory on both nodes. */
+/**
+ * Files, folders and links in the volumes of one copy. While it runs, each takes about 600 bytes of
+ * memory on both nodes.
+ */
 export const COPY_ENTRIES_MAX = 500_000;
 
 /** The heap of the thread that copies. */
 export const COPY_HEAP_MB_MAX = 1_024;
 
-/** The maximum size of a sparse file that is over 95 % holes. A larger one fails the incremental copy, because Node.js cannot skip holes while reading. */
+/**
+ * The maximum size of a sparse file that is over 95 % holes. A larger one fails the incremental
+ * copy, because Node.js cannot skip holes while reading.
+ */
 export const COPY_SPARSE_BYTES_MAX = 16_000_000_000;
 
 /** Files that are open at the same time. */
 export const COPY_OPEN_FILES_MAX = 1_000;
 
-/** Timestamp granularity: if a file changed this recently, its timestamps may not reveal the next change. */
+/**
+ * Timestamp granularity: if a file changed this recently, its timestamps may not reveal the next
+ * change.
+ */
 export const COPY_COARSE_TIME_MS = 2_000;
 
-/** A pass that takes longer is repeated before the pause, because much may have changed meanwhile. */
+/**
+ * A pass that takes longer is repeated before the pause, because much may have changed meanwhile.
+ */
 export const COPY_SHORT_PASS_MS = 10_000;
 
 /** Passes before the pause. */
@@ -31,25 +45,43 @@ export const COPY_PASSES_MAX = 3;
 /** Keepalive interval of a sender that finds no changes. */
 export const COPY_KEEPALIVE_MS = 1_000;
 
-/** A node checks the free space, and syncs a copy store, after this many bytes. So it never delays other writers for long. */
+/**
+ * A node checks the free space, and syncs a copy store, after this many bytes. So it never delays
+ * other writers for long.
+ */
 export const COPY_SYNC_BYTES: number = 32 * 1024 * 1024;
 
-/** A standby copy leaves this much of a disk free, or a fifth of a smaller disk. A temporary file leaves a tenth of that. */
+/**
+ * A standby copy leaves this much of a disk free, or a fifth of a smaller disk. A temporary file
+ * leaves a tenth of that.
+ */
 export const COPY_RESERVE_BYTES = 2_000_000_000;
 
-/** How long a sender retains its index of a copy store after the last copy. Without the index, the next copy is a full one. */
+/**
+ * How long a sender retains its index of a copy store after the last copy. Without the index, the
+ * next copy is a full one.
+ */
 export const COPY_INDEX_KEPT_MS: number = 8 * 24 * 60 * 60 * 1000;
 
-/** Brotli quality for recovery points. They stay on disk, so they are compressed harder than network transfers. */
+/**
+ * Brotli quality for recovery points. They stay on disk, so they are compressed harder than network
+ * transfers.
+ */
 export const COPY_POINT_QUALITY = 4;
 
-/** The search for a damaged block hashes at most this many bytes for each file. That takes about 20 seconds. */
+/**
+ * The search for a damaged block hashes at most this many bytes for each file. That takes about 20
+ * seconds.
+ */
 export const COPY_REPAIR_BYTES_MAX = 10_000_000_000;
 
 /** How many of the newest named recovery points are exempt from pruning. */
 export const POINT_NAMES_MAX = 100;
 
-/** One copy ages the recovery points by at most this much or a quarter of their retention period, whichever is larger. */
+/**
+ * One copy ages the recovery points by at most this much or a quarter of their retention period,
+ * whichever is larger.
+ */
 export const POINT_STEP_MS_MIN = 3_600_000;
 
 /** Average read rate of a copy store scrub: 86 GB a day. */

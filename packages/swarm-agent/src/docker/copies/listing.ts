@@ -2,7 +2,10 @@ import { spawn } from "node:child_process";
 import { VOLUME_TAR_OUTPUT_MAX } from "../limits.ts";
 import type { CopyEntry } from "./records.ts";
 
-/** The `find` format of a stamp: an entry's metadata as one string. Equal stamps mean that the entry is unchanged, unless it changed very recently. */
+/**
+ * The `find` format of a stamp: an entry's metadata as one string. Equal stamps mean that the entry
+ * is unchanged, unless it changed very recently.
+ */
 const STAMP = "%y %m %U %G %T@ %C@ %D:%i %n %s %b %l";
 
 /** An entry's metadata, parsed from its stamp. */
@@ -41,7 +44,9 @@ export function readStamp(stamp: string): EntryStat {
 }
 
 /**
- * Lists a folder recursively, skipping sockets. The folder itself has the empty path. Uses GNU find, which is five times as fast as Node and does not follow symlinks created during the scan. Strings have one character per byte.
+ * Lists a folder recursively, skipping sockets. The folder itself has the empty path. Uses GNU
+ * find, which is five times as fast as Node and does not follow symlinks created during the scan.
+ * Strings have one character per byte.
  * @returns why the list may be incomplete, as when a folder is deleted during the scan.
  */
 export async function listFolder(
@@ -58,7 +63,8 @@ export async function listFolder(
   try {
     let unfinished = "";
     for await (const text of child.stdout.setEncoding("latin1") as AsyncIterable<string>) {
-      // Paths and stamps alternate. The last field has not ended yet, and a path waits for the end of its stamp.
+      // Paths and stamps alternate. The last field has not ended yet, and a path waits for the end
+      // of its stamp.
       const fields = (unfinished + text).split("\0");
       const endsInStamp = fields.length % 2 === 0;
       unfinished = fields.splice(endsInStamp ? -2 : -1).join("\0");

@@ -10,7 +10,10 @@ export interface CopySummary extends CopyHeader, Pick<VolumePoint, "name" | "ori
   readonly bytes: number;
   /** The snapshot time of the copy. Absent in manifests of earlier releases. */
   readonly atMs?: number | undefined;
-  /** The snapshot time on the store's own clock. Set if the store retains recovery points; see `nextStoreMs`. */
+  /**
+   * The snapshot time on the store's own clock. Set if the store retains recovery points; see
+   * `nextStoreMs`.
+   */
   readonly storeMs?: number | undefined;
   /** By volume, the latest modification time of its entries. Earlier releases wrote none. */
   readonly changedAtMs?: Readonly<Record<string, number>> | undefined;
@@ -43,8 +46,9 @@ export class Manifest {
 
   /** One of the paths that have this content, as text for a message. */
   nameOf(file: number): string {
-    for (const [path, entry] of this.entries)
+    for (const [path, entry] of this.entries) {
       if (entry.file === file) return Buffer.from(path, "latin1").toString();
+    }
     return "";
   }
 
@@ -57,8 +61,9 @@ export class Manifest {
 
   /** Forgets all other volumes. */
   keepOnly(volume: string): void {
-    for (const path of this.entries.keys())
+    for (const path of this.entries.keys()) {
       if (path !== volume && !path.startsWith(`${volume}/`)) this.entries.delete(path);
+    }
     this.forgetUnusedContents();
   }
 
@@ -95,7 +100,10 @@ export class Manifest {
   }
 }
 
-/** `undefined` if the manifest is missing, or does not begin with a summary. Rejects if the disk cannot read it. */
+/**
+ * `undefined` if the manifest is missing, or does not begin with a summary. Rejects if the disk
+ * cannot read it.
+ */
 export async function readSummary(path: string): Promise<CopySummary | undefined> {
   const records = readRecords<CopySummary>(path, COPY_BLOCK_BYTES);
   const first = await records.next().catch((cause: unknown) => {

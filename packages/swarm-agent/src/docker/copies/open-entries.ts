@@ -16,8 +16,8 @@ import type { CopyEntry } from "./records.ts";
 const KINDS = " pc d b f l";
 
 /**
- * Opens a path-only descriptor for an entry, unless the path leads to something else now. A running task can replace a folder with a link
- * to the files of the host.
+ * Opens a path-only descriptor for an entry, unless the path leads to something else now. A running
+ * task can replace a folder with a link to the files of the host.
  * @param path - Without links, and with one character per byte.
  */
 export function openEntry(path: string, { inode, entry }: EntryStat): number | undefined {
@@ -38,8 +38,9 @@ export function openEntry(path: string, { inode, entry }: EntryStat): number | u
 }
 
 /**
- * Reads the extended attributes of open entries other than symlinks, by descriptor. Node cannot read them, and tar would read the contents
- * too. So cp first makes empty files with the same attributes, in the new folder `scratch`.
+ * Reads the extended attributes of open entries other than symlinks, by descriptor. Node cannot
+ * read them, and tar would read the contents too. So cp first makes empty files with the same
+ * attributes, in the new folder `scratch`.
  */
 export async function readExtendedAttributes(
   opened: readonly { readonly fd: number; readonly entry: CopyEntry }[],
@@ -62,7 +63,10 @@ export async function readExtendedAttributes(
   return found;
 }
 
-/** Archives the members with tar, and extracts their attributes from the headers. Each member is named after a file descriptor. */
+/**
+ * Archives the members with tar, and extracts their attributes from the headers. Each member is
+ * named after a file descriptor.
+ */
 async function readAttributes(
   folder: string,
   members: readonly string[],

@@ -33,7 +33,10 @@ export interface PauseGuardOptions {
   readonly clock: AgentClock;
 }
 
-/** A shell script that freezes the cgroups whose freezer files are its arguments. It thaws them after `LIMIT` seconds, when stdin closes, or on a signal, even if the node has died. */
+/**
+ * A shell script that freezes the cgroups whose freezer files are its arguments. It thaws them
+ * after `LIMIT` seconds, when stdin closes, or on a signal, even if the node has died.
+ */
 const SCRIPT = `
 thaw() { for file; do echo "$THAWED" >"$file"; done; kill -9 0; }
 trap 'thaw "$@"' TERM HUP INT
@@ -44,7 +47,9 @@ for file; do echo "$FROZEN" >"$file" || thaw "$@"; done
 wait $timer
 thaw "$@"`;
 
-/** Freezes containers through a shell, which thaws them in time even if this process hangs or dies. */
+/**
+ * Freezes containers through a shell, which thaws them in time even if this process hangs or dies.
+ */
 export class PauseGuard implements Pause {
   readonly #options: PauseGuardOptions;
   /** The shell begins to thaw after this time, so that the containers run again within `maxMs`. */
@@ -95,7 +100,10 @@ export class PauseGuard implements Pause {
     return { hasHeld, pauseMs: await this.#thaw() };
   }
 
-  /** Asks the shell to thaw the containers. If the shell does not react, it is killed, and this process thaws them. */
+  /**
+   * Asks the shell to thaw the containers. If the shell does not react, it is killed, and this
+   * process thaws them.
+   */
   #thaw(): Promise<number> {
     if (this.#hasExited) return this.#thawed;
     this.#shell.stdin?.destroy();
@@ -135,7 +143,10 @@ export class PauseGuard implements Pause {
   }
 }
 
-/** The shell gets its own process group: signals for the node must not reach it, and it kills its group when it is done. */
+/**
+ * The shell gets its own process group: signals for the node must not reach it, and it kills its
+ * group when it is done.
+ */
 function startShell(freezers: readonly Freezer[], limitMs: number): ChildProcess {
   const files = freezers.map(({ file }) => file);
   const env = {

@@ -1,4 +1,5 @@
-// Freezes control groups directly. `docker pause` needs the Engine to end it, and shows the container as unhealthy.
+// Freezes control groups directly. `docker pause` needs the Engine to end it, and shows the
+// container as unhealthy.
 import { constants } from "node:fs";
 import { access } from "node:fs/promises";
 import { TaskAccessError } from "@waggle/swarm-state";
@@ -16,8 +17,9 @@ import { type Pause, PauseGuard } from "./pause-guard.ts";
 type Dependencies = Pick<DockerDependencies, "engine" | "clock" | "pauses">;
 
 /**
- * Resolves when all containers are frozen. They run again within `maxMs`, even if this process dies, and as soon as one of them
- * is stopped. Waits for other pauses of these containers. @throws TaskAccessError, `unavailable` if one has just ended.
+ * Resolves when all containers are frozen. They run again within `maxMs`, even if this process
+ * dies, and as soon as one of them is stopped. Waits for other pauses of these containers.
+ * @throws TaskAccessError, `unavailable` if one has just ended.
  */
 export async function pauseContainers(
   deps: Dependencies,
@@ -54,16 +56,19 @@ async function findContainerFreezer(
   const groups = container?.isRunning === true ? await readProc(container.pid, "cgroup") : "";
   const name = `container ${id.slice(0, 12)}`;
   // A process that is ending has left its groups.
-  if (container === undefined || !groups.includes(container.id))
+  if (container === undefined || !groups.includes(container.id)) {
     throw new TaskAccessError("unavailable", `${name} has just ended`);
-  if ((await readProc(process.pid, "cgroup")).includes(container.id))
+  }
+  if ((await readProc(process.pid, "cgroup")).includes(container.id)) {
     throw new TaskAccessError("failed", `${name} cannot be paused: the node runs in it`);
+  }
   const file = await findFreezer(groups, container.id);
-  if (file === undefined || !(await isWritable(file)))
+  if (file === undefined || !(await isWritable(file))) {
     throw new TaskAccessError(
       "failed",
       `${name} cannot be paused: the node needs write access to its control group`,
     );
+  }
   return { id: container.id, file, isPaused: container.status === "paused" };
 }
 

@@ -1,4 +1,5 @@
-// The record format of copies, both on the wire and in files. Each record is two 32-bit lengths, followed by a JSON part and a binary part of those lengths.
+// The record format of copies, both on the wire and in files. Each record is two 32-bit lengths,
+// followed by a JSON part and a binary part of those lengths.
 import { appendFileSync, createReadStream } from "node:fs";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import type { CopiedVolume, Labels } from "@waggle/swarm-state";
@@ -6,7 +7,10 @@ import { isSystemError, systemCodeOf } from "../../errors.ts";
 import { withPeriodicGc } from "../../system/periodic-gc.ts";
 import { COPY_RECORD_BYTES_MAX, COPY_KEEPALIVE_MS, COPY_STEP_BYTES } from "./limits.ts";
 
-/** A file, folder, link, pipe or device. Strings have one character per byte, because names need not be UTF-8. */
+/**
+ * A file, folder, link, pipe or device. Strings have one character per byte, because names need not
+ * be UTF-8.
+ */
 export interface CopyEntry {
   /** As `find -type` names it. */
   readonly kind: string;
@@ -19,7 +23,10 @@ export interface CopyEntry {
   readonly device?: number | undefined;
   /** Extended attributes and ACLs, as records of tar. */
   readonly attributes?: readonly (readonly [string, string])[] | undefined;
-  /** The number of the data file that stores the content. Hard links share it, and a rename preserves it. */
+  /**
+   * The number of the data file that stores the content. Hard links share it, and a rename
+   * preserves it.
+   */
   readonly file?: number | undefined;
 }
 
@@ -50,7 +57,10 @@ export type CopyRecord =
   | {
       readonly type: "end";
       readonly isWhole: boolean;
-      /** Time from the request to the snapshot. An age would omit the time that this record spends in queues. */
+      /**
+       * Time from the request to the snapshot. An age would omit the time that this record spends
+       * in queues.
+       */
       readonly afterMs: number;
       readonly pauseMs: number;
     };
@@ -59,7 +69,10 @@ type Many<T> = Iterable<T> | AsyncIterable<T>;
 
 const LENGTHS_BYTES = 8;
 
-/** Joins records into parts of about `COPY_STEP_BYTES`. The data of a record may be overwritten when the next is asked for. */
+/**
+ * Joins records into parts of about `COPY_STEP_BYTES`. The data of a record may be overwritten when
+ * the next is asked for.
+ */
 async function* encodeRecords(records: Many<object>): AsyncGenerator<Buffer> {
   let part = Buffer.allocUnsafe(2 * COPY_STEP_BYTES);
   let [used, sinceMs] = [0, performance.now()];
@@ -121,7 +134,10 @@ export async function* readRecords<T>(
   yield* decodeRecords<T>(withPeriodicGc(createReadStream(path, { highWaterMark: partBytes })));
 }
 
-/** Whether the error of a read means that the file is missing or malformed, or that the disk has lost one of its blocks. */
+/**
+ * Whether the error of a read means that the file is missing or malformed, or that the disk has
+ * lost one of its blocks.
+ */
 export function isDamage(error: unknown): boolean {
   return !isSystemError(error) || ["ENOENT", "EIO"].includes(systemCodeOf(error) ?? "");
 }
@@ -132,8 +148,9 @@ export async function* compressRecords(
   quality: number,
 ): AsyncGenerator<Buffer> {
   const params = { [constants.BROTLI_PARAM_QUALITY]: quality, [constants.BROTLI_PARAM_LGWIN]: 18 };
-  for await (const part of withPeriodicGc(encodeRecords(records)))
+  for await (const part of withPeriodicGc(encodeRecords(records))) {
     yield brotliCompressSync(part, { params, chunkSize: part.length + 1_024 });
+  }
 }
 
 export function decompressRecords<T>(parts: AsyncIterable<Buffer>): AsyncGenerator<T> {
@@ -157,8 +174,9 @@ export function decodeWireRecords<T = CopyRecord>(
   stream: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<T> {
   async function* parts(): AsyncGenerator<Buffer> {
-    for await (const { data } of decodeRecords<{ data: Buffer }>(stream, COPY_RECORD_BYTES_MAX))
+    for await (const { data } of decodeRecords<{ data: Buffer }>(stream, COPY_RECORD_BYTES_MAX)) {
       yield data;
+    }
   }
   return decompressRecords(parts());
 }

@@ -10,9 +10,15 @@ import { isDamage } from "./records.ts";
 import { ignoreDiskFull, createFreeSpaceGuard } from "./free-space-guard.ts";
 import type { CopyStore } from "./copy-store.ts";
 
-/** The progress of a copy store's scrub (integrity check). It is only a hint: if it is lost, the scrub restarts. */
+/**
+ * The progress of a copy store's scrub (integrity check). It is only a hint: if it is lost, the
+ * scrub restarts.
+ */
 interface ScrubPosition {
-  /** The number of files that are done. Copies add and remove some meanwhile, so a round can miss one. */
+  /**
+   * The number of files that are done. Copies add and remove some meanwhile, so a round can miss
+   * one.
+   */
   readonly done: number;
   readonly atMs: number;
   readonly restMs: number;
@@ -24,7 +30,10 @@ interface ScrubItem {
   check(): Promise<void>;
 }
 
-/** Verifies the next part of a copy store; implements `VolumePoints.check`. It reads whole files, and then stays idle long enough to keep the average read rate low. */
+/**
+ * Verifies the next part of a copy store; implements `VolumePoints.check`. It reads whole files,
+ * and then stays idle long enough to keep the average read rate low.
+ */
 export async function scrubStore(store: CopyStore, progress: Progress): Promise<void> {
   const chain = new DeltaChain(store.folder);
   const reclaimSpace = (bytes: number): Promise<boolean> => chain.reclaimSpace(bytes);

@@ -32,7 +32,10 @@ export type SourceVolume = CopyHeader["volumes"][number] & { readonly folder: st
 /** The volumes of one copy. */
 export interface CopySource {
   readonly volumes: readonly SourceVolume[];
-  /** The sender's working folder for this copy store, on the volumes' file system. It contains an index for each copy that the store may hold. */
+  /**
+   * The sender's working folder for this copy store, on the volumes' file system. It contains an
+   * index for each copy that the store may hold.
+   */
   readonly workFolder: string;
 }
 
@@ -48,7 +51,11 @@ type Request = CopySource &
     readonly base: string;
   };
 
-/** Yields the records that bring the copy `base` up to date. Each buffer is valid until the next record. Sends as much as possible while the containers run, and pauses them only if files changed in the meantime. */
+/**
+ * Yields the records that bring the copy `base` up to date. Each buffer is valid until the next
+ * record. Sends as much as possible while the containers run, and pauses them only if files changed
+ * in the meantime.
+ */
 export async function* streamChanges(
   request: Request,
   containers: SourceContainers,
@@ -56,7 +63,8 @@ export async function* streamChanges(
 ): AsyncGenerator<CopyRecord> {
   const { workFolder, volumes, base, askedAtNs = process.hrtime.bigint() } = request;
   const id = randomUUID();
-  // Measure from the request: on a busy node, the Engine calls and the start of this thread can take seconds.
+  // Measure from the request: on a busy node, the Engine calls and the start of this thread can
+  // take seconds.
   const startMs = performance.now() - Number(process.hrtime.bigint() - askedAtNs) / 1e6;
   const scratch = join(workFolder, `${id}.work`);
   try {
@@ -81,7 +89,10 @@ export async function* streamChanges(
   }
 }
 
-/** Reads the index of the copy `base`, and deletes all else in the folder. `undefined` if that index is missing or damaged. */
+/**
+ * Reads the index of the copy `base`, and deletes all else in the folder. `undefined` if that index
+ * is missing or damaged.
+ */
 async function openWorkFolder(folder: string, base: string): Promise<SentIndex | undefined> {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   let index: SentIndex | undefined;
@@ -111,7 +122,10 @@ async function* sendAlone(copy: SendContext): AsyncGenerator<CopyRecord, SendRes
   return (yield* sendWithoutPause(copy)) ?? (yield* sendWithPause(copy));
 }
 
-/** Sends a snapshot that is consistent with other copies: it is taken when all have reached the barrier `paused`. */
+/**
+ * Sends a snapshot that is consistent with other copies: it is taken when all have reached the
+ * barrier `paused`.
+ */
 async function* sendWithOthers(copy: SendContext): AsyncGenerator<CopyRecord, SendResult> {
   const { request, scanner } = copy;
   let idle = yield* sendWithoutPause(copy);
@@ -146,7 +160,10 @@ async function* waitAt(
   return hasSent;
 }
 
-/** Tries to send a consistent copy while the containers run. Returns `undefined` if a pause is needed. */
+/**
+ * Tries to send a consistent copy while the containers run. Returns `undefined` if a pause is
+ * needed.
+ */
 async function* sendWithoutPause({
   request,
   containers,
@@ -172,7 +189,10 @@ async function* sendWithoutPause({
   return isWhole || request.maxPauseMs === 0 ? { isWhole, atMs, pauseMs: 0 } : undefined;
 }
 
-/** Captures the remaining changes while the containers are paused. They are sent afterwards, so a slow network does not prolong the pause. */
+/**
+ * Captures the remaining changes while the containers are paused. They are sent afterwards, so a
+ * slow network does not prolong the pause.
+ */
 async function* sendWithPause(copy: SendContext): AsyncGenerator<CopyRecord, SendResult> {
   const { request, containers, scanner, scratch, progress } = copy;
   const spool = join(scratch, "spool");
@@ -201,11 +221,12 @@ async function* sendWithPause(copy: SendContext): AsyncGenerator<CopyRecord, Sen
   if (wasLate) throw pauseTooShortError(request);
   for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
   const isOfOneInstant = hasHeld && scanner.missed === 0 && (await areSame(containers, before));
-  if (!isOfOneInstant)
+  if (!isOfOneInstant) {
     throw new TaskAccessError(
       "unavailable",
       "a container started or ended in the pause, or another program wrote",
     );
+  }
   yield* withCheck(readRecords<CopyRecord>(spool), progress);
   for (const [path, content] of clones) yield* withCheck(changedBlocks(path, content), progress);
   return { isWhole: true, atMs, pauseMs };

@@ -22,7 +22,10 @@ interface IndexRecord extends Omit<SentEntry, "seen"> {
 /** The last record of the file. Without it, the file is incomplete. */
 const END: IndexRecord = { path: "", stamp: "", isSure: false };
 
-/** The sender's index of what a copy store already contains. It is only a cache: without it, a full copy is sent. */
+/**
+ * The sender's index of what a copy store already contains. It is only a cache: without it, a full
+ * copy is sent.
+ */
 export class SentIndex {
   readonly entries: Map<string, SentEntry> = new Map<string, SentEntry>();
   readonly #byInode = new Map<string, DataFileState>();
@@ -51,7 +54,10 @@ export class SentIndex {
     return undefined;
   }
 
-  /** Writes the index atomically through the temporary file `partial`, because corrupt hashes would hide changes. */
+  /**
+   * Writes the index atomically through the temporary file `partial`, because corrupt hashes would
+   * hide changes.
+   */
   async write(path: string, partial: string): Promise<void> {
     await writeRecords(partial, this.#records());
     await syncEntries(partial);
@@ -59,7 +65,9 @@ export class SentIndex {
   }
 
   /**
-   * Returns the data file that stores a file's content, or allocates a new one. A renamed file keeps its data file. A file that replaced another inherits that one's data file, because programs often save by writing and renaming.
+   * Returns the data file that stores a file's content, or allocates a new one. A renamed file
+   * keeps its data file. A file that replaced another inherits that one's data file, because
+   * programs often save by writing and renaming.
    * @param changed - The inodes of all changed entries.
    */
   contentOf(path: string, { inode }: EntryStat, changed: ReadonlySet<string>): DataFileState {
@@ -70,7 +78,10 @@ export class SentIndex {
     return content;
   }
 
-  /** Takes the content of the file that had this path, unless that file may still exist under another name. */
+  /**
+   * Takes the content of the file that had this path, unless that file may still exist under
+   * another name.
+   */
   #takeFromReplacedFile(path: string, changed: ReadonlySet<string>): DataFileState | undefined {
     const sent = this.entries.get(path);
     if (sent === undefined) return undefined;

@@ -16,7 +16,10 @@ import type { SourceContainers, CopySource, SourceVolume } from "./sender.ts";
 
 /** Name prefix of the sender's working folder, next to the mountpoint of a copied volume. */
 const COPY_PREFIX = "waggle-copy-";
-/** The file that stores a volume's identity. It is next to the mountpoint, so it is deleted with the volume. */
+/**
+ * The file that stores a volume's identity. It is next to the mountpoint, so it is deleted with the
+ * volume.
+ */
 const IDENTITY_FILE = "waggle-identity";
 
 /** Finds the folders and the containers of the volumes to copy. */
@@ -42,8 +45,9 @@ export async function openSource(
       labels: ownLabelsOf(volume),
     });
   }
-  if (workFolder === undefined)
+  if (workFolder === undefined) {
     throw new TaskAccessError("invalid-argument", "a copy needs a volume");
+  }
   return {
     source: { volumes, workFolder },
     containers: { ...containersOf(deps, request), waitAt },
@@ -64,17 +68,19 @@ async function removeOldWorkFolders(parent: string, ownFolder: string): Promise<
   for (const name of await readdir(parent)) {
     const path = join(parent, name);
     const isOfOtherStore = name.startsWith(COPY_PREFIX) && path !== ownFolder;
-    if (isOfOtherStore && (await isOlder(path, COPY_INDEX_KEPT_MS)))
+    if (isOfOtherStore && (await isOlder(path, COPY_INDEX_KEPT_MS))) {
       await rm(path, { recursive: true, force: true });
+    }
   }
 }
 
 /** Reads the identity of a volume. The first copy gives it a random one. */
 async function provideIdentity(file: string): Promise<string> {
-  if ((await readText(file)) === "")
+  if ((await readText(file)) === "") {
     await writeFileAtomically(file, randomUUID()).catch((error: unknown) => {
       throw translateDiskError(error);
     });
+  }
   return readText(file);
 }
 

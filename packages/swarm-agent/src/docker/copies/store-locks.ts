@@ -3,9 +3,11 @@ import { forwardAbort } from "@waggle/swarm-state/internal";
 import { rethrow } from "../volumes/engine-calls.ts";
 
 /**
- * The kind of lock that an operation needs on a copy store. Aborting `signal` cancels the operation.
+ * The kind of lock that an operation needs on a copy store. Aborting `signal` cancels the
+ * operation.
  *
- * - `change` cancels earlier operations, whose manager may be gone. It is refused while a `read` runs or waits.
+ * - `change` cancels earlier operations, whose manager may be gone. It is refused while a `read`
+ *   runs or waits.
  * - `read` serves a user. It waits for a `change`, and cancels a `check`.
  * - `check` waits, and cancels nothing.
  * - `unpack` cancels all earlier operations, because a service is waiting for it.
@@ -47,12 +49,14 @@ export class StoreLocks {
   ): Promise<T> {
     const earlier = this.#claims.get(storeId) ?? [];
     const isRead = earlier.some((claim) => claim.kind === "read");
-    if (isRead && (kind === "change" || kind === "check"))
+    if (isRead && (kind === "change" || kind === "check")) {
       throw new TaskAccessError("unavailable", "a restore or an export is reading the copy", {
         reason: "store-is-read",
       });
-    for (const claim of earlier)
+    }
+    for (const claim of earlier) {
       if (CANCELLED_KINDS[kind].includes(claim.kind)) claim.controller.abort();
+    }
 
     const controller = new AbortController();
     const stopForwarding = forwardAbort(signal, controller);

@@ -1,4 +1,5 @@
-// Moves a copy store to another node. Its files travel as they are, so the points keep their headers, and known damage stays known.
+// Moves a copy store to another node. Its files travel as they are, so the points keep their
+// headers, and known damage stays known.
 import { mkdirSync, renameSync, rmSync, statSync, utimesSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -12,7 +13,10 @@ import { COPY_BLOCK_BYTES } from "./limits.ts";
 import type { CopyRecord } from "./records.ts";
 import { createFreeSpaceGuard } from "./free-space-guard.ts";
 
-/** A copy store is sent as its size, then the content and the name of each file, and then the number of its files. */
+/**
+ * A copy store is sent as its size, then the content and the name of each file, and then the number
+ * of its files.
+ */
 export type StoreRecord =
   | CopyRecord
   | { readonly type: "size"; readonly bytes: number }
@@ -25,7 +29,10 @@ const STORE_FILE = /^(?:manifest|note|(?:data|points)\/\w[\w.-]*)$/;
 /** Each data file is sent under this number, and then gets its name. */
 const UNNAMED = 0;
 
-/** Yields a copy store as records. Needs no lock, so it delays no restore. It fails instead if the store changes meanwhile. */
+/**
+ * Yields a copy store as records. Needs no lock, so it delays no restore. It fails instead if the
+ * store changes meanwhile.
+ */
 export async function* recordsOfStore(
   folder: string,
   progress: Progress,
@@ -82,7 +89,8 @@ async function writeFiles(
   let [digest, files] = ["", -1];
   for await (const record of records) {
     progress();
-    // A copy store that does not fit is refused immediately. Filling the disk would make other stores delete their points.
+    // A copy store that does not fit is refused immediately. Filling the disk would make other
+    // stores delete their points.
     if (record.type === "size") await reserve(record.bytes);
     else if (record.type === "count") files = record.files;
     else if (record.type === "blocks" || record.type === "file") {
@@ -92,29 +100,34 @@ async function writeFiles(
     } else if (record.type === "name") {
       const { path, mtimeMs } = record;
       if (!STORE_FILE.test(path)) throw new TaskAccessError("failed", `a copy has no file ${path}`);
-      if (digestOf(readBlockHashes(unnamed, progress)) !== digest)
+      if (digestOf(readBlockHashes(unnamed, progress)) !== digest) {
         throw new TaskAccessError("unavailable", `${path} differs from the original`);
+      }
       // The store uses these timestamps to detect manual changes.
       utimesSync(unnamed, mtimeMs / 1_000, mtimeMs / 1_000);
       renameSync(unnamed, join(folder, path));
     }
   }
-  if ((await listStoreFiles(folder)).length !== files)
+  if ((await listStoreFiles(folder)).length !== files) {
     throw new TaskAccessError("unavailable", "the copy is incomplete");
+  }
 }
 
 /** A version string that changes with each copy into the store. */
 function versionOf(folder: string): string {
-  if (statSync(join(folder, "complete"), { throwIfNoEntry: false }) !== undefined)
+  if (statSync(join(folder, "complete"), { throwIfNoEntry: false }) !== undefined) {
     throw new TaskAccessError("unavailable", "its last copy is still being applied");
+  }
   const { ino, mtimeMs } = statSync(join(folder, "manifest"));
   return `${ino} ${mtimeMs}`;
 }
 
 async function listStoreFiles(folder: string): Promise<string[]> {
   const paths = await readdir(folder);
-  for (const inner of FOLDERS)
-    for (const name of (await readdir(join(folder, inner)).catch(ignoreMissing)) ?? [])
+  for (const inner of FOLDERS) {
+    for (const name of (await readdir(join(folder, inner)).catch(ignoreMissing)) ?? []) {
       paths.push(`${inner}/${name}`);
+    }
+  }
   return paths.filter((path) => STORE_FILE.test(path)).sort();
 }

@@ -11,12 +11,16 @@ import { removeVolume } from "../volumes/engine-calls.ts";
 import { readSummary } from "./manifest.ts";
 
 /**
- * Driver options that protect a volume, since the Engine never prunes one with options. The options take effect only if a container mounts the volume, which then gets
- * an empty folder. The store is in the volume's own folder on the disk, as it would be without them.
+ * Driver options that protect a volume, since the Engine never prunes one with options. The options
+ * take effect only if a container mounts the volume, which then gets an empty folder. The store is
+ * in the volume's own folder on the disk, as it would be without them.
  */
 const NOT_PRUNED = { type: "tmpfs", device: "tmpfs" };
 
-/** Manages the Docker volumes that contain copy stores. Hold the store's lock for every modifying call. */
+/**
+ * Manages the Docker volumes that contain copy stores. Hold the store's lock for every modifying
+ * call.
+ */
 export class StoreVolumes {
   readonly #engine: EngineClient;
 
@@ -38,7 +42,11 @@ export class StoreVolumes {
     return (await this.find(storeId)) ?? this.#create(storeVolumeName(storeId), store);
   }
 
-  /** Migrates a standby volume of an earlier release to the current options and labels. The Engine can change neither, so the store is parked in a second volume while the first is recreated. Calling it again completes a migration that a crash interrupted. */
+  /**
+   * Migrates a standby volume of an earlier release to the current options and labels. The Engine
+   * can change neither, so the store is parked in a second volume while the first is recreated.
+   * Calling it again completes a migration that a crash interrupted.
+   */
   async protect(storeId: string): Promise<void> {
     const engine = this.#engine;
     const name = storeVolumeName(storeId);
@@ -77,7 +85,10 @@ export class StoreVolumes {
   }
 }
 
-/** The folder of a copy store. Only root can enter it: the files keep their owners and modes once they are unpacked. */
+/**
+ * The folder of a copy store. Only root can enter it: the files keep their owners and modes once
+ * they are unpacked.
+ */
 export function folderOf(volume: EngineVolume): string {
   return join(volume.mountpoint, "store-1");
 }

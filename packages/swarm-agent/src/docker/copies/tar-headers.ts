@@ -1,4 +1,5 @@
-// Writes tar headers for the entries of a copy. `tar-stream` can write only UTF-8, but names and attributes may be any bytes.
+// Writes tar headers for the entries of a copy. `tar-stream` can write only UTF-8, but names and
+// attributes may be any bytes.
 import { TAR_BLOCK_BYTES, tarChecksumOf } from "@waggle/swarm-state/internal";
 import type { CopyEntry } from "./records.ts";
 
@@ -18,7 +19,10 @@ const EXTENDED_HEADER_TYPE = "x";
 /** Where fields begin in a header. */
 const OFFSETS = { mode: 100, checksum: 148, magic: 257, deviceMajor: 329 };
 
-/** An extended header with the entry's path, owner, time and attributes, and then the header that it describes. */
+/**
+ * An extended header with the entry's path, owner, time and attributes, and then the header that it
+ * describes.
+ */
 export function headerOf(path: string, entry: CopyEntry): Buffer {
   const { kind, mode, uid, gid, mtime, target, device = 0, attributes = [] } = entry;
   const fields = { path, uid, gid, mtime, ...(target === "" ? {} : { linkpath: target }) };
@@ -31,7 +35,10 @@ export function headerOf(path: string, entry: CopyEntry): Buffer {
   ]);
 }
 
-/** A record is `LENGTH KEY=VALUE`. Its length counts its own digits, which may make it one digit longer. */
+/**
+ * A record is `LENGTH KEY=VALUE`. Its length counts its own digits, which may make it one digit
+ * longer.
+ */
 function recordOf([key, value]: readonly [string, string | number]): string {
   const text = ` ${key}=${value}\n`;
   const guess = text.length + String(text.length).length;
@@ -44,7 +51,9 @@ function splitDevice(device: number): { readonly major: number; readonly minor: 
   return { major: (device >>> 8) & 0xfff, minor: (device & 0xff) | ((device >>> 12) & 0xfff00) };
 }
 
-/** The name stays empty, and the owner and the time stay 0, because the extended header has them. */
+/**
+ * The name stays empty, and the owner and the time stay 0, because the extended header has them.
+ */
 function blockOf(type: string, { size = 0, mode = 0, major = 0, minor = 0 }): Buffer {
   const owner = octal(0) + octal(0);
   const time = octal(0, 12);

@@ -46,7 +46,9 @@ export interface CopyJobs {
 export interface CopyThreadData {
   readonly name: keyof CopyJobs;
   readonly request: unknown;
-  /** Shared cancellation flag, set to 1 to stop the job. A busy thread would not receive a message. */
+  /**
+   * Shared cancellation flag, set to 1 to stop the job. A busy thread would not receive a message.
+   */
   readonly stop: Int32Array;
 }
 
@@ -70,16 +72,18 @@ export interface JobConnections {
 }
 
 /**
- * Runs a job in a thread of its own, and settles when that has ended. Its blocking calls cost a fraction of asynchronous ones,
- * and delay neither heartbeats nor Raft's writes. A thread cannot outlive the node, as a process could.
+ * Runs a job in a thread of its own, and settles when that has ended. Its blocking calls cost a
+ * fraction of asynchronous ones, and delay neither heartbeats nor Raft's writes. A thread cannot
+ * outlive the node, as a process could.
  */
 export async function runInThread<Name extends keyof CopyJobs>(
   name: Name,
   request: Parameters<CopyJobs[Name]>[0],
   connections: JobConnections,
 ): Promise<Awaited<ReturnType<CopyJobs[Name]>>> {
-  if (!pathExistsSync(FILE))
+  if (!pathExistsSync(FILE)) {
     throw new TaskAccessError("unimplemented", `its program lacks the file ${FILE.pathname}`);
+  }
   const thread = new JobThread(name, request, connections);
   return (await thread.untilEnded()) as Awaited<ReturnType<CopyJobs[Name]>>;
 }
@@ -109,7 +113,10 @@ class JobThread {
     this.#worker.on("message", (message: CopyThreadMessage) => this.#handle(message));
   }
 
-  /** Resolves to the result of the job. It ends a pause that the job has left. Call it immediately, and only once. */
+  /**
+   * Resolves to the result of the job. It ends a pause that the job has left. Call it immediately,
+   * and only once.
+   */
   async untilEnded(): Promise<unknown> {
     await new Promise((resolve) => this.#worker.on("exit", resolve));
     await finished(this.#worker.stdout);
@@ -147,7 +154,10 @@ class JobThread {
     else void this.#answer(message.type, message.args);
   }
 
-  /** Handles a call from the thread. Always responds, even after an error, because the thread is waiting. */
+  /**
+   * Handles a call from the thread. Always responds, even after an error, because the thread is
+   * waiting.
+   */
   async #answer(method: keyof SourceContainers, args: readonly unknown[]): Promise<void> {
     const call = this.#connections.containers?.[method] as (...args: unknown[]) => Promise<unknown>;
     const answer = await call(...args).catch((error: unknown) => this.#interrupt(error as Error));

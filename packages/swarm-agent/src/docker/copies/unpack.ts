@@ -22,7 +22,10 @@ import { isDiskFull, createFreeSpaceGuard } from "./free-space-guard.ts";
 import type { CopyStore } from "./copy-store.ts";
 import { headerOf } from "./tar-headers.ts";
 
-/** Folders inside the store: one has a folder for each volume, and one has an empty file with the attributes of each data file. */
+/**
+ * Folders inside the store: one has a folder for each volume, and one has an empty file with the
+ * attributes of each data file.
+ */
 const VOLUMES_FOLDER = "unpacked/volumes";
 const ATTRIBUTES_FOLDER = "unpacked/files";
 /** Copies of the data files, if the store has earlier points. */
@@ -38,8 +41,10 @@ export interface UnpackedVolume extends CopyStage {
 }
 
 /**
- * Rebuilds the directory trees of a copy store's volumes inside the store, where they stay until it is next opened. Their files are hard links to the store's data files, or to duplicates if recovery points depend on those.
- * GNU tar and cp do the work, because Node can set no extended attributes or exact times, and can make no pipes or devices.
+ * Rebuilds the directory trees of a copy store's volumes inside the store, where they stay until it
+ * is next opened. Their files are hard links to the store's data files, or to duplicates if
+ * recovery points depend on those. GNU tar and cp do the work, because Node can set no extended
+ * attributes or exact times, and can make no pipes or devices.
  */
 export async function unpackStore(
   store: CopyStore,
@@ -52,11 +57,12 @@ export async function unpackStore(
   const keepsPoints = summary.storeMs !== undefined;
   const hasOwnFiles = keepsPoints && (await copyContents(store, manifest, { check, progress }));
   const contents = hasOwnFiles ? OWN_CONTENTS_FOLDER : "data";
-  if (!hasOwnFiles)
+  if (!hasOwnFiles) {
     await writeCopyStatus(store.folder, {
       id: summary.id,
       moveIds: stages.map(({ moveId }) => moveId),
     });
+  }
   if (check === "none") createMissing(join(store.folder, contents), manifest);
   await createEntries(store.folder, archiveOf(manifest, contents, progress));
   if (summary.files > 0) await applyFileAttributes(store.folder, contents);
@@ -64,8 +70,9 @@ export async function unpackStore(
   return stages.map(({ into, ...stage }) => {
     const volume = summary.volumes.find(({ name }) => name === stage.name);
     const folder = join(store.folder, VOLUMES_FOLDER, stage.name);
-    if (volume === undefined || !lstatSync(folder).isDirectory())
+    if (volume === undefined || !lstatSync(folder).isDirectory()) {
       throw new TaskAccessError("not-found", `its copy has no volume ${stage.name}`);
+    }
     return {
       ...stage,
       name: into?.name ?? stage.name,
@@ -75,7 +82,10 @@ export async function unpackStore(
   });
 }
 
-/** @throws TaskAccessError unless the store has a consistent copy, whose files have not changed since. */
+/**
+ * @throws TaskAccessError unless the store has a consistent copy, whose files have not changed
+ *   since.
+ */
 async function requireIntactCopy(
   store: CopyStore,
   stages: readonly CopyStage[],
@@ -84,11 +94,12 @@ async function requireIntactCopy(
   const copy = await store.inspect();
   if (copy === undefined) throw new TaskAccessError("not-found", "it has no copy");
   const { summary, damage, note: status } = copy;
-  if (!summary.isWhole)
+  if (!summary.isWhole) {
     throw new TaskAccessError(
       "failed",
       "the files changed while they were copied. Stop what writes to them",
     );
+  }
   const isSameMoveAgain = stages.some(({ moveId }) => status?.moveIds?.includes(moveId));
   // Tasks may have written to the files that another move has unpacked.
   const wasUsedByOtherMove = status !== undefined && !isSameMoveAgain;
@@ -97,7 +108,11 @@ async function requireIntactCopy(
   return summary;
 }
 
-/** Duplicates the data files, because recovery points depend on them and a task must not modify them. If disk space is short, drops the recovery points instead, because the service must run. Resolves to whether it duplicated them. */
+/**
+ * Duplicates the data files, because recovery points depend on them and a task must not modify
+ * them. If disk space is short, drops the recovery points instead, because the service must run.
+ * Resolves to whether it duplicated them.
+ */
 async function copyContents(
   { folder }: CopyStore,
   { files }: Manifest,
@@ -136,11 +151,15 @@ function createMissing(folder: string, { files }: Manifest): void {
 async function createEntries(storeFolder: string, headers: Iterable<Buffer>): Promise<void> {
   const archive = Readable.from(headers, { objectMode: false });
   const [warning] = await unpackFolder(storeFolder, archive);
-  if (warning !== undefined)
+  if (warning !== undefined) {
     throw new TaskAccessError("failed", `the copy would differ from the original: ${warning}`);
+  }
 }
 
-/** Copies attributes to the data files with cp. Tar sets none on hard links, so it has set them on empty placeholder files. */
+/**
+ * Copies attributes to the data files with cp. Tar sets none on hard links, so it has set them on
+ * empty placeholder files.
+ */
 async function applyFileAttributes(storeFolder: string, contents: string): Promise<void> {
   const options = ["-R", "--attributes-only", "--preserve=mode,ownership,timestamps,xattr"];
   const from = `${join(storeFolder, ATTRIBUTES_FOLDER)}/.`;
@@ -148,7 +167,10 @@ async function applyFileAttributes(storeFolder: string, contents: string): Promi
   await runProgram("cp", [...options, from, to], { timeoutMs: DISK_PROGRAM_TIMEOUT_MS });
 }
 
-/** An archive that has only headers. Each file is a hard link to its content, in the folder `contents` of the store. */
+/**
+ * An archive that has only headers. Each file is a hard link to its content, in the folder
+ * `contents` of the store.
+ */
 function* archiveOf(
   { entries }: Manifest,
   contents: string,

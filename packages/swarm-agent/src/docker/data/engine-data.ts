@@ -37,7 +37,8 @@ export class EngineData implements NodeDataAccess {
   }
 
   async measure(location: string): Promise<DataFacts | undefined> {
-    // Report data on a missing disk as non-empty, so that a deployment does not look for it on another node.
+    // Report data on a missing disk as non-empty, so that a deployment does not look for it on
+    // another node.
     if (await this.#deps.disks.isMissing(location).catch(rethrow)) return { isEmpty: false };
     if (location.startsWith("/")) {
       const isEmpty = await isEmptyFolder(location);
@@ -52,34 +53,44 @@ export class EngineData implements NodeDataAccess {
     if (!volume.isLocal) return {};
     const folder = volume.mountpoint;
     const isEmpty = await isEmptyFolder(folder);
-    if (typeof isEmpty === "boolean")
+    if (typeof isEmpty === "boolean") {
       return { isEmpty, ...(await this.#count(location, () => this.#countFolder(folder))) };
+    }
     return this.#count(location, async () => ({ bytes: await this.#usageByEngine(location) }));
   }
 
-  /** Removes a volume and the containers of finished tasks that still mount it. The Engine does not remove a mounted volume. */
+  /**
+   * Removes a volume and the containers of finished tasks that still mount it. The Engine does not
+   * remove a mounted volume.
+   */
   async remove(name: string): Promise<void> {
     const { engine } = this.#deps;
     const containers = await listContainers(engine, { volume: [name] }).catch(rethrow);
     for (const { id, status, labels } of containers) {
       const taskId = labels.get(TASK_LABEL);
-      if (taskId === undefined)
+      if (taskId === undefined) {
         throw new TaskAccessError(
           "failed",
           `container ${id.slice(0, 12)} mounts it. Remove that first`,
         );
+      }
       const isOver = ["exited", "dead", "removing"].includes(status);
-      if (!isOver && !(status === "created" && this.#hasEnded(taskId)))
+      if (!isOver && !(status === "created" && this.#hasEnded(taskId))) {
         throw new TaskAccessError("unavailable", `task ${taskId} still uses it`);
+      }
     }
     await keepLogs(engine, containers);
-    for (const { id } of containers)
+    for (const { id } of containers) {
       await removeContainer(engine, id, { keepsVolumes: true }).catch(rethrow);
+    }
     await deleteVolume(engine, name).catch(rethrow);
     await this.#deps.disks.forgetVolume(name).catch(rethrow);
   }
 
-  /** Scans a volume or path. A slow scan continues in the background, and the next call gets its result. */
+  /**
+   * Scans a volume or path. A slow scan continues in the background, and the next call gets its
+   * result.
+   */
   async #count(location: string, count: () => Promise<ScanResult>): Promise<ScanResult> {
     const { clock } = this.#deps;
     const counting =
@@ -98,7 +109,8 @@ export class EngineData implements NodeDataAccess {
     const result = await orTimeout(clock, MEASURE_WAIT_MS, counting);
     if (result !== "timeout") return result;
     const { bytes, changedAtMs, endedAtMs = -Infinity } = this.#lastCounts.get(location) ?? {};
-    // A stale size is harmless, but a stale modification time would make newer data look older than another copy.
+    // A stale size is harmless, but a stale modification time would make newer data look older than
+    // another copy.
     const isRecent = clock.now() - endedAtMs <= CHANGE_TIME_AGE_MS_MAX;
     return { bytes, changedAtMs: isRecent ? changedAtMs : undefined };
   }
@@ -113,7 +125,10 @@ export class EngineData implements NodeDataAccess {
     return { bytes, changedAtMs };
   }
 
-  /** Queries the Engine for a volume's size, on a node that cannot see its files. The Engine measures all volumes for each query. */
+  /**
+   * Queries the Engine for a volume's size, on a node that cannot see its files. The Engine
+   * measures all volumes for each query.
+   */
   async #usageByEngine(name: string): Promise<number | undefined> {
     const options = { query: { type: "volume" }, timeoutMs: MEASURE_MS_MAX };
     this.#engineUsage ??= this.#deps.engine

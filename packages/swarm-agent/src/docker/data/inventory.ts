@@ -42,7 +42,10 @@ export class VolumeInventory {
     return this.#volumes;
   }
 
-  /** Follows the Engine until `signal` is aborted. Resolves after the first attempt to list, or after a few seconds. */
+  /**
+   * Follows the Engine until `signal` is aborted. Resolves after the first attempt to list, or
+   * after a few seconds.
+   */
   async open(onChange: () => void, signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     const tried = new AbortController();
@@ -65,8 +68,9 @@ export class VolumeInventory {
       try {
         const events = await engine.stream("GET", "/events", { query: { filters }, signal });
         void this.#list(signal).then(onTried);
-        for await (const event of jsonLines(events))
+        for await (const event of jsonLines(events)) {
           if (changesReport(textAt(event, "Actor", "ID"))) void this.#list(signal);
+        }
       } catch {
         // The watch of the containers reports an Engine that is unreachable.
       }

@@ -1,4 +1,5 @@
-// Names the anonymous volumes of a stack's replicas, so that they outlive their containers, as in Compose.
+// Names the anonymous volumes of a stack's replicas, so that they outlive their containers, as in
+// Compose.
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
 import { type KeptVolume, type Mount, STACK_LABEL, type Task } from "@waggle/swarm-state";
@@ -13,7 +14,10 @@ import { engineImageName } from "../images/stored-images.ts";
 
 const SLUG_LENGTH_MAX = 40;
 
-/** The task with a name for each anonymous volume and each `VOLUME` of its image, if it keeps them. @throws EngineError */
+/**
+ * The task with a name for each anonymous volume and each `VOLUME` of its image, if it keeps them.
+ * @throws EngineError
+ */
 export async function withKeptVolumes(
   engine: EngineClient,
   task: Task,
@@ -45,7 +49,8 @@ async function volumesOfImage(
 ): Promise<string[]> {
   const name = engineImageName(spec.container.image);
   const image = await engine.call("GET", `${imagePath(name)}/json`, { signal });
-  // Engine 28 returns no details for an image if it has one of the layers only in unpacked form. A probe container still inherits the image's settings.
+  // Engine 28 returns no details for an image if it has one of the layers only in unpacked form. A
+  // probe container still inherits the image's settings.
   const described =
     textAt(image, "Os") === ""
       ? await inspectTemporaryContainer(engine, `waggle-image-probe-${id}`, name)
@@ -53,7 +58,10 @@ async function volumesOfImage(
   return entriesAt(described, "Config", "Volumes").map(([target]) => posix.resolve("/", target));
 }
 
-/** The volumes of the container that the spec does not name. Tasks outside of stacks have none that matter. */
+/**
+ * The volumes of the container that the spec does not name. Tasks outside of stacks have none that
+ * matter.
+ */
 export function unnamedVolumesOf(
   task: Task,
   node: TemplateNode,
@@ -68,7 +76,11 @@ export function unnamedVolumesOf(
   return volumes.filter(({ name, target }) => !named.has(target) && isOwn(name));
 }
 
-/** Adds the stack label to the volumes that a task creates, so that their owner is known after the stack is removed. Only names containing `_` are labelled, since only they look like `STACK_VOLUME`. */
+/**
+ * Adds the stack label to the volumes that a task creates, so that their owner is known after the
+ * stack is removed. Only names containing `_` are labelled, since only they look like
+ * `STACK_VOLUME`.
+ */
 export function withVolumeOwner(task: Task): Task {
   const { container } = task.spec;
   if (container.mounts === undefined) return task;
@@ -81,7 +93,10 @@ export function withVolumeOwner(task: Task): Task {
   return { ...task, spec: { ...task.spec, container: { ...container, mounts } } };
 }
 
-/** The name for an anonymous volume, such as `shop_db.1.var-lib-redis-5f2c9a`. A volume that an earlier release created keeps its name. */
+/**
+ * The name for an anonymous volume, such as `shop_db.1.var-lib-redis-5f2c9a`. A volume that an
+ * earlier release created keeps its name.
+ */
 function nameOf({ keptVolumes = [], status, service, slot }: Task, target: string): string {
   const known = [...keptVolumes, ...(status.volumes ?? [])].find((each) => each.target === target);
   const slug = (target.match(/\w+/g) ?? []).join("-").slice(-SLUG_LENGTH_MAX);

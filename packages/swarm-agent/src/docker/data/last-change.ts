@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { systemCodeOf } from "../../errors.ts";
 
 /**
- * The latest modification time of a folder and of all that is in it. A copy keeps these times, so they tell which of two
- * copies was written last. Links are not followed.
+ * The latest modification time of a folder and of all that is in it. A copy keeps these times, so
+ * they tell which of two copies was written last. Links are not followed.
  * @returns `undefined` if a part cannot be read, or if `isLate` has ended the search.
  */
 export async function findLastChange(
@@ -28,8 +28,9 @@ export async function findLastChange(
     }
   };
   try {
-    for (let path = unread.pop(); path !== undefined; path = unread.pop())
+    for (let path = unread.pop(); path !== undefined; path = unread.pop()) {
       await read(path).catch(unlessVanished);
+    }
   } catch {
     return undefined;
   }

@@ -18,7 +18,9 @@ import type { Method, SendOptions } from "./connection.ts";
 import { EngineError } from "./errors.ts";
 
 /**
- * Limits how many containers start at the same time. Their network setup spins on one lock of the kernel, so more concurrent starts take longer in total. A slow start, such as one that waits for a volume, no longer counts.
+ * Limits how many containers start at the same time. Their network setup spins on one lock of the
+ * kernel, so more concurrent starts take longer in total. A slow start, such as one that waits for
+ * a volume, no longer counts.
  */
 export class StartQueue {
   readonly #clock: AgentClock;
@@ -99,7 +101,10 @@ export class EngineClient {
     return this.#responseCount;
   }
 
-  /** Makes running and later calls fail with `error`, until it is called with `undefined`. Open streams and pings continue. */
+  /**
+   * Makes running and later calls fail with `error`, until it is called with `undefined`. Open
+   * streams and pings continue.
+   */
   failCalls(error: EngineError | undefined): void {
     this.#failure = error;
     if (error !== undefined) for (const call of this.#calls) call.abort(error);
@@ -116,7 +121,10 @@ export class EngineClient {
     });
   }
 
-  /** Resolves with a response whose body is a stream without time limit. @throws EngineError, ExecutorError. */
+  /**
+   * Resolves with a response whose body is a stream without time limit.
+   * @throws EngineError, ExecutorError.
+   */
   stream(method: Method, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     const { signal = new AbortController().signal } = options;

@@ -19,8 +19,8 @@ export interface SendOptions {
 }
 
 /**
- * HTTP over the Engine's Unix socket. Each call uses a new connection, so that no idle connection can break when the
- * Engine restarts. Resolves when the response headers have arrived.
+ * HTTP over the Engine's Unix socket. Each call uses a new connection, so that no idle connection
+ * can break when the Engine restarts. Resolves when the response headers have arrived.
  * @throws EngineError with status 0, ExecutorError.
  */
 export type Send = (method: Method, path: string, options: SendOptions) => Promise<IncomingMessage>;
@@ -45,14 +45,16 @@ export function createSender(socketPath: string): Send {
           ...headers,
         },
       });
-      // In Node 20, an abort at the end of the response fails the socket when the request no longer listens to it.
+      // In Node 20, an abort at the end of the response fails the socket when the request no longer
+      // listens to it.
       outgoing.once("socket", (socket) => socket.off("error", ignore).on("error", ignore));
       outgoing.once("response", resolve);
       outgoing.once("upgrade", (response, socket, head) => {
         socket.unshift(head);
         resolve(response);
       });
-      // Keep this listener: later errors are emitted here too, and also thrown to the reader of the body.
+      // Keep this listener: later errors are emitted here too, and also thrown to the reader of the
+      // body.
       outgoing.on("error", (error) =>
         reject(signal.aborted ? error : unreachable(socketPath, error)),
       );
@@ -112,7 +114,10 @@ function unreachable(socketPath: string, cause: Error): Error {
   );
 }
 
-/** Parses a stream with one JSON value per line. @throws EngineError with status 0 if the stream breaks off. */
+/**
+ * Parses a stream with one JSON value per line.
+ * @throws EngineError with status 0 if the stream breaks off.
+ */
 export async function* jsonLines(body: AsyncIterable<unknown>): AsyncGenerator {
   let rest: Buffer = Buffer.alloc(0);
   try {

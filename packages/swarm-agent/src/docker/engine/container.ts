@@ -26,7 +26,10 @@ export interface Container {
   readonly health: "none" | "starting" | "healthy" | "unhealthy";
   /** Output of the last health check. */
   readonly healthOutput: string;
-  /** The checks that have failed in a row: how many, the last five of them, and how many make it unhealthy. */
+  /**
+   * The checks that have failed in a row: how many, the last five of them, and how many make it
+   * unhealthy.
+   */
   readonly failedChecks: {
     readonly count: number;
     readonly latest: readonly Period[];
@@ -45,7 +48,10 @@ export interface Container {
   readonly hasTerminal: boolean;
   /** Whether its log options, or the Engine's defaults for them, add attributes to each line. */
   readonly hasLogAttributes: boolean;
-  /** The current log file, if the driver reports one. `count` is the maximum number of log files (`max-file`). */
+  /**
+   * The current log file, if the driver reports one. `count` is the maximum number of log files
+   * (`max-file`).
+   */
   readonly logFiles: {
     readonly path: string;
     readonly count: number;
@@ -66,13 +72,15 @@ export interface Container {
 export function readContainer(response: unknown): Container {
   const state = at(response, "State");
   const status = textAt(state, "Status");
-  if (status === "")
+  if (status === "") {
     throw new EngineError(500, "the Docker Engine returned a container without a state");
+  }
   const checks = listAt(state, "Health", "Log");
   return {
     id: textAt(response, "Id"),
     status,
-    // While a container ends, Podman reports the status `running` but `Running: false`. The exit code is not known yet.
+    // While a container ends, Podman reports the status `running` but `Running: false`. The exit
+    // code is not known yet.
     isRunning: at(state, "Running") === true || status === "running",
     pid: numberAt(state, "Pid"),
     exitCode: numberAt(state, "ExitCode"),
@@ -117,7 +125,10 @@ function logFilesOf(response: unknown): Container["logFiles"] {
 /** Docker's default for the failed checks in a row that make a container unhealthy. */
 const DEFAULT_RETRIES = 3;
 
-/** The container's health, counting only failed checks. The Engine also reports a paused container as unhealthy until a check passes after the pause. */
+/**
+ * The container's health, counting only failed checks. The Engine also reports a paused container
+ * as unhealthy until a check passes after the pause.
+ */
 function healthOf(response: unknown): Container["health"] {
   const health = at(response, "State", "Health");
   const status = textAt(health, "Status");

@@ -52,7 +52,10 @@ export async function startContainer(engine: EngineClient, name: string): Promis
   await engine.starts.run(() => engine.call("POST", `${pathOf(name)}/start`));
 }
 
-/** Sends the container's stop signal, and SIGKILL after the grace period. Resolves when it has ended. */
+/**
+ * Sends the container's stop signal, and SIGKILL after the grace period. Resolves when it has
+ * ended.
+ */
 export async function stopContainer(
   engine: EngineClient,
   name: string,
@@ -73,7 +76,10 @@ export async function killContainer(engine: EngineClient, name: string): Promise
     .catch(ignoring(hasEnded));
 }
 
-/** Kills and removes the container. Also removes its anonymous volumes, unless `keepsVolumes` is set. Does nothing if it does not exist. */
+/**
+ * Kills and removes the container. Also removes its anonymous volumes, unless `keepsVolumes` is
+ * set. Does nothing if it does not exist.
+ */
 export async function removeContainer(
   engine: EngineClient,
   name: string,
@@ -114,7 +120,10 @@ export function ignoring(isExpected: (error: unknown) => boolean): (error: unkno
   };
 }
 
-/** Lists the running containers. Includes paused and restarting containers. @throws ExecutorError. */
+/**
+ * Lists the running containers. Includes paused and restarting containers.
+ * @throws ExecutorError.
+ */
 export async function listRunningContainers(
   engine: EngineClient,
   nodeId: string,

@@ -3,7 +3,9 @@ import { ExecutorError, type ExecutorErrorCode } from "../../errors.ts";
 
 /** The Engine refused a call, or its response is missing or incomplete. */
 export class EngineError extends Error {
-  /** HTTP status. 0: there is no complete response, and the call may or may not have had an effect. */
+  /**
+   * HTTP status. 0: there is no complete response, and the call may or may not have had an effect.
+   */
   readonly status: number;
 
   constructor(status: number, message: string, options?: ErrorOptions) {
@@ -19,8 +21,8 @@ export function isEngineUnreachable(error: unknown): boolean {
 }
 
 /**
- * Whether the Engine refused with this status. Podman often returns 500 instead of Docker's status; then the message is
- * compared.
+ * Whether the Engine refused with this status. Podman often returns 500 instead of Docker's status;
+ * then the message is compared.
  */
 export function isRefusal(error: unknown, status: number, message: RegExp): boolean {
   if (!(error instanceof EngineError)) return false;
@@ -31,7 +33,10 @@ export function isDiskFull(error: unknown): boolean {
   return error instanceof Error && error.message.includes("no space left on device");
 }
 
-/** Whether a user has removed a container, or one of its networks of the swarm, as `docker system prune` does. */
+/**
+ * Whether a user has removed a container, or one of its networks of the swarm, as
+ * `docker system prune` does.
+ */
 export function isPruned(error: unknown): boolean {
   if (!(error instanceof EngineError)) return false;
   return /no such container|network (?:waggle-\w+|[0-9a-f]{64}) not found/i.test(error.message);

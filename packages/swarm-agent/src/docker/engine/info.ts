@@ -22,7 +22,8 @@ import { isEngineUnreachable } from "./errors.ts";
 const TYPES = ["Volume", "Network", "Log"] as const;
 
 /**
- * The drivers of an Engine, in a fixed order. Its response to `/info` lacks volume and log plugins of `docker plugin install`.
+ * The drivers of an Engine, in a fixed order. Its response to `/info` lacks volume and log plugins
+ * of `docker plugin install`.
  * @throws EngineError if the Engine is unreachable.
  */
 async function readPlugins(
@@ -50,8 +51,8 @@ async function readPlugins(
 }
 
 /**
- * Reads the generic resources of an Engine's `/info`, which lists each named unit on its own. `undefined` if there are
- * none.
+ * Reads the generic resources of an Engine's `/info`, which lists each named unit on its own.
+ * `undefined` if there are none.
  */
 export function readGenericResources(info: unknown): readonly GenericResource[] | undefined {
   const byKind = new Map<string, GenericResource>();
@@ -96,7 +97,8 @@ export async function readEngineInfo(
   const answer = await engine.call("GET", "/info", { signal });
   const uses = (name: string): boolean =>
     listAt(answer, "SecurityOptions").some((option) => String(option).startsWith(`name=${name}`));
-  // With user namespaces, the Engine's folder is named after the first ids, e.g. `/var/lib/docker/100000.100000`.
+  // With user namespaces, the Engine's folder is named after the first ids, e.g.
+  // `/var/lib/docker/100000.100000`.
   const ids = /\/(\d+)\.(\d+)$/.exec(textAt(answer, "DockerRootDir"));
   const [, uid = "0", gid = "0"] = uses("userns") && ids !== null ? ids : [];
   return {
@@ -143,7 +145,10 @@ export function platformOf(info: EngineInfo | undefined): EngineInfo["platform"]
   return isKnown ? { os, architecture } : { os: platform(), architecture: machine() };
 }
 
-/** The description of the Engine, with `added` features, and with its platform if that is not the one of this machine. */
+/**
+ * The description of the Engine, with `added` features, and with its platform if that is not the
+ * one of this machine.
+ */
 export function describeEngine(
   info: EngineInfo | undefined,
   added: readonly string[] = [],
@@ -152,7 +157,8 @@ export function describeEngine(
   if (info === undefined) return undefined;
   const { os, architecture } = platformOf(info);
   const features = [...(info.description.features ?? []), ...added];
-  if (os !== platform() || architecture !== machine())
+  if (os !== platform() || architecture !== machine()) {
     features.push(`${ENGINE_PLATFORM_FEATURE}${os}/${architecture}`);
+  }
   return { ...info.description, features, ...(volumes && { volumes }) };
 }

@@ -5,8 +5,9 @@ import { EngineError } from "./errors.ts";
 const NO_IMAGE = `sha256:${"0".repeat(64)}`;
 
 /**
- * Whether the Engine can mount this path. A confined one, such as Ubuntu's snap, has another view of the files. The Engine
- * checks the mounts of a container before it looks for the image, so this creates nothing. Also true if the result is inconclusive.
+ * Whether the Engine can mount this path. A confined one, such as Ubuntu's snap, has another view
+ * of the files. The Engine checks the mounts of a container before it looks for the image, so this
+ * creates nothing. Also true if the result is inconclusive.
  * @throws EngineError if the Engine is unreachable.
  */
 export async function seesPath(engine: EngineClient, path: string): Promise<boolean> {

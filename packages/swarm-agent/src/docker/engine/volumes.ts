@@ -10,7 +10,10 @@ export interface EngineVolume {
   readonly name: string;
   /** The folder with its files. A volume plugin may leave it empty. */
   readonly mountpoint: string;
-  /** Whether the volume is a plain folder: the `local` driver without a mount type such as NFS. Other volumes show their files only while a container mounts them. */
+  /**
+   * Whether the volume is a plain folder: the `local` driver without a mount type such as NFS.
+   * Other volumes show their files only while a container mounts them.
+   */
   readonly isLocal: boolean;
   readonly createdAt: string;
   readonly labels: ReadonlyMap<string, string>;

@@ -28,7 +28,10 @@ interface LivenessOptions extends EngineContext {
   readonly onChange: (isSilent: boolean) => void;
 }
 
-/** Detects a hung Engine, whose connections stay open, and makes calls fail immediately, as if it were down. A response to any call counts as liveness, so a busy Engine is not affected. */
+/**
+ * Detects a hung Engine, whose connections stay open, and makes calls fail immediately, as if it
+ * were down. A response to any call counts as liveness, so a busy Engine is not affected.
+ */
 async function watchLiveness({ engine, clock, signal, onChange }: LivenessOptions): Promise<void> {
   let answers = engine.answers();
   // Counted in intervals, so that time in which this process was frozen does not count.
@@ -86,7 +89,10 @@ const EVENTS = [
   "remove",
 ];
 
-/** One stream of events for all containers of a node. Open while the executor is open or a container is followed. */
+/**
+ * One stream of events for all containers of a node. Open while the executor is open or a container
+ * is followed.
+ */
 export class EngineWatch {
   readonly #options: EngineWatchOptions;
   readonly #followers = new Map<string, Set<(change: ContainerChange) => void>>();
@@ -111,17 +117,26 @@ export class EngineWatch {
     return this.#isSilent ? undefined : this.#info;
   }
 
-  /** Why the Engine does not respond, and what to do. `undefined` while it does, or was not asked yet. */
+  /**
+   * Why the Engine does not respond, and what to do. `undefined` while it does, or was not asked
+   * yet.
+   */
   problem(): string | undefined {
     return this.#failure ?? (this.#isSilent ? SILENT : undefined);
   }
 
-  /** How often the Engine has stopped together with its containers, which happens without live-restore. */
+  /**
+   * How often the Engine has stopped together with its containers, which happens without
+   * live-restore.
+   */
   interruptions(): number {
     return this.#interruptions;
   }
 
-  /** How often a connection to the Engine has ended. The number changes with each restart of the Engine. */
+  /**
+   * How often a connection to the Engine has ended. The number changes with each restart of the
+   * Engine.
+   */
   disconnects(): number {
     return this.#disconnects;
   }
@@ -217,7 +232,8 @@ export class EngineWatch {
   }
 
   /**
-   * Reads events until the stream ends; the containers may still run then. Resolves with whether the stream was opened.
+   * Reads events until the stream ends; the containers may still run then. Resolves with whether
+   * the stream was opened.
    */
   async #readEvents(signal: AbortSignal): Promise<boolean> {
     const { engine, nodeId, clock, logger } = this.#options;
@@ -249,8 +265,8 @@ export class EngineWatch {
     } finally {
       release();
       ended.abort();
-      // The stream ends only when the Engine stops. Requests need not have failed: a restarted Engine may respond
-      // already.
+      // The stream ends only when the Engine stops. Requests need not have failed: a restarted
+      // Engine may respond already.
       if (isOpen) this.#disconnects += 1;
       if (isOpen && this.#info?.hasLiveRestore === false) this.#interruptions += 1;
     }
@@ -276,8 +292,9 @@ export class EngineWatch {
       if (!isQuiet) this.#notify(taskId, { type: "changed" });
     }
     this.#networkCounts = new Map([...byTask].map(([id, { networks }]) => [id, networks.length]));
-    for (const [taskId = "", { status }] of byTask)
+    for (const [taskId = "", { status }] of byTask) {
       if (status === "running" || status === "paused") this.#listeners?.onRunning(taskId);
+    }
   }
 
   #handleEvent(event: unknown): void {
@@ -285,8 +302,9 @@ export class EngineWatch {
     const taskId = textAt(attributes, TASK_LABEL);
     const action = textAt(event, "Action");
     const exitCode = textAt(attributes, "exitCode");
-    if (action === "start")
+    if (action === "start") {
       this.#options.clock.setTimer(STARTED_CHECK_MS, () => this.#listeners?.onRunning(taskId));
+    }
     if (action === "die" && exitCode !== "") {
       this.#notify(taskId, { type: "died", exitCode: Number(exitCode) });
     } else this.#notify(taskId, { type: action === "kill" ? "signalled" : "changed" });

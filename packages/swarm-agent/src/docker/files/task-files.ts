@@ -40,7 +40,10 @@ export interface TaskFiles {
    * @throws ExecutorError `temporary`, `spec-unsupported`, `platform-unsupported`.
    */
   write(task: Task, options: WriteOptions): Promise<readonly MountedFile[]>;
-  /** Creates the folder of the task's files, and returns its path. @throws ExecutorError `platform-unsupported`. */
+  /**
+   * Creates the folder of the task's files, and returns its path.
+   * @throws ExecutorError `platform-unsupported`.
+   */
   folder(taskId: string): Promise<string>;
   remove(taskId: string): Promise<void>;
   /** Ids of tasks with files. */

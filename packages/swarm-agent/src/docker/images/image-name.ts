@@ -1,7 +1,10 @@
 /** The parts of `[host[:port]/]path[:tag][@digest]`. */
 export interface ImageName {
   readonly repository: string;
-  /** The digest if there is one, else the tag, by default `latest`. Without either, an Engine would pull all tags. */
+  /**
+   * The digest if there is one, else the tag, by default `latest`. Without either, an Engine would
+   * pull all tags.
+   */
   readonly tag: string;
   /** Whether the name has a digest, and so always means the same image. */
   readonly isPinned: boolean;

@@ -46,9 +46,9 @@ export class ImageStore {
   }
 
   /**
-   * Resolves when the image, or the managers' copy of it, is on this node. Without a pull policy, a tag is pulled each
-   * time, since it may have moved; if that fails, the existing image is used. Tasks with the same image share one pull,
-   * which continues if they are stopped.
+   * Resolves when the image, or the managers' copy of it, is on this node. Without a pull policy, a
+   * tag is pulled each time, since it may have moved; if that fails, the existing image is used.
+   * Tasks with the same image share one pull, which continues if they are stopped.
    * @throws ExecutorError `temporary`, `image-unavailable`.
    */
   async provide(request: ImageRequest, options: StepOptions): Promise<void> {
@@ -60,12 +60,14 @@ export class ImageStore {
     if (
       pullPolicy !== undefined &&
       (await this.#findFirstLocal([image, request.givenImage], options.signal))
-    )
+    ) {
       return;
+    }
     const mark = IMAGE_MARKER_REPOSITORIES[copy === undefined ? "pulled" : "copied"];
     try {
-      if (pullPolicy === "never" && storedImageDigest(image) === undefined)
+      if (pullPolicy === "never" && storedImageDigest(image) === undefined) {
         throw imageMissingError(request);
+      }
       await this.#provide({ image, registryAuth, ...(isCompose && { mark }) }, options);
     } catch (error) {
       if (copy === undefined || options.signal.aborted) throw error;
@@ -75,13 +77,17 @@ export class ImageStore {
     }
   }
 
-  /** Returns the task with the image name that is available on this node: the pinned image, the managers' copy, or a local tag. Call it after {@link provide}. */
+  /**
+   * Returns the task with the image name that is available on this node: the pinned image, the
+   * managers' copy, or a local tag. Call it after {@link provide}.
+   */
   async withLocalImage(task: Task, signal: AbortSignal): Promise<Task> {
     const { container } = task.spec;
     const copy = await this.#copyFor(container, signal);
     const { givenImage } = imageRequestOf(task);
     if (copy === undefined && givenImage === undefined) return task;
-    // The digest comes first: an old tag on the node must not replace the image that has written the service's data.
+    // The digest comes first: an old tag on the node must not replace the image that has written
+    // the service's data.
     const found = await this.#findFirstLocal([container.image, copy, givenImage], signal);
     const isRebuilt =
       found !== undefined &&
@@ -107,12 +113,16 @@ export class ImageStore {
     images: readonly (string | undefined)[],
     signal: AbortSignal,
   ): Promise<string | undefined> {
-    for (const image of images)
+    for (const image of images) {
       if (image !== undefined && (await this.#hasImage(image, signal))) return image;
+    }
     return undefined;
   }
 
-  /** Whether the image `tag` was built locally after `other`. The classic image store keeps the digest of an image when a user builds another one under its tag. */
+  /**
+   * Whether the image `tag` was built locally after `other`. The classic image store keeps the
+   * digest of an image when a user builds another one under its tag.
+   */
   async #isBuiltAfter(tag: string, other: string, signal: AbortSignal): Promise<boolean> {
     const [own, earlier] = [await this.#inspect(tag, signal), await this.#inspect(other, signal)];
     const createdAtMs = (image: unknown): number => Date.parse(textAt(image, "Created"));
@@ -149,8 +159,9 @@ export class ImageStore {
   async #provide(wanted: WantedImage, options: StepOptions): Promise<void> {
     const { image } = wanted;
     const name = parseImageName(image);
-    if (name === undefined || (name.isPinned && (await this.#hasImage(image, options.signal))))
+    if (name === undefined || (name.isPinned && (await this.#hasImage(image, options.signal)))) {
       return;
+    }
     try {
       await this.#join(wanted, name, options);
     } catch (error) {
@@ -208,7 +219,10 @@ function imageMissingError({ image, givenImage = image }: ImageRequest): Executo
   );
 }
 
-/** Pulls the image of a Compose service. An image with a digest is tagged with `mark`, so that it is garbage-collected later. */
+/**
+ * Pulls the image of a Compose service. An image with a digest is tagged with `mark`, so that it is
+ * garbage-collected later.
+ */
 async function pullAndMark(options: PullOptions, mark: string): Promise<void> {
   const { engine, name, registryAuth } = options;
   await pullImage(options).catch(async (error: unknown) => {

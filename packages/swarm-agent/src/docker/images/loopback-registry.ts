@@ -14,16 +14,25 @@ const ROUTE = /^\/v2\/.+\/(manifests|blobs)\/(sha256:[0-9a-f]{64})$/;
 export interface LoopbackRegistry {
   /** `127.0.0.1:PORT` */
   readonly host: string;
-  /** The header `X-Registry-Auth`. Every user of the machine reaches loopback, so there is a random password. */
+  /**
+   * The header `X-Registry-Auth`. Every user of the machine reaches loopback, so there is a random
+   * password.
+   */
   readonly registryAuth: string;
-  /** Why a blob could not be passed on, if that has happened. The Engine sees only a broken connection. */
+  /**
+   * Why a blob could not be passed on, if that has happened. The Engine sees only a broken
+   * connection.
+   */
   readonly failure: () => unknown;
   /** Reads the sent blobs again and verifies their digests. @throws the errors of `source`. */
   checkSent(): Promise<void>;
   close(): void;
 }
 
-/** Serves a stored image to the Engine, which then asks only for the layers that it lacks. @throws the errors of `source`. */
+/**
+ * Serves a stored image to the Engine, which then asks only for the layers that it lacks.
+ * @throws the errors of `source`.
+ */
 export async function openLoopbackRegistry(
   source: ArtifactSource,
   digest: string,
@@ -45,8 +54,9 @@ export async function openLoopbackRegistry(
     response: ServerResponse,
   ): Promise<unknown> {
     const { method, url = "", headers } = request;
-    if (!timingSafeEqual(hashOf(headers.authorization ?? ""), expected))
+    if (!timingSafeEqual(hashOf(headers.authorization ?? ""), expected)) {
       return response.writeHead(401, { "www-authenticate": 'Basic realm="waggle"' }).end();
+    }
     if (method !== "GET" && method !== "HEAD") return response.writeHead(405).end();
     const [, kind, wanted = ""] = ROUTE.exec(url) ?? [];
     const isManifest = wanted === digest;
@@ -83,8 +93,9 @@ export async function openLoopbackRegistry(
     registryAuth: auth.replaceAll("+", "-").replaceAll("/", "_"),
     failure: () => failure,
     checkSent: async () => {
-      for (const blob of sent)
+      for (const blob of sent) {
         await finished(Readable.from(await source.openBlob(digest, blob, signal)).resume());
+      }
     },
     close: () => {
       server.close();

@@ -10,7 +10,9 @@ import type { ImageName } from "./image-name.ts";
 
 const MEGABYTE = 1_000_000;
 
-/** Sums up the progress of all layers from the lines of a pull, and reports it every few seconds. */
+/**
+ * Sums up the progress of all layers from the lines of a pull, and reports it every few seconds.
+ */
 function createReporter(
   clock: AgentClock,
   report: (text: string) => void,

@@ -19,8 +19,8 @@ export interface StoredImagesOptions extends EngineContext {
 }
 
 /**
- * The name of an image in the Engine. A stored image has its digest as a tag there: the Engine knows a digest only
- * together with the registry's port, which changes.
+ * The name of an image in the Engine. A stored image has its digest as a tag there: the Engine
+ * knows a digest only together with the registry's port, which changes.
  */
 export function engineImageName(image: string): string {
   const digest = storedImageDigest(image);
@@ -28,7 +28,10 @@ export function engineImageName(image: string): string {
   return `${parseImageName(image)?.repository}:${digest.slice("sha256:".length)}`;
 }
 
-/** Pulls images from the managers' image store, and garbage-collects them, along with built images and registry images that carry a marker tag. */
+/**
+ * Pulls images from the managers' image store, and garbage-collects them, along with built images
+ * and registry images that carry a marker tag.
+ */
 export class StoredImages {
   readonly #options: StoredImagesOptions;
   /** When each image became unused, by its name in the Engine. Reset by a restart. */
@@ -42,8 +45,9 @@ export class StoredImages {
   use(image: string): void {
     this.#unusedSinceMs.delete(engineImageName(image));
     const [, digest] = image.split("@sha256:");
-    for (const mark of Object.values(IMAGE_MARKER_REPOSITORIES))
+    for (const mark of Object.values(IMAGE_MARKER_REPOSITORIES)) {
       this.#unusedSinceMs.delete(`${mark}:${digest}`);
+    }
   }
 
   /**
@@ -53,8 +57,9 @@ export class StoredImages {
   async pull(options: Pick<PullOptions, "name" | "signal" | "report">): Promise<void> {
     const { engine, clock, artifacts } = this.#options;
     const { repository, tag: digest } = options.name;
-    if (artifacts === undefined)
+    if (artifacts === undefined) {
       throw new ExecutorError("image-unavailable", "this node cannot fetch images from managers");
+    }
     const { openLoopbackRegistry } = await import("./loopback-registry.ts");
     const registry = await openLoopbackRegistry(artifacts, digest, options.signal).catch(
       throwFetchError,
@@ -83,7 +88,10 @@ export class StoredImages {
     await engine.call("DELETE", pulled).catch(() => undefined);
   }
 
-  /** Removes the images that no container has used for a day, unless a user has given them a name. @throws EngineError. */
+  /**
+   * Removes the images that no container has used for a day, unless a user has given them a name.
+   * @throws EngineError.
+   */
   async removeUnused(): Promise<void> {
     const { engine, clock } = this.#options;
     const images = listAt(await engine.call("GET", "/images/json"));
@@ -105,17 +113,22 @@ export class StoredImages {
     }
   }
 
-  /** @throws EngineError if a container has just been created, or if a rollback could not get the image again. */
+  /**
+   * @throws EngineError if a container has just been created, or if a rollback could not get the
+   *   image again.
+   */
   async #remove(name: string, image: unknown): Promise<void> {
     const { engine } = this.#options;
     const { repository, tag } = parseImageName(name) ?? {};
-    // The image store of containerd has only one of the names in `RepoDigests`, and all in `RepoTags`.
+    // The image store of containerd has only one of the names in `RepoDigests`, and all in
+    // `RepoTags`.
     const inRegistry = [...new Set([...listAt(image, "RepoDigests"), ...listAt(image, "RepoTags")])]
       .map(String)
       .filter((each) => !isOwn(each) && each.endsWith(`@sha256:${tag}`));
     const { pulled, copied } = IMAGE_MARKER_REPOSITORIES;
-    if (repository === pulled)
+    if (repository === pulled) {
       for (const each of inRegistry) await engine.call("GET", `/distribution/${each}/json`);
+    }
     // A task may have asked for the image meanwhile.
     if (!this.#unusedSinceMs.has(name)) return;
     const names = repository === pulled || repository === copied ? [...inRegistry, name] : [name];

@@ -57,7 +57,10 @@ function withoutLineEnd(text: Buffer): Buffer {
   return text.subarray(0, text.at(-2) === 0x0d ? -2 : -1);
 }
 
-/** Returns a function that detects duplicate lines. The timestamps of one stream never decrease, and have a fixed length. */
+/**
+ * Returns a function that detects duplicate lines. The timestamps of one stream never decrease, and
+ * have a fixed length.
+ */
 export function createRepeatFinder(): (line: StampedLine) => boolean {
   const newest = new Map<StampedLine["stream"], StampedLine>();
   return (line) => {

@@ -7,8 +7,8 @@ import { inspectContainer } from "../engine/containers.ts";
 import { OPEN_LOG_FILES_MAX } from "../limits.ts";
 
 /**
- * Opens the files of the driver `json-file`, oldest first. Reading them is much faster than asking the Engine.
- * `undefined` with another driver, or if this process cannot read them.
+ * Opens the files of the driver `json-file`, oldest first. Reading them is much faster than asking
+ * the Engine. `undefined` with another driver, or if this process cannot read them.
  */
 export async function openLogFiles(
   engine: EngineClient,
@@ -21,7 +21,8 @@ export async function openLogFiles(
   const files = new Map<bigint, FileHandle>();
   try {
     for (const { logFiles } of containers.toReversed()) {
-      // A rotation gives each file the next number. In this order none is missed, but one may be opened twice.
+      // A rotation gives each file the next number. In this order none is missed, but one may be
+      // opened twice.
       for (let number = 0; number < logFiles.count; number++) {
         const { path } = logFiles;
         const file = await (number === 0

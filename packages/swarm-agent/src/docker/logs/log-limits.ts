@@ -11,7 +11,9 @@ import { LOG_FILE_MEGABYTES_MAX, LOG_FILES_MAX } from "../limits.ts";
 /** The only driver that writes to the node's disk without a limit of its own. */
 const UNLIMITED_DRIVER = "json-file";
 
-/** Limits the logs of Compose services. The spec does not change, so a running task stays as it is. */
+/**
+ * Limits the logs of Compose services. The spec does not change, so a running task stays as it is.
+ */
 export class LogLimits {
   readonly #engine: EngineClient;
   readonly #watch: Pick<EngineWatch, "disconnects">;
@@ -24,7 +26,10 @@ export class LogLimits {
     this.#probeName = `waggle-log-probe-${nodeId}`;
   }
 
-  /** The task with a limit, unless its spec or the Engine has chosen one. Its image must be here. @throws EngineError */
+  /**
+   * The task with a limit, unless its spec or the Engine has chosen one. Its image must be here.
+   * @throws EngineError
+   */
   async apply(task: Task): Promise<Task> {
     const { name = "", options = {} } = task.spec.logDriver ?? {};
     const mayGrow = ["", UNLIMITED_DRIVER].includes(name) && !("max-size" in options);
@@ -49,7 +54,10 @@ export class LogLimits {
     return known.defaults;
   }
 
-  /** Reads the default log options from a temporary container, the only place where the API shows them. */
+  /**
+   * Reads the default log options from a temporary container, the only place where the API shows
+   * them.
+   */
   async #probe(image: string): Promise<LogDriver> {
     const answer = await inspectTemporaryContainer(
       this.#engine,

@@ -2,8 +2,8 @@ import { EngineError } from "../engine/errors.ts";
 import { LOG_FRAME_BYTES_MAX } from "../limits.ts";
 
 /**
- * A part of the output: timestamp, space, text. If attributes were requested, they and a space come before the text. Only
- * the last part of a line ends with a line break.
+ * A part of the output: timestamp, space, text. If attributes were requested, they and a space come
+ * before the text. Only the last part of a line ends with a line break.
  */
 export interface Payload {
   readonly stream: "stdout" | "stderr";
@@ -24,8 +24,9 @@ export async function* framedPayloads(body: AsyncIterable<unknown>): AsyncGenera
     let start = 0;
     while (rest.length - start >= HEADER_BYTES) {
       const length = rest.readUInt32BE(start + 4);
-      if (length > LOG_FRAME_BYTES_MAX)
+      if (length > LOG_FRAME_BYTES_MAX) {
         throw new EngineError(500, "the Docker Engine sent a log without frames");
+      }
       const end = start + HEADER_BYTES + length;
       if (rest.length < end) break;
       const stream = rest[start] === STDERR ? "stderr" : "stdout";

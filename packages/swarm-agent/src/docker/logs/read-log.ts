@@ -11,7 +11,10 @@ import { BACKLOG_BYTES_MAX, LINE_OVERHEAD_BYTES, RESUMED_LINES_MAX } from "../li
 import { createRepeatFinder, joinLines, type StampedLine } from "./lines.ts";
 import { framedPayloads, terminalPayloads } from "./payloads.ts";
 
-/** When a followed log is rotated, Engines before API 1.42 send the first lines of the new file twice. */
+/**
+ * When a followed log is rotated, Engines before API 1.42 send the first lines of the new file
+ * twice.
+ */
 const ROTATION_FIXED_SINCE = 42;
 
 export interface ReadLogOptions {
@@ -20,7 +23,10 @@ export interface ReadLogOptions {
   /** A container whose output comes first, unless only the last lines are wanted. */
   readonly previousName: string;
   readonly watch: {
-    /** Resolves with the container when `isWanted` returns true for it. `undefined` means that it does not exist. */
+    /**
+     * Resolves with the container when `isWanted` returns true for it. `undefined` means that it
+     * does not exist.
+     */
     until(
       isWanted: (container: Container | undefined) => boolean,
       signal: AbortSignal,
@@ -34,14 +40,17 @@ interface Position {
   readonly stamp: string;
   /** Number of lines read with this timestamp, since several lines can have the same. */
   readonly lines: number;
-  /** Lines to read from the end. Without it, the Engine reads the whole log to find the position. */
+  /**
+   * Lines to read from the end. Without it, the Engine reads the whole log to find the position.
+   */
   readonly linesMax?: number;
 }
 
 /**
- * Reads the output of a container. With `follow`, waits for the container to start, and continues after a restart of
- * the Engine.
- * @throws ExecutorError `logs-invalid`; `spec-unsupported` if the task's log driver does not support reading.
+ * Reads the output of a container. With `follow`, waits for the container to start, and continues
+ * after a restart of the Engine.
+ * @throws ExecutorError `logs-invalid`; `spec-unsupported` if the task's log driver does not
+ *   support reading.
  */
 export async function* readContainerLog(read: ReadLogOptions): AsyncGenerator<LogLine> {
   const { follow, signal, tail, untilMs = Infinity } = read.options;

@@ -8,7 +8,10 @@ import { ignoring, listContainers } from "../engine/containers.ts";
 import { EngineError, isRefusal } from "../engine/errors.ts";
 import { NETWORK_LABEL, NODE_LABEL } from "../labels.ts";
 
-/** Name of a network in the Engine. It contains the id, because users may have local networks with the same name. */
+/**
+ * Name of a network in the Engine. It contains the id, because users may have local networks with
+ * the same name.
+ */
 export function engineNetworkName(networkId: string): string {
   return `waggle-${networkId}`;
 }
@@ -20,7 +23,10 @@ export class EngineNetworks {
   readonly #usesNftables: () => Promise<boolean>;
   /** Tasks by network name. The Engine knows only tasks whose container exists already. */
   readonly #holders = new Map<string, Set<string>>();
-  /** Changes run one by one, because Docker 20.10 creates a network twice if it gets two requests at the same time. */
+  /**
+   * Changes run one by one, because Docker 20.10 creates a network twice if it gets two requests at
+   * the same time.
+   */
   readonly #serialize = oneAtATime();
 
   /** @param usesNftables Whether the Engine's firewall is nftables. */
@@ -30,7 +36,10 @@ export class EngineNetworks {
     this.#nodeId = nodeId;
   }
 
-  /** Creates missing networks and keeps them until the task calls `release`. @throws EngineError, ExecutorError. */
+  /**
+   * Creates missing networks and keeps them until the task calls `release`.
+   * @throws EngineError, ExecutorError.
+   */
   hold(taskId: string, networks: readonly TaskNetwork[]): Promise<void> {
     for (const { networkId } of networks) {
       const name = engineNetworkName(networkId);
@@ -53,7 +62,10 @@ export class EngineNetworks {
     });
   }
 
-  /** Removes all networks of this node that are not held and have no container. @throws EngineError. */
+  /**
+   * Removes all networks of this node that are not held and have no container.
+   * @throws EngineError.
+   */
   removeUnused(): Promise<void> {
     const filters = { label: [`${NODE_LABEL}=${this.#nodeId}`] };
     return this.#serialize(async () => {
@@ -76,7 +88,8 @@ export class EngineNetworks {
         textAt(addressing, "Gateway") === network.gateway &&
         textAt(found, "Options", "com.docker.network.bridge.name") === network.bridge;
       if (isSame && !(mustBeOpen && isClosed(found))) return;
-      // A network that drops traffic cannot be recreated while containers run in it. `findClosedNetworks` reports it instead.
+      // A network that drops traffic cannot be recreated while containers run in it.
+      // `findClosedNetworks` reports it instead.
       if (isSame && entriesAt(found, "Containers").length > 0) return;
       await this.#engine.call("DELETE", `/networks/${name}`);
     }
@@ -141,8 +154,9 @@ function networkCreateBody(
   };
 }
 
-// An Engine whose firewall is nftables has no chain for other programs. It drops connections to ports that it has not
-// published itself, unless the network has this mode. The host's own table refuses what is not allowed.
+// An Engine whose firewall is nftables has no chain for other programs. It drops connections to
+// ports that it has not published itself, unless the network has this mode. The host's own table
+// refuses what is not allowed.
 
 const MODE = "nat-unprotected";
 const IPV4_MODE = "com.docker.network.bridge.gateway_mode_ipv4";
@@ -153,12 +167,18 @@ export const OPEN_OPTIONS: Readonly<Record<string, string>> = {
   "com.docker.network.bridge.gateway_mode_ipv6": MODE,
 };
 
-/** Whether an Engine that uses nftables drops connections to the published ports in this inspected network. */
+/**
+ * Whether an Engine that uses nftables drops connections to the published ports in this inspected
+ * network.
+ */
 export function isClosed(network: unknown): boolean {
   return at(network, "Internal") !== true && textAt(network, "Options", IPV4_MODE) !== MODE;
 }
 
-/** Reports networks that drop traffic because they predate the Engine's switch to nftables. They are recreated once no container runs in them. */
+/**
+ * Reports networks that drop traffic because they predate the Engine's switch to nftables. They are
+ * recreated once no container runs in them.
+ */
 export async function findClosedNetworks(
   engine: EngineClient,
   nodeId: string,

@@ -5,8 +5,9 @@ import { directoryOf, parseMounts } from "../../system/mount-table.ts";
 const V1_FILE = "freezer.state";
 
 /**
- * The file that freezes a container. `groups` is `/proc/PID/cgroup` of its process, which may be in a group below the container's.
- * That is named `ID`, or `docker-ID.scope` under systemd. Version 1 comes first, as it does for the Engine.
+ * The file that freezes a container. `groups` is `/proc/PID/cgroup` of its process, which may be in
+ * a group below the container's. That is named `ID`, or `docker-ID.scope` under systemd. Version 1
+ * comes first, as it does for the Engine.
  */
 export async function findFreezer(
   groups: string,

@@ -65,7 +65,10 @@ export class PauseRegistry {
     return this.#histories.get(id)?.periods ?? [];
   }
 
-  /** Acquires the pause lock for the containers. Then waits, with a deadline, for commands that are starting in them. */
+  /**
+   * Acquires the pause lock for the containers. Then waits, with a deadline, for commands that are
+   * starting in them.
+   */
   async acquire(ids: readonly string[]): Promise<PauseLock> {
     const other = ids.map((id) => this.#locks.get(id)).find((lock) => lock !== undefined);
     if (other !== undefined) return other.over.then(() => this.acquire(ids));
@@ -82,11 +85,15 @@ export class PauseRegistry {
     return { signal: stop.signal, release: () => (released ??= this.#finish(ids).finally(free)) };
   }
 
-  /** Waits for the current pause, and delays the next until the returned function is called. @throws the reason of `signal` */
+  /**
+   * Waits for the current pause, and delays the next until the returned function is called.
+   * @throws the reason of `signal`
+   */
   async holdOff(id: string, signal: AbortSignal): Promise<() => void> {
     const lock = this.#locks.get(id);
-    if (lock !== undefined)
+    if (lock !== undefined) {
       return orAborted(lock.over, signal).then(() => this.holdOff(id, signal));
+    }
     const over = new AbortController();
     const hold = { id, over: untilAborted(over.signal) };
     this.#holds.add(hold);
@@ -96,7 +103,10 @@ export class PauseRegistry {
     };
   }
 
-  /** Records the start of a pause. Call it before the containers are frozen. @throws the system's error */
+  /**
+   * Records the start of a pause. Call it before the containers are frozen.
+   * @throws the system's error
+   */
   begin(freezers: readonly Freezer[]): Promise<void> {
     const startMs = this.#deps.clock.now();
     for (const { id, file } of freezers) {
@@ -106,7 +116,10 @@ export class PauseRegistry {
     return this.#save();
   }
 
-  /** Ends a pause of the container, and allows none during `stop`. A frozen process would lose its grace period. */
+  /**
+   * Ends a pause of the container, and allows none during `stop`. A frozen process would lose its
+   * grace period.
+   */
   async whileStopping(id: string, stop: () => Promise<void>): Promise<void> {
     this.#stopping.add(id);
     this.#locks.get(id)?.stop.abort();
@@ -145,8 +158,9 @@ export class PauseRegistry {
   #save(): Promise<void> {
     return this.#inOrder(async () => {
       const oldMs = this.#deps.clock.now() - PAUSES_KEPT_MS;
-      for (const [id, { periods }] of this.#histories)
+      for (const [id, { periods }] of this.#histories) {
         if (periods.every(({ endMs }) => endMs < oldMs)) this.#histories.delete(id);
+      }
       if (this.#path === undefined) return;
       await writeFile(`${this.#path}.new`, JSON.stringify([...this.#histories]), { mode: 0o600 });
       await rename(`${this.#path}.new`, this.#path);

@@ -11,11 +11,15 @@ export interface ContainerPid {
 /** Finds the processes of containers in `/proc`, without the Engine. */
 export interface LocalProcesses {
   /**
-   * Whether the process is alive on this machine. Its control group has the container's id in its name, so no other process
-   * with the same pid counts. @throws the system's error if that cannot be read.
+   * Whether the process is alive on this machine. Its control group has the container's id in its
+   * name, so no other process with the same pid counts.
+   * @throws the system's error if that cannot be read.
    */
   isAlive(process: ContainerPid): Promise<boolean>;
-  /** Whether this or an earlier agent has seen a container of this Engine here. If not, the Engine may be elsewhere. */
+  /**
+   * Whether this or an earlier agent has seen a container of this Engine here. If not, the Engine
+   * may be elsewhere.
+   */
   isEngineLocal(): Promise<boolean>;
 }
 
@@ -37,8 +41,9 @@ export function createLocalProcesses(
   let isSeen = false;
   return {
     isAlive: async ({ containerId, pid }) => {
-      if (containerId === "" || !(await readProc(pid, "cgroup")).includes(containerId))
+      if (containerId === "" || !(await readProc(pid, "cgroup")).includes(containerId)) {
         return false;
+      }
       if (!/^State:\s+[^ZX\s]/m.test(await readProc(pid, "status"))) return false;
       if (!isSeen) mark().catch(() => undefined);
       isSeen = true;

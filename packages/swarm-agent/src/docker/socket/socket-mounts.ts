@@ -8,7 +8,10 @@ import { SOCKET_LABEL } from "../labels.ts";
 const USUAL_FOLDERS = ["/var/run", "/run"];
 const USUAL_NAME = "docker.sock";
 
-/** Whether the task wants the Engine itself behind its socket. @throws ExecutorError `spec-unsupported`. */
+/**
+ * Whether the task wants the Engine itself behind its socket.
+ * @throws ExecutorError `spec-unsupported`.
+ */
 export function wantsBareEngine({ spec, service }: Task): boolean {
   const value = spec.container.labels[SOCKET_LABEL] ?? service.labels[SOCKET_LABEL];
   if (value === undefined || value === "engine") return value === "engine";
@@ -18,8 +21,8 @@ export function wantsBareEngine({ spec, service }: Task): boolean {
 }
 
 /**
- * Returns the mounts with `replacement` in place of the usual socket and of `sockets`. It is called only if one of them is
- * mounted.
+ * Returns the mounts with `replacement` in place of the usual socket and of `sockets`. It is called
+ * only if one of them is mounted.
  */
 export async function replaceSocket(
   mounts: readonly Mount[],
@@ -35,13 +38,20 @@ export async function replaceSocket(
     const isSocket = type === "bind" && known.includes(await resolveRealPath(mount.source));
     result.push(isSocket ? { ...mount, source: await replacement() } : mount);
     const target = posix.join(mount.target, USUAL_NAME);
-    if ((await containsSocket(mount, folders)) && !mounts.some((other) => other.target === target))
+    if (
+      (await containsSocket(mount, folders)) &&
+      !mounts.some((other) => other.target === target)
+    ) {
       result.push({ type, source: await replacement(), target, readOnly });
+    }
   }
   return result;
 }
 
-/** Whether the mount binds a whole folder that contains the Docker socket. False with shared propagation, where mounting over the socket would also hide it on the host. */
+/**
+ * Whether the mount binds a whole folder that contains the Docker socket. False with shared
+ * propagation, where mounting over the socket would also hide it on the host.
+ */
 async function containsSocket(
   { type, source, bind }: Mount,
   folders: readonly string[],

@@ -8,7 +8,9 @@ import { SOCKET_PROXY_CHECK_MS, SOCKET_PROXY_START_MS } from "../limits.ts";
 /** Linux opens a socket's file only with this flag. Node has no constant for it. */
 const O_PATH = 0o10000000;
 
-/** The proxy's source code, inlined so that the process depends on no file that an upgrade replaces. */
+/**
+ * The proxy's source code, inlined so that the process depends on no file that an upgrade replaces.
+ */
 const PROGRAM = `
 const [path, target] = process.argv.slice(1);
 process.title = "waggle-socket " + target;
@@ -26,10 +28,12 @@ server.listen(path, () => {
 });`;
 
 /**
- * Makes sure that a Unix socket at `path` passes its connections on to `target`, also after this process has ended.
+ * Makes sure that a Unix socket at `path` passes its connections on to `target`, also after this
+ * process has ended.
  *
- * A bind mount pins the socket's inode, but a restarted server creates a new one. So a detached proxy process listens at `path`. It ends when the file and all hard links to it are deleted. A new file has the mode 0600.
- * Linux only.
+ * A bind mount pins the socket's inode, but a restarted server creates a new one. So a detached
+ * proxy process listens at `path`. It ends when the file and all hard links to it are deleted. A
+ * new file has the mode 0600. Linux only.
  * @throws if the socket cannot be created.
  */
 export async function ensureProxySocket(path: string, target: string): Promise<void> {
@@ -53,7 +57,10 @@ export async function ensureProxySocket(path: string, target: string): Promise<v
   if (answer !== "listening") throw new Error(`could not create the socket ${path}: ${answer}`);
 }
 
-/** Whether it is certain that no process listens. Other failures, such as a full queue, prove nothing. */
+/**
+ * Whether it is certain that no process listens. Other failures, such as a full queue, prove
+ * nothing.
+ */
 export async function isDead(path: string): Promise<boolean> {
   const socket = createConnection({ path });
   try {

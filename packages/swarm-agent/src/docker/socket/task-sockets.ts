@@ -30,12 +30,15 @@ export interface WatchedTask {
 }
 
 /**
- * Gives the node's API to containers that mount the Engine's socket. Each task has a hard link to the proxy socket among its
- * files. So the socket's process ends with the last of these tasks.
+ * Gives the node's API to containers that mount the Engine's socket. Each task has a hard link to
+ * the proxy socket among its files. So the socket's process ends with the last of these tasks.
  */
 export class TaskSockets {
   readonly #options: TaskSocketsOptions;
-  /** The socket's file name. It is derived from the API's path, so that a proxy to an outdated path is detected. */
+  /**
+   * The socket's file name. It is derived from the API's path, so that a proxy to an outdated path
+   * is detected.
+   */
   readonly #name: string;
   readonly #serialize = oneAtATime();
 
@@ -46,7 +49,8 @@ export class TaskSockets {
   }
 
   /**
-   * Returns the task with the mounts that its container gets. Call it again before the start, because a reboot ends the socket.
+   * Returns the task with the mounts that its container gets. Call it again before the start,
+   * because a reboot ends the socket.
    * @throws ExecutorError `spec-unsupported`, `platform-unsupported`, `start-failed`.
    */
   async provide(task: Task): Promise<Task> {
@@ -62,7 +66,10 @@ export class TaskSockets {
     return { ...task, spec: { ...task.spec, container: { ...container, mounts } } };
   }
 
-  /** Runs `wait`. If the socket of the task's container stops working permanently, aborts it and resolves with `undefined`. */
+  /**
+   * Runs `wait`. If the socket of the task's container stops working permanently, aborts it and
+   * resolves with `undefined`.
+   */
   async whileWorking<T>(
     { task, container, signal }: WatchedTask,
     wait: (signal: AbortSignal) => Promise<T>,
@@ -74,8 +81,9 @@ export class TaskSockets {
         const path = container()?.mountSources.find(
           (source) => NAME.test(source) && basename(dirname(source)) === task.id,
         );
-        if (path !== undefined && (basename(path) !== this.#name || (await isDead(path))))
+        if (path !== undefined && (basename(path) !== this.#name || (await isDead(path)))) {
           over.abort();
+        }
       });
       try {
         return await wait(over.signal);
@@ -98,7 +106,8 @@ export class TaskSockets {
   async #link(path: string, target: string): Promise<void> {
     if (await isDead(path)) await this.#share(path);
     await ensureProxySocket(path, target);
-    // Copy the owner and mode of the Engine's socket, so that the same users have access. Only root can change the owner.
+    // Copy the owner and mode of the Engine's socket, so that the same users have access. Only root
+    // can change the owner.
     const { uid, gid, mode } = await stat(this.#options.engineSocket);
     await chown(path, process.getuid?.() === 0 ? uid : -1, gid).catch(() => undefined);
     await chmod(path, mode & 0o777);

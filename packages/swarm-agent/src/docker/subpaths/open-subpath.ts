@@ -11,8 +11,8 @@ export function pathOfHandle({ fd }: Pick<FileHandle, "fd">): string {
 }
 
 /**
- * Opens a file or folder of a volume. A running container may replace any part of the path by a link, so each part is opened
- * through the one before it, and no link is followed then.
+ * Opens a file or folder of a volume. A running container may replace any part of the path by a
+ * link, so each part is opened through the one before it, and no link is followed then.
  * @param creates - Whether to create missing folders.
  * @throws Error with a message to append to the subpath's name.
  */
@@ -35,7 +35,8 @@ export async function openSubpath(
       await parent.close();
       const stats = await handle.stat();
       if (!stats.isDirectory() && !stats.isFile()) throw new Error("is no file or folder");
-      // Use the mode that the Engine gives a missing bind source, regardless of this process's umask.
+      // Use the mode that the Engine gives a missing bind source, regardless of this process's
+      // umask.
       if (isNew && stats.isDirectory()) await chmod(pathOfHandle(handle), 0o755);
     }
     return handle;

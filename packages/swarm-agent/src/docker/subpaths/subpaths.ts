@@ -1,4 +1,5 @@
-// Engines before API 1.45 cannot mount a part of a volume, and none creates a missing one. So the agent does both.
+// Engines before API 1.45 cannot mount a part of a volume, and none creates a missing one. So the
+// agent does both.
 import { type FileHandle, mkdir, rmdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Mount, Task } from "@waggle/swarm-state";
@@ -16,15 +17,22 @@ import { openSubpath, pathOfHandle } from "./open-subpath.ts";
 
 const SUBPATHS_SINCE = 45;
 
-/** The parent folder of subpath mounts. It is outside every folder that is deleted recursively, which would delete volume data. */
+/**
+ * The parent folder of subpath mounts. It is outside every folder that is deleted recursively,
+ * which would delete volume data.
+ */
 const MOUNTS_FOLDER = "/run/waggle-subpaths";
 
-/** Where a container also mounts the entire volumes. Otherwise the Engine could prune them, and a move would not see that they are in use. */
+/**
+ * Where a container also mounts the entire volumes. Otherwise the Engine could prune them, and a
+ * move would not see that they are in use.
+ */
 const HOLDING_FOLDER = "/.waggle-volumes";
 
 /**
- * Prepares the subpaths of a task, and returns the task as the Engine can run it. Call it again before the start: a reboot
- * removes the mounts. @throws EngineError; ExecutorError `spec-unsupported`, `start-failed`.
+ * Prepares the subpaths of a task, and returns the task as the Engine can run it. Call it again
+ * before the start: a reboot removes the mounts.
+ * @throws EngineError; ExecutorError `spec-unsupported`, `start-failed`.
  */
 export async function provideSubpaths(
   { engine, node }: { readonly engine: EngineClient; readonly node: TemplateNode },
@@ -41,12 +49,12 @@ export async function provideSubpaths(
     const handle = isNeeded ? await open(engine, mount, expanderOf(task, node)) : undefined;
     try {
       if (isNative || !isNeeded) mounts.push(mount);
-      else if (handle === undefined)
+      else if (handle === undefined) {
         throw unsupported(
           `the Docker Engine of this node (API 1.${apiMinor}) does not support mounting a subpath of a volume, which needs API 1.${SUBPATHS_SINCE}.` +
             " The node can do that instead for a named local volume, if it runs as root on the machine of the Engine",
         );
-      else {
+      } else {
         folder ??= await createFolder(task.id);
         mounts.push(...(await bind(mount, handle, folder, String(index))));
       }
@@ -77,7 +85,10 @@ function creates({ volume }: Mount): boolean {
   return volume?.labels?.[CREATE_SUBPATH_LABEL] === "true";
 }
 
-/** Opens a mount's subpath, first creating the volume as the container would. `undefined` if this process cannot reach the volume's files. */
+/**
+ * Opens a mount's subpath, first creating the volume as the container would. `undefined` if this
+ * process cannot reach the volume's files.
+ */
 async function open(
   engine: EngineClient,
   mount: Mount,
@@ -86,8 +97,9 @@ async function open(
   const { subpath = "", labels = {}, driver } = mount.volume ?? {};
   const isLocal = ["", "local"].includes(driver?.name ?? "");
   const isPlain = isLocal && Object.keys(driver?.options ?? {}).length === 0;
-  if (process.platform !== "linux" || !isRoot() || !isPlain || mount.source === "")
+  if (process.platform !== "linux" || !isRoot() || !isPlain || mount.source === "") {
     return undefined;
+  }
   const Name = expand(mount.source);
   const Labels = Object.fromEntries(
     Object.entries(labels).map(([key, text]) => [key, expand(text)]),
@@ -100,7 +112,10 @@ async function open(
   });
 }
 
-/** Creates the folder for a task's mount sources. They are on a tmpfs of their own. An Engine that does not see these mounts then refuses them, instead of binding empty folders. */
+/**
+ * Creates the folder for a task's mount sources. They are on a tmpfs of their own. An Engine that
+ * does not see these mounts then refuses them, instead of binding empty folders.
+ */
 async function createFolder(taskId: string): Promise<string> {
   const folder = join(MOUNTS_FOLDER, taskId);
   await releaseSubpaths(taskId);
@@ -109,7 +124,10 @@ async function createFolder(taskId: string): Promise<string> {
   return folder;
 }
 
-/** Bind-mounts the open file for the Engine. Its path in the volume is unsafe, because a container could replace it with a symlink. */
+/**
+ * Bind-mounts the open file for the Engine. Its path in the volume is unsafe, because a container
+ * could replace it with a symlink.
+ */
 async function bind(
   mount: Mount,
   handle: FileHandle,

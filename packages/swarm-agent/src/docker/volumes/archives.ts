@@ -24,11 +24,12 @@ export async function peek(archive: AsyncIterable<Uint8Array>): Promise<PeekedAr
     head = Buffer.concat([head, next.value]);
   }
   const first = await firstHeaderOf(head);
-  if (first === undefined)
+  if (first === undefined) {
     throw new TaskAccessError(
       "invalid-argument",
       "the data are not an uncompressed tar archive with at least one entry",
     );
+  }
   async function* whole(): AsyncGenerator<Uint8Array> {
     yield head;
     yield* { [Symbol.asyncIterator]: () => rest };
@@ -64,7 +65,10 @@ function ownerOf({ uid, gid, pax }: Header): { readonly uid: string; readonly gi
   return { uid: textAt(pax, "uid") || String(uid), gid: textAt(pax, "gid") || String(gid) };
 }
 
-/** Yields running checksums of the archive. They leave out times and formats, which differ between Engines. */
+/**
+ * Yields running checksums of the archive. They leave out times and formats, which differ between
+ * Engines.
+ */
 export async function* checksumsOf(archive: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   const hash = createHash("sha256");
   const parser = extract();

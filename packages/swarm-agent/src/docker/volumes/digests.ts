@@ -11,8 +11,9 @@ const SECONDS_MAX = 2 ** 31 - 1;
 const BATCH = 64;
 
 /**
- * Yields empty strings as keepalives, and then a digest of the files. Names and metadata are read without tar, so a file
- * that tar leaves out is noticed. Contents and extended attributes are read through tar: Node cannot find holes or read attributes.
+ * Yields empty strings as keepalives, and then a digest of the files. Names and metadata are read
+ * without tar, so a file that tar leaves out is noticed. Contents and extended attributes are read
+ * through tar: Node cannot find holes or read attributes.
  */
 export async function* computeDigests(folder: string, signal: AbortSignal): AsyncGenerator<string> {
   let bytes = 0;
@@ -30,12 +31,16 @@ export async function* computeDigests(folder: string, signal: AbortSignal): Asyn
     yield* progress(TAR_BLOCK_BYTES);
   }
   const contents = new Contents();
-  for await (const data of validateArchiveStream(packFolder(folder, signal), contents))
+  for await (const data of validateArchiveStream(packFolder(folder, signal), contents)) {
     yield* progress(data.length);
+  }
   yield `${sum.toString(16)} ${contents.digest()}`;
 }
 
-/** Yields a line for each file below `root`, and for `root` itself. Paths have one character per byte. */
+/**
+ * Yields a line for each file below `root`, and for `root` itself. Paths have one character per
+ * byte.
+ */
 async function* readMetadata(root: string): AsyncGenerator<string> {
   const pathOf = (name: string) => Buffer.from(`${root}/${name}`, "latin1");
   const unreadFolders: string[] = [];
@@ -68,11 +73,17 @@ async function* readMetadata(root: string): AsyncGenerator<string> {
   }
 }
 
-/** Hashes hard links, attributes, and the blocks that are not zero. So it does not matter where a file system has holes. */
+/**
+ * Hashes hard links, attributes, and the blocks that are not zero. So it does not matter where a
+ * file system has holes.
+ */
 class Contents implements TarVisitor {
   readonly #data = createHash("sha256");
   readonly #layout = createHash("sha256");
-  /** The list that begins a sparse file, while it is read: a count, then an offset and a length for each part. */
+  /**
+   * The list that begins a sparse file, while it is read: a count, then an offset and a length for
+   * each part.
+   */
   #list: { readonly numbers: number[]; rest: string } | undefined;
   #parts: readonly number[] = [];
   #nextPart = 0;

@@ -6,8 +6,8 @@ import { createVolume, deleteVolume } from "../engine/volumes.ts";
 import { hasGnuTar } from "./tar.ts";
 
 /**
- * Says why this process cannot work on the folders of the Engine's volumes, or returns `undefined` if it can. Calls must not
- * overlap, because they create the same volume.
+ * Says why this process cannot work on the folders of the Engine's volumes, or returns `undefined`
+ * if it can. Calls must not overlap, because they create the same volume.
  * @throws EngineError
  */
 export async function checkDirectAccess(
@@ -17,8 +17,9 @@ export async function checkDirectAccess(
   if (process.platform !== "linux" || !isRoot()) return "it does not run as root on Linux";
   if (!(await hasGnuTar())) return "it has no GNU tar";
   if (await mapsUserIds(engine)) return "its Docker Engine maps user ids";
-  if (!(await canSeeFolders(engine, nodeId)))
+  if (!(await canSeeFolders(engine, nodeId))) {
     return "it cannot see the folders of its Docker Engine";
+  }
   return undefined;
 }
 
@@ -28,7 +29,10 @@ async function mapsUserIds(engine: EngineClient): Promise<boolean> {
   return options.some((option) => /^name=(userns|rootless)/.test(String(option)));
 }
 
-/** Whether this process can see the Engine's volume folders. It probes with a new volume, because an existing volume's path may also exist here although the Engine runs in a virtual machine. */
+/**
+ * Whether this process can see the Engine's volume folders. It probes with a new volume, because an
+ * existing volume's path may also exist here although the Engine runs in a virtual machine.
+ */
 async function canSeeFolders(engine: EngineClient, nodeId: string): Promise<boolean> {
   const name = `waggle-probe-${nodeId}`;
   const probe = await createVolume(engine, name, {});

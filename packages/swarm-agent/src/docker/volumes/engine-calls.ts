@@ -11,7 +11,10 @@ import { COPY_LABEL } from "./required-volumes.ts";
 /** The states of a container that has a process. */
 export const RUNNING: readonly string[] = ["running", "paused", "restarting"];
 
-/** Retains the logs of the containers that mount the volume, and returns their ids. @throws TaskAccessError if one runs, or is not the swarm's. */
+/**
+ * Retains the logs of the containers that mount the volume, and returns their ids.
+ * @throws TaskAccessError if one runs, or is not the swarm's.
+ */
 export async function listRemovableContainers(
   engine: EngineClient,
   name: string,
@@ -21,17 +24,21 @@ export async function listRemovableContainers(
     const isOurs = labels.has(TASK_LABEL) || labels.has(HELPER_LABEL);
     // The list can show a container as running for a moment after its end.
     const runs = RUNNING.includes(status) && (await inspectContainer(engine, id))?.isRunning;
-    if (runs === true || !isOurs)
+    if (runs === true || !isOurs) {
       throw new TaskAccessError(
         "failed",
         `container ${id.slice(0, 12)} on the target has mounted volume ${name}. Remove it first`,
       );
+    }
   }
   await keepLogs(engine, containers);
   return containers.map(({ id }) => id);
 }
 
-/** Retains the logs of containers that are about to be removed to free a volume. They may explain why it is being replaced. */
+/**
+ * Retains the logs of containers that are about to be removed to free a volume. They may explain
+ * why it is being replaced.
+ */
 export async function keepLogs(
   engine: EngineClient,
   containers: readonly { readonly labels: ReadonlyMap<string, string> }[],
@@ -40,7 +47,10 @@ export async function keepLogs(
   await Promise.all(taskIds.map(async (taskId) => engine.keepLog?.(taskId)));
 }
 
-/** Removes a volume and the containers of finished tasks that still mount it. The Engine does not remove a mounted volume. */
+/**
+ * Removes a volume and the containers of finished tasks that still mount it. The Engine does not
+ * remove a mounted volume.
+ */
 export async function removeVolume(engine: EngineClient, name: string): Promise<void> {
   for (const id of await listRemovableContainers(engine, name)) await removeContainer(engine, id);
   await deleteVolume(engine, name);

@@ -27,7 +27,10 @@ import { syncFolder } from "./sync-folder.ts";
 /** The calls that need only the Engine's API. */
 type EngineCalls = Pick<VolumeAccess, "inspect" | "read" | "checksums" | "write" | "discard">;
 
-/** Reads and writes volumes through the archive routes of the Docker Engine. This works without root. */
+/**
+ * Reads and writes volumes through the archive routes of the Docker Engine. This works without
+ * root.
+ */
 export class EngineVolumes {
   readonly #engine: EngineClient;
   readonly #logger: AgentLogger;
@@ -118,7 +121,10 @@ export class EngineVolumes {
     }
   }
 
-  /** Deletes the volume that has this name now. @throws TaskAccessError `failed` if the write may not replace it. */
+  /**
+   * Deletes the volume that has this name now.
+   * @throws TaskAccessError `failed` if the write may not replace it.
+   */
   async #removeReplacedVolume(
     name: string,
     options: VolumeWriteOptions,
@@ -143,7 +149,8 @@ export class EngineVolumes {
     };
     try {
       await unpack(`/${HELPER_FOLDER}`, whole);
-      // The Engine skips the entry for the root. But databases check the owner and mode of their folder.
+      // The Engine skips the entry for the root. But databases check the owner and mode of their
+      // folder.
       const describesRoot = first.name === "./" || first.name === ".";
       if (describesRoot) await unpack("/", folderLike(first, `${HELPER_FOLDER}/`));
     } finally {
@@ -161,7 +168,10 @@ export class EngineVolumes {
     if (name !== stagingVolumeName(moveId)) await deleteVolume(this.#engine, unusedMarkOf(moveId));
   }
 
-  /** Checks that no task has used the moved volume. A manager that lost part of its state may repeat a completed move. */
+  /**
+   * Checks that no task has used the moved volume. A manager that lost part of its state may repeat
+   * a completed move.
+   */
   async #requireUnused(name: string, moveId: string): Promise<void> {
     if (name === stagingVolumeName(moveId)) return;
     const mark = await inspectVolume(this.#engine, unusedMarkOf(moveId));

@@ -69,7 +69,9 @@ export class FolderVolumes {
     };
   }
 
-  /** Implements `VolumeFiles.obstacle`. A failure is not cached, because the user may fix its cause. */
+  /**
+   * Implements `VolumeFiles.obstacle`. A failure is not cached, because the user may fix its cause.
+   */
   async obstacle(): Promise<string | undefined> {
     this.#accessCheck ??= checkDirectAccess(this.#engine, this.#nodeId);
     try {
@@ -88,7 +90,9 @@ export class FolderVolumes {
     return stage?.state === "incoming" ? undefined : stage?.state;
   }
 
-  /** Creates the staging volume of a move for the volume `name`. Resolves to the warnings of `fill`. */
+  /**
+   * Creates the staging volume of a move for the volume `name`. Resolves to the warnings of `fill`.
+   */
   stage(
     name: string,
     options: VolumeStageOptions & { readonly signal: AbortSignal },
@@ -109,7 +113,10 @@ export class FolderVolumes {
     });
   }
 
-  /** Deletes a staging volume, but first finishes a swap that has begun. The caller must hold the staging volume's lock. */
+  /**
+   * Deletes a staging volume, but first finishes a swap that has begun. The caller must hold the
+   * staging volume's lock.
+   */
   async remove(stage: StagingVolume): Promise<void> {
     if (isHalfSwapped(stage)) await finishSwap(this.#engine, stage);
     // The Engine needs free disk space to delete a volume.
@@ -117,21 +124,26 @@ export class FolderVolumes {
     await removeVolume(this.#engine, stage.name);
   }
 
-  /** Finishes the swaps that a crash has interrupted, and deletes the staging volumes that no move needs. Never rejects. */
+  /**
+   * Finishes the swaps that a crash has interrupted, and deletes the staging volumes that no move
+   * needs. Never rejects.
+   */
   async recoverStagingVolumes(): Promise<void> {
     const volumes = await listVolumes(this.#engine, { label: STAGE_LABEL }).catch(
       logFailure(this.#logger, "list the volumes of interrupted moves"),
     );
-    for (const volume of volumes ?? [])
+    for (const volume of volumes ?? []) {
       await this.#settleStage(volume).catch(
         logFailure(this.#logger, `clean up the volume ${volume.name}`),
       );
+    }
   }
 
   async #settleStage(volume: EngineVolume): Promise<void> {
     const listed = await readStagingVolume(volume);
     if (listed === undefined || this.#locks.isLocked(listed.name)) return;
-    // The staging volume may have changed since the list was made, so it is read again under its lock.
+    // The staging volume may have changed since the list was made, so it is read again under its
+    // lock.
     await this.#withStage(listed.copy.moveId, async (stage) => {
       if (stage === undefined) return;
       const ageMs = Date.now() - (await stat(stage.mountpoint)).mtimeMs;
@@ -144,8 +156,9 @@ export class FolderVolumes {
   #swap(moveId: string, replaces: boolean, signal: AbortSignal): Promise<void> {
     return this.#withStage(moveId, async (stage) => {
       signal.throwIfAborted();
-      if (stage === undefined || stage.state === "incoming")
+      if (stage === undefined || stage.state === "incoming") {
         throw new TaskAccessError("failed", "the copy has vanished from the target");
+      }
       if (stage.state === "complete") await swap(this.#engine, stage, replaces);
       else if (isHalfSwapped(stage)) await finishSwap(this.#engine, stage);
       // An earlier attempt may have ended between its last rename and its syncs.
@@ -167,7 +180,10 @@ export class FolderVolumes {
     }
   }
 
-  /** Runs `work` under the lock of the move's staging volume. This ends an upload that an attempt of the move still runs. */
+  /**
+   * Runs `work` under the lock of the move's staging volume. This ends an upload that an attempt of
+   * the move still runs.
+   */
   #withStage<T>(
     moveId: string,
     work: (stage: StagingVolume | undefined) => Promise<T>,
@@ -182,12 +198,16 @@ export class FolderVolumes {
     return volume && readStagingVolume(volume);
   }
 
-  /** @throws TaskAccessError `unavailable` if the current staging volume is not of an earlier attempt, or its swap has begun. */
+  /**
+   * @throws TaskAccessError `unavailable` if the current staging volume is not of an earlier
+   *   attempt, or its swap has begun.
+   */
   async #removeEarlierStage(options: VolumeStageOptions): Promise<void> {
     const stage = await this.#findStagingVolume(options.moveId);
     if (stage === undefined) return;
-    if (stage.state === "swapping" || !isLater(options, stage.copy))
+    if (stage.state === "swapping" || !isLater(options, stage.copy)) {
       throw new TaskAccessError("unavailable", "another attempt has written the copy");
+    }
     await this.remove(stage);
   }
 

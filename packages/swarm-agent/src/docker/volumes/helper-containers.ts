@@ -15,7 +15,10 @@ export const HELPER_LABEL = "waggle.volume-holder";
 const EMPTY_IMAGE = "waggle-empty";
 const EMPTY_ARCHIVE = new Uint8Array(1024);
 
-/** Helper containers that only mount a volume, for the Engine's archive routes. They are never started. */
+/**
+ * Helper containers that only mount a volume, for the Engine's archive routes. They are never
+ * started.
+ */
 export class HelperContainers {
   readonly #engine: EngineClient;
   readonly #logger: AgentLogger;
@@ -31,10 +34,11 @@ export class HelperContainers {
 
   /** Returns the id of a new container. Pass it to `close`. @throws EngineError */
   async open(volume: string): Promise<string> {
-    if (this.#openCount === 0)
+    if (this.#openCount === 0) {
       this.#swept = this.#sweep().catch(
         logFailure(this.#logger, "remove the containers of earlier copies"),
       );
+    }
     this.#openCount++;
     try {
       await this.#swept;
@@ -82,7 +86,8 @@ export class HelperContainers {
   /** Removes the helper containers that a crash has left. Call it only while none is open. */
   async #sweep(): Promise<void> {
     const label = [`${HELPER_LABEL}=${this.#nodeId}`];
-    for (const { id } of await listContainers(this.#engine, { label }))
+    for (const { id } of await listContainers(this.#engine, { label })) {
       await removeContainer(this.#engine, id);
+    }
   }
 }

@@ -15,7 +15,9 @@ interface Claim {
   readonly ended: Promise<unknown>;
 }
 
-/** A request that counts as later than every attempt of the move, and so aborts the one before it. */
+/**
+ * A request that counts as later than every attempt of the move, and so aborts the one before it.
+ */
 export function afterAllAttempts(moveId: string): LockRequest {
   return { moveId, attempt: Infinity };
 }
@@ -30,8 +32,8 @@ export class VolumeLocks {
   }
 
   /**
-   * Runs `work` when all earlier work on the volume has ended. If the work just before it belongs to an earlier attempt of the
-   * same move, that work is aborted.
+   * Runs `work` when all earlier work on the volume has ended. If the work just before it belongs
+   * to an earlier attempt of the same move, that work is aborted.
    * @throws TaskAccessError
    */
   async withLock<T>(

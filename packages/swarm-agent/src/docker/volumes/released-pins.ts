@@ -5,7 +5,10 @@ import { ExecutorError, textOf } from "../../errors.ts";
 import { ignoreCodes, readText, syncEntries } from "../../system/files.ts";
 import type { EngineVolume } from "../engine/volumes.ts";
 
-/** The file that lists a volume's released pins, one `SINCE NODE` per line. It is next to the mountpoint, so it is deleted with the volume. */
+/**
+ * The file that lists a volume's released pins, one `SINCE NODE` per line. It is next to the
+ * mountpoint, so it is deleted with the volume.
+ */
 function fileOf(volume: EngineVolume): string {
   return join(dirname(volume.mountpoint), "waggle-left");
 }

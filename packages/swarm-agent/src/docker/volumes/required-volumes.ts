@@ -8,12 +8,18 @@ import { requireCurrentPin } from "./released-pins.ts";
 /** `MOVE.ATTEMPT` of the write that created the volume. */
 export const COPY_LABEL = "waggle.volume-copy";
 
-/** The name of an empty marker volume. It exists until a task uses the copy that the move wrote through the Engine. */
+/**
+ * The name of an empty marker volume. It exists until a task uses the copy that the move wrote
+ * through the Engine.
+ */
 export function unusedMarkOf(moveId: string): string {
   return `waggle-unused-${moveId}`;
 }
 
-/** Checks that the task's required volumes exist. The Engine would silently create a missing one. @throws ExecutorError `start-failed`; EngineError. */
+/**
+ * Checks that the task's required volumes exist. The Engine would silently create a missing one.
+ * @throws ExecutorError `start-failed`; EngineError.
+ */
 export async function checkRequiredVolumes(
   engine: EngineClient,
   task: Task,
@@ -23,11 +29,13 @@ export async function checkRequiredVolumes(
   const external = externalSourcesOf(spec);
   for (const name of new Set([...requiredVolumes, ...external])) {
     const volume = await inspectVolume(engine, name, signal);
-    if (volume === undefined)
+    if (volume === undefined) {
       throw external.includes(name) ? lacksExternalVolume(name) : lacksPinnedVolume(name);
+    }
     await requireCurrentPin(volume, task);
     const [moveId = ""] = (volume.labels.get(COPY_LABEL) ?? "").split(".");
-    // The task may write to the volume from now on, so the move that brought it must not delete it any more.
+    // The task may write to the volume from now on, so the move that brought it must not delete it
+    // any more.
     if (moveId !== "") await deleteVolume(engine, unusedMarkOf(moveId));
   }
 }

@@ -12,8 +12,9 @@ export const STAGE_LABEL = "waggle.volume-stage";
 const STATES = ["incoming", "complete", "swapping"] as const;
 
 /**
- * A staging volume, which holds the new data of another one. It has one folder, whose name is its state, so a rename changes the
- * state. That folder has the new data in `new`. A swap moves the target volume's data into `old`, and `new` into the target volume.
+ * A staging volume, which holds the new data of another one. It has one folder, whose name is its
+ * state, so a rename changes the state. That folder has the new data in `new`. A swap moves the
+ * target volume's data into `old`, and `new` into the target volume.
  */
 export interface StagingVolume {
   readonly name: string;

@@ -17,7 +17,10 @@ import { createVolume, type EngineVolume, inspectVolume } from "../engine/volume
 import { listRemovableContainers, removeVolume } from "./engine-calls.ts";
 import { ownLabelsOf, setState, type StagingVolume } from "./staging-volume.ts";
 
-/** Replaces the folder of a volume with that of a complete staging volume. It deletes no file. @throws TaskAccessError, EngineError */
+/**
+ * Replaces the folder of a volume with that of a complete staging volume. It deletes no file.
+ * @throws TaskAccessError, EngineError
+ */
 export async function swap(
   engine: EngineClient,
   stage: StagingVolume,
@@ -27,11 +30,12 @@ export async function swap(
   const existing = await inspectVolume(engine, name);
   if (existing !== undefined) {
     if (!replaces) throw new TaskAccessError("failed", `the target has a volume ${name} already`);
-    if (await wasBroughtBy(stage.copy.moveId, existing))
+    if (await wasBroughtBy(stage.copy.moveId, existing)) {
       throw new TaskAccessError(
         "failed",
         `this move has brought volume ${name} before, and tasks may have written to it since`,
       );
+    }
     // These containers have ended or not begun, and belong to the old data.
     for (const id of await listRemovableContainers(engine, name)) await removeContainer(engine, id);
   }
@@ -41,8 +45,9 @@ export async function swap(
 }
 
 /**
- * Finishes a swap, also after a crash. It fills only a volume that is missing or empty. If the swap had not moved the old
- * data yet, the staging volume is `complete` again, and the error is `unavailable`.
+ * Finishes a swap, also after a crash. It fills only a volume that is missing or empty. If the swap
+ * had not moved the old data yet, the staging volume is `complete` again, and the error is
+ * `unavailable`.
  */
 export async function finishSwap(engine: EngineClient, stage: StagingVolume): Promise<void> {
   const { swapping, newData, oldData } = foldersOf(stage);
@@ -60,7 +65,9 @@ export async function finishSwap(engine: EngineClient, stage: StagingVolume): Pr
   }
 }
 
-/** As `VolumeCopies.setAside`. The Engine cannot rename a volume, so its folder goes into a new one. */
+/**
+ * As `VolumeCopies.setAside`. The Engine cannot rename a volume, so its folder goes into a new one.
+ */
 export async function setAside(
   engine: EngineClient,
   name: string,
@@ -68,11 +75,13 @@ export async function setAside(
 ): Promise<void> {
   const existing = await inspectVolume(engine, name);
   if (existing === undefined || (await wasBroughtBy(moveId, existing))) return;
-  if (!existing.isLocal)
+  if (!existing.isLocal) {
     throw new TaskAccessError("failed", `a driver or a mount has the data of volume ${name}`);
+  }
   // This throws if a container still needs the volume.
   await listRemovableContainers(engine, name);
-  // If a crash has interrupted an earlier call, the folder may be missing or empty. It must not replace the saved data then.
+  // If a crash has interrupted an earlier call, the folder may be missing or empty. It must not
+  // replace the saved data then.
   const isGone = await removeIfEmpty(existing.mountpoint);
   if (!isGone) {
     const { mountpoint } = await createVolume(engine, newName, {});
@@ -90,7 +99,10 @@ function foldersOf({ mountpoint }: StagingVolume) {
   return { swapping, newData: join(swapping, "new"), oldData: join(swapping, "old") };
 }
 
-/** Moves the volume's old data into the staging volume. On failure nothing has changed, and the state is `complete` again. */
+/**
+ * Moves the volume's old data into the staging volume. On failure nothing has changed, and the
+ * state is `complete` again.
+ */
 async function moveOldDataOut(volume: EngineVolume, stage: StagingVolume): Promise<void> {
   try {
     await rename(volume.mountpoint, foldersOf(stage).oldData).catch(ignoreMissing);
@@ -120,14 +132,19 @@ async function moveNewDataIn(engine: EngineClient, stage: StagingVolume): Promis
   await syncEntries(swapping);
 }
 
-/** Makes a staging volume `complete` again, after a swap that has moved no data. The Engine may be unreachable. */
+/**
+ * Makes a staging volume `complete` again, after a swap that has moved no data. The Engine may be
+ * unreachable.
+ */
 async function cancelSwap(stage: StagingVolume): Promise<void> {
   const target = { mountpoint: join(stage.mountpoint, "../..", stage.target.name, "_data") };
   if (await wasBroughtBy(stage.copy.moveId, target)) await unlink(arrivalFileOf(target));
   await setState(stage, "swapping", "complete");
 }
 
-/** Makes the path of a volume's folder durable. The Engine does not sync a volume that it creates. */
+/**
+ * Makes the path of a volume's folder durable. The Engine does not sync a volume that it creates.
+ */
 async function syncParents({ mountpoint }: EngineVolume): Promise<void> {
   await syncEntries(dirname(mountpoint));
   await syncEntries(dirname(dirname(mountpoint)));

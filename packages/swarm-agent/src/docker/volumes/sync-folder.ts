@@ -5,8 +5,8 @@ import { ProgramError } from "../../system/run-program.ts";
 import { syncAllFileSystems, syncFileSystem } from "../../system/sync.ts";
 
 /**
- * Flushes a folder to disk, which the Engine does not do after a copy. If this process cannot see the folder, it syncs all file systems. That does not
- * reach an Engine in a virtual machine.
+ * Flushes a folder to disk, which the Engine does not do after a copy. If this process cannot see
+ * the folder, it syncs all file systems. That does not reach an Engine in a virtual machine.
  * @throws if the disk hangs or reports an error, because the data may then not be on it.
  */
 export async function syncFolder(path: string): Promise<void> {

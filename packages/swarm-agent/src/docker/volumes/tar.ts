@@ -5,8 +5,8 @@ import { validateArchiveStream } from "@waggle/swarm-state/internal";
 import { VOLUME_TAR_OUTPUT_MAX } from "../limits.ts";
 
 /**
- * The tar options that preserve metadata. ACLs are stored as extended attributes, because `--acls` writes users by name. The excluded attributes
- * belong to one machine.
+ * The tar options that preserve metadata. ACLs are stored as extended attributes, because `--acls`
+ * writes users by name. The excluded attributes belong to one machine.
  */
 const KEEP = [
   "--numeric-owner",
@@ -50,7 +50,8 @@ export async function* packFolder(
   try {
     yield* child.stdout as AsyncIterable<Buffer>;
     const { code, output } = await ended;
-    // Exit code 1 means that a file changed while it was read. Tasks may run during an export, and a move compares the files.
+    // Exit code 1 means that a file changed while it was read. Tasks may run during an export, and
+    // a move compares the files.
     if (code !== 0 && code !== 1) throw failure(output, signal);
   } finally {
     child.kill("SIGKILL");
@@ -58,8 +59,10 @@ export async function* packFolder(
 }
 
 /**
- * Unpacks an untrusted archive, and resolves to warnings. The folder must have no symbolic link: GNU tar creates links that lead
- * outside only at the end, but it would follow one that exists already. @throws TaskAccessError
+ * Unpacks an untrusted archive, and resolves to warnings. The folder must have no symbolic link:
+ * GNU tar creates links that lead outside only at the end, but it would follow one that exists
+ * already.
+ * @throws TaskAccessError
  */
 export async function unpackFolder(
   folder: string,
@@ -73,8 +76,9 @@ export async function unpackFolder(
     const isLost = (kind: string): boolean =>
       /(user|group):[^:]/.test(records.get(`SCHILY.acl.${kind}`) ?? "") &&
       !records.has(`SCHILY.xattr.system.posix_acl_${kind}`);
-    if (isLost("access") || isLost("default"))
+    if (isLost("access") || isLost("default")) {
       warnings.add("ACLs are not kept, because the archive was not made with `tar --xattrs`");
+    }
   };
   let refusal: Error | undefined;
   pipeline(validateArchiveStream(archive, { entry }), child.stdin).catch((error: unknown) => {
@@ -107,9 +111,11 @@ function startTar(options: readonly string[], signal?: AbortSignal) {
 }
 
 function failure(output: string, signal?: AbortSignal): TaskAccessError {
-  if (signal?.aborted === true)
+  if (signal?.aborted === true) {
     return new TaskAccessError("unavailable", "the copy was interrupted");
-  if (/No space left|Wrote only/.test(output))
+  }
+  if (/No space left|Wrote only/.test(output)) {
     return new TaskAccessError("failed", "its disk is full", { reason: "disk-full" });
+  }
   return new TaskAccessError("failed", output || "tar was killed");
 }

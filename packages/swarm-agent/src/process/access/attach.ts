@@ -7,7 +7,10 @@ import { connectStreams } from "./exec.ts";
 import { startCommand } from "./start-command.ts";
 import { inTerminal } from "./terminal.ts";
 
-/** The streams of a one-off command that is a process, and the function that starts its shell with them. */
+/**
+ * The streams of a one-off command that is a process, and the function that starts its shell with
+ * them.
+ */
 export function attachProcess(
   task: Task,
   { input, ended, signal }: AttachOptions,

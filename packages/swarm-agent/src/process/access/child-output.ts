@@ -5,8 +5,9 @@ import { EXEC_OUTPUT_WAIT_MS } from "../limits.ts";
 import type { StartedCommand } from "./start-command.ts";
 
 /**
- * Reads both streams of a child as fast as the result is read. Ends when they end. A process in the background can keep them
- * open, so it also ends when the child has exited and nothing more arrives. Call it before the child can exit.
+ * Reads both streams of a child as fast as the result is read. Ends when they end. A process in the
+ * background can keep them open, so it also ends when the child has exited and nothing more
+ * arrives. Call it before the child can exit.
  */
 export function readChildOutput(
   started: StartedCommand,
@@ -20,8 +21,9 @@ export function readChildOutput(
   let change = withResolvers<"event" | "silence">();
   const wake = (): void => change.resolve("event");
   // With a listener for `readable`, Node keeps unread output when the child exits.
-  for (const { readable } of streams)
+  for (const { readable } of streams) {
     readable.on("readable", wake).on("close", wake).on("error", wake);
+  }
   child.once("exit", wake);
   async function* read(): AsyncGenerator<ExecOutput> {
     let silences = 0;

@@ -6,21 +6,32 @@ import { READ_START_TIME } from "../identity.ts";
 import { EXEC_SWEEPS_MAX } from "../limits.ts";
 import type { TaskFiles } from "../task-files.ts";
 
-/** Marks the programs of `docker exec` and `docker cp`, and all that they start. Its value is the task's folder. */
+/**
+ * Marks the programs of `docker exec` and `docker cp`, and all that they start. Its value is the
+ * task's folder.
+ */
 export const EXEC_VARIABLE = "WAGGLE_EXEC";
 
-/** Arguments: the record's file, the command. Writes pid and start time, as the task's shell does. */
+/**
+ * Arguments: the record's file, the command. Writes pid and start time, as the task's shell does.
+ */
 const RECORD_SCRIPT = `
 ${READ_START_TIME}
 printf '%s %s\\n' "$$" "$waggle_start" >"$1" || exit 125
 shift; exec "$@"`;
 
-/** Returns a command prefix that records the command in `file`. The command must lead its process group. */
+/**
+ * Returns a command prefix that records the command in `file`. The command must lead its process
+ * group.
+ */
 export function recordExec(file: string): readonly string[] {
   return ["/bin/sh", "-c", RECORD_SCRIPT, "waggle-exec", file];
 }
 
-/** Creates the folder for exec records. Call it before starting a program in the task: without the folder, {@link killExecs} does nothing. */
+/**
+ * Creates the folder for exec records. Call it before starting a program in the task: without the
+ * folder, {@link killExecs} does nothing.
+ */
 export async function ensureExecRecordFolder({ execs }: TaskFiles): Promise<void> {
   // Not recursive: the folder of a removed task must not come back.
   await mkdir(execs, { mode: 0o700 }).catch(() => undefined);
@@ -46,7 +57,10 @@ export async function killExecs(files: TaskFiles): Promise<void> {
   await rm(files.execs, { recursive: true, force: true, maxRetries: 5 }).catch(() => undefined);
 }
 
-/** Kills the processes that have this environment entry, including those that left their group or outlived its leader. Linux only. Returns whether there were any. */
+/**
+ * Kills the processes that have this environment entry, including those that left their group or
+ * outlived its leader. Linux only. Returns whether there were any.
+ */
 async function killMarked(variable: string): Promise<boolean> {
   let isFound = false;
   for (const name of await readdir("/proc").catch(() => [])) {

@@ -28,7 +28,10 @@ export interface ExecContext {
   /** Resolves the task's command with changes to its spec. @throws TaskAccessError */
   readonly plan: (changes: Partial<ContainerSpec>) => Promise<LaunchSpec>;
   readonly assertRunning: () => Promise<void>;
-  /** Aborting it closes the command's streams, and hangs up its terminal. A command without a terminal keeps running. */
+  /**
+   * Aborting it closes the command's streams, and hangs up its terminal. A command without a
+   * terminal keeps running.
+   */
   readonly signal: AbortSignal;
 }
 
@@ -109,7 +112,8 @@ async function planExec(
     ...(dir === "" ? {} : { dir }),
   });
   const environment = { ...planned.environment };
-  // Restore the literal values: `plan` expands placeholders, but exec variables must not be expanded.
+  // Restore the literal values: `plan` expands placeholders, but exec variables must not be
+  // expanded.
   for (const entry of env) {
     const at = entry.indexOf("=");
     if (at > 0) environment[entry.slice(0, at)] = entry.slice(at + 1);

@@ -3,7 +3,10 @@ import { once } from "node:events";
 import { closeSync, constants, fchownSync, openSync } from "node:fs";
 import { Socket } from "node:net";
 
-/** Creates three pipes, prints the pid of a process that holds them as descriptors 4, 5 and 6, and waits for its input to end. */
+/**
+ * Creates three pipes, prints the pid of a process that holds them as descriptors 4, 5 and 6, and
+ * waits for its input to end.
+ */
 const HOLDER_SCRIPT = `exec 3<&0
 : | (exec 4<&0; : | (exec 5<&0; : | exec /bin/sh -c 'echo $$; read -r line <&3' 6<&0))`;
 
@@ -17,8 +20,9 @@ export interface Pipe {
 }
 
 /**
- * Creates pipes for stdin, stdout and stderr, where `wanted` says so. Only on Linux. Node would give a child sockets, and
- * with these it cannot open `/dev/stdin` or `/dev/stderr`, as many scripts do. Opening those paths also requires that the command's user owns the pipes.
+ * Creates pipes for stdin, stdout and stderr, where `wanted` says so. Only on Linux. Node would
+ * give a child sockets, and with these it cannot open `/dev/stdin` or `/dev/stderr`, as many
+ * scripts do. Opening those paths also requires that the command's user owns the pipes.
  */
 export async function createPipes(
   wanted: readonly boolean[],

@@ -12,7 +12,10 @@ export interface ProcessAccessOptions extends Omit<ExecContext, "plan" | "assert
   readonly isRunning: () => Promise<boolean>;
 }
 
-/** Runs commands and copies files with the environment, user, namespaces and control groups of a process. */
+/**
+ * Runs commands and copies files with the environment, user, namespaces and control groups of a
+ * process.
+ */
 export function createProcessAccess(options: ProcessAccessOptions): TaskAccess {
   const { task, files, signal } = options;
   const assertRunning = async (): Promise<void> => {
@@ -32,7 +35,8 @@ export function createProcessAccess(options: ProcessAccessOptions): TaskAccess {
   const view = async (): Promise<TaskView> => {
     const { enter } = await plan({ command: ["/bin/sh"], dir: "/" });
     await ensureExecRecordFolder(files);
-    // The marker variable gets the copy killed with the task, so that it cannot keep secrets and namespaces alive.
+    // The marker variable gets the copy killed with the task, so that it cannot keep secrets and
+    // namespaces alive.
     return { enter: ["/usr/bin/env", `${EXEC_VARIABLE}=${files.directory}`, ...enter], signal };
   };
   const copyFailed = async (cause: unknown): Promise<never> => {

@@ -22,7 +22,10 @@ interface Source {
   readonly name: string;
 }
 
-/** Describes a file by its entry in an archive, which is the same on all systems. @throws TaskAccessError */
+/**
+ * Describes a file by its entry in an archive, which is the same on all systems.
+ * @throws TaskAccessError
+ */
 export async function statPath(view: TaskView, path: string): Promise<PathStat> {
   const source = await findSource(view, path);
   for await (const { header } of readTarEntries(view, source, ["--no-recursion"])) {
@@ -38,7 +41,11 @@ export async function statPath(view: TaskView, path: string): Promise<PathStat> 
   throw new TaskAccessError("invalid-argument", `${path} is a socket, which cannot be copied`);
 }
 
-/** Streams a path as a tar archive. As in Docker, the names in the archive begin with the last part of the path. @throws TaskAccessError */
+/**
+ * Streams a path as a tar archive. As in Docker, the names in the archive begin with the last part
+ * of the path.
+ * @throws TaskAccessError
+ */
 export async function* readArchive(view: TaskView, path: string): AsyncGenerator<Uint8Array> {
   const source = await findSource(view, path);
   const rename = (name: string): string => source.name + name.slice(source.member.length);

@@ -18,7 +18,8 @@ export interface StartedCommand {
 }
 
 /**
- * Starts a command in its own session, with the streams that are wanted. Resolves before any later event of the child.
+ * Starts a command in its own session, with the streams that are wanted. Resolves before any later
+ * event of the child.
  * @throws the system's error.
  */
 export async function startCommand(
@@ -36,7 +37,8 @@ export async function startCommand(
     await once(child, "spawn");
     return child;
   };
-  // `script` always gets an open stdin, because it sends Ctrl-D at EOF. The fourth stream carries the terminal's name.
+  // `script` always gets an open stdin, because it sends Ctrl-D at EOF. The fourth stream carries
+  // the terminal's name.
   const wanted = tty ? [true, stdout || stderr, false, true] : [stdin, stdout, stderr];
   if (tty || process.platform !== "linux" || !wanted.includes(true)) {
     const child = await start(wanted.map((isWanted) => (isWanted ? "pipe" : "ignore")));

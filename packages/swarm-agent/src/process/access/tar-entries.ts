@@ -12,7 +12,10 @@ export interface TarEntry {
   skip(): void;
 }
 
-/** Parses an archive as fast as its entries are used. @throws the errors of `archive`, or Error if it is damaged or has an invalid name. */
+/**
+ * Parses an archive as fast as its entries are used.
+ * @throws the errors of `archive`, or Error if it is damaged or has an invalid name.
+ */
 export async function* tarEntries(archive: AsyncIterable<Uint8Array>): AsyncGenerator<TarEntry> {
   const parser = extract();
   const source = Readable.from(archive, { objectMode: false });
@@ -46,7 +49,10 @@ export async function* tarEntries(archive: AsyncIterable<Uint8Array>): AsyncGene
   }
 }
 
-/** Rejects names that are not UTF-8. The parser replaces each invalid byte with the same character. Files with such names would overwrite each other. */
+/**
+ * Rejects names that are not UTF-8. The parser replaces each invalid byte with the same character.
+ * Files with such names would overwrite each other.
+ */
 function assertUtf8({ name, linkname }: Header): void {
   if (!`${name}${linkname}`.includes("\ufffd")) return;
   throw new Error(

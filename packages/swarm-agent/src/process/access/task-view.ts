@@ -4,7 +4,10 @@ import { PATH_DEFAULT } from "../environment.ts";
 import { COMMAND_OUTPUT_CHARS_MAX } from "../limits.ts";
 import { openShell, type Shell, startHelper } from "../shell.ts";
 
-/** How to run a helper program so that it sees the files of a task, with the rights of the task's user. */
+/**
+ * How to run a helper program so that it sees the files of a task, with the rights of the task's
+ * user.
+ */
 export interface TaskView {
   readonly enter: readonly string[];
   /** Kills the program. */
@@ -37,7 +40,8 @@ export async function startTar(
     LC_ALL: process.platform === "darwin" ? "en_US.UTF-8" : "C",
     // Otherwise macOS adds a file `._NAME` for extended attributes.
     COPYFILE_DISABLE: "1",
-    // Otherwise GNU tar reads a backslash in a name as an escape. Other versions do not know the option.
+    // Otherwise GNU tar reads a backslash in a name as an escape. Other versions do not know the
+    // option.
     TAR_OPTIONS: "--no-unquote",
   };
   const child = await startHelper(argv, { env, signal: view.signal });
@@ -71,7 +75,10 @@ export async function withShell<T>(view: TaskView, use: (shell: Shell) => Promis
   }
 }
 
-/** Makes a path absolute. It keeps a last `/` or `/.`, which have a meaning. @throws TaskAccessError `invalid-argument` */
+/**
+ * Makes a path absolute. It keeps a last `/` or `/.`, which have a meaning.
+ * @throws TaskAccessError `invalid-argument`
+ */
 export function absolutePath(path: string): string {
   if (path === "" || path.includes("\0")) {
     throw new TaskAccessError("invalid-argument", "the path is empty or contains a zero byte");

@@ -7,11 +7,14 @@ import { PATH_DEFAULT } from "../environment.ts";
 import type { Invocation } from "../invocation.ts";
 import { quote } from "../shell.ts";
 
-/** The file descriptor on which the command of {@link inTerminal} reports the path of its terminal. */
+/**
+ * The file descriptor on which the command of {@link inTerminal} reports the path of its terminal.
+ */
 export const TERMINAL_NAME_FD = 3;
 
 /**
- * Wraps a command in `script` of util-linux, which gives it a terminal and a session. Node has no terminals of its own.
+ * Wraps a command in `script` of util-linux, which gives it a terminal and a session. Node has no
+ * terminals of its own.
  * @throws TaskAccessError `unimplemented` on nodes without that program.
  */
 export async function inTerminal(

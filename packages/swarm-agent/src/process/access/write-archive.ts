@@ -10,8 +10,8 @@ import { absolutePath, notFound, startTar, type TaskView, withShell } from "./ta
 const COPIED_TYPES: readonly string[] = ["file", "contiguous-file", "directory", "symlink", "link"];
 
 /**
- * Unpacks an archive into a folder of a task. The system's `tar` writes the files, as the task's user. It gets only entries
- * that were checked and encoded here.
+ * Unpacks an archive into a folder of a task. The system's `tar` writes the files, as the task's
+ * user. It gets only entries that were checked and encoded here.
  * @throws TaskAccessError
  */
 export function writeArchive(
@@ -64,7 +64,10 @@ async function enterFolder(shell: Shell, folder: string): Promise<void> {
 /** `new-folder`: the archive creates it. So it has no entries that the archive does not know. */
 type Kind = "none" | "file" | "link" | "folder" | "new-folder";
 
-/** Knows the folders and links below the destination, both those that existed and those of the archive. */
+/**
+ * Knows the folders and links below the destination, both those that existed and those of the
+ * archive.
+ */
 class Destination {
   /** Its working directory is the destination. */
   readonly #shell: Shell;
@@ -75,7 +78,10 @@ class Destination {
     this.#shell = shell;
   }
 
-  /** Returns the entry's clean names, or `undefined` if there is nothing to write. @throws Error if it is refused. */
+  /**
+   * Returns the entry's clean names, or `undefined` if there is nothing to write.
+   * @throws Error if it is refused.
+   */
   async admit({ type, name, linkname }: Header): Promise<Partial<Header> | undefined> {
     if (!COPIED_TYPES.includes(type)) throw refused(name, "is not a file, folder or link");
     const { path, kind } = await this.#find(name);
@@ -96,8 +102,9 @@ class Destination {
   /** Checks that only folders lead to `name`. */
   async #find(name: string): Promise<{ path: string; kind: Kind }> {
     const parts = name.split("/").filter((part) => part !== "" && part !== ".");
-    if (name.length > ARCHIVE_PATH_CHARS_MAX)
+    if (name.length > ARCHIVE_PATH_CHARS_MAX) {
       throw refused(name.slice(0, 80), "has too long a name");
+    }
     if (parts.includes("..")) throw refused(name, 'has ".." in its name');
     let path = "";
     let kind: Kind = "folder";

@@ -16,15 +16,23 @@ import { limitedResources, settingsFor } from "./settings.ts";
 /** The group that contains those of all tasks. */
 const TASKS_GROUP = "waggle";
 
-/** Arguments: the groups, `--`, the command. `0` means the process that writes it. `exec` keeps the pid. */
+/**
+ * Arguments: the groups, `--`, the command. `0` means the process that writes it. `exec` keeps the
+ * pid.
+ */
 const ENTER_SCRIPT =
   'while [ "$1" != -- ]; do echo 0 >"$1/cgroup.procs" || exit 125; shift; done; shift; exec "$@"';
 
-/** Limits the resources of tasks with the control groups of Linux. A group is named by its folder. */
+/**
+ * Limits the resources of tasks with the control groups of Linux. A group is named by its folder.
+ */
 export interface ControlGroups {
   /** What this node can limit. */
   resources(): Promise<readonly LimitedResource[]>;
-  /** The groups that a task needs. Empty if it has no limits. @throws ExecutorError `platform-unsupported`. */
+  /**
+   * The groups that a task needs. Empty if it has no limits.
+   * @throws ExecutorError `platform-unsupported`.
+   */
   groupsFor(taskId: string, limits: ResourceAmounts): Promise<readonly string[]>;
   /** Creates these groups with their limits. @throws ExecutorError `start-failed`. */
   create(taskId: string, limits: ResourceAmounts): Promise<void>;
@@ -55,8 +63,9 @@ export function createControlGroups(sources?: HierarchySources): ControlGroups {
       const failed = (cause: unknown): never => {
         throw startFailed(`could not limit its resources: ${textOf(cause)}`, cause);
       };
-      for (const hierarchy of await needed(limits))
+      for (const hierarchy of await needed(limits)) {
         await createGroup(hierarchy, taskId, limits).catch(failed);
+      }
     },
   };
 }
@@ -85,12 +94,16 @@ async function createGroup(
   }
 }
 
-/** Moves a cgroup's processes into a leaf, because only a cgroup without processes can enable controllers for its children. */
+/**
+ * Moves a cgroup's processes into a leaf, because only a cgroup without processes can enable
+ * controllers for its children.
+ */
 async function moveToLeaf(group: string): Promise<void> {
   const leaf = join(group, "init");
   await mkdir(leaf, { recursive: true });
-  for (const pid of (await readFile(join(group, "cgroup.procs"), "utf8")).match(/\d+/g) ?? [])
+  for (const pid of (await readFile(join(group, "cgroup.procs"), "utf8")).match(/\d+/g) ?? []) {
     await writeFile(join(leaf, "cgroup.procs"), pid);
+  }
 }
 
 /** Returns a command prefix that runs a command in the groups. */
@@ -111,7 +124,10 @@ export async function ranOutOfMemory(groups: readonly string[]): Promise<boolean
   return false;
 }
 
-/** Kills what still runs in the groups, and deletes them. Idempotent. @throws ExecutorError `temporary`. */
+/**
+ * Kills what still runs in the groups, and deletes them. Idempotent.
+ * @throws ExecutorError `temporary`.
+ */
 export async function removeGroups(groups: readonly string[], clock: AgentClock): Promise<void> {
   const untilMs = monotonicMs(clock) + KILL_TIMEOUT_MS;
   for (const group of groups) {
@@ -127,7 +143,10 @@ export async function removeGroups(groups: readonly string[], clock: AgentClock)
   }
 }
 
-/** Removes a cgroup and its children. If processes remain, kills them and returns false, so that the caller retries. */
+/**
+ * Removes a cgroup and its children. If processes remain, kills them and returns false, so that the
+ * caller retries.
+ */
 async function removeGroup(group: string): Promise<boolean> {
   try {
     await rmdir(group);

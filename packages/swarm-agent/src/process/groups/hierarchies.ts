@@ -8,7 +8,10 @@ export type LimitedResource = "memory" | "cpu" | "pids";
 
 const RESOURCES: readonly LimitedResource[] = ["memory", "cpu", "pids"];
 
-/** The unit that systemd delegates for tasks, if there is one. systemd alone may write to the groups of its slices. */
+/**
+ * The unit that systemd delegates for tasks, if there is one. systemd alone may write to the groups
+ * of its slices.
+ */
 const DELEGATED_UNIT = "waggle-tasks.service";
 
 /** A tree of control groups. Version 1 has a tree for each resource, version 2 has one for all. */
@@ -29,9 +32,9 @@ export interface HierarchySources {
 }
 
 /**
- * Finds the control groups that this node can use. Changes nothing. With version 1, tasks get groups below that of the node.
- * With version 2, only groups without processes can limit others, so they get groups in the delegated unit, or else
- * next to that of the node.
+ * Finds the control groups that this node can use. Changes nothing. With version 1, tasks get
+ * groups below that of the node. With version 2, only groups without processes can limit others, so
+ * they get groups in the delegated unit, or else next to that of the node.
  */
 export async function findHierarchies(
   sources: HierarchySources = {},
@@ -66,7 +69,10 @@ async function findSeparate(
   return (await isWritable(parent)) ? { version: 1, resources, parent } : undefined;
 }
 
-/** Looks for the next group above the node's own that has no processes. The root of the machine may have some. */
+/**
+ * Looks for the next group above the node's own that has no processes. The root of the machine may
+ * have some.
+ */
 async function findUnified(root: string, own: string): Promise<CgroupHierarchy | undefined> {
   for (let parent = own; ; parent = dirname(parent)) {
     const delegated = await asUnified(join(parent, DELEGATED_UNIT));

@@ -18,7 +18,8 @@ export interface ProcessLimits {
   /** Returns the same command prefix for the existing groups. */
   enter(): Promise<readonly string[]>;
   /**
-   * Call it when the task has ended. Kills processes that it left, and deletes its groups. Remembers whether it reached a limit.
+   * Call it when the task has ended. Kills processes that it left, and deletes its groups.
+   * Remembers whether it reached a limit.
    * @throws ExecutorError `temporary`.
    */
   remove(): Promise<void>;
@@ -41,7 +42,8 @@ export function createProcessLimits(options: ProcessLimitsOptions): ProcessLimit
     create: async () => {
       const ofTask = await groups.groupsFor(task.id, limits);
       if (ofTask.length === 0) return [];
-      // Save the names first, so that a later agent finds groups that this one created before it was killed.
+      // Save the names first, so that a later agent finds groups that this one created before it
+      // was killed.
       await files.putGroups(ofTask);
       await groups.create(task.id, limits);
       return enterGroups(ofTask);

@@ -26,7 +26,10 @@ export function limitedResources({
   ];
 }
 
-/** The settings for the limits that this hierarchy enforces. As in Docker, a task can use as much swap space as memory. */
+/**
+ * The settings for the limits that this hierarchy enforces. As in Docker, a task can use as much
+ * swap space as memory.
+ */
 export function settingsFor(
   { version, resources }: CgroupHierarchy,
   limits: ResourceAmounts,

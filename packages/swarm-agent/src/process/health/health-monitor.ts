@@ -24,7 +24,10 @@ export interface HealthMonitorOptions {
   readonly check: HealthCheck;
   readonly probe: Probe;
   readonly clock: AgentClock;
-  /** Whether the check also runs often until its first success. Only a success of these runs counts. Default: false. */
+  /**
+   * Whether the check also runs often until its first success. Only a success of these runs counts.
+   * Default: false.
+   */
   readonly checksEarly?: boolean | undefined;
   /** Called when the status changes. */
   readonly onChange: () => void;

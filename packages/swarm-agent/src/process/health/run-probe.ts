@@ -8,7 +8,10 @@ import { splitForShell } from "../environment.ts";
 import type { LaunchSpec } from "../launch.ts";
 import type { Probe, ProbeResult } from "./health-monitor.ts";
 
-/** Returns a probe that runs the check's command in a task. `plan` resolves the task's environment and command prefix. */
+/**
+ * Returns a probe that runs the check's command in a task. `plan` resolves the task's environment
+ * and command prefix.
+ */
 export function probeOf(check: HealthCheck, plan: () => Promise<LaunchSpec>): Probe {
   return async (signal) => {
     try {
@@ -20,12 +23,18 @@ export function probeOf(check: HealthCheck, plan: () => Promise<LaunchSpec>): Pr
   };
 }
 
-/** The command of a check in Docker's format: `CMD` with a program and arguments, or `CMD-SHELL` with a line. */
+/**
+ * The command of a check in Docker's format: `CMD` with a program and arguments, or `CMD-SHELL`
+ * with a line.
+ */
 function probeArguments([kind, ...rest]: readonly string[]): readonly string[] {
   return kind === "CMD-SHELL" ? ["/bin/sh", "-c", ...rest] : rest;
 }
 
-/** Runs the command. Kills it, with all that it started, when `signal` is aborted. Exit code 0 means healthy. */
+/**
+ * Runs the command. Kills it, with all that it started, when `signal` is aborted. Exit code 0 means
+ * healthy.
+ */
 function runProbe(command: LaunchSpec, signal: AbortSignal): Promise<ProbeResult> {
   // The prefix has shells, which drop variables with unusual names.
   const { shell, prefix } = splitForShell(command.environment);
@@ -38,7 +47,8 @@ function runProbe(command: LaunchSpec, signal: AbortSignal): Promise<ProbeResult
       stdio: ["ignore", "pipe", "pipe"],
     });
     child.on("error", (error) => resolve({ isHealthy: false, output: textOf(error) }));
-    // The spawn failed, and the `error` event follows. Without free file descriptors, the child has no streams.
+    // The spawn failed, and the `error` event follows. Without free file descriptors, the child has
+    // no streams.
     const { pid } = child;
     if (pid === undefined) return;
     let output = "";

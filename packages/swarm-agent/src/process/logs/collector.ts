@@ -79,11 +79,13 @@ export interface LastLines {
 const streams = ["stdout", "stderr"] as const;
 
 /**
- * Copies a task's raw output into its log. Each line gets the time at which it was read. The position in the raw output
- * is saved with the size of the log, so that a restart neither loses nor duplicates lines.
+ * Copies a task's raw output into its log. Each line gets the time at which it was read. The
+ * position in the raw output is saved with the size of the log, so that a restart neither loses nor
+ * duplicates lines.
  *
- * Raw output that was copied is truncated periodically. Output that the task writes between two consecutive system
- * calls, the size check and the truncation, is lost. This is the cost of output that works without the agent.
+ * Raw output that was copied is truncated periodically. Output that the task writes between two
+ * consecutive system calls, the size check and the truncation, is lost. This is the cost of output
+ * that works without the agent.
  */
 export class LogCollector {
   readonly #options: CollectorOptions;
@@ -108,8 +110,8 @@ export class LogCollector {
   }
 
   /**
-   * Copies new lines, up to a limit. Returns whether there are more. `final`: the task has ended, so copy everything,
-   * including a last line without a line break.
+   * Copies new lines, up to a limit. Returns whether there are more. `final`: the task has ended,
+   * so copy everything, including a last line without a line break.
    */
   collect({ final = false }: { readonly final?: boolean } = {}): Promise<boolean> {
     return this.#exclusively(async () => {
@@ -145,12 +147,17 @@ export class LogCollector {
     return this.#generation;
   }
 
-  /** The most recently written lines, so that followers need not read the file. Only available while there are listeners. */
+  /**
+   * The most recently written lines, so that followers need not read the file. Only available while
+   * there are listeners.
+   */
   lastLines(): LastLines | undefined {
     return this.#lastLines;
   }
 
-  /** Calls `listener` after new lines were written, and on `poke`. Returns an unsubscribe function. */
+  /**
+   * Calls `listener` after new lines were written, and on `poke`. Returns an unsubscribe function.
+   */
   subscribe(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => {
@@ -291,7 +298,8 @@ export class LogCollector {
     const size = (await stat(this.#currentPath).catch(ignoreMissing))?.size ?? 0;
     // Lines that were written but not saved in the state will be read again.
     if (size > state.logBytes) await truncate(this.#currentPath, state.logBytes);
-    // If the file is smaller, the log was rotated just before the crash, and the saved lines are in the previous file.
+    // If the file is smaller, the log was rotated just before the crash, and the saved lines are in
+    // the previous file.
     return { ...state, logBytes: Math.min(size, state.logBytes) };
   }
 }

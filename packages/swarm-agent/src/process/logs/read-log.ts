@@ -7,7 +7,10 @@ import { type RecordFilter, RecordReader } from "./record-reader.ts";
 export interface ReadLogOptions {
   readonly collector: LogCollector;
   readonly options: LogOptions;
-  /** Whether the output is complete: the task has ended and its output was copied, or the task was removed. */
+  /**
+   * Whether the output is complete: the task has ended and its output was copied, or the task was
+   * removed.
+   */
   readonly ended: () => boolean;
 }
 

@@ -29,8 +29,8 @@ export class RecordReader {
   }
 
   /**
-   * Returns the next complete records before `end`, without those that `isWanted` rejects. `undefined` if there are no
-   * complete records.
+   * Returns the next complete records before `end`, without those that `isWanted` rejects.
+   * `undefined` if there are no complete records.
    */
   async next(isWanted: RecordFilter, end?: number): Promise<readonly LogLine[] | undefined> {
     const data = await this.#readRecords(end ?? Infinity);
@@ -49,12 +49,13 @@ export class RecordReader {
   }
 
   /**
-   * Finds the last `count` records before `end` that `isWanted` accepts, and continues at the first of them. Reads from
-   * the end. Returns how many there are.
+   * Finds the last `count` records before `end` that `isWanted` accepts, and continues at the first
+   * of them. Reads from the end. Returns how many there are.
    */
   async seekLast(count: number, end: number, isWanted: RecordFilter): Promise<number> {
     let found = 0;
-    // A record that begins at the end of a chunk has its header in the chunk after it, which was read before.
+    // A record that begins at the end of a chunk has its header in the chunk after it, which was
+    // read before.
     let after: Buffer = Buffer.alloc(0);
     this.position = end;
     for (let chunkEnd = end; chunkEnd > 0 && found < count;) {
@@ -78,7 +79,10 @@ export class RecordReader {
     return this.#file?.close() ?? Promise.resolve();
   }
 
-  /** Complete records from the position on. Reads more than a chunk only if a single record is longer. */
+  /**
+   * Complete records from the position on. Reads more than a chunk only if a single record is
+   * longer.
+   */
   async #readRecords(end: number): Promise<Buffer | undefined> {
     for (let length = LOG_CHUNK_BYTES; ; length *= 4) {
       const data = await this.#read(this.position, Math.min(length, end - this.position));
@@ -104,7 +108,10 @@ export class RecordReader {
   }
 }
 
-/** The positions at which records begin, last one first. The first record of the file has no line feed before it. */
+/**
+ * The positions at which records begin, last one first. The first record of the file has no line
+ * feed before it.
+ */
 function* recordStarts(chunk: Buffer, isFirst: boolean): Generator<number> {
   for (let feed = chunk.lastIndexOf(LINE_FEED); feed >= 0;) {
     yield feed + 1;

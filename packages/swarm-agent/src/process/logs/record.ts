@@ -2,7 +2,10 @@ import { isUtf8 } from "node:buffer";
 import type { LogLine } from "../../executor.ts";
 import { LOG_TEXT_BYTES_MAX } from "../limits.ts";
 
-/** One line of the log file: JSON with stream, time and text, or with base64 if the text is long or not valid UTF-8. */
+/**
+ * One line of the log file: JSON with stream, time and text, or with base64 if the text is long or
+ * not valid UTF-8.
+ */
 export function encodeLogRecord(line: LogLine): string {
   const { stream, timestampMs, text } = line;
   const bytes = Buffer.from(text.buffer, text.byteOffset, text.length);
@@ -10,7 +13,8 @@ export function encodeLogRecord(line: LogLine): string {
     bytes.length <= LOG_TEXT_BYTES_MAX && isUtf8(bytes)
       ? `"m":${JSON.stringify(bytes.toString("utf8"))}`
       : `"b":"${bytes.toString("base64")}"`;
-  // Faster than JSON.stringify for the whole object. A task can write hundreds of thousands of lines per second.
+  // Faster than JSON.stringify for the whole object. A task can write hundreds of thousands of
+  // lines per second.
   return `{"s":"${stream}","t":${timestampMs},${field}}\n`;
 }
 

@@ -7,8 +7,8 @@ export interface SplitLines {
 const LINE_FEED = 0x0a;
 
 /**
- * Splits raw output into complete lines, without copying. Lines longer than `lineBytesMax` are split. An incomplete
- * last line is left for the next call, unless the output is `final`.
+ * Splits raw output into complete lines, without copying. Lines longer than `lineBytesMax` are
+ * split. An incomplete last line is left for the next call, unless the output is `final`.
  */
 export function splitLines(
   chunk: Uint8Array,

@@ -5,7 +5,10 @@ import { MIRRORED_ENTRIES_MAX } from "../limits.ts";
 import { isWithin, type ResolvedPath, resolveInRoot } from "../paths.ts";
 import { quote, type Shell } from "../shell.ts";
 
-/** Mirrors of these folders stay writable: programs need that, and nobody expects files to last there. */
+/**
+ * Mirrors of these folders stay writable: programs need that, and nobody expects files to last
+ * there.
+ */
 const TEMPORARY_FOLDERS = /^\/(?:run(?:\/.*)?|tmp|var\/tmp|dev\/shm)$/;
 
 /** A file or folder to mount. */
@@ -21,9 +24,9 @@ export interface BindMount {
 }
 
 /**
- * Builds the file system of a task in a new mount namespace: a copy of the node's mounts, with more on top. It changes no
- * file of the node. A mount point that the node lacks is created in a *mirror* of its parent: a folder in memory, into
- * which all entries of the parent are mounted.
+ * Builds the file system of a task in a new mount namespace: a copy of the node's mounts, with more
+ * on top. It changes no file of the node. A mount point that the node lacks is created in a
+ * *mirror* of its parent: a folder in memory, into which all entries of the parent are mounted.
  */
 export class MountTree {
   /** Runs in the namespace, and keeps it alive. */
@@ -70,7 +73,10 @@ export class MountTree {
     return path;
   }
 
-  /** Adds a bind mount. Call it for parents before their children. @throws ExecutorError `start-failed`. */
+  /**
+   * Adds a bind mount. Call it for parents before their children.
+   * @throws ExecutorError `start-failed`.
+   */
   async bind({ source, target, isFolder, options, isOwn = false }: BindMount): Promise<void> {
     try {
       const point = await this.#provideMountPoint(target, isFolder);

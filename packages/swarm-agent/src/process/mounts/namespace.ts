@@ -12,7 +12,10 @@ import { openShell } from "../shell.ts";
 import { type BindMount, MountTree } from "./mount-tree.ts";
 import type { ProcessMountsOptions } from "./options.ts";
 
-/** The task's `/etc/hosts`. Its own lines come first, so that they win. @throws ExecutorError `spec-unsupported`. */
+/**
+ * The task's `/etc/hosts`. Its own lines come first, so that they win.
+ * @throws ExecutorError `spec-unsupported`.
+ */
 function hostsFile(lines: readonly string[], ofNode: string): string {
   const own = lines.map((line) => {
     const words = line.trim().split(/\s+/);
@@ -22,7 +25,10 @@ function hostsFile(lines: readonly string[], ofNode: string): string {
   return own.join("") + ofNode;
 }
 
-/** The `resolv.conf` of a task without networks. As in Docker, the settings of the spec replace those of the node. */
+/**
+ * The `resolv.conf` of a task without networks. As in Docker, the settings of the spec replace
+ * those of the node.
+ */
 function resolverWithSettings(
   ofNode: string,
   { servers = [], search = [], options = [] }: NonNullable<ContainerSpec["dns"]>,
@@ -49,8 +55,8 @@ const NEW_NAMESPACE = ["unshare", "--mount", "--propagation", "slave", "--"];
 const PUBLIC_FILE: Owner = { uid: 0, gid: 0, mode: 0o644 };
 
 /**
- * Creates the mount namespace of a task, with its secrets, configs and mounts. It exists as long as the returned file is
- * open in any process, or a process runs in it.
+ * Creates the mount namespace of a task, with its secrets, configs and mounts. It exists as long as
+ * the returned file is open in any process, or a process runs in it.
  * @throws ExecutorError `temporary`, `spec-unsupported`, `start-failed`.
  */
 export async function createMountNamespace(
@@ -67,7 +73,8 @@ export async function createMountNamespace(
       ...(await nameFileMounts(tree, options)),
       ...(await fileMounts(tree, options, step)),
     ];
-    // A parent has a shorter path than its children. Of two with the same target, the later one is on top.
+    // A parent has a shorter path than its children. Of two with the same target, the later one is
+    // on top.
     mounts.sort((a, b) => a.target.length - b.target.length);
     for (const mount of mounts) await tree.bind(mount);
     await tree.finish();
@@ -141,12 +148,14 @@ async function nameFileMounts(
     await writeOwned(copy, Buffer.from(text), PUBLIC_FILE);
     mounts.push(await fileMount(tree, target, Buffer.from(text), PUBLIC_FILE));
   };
-  if (hosts.length > 0)
+  if (hosts.length > 0) {
     await add("/etc/hosts", files.hosts, hostsFile(hosts, (await read("/etc/hosts")) ?? ""));
-  if (task.addresses !== undefined)
+  }
+  if (task.addresses !== undefined) {
     await add(RESOLVER_FILE, files.resolver, await readFile(files.resolver, "utf8"));
-  else if (dns !== undefined)
+  } else if (dns !== undefined) {
     await add(RESOLVER_FILE, files.resolver, resolverWithSettings(await readResolverOfNode(), dns));
+  }
   return mounts;
 }
 

@@ -16,28 +16,36 @@ export interface PrivateFolderOptions {
   readonly files: TaskFiles;
   /** `undefined`: refuse tasks with secrets or configs. */
   readonly contents: FileContents | undefined;
-  /** Finds the id of the task's user, if a node that runs as root was given one. A mount namespace does not need it. */
+  /**
+   * Finds the id of the task's user, if a node that runs as root was given one. A mount namespace
+   * does not need it.
+   */
   readonly reader?: (() => Promise<number>) | undefined;
 }
 
 /**
- * Returns the folder for the secrets and configs of a task without a mount namespace, and creates it if needed. Only the
- * node's user can open it. If the task has another user, all can enter it, and the files belong to that user.
+ * Returns the folder for the secrets and configs of a task without a mount namespace, and creates
+ * it if needed. Only the node's user can open it. If the task has another user, all can enter it,
+ * and the files belong to that user.
  * @throws ExecutorError `platform-unsupported` on Linux without a file system in memory.
  */
 export async function providePrivateFolder({
   files,
   reader,
 }: Pick<PrivateFolderOptions, "files" | "reader">): Promise<string> {
-  if (process.platform === "linux")
+  if (process.platform === "linux") {
     return createMemoryFolder(inMemory(files), reader === undefined ? 0o700 : 0o711);
+  }
   // macOS has no file system in memory.
   const folder = join(files.directory, "files");
   await mkdir(folder, { recursive: true, mode: 0o700 });
   return folder;
 }
 
-/** Writes each secret and config to its target below the folder. @throws ExecutorError `temporary`, `spec-unsupported`. */
+/**
+ * Writes each secret and config to its target below the folder.
+ * @throws ExecutorError `temporary`, `spec-unsupported`.
+ */
 export async function fillPrivateFolder(
   options: PrivateFolderOptions,
   step: StepOptions,
@@ -66,7 +74,10 @@ export async function removePrivateFolder(files: TaskFiles): Promise<void> {
   }
 }
 
-/** The candidate folders in memory. Their name is derived from the task's folder, so that a later agent finds it without a record. */
+/**
+ * The candidate folders in memory. Their name is derived from the task's folder, so that a later
+ * agent finds it without a record.
+ */
 function inMemory({ directory }: TaskFiles): readonly string[] {
   const hash = createHash("sha256").update(directory).digest("hex");
   return memoryFolders(`waggle-task-${hash.slice(0, 24)}`);

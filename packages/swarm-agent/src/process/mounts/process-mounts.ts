@@ -9,27 +9,38 @@ import type { ProcessMountsOptions } from "./options.ts";
 import { fillPrivateFolder, providePrivateFolder, removePrivateFolder } from "./private-folder.ts";
 
 /**
- * Arguments: the program `nsenter`, the task's folder, `needed` or `optional`, the command. The task's shell keeps the
- * namespace open. Earlier releases started a task without one if it had only a host name.
+ * Arguments: the program `nsenter`, the task's folder, `needed` or `optional`, the command. The
+ * task's shell keeps the namespace open. Earlier releases started a task without one if it had only
+ * a host name.
  */
 const ENTER_SCRIPT = `read -r waggle_pid waggle_rest <"$2/shim" || exit 125
 waggle_nsenter=$1; waggle_need=$3; shift 3
 [ "$waggle_need" = needed ] || [ -e "/proc/$waggle_pid/fd/${NAMESPACE_FD}" ] || exec "$@"
 exec "$waggle_nsenter" --mount="/proc/$waggle_pid/fd/${NAMESPACE_FD}" -- "$@" ${NAMESPACE_FD}<&-`;
 
-/** Arguments: the working directory, the command. Entering a mount namespace resets the working directory. */
+/**
+ * Arguments: the working directory, the command. Entering a mount namespace resets the working
+ * directory.
+ */
 const CHDIR_SCRIPT = 'cd "$1" || exit 126; unset OLDPWD; shift; exec "$@"';
 
-/** The secrets, configs and mounts of one task: in a mount namespace if the node can make one, else in a private folder. */
+/**
+ * The secrets, configs and mounts of one task: in a mount namespace if the node can make one, else
+ * in a private folder.
+ */
 export interface ProcessMounts {
   /** Paths that the task sees differently than the node. */
   readonly targets: readonly string[];
   /** Variables that tell the task where its secrets and configs are. */
   environment(): Promise<Readonly<Record<string, string>>>;
-  /** Returns a command prefix that enters the task's mount namespace and `cwd`. Empty if it has no namespace. */
+  /**
+   * Returns a command prefix that enters the task's mount namespace and `cwd`. Empty if it has no
+   * namespace.
+   */
   enter(cwd: string): Promise<readonly string[]>;
   /**
-   * Creates the files and mounts, and calls `launch`. That must pass the file descriptor, if any, to the task's shell.
+   * Creates the files and mounts, and calls `launch`. That must pass the file descriptor, if any,
+   * to the task's shell.
    * @throws ExecutorError `temporary`, `spec-unsupported`, `platform-unsupported`, `start-failed`.
    */
   create(options: StepOptions, launch: (namespaceFd?: number) => Promise<void>): Promise<void>;

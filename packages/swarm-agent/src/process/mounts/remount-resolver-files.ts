@@ -5,7 +5,11 @@ import { NAME_FILES_POLL_MS, NAME_FILE_MOUNT_MS } from "../limits.ts";
 import { findMainPid } from "../process-state.ts";
 import type { TaskFiles } from "../task-files.ts";
 
-/** Remounts the task's own `resolv.conf` and `hosts`, now and whenever the host replaces its files, which makes the kernel drop the mounts on them in all namespaces. Returns a function that stops watching. */
+/**
+ * Remounts the task's own `resolv.conf` and `hosts`, now and whenever the host replaces its files,
+ * which makes the kernel drop the mounts on them in all namespaces. Returns a function that stops
+ * watching.
+ */
 export function keepResolverFilesMounted(files: TaskFiles, etc = "/etc"): () => void {
   const pairs = [
     [files.resolver, `${etc}/resolv.conf`],
@@ -40,9 +44,13 @@ async function restore(files: TaskFiles, source: string, target: string): Promis
   });
 }
 
-/** Whether the process has a private mount namespace yet. A new task may still be in the node's, or propagate mounts to it. */
+/**
+ * Whether the process has a private mount namespace yet. A new task may still be in the node's, or
+ * propagate mounts to it.
+ */
 async function hasOwnMounts(pid: number): Promise<boolean> {
-  if ((await stat(`/proc/${pid}/ns/mnt`)).ino === (await stat("/proc/self/ns/mnt")).ino)
+  if ((await stat(`/proc/${pid}/ns/mnt`)).ino === (await stat("/proc/self/ns/mnt")).ino) {
     return false;
+  }
   return !/^(\S+ ){4}\/ \S+ shared:/m.test(await readFile(`/proc/${pid}/mountinfo`, "utf8"));
 }

@@ -7,7 +7,8 @@ import type { TaskNetwork } from "../../task-networks.ts";
 export const DEVICE_GROUP = "1";
 
 /**
- * Input for `ip -batch` on the host: for each network a veth pair, from the network's bridge to the task's namespace.
+ * Input for `ip -batch` on the host: for each network a veth pair, from the network's bridge to the
+ * task's namespace.
  */
 export function vethCommands(
   taskId: string,
@@ -42,7 +43,10 @@ export function addressCommands(networks: readonly TaskNetwork[]): string {
   ]);
 }
 
-/** Commands that configure IPv6. The addresses are unique, so duplicate address detection is skipped. */
+/**
+ * Commands that configure IPv6. The addresses are unique, so duplicate address detection is
+ * skipped.
+ */
 function ipv6Commands(networks: readonly TaskNetwork[]): string[] {
   const defaultNetwork = networks.find(({ ipv6, internal }) => ipv6 !== undefined && !internal);
   return networks.flatMap((network, index) => {
@@ -55,7 +59,11 @@ function ipv6Commands(networks: readonly TaskNetwork[]): string[] {
   });
 }
 
-/** Builds the task's `resolv.conf`. Of the spec's DNS servers it lists only those inside the task's own namespace; the node forwards to the others. musl would query them in parallel with the node, and use the first response. */
+/**
+ * Builds the task's `resolv.conf`. Of the spec's DNS servers it lists only those inside the task's
+ * own namespace; the node forwards to the others. musl would query them in parallel with the node,
+ * and use the first response.
+ */
 export function resolverFile(
   networks: readonly TaskNetwork[],
   ofNode: string,

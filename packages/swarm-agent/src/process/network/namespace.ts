@@ -13,7 +13,10 @@ export function namespaceFile(taskId: string): string {
   return join(NAMESPACES, nameOf(taskId));
 }
 
-/** Replaces the task's namespace by a new one with an address in each network. Removes it again if that fails. */
+/**
+ * Replaces the task's namespace by a new one with an address in each network. Removes it again if
+ * that fails.
+ */
 export async function createNamespace(
   taskId: string,
   networks: readonly TaskNetwork[],
@@ -34,8 +37,8 @@ export async function createNamespace(
 export async function removeNamespace(taskId: string): Promise<void> {
   if (!(await isAccessible(namespaceFile(taskId)))) return;
   const name = nameOf(taskId);
-  // A process that left the task's process group may keep the namespace alive. Without devices it has no address any
-  // more. This command fails if there are no devices.
+  // A process that left the task's process group may keep the namespace alive. Without devices it
+  // has no address any more. This command fails if there are no devices.
   await ip(["-n", name, "link", "delete", "group", DEVICE_GROUP]).catch(() => undefined);
   try {
     await ip(["netns", "delete", name]);

@@ -12,7 +12,10 @@ import { storeVariables } from "./task-variables.ts";
 /** Arguments: the program `mount`, the task's `resolv.conf`, the command. `exec` keeps the pid. */
 const ENTER_SCRIPT = `"$1" --bind "$2" ${RESOLVER_FILE} || exit 125; shift 2; exec "$@"`;
 
-/** The network of one task: the node's own network, or a network namespace with the task's addresses. */
+/**
+ * The network of one task: the node's own network, or a network namespace with the task's
+ * addresses.
+ */
 export interface ProcessNetwork {
   /**
    * Resolves when the task's networks exist on this node, and its variables are stored.
@@ -21,7 +24,8 @@ export interface ProcessNetwork {
   join(options: StepOptions): Promise<void>;
   /**
    * Creates a new namespace for the task.
-   * @returns A command prefix that runs a command in the namespace. Empty for the node's own network.
+   * @returns A command prefix that runs a command in the namespace. Empty for the node's own
+   *   network.
    * @throws ExecutorError `temporary`, `start-failed`.
    */
   create(options: StepOptions): Promise<readonly string[]>;
@@ -57,7 +61,10 @@ const hostNetwork: ProcessNetwork = {
   remove: () => Promise.resolve(),
 };
 
-/** The network of a task behind the relay. The process runs in the node's own network, and listens on the ports in its variables. */
+/**
+ * The network of a task behind the relay. The process runs in the node's own network, and listens
+ * on the ports in its variables.
+ */
 function behindRelay({ task, relay }: ProcessNetworkOptions): ProcessNetwork {
   return {
     ...hostNetwork,
@@ -111,7 +118,9 @@ class NamespaceNetwork implements ProcessNetwork {
     }
   }
 
-  /** `ip netns exec` is not used, because it mounts a new `/sys`, which hides the control groups. */
+  /**
+   * `ip netns exec` is not used, because it mounts a new `/sys`, which hides the control groups.
+   */
   async enter(): Promise<readonly string[]> {
     const { task, path } = this.#options;
     const find = (program: string): Promise<string> => resolveCommand(program, "/", path);

@@ -7,8 +7,8 @@ import { ignoreMissing, writeFileAtomically } from "../../system/files.ts";
 const SEPARATOR = "\0";
 
 /**
- * Stores the variables that a task gets from its networks. Its health checks then get the same ones, also after a
- * restart of the agent.
+ * Stores the variables that a task gets from its networks. Its health checks then get the same
+ * ones, also after a restart of the agent.
  * @throws ExecutorError `temporary`.
  */
 export async function storeVariables(file: string, variables: readonly string[]): Promise<void> {
@@ -18,7 +18,10 @@ export async function storeVariables(file: string, variables: readonly string[])
   );
 }
 
-/** Adds the stored variables after those of the spec, so that they replace these. @throws ExecutorError `temporary`. */
+/**
+ * Adds the stored variables after those of the spec, so that they replace these.
+ * @throws ExecutorError `temporary`.
+ */
 export async function withStoredVariables(file: string, task: Task): Promise<Task> {
   if (task.addresses === undefined && task.relayNetworkIds === undefined) return task;
   const stored = await readFile(file, "utf8")

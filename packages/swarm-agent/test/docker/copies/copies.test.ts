@@ -116,8 +116,9 @@ for line in sys.stdin: pages[0] = int(line); print(flush=True)`;
     sh("seq 9999 >a/one");
     await copy();
     sh(script);
-    if ((await inspect())?.damage === undefined)
+    if ((await inspect())?.damage === undefined) {
       await expect(copy({ isThorough: true })).rejects.toThrow("damaged");
+    }
     await expect(unpack()).rejects.toThrow("damaged");
     await copy();
     expect(await stored()).toBe(describe());

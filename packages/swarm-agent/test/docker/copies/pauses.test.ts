@@ -11,7 +11,10 @@ import { never } from "../../support/processes.ts";
 
 const step = { signal: never };
 
-/** A running task. `earlier` are the pauses of the agent before this one, which reads their record when it is opened. */
+/**
+ * A running task. `earlier` are the pauses of the agent before this one, which reads their record
+ * when it is opened.
+ */
 async function running() {
   const directory = await testFolder();
   const setup = await setupDocker({ directory });
@@ -45,8 +48,9 @@ test("only the checks outside of pauses stop a task, also if the Engine's log ha
   await open();
   const checks: object[] = [];
   const fail = (...times: readonly number[]): void => {
-    for (const time of times.map((ms) => new Date(ms).toISOString()))
+    for (const time of times.map((ms) => new Date(ms).toISOString())) {
       checks.push({ Start: time, End: time, ExitCode: 1, Output: "down" });
+    }
     container().health = {
       Status: "unhealthy",
       FailingStreak: checks.length,

@@ -24,8 +24,9 @@ async function openStore() {
   }
   const moved = join(copies.root, "moved");
   async function* edited(edit: Edit): AsyncGenerator<StoreRecord> {
-    for await (const record of recordsOfStore(copies.store, () => undefined))
+    for await (const record of recordsOfStore(copies.store, () => undefined)) {
       yield await edit(record);
+    }
   }
   const transfer = (edit: Edit = (record) => record) =>
     receiveStore(moved, decodeWireRecords(encodeWireRecords(edited(edit))), () => undefined);
@@ -38,8 +39,9 @@ describe("the transfer of a store", { tags: ["root"] }, () => {
     const { transfer, moved, points, restored, inspect, states } = await openStore();
     await transfer();
     expect([await points(moved), await inspect(moved)]).toEqual([await points(), await inspect()]);
-    for (const [at, { id }] of (await points()).entries())
+    for (const [at, { id }] of (await points()).entries()) {
       expect(await restored(id, moved)).toBe(states[at]);
+    }
   });
 
   test("syncs its files before they count, and their name before it answers", async () => {

@@ -6,7 +6,10 @@ import { unpackStore } from "../../../src/docker/copies/unpack.ts";
 import { run } from "../../support/file-kinds.ts";
 import { testFolder } from "../../support/folder.ts";
 
-/** The volumes of two Engines, as that release left them. `e4` has the originals, and `e1` their standby copy. */
+/**
+ * The volumes of two Engines, as that release left them. `e4` has the originals, and `e1` their
+ * standby copy.
+ */
 const ARCHIVE = join(import.meta.dirname, "../../fixtures/volumes-8d65ee9.tgz");
 const STORE = "e1/waggle-copy-9015icnam6672iitvpslenrbs/store-1";
 

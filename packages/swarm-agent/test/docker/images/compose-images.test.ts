@@ -65,13 +65,17 @@ test("an image is not marked for a service of Docker's API, or if the Engine had
 
 const tag = image.replace(/@.*/, "");
 
-/** Prepares a task on an Engine that has the images `here`, oldest first. `given` is the image of the Compose file. */
+/**
+ * Prepares a task on an Engine that has the images `here`, oldest first. `given` is the image of
+ * the Compose file.
+ */
 async function prepareWith(policy: string, given: string, wanted: string, here: string[]) {
   const { controller, container, engine } = await setup(true);
-  for (const [at, name] of here.entries())
+  for (const [at, name] of here.entries()) {
     engine.routes.set(`GET /images/${name}/json`, (_, response) =>
       reply(response, 200, { Created: new Date(at) }),
     );
+  }
   const labels = { "waggle.pull-policy": policy, "com.docker.stack.image": given };
   const task = await controller({ image: wanted }, { service: { name: "shop_web", labels } });
   await task.prepare(step);

@@ -33,8 +33,9 @@ test("empty, compressed and other data are refused", async () => {
     Buffer.alloc(1024),
     gzipSync(await archiveOf()),
     Buffer.alloc(40_000, "text"),
-  ])
+  ]) {
     await expect(peek(Readable.from([data]))).rejects.toMatchObject({ code: "invalid-argument" });
+  }
 });
 
 test("the checksum covers names, owners, modes and content, but not times", async () => {

@@ -26,7 +26,10 @@ const moveId = "move1";
 const { signal } = new AbortController();
 const END = /^end$/;
 
-/** An Engine without containers, whose volumes are folders in `root`. Like the real one, it syncs none of them. */
+/**
+ * An Engine without containers, whose volumes are folders in `root`. Like the real one, it syncs
+ * none of them.
+ */
 async function setup() {
   const root = await realpath(await testFolder());
   const volumes = new Map<string, object>();
@@ -102,7 +105,8 @@ test.for(["the same labels", "other labels", "no volume"])(
         if (old !== undefined) await createOld();
         await quietly(() => stage(found === "other labels" ? { a: "b" } : {}));
       },
-      // A swap that was interrupted before it moved anything is first undone, and asks for another attempt.
+      // A swap that was interrupted before it moved anything is first undone, and asks for another
+      // attempt.
       work: () =>
         swap().catch((error: unknown) => {
           if (systemCodeOf(error) !== "unavailable") throw error;

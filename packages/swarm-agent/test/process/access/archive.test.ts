@@ -72,8 +72,9 @@ test("an archive is unpacked, and existing folders keep their mode", async () =>
   expect(await stat(join(inside, "old"))).toMatchObject({ mode: 0o100751, uid: process.getuid!() });
   expect(await readFile(join(inside, "new/deep", LONG_NAME), "utf8")).toBe("long");
   expect(await readlink(join(inside, "new/soft"))).toBe("/etc");
-  for (const path of [inside, join(inside, "sub")])
+  for (const path of [inside, join(inside, "sub")]) {
     expect((await stat(path)).mode & 0o777).toBe(0o700);
+  }
   expect(await readdir(outside)).toEqual(["file"]);
 });
 
@@ -137,8 +138,9 @@ test("a backslash in the name of the source is a normal character", async () => 
 describe.skipIf(process.platform !== "linux")("on Linux", () => {
   test("names that are not UTF-8 are refused, because several would become one", async () => {
     const { access, inside, outside } = await setup();
-    for (const name of ["caf\xe8", "caf\xe9"])
+    for (const name of ["caf\xe8", "caf\xe9"]) {
       await writeFile(Buffer.from(join(outside, name), "latin1"), name);
+    }
     await expect(contentsOfArchive(access.readArchive(outside))).rejects.toThrow("is not UTF-8");
     const archive = Readable.from([execFileSync("tar", ["-c", "-f", "-", "-C", outside, "."])]);
     await expect(access.writeArchive(inside, archive, AS_DOCKER_CP)).rejects.toThrow(

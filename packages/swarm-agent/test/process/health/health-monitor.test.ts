@@ -34,8 +34,9 @@ function setup(
     checksEarly,
     probe: async (signal) => {
       runs += 1;
-      if (result === "hangs")
+      if (result === "hangs") {
         await new Promise((resolve) => signal.addEventListener("abort", resolve));
+      }
       return { isHealthy: result === "well", output: result };
     },
     onChange: () => seen.push(monitor.status),

@@ -40,7 +40,10 @@ const updateRequest = record<Parameters<Writes["updateAttachment"]>[0]>({
   container: attachedContainerSchema,
 });
 
-/** The writes for network attachments. Nodes send them, so each is validated, even on the leader itself. All are idempotent. */
+/**
+ * The writes for network attachments. Nodes send them, so each is validated, even on the leader
+ * itself. All are idempotent.
+ */
 export const attachmentWrites: WriteMethods<Writes> = {
   createAttachment: {
     request: createRequest,
@@ -50,12 +53,14 @@ export const attachmentWrites: WriteMethods<Writes> = {
     run: ({ store, clock }, given) => {
       const request = readParameters(createRequest, "request", given);
       validateAliases(request.aliases);
-      if (request.aliases.length > CONTAINER_ALIASES_MAX)
+      if (request.aliases.length > CONTAINER_ALIASES_MAX) {
         throw invalid(`a container can have at most ${CONTAINER_ALIASES_MAX} aliases in a network`);
-      if (request.aliases.join("").length > ALIASES_LENGTH_MAX)
+      }
+      if (request.aliases.join("").length > ALIASES_LENGTH_MAX) {
         throw invalid(
           `the aliases of a container can have at most ${ALIASES_LENGTH_MAX} characters`,
         );
+      }
       return store.update((tx) => create(tx, request, clock?.now() ?? 0));
     },
   },
@@ -103,13 +108,14 @@ function create(tx: Transaction, request: AttachmentRequest, nowMs: number): Att
   const { attachments = [], addresses = [] } = node;
   const existing = attachments.find(({ id }) => id === request.id);
   if (existing !== undefined) return existing;
-  // Tasks, nodes and attachments are all members of networks, which agents know by id. With the id of a service, the
-  // container would get that service's connections.
+  // Tasks, nodes and attachments are all members of networks, which agents know by id. With the id
+  // of a service, the container would get that service's connections.
   const isUsed = (["task", "node", "service"] as const).some(
     (kind) => tx.get(kind, request.id) !== undefined,
   );
-  if (isUsed || tx.countBy("node", "attachment", request.id) > 0)
+  if (isUsed || tx.countBy("node", "attachment", request.id) > 0) {
     throw new ControlError("already-exists", `the id ${request.id} is in use`);
+  }
   const network = findNetwork(tx, request.network);
   if (network === undefined) return null;
   requireAttachable(node, network);
@@ -162,13 +168,17 @@ function requireAttachable(node: Node, network: Network): void {
   }
 }
 
-/** Returns the address that the user chose, in its usual spelling. It may be outside of the network's `range`. */
+/**
+ * Returns the address that the user chose, in its usual spelling. It may be outside of the
+ * network's `range`.
+ */
 function checkAddress(view: View, network: Network, text: string): string {
   const first = parseIpv4(text);
   const [subnet, engine] = [parseSubnet(network.subnet), parseSubnet(network.engineRange)];
   const where = `network ${network.spec.name} (${network.subnet})`;
-  if (first === undefined || !subnet || !engine || !contains(subnet, { first, size: 1 }))
+  if (first === undefined || !subnet || !engine || !contains(subnet, { first, size: 1 })) {
     throw invalid(`address ${text} is not in ${where}`);
+  }
   const address = formatIpv4(first);
   if (isReserved(first, subnet, engine)) {
     throw invalid(

@@ -26,7 +26,10 @@ import { encryptAllNetworks } from "./network-encryption.ts";
 
 type ClusterUpdate = Parameters<CoreWrites["updateCluster"]>[0];
 
-/** Returns the cluster object. @throws ControlError `not-found` if the swarm is not initialised yet. */
+/**
+ * Returns the cluster object.
+ * @throws ControlError `not-found` if the swarm is not initialised yet.
+ */
 export function requireCluster(view: View): Cluster {
   const cluster = clusterOf(view);
   if (cluster !== undefined) return cluster;
@@ -78,7 +81,9 @@ export const clusterWrites: WriteMethods<
   },
 };
 
-/** Updates the cluster object. Rotating a token replaces its secret; the old token becomes invalid. */
+/**
+ * Updates the cluster object. Rotating a token replaces its secret; the old token becomes invalid.
+ */
 function update(tx: Transaction, request: ClusterUpdate, context: ControlContext): void {
   requireSpecSeen(requireCluster(tx), request.version);
   const { spec, rotate } = request;
@@ -90,8 +95,9 @@ function update(tx: Transaction, request: ClusterUpdate, context: ControlContext
     worker: rotate.workerToken || isCompromised ? context.newId() : worker,
     manager: rotate.managerToken || isCompromised ? context.newId() : manager,
   };
-  if (spec.encryptNetworks === true && cluster.spec.encryptNetworks !== true)
+  if (spec.encryptNetworks === true && cluster.spec.encryptNetworks !== true) {
     encryptAllNetworks(tx);
+  }
   tx.update({ ...cluster, spec, joinSecrets });
 }
 
@@ -111,8 +117,9 @@ function withNewKeys(
       "There is no unlock key to rotate. Create one with `docker swarm update --autolock=true`.",
     );
   }
-  if (crypto === undefined)
+  if (crypto === undefined) {
     throw new ControlError("unimplemented", "this swarm has no certificates");
+  }
   const secured = requireCertificates(view, changesRoot ? "Rotating the root" : "Autolock");
   const cluster = changesRoot
     ? beginRotation(secured, rotate.root ?? { isCompromised: false }, crypto)

@@ -19,7 +19,10 @@ import { selectObjects } from "./select-objects.ts";
 
 type UpdateRequest = Parameters<CoreWrites["updateSecret" | "updateConfig"]>[0];
 
-/** Strips a secret's data, which API responses never contain. Only nodes with a task that uses it get the data. */
+/**
+ * Strips a secret's data, which API responses never contain. Only nodes with a task that uses it
+ * get the data.
+ */
 function withoutData(secret: Secret): Secret {
   return { ...secret, spec: { ...secret.spec, data: "" } };
 }
@@ -77,14 +80,17 @@ async function create<K extends FileKind>(
   const spec = readParameters(fileContentSchema, "spec", request);
   const id = newId();
   await store.update((tx) => {
-    if (tx.byName(kind, spec.name) !== undefined)
+    if (tx.byName(kind, spec.name) !== undefined) {
       throw new ControlError("already-exists", `${kind} ${spec.name} already exists`);
+    }
     tx.create<Secret | Config>({ kind, id, spec });
   });
   return requireObject(store.view(), kind, id);
 }
 
-/** Updates a secret or config. Only labels can change, because running tasks keep the old content. */
+/**
+ * Updates a secret or config. Only labels can change, because running tasks keep the old content.
+ */
 async function update<K extends FileKind>(
   { store, caller }: ControlContext,
   kind: K,

@@ -22,8 +22,9 @@ export function encryptAllNetworks(tx: Transaction): void {
     );
   }
   for (const network of [...tx.list("network")]) {
-    if (network.spec.encrypted !== true)
+    if (network.spec.encrypted !== true) {
       tx.update({ ...network, spec: { ...network.spec, encrypted: true } });
+    }
   }
 }
 

@@ -27,8 +27,9 @@ export function ipv6Fields(
     if (spec.ipv6Subnet !== undefined) throw invalid("a network with ipv6Subnet needs ipv6");
     return underlay;
   }
-  if (Number(spec.driver.options["com.docker.network.driver.mtu"]) < IPV6_MTU_MIN)
+  if (Number(spec.driver.options["com.docker.network.driver.mtu"]) < IPV6_MTU_MIN) {
     throw invalid(`a network with IPv6 needs an MTU of at least ${IPV6_MTU_MIN}`);
+  }
   if (spec.ipv6Subnet === undefined) return { ...underlay, ipv6Subnet: allocateSubnet(view, id) };
   const ipv6Subnet = formatIpv6Subnet(readSubnet(spec.ipv6Subnet, subnet));
   refuseOverlap(view, ipv6Subnet);
@@ -46,8 +47,9 @@ function allocateSubnet(view: View, networkId: string): string {
 function readSubnet(text: string, ipv4: Subnet): Ipv6Subnet {
   const subnet = parseIpv6Subnet(text);
   if (subnet === undefined) throw invalid(`ipam configuration: invalid subnet ${text}`);
-  if (!isUnicast(subnet))
+  if (!isUnicast(subnet)) {
     throw invalid(`ipam configuration: subnet ${text} must be a part of fc00::/7 or 2000::/3`);
+  }
   const prefixMax = 96 + ipv4.prefixLength;
   if (subnet.prefixLength >= IPV6_PREFIX_MIN && subnet.prefixLength <= prefixMax) return subnet;
   throw invalid(
@@ -55,7 +57,10 @@ function readSubnet(text: string, ipv4: Subnet): Ipv6Subnet {
   );
 }
 
-/** Whether all managers have IPv6 addresses, and no node could join a network between IPv4 addresses. */
+/**
+ * Whether all managers have IPv6 addresses, and no node could join a network between IPv4
+ * addresses.
+ */
 function areNodesIpv6(view: View): boolean {
   const managers = [...view.listBy("node", "role", "member")];
   return (

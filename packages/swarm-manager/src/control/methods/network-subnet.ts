@@ -15,7 +15,8 @@ type Overlap = NonNullable<ReturnType<typeof findHostRoute>>;
 
 /**
  * The subnet of a new network: the user's, or a free one of the pool.
- * @param addresses The number of addresses needed. If the pool's default subnet size is too small for them, a larger subnet is tried first.
+ * @param addresses The number of addresses needed. If the pool's default subnet size is too small
+ *   for them, a larger subnet is tried first.
  * @throws ControlError `invalid-argument`, `failed-precondition`
  */
 export function subnetFor(view: View, spec: NetworkSpec, addresses = 0): Subnet {
@@ -57,13 +58,17 @@ export function subnetWarnings(view: View, network: Network): readonly string[] 
   });
 }
 
-/** Allocates a subnet from the pool. Prefers subnets outside the nodes' wider routes, but falls back to one inside them: a route such as 10.0.0.0/8 to a VPN may cover the whole pool. */
+/**
+ * Allocates a subnet from the pool. Prefers subnets outside the nodes' wider routes, but falls back
+ * to one inside them: a route such as 10.0.0.0/8 to a VPN may cover the whole pool.
+ */
 function fromPool(view: View, addresses: number): Subnet {
   const pool = requireCluster(view).addressPool ?? DEFAULT_ADDRESS_POOL;
   let last: Overlap | undefined;
   const sizes = [pool.networkBits];
-  for (let bits = pool.networkBits; 2 ** (32 - bits) < addresses && bits > 0; bits--)
+  for (let bits = pool.networkBits; 2 ** (32 - bits) < addresses && bits > 0; bits--) {
     sizes.unshift(bits - 1);
+  }
   const attempts = [true, false].flatMap((avoidsWider) =>
     sizes.map((networkBits) => ({ avoidsWider, networkBits })),
   );
@@ -96,7 +101,10 @@ function findTaken(view: View, candidate: Subnet): Subnet | undefined {
   return { first: candidate.first - (candidate.first % size), size, prefixLength };
 }
 
-/** Finds an overlap that would break the network or a node: with a directly connected subnet, or with a host route that would take precedence. */
+/**
+ * Finds an overlap that would break the network or a node: with a directly connected subnet, or
+ * with a host route that would take precedence.
+ */
 function findConflict(view: View, subnet: string): Overlap | undefined {
   return (
     findHostRoute(view, { subnet, isDirect: true, isWider: true }) ??

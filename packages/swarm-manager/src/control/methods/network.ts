@@ -84,7 +84,10 @@ export const networkWrites: WriteMethods<Pick<CoreWrites, "createNetwork" | "rem
   },
 };
 
-/** Creates a network in the transaction. `spec` must be valid. For `addresses`, see {@link subnetFor}. */
+/**
+ * Creates a network in the transaction. `spec` must be valid. For `addresses`, see
+ * {@link subnetFor}.
+ */
 export function writeNewNetwork(
   tx: Transaction,
   id: string,
@@ -92,14 +95,19 @@ export function writeNewNetwork(
   addresses = 0,
 ): void {
   const ingress = spec.ingress ? findIngress(tx) : undefined;
-  if (ingress !== undefined)
+  if (ingress !== undefined) {
     throw new ControlError("already-exists", `ingress network (${ingress.id}) is already present`);
-  if (tx.byName("network", spec.name) !== undefined)
+  }
+  if (tx.byName("network", spec.name) !== undefined) {
     throw new ControlError("already-exists", `network with name ${spec.name} already exists`);
+  }
   createNetwork(tx, id, spec, addresses);
 }
 
-/** The ingress network, which carries traffic to published ports. Created when the first service needs it. */
+/**
+ * The ingress network, which carries traffic to published ports. Created when the first service
+ * needs it.
+ */
 export function requireIngress(tx: Transaction, newId: () => string): Network {
   const existing = findIngress(tx);
   if (existing !== undefined) return existing;
@@ -129,7 +137,10 @@ function createNetwork(tx: Transaction, id: string, spec: NetworkSpec, addresses
   });
 }
 
-/** Allocates a VXLAN id. The search does not start at the lowest: nodes may still use the id of a removed network, until its last tasks have stopped. */
+/**
+ * Allocates a VXLAN id. The search does not start at the lowest: nodes may still use the id of a
+ * removed network, until its last tasks have stopped.
+ */
 function allocateVxlanId(view: View, networkId: string): number {
   const count = VXLAN_ID_MAX - VXLAN_ID_MIN + 1;
   for (let at = parseInt(networkId.slice(-8), 36) % count; ; at = (at + 1) % count) {
@@ -140,22 +151,28 @@ function allocateVxlanId(view: View, networkId: string): number {
 }
 
 /**
- * Checks that a network can be removed. Tasks that will be stopped do not count, because `docker stack rm` removes networks directly after their services.
+ * Checks that a network can be removed. Tasks that will be stopped do not count, because
+ * `docker stack rm` removes networks directly after their services.
  * @throws ControlError `failed-precondition` while the network is in use.
  */
 export function requireNetworkUnused(view: View, { id, spec }: Network): void {
-  for (const service of view.listBy("service", "network", id))
+  for (const service of view.listBy("service", "network", id)) {
     throw precondition(
       spec.ingress
         ? `ingress network cannot be removed because service ${service.id} depends on it`
         : `network ${id} is in use by service ${service.id}`,
     );
-  for (const task of view.listBy("task", "network", id))
+  }
+  for (const task of view.listBy("task", "network", id)) {
     if (isUsing(view, task)) throw precondition(`network ${id} is in use by task ${task.id}`);
+  }
   refuseAttached(view, id);
 }
 
-/** Whether the task keeps its network in use. Tasks of a removed service do not count: the orchestrator stops them soon. */
+/**
+ * Whether the task keeps its network in use. Tasks of a removed service do not count: the
+ * orchestrator stops them soon.
+ */
 function isUsing(view: View, task: Task): boolean {
   return isLive(task) && !hasEnded(task) && view.get("service", task.serviceId) !== undefined;
 }

@@ -43,9 +43,9 @@ export const nodeReads: ReadMethods<Pick<CoreReads, "listNodes" | "countNodes" |
 };
 
 /**
- * The writes for nodes. A new role is only recorded here. The role reconciler carries out a demotion, and the node itself a promotion.
- * When a node is removed, the planners replace
- * its tasks and mark them as orphaned.
+ * The writes for nodes. A new role is only recorded here. The role reconciler carries out a
+ * demotion, and the node itself a promotion. When a node is removed, the planners replace its tasks
+ * and mark them as orphaned.
  */
 export const nodeWrites: WriteMethods<Pick<CoreWrites, "updateNode" | "removeNode">> = {
   updateNode: {

@@ -3,9 +3,14 @@ import type { Page } from "../api.ts";
 
 /** All objects that may match one filter. */
 export interface Candidates<T> {
-  /** Their number. 0 if it is unknown before they are read: prefixes of ids and names, which usually match few. */
+  /**
+   * Their number. 0 if it is unknown before they are read: prefixes of ids and names, which usually
+   * match few.
+   */
   readonly size: number;
-  /** Lists that are sorted by id and have no object in common. They may leave out ids up to `after`. */
+  /**
+   * Lists that are sorted by id and have no object in common. They may leave out ids up to `after`.
+   */
   readonly lists: (after: string) => readonly Iterable<T>[];
 }
 
@@ -16,7 +21,10 @@ export interface ListRequest<T> extends Page {
   readonly matches: (object: T) => boolean;
 }
 
-/** Lists objects by scanning the candidates of the most selective filter. The result is sorted by id only if a page is requested. */
+/**
+ * Lists objects by scanning the candidates of the most selective filter. The result is sorted by id
+ * only if a page is requested.
+ */
 export function readList<K extends ObjectKind>(
   view: View,
   kind: K,

@@ -38,8 +38,9 @@ const rebalanceSchema = record<Rebalance>({
 });
 
 /**
- * Finds tasks that would be better placed elsewhere, and marks them. The updater then replaces them like outdated ones,
- * with the update settings of the service. The scheduler chooses the nodes of the new tasks.
+ * Finds tasks that would be better placed elsewhere, and marks them. The updater then replaces them
+ * like outdated ones, with the update settings of the service. The scheduler chooses the nodes of
+ * the new tasks.
  */
 export const rebalanceWrites: WriteMethods<Pick<CoreWrites, "rebalanceService">> = {
   rebalanceService: {
@@ -58,8 +59,9 @@ export const rebalanceWrites: WriteMethods<Pick<CoreWrites, "rebalanceService">>
       }
       requireObject(context.store.view(), "service", id);
       const found = await plan(context, [id], MOVES_PER_REBALANCE_MAX);
-      if (found.moves.length > 0)
+      if (found.moves.length > 0) {
         await context.store.update((tx) => markTasks(tx, id, found.moves));
+      }
       return toRebalance(found);
     },
   },
@@ -69,7 +71,10 @@ interface PlannedRebalance extends Omit<Rebalance, "moves"> {
   readonly moves: readonly TaskMove[];
 }
 
-/** Plans the moves of these services, or of all. Each service takes the moves of earlier ones into account. */
+/**
+ * Plans the moves of these services, or of all. Each service takes the moves of earlier ones into
+ * account.
+ */
 async function plan(
   { store, clock }: ControlContext,
   serviceIds: readonly string[],
@@ -106,8 +111,9 @@ function skipReason(view: View, { id, spec, updateStatus }: Service): string | u
   if (spec.mode.type === "global") return "it has one task on each node";
   if (spec.mode.type !== "replicated") return "it is a job";
   const phase = phaseOf(updateStatus);
-  if (phase === "paused")
+  if (phase === "paused") {
     return "its last update is paused: continue with `docker service update`, or roll it back";
+  }
   if (phase !== "idle") return "it is being updated";
   for (const task of view.tasksOfService(id)) {
     if (!isLive(task)) continue;
@@ -118,7 +124,10 @@ function skipReason(view: View, { id, spec, updateStatus }: Service): string | u
   return undefined;
 }
 
-/** Marks the tasks to move. The plan may be some milliseconds old, so tasks that changed since are left out. */
+/**
+ * Marks the tasks to move. The plan may be some milliseconds old, so tasks that changed since are
+ * left out.
+ */
 function markTasks(tx: Transaction, serviceId: string, moves: readonly TaskMove[]): void {
   const service = requireObject(tx, "service", serviceId);
   const reason = skipReason(tx, service);
@@ -153,8 +162,8 @@ function toRebalance({ moves, ...rest }: PlannedRebalance): Rebalance {
 }
 
 /**
- * Reads the resources that tasks use on each node, in batches. `pause` is awaited between them, so that the event loop
- * stays free. The result is that of the moment at which the promise resolves.
+ * Reads the resources that tasks use on each node, in batches. `pause` is awaited between them, so
+ * that the event loop stays free. The result is that of the moment at which the promise resolves.
  */
 export async function readUsage(
   store: Pick<SwarmStore, "view" | "subscribe">,
@@ -167,8 +176,9 @@ export async function readUsage(
   let isRestored = false as boolean;
   const unsubscribe = store.subscribe(({ changes, restored }) => {
     isRestored ||= restored;
-    for (const { object } of changes)
+    for (const { object } of changes) {
       if (object.kind === "node" || object.kind === "task") since.add(object.kind, object.id);
+    }
   });
   try {
     const scan = new ObjectScan(["node", "task"]);

@@ -32,7 +32,10 @@ export function selectObjects<K extends SelectableKind>(
   return readList(view, kind, { candidates, matches, after, limit }).sort(byId);
 }
 
-/** Returns a prefix matcher that stays fast with many prefixes. Without a filter, it matches everything. */
+/**
+ * Returns a prefix matcher that stays fast with many prefixes. Without a filter, it matches
+ * everything.
+ */
 export function startsWithAny(prefixes: readonly string[] | undefined): (text: string) => boolean {
   if (prefixes === undefined) return () => true;
   const all = new Set(prefixes);

@@ -18,7 +18,10 @@ export function serviceWarnings(view: View, spec: ServiceSpec): readonly string[
   ];
 }
 
-/** Warnings about what will not work for a service, because nodes of the swarm have no overlay networks. */
+/**
+ * Warnings about what will not work for a service, because nodes of the swarm have no overlay
+ * networks.
+ */
 function networkWarnings(view: View, spec: ServiceSpec): readonly string[] {
   if (view.countBy("node", "mode", "relay") === 0) return [];
   const lowPorts = (spec.endpoint?.ports ?? [])
@@ -43,10 +46,11 @@ function warningsOfNetworks(view: View, spec: ServiceSpec): readonly string[] {
     ];
   }
   const start = `${name} will run on nodes without overlay networks`;
-  if (view.countBy("node", "mode", "overlay") > 0)
+  if (view.countBy("node", "mode", "overlay") > 0) {
     return [
       `${start}. Tasks on nodes with overlay networks reach it only through published ports.`,
     ];
+  }
   const usesVariables =
     targetPortsOf(task, endpoint, readRouteLabels(labels).routes).length > 0 ||
     task.container.env.some((entry) => /^\w+_(?:ADDRESS|HOST|URL)=/.test(entry));

@@ -41,7 +41,9 @@ import { withAnyKey } from "./read-list.ts";
 import { selectObjects } from "./select-objects.ts";
 import { serviceWarnings } from "./service-warnings.ts";
 
-/** The state version that added `isSpecRepeated`. Managers of earlier releases would not clear it. */
+/**
+ * The state version that added `isSpecRepeated`. Managers of earlier releases would not clear it.
+ */
 const REPEATED_SPEC_STATE_VERSION = 7;
 
 interface ServiceUpdate {
@@ -70,7 +72,10 @@ export const serviceReads: ReadMethods<
   getServiceWarnings: (view, id) => serviceWarnings(view, requireObject(view, "service", id).spec),
 };
 
-/** The writes for services. Checks that depend on the state run in the transaction, so that the state cannot change in between. */
+/**
+ * The writes for services. Checks that depend on the state run in the transaction, so that the
+ * state cannot change in between.
+ */
 export const serviceWrites: WriteMethods<
   Pick<CoreWrites, "createService" | "updateService" | "removeService">
 > = {
@@ -111,7 +116,10 @@ export const serviceWrites: WriteMethods<
   },
 };
 
-/** Checks and normalises a spec, so that equal specs compare equal. @throws ControlError `invalid-argument` */
+/**
+ * Checks and normalises a spec, so that equal specs compare equal.
+ * @throws ControlError `invalid-argument`
+ */
 export function validSpec(spec: ServiceSpec): ServiceSpec {
   validateService(spec);
   return readParameters(serviceSpecSchema, "spec", spec);
@@ -152,7 +160,10 @@ export function writeNewService(
   });
 }
 
-/** Validates the stop signal and grace period. Earlier releases accepted any value, so a service with an invalid one can still be changed in other ways. */
+/**
+ * Validates the stop signal and grace period. Earlier releases accepted any value, so a service
+ * with an invalid one can still be changed in other ways.
+ */
 function validateStopping(
   { stopSignal, stopGracePeriodMs }: ContainerSpec,
   before: ContainerSpec | undefined,
@@ -214,10 +225,11 @@ export function writeServiceUpdate(
 }
 
 /**
- * What a later rollback restores: the current spec, as in Docker, with two exceptions. An update without any change, such
- * as one that continues a paused update, does not replace the previous spec. And while tasks are being replaced, a change
- * of something else, such as the number of replicas, does not replace the previous task spec. So if the update fails, the
- * rollback leads back to the tasks before it.
+ * What a later rollback restores: the current spec, as in Docker, with two exceptions. An update
+ * without any change, such as one that continues a paused update, does not replace the previous
+ * spec. And while tasks are being replaced, a change of something else, such as the number of
+ * replicas, does not replace the previous task spec. So if the update fails, the rollback leads
+ * back to the tasks before it.
  */
 function previousOf(
   service: Service,
@@ -225,11 +237,13 @@ function previousOf(
   sameTasks: boolean,
 ): Pick<Service, "previousSpec" | "previousSpecVersion"> {
   const { previousSpec, previousSpecVersion, specVersion, updateStatus } = service;
-  if (previousSpec !== undefined && deepEqual(spec, service.spec))
+  if (previousSpec !== undefined && deepEqual(spec, service.spec)) {
     return { previousSpec, previousSpecVersion };
+  }
   const { state } = updateStatus ?? {};
   const isUpdating = state === "updating" || state === "paused";
-  // If the route checks have changed, keep the previous labels too: the previous tasks may not pass the new checks.
+  // If the route checks have changed, keep the previous labels too: the previous tasks may not pass
+  // the new checks.
   const { labels } = previousSpec && !hasSameChecks(spec, previousSpec) ? previousSpec : spec;
   return sameTasks && isUpdating && previousSpec !== undefined
     ? { previousSpec: { ...spec, labels, task: previousSpec.task }, previousSpecVersion }
@@ -242,7 +256,10 @@ function requirePreviousSpec({ id, previousSpec }: Service): ServiceSpec {
   throw precondition(`service ${id} does not have a previous spec`);
 }
 
-/** The status of a rollback that has just started. With it, the updater uses the settings for rollbacks. */
+/**
+ * The status of a rollback that has just started. With it, the updater uses the settings for
+ * rollbacks.
+ */
 function rollbackStarted(nowMs: number): UpdateStatus {
   return {
     state: "rollback-started",

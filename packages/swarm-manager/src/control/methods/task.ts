@@ -26,8 +26,9 @@ export const taskReads: ReadMethods<Pick<CoreReads, "listTasks" | "getTask">> = 
       after === "" &&
       limit === undefined &&
       smallestCandidateSet(view, "task", candidates).size > TASKS_PER_LIST_SLICE_MAX;
-    if (isLong && clock !== undefined)
+    if (isLong && clock !== undefined) {
       return enqueueListRead(store, () => readInSlices(store, clock, selection));
+    }
     const matches = createMatcher(view, selection);
     return readList(view, "task", { candidates, matches, after, limit });
   },
@@ -36,14 +37,20 @@ export const taskReads: ReadMethods<Pick<CoreReads, "listTasks" | "getTask">> = 
 
 const listQueues = new WeakMap<SwarmStore, ReturnType<typeof oneAtATime>>();
 
-/** Serializes the reads of long lists, so that they need only one fork of the state and leave the others to `explain` and plans. */
+/**
+ * Serializes the reads of long lists, so that they need only one fork of the state and leave the
+ * others to `explain` and plans.
+ */
 function enqueueListRead(store: SwarmStore, read: () => Promise<Task[]>): Promise<Task[]> {
   const enqueue = listQueues.get(store) ?? oneAtATime();
   listQueues.set(store, enqueue);
   return enqueue(read);
 }
 
-/** Reads a long list in time slices from a fork, which gives a consistent snapshot. If no fork is free, reads it without yielding. */
+/**
+ * Reads a long list in time slices from a fork, which gives a consistent snapshot. If no fork is
+ * free, reads it without yielding.
+ */
 async function readInSlices(
   store: SwarmStore,
   clock: Clock,
@@ -55,12 +62,16 @@ async function readInSlices(
     const matches = createMatcher(view, selection);
     const found: Task[] = [];
     let count = 0;
-    for (const list of smallestCandidateSet(view, "task", candidatesOf(view, selection)).lists(""))
+    for (const list of smallestCandidateSet(view, "task", candidatesOf(view, selection)).lists(
+      "",
+    )) {
       for (const task of list) {
         if (matches(task)) found.push(task);
-        if (fork !== undefined && ++count % TASKS_PER_LIST_SLICE_MAX === 0)
+        if (fork !== undefined && ++count % TASKS_PER_LIST_SLICE_MAX === 0) {
           await yieldToEventLoop(clock);
+        }
       }
+    }
     return found;
   } finally {
     fork?.close();

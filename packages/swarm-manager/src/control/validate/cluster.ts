@@ -17,7 +17,10 @@ import {
 export interface NewClusterSettings {
   /** Default: `defaultClusterSpec()` of swarm-state. */
   readonly spec?: ClusterSpec | undefined;
-  /** The subnets that new networks get. Cannot be changed later. Default: `DEFAULT_ADDRESS_POOL` of swarm-state. */
+  /**
+   * The subnets that new networks get. Cannot be changed later. Default: `DEFAULT_ADDRESS_POOL` of
+   * swarm-state.
+   */
   readonly addressPool?: AddressPool | undefined;
   /** UDP port of the overlay networks. Cannot be changed later. Default 4789. */
   readonly dataPathPort?: number | undefined;
@@ -50,8 +53,9 @@ function validateAddressPool({ subnets, networkBits }: AddressPool): void {
       throw invalid(`invalid address pool ${text}: expected an IPv4 subnet such as 10.20.0.0/16`);
     }
     const reserved = reservedRangeIn(subnet);
-    if (reserved !== undefined)
+    if (reserved !== undefined) {
       throw invalid(`address pool ${text} has ${reserved}: choose another pool`);
+    }
     if (subnet.prefixLength > networkBits) {
       throw invalid(`address pool ${text} is smaller than one subnet of ${networkBits} bits`);
     }
@@ -64,8 +68,9 @@ function validateAddressPool({ subnets, networkBits }: AddressPool): void {
 
 /** Validates a cluster spec. @throws ControlError `invalid-argument` */
 export function validateCluster(spec: ClusterSpec): void {
-  if (spec.name !== DEFAULT_CLUSTER_NAME)
+  if (spec.name !== DEFAULT_CLUSTER_NAME) {
     throw invalid("modification of cluster name is not allowed");
+  }
   if (!Number.isSafeInteger(spec.taskHistoryLimit)) {
     throw invalid("the task history limit must be a whole number");
   }
@@ -89,24 +94,28 @@ export function validateCluster(spec: ClusterSpec): void {
   if (!isNodeWait(spec.nodeRestartMs)) {
     throw invalid("the time that a node gets for a restart must be 1 s to 1 h");
   }
-  if ((spec.expectBackupMs ?? 1) <= 0)
+  if ((spec.expectBackupMs ?? 1) <= 0) {
     throw invalid("the interval of expected backups must be above 0");
+  }
   validateTrustedSubnets(spec.trustedProxies?.subnets ?? []);
 }
 
 function validateTrustedSubnets(subnets: readonly string[]): void {
-  if (subnets.length > TRUSTED_SUBNETS_MAX)
+  if (subnets.length > TRUSTED_SUBNETS_MAX) {
     throw invalid(`a swarm can trust ${TRUSTED_SUBNETS_MAX} subnets. Nothing was changed.`);
+  }
   for (const subnet of subnets) {
     const [, address = "", bits = "1"] = /^([\d.:a-f]+)(?:\/(\d{1,3}))?$/i.exec(subnet) ?? [];
-    if (isIP(address) === 0 || Number(bits) > (isIP(address) === 4 ? 32 : 128))
+    if (isIP(address) === 0 || Number(bits) > (isIP(address) === 4 ? 32 : 128)) {
       throw invalid(
         `a trusted proxy must be an IP address or a subnet, such as 10.0.0.0/24, not ${JSON.stringify(subnet)}. Nothing was changed.`,
       );
-    if (Number(bits) === 0)
+    }
+    if (Number(bits) === 0) {
       throw invalid(
         `with ${subnet}, every client could choose its own address. Nothing was changed. Name the addresses of your load balancer.`,
       );
+    }
   }
 }
 

@@ -6,7 +6,10 @@ import { isImageReference, validateDuration } from "./values.ts";
 
 const TMPFS_OPTION = /^(?:(?:no)?(?:exec|suid|dev|atime)|(?:uid|gid|nr_inodes)=\d+)$/;
 
-/** Checks a container spec on its own. @throws ControlError `invalid-argument` with Docker's text. */
+/**
+ * Checks a container spec on its own.
+ * @throws ControlError `invalid-argument` with Docker's text.
+ */
 export function validateContainer(container: ContainerSpec): void {
   const { image, env, stopGracePeriodMs, mounts = [], healthCheck } = container;
   if (image === "") {
@@ -49,10 +52,12 @@ function validateMounts(mounts: readonly Mount[]): void {
 }
 
 function validateDevice({ source, target, permissions }: Device): void {
-  if (!source.startsWith("/") || !(target || source).startsWith("/"))
+  if (!source.startsWith("/") || !(target || source).startsWith("/")) {
     throw invalid(`ContainerSpec: the paths of device ${JSON.stringify(source)} must be absolute`);
-  if (!/^[rwm]{0,3}$/.test(permissions))
+  }
+  if (!/^[rwm]{0,3}$/.test(permissions)) {
     throw invalid(`ContainerSpec: the permissions of device ${source} must be some of r, w and m`);
+  }
 }
 
 function validateBundles(container: ContainerSpec): void {

@@ -16,8 +16,9 @@ export function validateNetwork(spec: NetworkSpec): void {
   validateName(spec.name);
   if (spec.ingress && spec.attachable) throw invalid("ingress network cannot be attachable");
   if (spec.ingress && spec.internal) throw invalid("ingress network cannot be internal");
-  if ("encrypted" in spec.driver.options && spec.encrypted !== true)
+  if ("encrypted" in spec.driver.options && spec.encrypted !== true) {
     throw invalid("the driver option encrypted needs the field encrypted");
+  }
   if (spec.addressing !== undefined) validateAddressing(spec.addressing);
   validateMtu(spec.driver.options["com.docker.network.driver.mtu"]);
 }
@@ -44,8 +45,9 @@ function validateAddressing({
     );
   }
   const reserved = reservedRangeIn(subnet);
-  if (reserved !== undefined)
+  if (reserved !== undefined) {
     throw invalid(`ipam configuration: subnet ${text} has ${reserved}: choose another subnet`);
+  }
   if (rangeText !== undefined) {
     const range = parseSubnet(rangeText);
     if (range === undefined || !contains(subnet, range)) {

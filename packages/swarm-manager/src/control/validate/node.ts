@@ -40,7 +40,8 @@ export function validateDemotion(
 }
 
 /**
- * Checks that a node can become a manager. Only a certificate proves which node gets the swarm's keys.
+ * Checks that a node can become a manager. Only a certificate proves which node gets the swarm's
+ * keys.
  * @throws ControlError `failed-precondition`
  */
 export function validatePromotion(view: View, node: Node): void {
@@ -53,8 +54,8 @@ export function validatePromotion(view: View, node: Node): void {
 }
 
 /**
- * Checks that a node can be removed from the swarm. A machine whose join as a manager was interrupted has the role, but
- * is not a member of the Raft group.
+ * Checks that a node can be removed from the swarm. A machine whose join as a manager was
+ * interrupted has the role, but is not a member of the Raft group.
  * @throws ControlError `failed-precondition`
  */
 export function validateNodeRemoval(
@@ -74,7 +75,10 @@ export function validateNodeRemoval(
   }
 }
 
-/** Checks that no volume loses its node, or its last copy. @throws ControlError `failed-precondition` */
+/**
+ * Checks that no volume loses its node, or its last copy.
+ * @throws ControlError `failed-precondition`
+ */
 export function requireNoVolumes(view: Transaction, node: Node): void {
   const lastCopies = [...view.listBy("volume", "standby", node.id)].filter(
     (volume) => usableCopyOf(view, volume)?.nodeId === node.id && isNodeLost(view, volume.nodeId),

@@ -45,8 +45,9 @@ function validateMode({ mode, update, rollback, task }: ServiceSpec): void {
   }
   if (update !== undefined) throw invalid("Jobs may not have an update config");
   if (rollback !== undefined) throw invalid("Jobs may not have a rollback config");
-  if (task.restart.condition === "any")
+  if (task.restart.condition === "any") {
     throw invalid('Jobs may not have the restart condition "any": use "on-failure" or "none"');
+  }
 }
 
 function validateCount(name: string, count: number): void {
@@ -73,10 +74,12 @@ function validateClientAddress({ labels, endpoint }: ServiceSpec): void {
   const refusal = (problem: string): Error =>
     invalid(`the label ${CLIENT_ADDRESS_LABEL} ${problem}`);
   if (value !== "keep") throw refusal("must have the value keep");
-  if (endpoint?.ports.some(({ publishMode }) => publishMode === "ingress") !== true)
+  if (endpoint?.ports.some(({ publishMode }) => publishMode === "ingress") !== true) {
     throw refusal(
       "needs a port that is published in mode ingress: publish one, or remove the label",
     );
-  if (labels[PROXY_PROTOCOL_LABEL] !== undefined)
+  }
+  if (labels[PROXY_PROTOCOL_LABEL] !== undefined) {
     throw refusal(`cannot be combined with ${PROXY_PROTOCOL_LABEL}: remove one of them`);
+  }
 }

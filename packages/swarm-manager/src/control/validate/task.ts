@@ -50,7 +50,9 @@ function validateGeneric(resources: readonly GenericResource[] = []): void {
   }
 }
 
-/** Formats a number like Go's %g, for Docker's error text: exponents below 0.0001, with two digits. */
+/**
+ * Formats a number like Go's %g, for Docker's error text: exponents below 0.0001, with two digits.
+ */
 function formatLikeGo(value: number): string {
   if (value === 0 || Math.abs(value) >= 1e-4) return String(value);
   return value.toExponential().replace(/e-(\d)$/, "e-0$1");

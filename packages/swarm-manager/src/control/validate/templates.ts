@@ -3,7 +3,8 @@ import type { FileContent, ServiceSpec } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
 
 /**
- * Checks the new templates of a spec, and lists them in the result. Strings that are already in `before` stay templates or plain text, as they were.
+ * Checks the new templates of a spec, and lists them in the result. Strings that are already in
+ * `before` stay templates or plain text, as they were.
  * @throws ControlError `invalid-argument`
  */
 export function withValidTemplates(
@@ -13,7 +14,10 @@ export function withValidTemplates(
   return withTemplateErrors("ContainerSpec", () => withTemplates(spec, before));
 }
 
-/** Warns about strings with double braces that are not valid templates. They stay plain text, but may be typos, so the warning gives the reason. */
+/**
+ * Warns about strings with double braces that are not valid templates. They stay plain text, but
+ * may be typos, so the warning gives the reason.
+ */
 export function templateWarnings(spec: ServiceSpec): readonly string[] {
   const [first, ...others] = bracesAsText(spec);
   if (first === undefined) return [];

@@ -28,7 +28,8 @@ const reference = new RegExp(
 );
 
 /**
- * Checks the name of a service or network: a DNS label, as Docker defines it. @throws ControlError `invalid-argument`
+ * Checks the name of a service or network: a DNS label, as Docker defines it.
+ * @throws ControlError `invalid-argument`
  */
 export function validateName(name: string): void {
   if (name.length > NAME_LENGTH_MAX) {
@@ -50,21 +51,30 @@ export function validateAliases(aliases: readonly string[]): void {
   throw invalid(`alias ${JSON.stringify(wrong)} is not a valid DNS name`);
 }
 
-/** @throws ControlError `invalid-argument` if the duration is negative or longer than a hundred years. */
+/**
+ * @throws ControlError `invalid-argument` if the duration is negative or longer than a hundred
+ *   years.
+ */
 export function validateDuration(name: string, durationMs: number): void {
   if (durationMs < 0) throw invalid(`TaskSpec: ${name} cannot be negative`);
   if (durationMs > DURATION_MS_MAX) throw invalid(`TaskSpec: ${name} is too long`);
 }
 
-/** @throws ControlError `invalid-argument` if nodes would kill the task earlier than the spec says. */
+/**
+ * @throws ControlError `invalid-argument` if nodes would kill the task earlier than the spec says.
+ */
 export function validateGracePeriod(durationMs: number): void {
-  if (durationMs > STOP_GRACE_PERIOD_MS_MAX)
+  if (durationMs > STOP_GRACE_PERIOD_MS_MAX) {
     throw invalid(
       "TaskSpec: stop-grace-period is longer than the limit of one day: use at most 24h",
     );
+  }
 }
 
-/** Refuses a stop signal that no node can send. Empty means the default. @throws ControlError `invalid-argument` */
+/**
+ * Refuses a stop signal that no node can send. Empty means the default.
+ * @throws ControlError `invalid-argument`
+ */
 export function validateStopSignal(signal: string): void {
   if (signal === "" || isSignal(signal)) return;
   throw invalid(
@@ -81,7 +91,10 @@ function isSignal(signal: string): boolean {
   return name === "RTMIN" || name === "RTMAX" || SIGNAL_NAMES.has(name);
 }
 
-/** Whether `text` is an image reference of the OCI distribution specification: `[host[:port]/]path[:tag][@digest]`. */
+/**
+ * Whether `text` is an image reference of the OCI distribution specification:
+ * `[host[:port]/]path[:tag][@digest]`.
+ */
 export function isImageReference(text: string): boolean {
   if (text === PROCESS_IMAGE) return true;
   if (text.length > IMAGE_REFERENCE_LENGTH_MAX) return false;

@@ -2,7 +2,10 @@ import { type ServiceSpec, STACK_LABEL, type Task } from "@waggle/swarm-state";
 import { followsCompose } from "@waggle/swarm-state/internal";
 import { isDnsName } from "../../addressing/dns-name.ts";
 
-/** The name that Compose gives the container of a replica, such as `shop-web-2`. Empty if there is none. */
+/**
+ * The name that Compose gives the container of a replica, such as `shop-web-2`. Empty if there is
+ * none.
+ */
 export function composeNameOf(service: Task["service"], slot: number): string {
   const project = service.labels[STACK_LABEL];
   const isNamed = followsCompose(service) && slot > 0 && service.name.startsWith(`${project}_`);
@@ -10,8 +13,9 @@ export function composeNameOf(service: Task["service"], slot: number): string {
 }
 
 /**
- * If a service of a Compose project has one replica, the names of that container are names of the service too. They then lead to
- * its virtual IP, so that a client that keeps the address, such as nginx, still reaches the next task.
+ * If a service of a Compose project has one replica, the names of that container are names of the
+ * service too. They then lead to its virtual IP, so that a client that keeps the address, such as
+ * nginx, still reaches the next task.
  */
 export function namesOfOnlyReplica(spec: ServiceSpec): readonly string[] {
   const { mode, task } = spec;

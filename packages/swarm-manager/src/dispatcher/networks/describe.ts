@@ -31,17 +31,22 @@ import { relayNetworksOfNode } from "./relay-networks.ts";
 import { siblingFieldsOf } from "./siblings.ts";
 
 /**
- * What agents get for a network: the network itself, its members and its services. Deeply frozen, so that it is encoded
- * once.
+ * What agents get for a network: the network itself, its members and its services. Deeply frozen,
+ * so that it is encoded once.
  */
 export type NetworkItem = Network | NetworkMember | NetworkService | Site;
 
-/** The id of a pseudo-network through which sites (the virtual hosts of routes) are distributed. Every node that serves routes follows it. */
+/**
+ * The id of a pseudo-network through which sites (the virtual hosts of routes) are distributed.
+ * Every node that serves routes follows it.
+ */
 export const SITES = "sites";
 
 const NONE: readonly never[] = Object.freeze([]);
 
-/** Converts a node, service or network to what agents get for it. Undefined if it is in no network. */
+/**
+ * Converts a node, service or network to what agents get for it. Undefined if it is in no network.
+ */
 export function describeObject(
   view: View,
   object: SwarmObject | undefined,
@@ -58,11 +63,15 @@ export function describeObject(
   }
 }
 
-/** Converts a task to a network member. Undefined if the task is in no network or has ended, or if its node has no known address. */
+/**
+ * Converts a task to a network member. Undefined if the task is in no network or has ended, or if
+ * its node has no known address.
+ */
 export function describeTask(view: View, task: Task): NetworkMember | undefined {
   const { addresses = NONE, relayNetworkIds, targetPorts } = task;
-  if ((addresses.length === 0 && relayNetworkIds === undefined) || !holdsAddresses(task))
+  if ((addresses.length === 0 && relayNetworkIds === undefined) || !holdsAddresses(task)) {
     return undefined;
+  }
   const node = view.get("node", task.nodeId);
   if (node?.description === undefined) return undefined;
   const isWanted = task.desiredState === "running" && node.status.state !== "down";
@@ -92,14 +101,18 @@ export function describeTask(view: View, task: Task): NetworkMember | undefined 
   });
 }
 
-/** Converts a node to a network member. Undefined if the node is in no network, or has no known address of its own. */
+/**
+ * Converts a node to a network member. Undefined if the node is in no network, or has no known
+ * address of its own.
+ */
 function describeNode(view: View, node: Node): NetworkMember | undefined {
   const { description } = node;
   const relayNetworkIds = Object.freeze(relayNetworksOfNode(view, node));
   // A node that has lost its overlay networks may still have addresses.
   const addresses = relayNetworkIds.length > 0 ? NONE : (node.addresses ?? NONE);
-  if (addresses.length + relayNetworkIds.length === 0 || description === undefined)
+  if (addresses.length + relayNetworkIds.length === 0 || description === undefined) {
     return undefined;
+  }
   return Object.freeze({
     kind: "member",
     id: node.id,
@@ -147,7 +160,10 @@ function relayPortOf({ engine: { relay } }: NodeDescription): Pick<NetworkMember
   return relay === undefined || relay.port === 0 ? {} : { relayPort: relay.port };
 }
 
-/** Returns the WireGuard key of a member's node. Only members of encrypted networks carry the key, so that replacing it changes nothing in other networks. */
+/**
+ * Returns the WireGuard key of a member's node. Only members of encrypted networks carry the key,
+ * so that replacing it changes nothing in other networks.
+ */
 function hostKeyOf(
   view: View,
   { description }: Node,
@@ -160,8 +176,9 @@ function hostKeyOf(
 }
 
 /**
- * Converts a service to a network item. Undefined if the service is in no network. The ingress network is the one where the service has an address although
- * its spec does not name the network. There the service has published ports but no DNS name.
+ * Converts a service to a network item. Undefined if the service is in no network. The ingress
+ * network is the one where the service has an address although its spec does not name the network.
+ * There the service has published ports but no DNS name.
  */
 function describeService(view: View, { id, spec, endpoint }: Service): NetworkService | undefined {
   const namesIn = new Map<string, readonly string[]>();
@@ -173,8 +190,9 @@ function describeService(view: View, { id, spec, endpoint }: Service): NetworkSe
     ]);
   }
   const virtualAddresses = endpoint?.virtualAddresses ?? [];
-  for (const { networkId } of virtualAddresses)
+  for (const { networkId } of virtualAddresses) {
     if (!namesIn.has(networkId)) namesIn.set(networkId, []);
+  }
   if (namesIn.size === 0) return undefined;
 
   const addressIn = new Map(virtualAddresses.map((each) => [each.networkId, each.address]));
@@ -232,12 +250,16 @@ export function reduceTo(item: NetworkItem, networkIds: ReadonlySet<string>): Ne
   });
 }
 
-/** Caches expanded host names. A template can be slow, and each change of a node describes all of its tasks again. */
+/**
+ * Caches expanded host names. A template can be slow, and each change of a node describes all of
+ * its tasks again.
+ */
 const hostnames = new WeakMap<Task, string>();
 
 /** What the DNS servers of the nodes must know of a task, besides its name. */
 export function dnsOf(task: Task, node: Node): Pick<NetworkMember, "aliases" | "resolvers"> {
-  // Only the replica's current task gets its DNS names. Its replacement and one-off commands have the same host name.
+  // Only the replica's current task gets its DNS names. Its replacement and one-off commands have
+  // the same host name.
   const isCurrent = task.desiredState === "running" && node.status.state !== "down";
   const shortId = task.status.container?.containerId.slice(0, 12) ?? "";
   const ofReplica = [hostnameOfTask(task, node), composeNameOf(task.service, task.slot)];

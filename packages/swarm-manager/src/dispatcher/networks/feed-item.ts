@@ -1,8 +1,8 @@
 import { type NetworkItem, networksOf, reduceTo } from "./describe.ts";
 
 /**
- * An item of one or more networks. A node gets only what concerns its own networks. Nodes that need the same part get
- * the same object where possible, so that it is encoded once.
+ * An item of one or more networks. A node gets only what concerns its own networks. Nodes that need
+ * the same part get the same object where possible, so that it is encoded once.
  */
 export class FeedItem {
   readonly item: NetworkItem;

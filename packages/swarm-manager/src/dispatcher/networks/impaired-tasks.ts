@@ -4,20 +4,27 @@ import { describeTask } from "./describe.ts";
 
 interface ImpairedGroup {
   readonly taskIds: Set<string>;
-  /** Whether these tasks are out of load balancing, because their service has a ready task that is not impaired. */
+  /**
+   * Whether these tasks are out of load balancing, because their service has a ready task that is
+   * not impaired.
+   */
   isExcluded: boolean;
 }
 
 /**
- * Takes tasks out of load balancing while a condition of their node impairs them, and their service has other ready tasks.
- * If all ready tasks are impaired they stay in, because they may still respond.
+ * Takes tasks out of load balancing while a condition of their node impairs them, and their service
+ * has other ready tasks. If all ready tasks are impaired they stay in, because they may still
+ * respond.
  */
 export class ImpairedTasks {
   readonly #byService = new Map<string, ImpairedGroup>();
   /** Services with impaired tasks, of which a task has changed. */
   readonly #changed = new Set<string>();
 
-  /** Converts a task to a network member, taking impairment into account. Call it for each change of a task or its node. `task` is the last version of a deleted task. */
+  /**
+   * Converts a task to a network member, taking impairment into account. Call it for each change of
+   * a task or its node. `task` is the last version of a deleted task.
+   */
   describe(view: View, { id, serviceId }: Task): NetworkMember | undefined {
     const task = view.get("task", id);
     const member = task && describeTask(view, task);
@@ -41,8 +48,9 @@ export class ImpairedTasks {
       if (impaired === undefined || impaired.taskIds.size === 0) this.#byService.delete(serviceId);
       else if (impaired.isExcluded !== hasUnimpairedTask(view, serviceId)) {
         impaired.isExcluded = !impaired.isExcluded;
-        for (const task of view.tasksOfService(serviceId))
+        for (const task of view.tasksOfService(serviceId)) {
           if (impaired.taskIds.has(task.id)) outdated.push(task);
+        }
       }
     }
     this.#changed.clear();
@@ -56,8 +64,10 @@ export class ImpairedTasks {
 }
 
 function hasUnimpairedTask(view: View, serviceId: string): boolean {
-  for (const task of view.tasksOfService(serviceId))
-    if (impairmentOf(view, task) === undefined && describeTask(view, task)?.ready === true)
+  for (const task of view.tasksOfService(serviceId)) {
+    if (impairmentOf(view, task) === undefined && describeTask(view, task)?.ready === true) {
       return true;
+    }
+  }
   return false;
 }

@@ -27,8 +27,8 @@ const ITEM_KINDS: Readonly<Partial<Record<ObjectKind, Dependency["kind"]>>> = {
 };
 
 /**
- * The contents of all networks of the connected nodes, computed once for all sessions. A network is loaded when the
- * first session follows it, and dropped with the last one.
+ * The contents of all networks of the connected nodes, computed once for all sessions. A network is
+ * loaded when the first session follows it, and dropped with the last one.
  */
 export class NetworkDirectory {
   readonly #view: () => View;
@@ -59,8 +59,9 @@ export class NetworkDirectory {
     this.#feeds.delete(feed.networkId);
     if (this.#feeds.size === 0) this.clear();
     this.#contents.clear();
-    for (const [key, participant] of feed.participants)
+    for (const [key, participant] of feed.participants) {
       if (!this.#isFollowed(participant)) this.#participants.delete(key);
+    }
   }
 
   find(key: string): FeedItem | undefined {
@@ -68,8 +69,9 @@ export class NetworkDirectory {
   }
 
   /**
-   * The contents of these networks as the first messages of a complete set. All of the networks must be followed. Nodes
-   * in the same networks get the same message objects, which are encoded once.
+   * The contents of these networks as the first messages of a complete set. All of the networks
+   * must be followed. Nodes in the same networks get the same message objects, which are encoded
+   * once.
    */
   contentsOf(networkIds: ReadonlySet<string>): readonly AssignmentsComplete[] {
     const key = [...networkIds].sort().join();
@@ -90,7 +92,8 @@ export class NetworkDirectory {
     for (const { object } of changes) {
       if (object.kind === "network") this.#refreshMembers(object);
       this.#refresh(object);
-      // A node's tasks depend on it: their description has the node's address, and they are not ready while it is down.
+      // A node's tasks depend on it: their description has the node's address, and they are not
+      // ready while it is down.
       if (object.kind === "node") {
         for (const task of this.#view().tasksOfNode(object.id)) this.#refresh(task);
         this.#refreshAttachments(object.id);
@@ -98,16 +101,20 @@ export class NetworkDirectory {
         for (const node of this.#view().listBy("node", "mode", "relay")) this.#refresh(node);
       }
     }
-    for (const change of changes)
+    for (const change of changes) {
       for (const service of servicesOfNewRevision(this.#view(), change)) this.#refresh(service);
+    }
     if (this.#feeds.has(SITES)) this.#refreshSites(changes);
     for (const task of this.#impaired.takeOutdated(this.#view())) this.#refresh(task);
-    for (const [feed, isUrgent] of this.#changed)
+    for (const [feed, isUrgent] of this.#changed) {
       for (const follower of feed.followers) follower.networkChanged(isUrgent);
+    }
     this.#changed.clear();
   }
 
-  /** Drops everything, as after a snapshot restore. Sessions have to follow their networks again. */
+  /**
+   * Drops everything, as after a snapshot restore. Sessions have to follow their networks again.
+   */
   clear(): void {
     this.#feeds.clear();
     this.#attachments.clear();
@@ -118,13 +125,14 @@ export class NetworkDirectory {
 
   #itemsIn(networkIds: ReadonlySet<string>): NetworkItem[] {
     const items: NetworkItem[] = [];
-    for (const networkId of networkIds)
+    for (const networkId of networkIds) {
       for (const participant of this.#feeds.get(networkId)?.participants.values() ?? []) {
         // Add an item that is in several of the networks only once.
         if (participant.networkIds.find((id) => networkIds.has(id)) !== networkId) continue;
         const item = participant.within(networkIds);
         if (item !== undefined) items.push(item);
       }
+    }
     return items;
   }
 
@@ -147,13 +155,17 @@ export class NetworkDirectory {
     };
     const network = view.get("network", networkId);
     add(network);
-    if (network?.spec.ingress === true)
+    if (network?.spec.ingress === true) {
       for (const node of view.listBy("node", "mode", "relay")) add(node);
-    for (const kind of ["service", "node", "task"] as const)
+    }
+    for (const kind of ["service", "node", "task"] as const) {
       for (const object of view.listBy(kind, "network", networkId)) add(object);
-    for (const node of view.listBy("node", "network", networkId))
-      for (const item of this.#noteAttachments(node.id))
+    }
+    for (const node of view.listBy("node", "network", networkId)) {
+      for (const item of this.#noteAttachments(node.id)) {
         if (item.addresses[0]?.networkId === networkId) this.#addTo(feed, item);
+      }
+    }
     return feed;
   }
 
@@ -174,8 +186,9 @@ export class NetworkDirectory {
 
   #refreshSites(changes: readonly Change[]): void {
     const view = this.#view();
-    for (const id of new Set(changes.flatMap((change) => [...hostsOfChange(view, change)])))
+    for (const id of new Set(changes.flatMap((change) => [...hostsOfChange(view, change)]))) {
       this.#replace(dependencyKey({ kind: "site", id }), describeSite(view, id));
+    }
   }
 
   /** Returns the current attachments of a node, and remembers their keys. */

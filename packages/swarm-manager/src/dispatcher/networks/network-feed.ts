@@ -12,8 +12,8 @@ export interface NetworkFollower {
 }
 
 /**
- * The contents and recent changes of one network. Each change is stored once, and each follower remembers its own
- * position, so the cost of a change does not depend on the number of nodes.
+ * The contents and recent changes of one network. Each change is stored once, and each follower
+ * remembers its own position, so the cost of a change does not depend on the number of nodes.
  */
 export class NetworkFeed {
   readonly networkId: string;
@@ -47,7 +47,10 @@ export class NetworkFeed {
     this.#changes.push(key);
   }
 
-  /** Keys of the items that changed since `position`, in order. Undefined if some of them were dropped already. */
+  /**
+   * Keys of the items that changed since `position`, in order. Undefined if some of them were
+   * dropped already.
+   */
   changesSince(position: number): readonly string[] | undefined {
     if (position < this.#forgotten) return undefined;
     return this.#changes.slice(position - this.#forgotten);

@@ -4,7 +4,9 @@ import type { NetworkItem } from "./describe.ts";
 import type { NetworkDirectory } from "./network-directory.ts";
 import type { NetworkFeed, NetworkFollower } from "./network-feed.ts";
 
-/** Tracks the networks of one node, and what changed in them since the last message to its agent. */
+/**
+ * Tracks the networks of one node, and what changed in them since the last message to its agent.
+ */
 export class NodeNetworks {
   readonly #directory: NetworkDirectory;
   readonly #follower: NetworkFollower;
@@ -34,8 +36,8 @@ export class NodeNetworks {
   }
 
   /**
-   * Loads one of these networks before `restart` needs it, since a large one takes long. Returns false if all are
-   * loaded.
+   * Loads one of these networks before `restart` needs it, since a large one takes long. Returns
+   * false if all are loaded.
    */
   prepare(networkIds: ReadonlySet<string>): boolean {
     const known = new Set(Array.from(this.#positions.keys(), (feed) => feed.networkId));
@@ -47,7 +49,10 @@ export class NodeNetworks {
     return false;
   }
 
-  /** Starts again with these networks. Returns their contents as the first messages of a complete set. */
+  /**
+   * Starts again with these networks. Returns their contents as the first messages of a complete
+   * set.
+   */
   restart(networkIds: ReadonlySet<string>): readonly AssignmentsComplete[] {
     this.#changed.clear();
     this.#left.clear();
@@ -56,8 +61,9 @@ export class NodeNetworks {
     const before = [...this.#positions.keys()];
     this.#positions.clear();
     for (const networkId of networkIds) this.#follow(networkId);
-    for (const feed of before)
+    for (const feed of before) {
       if (!this.#positions.has(feed)) this.#directory.unfollow(feed, this.#follower);
+    }
     return this.#directory.contentsOf(networkIds);
   }
 
@@ -73,14 +79,16 @@ export class NodeNetworks {
       this.#positions.delete(feed);
       this.#directory.unfollow(feed, this.#follower);
     }
-    for (const networkId of added)
+    for (const networkId of added) {
       for (const key of this.#follow(networkId).participants.keys()) this.#changed.add(key);
+    }
     this.#networkIds = networkIds;
     return true;
   }
 
   /**
-   * Reads the changes of all networks. Returns false if some were dropped already: the agent then needs a complete set.
+   * Reads the changes of all networks. Returns false if some were dropped already: the agent then
+   * needs a complete set.
    */
   catchUp(): boolean {
     for (const [feed, position] of this.#positions) {
@@ -94,8 +102,8 @@ export class NodeNetworks {
   }
 
   /**
-   * The changes for one message. Removals come first, because a new item may have the address of a removed one.
-   * Networks that the node has left are returned by {@link takeLeft}.
+   * The changes for one message. Removals come first, because a new item may have the address of a
+   * removed one. Networks that the node has left are returned by {@link takeLeft}.
    */
   takeChanges(): { readonly items: readonly NetworkItem[]; readonly removed: readonly string[] } {
     const removed: string[] = [];
@@ -119,7 +127,10 @@ export class NodeNetworks {
     return { items: items.map(([, item]) => item), removed };
   }
 
-  /** Keys of the networks that the node has left. Send them after the changes of the tasks that used them. */
+  /**
+   * Keys of the networks that the node has left. Send them after the changes of the tasks that used
+   * them.
+   */
   takeLeft(): readonly string[] {
     const left = [...this.#left];
     this.#left.clear();

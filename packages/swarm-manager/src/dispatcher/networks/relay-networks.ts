@@ -3,7 +3,10 @@ import { holdsAddresses } from "@waggle/swarm-state/internal";
 import { addCount } from "../../internal/maps.ts";
 import { hasOverlay } from "../../planner/task-networks.ts";
 
-/** The networks that a node joins through its relay. A node that has only a relay serves all published ports, so it is in the ingress network without an address. */
+/**
+ * The networks that a node joins through its relay. A node that has only a relay serves all
+ * published ports, so it is in the ingress network without an address.
+ */
 export function relayNetworksOfNode(view: View, node: Node): readonly string[] {
   if (node.description?.engine.relay === undefined || hasOverlay(node)) return [];
   return Array.from(view.listBy("network", "mode", "ingress"), ({ id }) => id);

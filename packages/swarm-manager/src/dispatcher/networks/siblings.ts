@@ -1,4 +1,6 @@
-// Groups sibling services, which must see each other under one address. Servers such as Redis learn a peer's address both from its name and from its connections. If these differ, they see two peers.
+// Groups sibling services, which must see each other under one address. Servers such as Redis learn
+// a peer's address both from its name and from its connections. If these differ, they see two
+// peers.
 import type {
   Change,
   NetworkService,
@@ -22,7 +24,10 @@ import { deployedServices } from "../../rules/stack-members.ts";
 /** The number of each service's group, by its name. A revision never changes. */
 const groupsByRevision = new WeakMap<RevisionSpec, ReadonlyMap<string, number>>();
 
-/** Returns the fields that describe a service's sibling group. Siblings are the services of a stack with one image, in any version, or with one `x-cluster`. */
+/**
+ * Returns the fields that describe a service's sibling group. Siblings are the services of a stack
+ * with one image, in any version, or with one `x-cluster`.
+ */
 export function siblingFieldsOf(
   view: View,
   spec: ServiceSpec,
@@ -36,7 +41,10 @@ export function siblingFieldsOf(
     : { siblingGroup, callsFromVirtualIp: replicasOf(spec) === 1 };
 }
 
-/** Lists the services to describe again after a new revision. A new revision can give siblings to a service that it does not change. */
+/**
+ * Lists the services to describe again after a new revision. A new revision can give siblings to a
+ * service that it does not change.
+ */
 export function servicesOfNewRevision(view: View, change: Change): readonly Service[] {
   const { object } = change;
   if (object.kind !== "stack") return [];
@@ -59,7 +67,10 @@ function numberGroups(content: RevisionSpec): Map<string, number> {
   );
 }
 
-/** Whether the siblings address each other as `tasks.NAME`, in which case each already has a single address. */
+/**
+ * Whether the siblings address each other as `tasks.NAME`, in which case each already has a single
+ * address.
+ */
 function usesTaskAddresses(group: readonly StackService[]): boolean {
   const texts = group.flatMap(({ spec }) => {
     const { command, args, env } = spec.task.container;

@@ -22,10 +22,16 @@ export interface AlertReads {
 
 /** Writes of alerts, for administrators. */
 export interface AlertWrites {
-  /** Sets the alert URLs. An omitted URL is unchanged. A new webhook gets a message about all current problems. */
+  /**
+   * Sets the alert URLs. An omitted URL is unchanged. A new webhook gets a message about all
+   * current problems.
+   */
   setAlerts(request: { readonly urls: PerAlertUrl<string> }): Promise<void>;
   /** Removes both URLs and all queued messages. */
   removeAlerts(request: { readonly clusterId: string }): Promise<void>;
-  /** The leader calls each URL once. Returns the HTTP statuses. @throws ControlError `failed-precondition` if a call fails. */
+  /**
+   * The leader calls each URL once. Returns the HTTP statuses.
+   * @throws ControlError `failed-precondition` if a call fails.
+   */
   testAlerts(request: { readonly clusterId: string }): Promise<PerAlertUrl<number>>;
 }

@@ -1,11 +1,15 @@
-// Tells the causes of problems with the same key apart, so that a new cause does not hide behind an open alert.
+// Tells the causes of problems with the same key apart, so that a new cause does not hide behind an
+// open alert.
 import { type Node, type Service, type View, type Volume, volumeNamed } from "@waggle/swarm-state";
 import { conditionsOf, startsUnhealthy, taskReasonOf } from "@waggle/swarm-state/internal";
 import type { Finding } from "../../explain/explanation.ts";
 import { endedByItself } from "../../planner/restart-policy.ts";
 import { volumesOf } from "../../planner/volumes/consumers.ts";
 
-/** The cause code of a program that failed without an exit code of its own, such as through its health check. */
+/**
+ * The cause code of a program that failed without an exit code of its own, such as through its
+ * health check.
+ */
 const UNHEALTHY = "unhealthy";
 const NOT_STARTED = "not-started";
 
@@ -14,13 +18,16 @@ export function causeCodesOfService(view: View, service: Service, finding: Findi
   const { cause } = finding;
   if (
     ["failed", "rejected", "restarted", "not-restarted", "starting", "run-failed"].includes(cause)
-  )
+  ) {
     return [crashCodeOf(view, finding)];
+  }
   if (cause === "task-paused") return [cause];
-  if (["no-suitable-node", "node-without-task", "replacement-held"].includes(cause))
+  if (["no-suitable-node", "node-without-task", "replacement-held"].includes(cause)) {
     return ["no-node", ...outageCodes(view, service)];
-  if (cause === "waits-for-volume" || cause === "waits-for-old-task")
+  }
+  if (cause === "waits-for-volume" || cause === "waits-for-old-task") {
     return ["waits-for-data", ...outageCodes(view, service)];
+  }
   if (cause === "update-paused") return [`spec-${service.specVersion}`];
   if (cause === "rolled-back") return [`at-${service.updateStatus?.startedAtMs}`];
   if (cause !== "standby") return [];
@@ -31,7 +38,10 @@ export function causeCodesOfService(view: View, service: Service, finding: Findi
   ];
 }
 
-/** Cause codes for the copy store. Corruption gets a new alert even while copies are overdue, and so do recovery points lost to a full disk. */
+/**
+ * Cause codes for the copy store. Corruption gets a new alert even while copies are overdue, and so
+ * do recovery points lost to a full disk.
+ */
 function storeCodes(view: View, service: Service): string[] {
   const copies = volumesOf(view, service).flatMap(
     (name) => volumeNamed(view, name)?.standby?.copy ?? [],
@@ -43,7 +53,10 @@ function storeCodes(view: View, service: Service): string[] {
   return [...(isDamaged ? ["damaged"] : []), ...(hasGivenUp ? ["gave-up-points"] : [])];
 }
 
-/** Cause codes for a node's finding. A node can have several conditions of one kind, such as two full disks. */
+/**
+ * Cause codes for a node's finding. A node can have several conditions of one kind, such as two
+ * full disks.
+ */
 export function causeCodesOfNode(node: Node, { cause, details }: Finding): string[] {
   if (cause !== "node-condition" || node.status.state === "down") return [];
   return conditionsOf(node)
@@ -51,16 +64,20 @@ export function causeCodesOfNode(node: Node, { cause, details }: Finding): strin
     .map(({ kind, subject = "" }) => `${kind}-${subject}`);
 }
 
-/** Whether a program has run and failed. Only such a failure can come from an unavailable database. */
+/**
+ * Whether a program has run and failed. Only such a failure can come from an unavailable database.
+ */
 export function isCrash(causeCodes: readonly string[]): boolean {
   return causeCodes.some((code) => code === UNHEALTHY || code.startsWith("exit-"));
 }
 
 /** The standby whose failed attempts the finding reports. */
 export function failingStandbyOf(view: View, { related, atMs }: Finding): Volume["standby"] {
-  for (const { id } of atMs === undefined ? [] : related)
-    for (const { standby } of view.listBy("volume", "node", id))
+  for (const { id } of atMs === undefined ? [] : related) {
+    for (const { standby } of view.listBy("volume", "node", id)) {
       if (standby?.problem?.sinceMs === atMs) return standby;
+    }
+  }
   return undefined;
 }
 
@@ -75,7 +92,9 @@ function crashCodeOf(view: View, { cause, related }: Finding): string {
   return hasExited ? `exit-${status.container?.exitCode ?? 0}` : UNHEALTHY;
 }
 
-/** Cause codes for an outage. A degraded service gets a new alert when it loses its last replica. */
+/**
+ * Cause codes for an outage. A degraded service gets a new alert when it loses its last replica.
+ */
 function outageCodes(view: View, { id }: Service): string[] {
   return view.countBy("task", "running", id) === 0 ? ["down"] : [];
 }

@@ -1,4 +1,5 @@
-// Which open alerts report which problems. A problem has one alert, and a further one for each cause that comes later.
+// Which open alerts report which problems. A problem has one alert, and a further one for each
+// cause that comes later.
 import type { OpenAlert } from "@waggle/swarm-state";
 import { ALERT_LINE_MAX } from "./limits.ts";
 import type { Problem } from "./problems.ts";
@@ -13,7 +14,10 @@ export function problemKeyOf({ key }: OpenAlert): string {
   return key.split("#")[0] ?? key;
 }
 
-/** The causes of the problem that none of these alerts has. An alert of an earlier release stands for all causes. */
+/**
+ * The causes of the problem that none of these alerts has. An alert of an earlier release stands
+ * for all causes.
+ */
 export function newCausesOf({ causeCodes = [] }: Problem, alerts: readonly OpenAlert[]): string[] {
   return causeCodes.filter((code) =>
     alerts.every((alert) => alert.causeCodes?.includes(code) === false),
@@ -29,7 +33,10 @@ export function isAbout(
   return causeCodes.some((code) => reported.includes(code));
 }
 
-/** Whether one of these problems with the alert's key keeps it open. A problem caused by a lost node always does, because it is then unknown whether the original cause is resolved. */
+/**
+ * Whether one of these problems with the alert's key keeps it open. A problem caused by a lost node
+ * always does, because it is then unknown whether the original cause is resolved.
+ */
 export function isStillFiring(alert: OpenAlert, problems: readonly Problem[]): boolean {
   return problems.some((problem) => problem.lostNodeId !== undefined || isAbout(alert, problem));
 }

@@ -13,7 +13,10 @@ interface Sender {
 /** The statuses with which a receiver refuses the content of a request. */
 const REFUSALS = [400, 413, 422];
 
-/** Posts a message, or a heartbeat if there is no body. Returns the successful HTTP status. Errors contain neither the URL nor the response, which can quote the URL. */
+/**
+ * Posts a message, or a heartbeat if there is no body. Returns the successful HTTP status. Errors
+ * contain neither the URL nor the response, which can quote the URL.
+ */
 export async function deliver(sender: Sender, url: string, body?: string): Promise<number> {
   let status = 0;
   const forms = body === undefined ? [undefined] : formsOf(body);
@@ -27,7 +30,10 @@ export async function deliver(sender: Sender, url: string, body?: string): Promi
   throw new Error(`the receiver answered with the status ${status}${advice}`);
 }
 
-/** The forms of a message to try, from the fullest. Google Chat refuses fields that it does not know, and Discord refuses long texts. */
+/**
+ * The forms of a message to try, from the fullest. Google Chat refuses fields that it does not
+ * know, and Discord refuses long texts.
+ */
 function formsOf(body: string): Set<string> {
   const { text } = JSON.parse(body) as { text: string };
   const start = text.slice(0, text.lastIndexOf("\n", ALERT_SHORT_TEXT_MAX));
@@ -48,8 +54,9 @@ function call(sender: Sender, request: Parameters<CallWebhook>[0]): Promise<numb
 
 /** Reduces an error to its code, because its message can quote the secret URL. */
 function withoutUrl(error: unknown, signal: AbortSignal): Error {
-  if (signal.aborted)
+  if (signal.aborted) {
     return new Error(`the receiver did not answer within ${durationText(WEBHOOK_TIMEOUT_MS)}`);
+  }
   const { code = "no code" } = error as { code?: string };
   return new Error(`the request failed (${code})`);
 }

@@ -3,10 +3,16 @@ import type { BackoffRange } from "@waggle/swarm-state/internal";
 /** How long a problem, or its resolution, must last before it is posted. */
 export const ALERT_AFTER_MS = 60_000;
 
-/** A message also includes the changes that have lasted this long. It waits for more recent ones, for at most twice this time. */
+/**
+ * A message also includes the changes that have lasted this long. It waits for more recent ones,
+ * for at most twice this time.
+ */
 export const ALERT_GROUP_WAIT_MS = 15_000;
 
-/** The flapping window. A problem that returns within this time after it was resolved must then be absent this long to count as resolved. */
+/**
+ * The flapping window. A problem that returns within this time after it was resolved must then be
+ * absent this long to count as resolved.
+ */
 export const ALERT_FLAPPING_MS = 900_000;
 
 /** The maximum number of messages in a burst. */
@@ -21,13 +27,19 @@ export const ALERT_SEARCH_MS = 5_000;
 /** After a long scan, the leader waits this many times its duration, but at most a minute. */
 export const ALERT_IDLE_FACTOR = 20;
 
-/** The leader periodically scans all objects, to find what expires. It waits this time for each node and task, but at least a minute. */
+/**
+ * The leader periodically scans all objects, to find what expires. It waits this time for each node
+ * and task, but at least a minute.
+ */
 export const ALERT_SWEEP_MS_PER_OBJECT = 10;
 
 /** Characters of a message's text. Rocket.Chat refuses more than 5,000. */
 export const ALERT_TEXT_MAX = 4_500;
 
-/** Characters of the shortened text for a receiver that refuses the whole text. Discord refuses more than 2,000. */
+/**
+ * Characters of the shortened text for a receiver that refuses the whole text. Discord refuses more
+ * than 2,000.
+ */
 export const ALERT_SHORT_TEXT_MAX = 1_900;
 
 /** Characters of one line of a message. */

@@ -1,4 +1,5 @@
-// Which problems follow from a lost node. It may stay in the swarm for months, so only what it still causes counts.
+// Which problems follow from a lost node. It may stay in the swarm for months, so only what it
+// still causes counts.
 import { type Node, type Service, STACK_LABEL, type Task, type View } from "@waggle/swarm-state";
 import { isJob } from "../../control/methods/service.ts";
 import type { Finding } from "../../explain/explanation.ts";
@@ -8,7 +9,10 @@ import { pinnedVolumesOf } from "../../planner/volumes/pins.ts";
 import { findStack, membersOf } from "../../rules/stack-members.ts";
 import { failingStandbyOf } from "./causes.ts";
 
-/** Whether a node was taken out of service on purpose. Users drain a worker before they switch it off. A drained manager still counts for the quorum. */
+/**
+ * Whether a node was taken out of service on purpose. Users drain a worker before they switch it
+ * off. A drained manager still counts for the quorum.
+ */
 export function isRetired({ spec, manager }: Node): boolean {
   return spec.availability === "drain" && manager === undefined;
 }
@@ -23,16 +27,21 @@ export function lostNodeOfFinding(
   service: Service,
   finding: Finding,
 ): string | undefined {
-  // The finding for an unschedulable task also lists lost nodes that the task never ran on, so check the tasks instead.
-  if (finding.cause === "no-suitable-node")
+  // The finding for an unschedulable task also lists lost nodes that the task never ran on, so
+  // check the tasks instead.
+  if (finding.cause === "no-suitable-node") {
     return lostNodeOfTasks(view, [...view.tasksOfService(service.id)].filter(isUnassigned));
+  }
   if (finding.cause === "standby" && isRefusedByLiveNode(view, finding)) return undefined;
   const lost = finding.related.flatMap(({ id }) => view.get("node", id) ?? []).filter(isLost);
   const couldRunIt = (node: Node): boolean => meetsConstraints(node, service.spec.task);
   return (finding.cause === "node-without-task" ? lost.find(couldRunIt) : lost[0])?.id;
 }
 
-/** Finds a lost node that has taken down a service on which this one may depend. A web server often fails without its database. */
+/**
+ * Finds a lost node that has taken down a service on which this one may depend. A web server often
+ * fails without its database.
+ */
 export function lostNodeOfStack(view: View, { id, spec }: Service): string | undefined {
   const stack = spec.labels[STACK_LABEL];
   if (stack === undefined) return undefined;
@@ -59,20 +68,28 @@ function lostNodeOfTasks(view: View, tasks: readonly Task[]): string | undefined
     .find((id) => isLost(view.get("node", id)));
 }
 
-/** The direct and indirect dependencies of the service. Undefined if no service of the stack depends on a server. */
+/**
+ * The direct and indirect dependencies of the service. Undefined if no service of the stack depends
+ * on a server.
+ */
 function neededBy(view: View, stack: string, name: string): ReadonlySet<string> | undefined {
   const revisionId = findStack(view, stack)?.deployment.revisionId ?? "";
   const { services = [] } = view.get("revision", revisionId)?.spec ?? {};
   const dependencies = new Map(services.map(({ spec, dependsOn }) => [spec.name, dependsOn]));
-  if ([...dependencies.values()].flat().every(({ condition }) => condition === "completed"))
+  if ([...dependencies.values()].flat().every(({ condition }) => condition === "completed")) {
     return undefined;
+  }
   const needed = new Set([name]);
-  for (const each of needed)
+  for (const each of needed) {
     for (const { service } of dependencies.get(each) ?? []) needed.add(service);
+  }
   return needed;
 }
 
-/** Whether the copy fails on a node that is still up. After the loss of a standby's node, the leader makes a copy on another node. That one can have a problem of its own. */
+/**
+ * Whether the copy fails on a node that is still up. After the loss of a standby's node, the leader
+ * makes a copy on another node. That one can have a problem of its own.
+ */
 function isRefusedByLiveNode(view: View, finding: Finding): boolean {
   const { problem, target } = failingStandbyOf(view, finding) ?? {};
   if (target === undefined || problem?.nodeId !== target.nodeId) return false;

@@ -17,7 +17,10 @@ export interface AlertChanges {
   readonly problems: readonly Problem[];
 }
 
-/** The JSON that the webhook gets. All user-supplied text is in one code block, where chat services format nothing. */
+/**
+ * The JSON that the webhook gets. All user-supplied text is in one code block, where chat services
+ * format nothing.
+ */
 export function buildAlertBody(
   tx: Transaction,
   id: string,
@@ -101,25 +104,29 @@ function findingLines({ subject, finding: { cause, text, details, advice } }: Pr
 /** Yields the suggested failover commands. Each command begins its line, so it is easy to copy. */
 function* failoverLines(tx: Transaction, nodeIds: ReadonlySet<string>): Generator<string> {
   const namedStoreIds = new Set<string>();
-  for (const nodeId of nodeIds)
+  for (const nodeId of nodeIds) {
     for (const volume of tx.listBy("volume", "node", nodeId)) {
       const copy = usableCopyOf(tx, volume);
-      if (copy === undefined || isNodeLost(tx, copy.nodeId) || namedStoreIds.has(copy.storeId))
+      if (copy === undefined || isNodeLost(tx, copy.nodeId) || namedStoreIds.has(copy.storeId)) {
         continue;
-      if (namedStoreIds.size === 0)
+      }
+      if (namedStoreIds.size === 0) {
         yield "To start from a standby copy, and give up all later writes:";
+      }
       // One failover takes all volumes of a copy.
       namedStoreIds.add(copy.storeId);
       const age = durationText(Math.round((tx.nowMs - copy.atMs) / 1_000) * 1_000);
       yield `swarm-node volume failover ${volume.name}  # copy: ${age} old`;
     }
+  }
 }
 
 /** Whether the problem is that of a service without any running task. */
 function isServiceDown(tx: Transaction, problem: Problem): boolean {
   if (!problem.key.endsWith("/tasks")) return false;
-  for (const { nodeId } of tx.listBy("task", "running", idOf(problem)))
+  for (const { nodeId } of tx.listBy("task", "running", idOf(problem))) {
     if (!isNodeLost(tx, nodeId)) return false;
+  }
   return true;
 }
 
@@ -144,8 +151,9 @@ function withoutPasswords(line: string): string {
 }
 
 /**
- * Replaces what could end the code block, and what some chat services interpret even there: `<!channel>`, `@all` and links.
- * A command at the end of a line loses its quotes and its full stop, so it can be copied.
+ * Replaces what could end the code block, and what some chat services interpret even there:
+ * `<!channel>`, `@all` and links. A command at the end of a line loses its quotes and its full
+ * stop, so it can be copied.
  */
 function sanitizeLine(line: string): string {
   return line

@@ -54,25 +54,30 @@ export const alertWrites: WriteMethods<AlertWrites> = {
 };
 
 function setUrls(tx: Transaction, { webhook, heartbeat }: PerAlertUrl<string>): void {
-  if ((webhook ?? heartbeat) === undefined)
+  if ((webhook ?? heartbeat) === undefined) {
     throw invalid("give a webhook URL, a heartbeat URL, or both. Nothing changed.");
+  }
   const before = tx.get("alerts", ALERTS_ID);
   const webhookUrl = validUrl(webhook, "the webhook") ?? before?.webhookUrl;
   const heartbeatUrl = validUrl(heartbeat, "the heartbeat") ?? before?.heartbeatUrl;
   const urls = { webhookUrl, heartbeatUrl };
   const nothingPosted = { open: [], waiting: [], messagesUntilMs: 0 };
-  if (before === undefined)
+  if (before === undefined) {
     tx.create<Alerts>({ kind: "alerts", id: ALERTS_ID, ...urls, ...nothingPosted });
-  else if (webhookUrl === before.webhookUrl) tx.update({ ...before, ...urls });
+  } else if (webhookUrl === before.webhookUrl) tx.update({ ...before, ...urls });
   // A new webhook must learn of all current problems.
   else tx.update({ ...before, ...urls, ...nothingPosted });
 }
 
-/** Validates an alert URL. Whitespace is refused, because the URL parser drops line breaks and would merge two lines of a file into one URL. */
+/**
+ * Validates an alert URL. Whitespace is refused, because the URL parser drops line breaks and would
+ * merge two lines of a file into one URL.
+ */
 function validUrl(url: string | undefined, subject: string): string | undefined {
   if (url === undefined) return undefined;
-  if (url.length <= WEBHOOK_URL_MAX && /^https?:\/\/\S+$/i.test(url) && URL.canParse(url))
+  if (url.length <= WEBHOOK_URL_MAX && /^https?:\/\/\S+$/i.test(url) && URL.canParse(url)) {
     return new URL(url).href;
+  }
   throw invalid(
     `${subject} must be one http:// or https:// URL of at most ${WEBHOOK_URL_MAX} characters. Nothing changed.`,
   );
@@ -81,14 +86,16 @@ function validUrl(url: string | undefined, subject: string): string | undefined 
 async function testUrls(context: ControlContext, clusterId: string): Promise<PerAlertUrl<number>> {
   const { store, caller, clock, callWebhook } = context;
   if (isRestricted(caller)) throw permissionDenied(caller, "test alerts");
-  if (clock === undefined || callWebhook === undefined)
+  if (clock === undefined || callWebhook === undefined) {
     throw new ControlError("unimplemented", "this manager cannot send alerts");
+  }
   // Read in a transaction, so that a follower fails here, before any HTTP request is sent.
   const alerts = await store.update((tx) => tx.get("alerts", ALERTS_ID));
-  if (alerts === undefined)
+  if (alerts === undefined) {
     throw precondition(
       "no webhook is set. Set one with `swarm-node alert set -`, which reads its URL from standard input.",
     );
+  }
   const swarm = requireObject(store.view(), "cluster", clusterId).id;
   const text = `Waggle swarm ${swarm}: this is a test.`;
   const message = { text, id: context.newId(), swarm, status: "test", began: [], ended: [] };

@@ -1,11 +1,14 @@
 import { ALERT_AFTER_MS, ALERT_GROUP_WAIT_MS } from "./limits.ts";
 
-/** An alert transition: `began` for a problem without an alert, `ended` for an alert whose problem is gone. */
+/**
+ * An alert transition: `began` for a problem without an alert, `ended` for an alert whose problem
+ * is gone.
+ */
 type Direction = "began" | "ended";
 
 /**
- * The result of one comparison of the problems with the open alerts: each difference, and how long it has lasted.
- * If a difference disappears and returns, its time starts at zero.
+ * The result of one comparison of the problems with the open alerts: each difference, and how long
+ * it has lasted. If a difference disappears and returns, its time starts at zero.
  */
 export class PendingTransitions {
   readonly #nowMs: number;
@@ -19,7 +22,10 @@ export class PendingTransitions {
     this.#previousSinceMs = previous === undefined ? new Map() : previous.#sinceMs;
   }
 
-  /** Records a difference that has lasted until `untilMs`. Returns when it was first seen, and whether it is old enough to report. */
+  /**
+   * Records a difference that has lasted until `untilMs`. Returns when it was first seen, and
+   * whether it is old enough to report.
+   */
   note(
     direction: Direction,
     key: string,
@@ -34,7 +40,10 @@ export class PendingTransitions {
     return { sinceMs, hasLasted: lastedMs >= ALERT_GROUP_WAIT_MS };
   }
 
-  /** A message is due when one difference has lasted for a minute. It waits a little for a more recent one, so that it can report both. */
+  /**
+   * A message is due when one difference has lasted for a minute. It waits a little for a more
+   * recent one, so that it can report both.
+   */
   get isMessageDue(): boolean {
     const hasYoungDifference = this.#nowMs - this.#newestSinceMs < ALERT_GROUP_WAIT_MS;
     const waitMs = hasYoungDifference ? 2 * ALERT_GROUP_WAIT_MS : 0;

@@ -36,11 +36,17 @@ export interface Problem {
   readonly key: string;
   readonly subject: string;
   readonly finding: Finding;
-  /** Codes that distinguish its cause from others with the same key. A code that no open alert covers gets a follow-up alert. Default: none. */
+  /**
+   * Codes that distinguish its cause from others with the same key. A code that no open alert
+   * covers gets a follow-up alert. Default: none.
+   */
   readonly causeCodes?: readonly string[];
   /** The lost node that has caused it. The problem is then a part of that node's alert. */
   readonly lostNodeId?: string | undefined;
-  /** Whether users expect it, as after they have drained a node. Such a problem neither opens nor closes an alert. */
+  /**
+   * Whether users expect it, as after they have drained a node. Such a problem neither opens nor
+   * closes an alert.
+   */
   readonly isExpected?: boolean;
   /** The time of the last crash, if the task runs again. */
   readonly lastMs?: number | undefined;
@@ -59,7 +65,10 @@ const NODE_CAUSES: ReadonlySet<FindingCause> = new Set([
   "port-not-open",
 ] as const);
 
-/** Finds the problems of a swarm. It explains only the objects that have changed, and from time to time all objects. */
+/**
+ * Finds the problems of a swarm. It explains only the objects that have changed, and from time to
+ * time all objects.
+ */
 export class ProblemScanner {
   readonly #alertContext: AlertContext;
   /** The objects to explain again, as `KIND/ID`. */
@@ -77,12 +86,14 @@ export class ProblemScanner {
     const { object } = change;
     if (object.kind === "task") this.#noteTasks([object]);
     else if (object.kind === "volume") this.#noteTasks(view.listBy("task", "volume", object.name));
-    else if (["node", "service", "stack"].includes(object.kind))
+    else if (["node", "service", "stack"].includes(object.kind)) {
       this.#changed.add(`${object.kind}/${object.id}`);
+    }
     if (object.kind !== "node" || change.type === "create") return;
     const before = change.type === "update" ? (change.previous as Node | undefined) : undefined;
-    for (const { host } of [before ?? object, object].flatMap(failingRoutesOf))
+    for (const { host } of [before ?? object, object].flatMap(failingRoutesOf)) {
       for (const { id } of view.listBy("service", "host", host)) this.#changed.add(`service/${id}`);
+    }
     if (before?.status.state === object.status.state) return;
     this.#noteTasks(view.tasksOfNode(object.id));
     this.#hasNodeChanged = true;
@@ -92,7 +103,10 @@ export class ProblemScanner {
     for (const { serviceId } of tasks) this.#changed.add(`service/${serviceId}`);
   }
 
-  /** Returns all problems. `scope` says which objects it explains again: those that have changed, or also those with known problems. */
+  /**
+   * Returns all problems. `scope` says which objects it explains again: those that have changed, or
+   * also those with known problems.
+   */
   search(scope: "changed" | "changed-and-known"): Promise<readonly Problem[]> {
     return withFork(this.#alertContext, async ({ fork, pause }) => {
       // The state of a node can be the cause of any known problem.
@@ -124,14 +138,18 @@ export class ProblemScanner {
     });
   }
 
-  /** All objects, if it is time to explain them again. Some problems come without a change, such as an expiring certificate. */
+  /**
+   * All objects, if it is time to explain them again. Some problems come without a change, such as
+   * an expiring certificate.
+   */
   *#sweep({ view, nowMs }: ExplainContext): Generator<string> {
     if (nowMs < this.#sweepAtMs) return;
     const size = view.count("node") + view.count("task");
     this.#sweepAtMs = nowMs + Math.max(ALERT_AFTER_MS, size * ALERT_SWEEP_MS_PER_OBJECT);
     yield* this.#found.keys();
-    for (const kind of ["node", "service", "stack"] as const)
+    for (const kind of ["node", "service", "stack"] as const) {
       for (const { id } of view.list(kind)) yield `${kind}/${id}`;
+    }
   }
 }
 
@@ -153,7 +171,10 @@ async function problemsOf(
   return findings.map((finding) => ({ key, subject, finding, causeCodes }));
 }
 
-/** The problems of a node. Those of standby copies are left out, because they are reported for their services. So are suspicions, which end soon either way. */
+/**
+ * The problems of a node. Those of standby copies are left out, because they are reported for their
+ * services. So are suspicions, which end soon either way.
+ */
 function problemsOfNode(
   context: ExplainContext,
   node: Node,
@@ -166,7 +187,8 @@ function problemsOfNode(
     )
     .map((finding) => {
       const { cause, text } = finding;
-      // Each condition of a node is an alert of its own. All findings of a node that is down are one alert.
+      // Each condition of a node is an alert of its own. All findings of a node that is down are
+      // one alert.
       const ownTopic = cause === "node-condition" ? text.slice(0, ALERT_LINE_MAX) : cause;
       const topic = node.status.state === "down" ? "node-down" : ownTopic;
       const isExpected = isRetired(node) || (cause === "volume-pinned" && !isLost(node));

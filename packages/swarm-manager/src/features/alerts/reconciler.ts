@@ -7,7 +7,10 @@ import { deliver } from "./deliver.ts";
 import { ALERT_SEARCH_MS, HEARTBEAT_INTERVAL_MS, WEBHOOK_BACKOFF } from "./limits.ts";
 import type { AlertReporter } from "./reporter.ts";
 
-/** The reconciler's work queue keys. They run independently, so a slow receiver delays only its own requests. */
+/**
+ * The reconciler's work queue keys. They run independently, so a slow receiver delays only its own
+ * requests.
+ */
 const WORK: Readonly<Record<string, string>> = {
   search: "record alerts",
   webhook: "post to the webhook",
@@ -28,7 +31,10 @@ class AlertReconciler implements LeaderReconciler {
   readonly #context: Context;
   /** Present only while a webhook is set. */
   #reporter: AlertReporter | undefined;
-  /** The last message that the webhook has accepted. It is not repeated if its removal from the state fails. */
+  /**
+   * The last message that the webhook has accepted. It is not repeated if its removal from the
+   * state fails.
+   */
   #postedId = "";
 
   constructor(context: Context) {
@@ -63,7 +69,10 @@ class AlertReconciler implements LeaderReconciler {
     return undefined;
   }
 
-  /** Posts the oldest queued message. Removing it from the state triggers this work again for the next one. */
+  /**
+   * Posts the oldest queued message. Removing it from the state triggers this work again for the
+   * next one.
+   */
   async #postOldestMessage({ webhookUrl, waiting }: Alerts, signal: AbortSignal): Promise<void> {
     const [message] = waiting;
     if (webhookUrl === undefined || message === undefined) return;
@@ -78,13 +87,17 @@ class AlertReconciler implements LeaderReconciler {
   async #sendHeartbeat(url: string | undefined, signal: AbortSignal): Promise<number | undefined> {
     if (url === undefined) return undefined;
     const startMs = this.#context.clock.now();
-    // A leader that cannot store its messages cannot report problems. The missing heartbeat reports that.
+    // A leader that cannot store its messages cannot report problems. The missing heartbeat reports
+    // that.
     if (this.#reporter?.isStoring === true) return startMs + ALERT_SEARCH_MS;
     await this.#deliver(signal, url);
     return startMs + HEARTBEAT_INTERVAL_MS;
   }
 
-  /** Sends a request after confirming the quorum, because a leader that has lost it may not know that yet. */
+  /**
+   * Sends a request after confirming the quorum, because a leader that has lost it may not know
+   * that yet.
+   */
   async #deliver(signal: AbortSignal, url: string, body?: string): Promise<void> {
     await this.#context.barrier();
     await deliver({ ...this.#context, signal }, url, body);

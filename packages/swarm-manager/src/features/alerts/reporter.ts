@@ -32,8 +32,9 @@ interface Comparison {
 }
 
 /**
- * Compares the problems with the open alerts, and writes a message about the differences that last. A new leader counts
- * all times from its own start, so it ends no alert before it has watched for a minute.
+ * Compares the problems with the open alerts, and writes a message about the differences that last.
+ * A new leader counts all times from its own start, so it ends no alert before it has watched for a
+ * minute.
  */
 export class AlertReporter {
   readonly problems: ProblemScanner;
@@ -50,14 +51,19 @@ export class AlertReporter {
     this.problems = new ProblemScanner(context);
   }
 
-  /** Compares problems with alerts, and queues a message if one is due. Returns the time of the next call. */
+  /**
+   * Compares problems with alerts, and queues a message if one is due. Returns the time of the next
+   * call.
+   */
   async report(): Promise<number> {
     const { clock } = this.#context;
     const startMs = clock.now();
     let changes = this.#compare(await this.problems.search("changed"));
-    // The texts of a message must be up to date, also those of problems whose objects have not changed.
-    if (changes !== undefined)
+    // The texts of a message must be up to date, also those of problems whose objects have not
+    // changed.
+    if (changes !== undefined) {
       changes = this.#compare(await this.problems.search("changed-and-known"));
+    }
     const idleMs = Math.min((clock.now() - startMs) * ALERT_IDLE_FACTOR, ALERT_AFTER_MS);
     this.isStoring = true;
     if (changes !== undefined) await this.#storeMessage(changes);
@@ -85,14 +91,18 @@ export class AlertReporter {
     return { began, ended: [...ended, ...findReplaced(comparison, began, ended)], problems };
   }
 
-  /** The new alerts for the problems, and the causes, that have lasted. Causes that begin together share an alert. */
+  /**
+   * The new alerts for the problems, and the causes, that have lasted. Causes that begin together
+   * share an alert.
+   */
   #findBegun({ open, problems, differences, nowMs }: Comparison): OpenAlert[] {
     const began: OpenAlert[] = [];
     for (const [key, all] of problems) {
       const alerts = open.get(key) ?? [];
       const own = all.filter(({ lostNodeId, isExpected }) => !lostNodeId && isExpected !== true);
       const lasting = own.flatMap((problem) => {
-        // The first alert does not wait for one cause to last, because a program can fail differently each time.
+        // The first alert does not wait for one cause to last, because a program can fail
+        // differently each time.
         const alertKeys =
           alerts.length === 0
             ? [key]
@@ -123,14 +133,20 @@ export class AlertReporter {
     return { key, subject: subject.slice(0, ALERT_LINE_MAX), cause, sinceMs, hasReturned };
   }
 
-  /** Records the causes of an alert. If there are too many, it records none, and then covers all causes. */
+  /**
+   * Records the causes of an alert. If there are too many, it records none, and then covers all
+   * causes.
+   */
   #withCauses(alert: OpenAlert, causeCodes: readonly string[]): OpenAlert {
     const isStorable = understoodVersion(this.#context.store.view()) >= CAUSE_CODES_SINCE;
     const hasFew = causeCodes.length > 0 && causeCodes.length <= ALERT_CAUSES_MAX;
     return isStorable && hasFew ? { ...alert, causeCodes } : alert;
   }
 
-  /** Stores the message atomically with the alerts that it opens and resolves, so a new leader neither loses nor repeats it. */
+  /**
+   * Stores the message atomically with the alerts that it opens and resolves, so a new leader
+   * neither loses nor repeats it.
+   */
   async #storeMessage(changes: AlertChanges): Promise<void> {
     const { store, newId, clock } = this.#context;
     const ended = new Set(changes.ended.map(({ key }) => key));
@@ -146,8 +162,9 @@ export class AlertReporter {
         messagesUntilMs: Math.max(alerts.messagesUntilMs, tx.nowMs) + ALERT_SPACING_MS,
       });
     });
-    for (const [key, atMs] of this.#endedMs)
+    for (const [key, atMs] of this.#endedMs) {
       if (clock.now() - atMs > 2 * ALERT_FLAPPING_MS) this.#endedMs.delete(key);
+    }
     for (const alert of changes.ended) this.#endedMs.set(problemKeyOf(alert), clock.now());
   }
 }
@@ -190,7 +207,10 @@ function findReplaced(
     );
 }
 
-/** Whether the rate limit allows another message. Each message moves `messagesUntilMs` ahead by one spacing. A burst has ended when that time is too far ahead. */
+/**
+ * Whether the rate limit allows another message. Each message moves `messagesUntilMs` ahead by one
+ * spacing. A burst has ended when that time is too far ahead.
+ */
 function isWithinRateLimit({ waiting, messagesUntilMs }: Alerts, nowMs: number): boolean {
   const aheadMs = (ALERT_BURST_MAX - 1) * ALERT_SPACING_MS;
   return waiting.length < WAITING_MESSAGES_MAX && messagesUntilMs <= nowMs + aheadMs;

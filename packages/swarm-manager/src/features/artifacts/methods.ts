@@ -42,13 +42,15 @@ export const artifactWrites: WriteMethods<ArtifactWrites> = {
     answer: flag,
     run: ({ store, caller }, { digest }) =>
       store.update((tx) => {
-        // Clients call this before an upload, so check the version here. During the upload, an older manager would refuse the blobs without giving a reason.
+        // Clients call this before an upload, so check the version here. During the upload, an
+        // older manager would refuse the blobs without giving a reason.
         if (understoodVersion(tx) < ARTIFACTS.stateVersion) throw managersTooOld(tx, ARTIFACTS);
         const artifact = findArtifact(tx, digest);
         if (artifact === undefined) return false;
         if (isRestricted(caller) && !mayUseArtifact({ view: tx, caller }, digest)) return false;
-        if (tx.nowMs - (artifact.unusedSinceMs ?? Infinity) >= ARTIFACT_RENEW_MS)
+        if (tx.nowMs - (artifact.unusedSinceMs ?? Infinity) >= ARTIFACT_RENEW_MS) {
           tx.update({ ...artifact, unusedSinceMs: undefined });
+        }
         return isMajority(tx, artifact.holders);
       }),
   },
@@ -57,10 +59,12 @@ export const artifactWrites: WriteMethods<ArtifactWrites> = {
 function create(tx: Transaction, { blobs, holders }: Request<"createArtifact">): void {
   const digest = blobs[0]?.digest;
   if (digest === undefined) throw invalid("an artifact needs a manifest");
-  if (blobs.length > ARTIFACT_BLOBS_MAX)
+  if (blobs.length > ARTIFACT_BLOBS_MAX) {
     throw invalid(`an image or bundle can have at most ${ARTIFACT_BLOBS_MAX - 2} layers`);
-  if (!isMajority(tx, holders))
+  }
+  if (!isMajority(tx, holders)) {
     throw precondition("the managers changed during the upload. Nothing changed. Try again.");
+  }
   const known = findArtifact(tx, digest);
   if (known !== undefined) {
     const all = [...new Set([...holdersOf(tx, known), ...holders])];

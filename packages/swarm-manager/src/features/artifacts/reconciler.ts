@@ -5,7 +5,10 @@ import { ARTIFACT_KEEP_MS, COLLECT_INTERVAL_MS, COLLECT_WRITES_MAX } from "./lim
 /** The kinds of objects that reference artifacts. */
 const REFERRING_KINDS = ["revision", "service", "task"] as const;
 
-/** Deletes artifacts that nothing has referenced for a day. Each manager then deletes their files. A key is the id of an artifact. */
+/**
+ * Deletes artifacts that nothing has referenced for a day. Each manager then deletes their files. A
+ * key is the id of an artifact.
+ */
 export function createArtifactReconciler({
   store,
   clock,
@@ -20,8 +23,9 @@ export function createArtifactReconciler({
       object.kind === "artifact" && type === "create" ? [object.id] : [],
     async reconcile(id): Promise<undefined> {
       const stored = store.view().get("artifact", id);
-      if (stored === undefined || applyRetention(store.view(), stored, clock.now()) === stored)
+      if (stored === undefined || applyRetention(store.view(), stored, clock.now()) === stored) {
         return;
+      }
       await store.update((tx) => {
         const artifact = tx.get("artifact", id);
         const next = artifact && applyRetention(tx, artifact, tx.nowMs);
@@ -33,11 +37,15 @@ export function createArtifactReconciler({
   };
 }
 
-/** Applies the retention rules to an artifact. Returns the same object if nothing is to change, and `undefined` if the artifact is to be deleted. */
+/**
+ * Applies the retention rules to an artifact. Returns the same object if nothing is to change, and
+ * `undefined` if the artifact is to be deleted.
+ */
 function applyRetention(view: View, artifact: Artifact, nowMs: number): Artifact | undefined {
   const { digest, createdAtMs, unusedSinceMs } = artifact;
-  if (REFERRING_KINDS.some((kind) => view.countBy(kind, "artifact", digest) > 0))
+  if (REFERRING_KINDS.some((kind) => view.countBy(kind, "artifact", digest) > 0)) {
     return unusedSinceMs === undefined ? artifact : { ...artifact, unusedSinceMs: undefined };
+  }
   // A deployment names a new artifact only after all of its uploads.
   if (nowMs - createdAtMs < COLLECT_INTERVAL_MS) return artifact;
   if (unusedSinceMs === undefined) return { ...artifact, unusedSinceMs: nowMs };

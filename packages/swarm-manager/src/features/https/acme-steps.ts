@@ -53,10 +53,16 @@ export interface AcmeStep {
   readonly repeats: number;
 }
 
-/** The delay in milliseconds before the step is repeated. `undefined` if the stored state determines the next step. */
+/**
+ * The delay in milliseconds before the step is repeated. `undefined` if the stored state determines
+ * the next step.
+ */
 export type RetryDelay = number | undefined;
 
-/** Runs the self-check of the host name, and begins an order by storing its private key. A failing self-check only delays the order. */
+/**
+ * Runs the self-check of the host name, and begins an order by storing its private key. A failing
+ * self-check only delays the order.
+ */
 export async function beginOrder(step: AcmeStep): Promise<RetryDelay> {
   const { store, issuer, certificate, repeats } = step;
   const name = { host: certificate.name, token: step.newId(), thumbprint: step.account.thumbprint };
@@ -85,8 +91,9 @@ export async function beginOrder(step: AcmeStep): Promise<RetryDelay> {
     retryDelay = backoffMs(repeats, CHECK_BACKOFF);
     // The stored text may be followed by the CA's message.
     // eslint-disable-next-line waggle/codes -- This only avoids writing the same text again.
-    if (problem === undefined || current.problem?.message.startsWith(problem.message) === true)
+    if (problem === undefined || current.problem?.message.startsWith(problem.message) === true) {
       return undefined;
+    }
     if (current.problem !== undefined) return { ...current, problem };
     return repeats < QUIET_CHECKS_MAX
       ? undefined
@@ -95,7 +102,10 @@ export async function beginOrder(step: AcmeStep): Promise<RetryDelay> {
   return retryDelay;
 }
 
-/** Advances an ACME order. Its URL is stored before the CA validates or issues anything, so no leader orders a certificate twice. */
+/**
+ * Advances an ACME order. Its URL is stored before the CA validates or issues anything, so no
+ * leader orders a certificate twice.
+ */
 export async function advanceOrder(step: AcmeStep): Promise<RetryDelay> {
   const {
     issuer,
@@ -121,10 +131,11 @@ export async function advanceOrder(step: AcmeStep): Promise<RetryDelay> {
   );
   if (progress.failure !== undefined) return handleFailure(step, progress.failure);
   const { chain, retryAfterMs } = progress.result;
-  if (chain === undefined)
+  if (chain === undefined) {
     return isOverdue
       ? handleFailure(step, { message: "the order takes too long" })
       : pollDelayMs(step, retryAfterMs);
+  }
   const fresh = withRenewalTime({
     chain,
     key,
@@ -133,7 +144,9 @@ export async function advanceOrder(step: AcmeStep): Promise<RetryDelay> {
     orderedAtMs: startedAtMs,
     askAtMs: 0,
   });
-  // After an urgent renewal, fetch the new certificate's renewal window now. If it is urgent from the start, the pause between renewals then still applies, which prevents an endless loop of orders.
+  // After an urgent renewal, fetch the new certificate's renewal window now. If it is urgent from
+  // the start, the pause between renewals then still applies, which prevents an endless loop of
+  // orders.
   const next = isUrgent(issued) ? await refreshRenewalWindow(step, fresh) : fresh;
   await updateCertificate(step, (current, tx) => afterSuccess(current, next, tx.nowMs));
   return undefined;

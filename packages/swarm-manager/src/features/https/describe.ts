@@ -24,7 +24,10 @@ export interface CertificateView {
         "directoryUrl" | "issuerName" | "serial" | "notBeforeMs" | "notAfterMs" | "renewAtMs"
       >
     | undefined;
-  /** Why it has none from the ACME authority, or why the renewal fails. `no-authority`: no user has configured one. */
+  /**
+   * Why it has none from the ACME authority, or why the renewal fails. `no-authority`: no user has
+   * configured one.
+   */
   readonly problem?:
     | { readonly cause: CertificateProblem["cause"] | "no-authority"; readonly message: string }
     | undefined;
@@ -116,10 +119,12 @@ function summaryOf(facts: Omit<CertificateView, "summary">): string {
   const sentences = [`${host} ${certificateText(state, issued)}.`];
   if (!isUsed) sentences.push("No route uses it.");
   else if (problem !== undefined) sentences.push(problem.message);
-  else if (state === "temporary" || state === "expired")
+  else if (state === "temporary" || state === "expired") {
     sentences.push("A new one is being ordered.");
-  if (nextAttemptMs !== undefined)
+  }
+  if (nextAttemptMs !== undefined) {
     sentences.push(`The next attempt is at ${timeText(nextAttemptMs)}.`);
+  }
   return sentences.join(" ");
 }
 
@@ -128,8 +133,9 @@ function certificateText(
   issued: CertificateView["issued"],
 ): string {
   if (issued === undefined) return "has no certificate yet";
-  if (state === "temporary")
+  if (state === "temporary") {
     return "has only a temporary certificate of the swarm's own authority, which browsers do not trust";
+  }
   const issuer =
     issued.directoryUrl === undefined ? "the swarm's own authority" : issued.issuerName;
   const end = state === "valid" ? "valid until" : "which expired at";

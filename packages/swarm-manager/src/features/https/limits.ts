@@ -6,7 +6,10 @@ const HOUR_MS = 60 * MINUTE_MS;
 /** Automatic certificates. Beyond it, those without a route are deleted before they expire. */
 export const CERTIFICATES_MAX = 10_000;
 
-/** Concurrent certificate steps that use the network. The same limit applies separately to steps that only write. */
+/**
+ * Concurrent certificate steps that use the network. The same limit applies separately to steps
+ * that only write.
+ */
 export const CERTIFICATE_STEPS_MAX = 8;
 
 /** Time for the requests of one step, or of a registration. */
@@ -18,10 +21,16 @@ export const CHECK_MS = 10_000;
 /** Addresses of a name that the leader checks. */
 export const CHECKED_ADDRESSES_MAX = 8;
 
-/** Failed checks of a name before its problem is stored. Nodes need a moment to open the port for a new route. */
+/**
+ * Failed checks of a name before its problem is stored. Nodes need a moment to open the port for a
+ * new route.
+ */
 export const QUIET_CHECKS_MAX = 4;
 
-/** How long a failing check delays an order. Behind NAT, the leader may not reach the swarm's public address. */
+/**
+ * How long a failing check delays an order. Behind NAT, the leader may not reach the swarm's public
+ * address.
+ */
 export const CHECK_DELAY_MS: number = 10 * MINUTE_MS;
 
 /** Pauses before the check of a name, or a failed write, is repeated. */
@@ -33,10 +42,16 @@ export const POLL_BACKOFF: BackoffRange = { minMs: 250, maxMs: 10_000 };
 /** Polls of an order, about 5 minutes, before the attempt counts as failed. */
 export const POLLS_MAX = 35;
 
-/** The longest `Retry-After` of a busy CA for which the request is repeated like a poll, and does not count as failed. */
+/**
+ * The longest `Retry-After` of a busy CA for which the request is repeated like a poll, and does
+ * not count as failed.
+ */
 export const BUSY_PAUSE_MS_MAX = 10_000;
 
-/** For this time after an order, status 404 does not count. Let's Encrypt reads from replicas of its database, which lag. */
+/**
+ * For this time after an order, status 404 does not count. Let's Encrypt reads from replicas of its
+ * database, which lag.
+ */
 export const REPLICA_LAG_MS = 30_000;
 
 /** Age at which an order is given up if an attempt fails. */
@@ -56,26 +71,41 @@ export const FAILED_ORDERS_MAX = 4;
 /** See {@link FAILED_ORDERS_MAX}. */
 export const FAILURE_WINDOW_MS: number = HOUR_MS;
 
-/** Back-off after the CA reports a rate limit: `unknown` applies without a `Retry-After`, and `max` caps one. */
+/**
+ * Back-off after the CA reports a rate limit: `unknown` applies without a `Retry-After`, and `max`
+ * caps one.
+ */
 export const RATE_LIMIT_MS: Readonly<Record<"unknown" | "max", number>> = {
   unknown: HOUR_MS,
   max: 7 * 24 * HOUR_MS,
 };
 
-/** The swarm places one order in this time, after a burst. So it has at most 280 in 3 hours; Let's Encrypt allows 300. */
+/**
+ * The swarm places one order in this time, after a burst. So it has at most 280 in 3 hours; Let's
+ * Encrypt allows 300.
+ */
 export const ORDER_INTERVAL_MS: number = MINUTE_MS;
 
-/** The burst of orders that each kind may use up. So new names cannot delay renewals, and failing names delay neither. */
+/**
+ * The burst of orders that each kind may use up. So new names cannot delay renewals, and failing
+ * names delay neither.
+ */
 export const ORDER_BURSTS: Readonly<Record<"renewal" | "first" | "retry", number>> = {
   renewal: 100,
   first: 80,
   retry: 40,
 };
 
-/** Time between two automatic certificates of a name, whatever the clock says, unless the renewal is urgent. Let's Encrypt allows 5 a week. */
+/**
+ * Time between two automatic certificates of a name, whatever the clock says, unless the renewal is
+ * urgent. Let's Encrypt allows 5 a week.
+ */
 export const RENEWAL_PAUSE_MS: number = 36 * HOUR_MS;
 
-/** The interval for polling the CA's renewal information: the default, and the bounds on its `Retry-After`. */
+/**
+ * The interval for polling the CA's renewal information: the default, and the bounds on its
+ * `Retry-After`.
+ */
 export const RENEWAL_INFO_POLL_MS: Readonly<Record<"usual" | "min" | "max", number>> = {
   usual: 6 * HOUR_MS,
   min: HOUR_MS,

@@ -61,23 +61,27 @@ export const certificateWrites: WriteMethods<CertificateWrites> = {
 };
 
 function requestRenewal(tx: Transaction, host: string): void {
-  if (!isCertificateNeeded(tx, host))
+  if (!isCertificateNeeded(tx, host)) {
     throw new ControlError(
       "not-found",
       `no route uses an automatic certificate for ${host}. See \`swarm-node route ls\`.`,
     );
+  }
   const stored = certificateOf(tx, host);
-  if (stored === undefined)
+  if (stored === undefined) {
     throw new ControlError("unavailable", `${host} is getting its first certificate. Try again.`);
+  }
   const account = isPrivateName(host) ? undefined : issuersOf(tx)?.acme;
-  if (account === undefined && !isPrivateName(host))
+  if (account === undefined && !isPrivateName(host)) {
     throw precondition(`${NO_AUTHORITY.message} Nothing changed.`);
+  }
   const certificate = forAccount(stored, account);
   const heldMs = rateLimitedUntilMs(certificate);
-  if (heldMs > tx.nowMs)
+  if (heldMs > tx.nowMs) {
     throw precondition(
       `an order for ${host} before ${timeText(heldMs)} would exceed a limit of the authority. Nothing changed.` +
         ` ${certificate.problem?.message ?? ""}`,
     );
+  }
   tx.update({ ...certificate, isRequested: true, nextAttemptMs: 0 });
 }

@@ -26,7 +26,10 @@ export interface Step {
   readonly isFailing?: boolean;
 }
 
-/** The current time by two clocks. The clock of the replicated state measures delays, and never goes back. The system clock says whether a certificate is valid. */
+/**
+ * The current time by two clocks. The clock of the replicated state measures delays, and never goes
+ * back. The system clock says whether a certificate is valid.
+ */
 export interface ClockReadings {
   readonly stateMs: number;
   readonly systemMs: number;
@@ -54,8 +57,9 @@ export function nextStep(view: View, host: string, times: ClockReadings): Step |
   }
   if (account !== undefined) {
     steps.push(orderStep(forAccount(stored, account), account, renewalMs));
-    if (issued.askAtMs !== undefined && issued.directoryUrl === account.directoryUrl)
+    if (issued.askAtMs !== undefined && issued.directoryUrl === account.directoryUrl) {
       steps.push({ action: "ask", atMs: issued.askAtMs });
+    }
   }
   return (
     steps.find(({ atMs }) => atMs <= times.stateMs) ?? steps.sort((a, b) => a.atMs - b.atMs)[0]
@@ -75,7 +79,9 @@ function orderStep(certificate: Certificate, account: AcmeAccount, renewalMs: nu
   return { action: "begin", atMs, isFailing };
 }
 
-/** Returns when to renew: by the system clock, or by the certificate's age if that clock is behind. */
+/**
+ * Returns when to renew: by the system clock, or by the certificate's age if that clock is behind.
+ */
 function renewalTime(issued: KeyedCertificate, times: ClockReadings): number {
   const byAge = issued.orderedAtMs + (issued.renewAtMs - issued.notBeforeMs);
   return Math.min(inStateTime(issued.renewAtMs, times), byAge);

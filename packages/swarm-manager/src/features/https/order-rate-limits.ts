@@ -11,7 +11,10 @@ export function forAccount(
   return { ...certificate, ...fresh, accountUrl: account?.url, failures: 0, nextAttemptMs: 0 };
 }
 
-/** The earliest time at which an order stays within the CA's rate limits for the name. Even a user's request must wait until then. */
+/**
+ * The earliest time at which an order stays within the CA's rate limits for the name. Even a user's
+ * request must wait until then.
+ */
 export function rateLimitedUntilMs({
   problem,
   nextAttemptMs,
@@ -21,7 +24,10 @@ export function rateLimitedUntilMs({
   return Math.max(afterFailures, problem?.cause === "rate-limit" ? nextAttemptMs : 0);
 }
 
-/** Classifies an order, to select its burst limit in `ORDER_BURSTS`. `isReachable` is the result of the leader's self-check. */
+/**
+ * Classifies an order, to select its burst limit in `ORDER_BURSTS`. `isReachable` is the result of
+ * the leader's self-check.
+ */
 export function kindOfOrder(
   certificate: Certificate,
   isReachable = true,

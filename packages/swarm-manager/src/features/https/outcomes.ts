@@ -45,7 +45,10 @@ export function withRenewalTime(issued: Omit<KeyedCertificate, "renewAtMs">): Ke
   return { ...issued, renewAtMs: timeAtValidityFraction(issued, 2 / 3) };
 }
 
-/** Picks a renewal time within the CA's window. It is derived from the serial number, so that it is stable. */
+/**
+ * Picks a renewal time within the CA's window. It is derived from the serial number, so that it is
+ * stable.
+ */
 export function withWindow(
   issued: KeyedCertificate,
   window: Awaited<ReturnType<AcmePort["renewalWindow"]>>,
@@ -66,12 +69,18 @@ export function withWindow(
   };
 }
 
-/** Whether the authority wants a renewal far earlier than usual, as after a revocation. The result does not depend on the swarm's clocks. */
+/**
+ * Whether the authority wants a renewal far earlier than usual, as after a revocation. The result
+ * does not depend on the swarm's clocks.
+ */
 export function isUrgent(issued: KeyedCertificate | undefined): boolean {
   return issued !== undefined && issued.renewAtMs < timeAtValidityFraction(issued, 1 / 3);
 }
 
-/** Applies a new renewal window. The pause after a success ends when the renewal becomes urgent. The back-off after a failure stays. */
+/**
+ * Applies a new renewal window. The pause after a success ends when the renewal becomes urgent. The
+ * back-off after a failure stays.
+ */
 export function afterWindow(certificate: Certificate, issued: KeyedCertificate): Certificate {
   const endsPause =
     certificate.problem === undefined && isUrgent(issued) && !isUrgent(certificate.issued);
@@ -96,7 +105,10 @@ export function afterSuccess(
   };
 }
 
-/** Records a failed attempt. Keeps the current certificate, and the order if it may still succeed. While that order is open, no other order may name the certificate in the ACME field `replaces`. */
+/**
+ * Records a failed attempt. Keeps the current certificate, and the order if it may still succeed.
+ * While that order is open, no other order may name the certificate in the ACME field `replaces`.
+ */
 export function afterFailure(
   certificate: Certificate,
   failure: AcmeFailure,
@@ -127,7 +139,10 @@ export function afterFailure(
   return { ...failed, order: mayContinue ? order : undefined, nextAttemptMs };
 }
 
-/** Whether the CA no longer knows the order. Let's Encrypt responds with status 404 for an order or an authorization that has expired. */
+/**
+ * Whether the CA no longer knows the order. Let's Encrypt responds with status 404 for an order or
+ * an authorization that has expired.
+ */
 export function isUnknownOrder({ order }: Certificate, { status }: AcmeFailure): boolean {
   return order?.url !== undefined && status === 404;
 }
@@ -145,25 +160,30 @@ function problemOf(certificate: Certificate, failure: AcmeFailure): CertificateP
   });
   const { code, type, message } = failure;
   const cause = code === "order-failed" ? VALIDATION_CAUSES.get(type) : undefined;
-  if (cause !== undefined && checked?.isCheckFailing === true)
+  if (cause !== undefined && checked?.isCheckFailing === true) {
     return {
       ...checked,
       message: `${checked.message} The authority reports: ${detailOf(failure)}`,
     };
-  if (cause !== undefined)
+  }
+  if (cause !== undefined) {
     return problem(cause, "The authority could not fetch the challenge from port 80");
+  }
   // Let's Encrypt reports it as a limit. But a user ends the pause, and may then renew immediately.
   // eslint-disable-next-line waggle/codes -- This is a text of the authority.
-  if (code === "rate-limited" && message.includes("/unpause?"))
+  if (code === "rate-limited" && message.includes("/unpause?")) {
     return problem("refused", "The authority has paused the name after many failures");
+  }
   if (code === "rate-limited") return problem("rate-limit", "A limit of the authority is reached");
   if (isUnknownOrder(certificate, failure)) return problem("authority", "The order has expired");
   // eslint-disable-next-line waggle/codes -- This is a text of the authority.
   const isDeactivated = type === "unauthorized" && /\baccount\b/i.test(message);
-  if (isDeactivated || type === "accountDoesNotExist" || type === "userActionRequired")
+  if (isDeactivated || type === "accountDoesNotExist" || type === "userActionRequired") {
     return problem("refused", "The authority refuses the account", " Set the authority again.");
-  if (code === "refused" || type === "caa")
+  }
+  if (code === "refused" || type === "caa") {
     return problem("refused", "The authority refuses the order");
+  }
   return problem(
     "authority",
     code === "order-failed" ? "The order failed" : "The authority is unavailable",

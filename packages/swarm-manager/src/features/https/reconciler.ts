@@ -11,7 +11,9 @@ import { issueOwn } from "./writes.ts";
 
 const ACME_STEPS = { begin: beginOrder, advance: advanceOrder, ask: pollRenewalWindow };
 
-/** Gets and renews the certificates of routes, if this manager has an issuer. A key is a host name. */
+/**
+ * Gets and renews the certificates of routes, if this manager has an issuer. A key is a host name.
+ */
 export function createHttpsReconciler(context: LeaderContext): LeaderReconciler | undefined {
   const { issuer } = context;
   return issuer && new HttpsReconciler({ ...context, issuer });
@@ -48,24 +50,26 @@ class HttpsReconciler implements LeaderReconciler {
   keysOf(change: Change, view: View): Iterable<string> {
     const { object } = change;
     const previous = change.type === "update" ? change.previous : undefined;
-    if (object.kind === "service")
+    if (object.kind === "service") {
       return [
         ...(previous?.kind === "service" ? certificateHostsOf(previous) : []),
         ...certificateHostsOf(object),
       ];
+    }
     if (object.kind === "certificate") {
       if (object.isRequested === true) this.#repeated.delete(object.name);
       return [object.name];
     }
     if (object.kind !== "issuers") return [];
-    if (previous?.kind === "issuers" && previous.acme?.url !== object.acme?.url)
+    if (previous?.kind === "issuers" && previous.acme?.url !== object.acme?.url) {
       this.#repeated.clear();
+    }
     return allHosts(view);
   }
 
   /**
-   * Assigns a queue lane and priority. Steps without the network have their own lane, so a slow authority delays none of them. Orders under way go first,
-   * and names with a problem last.
+   * Assigns a queue lane and priority. Steps without the network have their own lane, so a slow
+   * authority delays none of them. Orders under way go first, and names with a problem last.
    */
   placeOf(host: string, view: View): QueuePosition {
     const { action = "remove", isFailing = false } = this.#nextStep(view, host) ?? {};

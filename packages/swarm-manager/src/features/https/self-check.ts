@@ -16,7 +16,10 @@ export interface SelfCheck {
 /** Error codes which mean that the leader has no IPv6. They say nothing about the address. */
 const NO_IPV6: readonly string[] = ["ENETUNREACH", "EADDRNOTAVAIL", "EAFNOSUPPORT"];
 
-/** Fetches a challenge from each address of the name, as the authority would. Returns why that fails. Never rejects. */
+/**
+ * Fetches a challenge from each address of the name, as the authority would. Returns why that
+ * fails. Never rejects.
+ */
 export async function checkName(check: SelfCheck): Promise<CertificateProblem | undefined> {
   const { host, issuer, signal } = check;
   let addresses: readonly string[];
@@ -25,8 +28,9 @@ export async function checkName(check: SelfCheck): Promise<CertificateProblem | 
   } catch (error) {
     return problem("dns", `The DNS lookup of ${host} fails (${codeOf(error, signal)}).`);
   }
-  if (addresses.length === 0)
+  if (addresses.length === 0) {
     return problem("dns", `DNS has no A or AAAA record for ${host}. Point it to the nodes.`);
+  }
   const results = await Promise.all(addresses.map((address) => checkAddress(check, address)));
   const failed = results.filter((result) => result !== undefined);
   const [first] = failed;

@@ -12,16 +12,20 @@ import { writeIssuers } from "./writes.ts";
 
 const ISSUERS = { kind: "issuers", path: "", stateVersion: 9 } as const;
 
-/** Registers with the CA, and then stores the account. So a wrong address or root changes nothing. */
+/**
+ * Registers with the CA, and then stores the account. So a wrong address or root changes nothing.
+ */
 export async function setAuthority(
   { store, issuer, clock }: ControlContext,
   request: AcmeRequest,
 ): Promise<void> {
-  if (issuer === undefined || clock === undefined)
+  if (issuer === undefined || clock === undefined) {
     throw new ControlError("unimplemented", "this manager cannot get certificates for routes");
+  }
   validate(request, issuer);
-  if (stateVersionOf(store.view()) < ISSUERS.stateVersion)
+  if (stateVersionOf(store.view()) < ISSUERS.stateVersion) {
     throw managersTooOld(store.view(), ISSUERS);
+  }
   const { directoryUrl, trustedRoots, email } = request;
   // Read in a transaction, so that a follower fails here, before any request is sent to the CA.
   const current = await store.update((tx) => issuersOf(tx)?.acme);
@@ -60,10 +64,11 @@ async function register(
         : `The authority's terms are at ${termsUrl}`;
     throw precondition(`${where}\nNothing changed. To accept them, add --accept-terms.`);
   }
-  if (needsExternalAccount && request.externalAccount === undefined)
+  if (needsExternalAccount && request.externalAccount === undefined) {
     throw precondition(
       "The authority serves only its customers. Nothing changed. Add --eab-id and --eab-key-file.",
     );
+  }
   return { termsUrl, url: await acme.register(request) };
 }
 
@@ -83,23 +88,27 @@ function validate({ directoryUrl, email, trustedRoots }: AcmeRequest, issuer: Is
   if (
     directoryUrl.length > DIRECTORY_URL_LENGTH_MAX ||
     !/^https:\/\/[^\s/@]+(\/[!-~]*)?$/.test(directoryUrl)
-  )
+  ) {
     throw invalid(
       "the authority must be the https:// URL of its ACME directory, without a password. Nothing changed. The command line also takes the names letsencrypt and letsencrypt-staging.",
     );
-  if (email !== undefined && !/^[^\s@,?]{1,64}@[^\s@,?]{1,253}$/.test(email))
+  }
+  if (email !== undefined && !/^[^\s@,?]{1,64}@[^\s@,?]{1,253}$/.test(email)) {
     throw invalid(
       "the e-mail address must be one address, such as ops@example.com. Nothing changed.",
     );
+  }
   if (trustedRoots === undefined) return;
-  if (trustedRoots.includes("PRIVATE KEY"))
+  if (trustedRoots.includes("PRIVATE KEY")) {
     throw invalid(
       "the file of roots contains a private key. Nothing changed. Give only certificates.",
     );
-  if (trustedRoots.length > TRUSTED_ROOTS_LENGTH_MAX)
+  }
+  if (trustedRoots.length > TRUSTED_ROOTS_LENGTH_MAX) {
     throw invalid(
       "the file of roots is too large. Nothing changed. Give only the root of this authority.",
     );
+  }
   try {
     issuer.read(trustedRoots);
   } catch (cause) {

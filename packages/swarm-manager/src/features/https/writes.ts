@@ -14,14 +14,21 @@ export function writeIssuers(tx: Transaction, change: Pick<Issuers, "acme" | "ow
   else tx.update({ ...issuers, ...change });
 }
 
-/** After a key compromise, discards the ACME account and the swarm's own root, and makes all certificates due for renewal. */
+/**
+ * After a key compromise, discards the ACME account and the swarm's own root, and makes all
+ * certificates due for renewal.
+ */
 export function dropExposedIssuers(tx: Transaction): void {
   const issuers = issuersOf(tx);
-  if (issuers !== undefined)
+  if (issuers !== undefined) {
     tx.update({ ...issuers, acme: undefined, own: undefined, exposedUntilMs: tx.nowMs });
+  }
 }
 
-/** Issues a certificate from the swarm's own CA. For a public name, it serves until the ACME certificate arrives. */
+/**
+ * Issues a certificate from the swarm's own CA. For a public name, it serves until the ACME
+ * certificate arrives.
+ */
 export function issueOwn(
   tx: Transaction,
   host: string,

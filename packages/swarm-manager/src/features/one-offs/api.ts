@@ -23,16 +23,26 @@ export interface OneOffRequest {
   readonly command: OneOffCommand;
   /** The complete name of the service. */
   readonly service: string;
-  /** For a service that is not deployed: a spec with only this service, and its networks, secrets and configs. */
+  /**
+   * For a service that is not deployed: a spec with only this service, and its networks, secrets
+   * and configs.
+   */
   readonly stack?: { readonly name: string; readonly spec: StackSpec } | undefined;
 }
 
-/** One-off commands. Each is a job with the label `waggle.one-off`, and `id` is the id of that job. */
+/**
+ * One-off commands. Each is a job with the label `waggle.one-off`, and `id` is the id of that job.
+ */
 export interface OneOffWrites {
-  /** Creates a one-off command. Its task starts only when a client attaches to it. So a repeated request does not run the command twice. */
+  /**
+   * Creates a one-off command. Its task starts only when a client attaches to it. So a repeated
+   * request does not run the command twice.
+   */
   createOneOff(request: OneOffRequest): Promise<Service>;
   /** Renews the command's lease. The leader removes a command that was not renewed for 45 s. */
   renewOneOff(request: { readonly id: string }): Promise<void>;
-  /** Stops the command, and removes it with the networks, secrets and configs that only it needed. */
+  /**
+   * Stops the command, and removes it with the networks, secrets and configs that only it needed.
+   */
   removeOneOff(request: { readonly id: string }): Promise<void>;
 }

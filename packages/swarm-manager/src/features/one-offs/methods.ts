@@ -90,12 +90,14 @@ export const oneOffWrites: WriteMethods<OneOffWrites> = {
 };
 
 function requireOneOffAllowed(view: View): void {
-  if (understoodVersion(view) < ONE_OFFS_SINCE)
+  if (understoodVersion(view) < ONE_OFFS_SINCE) {
     throw managersTooOld(view, { kind: "service", path: "oneOff", stateVersion: ONE_OFFS_SINCE });
-  if (view.countBy("service", "label", ONE_OFF_LABEL) >= ONE_OFFS_MAX)
+  }
+  if (view.countBy("service", "label", ONE_OFF_LABEL) >= ONE_OFFS_MAX) {
     throw precondition(
       `${ONE_OFFS_MAX} one-off commands already run in this swarm. Nothing changed. Try again later.`,
     );
+  }
 }
 
 function requireOneOff(view: View, id: string): Service {
@@ -105,8 +107,8 @@ function requireOneOff(view: View, id: string): Service {
 }
 
 /**
- * Resolves to a function that returns the spec of the service. For a service that is not deployed, this call writes the
- * secrets and configs, and the function creates the missing networks.
+ * Resolves to a function that returns the spec of the service. For a service that is not deployed,
+ * this call writes the secrets and configs, and the function creates the missing networks.
  */
 async function prepareOrigin(
   context: ControlContext,
@@ -115,8 +117,9 @@ async function prepareOrigin(
   if (stack === undefined) return (tx) => deployedSpec(tx, context, name);
   const { content, files } = await withFork(context, (work) => buildProposal(work, stack));
   const wanted = content.services.find(({ spec }) => spec.name === name);
-  if (wanted === undefined || content.services.length > 1)
+  if (wanted === undefined || content.services.length > 1) {
     throw invalid(`the spec of the stack must have only the service ${name}`);
+  }
   for (const file of files) await context.store.update((tx) => writeFile(tx, file));
   return (tx) => {
     for (const spec of content.networks) {
@@ -133,7 +136,8 @@ function deployedSpec(view: View, { caller }: ControlContext, name: string): Ser
   if (spec === undefined) throw new ControlError("not-found", `service ${name} not found`);
   if (isOneOff(spec)) throw invalid(`${name} is a one-off command. Name its service`);
   requireOwner(caller, "run a command of service", spec);
-  if (service !== undefined && isRestricted(caller))
+  if (service !== undefined && isRestricted(caller)) {
     requireConfined({ view, caller }, "run a command of", { ...service, spec });
+  }
   return spec;
 }

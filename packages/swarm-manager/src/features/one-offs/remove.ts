@@ -3,20 +3,24 @@ import { contentOf, deploymentsOf, FILE_KINDS, findStack } from "../../rules/sta
 import { isManaged } from "../stacks/files.ts";
 import { hasUsers, isInUse } from "../stacks/remove.ts";
 
-/** Deletes the job, and those networks, secrets and configs of its stack that no revision and no other service needs. */
+/**
+ * Deletes the job, and those networks, secrets and configs of its stack that no revision and no
+ * other service needs.
+ */
 export function deleteOneOff(tx: Transaction, { id, spec: { labels, task } }: Service): void {
   tx.delete("service", id);
   const name = labels[STACK_LABEL];
   if (name === undefined) return;
   const stack = findStack(tx, name);
   const revisions = (stack ? deploymentsOf(stack) : []).map((each) => contentOf(tx, each));
-  for (const kind of FILE_KINDS)
+  for (const kind of FILE_KINDS) {
     for (const reference of task.container[`${kind}s`] ?? []) {
       const file = tx.get(kind, reference.id);
       if (file?.spec.labels[STACK_LABEL] !== name || !isManaged(file.spec)) continue;
       const isKept = revisions.some((content) => content[`${kind}s`].includes(file.spec.name));
       if (!isKept && !isInUse(tx, file)) tx.delete(kind, file.id);
     }
+  }
   for (const { networkId } of task.networks ?? []) {
     const network = tx.get("network", networkId);
     if (network?.spec.labels[STACK_LABEL] !== name) continue;

@@ -20,7 +20,10 @@ import { isAvailable, wasAssigned } from "../../planner/task-predicates.ts";
 import { isPlacedByPins, pinnedVolumesOf } from "../../planner/volumes/pins.ts";
 import type { OneOffCommand } from "./api.ts";
 
-/** The labels that a command inherits. Other labels would give the command the routes or the schedule of its service. */
+/**
+ * The labels that a command inherits. Other labels would give the command the routes or the
+ * schedule of its service.
+ */
 const KEPT_LABELS = [
   STACK_LABEL,
   COMPOSE_LABEL,
@@ -101,7 +104,10 @@ function containerOf(origin: ServiceSpec, command: OneOffCommand): ContainerSpec
   };
 }
 
-/** Expands a mount's templates as for the first replica. The job has another name and slot, so its templates would name new, empty volumes. */
+/**
+ * Expands a mount's templates as for the first replica. The job has another name and slot, so its
+ * templates would name new, empty volumes.
+ */
 function asInFirstReplica(origin: ServiceSpec, mount: Mount): Mount {
   const source = mount.source
     .replaceAll(/\{\{ *\.Service\.Name *\}\}/g, origin.name)

@@ -6,7 +6,9 @@ export interface RouteCertificate {
   readonly source: "own" | "acme" | "swarm" | "none";
   /** In Unix milliseconds. */
   readonly notAfterMs?: number | undefined;
-  /** Whether the first certificate from the intended CA is being ordered, and no attempt has failed. */
+  /**
+   * Whether the first certificate from the intended CA is being ordered, and no attempt has failed.
+   */
   readonly isAwaited?: boolean | undefined;
   /** A human-readable summary of the certificate and its expiry. */
   readonly summary: string;

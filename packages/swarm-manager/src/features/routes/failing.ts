@@ -3,7 +3,10 @@ import { type ExplainContext, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { pluralize, nodeNames } from "../../rules/format.ts";
 
-/** Lists the routes that a node reports as failing. The report of a node that is down is outdated, and ignored. */
+/**
+ * Lists the routes that a node reports as failing. The report of a node that is down is outdated,
+ * and ignored.
+ */
 export function failingRoutesOf({
   status,
   description,

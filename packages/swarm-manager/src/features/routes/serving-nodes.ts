@@ -52,8 +52,9 @@ export async function scanServingNodes({ view, pause }: ExplainContext): Promise
       continue;
     }
     isServed = true;
-    if (node.description.engine.features?.includes(BALANCERS_FEATURE) !== true)
+    if (node.description.engine.features?.includes(BALANCERS_FEATURE) !== true) {
       limited.push(node.id);
+    }
     for (const scheme of SCHEMES) {
       if (ports[scheme] !== 0) addCount(counts[scheme], ports[scheme], 1);
       const reason = whyClosed(view, node, ports[scheme]);
@@ -83,7 +84,10 @@ export async function scanServingNodes({ view, pause }: ExplainContext): Promise
   };
 }
 
-/** Explains why a node has not opened a port. A node leaves a port in mode `ingress` to its service. In mode `host`, the first to open it has it. */
+/**
+ * Explains why a node has not opened a port. A node leaves a port in mode `ingress` to its service.
+ * In mode `host`, the first to open it has it.
+ */
 function whyClosed(view: View, node: Node, port: number): string | undefined {
   const key = portKey({ protocol: "tcp", publishedPort: port });
   const [service] = view.listBy("service", "port", key);

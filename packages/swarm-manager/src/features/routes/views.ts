@@ -66,7 +66,10 @@ export async function explainRoutes(
   return [...findings, ...nodes.findings(hasTls), ...views.map(findingOf)];
 }
 
-/** The finding of each route of the service, without details. It reads no node, so it does not know their ports. */
+/**
+ * The finding of each route of the service, without details. It reads no node, so it does not know
+ * their ports.
+ */
 export async function explainCertificates(
   context: ExplainContext,
   service: Service,
@@ -89,7 +92,10 @@ function findingOf({ route, service, url, readyTasks, certificate }: RouteView):
     : problem("route", certificate.problem, { details: [text], related });
 }
 
-/** Reports route labels that were never parsed. Managers of an earlier release stored such labels like any other. */
+/**
+ * Reports route labels that were never parsed. Managers of an earlier release stored such labels
+ * like any other.
+ */
 function unreadLabels(service: Service): Finding[] {
   const { routes, problem: mistake } = readRouteLabels(service.spec.labels);
   if (routesOf(service).length > 0 || (routes.length === 0 && mistake === undefined)) return [];
@@ -102,8 +108,9 @@ function unreadLabels(service: Service): Finding[] {
 
 function readyTasksOf(view: View, { id }: Service): number {
   let count = 0;
-  for (const { desiredState, nodeId } of view.listBy("task", "running", id))
+  for (const { desiredState, nodeId } of view.listBy("task", "running", id)) {
     if (desiredState === "running" && view.get("node", nodeId)?.status.state !== "down") count++;
+  }
   return count;
 }
 
@@ -130,8 +137,9 @@ function describeOwn(
       ? `${has}, which is not valid before ${timeText(notBeforeMs)}.`
       : `${has}, ${end} ${timeText(notAfterMs)}.`;
   const renewMs = Math.min(OWN_CERTIFICATE_WARNING_MS, (notAfterMs - notBeforeMs) / 4);
-  if (nowMs >= notBeforeMs && nowMs < notAfterMs - renewMs)
+  if (nowMs >= notBeforeMs && nowMs < notAfterMs - renewMs) {
     return { source: "own", notAfterMs, summary };
+  }
   const text = `${summary} The swarm does not renew it: give the route a new one.`;
   return { source: "own", notAfterMs, summary: text, problem: text };
 }

@@ -8,8 +8,9 @@ import type { NextTime, ScheduleAdvance } from "../../rules/schedules/occurrence
 import { outcomeOf } from "./outcome.ts";
 
 /**
- * Brings a job up to date: ends its run if that is over, and starts the one that is due. The new run and the following time
- * are parts of one object, so every leader sees both or neither. Returns the same object if there is nothing to do.
+ * Brings a job up to date: ends its run if that is over, and starts the one that is due. The new
+ * run and the following time are parts of one object, so every leader sees both or neither. Returns
+ * the same object if there is nothing to do.
  */
 export function advanceJob(
   view: View,
@@ -34,8 +35,9 @@ export function advanceJob(
   if (dueAtMs === undefined) return job;
   const due = { fromMs: dueAtMs, toMs: dueAtMs };
   if (isScaledToZero(job)) return skipTimes(job, "paused", due);
-  if (openRunOf(job) !== undefined && job.schedule.spec.overlap === "skip")
+  if (openRunOf(job) !== undefined && job.schedule.spec.overlap === "skip") {
     return skipTimes(job, "overlap", due);
+  }
   return startRun(job, at, dueAtMs);
 }
 

@@ -25,12 +25,18 @@ export interface JobView extends Pick<Schedule, "spec" | "lastSuccessAtMs"> {
 export interface JobReads {
   /** Sorted by name. */
   listJobs(): Promise<readonly JobView[]>;
-  /** The retained runs and skipped occurrences of a service, newest first. Fails if it has no schedule. */
+  /**
+   * The retained runs and skipped occurrences of a service, newest first. Fails if it has no
+   * schedule.
+   */
   listRuns(id: string): Promise<readonly RunView[]>;
 }
 
 /** The writes of the control API about scheduled jobs. */
 export interface JobWrites {
-  /** Starts a run now. Fails while another one is under way, unless `replace` is set. The next time stays as it is. */
+  /**
+   * Starts a run now. Fails while another one is under way, unless `replace` is set. The next time
+   * stays as it is.
+   */
   runJob(request: { readonly id: string; readonly replace: boolean }): Promise<JobRun>;
 }

@@ -52,12 +52,14 @@ export const jobWrites: WriteMethods<JobWrites> = {
         const job = settleRun(tx, requireJob(tx, id), at);
         const { name } = job.spec;
         const open = openRunOf(job);
-        if (open !== undefined && !replace)
+        if (open !== undefined && !replace) {
           throw precondition(
             `run ${open.iteration} of ${name} has not ended. Nothing was started. Wait for it, or add --replace.`,
           );
-        if (isScaledToZero(job))
+        }
+        if (isScaledToZero(job)) {
           throw precondition(`${name} is scaled to 0. Nothing was started. Scale it up first.`);
+        }
         tx.update(startRun(job, at));
         return nextRun(job, at);
       }),

@@ -27,8 +27,9 @@ function outcomeFromTasks(view: View, job: ScheduledJob): RunEnd | undefined {
   const tasks = [...view.tasksOfService(job.id)].filter((task) => isInCurrentRun(job, task));
   const replicas = groupReplicas(job, tasks);
   const decisions = modeOf(job).decideAll(view, job, replicas);
-  if (decisions.some(([replica, decision]) => decision === "run" && !isPresent(replica)))
+  if (decisions.some(([replica, decision]) => decision === "run" && !isPresent(replica))) {
     return undefined;
+  }
   if (replicas.length === 0) return { state: "failed", message: "no node can run it" };
   const unfinished = replicas.find((replica) => !replica.tasks.some((task) => isResult(job, task)));
   const last = unfinished?.tasks.at(-1);

@@ -12,7 +12,10 @@ import { needsAdvance } from "../../rules/schedules/occurrences.ts";
 import { advanceJob } from "./advance.ts";
 import { JOBS_IN_FLIGHT_MAX } from "./limits.ts";
 
-/** Starts and ends the runs of scheduled jobs. A key is the id of a job. Between runs, nothing is written. */
+/**
+ * Starts and ends the runs of scheduled jobs. A key is the id of a job. Between runs, nothing is
+ * written.
+ */
 export function createScheduleReconciler({
   store,
   clock,
@@ -33,7 +36,8 @@ export function createScheduleReconciler({
     describe: (id, view) => `start or end a run of job ${view.get("service", id)?.spec.name ?? id}`,
     concerns: (id, { services }) => services.some((service) => service.id === id),
     parallelMax: JOBS_IN_FLIGHT_MAX,
-    // Timers do not notice that the system clock is set. And a global job can end by a change of a node alone.
+    // Timers do not notice that the system clock is set. And a global job can end by a change of a
+    // node alone.
     resyncMs: CLOCK_CHECK_MS,
     allKeys: (view) => scheduledJobs(view).map(({ id }) => id),
     keysOf({ object }, view) {

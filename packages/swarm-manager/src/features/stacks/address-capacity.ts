@@ -23,7 +23,10 @@ interface Demand {
   readonly nodes: number;
 }
 
-/** Creates a network with enough addresses for the revision, for its updates, and for more services. @throws like `writeNewNetwork` */
+/**
+ * Creates a network with enough addresses for the revision, for its updates, and for more services.
+ * @throws like `writeNewNetwork`
+ */
 export function writeNetworkFor(
   tx: Transaction,
   id: string,
@@ -44,7 +47,8 @@ export function networksUsedBy(view: View, { services }: RevisionSpec): Network[
 }
 
 /**
- * Checks that the network has enough free addresses. A revision that needs no more addresses than its services have is never refused.
+ * Checks that the network has enough free addresses. A revision that needs no more addresses than
+ * its services have is never refused.
  * @throws ControlError `failed-precondition` if tasks would wait for an address.
  */
 export function requireFreeAddresses(view: View, network: Network, content: RevisionSpec): void {
@@ -70,8 +74,9 @@ export function requireFreeAddresses(view: View, network: Network, content: Revi
 }
 
 function adviceFor({ name, ingress, addressing }: NetworkSpec, { networks }: RevisionSpec): string {
-  if (ingress)
+  if (ingress) {
     return "Publish fewer services, or remove all ports and routes and replace the network: `swarm-node network rm ingress`, then `swarm-node network create --ingress --subnet SUBNET ingress`.";
+  }
   if (!networks.some((own) => own.name === name)) return "Use a network with a larger subnet.";
   return addressing === undefined
     ? "Give the network a new `name`: its services then move to a new network of the right size, if the swarm's address pool has enough free addresses."

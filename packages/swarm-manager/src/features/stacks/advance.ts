@@ -35,8 +35,8 @@ import { updateStackService, writeService, type WriteContext } from "./write-ser
 type EndStep = Extract<DeploymentStep, { type: "end" }>;
 
 /**
- * Takes the next steps of the stack's deployment, and records them in the same transaction. Returns when to call it
- * again, unless the stack or what belongs to it changes before.
+ * Takes the next steps of the stack's deployment, and records them in the same transaction. Returns
+ * when to call it again, unless the stack or what belongs to it changes before.
  */
 export function advanceDeployment(
   tx: Transaction,
@@ -86,7 +86,10 @@ function nextStepBatch(steps: readonly DeploymentStep[]): DeploymentStep[] {
   });
 }
 
-/** Applies a step, and handles its rejection. The spec was valid when it was submitted. But since then, somebody may have taken a port or removed a secret. */
+/**
+ * Applies a step, and handles its rejection. The spec was valid when it was submitted. But since
+ * then, somebody may have taken a port or removed a secret.
+ */
 function tryStep(context: WriteContext, step: DeploymentStep): EndStep | undefined {
   if (step.type === "end") return step;
   try {
@@ -98,7 +101,8 @@ function tryStep(context: WriteContext, step: DeploymentStep): EndStep | undefin
     const { tx, rollout } = context;
     const failure = { service: subjectOf(step), message: error.message };
     if (step.type === "create-network") return { type: "end", failure };
-    // A failed rollback has no older revision to return to (at most it switches images), so its refused write is retried. That gives the user time to remove the cause.
+    // A failed rollback has no older revision to return to (at most it switches images), so its
+    // refused write is retried. That gives the user time to remove the cause.
     const change: Partial<ServiceProgress> =
       step.type === "write" && rollout.isRollback
         ? { obstacle: error.message, retryAtMs: tx.nowMs + REFUSED_WRITE_RETRY_MS }
@@ -130,7 +134,8 @@ export function applyStep(context: WriteContext, step: Exclude<DeploymentStep, E
       updateStackService(context, step.service, { spec: step.service.spec });
       break;
     case "replace":
-      // Removing the task leaves its slot empty. The write of the service makes the orchestrator notice that.
+      // Removing the task leaves its slot empty. The write of the service makes the orchestrator
+      // notice that.
       tx.update({ ...step.task, desiredState: "remove", mayStay: undefined });
       tx.update(requireObject(tx, "service", step.task.serviceId));
       record(context, name, { state: "updating" });
@@ -139,23 +144,28 @@ export function applyStep(context: WriteContext, step: Exclude<DeploymentStep, E
       record(context, name, step.change);
       break;
     case "remove":
-      // The service may be deleted already: several services of the revision can each request the removal of the same old service.
+      // The service may be deleted already: several services of the revision can each request the
+      // removal of the same old service.
       if (tx.get("service", step.service.id) !== undefined) tx.delete("service", step.service.id);
       record(context, name, { serviceId: undefined });
   }
 }
 
-/** Creates the service's networks that do not exist: those of the revision, and the ingress network. */
+/**
+ * Creates the service's networks that do not exist: those of the revision, and the ingress network.
+ */
 function createNetworks({ tx, rollout, newId }: WriteContext, wanted: StackService): void {
-  if (usesIngress(wanted.spec) && findIngress(tx) === undefined)
+  if (usesIngress(wanted.spec) && findIngress(tx) === undefined) {
     writeNetworkFor(tx, newId(), DEFAULT_INGRESS, rollout.content);
+  }
   for (const { name } of wanted.networks) {
     if (tx.byName("network", name) !== undefined) continue;
     const spec = rollout.content.networks.find((network) => network.name === name);
-    if (spec !== undefined)
+    if (spec !== undefined) {
       withErrorContext(`network ${name}`, () =>
         writeNetworkFor(tx, newId(), spec, rollout.content),
       );
+    }
   }
 }
 
@@ -173,7 +183,10 @@ function record(
   if (task !== undefined) tx.update({ ...task, keptUntilMs: tx.nowMs + FAILED_TASK_KEPT_MS });
 }
 
-/** Finishes a deployment. A failed deployment and its rollback are written together, so that no leader finds only the first. */
+/**
+ * Finishes a deployment. A failed deployment and its rollback are written together, so that no
+ * leader finds only the first.
+ */
 function finishDeployment(
   context: WriteContext,
   stack: Stack,
@@ -197,7 +210,10 @@ function finishDeployment(
 
 type Target = Pick<DeploymentIntent, "revisionId" | "source" | "rollbackTo" | "keptImages">;
 
-/** What the rollback after the failure of the stack's deployment restores. Undefined if none follows. */
+/**
+ * What the rollback after the failure of the stack's deployment restores. Undefined if none
+ * follows.
+ */
 function rollbackAfter(context: WriteContext, stack: Stack): Target | undefined {
   const { tx, rollout } = context;
   if (rollout.isRollback) {
@@ -212,7 +228,10 @@ function rollbackAfter(context: WriteContext, stack: Stack): Target | undefined 
   return { revisionId, source, rollbackTo, ...(mixed && writePartialRollback(context, mixed)) };
 }
 
-/** Stores the content of a partial rollback. It is a revision of its own, so a later failure returns to it. A leader of an earlier release can deploy it too. */
+/**
+ * Stores the content of a partial rollback. It is a revision of its own, so a later failure returns
+ * to it. A leader of an earlier release can deploy it too.
+ */
 function writePartialRollback(
   { tx, newId }: WriteContext,
   { content, keptImages }: PartialRollback,
@@ -224,8 +243,9 @@ function writePartialRollback(
 }
 
 /**
- * Holds back the steps that change services while an earlier job runs. At the deadline, a deployment fails. A rollback
- * restores the other services, and then fails too. Neither stops the job.
+ * Holds back the steps that change services while an earlier job runs. At the deadline, a
+ * deployment fails. A rollback restores the other services, and then fails too. Neither stops the
+ * job.
  */
 function holdForJobs(rollout: Rollout, times: DeploymentTimes, next: NextSteps): NextSteps {
   const jobs = awaitedJobs(rollout);
@@ -242,15 +262,19 @@ function holdForJobs(rollout: Rollout, times: DeploymentTimes, next: NextSteps):
     return { steps, wakeAtMs: Math.min(lateAtMs, next.wakeAtMs, ...lostAtMs) };
   }
   const steps = next.steps.filter((step) => step.type !== "end" && !stopsOneOf(jobs, step));
-  if (rollout.isRollback && (steps.length > 0 || next.steps.length === 0))
+  if (rollout.isRollback && (steps.length > 0 || next.steps.length === 0)) {
     return { ...next, steps };
+  }
   const message = `it is still running after ${durationText(times.timeoutMs)}, and was not stopped. Try again when it has ended, or stop it with --force`;
   const failure = { service: job.spec.name, message };
   const isUntouched = [...rollout.progress.values()].every(({ state }) => state === "waiting");
   return { ...next, steps: [{ type: "end", failure, ...(isUntouched && { isFinal: true }) }] };
 }
 
-/** When the deployment began to wait for a job. A schedule can start a run in the middle of a deployment. Further runs do not move the deadline. */
+/**
+ * When the deployment began to wait for a job. A schedule can start a run in the middle of a
+ * deployment. Further runs do not move the deadline.
+ */
 function waitsSinceMs(
   { progress }: Rollout,
   { jobStatus }: Service,

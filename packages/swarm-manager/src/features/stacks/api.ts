@@ -9,16 +9,25 @@ import type {
 import type { Explanation } from "../../explain/explanation.ts";
 import type { NamedObject } from "../../rules/format.ts";
 
-/** The desired state of a stack. Networks, secrets and configs that it names but does not list must exist. */
+/**
+ * The desired state of a stack. Networks, secrets and configs that it names but does not list must
+ * exist.
+ */
 export interface StackSpec {
-  /** The services. Each has `preStart` steps, which complete in order before it gets new tasks. Only the task spec of a step is used. */
+  /**
+   * The services. Each has `preStart` steps, which complete in order before it gets new tasks. Only
+   * the task spec of a step is used.
+   */
   readonly services: readonly (StackService & { readonly preStart: readonly StackService[] })[];
   readonly networks: readonly NetworkSpec[];
   readonly secrets: readonly FileContent[];
   readonly configs: readonly FileContent[];
 }
 
-/** A request to deploy a spec, or to roll back to a deployment. With neither, it rolls back to the last good deployment with different content. */
+/**
+ * A request to deploy a spec, or to roll back to a deployment. With neither, it rolls back to the
+ * last good deployment with different content.
+ */
 export interface DeployRequest {
   readonly name: string;
   readonly spec?: StackSpec | undefined;
@@ -34,15 +43,27 @@ export interface DeployRequest {
   readonly onFailure?: Deployment["onFailure"] | undefined;
   /** How long a service may be without progress. Default: ten minutes. */
   readonly timeoutMs?: number | undefined;
-  /** Replaces a deployment in progress, and stops running jobs of earlier revisions. Default: waits for both to finish. */
+  /**
+   * Replaces a deployment in progress, and stops running jobs of earlier revisions. Default: waits
+   * for both to finish.
+   */
   readonly force?: boolean | undefined;
   /** Those `newPaths` of the plan that the nodes create as empty folders. Default: none. */
   readonly newPaths?: readonly string[] | undefined;
-  /** Skips the recovery point before the deployment. By default, one is taken of each volume that keeps recovery points. */
+  /**
+   * Skips the recovery point before the deployment. By default, one is taken of each volume that
+   * keeps recovery points.
+   */
   readonly withoutPoint?: boolean | undefined;
-  /** For a rollback: also restores the volumes to their latest state under that revision. By default they are unchanged. */
+  /**
+   * For a rollback: also restores the volumes to their latest state under that revision. By default
+   * they are unchanged.
+   */
   readonly withData?: boolean | undefined;
-  /** Only with `withData`: the ids or names of other entries in the histories of the volumes. A volume with none of them stays as it is. */
+  /**
+   * Only with `withData`: the ids or names of other entries in the histories of the volumes. A
+   * volume with none of them stays as it is.
+   */
   readonly points?: readonly string[] | undefined;
 }
 
@@ -61,13 +82,22 @@ export interface StackChange {
 
 /** Why all old tasks of a service stop before a new one runs. */
 export interface StackOutage {
-  /** `order`: only its update order asks for that. `recreated`: the service is removed and created again. */
+  /**
+   * `order`: only its update order asks for that. `recreated`: the service is removed and created
+   * again.
+   */
   readonly cause: "volume" | "path" | "port" | "device" | "order" | "recreated";
-  /** The name of the volume, the path, or the port. Absent if it has none, as with the host's network. */
+  /**
+   * The name of the volume, the path, or the port. Absent if it has none, as with the host's
+   * network.
+   */
   readonly subject?: string | undefined;
   /** How long its routes hold requests meanwhile. Absent if no route leads to its tasks. */
   readonly holdMs?: number | undefined;
-  /** For `port`: publishing the port in ingress mode would not avoid the outage, because the service is bound to one address, or also has data or a device. */
+  /**
+   * For `port`: publishing the port in ingress mode would not avoid the outage, because the service
+   * is bound to one address, or also has data or a device.
+   */
   readonly needsHost?: boolean | undefined;
 }
 
@@ -80,7 +110,10 @@ export interface StackData {
   /** Only for `image`: where the container has it. */
   readonly target?: string | undefined;
   readonly services: readonly string[];
-  /** Whether the data is pinned to one node. If not, each node that runs one of the services has its own data. */
+  /**
+   * Whether the data is pinned to one node. If not, each node that runs one of the services has its
+   * own data.
+   */
   readonly isPinned: boolean;
   /** Where the data are, or would be. Absent without a pin, or if no task would be placed. */
   readonly node?: NamedObject | undefined;
@@ -105,7 +138,10 @@ export interface StackPlan {
   readonly data?: readonly StackData[] | undefined;
   /** Paths of the host that services of a Compose project mount, and at which no node has files. */
   readonly newPaths?: readonly string[] | undefined;
-  /** The services whose replicas are spread over the nodes, and replaced one at a time. `size` counts the replicas. */
+  /**
+   * The services whose replicas are spread over the nodes, and replaced one at a time. `size`
+   * counts the replicas.
+   */
   readonly clusters?:
     | readonly { readonly services: readonly string[]; readonly size: number }[]
     | undefined;
@@ -130,7 +166,10 @@ export interface StackServiceStatus extends Pick<ServiceProgress, "name" | "serv
   readonly message: string;
   /** `next`: the service waits for nothing, so the leader writes it within moments. */
   readonly reason?: "next" | undefined;
-  /** Such as `run 3 failed`, if the last run of a scheduled job did not succeed. A deployment does not wait for runs, so `state` ignores this. */
+  /**
+   * Such as `run 3 failed`, if the last run of a scheduled job did not succeed. A deployment does
+   * not wait for runs, so `state` ignores this.
+   */
   readonly failedRun?: string | undefined;
   /** The latest new task that has failed, while the deployment still waits for the service. */
   readonly failedTask?: { readonly id: string; readonly error: string } | undefined;
@@ -166,10 +205,14 @@ export interface StackReads {
 /** The writes of the control API for stacks. */
 export interface StackWrites {
   /**
-   * Begins a deployment, which the leader then carries out. If nothing would change, returns the latest one, which
-   * keeps its source. While another one is in progress, a spec without `force` is refused as `unavailable`.
+   * Begins a deployment, which the leader then carries out. If nothing would change, returns the
+   * latest one, which keeps its source. While another one is in progress, a spec without `force` is
+   * refused as `unavailable`.
    */
   deployStack(request: DeployRequest): Promise<Deployment>;
-  /** Removes all that has the stack's label, each service when those that depend on it have stopped. Volumes stay. */
+  /**
+   * Removes all that has the stack's label, each service when those that depend on it have stopped.
+   * Volumes stay.
+   */
   removeStack(request: { readonly name: string }): Promise<void>;
 }

@@ -1,5 +1,6 @@
-// A deployment replaces the members of a cluster one at a time. Missing members have nothing to lose, and may need each other
-// to become healthy, so they are all written concurrently. That also starts a new cluster.
+// A deployment replaces the members of a cluster one at a time. Missing members have nothing to
+// lose, and may need each other to become healthy, so they are all written concurrently. That also
+// starts a new cluster.
 import type { StackService } from "@waggle/swarm-state";
 import { controlErrorOf, isControlError } from "../../errors.ts";
 import { isMissing, type ClusterMember } from "../../planner/clusters/members.ts";
@@ -9,7 +10,9 @@ import { pinnedVolumesOf } from "../../planner/volumes/pins.ts";
 import type { Rollout } from "./rollout.ts";
 import { replacesTask } from "./write-service.ts";
 
-/** The member of its cluster that keeps a service from being written, until that one's `steadyAtMs`. */
+/**
+ * The member of its cluster that keeps a service from being written, until that one's `steadyAtMs`.
+ */
 export function awaitedMember(rollout: Rollout, wanted: StackService): ClusterMember | undefined {
   if (!wouldStop(rollout, wanted)) return undefined;
   const { name } = wanted.spec;
@@ -33,8 +36,8 @@ export function waitText({ name, steadyAtMs }: ClusterMember): string {
 }
 
 /**
- * Whether the deployment can do without those replicas of the service that have lost their node. A cluster with its majority
- * still serves, so the rest of the stack can be deployed.
+ * Whether the deployment can do without those replicas of the service that have lost their node. A
+ * cluster with its majority still serves, so the rest of the stack can be deployed.
  */
 export function toleratesLostReplicas(rollout: Rollout, name: string): boolean {
   const members = rollout.clusterMembers(name);

@@ -19,7 +19,10 @@ export type DataStep =
   | { readonly type: "wait"; readonly untilMs: number }
   | { readonly type: "fail"; readonly failure: DeploymentFailure };
 
-/** Returns the next data step. A deployment takes a recovery point, and a rollback restores its data, before either writes a service. `undefined` when that is done. */
+/**
+ * Returns the next data step. A deployment takes a recovery point, and a rollback restores its
+ * data, before either writes a service. `undefined` when that is done.
+ */
 export function nextRecoveryPointStep(
   context: WriteContext,
   stack: Stack,
@@ -29,15 +32,17 @@ export function nextRecoveryPointStep(
   const { data, point, skipsPoint } = stack.deployment;
   if (data !== undefined && data.phase !== "done") {
     const next = advanceData(context, data, times.beganAtMs);
-    if (typeof next === "string")
+    if (typeof next === "string") {
       return { type: "fail", failure: { service: stack.name, message: next } };
+    }
     return deepEqual(next, data)
       ? { type: "wait", untilMs: Infinity }
       : { type: "record", change: { data: next } };
   }
   if (skipsPoint === true || point?.isTaken === true) return undefined;
   if (point === undefined) {
-    // Wait for running jobs: a recovery point taken in the middle of their migration would be of little use.
+    // Wait for running jobs: a recovery point taken in the middle of their migration would be of
+    // little use.
     const mayStart = isUntouched(stack) && awaitedJobs(rollout).length === 0;
     const needed = mayStart ? neededPoint(rollout, runsOf(stack).at(-1), times.nowMs) : undefined;
     return needed && { type: "record", change: { point: needed } };
@@ -50,8 +55,9 @@ export function nextRecoveryPointStep(
   const [first] = volumesOfPoint(rollout.view, point)
     .map((volume) => deadlineOfPoint(stack, volume, times))
     .sort((a, b) => a.atMs - b.atMs);
-  if (first === undefined)
+  if (first === undefined) {
     return { type: "record", change: { point: { ...point, isTaken: true } } };
+  }
   return first.atMs > times.nowMs
     ? { type: "wait", untilMs: first.atMs }
     : { type: "fail", failure: first.failure };

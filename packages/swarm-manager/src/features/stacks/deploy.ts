@@ -21,8 +21,8 @@ import { Rollout } from "./rollout.ts";
 import { awaitedDeployment, deploymentInProgress } from "./deployment-order.ts";
 
 /**
- * Starts a deployment. Checks the whole request on a fork. Then writes each secret and config, since one can nearly fill a transaction, and
- * last the revision. Only that write takes effect.
+ * Starts a deployment. Checks the whole request on a fork. Then writes each secret and config,
+ * since one can nearly fill a transaction, and last the revision. Only that write takes effect.
  */
 export async function deployStack(
   context: ControlContext,
@@ -67,7 +67,8 @@ export async function deployStack(
     if (currentVersion !== version) return undefined;
     return writeDeployment(tx, context, request, { ...proposal, pins, data });
   });
-  // Throw only after the transaction, so that the competing revision is committed and readable when the client gets the error.
+  // Throw only after the transaction, so that the competing revision is committed and readable when
+  // the client gets the error.
   if (written === undefined) throw concurrentChangeError(name);
   return written;
 }
@@ -96,8 +97,9 @@ function writeDeployment(
 ): Deployment {
   const author = caller?.name ?? request.author ?? "";
   const { name, onFailure = "rollback", timeoutMs = DEPLOYMENT_TIMEOUT_MS } = request;
-  if (files.some(({ kind, id }) => tx.get(kind, id) === undefined))
+  if (files.some(({ kind, id }) => tx.get(kind, id) === undefined)) {
     throw new ControlError("unavailable", "a secret or config was removed just now. Try again.");
+  }
   const create = (spec: RevisionSpec): string => {
     const id = newId();
     tx.create<Revision>({ kind: "revision", id, spec });
@@ -135,8 +137,9 @@ function writeDeployment(
       data: data && beginRestoringData(tx, name, data, newId),
     },
   );
-  if (stack !== undefined && data !== undefined)
+  if (stack !== undefined && data !== undefined) {
     requireNoAwaitedJob(Rollout.of(tx, { ...stack, ...begun }), tx.nowMs);
+  }
   if (stack === undefined) tx.create<Stack>({ kind: "stack", id: newId(), name, ...begun });
   else tx.update({ ...stack, ...begun, isRemoving: undefined });
   return begun.deployment;

@@ -4,7 +4,10 @@ import { deepEqual } from "../../internal/deep-equal.ts";
 import { contentOf, findStack } from "../../rules/stack-members.ts";
 import type { DeployRequest } from "./api.ts";
 
-/** The deployment that must end before the request is accepted. A rollback never waits, because users need it to abort a bad deployment. */
+/**
+ * The deployment that must end before the request is accepted. A rollback never waits, because
+ * users need it to abort a bad deployment.
+ */
 export function awaitedDeployment(
   view: View,
   { name, spec, force }: DeployRequest,
@@ -15,7 +18,10 @@ export function awaitedDeployment(
   return deepEqual(contentOf(view, latest), content) ? undefined : latest;
 }
 
-/** The error for a deployment that must wait for another. Its code makes clients of earlier releases retry for a minute. */
+/**
+ * The error for a deployment that must wait for another. Its code makes clients of earlier releases
+ * retry for a minute.
+ */
 export function deploymentInProgress(name: string, { number }: Deployment): ControlError {
   return new ControlError(
     "unavailable",

@@ -24,7 +24,10 @@ export function recordsSource(view: View): boolean {
   return understoodVersion(view) >= SOURCES_SINCE;
 }
 
-/** Begins the next deployment, and returns the stack fields to store. Deletes the revisions that drop out of the history. */
+/**
+ * Begins the next deployment, and returns the stack fields to store. Deletes the revisions that
+ * drop out of the history.
+ */
 export function beginDeployment(
   tx: Transaction,
   { stack, before }: { readonly stack: Stack | undefined; readonly before: readonly Deployment[] },
@@ -46,7 +49,8 @@ export function beginDeployment(
   const rollout = Rollout.of(tx, { ...stack, deployment, progress });
   // In this transaction, so that no job begins in between.
   cancelJobs(tx, rollout);
-  // Managers of earlier releases cannot store `isForced`. The jobs were cancelled above in either case.
+  // Managers of earlier releases cannot store `isForced`. The jobs were cancelled above in either
+  // case.
   const isForced = understoodVersion(tx) >= FORCE_STATE_VERSION ? intent.isForced : undefined;
   return {
     deployment: { ...deployment, isForced },
@@ -55,7 +59,10 @@ export function beginDeployment(
   };
 }
 
-/** `jobsRanIn` for the latest deployment, which has just succeeded. A rollback runs no jobs, and relies on those of its target. */
+/**
+ * `jobsRanIn` for the latest deployment, which has just succeeded. A rollback runs no jobs, and
+ * relies on those of its target.
+ */
 export function jobRunsOf(view: View, stack: Stack): readonly number[] | undefined {
   if (understoodVersion(view) < MOMENTS_SINCE) return undefined;
   const all = deploymentsOf(stack);
@@ -68,13 +75,18 @@ export function jobRunsOf(view: View, stack: Stack): readonly number[] | undefin
   return numbers.length === 0 ? undefined : [...new Set(numbers)];
 }
 
-/** Deletes the stack and its revisions, but not what they describe. Its failed tasks are no longer kept. */
+/**
+ * Deletes the stack and its revisions, but not what they describe. Its failed tasks are no longer
+ * kept.
+ */
 export function deleteStack(tx: Transaction, stack: Stack): void {
-  // Release all retained failed tasks, including those that the history no longer references. Their containers would block the removal of their volumes.
+  // Release all retained failed tasks, including those that the history no longer references. Their
+  // containers would block the removal of their volumes.
   for (const id of tx.servicesOfTasks({ label: `${STACK_LABEL}=${stack.name}` })) {
     for (const task of tx.tasksOfService(id)) {
-      if (task.keptUntilMs !== undefined && task.service.labels[STACK_LABEL] === stack.name)
+      if (task.keptUntilMs !== undefined && task.service.labels[STACK_LABEL] === stack.name) {
         tx.update({ ...task, keptUntilMs: undefined });
+      }
     }
   }
   deleteRevisions(tx, deploymentsOf(stack), []);

@@ -33,7 +33,8 @@ import { requireMember, restartReason } from "./write-service.ts";
 type Write = (step: Parameters<typeof applyStep>[1]) => void;
 
 /**
- * Takes all steps of a deployment on the fork, without waiting for tasks. Returns what they changed.
+ * Takes all steps of a deployment on the fork, without waiting for tasks. Returns what they
+ * changed.
  * @throws the first error of a step.
  */
 export async function simulateDeployment(
@@ -64,10 +65,11 @@ export async function simulateDeployment(
     await pause();
     fork.update((tx) => writeFile(guardTransaction(tx, caller), file));
   }
-  for (const kind of FILE_KINDS)
+  for (const kind of FILE_KINDS) {
     changes.push(
       ...fileChanges(kind, filesBefore[kind], byGivenName(view, kind, content[`${kind}s`])),
     );
+  }
   const surplus = surplusServices(rollout);
   const handover = new Handover(rollout);
   for (const wanted of content.services) {
@@ -75,8 +77,9 @@ export async function simulateDeployment(
     if (rollout.isRollback && runsImmediately(wanted.spec)) continue;
     const old = before.get(wanted.spec.name);
     const made = withErrorContext(`service ${wanted.spec.name}`, () => {
-      for (const service of handover.servicesToRemove(wanted.spec))
+      for (const service of handover.servicesToRemove(wanted.spec)) {
         write({ type: "remove", service });
+      }
       return simulateService(rollout, write, wanted, old);
     });
     if (made !== undefined) changes.push(made);
@@ -127,7 +130,10 @@ function hasNetwork(view: View, stack: string, wanted: NetworkSpec): boolean {
   );
 }
 
-/** Normalizes the encryption option for comparison. A network that the swarm has encrypted fits a spec with the option, and one without it. */
+/**
+ * Normalizes the encryption option for comparison. A network that the swarm has encrypted fits a
+ * spec with the option, and one without it.
+ */
 function asEncrypted(spec: NetworkSpec): NetworkSpec {
   const options = { ...spec.driver.options, encrypted: "" };
   return { ...spec, driver: { ...spec.driver, options }, encrypted: true };
@@ -148,8 +154,9 @@ function simulateService(
   const runs = runsImmediately(next.spec) && rollout.hasNewTasks(name);
   const action = runs ? "run" : old === undefined ? "create" : "update";
   const made = change(isJob(next.spec) ? "job" : "service", name, action);
-  if (old === undefined)
+  if (old === undefined) {
     return { ...made, details: routesOf(next).map((route) => `route ${routeName(route)}`) };
+  }
   const details = describeSpecChanges(view, asStackService(view, old), asStackService(view, next));
   const replaced = [...view.listBy("task", "running", old.id)].filter(
     (task) =>

@@ -4,7 +4,10 @@ import { changesImageOnData, hasSameImage } from "./data/shared-data.ts";
 import { imageName } from "./moved-tags.ts";
 import type { Proposal } from "./proposal.ts";
 
-/** Names the services with data that get an earlier image: by a rollback, or by a file from before the last rollback. */
+/**
+ * Names the services with data that get an earlier image: by a rollback, or by a file from before
+ * the last rollback.
+ */
 export function earlierImageWarnings(
   view: View,
   name: string,

@@ -1,4 +1,5 @@
-// Handles jobs that were not started by this deployment. A running job finishes first; one that has not begun is cancelled.
+// Handles jobs that were not started by this deployment. A running job finishes first; one that has
+// not begun is cancelled.
 import { hasEnded, type Service, type Task, type Transaction } from "@waggle/swarm-state";
 import { isJob } from "../../control/methods/service.ts";
 import { isControlError, precondition } from "../../errors.ts";
@@ -11,7 +12,9 @@ import { JOB_TASKS_CANCELLED_MAX } from "./limits.ts";
 import type { Rollout } from "./rollout.ts";
 import { getsNewTasks } from "./write-service.ts";
 
-/** The jobs that must end before the deployment changes a service. A migration may need any of them. */
+/**
+ * The jobs that must end before the deployment changes a service. A migration may need any of them.
+ */
 export function awaitedJobs(rollout: Rollout): Service[] {
   if (rollout.isForced) return [];
   return earlierJobs(rollout).filter(
@@ -21,15 +24,17 @@ export function awaitedJobs(rollout: Rollout): Service[] {
 }
 
 /**
- * Removes the jobs of an earlier revision that have not begun, or with force also those that run. A later deployment
- * creates them again. Returns whether there were any.
+ * Removes the jobs of an earlier revision that have not begun, or with force also those that run. A
+ * later deployment creates them again. Returns whether there were any.
  */
 export function cancelJobs(tx: Transaction, rollout: Rollout): boolean {
   const jobs = earlierJobs(rollout).filter((job) => mustBeCancelled(rollout, job, tx.nowMs));
-  // The orchestrator removes the other tasks a moment later. It starts none of a service that is gone.
+  // The orchestrator removes the other tasks a moment later. It starts none of a service that is
+  // gone.
   const tasks = jobs.flatMap(({ id }) => [...tx.tasksOfService(id)].filter(isLive));
-  for (const task of tasks.slice(0, JOB_TASKS_CANCELLED_MAX))
+  for (const task of tasks.slice(0, JOB_TASKS_CANCELLED_MAX)) {
     tx.update({ ...task, desiredState: "remove", startAfterMs: undefined });
+  }
   for (const { id, spec } of jobs) {
     tx.delete("service", id);
     const progress = rollout.progress.get(spec.name);
@@ -53,13 +58,18 @@ export function jobWarnings(rollout: Rollout, nowMs: number): string[] {
   ];
 }
 
-/** Rejects a data rollback while a job runs. It cannot wait for the job, because its restore stops the job's database. @throws ControlError */
+/**
+ * Rejects a data rollback while a job runs. It cannot wait for the job, because its restore stops
+ * the job's database.
+ * @throws ControlError
+ */
 export function requireNoAwaitedJob(rollout: Rollout, nowMs: number): void {
   const job = awaitedJobs(rollout).find((each) => !mustBeCancelled(rollout, each, nowMs));
-  if (job !== undefined)
+  if (job !== undefined) {
     throw precondition(
       `the job ${job.spec.name} is running, and a rollback with data would stop it half way. Nothing changed. Try again when it has ended, or stop it with --force.`,
     );
+  }
 }
 
 function earlierJobs({ view, name, progress, isRollback }: Rollout): Service[] {
@@ -69,7 +79,10 @@ function earlierJobs({ view, name, progress, isRollback }: Rollout): Service[] {
   });
 }
 
-/** Whether the deployment stops the job's current run. Other changes of a scheduled job leave its run alone. */
+/**
+ * Whether the deployment stops the job's current run. Other changes of a scheduled job leave its
+ * run alone.
+ */
 function endsItsRun({ services }: Rollout, { spec }: Service): boolean {
   const wanted = services.get(spec.name)?.spec;
   if (wanted?.mode.type !== spec.mode.type) return true;
@@ -87,7 +100,10 @@ function isJobInProgress(rollout: Rollout, job: Service): boolean {
   return completed > 0 && unplaced.length + failures.length + lost.length === 0;
 }
 
-/** When to abandon a job that runs only on nodes that are down. Until then, they may only be cut off. */
+/**
+ * When to abandon a job that runs only on nodes that are down. Until then, they may only be cut
+ * off.
+ */
 export function givenUpAtMs({ view }: Rollout, job: Service): number {
   const tasks = [...view.tasksOfService(job.id)];
   const lost = tasks.filter(isLost);

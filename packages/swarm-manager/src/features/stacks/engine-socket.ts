@@ -2,7 +2,10 @@ import type { RevisionSpec, View } from "@waggle/swarm-state";
 import { followsCompose } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../planner/placement.ts";
 
-/** Warns about mounts of the Docker socket. Under Compose, a proxy finds all containers of its project through the Engine's socket. In a swarm, it finds those of its node. */
+/**
+ * Warns about mounts of the Docker socket. Under Compose, a proxy finds all containers of its
+ * project through the Engine's socket. In a swarm, it finds those of its node.
+ */
 export function socketWarnings(view: View, { services }: RevisionSpec): string[] {
   const specs = services.map(({ spec }) => spec);
   const warnings = specs

@@ -23,16 +23,19 @@ export async function explainStack(
   const { id, name, deployment, services, isRemoving } = stackView(view, stack);
   const findings = [...explainFailures(view, stack), ...explainKeptImages(stack)];
   const open = services.filter(({ state }) => state !== "ready");
-  for (const status of open.slice(0, FINDINGS_MAX))
+  for (const status of open.slice(0, FINDINGS_MAX)) {
     findings.push(...(await explainOpenService(context, deployment, status)));
+  }
   findings.push(...(await explainRoutes(context, membersOf(view, "service", name))));
   const specs = membersOf(view, "service", name).map(({ spec }) => spec);
   findings.push(...explainClusters(view, specs));
   findings.push(...explainOneOffs(view, membersOf(view, "service", name)));
   findings.push(...(await explainServiceStandbys(context, membersOf(view, "service", name))));
-  for (const job of membersOf(view, "service", name).filter(isScheduledJob))
-    for (const finding of explainSchedule(view, job))
+  for (const job of membersOf(view, "service", name).filter(isScheduledJob)) {
+    for (const finding of explainSchedule(view, job)) {
       findings.push({ ...finding, text: `${job.spec.name}: ${finding.text}` });
+    }
+  }
   const good = services.filter(({ state, failedRun }) => state === "ready" && !failedRun);
   const ready = `${good.length} of ${pluralize(services.length, "service")}`;
   return {
@@ -63,12 +66,13 @@ async function explainOpenService(
       !(hasFailed && cause === "update-paused"),
   );
   const problems = causes.filter(({ severity }) => severity === "problem");
-  if (problems.length > 0 || hasFailed)
+  if (problems.length > 0 || hasFailed) {
     return problems.slice(0, PROBLEMS_PER_SERVICE_MAX).map((finding) => ({
       ...finding,
       text: finding.text.startsWith(`${name}.`) ? finding.text : `${name}: ${finding.text}`,
       related: [...related, ...finding.related],
     }));
+  }
   const details = causes.flatMap(({ text, details }) => [text, ...details]);
   const parts = { details, advice: causes.flatMap(({ advice }) => advice), related };
   return [(state === "failed" ? problem : info)("deploying", `${name}: ${message}.`, parts)];
@@ -101,8 +105,9 @@ export function explainFailures(view: View, { name, deployment, history }: Stack
       `${isRollback ? "The rollback has stopped. " : ""}The services stay as they are now.`,
     ];
     advice.push(`Correct the cause and deploy again, or see \`swarm-node stack history ${name}\`.`);
-    if (!isRollback && lastGoodOf(history) !== undefined)
+    if (!isRollback && lastGoodOf(history) !== undefined) {
       advice.push(`Go back: \`swarm-node stack rollback ${name}\`.`);
+    }
     return problem("deployment-failed", text, { details, advice, related });
   });
 }
@@ -114,7 +119,10 @@ function explainKeptImages({ deployment: { keptImages = [] } }: Stack, only?: st
     .map(({ service, message }) => info("rolled-back", `${service} ${message}.`, { advice }));
 }
 
-/** What a deployment in progress has to do with the service, or why a rollback has left it its image. */
+/**
+ * What a deployment in progress has to do with the service, or why a rollback has left it its
+ * image.
+ */
 export function explainDeployment(view: View, { spec }: Service): Finding[] {
   const stack = findStack(view, spec.labels[STACK_LABEL] ?? "");
   if (stack === undefined) return [];

@@ -1,5 +1,6 @@
-// Warnings about newly exposed services. A forgotten override file can open a site or a database to all. Routes and ports can move between services, so these
-// warnings compare what a client reaches before and after a deployment.
+// Warnings about newly exposed services. A forgotten override file can open a site or a database to
+// all. Routes and ports can move between services, so these warnings compare what a client reaches
+// before and after a deployment.
 import { BlockList, isIPv6 } from "node:net";
 import {
   type PortConfig,
@@ -53,8 +54,9 @@ function isOpen(route: Route): boolean {
 function hostLosses({ before, after }: BeforeAndAfter, host: string): string[] {
   const [old, next] = [siteOf(before, host), siteOf(after, host)];
   const losses: string[] = [];
-  if (old.some(({ tls }) => tls) && next.some(({ tls }) => !tls))
+  if (old.some(({ tls }) => tls) && next.some(({ tls }) => !tls)) {
     losses.push(`${host} loses TLS. Its requests will travel unencrypted.`);
+  }
   if (old.every(({ password }) => password === undefined)) return losses;
   for (const path of new Set([...old, ...next].map((route) => route.path))) {
     const route = routeAt(next, path);
@@ -66,7 +68,9 @@ function hostLosses({ before, after }: BeforeAndAfter, host: string): string[] {
   return losses;
 }
 
-/** Finds the protection lost by routes that lead to the same tasks under another host name or path. */
+/**
+ * Finds the protection lost by routes that lead to the same tasks under another host name or path.
+ */
 function movedRouteLosses(
   views: BeforeAndAfter,
   before: readonly OwnedRoute[],
@@ -109,8 +113,9 @@ function portLosses(views: BeforeAndAfter, old: Service, services: readonly Serv
   return services.flatMap((next) => {
     const { name, task } = next.spec;
     const isSuccessor = mayBeSuccessor(views, old, next);
-    if (isSuccessor && task.container.engineNetwork === "host" && portsOf(next).length === 0)
+    if (isSuccessor && task.container.engineNetwork === "host" && portsOf(next).length === 0) {
       return `${name} moves to the host's network, so it loses the bind to loopback of ${portTexts(local).join(", ")}. Other machines may be able to connect.`;
+    }
     const earlier = portsOf(isSuccessor ? old : views.before.byName("service", name));
     const open = new Set(earlier.filter((port) => !isLocal(port)).map(inner));
     const opened = portsOf(next)

@@ -1,5 +1,5 @@
-// How long a deployment accepts failures of new tasks. Many applications exit until their database responds, and a first
-// start can be long. But a broken update must be rolled back soon.
+// How long a deployment accepts failures of new tasks. Many applications exit until their database
+// responds, and a first start can be long. But a broken update must be rolled back soon.
 import type { Service, Task, View } from "@waggle/swarm-state";
 import {
   followsCompose,
@@ -21,7 +21,10 @@ const KILLED = 137;
 
 /** How long the tasks of a service may keep failing. */
 export interface FailureGracePeriod {
-  /** The grace period. `Infinity` while a dependency is not up, in which case that dependency's deadline applies. */
+  /**
+   * The grace period. `Infinity` while a dependency is not up, in which case that dependency's
+   * deadline applies.
+   */
   readonly ms: number;
   /** A service that it may be waiting for until the deployment's timeout. */
   readonly awaits?: string;
@@ -65,7 +68,10 @@ function isServer({ service, jobIteration }: Task): boolean {
   return followsCompose(service) && !mayComplete(service) && jobIteration === undefined;
 }
 
-/** Whether the task's program actually started, and so may have failed only because another service was not up yet. */
+/**
+ * Whether the task's program actually started, and so may have failed only because another service
+ * was not up yet.
+ */
 function mayHaveMissedDependency({ status }: Task): boolean {
   if (status.state === "rejected" || taskReasonOf(status) === "not-started") return false;
   return !NOT_STARTED.includes(status.container?.exitCode);
@@ -75,7 +81,10 @@ function wasKilled({ status }: Task): boolean {
   return taskReasonOf(status) === "non-zero-exit" && status.container?.exitCode === KILLED;
 }
 
-/** Whether a task of the dependency `needed` was interrupted, or had to leave its node, since the deployment wrote the service `name`. */
+/**
+ * Whether a task of the dependency `needed` was interrupted, or had to leave its node, since the
+ * deployment wrote the service `name`.
+ */
 function wasDependencyInterrupted(
   { view, progress }: Rollout,
   needed: string,
@@ -90,8 +99,9 @@ function wasDependencyInterrupted(
 /** Lists the direct and indirect dependencies of a service. */
 function dependenciesOf({ services }: Rollout, name: string): Set<string> {
   const found = new Set([name]);
-  for (const each of found)
+  for (const each of found) {
     for (const { service } of services.get(each)?.dependsOn ?? []) found.add(service);
+  }
   found.delete(name);
   return found;
 }
@@ -102,8 +112,8 @@ function isJobIn({ services }: Rollout, name: string): boolean {
 }
 
 /**
- * The deadline of an update whose new task has been unhealthy from its start. The task first gets the time that earlier
- * tasks of its replica needed for their start.
+ * The deadline of an update whose new task has been unhealthy from its start. The task first gets
+ * the time that earlier tasks of its replica needed for their start.
  */
 export function unhealthyUntilMs(view: View, { specVersion }: Service, task: Task): number {
   let usualMs = 0;

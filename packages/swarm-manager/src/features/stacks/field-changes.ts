@@ -40,8 +40,8 @@ export function fieldName(field: string): string {
 }
 
 /**
- * One line for each difference, such as `limits: memory 512 MiB → 1 GiB`. Values and keys follow the colon, where the
- * dashboard cuts a line for users of other stacks.
+ * One line for each difference, such as `limits: memory 512 MiB → 1 GiB`. Values and keys follow
+ * the colon, where the dashboard cuts a line for users of other stacks.
  */
 export function fieldChanges(subject: string, field: string, a: unknown, b: unknown): string[] {
   const isOpaque = HIDDEN.has(field) && !isRecord(a ?? b);
@@ -53,8 +53,9 @@ function changesOf(field: string, a: unknown, b: unknown): string[] {
   if (isRecord(a ?? b)) return recordChanges(field, a as Fields, b as Fields);
   const isList = Array.isArray(a ?? b);
   // The options of a tmpfs and of DNS are lists of flags.
-  if (HIDDEN.has(field) && !(isList && field === "options"))
+  if (HIDDEN.has(field) && !(isList && field === "options")) {
     return [isEmpty(a) && b !== undefined ? "is added" : isEmpty(b) ? "is removed" : "changes"];
+  }
   if (isList) return listChanges(a as unknown[], b as unknown[]);
   return [`${valueText(field, a)} → ${valueText(field, b)}`];
 }

@@ -7,7 +7,10 @@ import { withStackLabel } from "./normalise.ts";
 
 const SUFFIX_LENGTH = 8;
 
-/** Contents that count as blank, in base64: `{{""}}`, which stands for an empty file, and the `\n` or `\r\n` of `echo "$UNSET" >file`. */
+/**
+ * Contents that count as blank, in base64: `{{""}}`, which stands for an empty file, and the `\n`
+ * or `\r\n` of `echo "$UNSET" >file`.
+ */
 const BLANK_CONTENTS: readonly string[] = ["e3siIn19", "Cg==", "DQo="];
 
 /** A secret or config as a revision needs it. */
@@ -23,8 +26,9 @@ export function givenName({ name, labels }: FileContent): string {
 }
 
 /**
- * Finds the stored file with the same name and content, or describes a new one. So a service changes exactly when the
- * content does. The suffix of a new name is random: a hash would let those who can list secrets guess a password.
+ * Finds the stored file with the same name and content, or describes a new one. So a service
+ * changes exactly when the content does. The suffix of a new name is random: a hash would let those
+ * who can list secrets guess a password.
  * @throws ControlError `invalid-argument`
  */
 export function createFileFinder(
@@ -42,8 +46,9 @@ export function createFileFinder(
     );
     const found = same.find(({ id }) => view.countBy("service", kind, id) > 0) ?? same[0];
     // A file that a user has made stays as it is until a revision names it.
-    if (found !== undefined && !isManaged(found.spec))
+    if (found !== undefined && !isManaged(found.spec)) {
       return { kind, id: found.id, spec: found.spec };
+    }
     const id = found?.id ?? newId();
     const start = given.name.slice(0, FILE_NAME_LENGTH_MAX - SUFFIX_LENGTH - 1);
     const name = found?.spec.name ?? `${start}-${id.slice(-SUFFIX_LENGTH)}`;

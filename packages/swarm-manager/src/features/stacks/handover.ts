@@ -13,7 +13,11 @@ interface HeldResources {
   readonly volumes: ReadonlySet<string>;
 }
 
-/** Tracks what must be gone before a service is written: a service of the same name in another mode, since a mode cannot change, and the services whose volumes it takes over. Otherwise a database could run twice on the same data. Reads the state lazily, once. */
+/**
+ * Tracks what must be gone before a service is written: a service of the same name in another mode,
+ * since a mode cannot change, and the services whose volumes it takes over. Otherwise a database
+ * could run twice on the same data. Reads the state lazily, once.
+ */
 export class Handover {
   readonly #rollout: Rollout;
   #givers: ReadonlyMap<string, readonly Service[]> | undefined;
@@ -23,7 +27,10 @@ export class Handover {
     this.#rollout = rollout;
   }
 
-  /** Lists the services to remove before this one is written. One that the revision still contains is recreated later. Waiting for its update could deadlock, because it may depend on this one. */
+  /**
+   * Lists the services to remove before this one is written. One that the revision still contains
+   * is recreated later. Waiting for its update could deadlock, because it may depend on this one.
+   */
   servicesToRemove(spec: ServiceSpec): Service[] {
     const { view, name, progress } = this.#rollout;
     const givers = this.#gained(spec)
@@ -57,9 +64,11 @@ export class Handover {
   #findGivers(): Map<string, Service[]> {
     const { view, name } = this.#rollout;
     const givers = new Map<string, Service[]>();
-    for (const service of deployedServices(view, name))
-      for (const volume of this.#givenUp(service, service.spec.task))
+    for (const service of deployedServices(view, name)) {
+      for (const volume of this.#givenUp(service, service.spec.task)) {
         givers.set(volume, [...(givers.get(volume) ?? []), service]);
+      }
+    }
     return givers;
   }
 

@@ -5,7 +5,10 @@ import { deepEqual } from "../../internal/deep-equal.ts";
 import { hasRunIn } from "./last-run.ts";
 import { Rollout } from "./rollout.ts";
 
-/** The progress of a deployment that begins. It continues where the latest one of `stack` did not reach a service. */
+/**
+ * The progress of a deployment that begins. It continues where the latest one of `stack` did not
+ * reach a service.
+ */
 export function initialProgress(
   view: View,
   { services }: RevisionSpec,

@@ -1,5 +1,6 @@
-// Chooses the images of stateful services in a rollback. A new version of a database converts its files. The old version then refuses them, or damages them. So an automatic
-// rollback leaves a service with data on the image that it ran on. If such a service fails in any rollback, a further
+// Chooses the images of stateful services in a rollback. A new version of a database converts its
+// files. The old version then refuses them, or damages them. So an automatic rollback leaves a
+// service with data on the image that it ran on. If such a service fails in any rollback, a further
 // rollback gives it the other image.
 import type { KeptImage, RevisionSpec, Stack, StackService, View } from "@waggle/swarm-state";
 import { contentOf, deploymentsOf } from "../../rules/stack-members.ts";
@@ -20,7 +21,10 @@ interface ImageChoice {
   readonly reason?: KeptImage["reason"];
 }
 
-/** The content of a rollback in which some services do not have the image of the restored deployment. */
+/**
+ * The content of a rollback in which some services do not have the image of the restored
+ * deployment.
+ */
 export interface PartialRollback {
   readonly content: RevisionSpec;
   readonly keptImages: readonly KeptImage[];
@@ -32,7 +36,10 @@ const REASONS: Readonly<Record<KeptImage["reason"], string>> = {
   "restored-image-failed": "it has data, and did not run on the image of the rollback",
 };
 
-/** Builds the partial rollback to `good` after the stack's deployment has failed. Undefined if no service keeps its new image. */
+/**
+ * Builds the partial rollback to `good` after the stack's deployment has failed. Undefined if no
+ * service keeps its new image.
+ */
 export function keepImages(
   rollout: Rollout,
   stack: Stack,
@@ -46,7 +53,9 @@ export function keepImages(
   return describeMix(rollout.view, good, choices.reduce(withService, good), choices);
 }
 
-/** The rollback that follows a failed one. Undefined if no failed service has another image to try. */
+/**
+ * The rollback that follows a failed one. Undefined if no failed service has another image to try.
+ */
 export function switchImages(rollout: Rollout, stack: Stack): PartialRollback | undefined {
   const choices = [...rollout.progress.values()]
     .filter(({ state }) => state === "failed")
@@ -78,7 +87,10 @@ function lastRunOf(rollout: Rollout, stack: Stack, name: string): ImageChoice | 
   return choice && { ...choice, reason: isStarting ? "starting" : "ran-well" };
 }
 
-/** The next image to try for a service. A service changes its image at most twice: from the kept one to the restored one, and back. */
+/**
+ * The next image to try for a service. A service changes its image at most twice: from the kept one
+ * to the restored one, and back.
+ */
 function otherChoiceOf(rollout: Rollout, stack: Stack, name: string): ImageChoice | undefined {
   const { rollbackTo, keptImages, onFailure, data } = stack.deployment;
   // The newer image would change the restored data again.
@@ -96,7 +108,10 @@ function otherChoiceOf(rollout: Rollout, stack: Stack, name: string): ImageChoic
     : undefined;
 }
 
-/** Whether the service has actually tried its image. A service that only waits for its node would not run on another image either. */
+/**
+ * Whether the service has actually tried its image. A service that only waits for its node would
+ * not run on another image either.
+ */
 function hasTriedImage(rollout: Rollout, name: string): boolean {
   const { failures = [], starting = [] } = rollout.taskSummary(name) ?? {};
   return failures.length + starting.length > 0;
@@ -119,7 +134,10 @@ function contentIn(view: View, stack: Stack, wanted: number | undefined): Revisi
   return deployment && contentOf(view, deployment);
 }
 
-/** Describes a partial rollback. A database that keeps a new password refuses an application that has the old one again. So messages name both. */
+/**
+ * Describes a partial rollback. A database that keeps a new password refuses an application that
+ * has the old one again. So messages name both.
+ */
 function describeMix(
   view: View,
   restored: RevisionSpec,
@@ -147,8 +165,9 @@ function describeMix(
         reverted.set(number, others);
         // Users of other stacks see the text before the first colon.
         message += `. These stay as in revision ${number} too: ${list(own)}`;
-        if (others.length > 0)
+        if (others.length > 0) {
           message += `. They may differ from those that went back: ${list(others)}`;
+        }
       }
       return [{ service: service.spec.name, revision: number, reason, message }];
     },
@@ -156,7 +175,10 @@ function describeMix(
   return { content, keptImages };
 }
 
-/** Replaces one service in a revision. An image may need the settings that came with it, so they stay too. The other services must still reach it. */
+/**
+ * Replaces one service in a revision. An image may need the settings that came with it, so they
+ * stay too. The other services must still reach it.
+ */
 function withService(base: RevisionSpec, { content, service, reason }: ImageChoice): RevisionSpec {
   const replace = (other: StackService): StackService => {
     if (other.spec.name !== service.spec.name) return other;

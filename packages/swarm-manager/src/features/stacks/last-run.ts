@@ -2,16 +2,23 @@ import { isJob } from "../../control/methods/service.ts";
 import { wasAssigned } from "../../planner/task-predicates.ts";
 import type { Rollout } from "./rollout.ts";
 
-/** Whether the service became ready in this deployment. A job or a set-up that has ended does not count. */
+/**
+ * Whether the service became ready in this deployment. A job or a set-up that has ended does not
+ * count.
+ */
 export function ranWell(rollout: Rollout, name: string): boolean {
   const spec = rollout.services.get(name)?.spec;
-  if (spec === undefined || isJob(spec) || rollout.progress.get(name)?.state !== "ready")
+  if (spec === undefined || isJob(spec) || rollout.progress.get(name)?.state !== "ready") {
     return false;
+  }
   const summary = rollout.taskSummary(name);
   return summary !== undefined && summary.wanted > summary.completed;
 }
 
-/** Whether a new task of this deployment runs, or starts without a crash so far. It may be converting its data. */
+/**
+ * Whether a new task of this deployment runs, or starts without a crash so far. It may be
+ * converting its data.
+ */
 export function hasStartedNewTasks(rollout: Rollout, name: string): boolean {
   const { state, hasNewTasks } = rollout.progress.get(name) ?? {};
   const summary = rollout.taskSummary(name);
@@ -24,7 +31,10 @@ export function hasStartedNewTasks(rollout: Rollout, name: string): boolean {
   return summary.running.length + summary.starting.length + released.length > 0;
 }
 
-/** Whether the service has run in this deployment, so that a later rollback may keep this version of it. */
+/**
+ * Whether the service has run in this deployment, so that a later rollback may keep this version of
+ * it.
+ */
 export function hasRunIn(rollout: Rollout, name: string): boolean {
   return ranWell(rollout, name) || (!rollout.isRollback && hasStartedNewTasks(rollout, name));
 }

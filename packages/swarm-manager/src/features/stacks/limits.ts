@@ -1,4 +1,7 @@
-/** Services of one stack, including the jobs before them. More are refused: their revision is written in one event-loop iteration. */
+/**
+ * Services of one stack, including the jobs before them. More are refused: their revision is
+ * written in one event-loop iteration.
+ */
 export const STACK_SERVICES_MAX = 600;
 
 /** Networks, secrets, configs and new paths of one stack, each. More are refused. */
@@ -10,22 +13,36 @@ export const STACK_TEXT_MAX = 256;
 /** Deployments that a stack keeps, with their revisions. The last good one is kept in addition. */
 export const DEPLOYMENTS_KEPT = 10;
 
-/** How long a service of a deployment may be without progress, unless the request says otherwise. */
+/**
+ * How long a service of a deployment may be without progress, unless the request says otherwise.
+ */
 export const DEPLOYMENT_TIMEOUT_MS = 600_000;
 
-/** A service has failed if its new tasks still fail this long after the first one: with the default delay, that is the third failure. */
+/**
+ * A service has failed if its new tasks still fail this long after the first one: with the default
+ * delay, that is the third failure.
+ */
 export const FAILING_MS_MAX = 10_000;
 
-/** The failure grace period of a service that may be waiting: in its first start, or for a database with new tasks. */
+/**
+ * The failure grace period of a service that may be waiting: in its first start, or for a database
+ * with new tasks.
+ */
 export const FAILING_DEPENDENT_MS_MAX = 60_000;
 
 /** An update has failed if a new task is unhealthy for this long before its first passed check. */
 export const UNHEALTHY_UPDATE_MS_MAX = 30_000;
 
-/** A service has failed if a new task fits on no node for this long, and no node that could run it is unavailable. */
+/**
+ * A service has failed if a new task fits on no node for this long, and no node that could run it
+ * is unavailable.
+ */
 export const UNPLACED_MS_MAX = 20_000;
 
-/** Time for the scheduler to place a task that has waited longer, after what it waited for has changed. */
+/**
+ * Time for the scheduler to place a task that has waited longer, after what it waited for has
+ * changed.
+ */
 export const SCHEDULING_GRACE_MS = 3_000;
 
 /** Tasks that are removed in the same transaction as their cancelled jobs. */
@@ -34,13 +51,22 @@ export const JOB_TASKS_CANCELLED_MAX = 20;
 /** Delay before a rollback repeats a write that was refused, until its deadline. */
 export const REFUSED_WRITE_RETRY_MS = 5_000;
 
-/** A new leader lets no deadline end for this long, since tasks could not start while there was none. */
+/**
+ * A new leader lets no deadline end for this long, since tasks could not start while there was
+ * none.
+ */
 export const NEW_LEADER_GRACE_MS = 60_000;
 
-/** How long the failed task of a deployment is kept. Also for a stack that failed before it created anything. */
+/**
+ * How long the failed task of a deployment is kept. Also for a stack that failed before it created
+ * anything.
+ */
 export const FAILED_TASK_KEPT_MS = 900_000;
 
-/** Age at which an unused secret or config of a stack is deleted. A younger one may belong to a request in progress. */
+/**
+ * Age at which an unused secret or config of a stack is deleted. A younger one may belong to a
+ * request in progress.
+ */
 export const UNUSED_FILE_AGE_MS = 60_000;
 
 /** Objects that one transaction of a deployment writes or deletes. */
@@ -49,32 +75,53 @@ export const STEPS_PER_TRANSACTION_MAX = 20;
 /** Characters of specs in such a transaction, unless it has only one. */
 export const STEP_CHARACTERS_MAX = 100_000;
 
-/** Bounds of the debounce delay before the leader reconciles a changed stack. One pass then handles many changes. */
+/**
+ * Bounds of the debounce delay before the leader reconciles a changed stack. One pass then handles
+ * many changes.
+ */
 export const RECONCILE_SPACING_MS: Readonly<Record<"min" | "max", number>> = {
   min: 10,
   max: 1_000,
 };
 
-/** That delay is this many times as long as the last pass took, so a large stack cannot occupy the leader. */
+/**
+ * That delay is this many times as long as the last pass took, so a large stack cannot occupy the
+ * leader.
+ */
 export const RECONCILE_IDLE_FACTOR = 4;
 
 /** Time for the leader to accept a deployment. It may first ask nodes where the data is. */
 export const DEPLOY_REQUEST_TIMEOUT_MS = 20_000;
 
-/** How long a request waits for the removal of a stack whose services stop one after the other. The removal continues after that. */
+/**
+ * How long a request waits for the removal of a stack whose services stop one after the other. The
+ * removal continues after that.
+ */
 export const REMOVAL_WAIT_MS = 600_000;
 
-/** A new network has this many times the addresses that its stack needs: an update can double the tasks, and stacks grow. */
+/**
+ * A new network has this many times the addresses that its stack needs: an update can double the
+ * tasks, and stacks grow.
+ */
 export const ADDRESS_HEADROOM_FACTOR = 3;
 
-/** A deployment waits this long for its recovery point while the standby has a problem. That is enough for two attempts. */
+/**
+ * A deployment waits this long for its recovery point while the standby has a problem. That is
+ * enough for two attempts.
+ */
 export const POINT_PROBLEM_MS_MAX = 45_000;
 
-/** A deployment that runs no job, and changes no image of a service with data, waits this long for its recovery point. */
+/**
+ * A deployment that runs no job, and changes no image of a service with data, waits this long for
+ * its recovery point.
+ */
 export const OPTIONAL_POINT_MS_MAX = 45_000;
 
 /** Such a deployment continues without a point when a problem of a standby has lasted this long. */
 export const OPTIONAL_POINT_PROBLEM_MS_MAX = 15_000;
 
-/** Variables, secrets and configs in each list of a partial rollback's message. Further ones are counted. */
+/**
+ * Variables, secrets and configs in each list of a partial rollback's message. Further ones are
+ * counted.
+ */
 export const NAMED_VALUES_MAX = 20;

@@ -35,7 +35,10 @@ import { stackView } from "./status.ts";
 
 type Wanted = StackSpec["services"][number];
 
-/** Skips validation here, which would block too long for all services together. `propose` validates them one at a time. */
+/**
+ * Skips validation here, which would block too long for all services together. `propose` validates
+ * them one at a time.
+ */
 const checkedLater: Schema<Wanted> = { check: () => undefined, read: (value) => value as Wanted };
 
 const shortText = text(STACK_TEXT_MAX);
@@ -53,7 +56,8 @@ const deployRequest = record<DeployRequest>({
   rollbackTo: optional(integer(1)),
   version: optional(integer(0)),
   author: optional(shortText),
-  // Without `since`: a leader on an older release ignores the field, and that is no reason to refuse a deployment.
+  // Without `since`: a leader on an older release ignores the field, and that is no reason to
+  // refuse a deployment.
   source: optional(deploymentSourceSchema),
   onFailure: optional(oneOf(["rollback", "stop"])),
   timeoutMs: optional(number(1, DURATION_MS_MAX)),

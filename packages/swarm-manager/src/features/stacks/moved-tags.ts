@@ -3,7 +3,10 @@ import { IMAGE_LABEL, storedImageDigest } from "@waggle/swarm-state/internal";
 import { isJob } from "../../control/methods/service.ts";
 import { ownVolumesOf } from "../../planner/volumes/own-data.ts";
 
-/** Names an image for users, such as `the image postgres:16`. Its name in the managers' image store would mean nothing to them. */
+/**
+ * Names an image for users, such as `the image postgres:16`. Its name in the managers' image store
+ * would mean nothing to them.
+ */
 export function imageName({ labels, task }: ServiceSpec): string {
   const [name = ""] = (labels[IMAGE_LABEL] ?? task.container.image).split("@");
   const isUploaded = storedImageDigest(task.container.image) !== undefined;
@@ -18,7 +21,10 @@ export function movedTag(old: ServiceSpec, next: ServiceSpec): string | undefine
   return isKnown && tag === before && digest !== digestBefore ? tag : undefined;
 }
 
-/** Warns about tags that now point to another image. A new major version of a database may convert its files, or refuse them. */
+/**
+ * Warns about tags that now point to another image. A new major version of a database may convert
+ * its files, or refuse them.
+ */
 export function movedTagWarnings(view: View, { services }: RevisionSpec): string[] {
   return services.flatMap(({ spec }) => {
     const old = view.byName("service", spec.name)?.spec;
@@ -35,7 +41,10 @@ export function movedTagWarnings(view: View, { services }: RevisionSpec): string
   });
 }
 
-/** Splits an image into tag and digest. A name in the managers' image store has no tag, and a digest in the file is the user's choice. */
+/**
+ * Splits an image into tag and digest. A name in the managers' image store has no tag, and a digest
+ * in the file is the user's choice.
+ */
 function partsOf({ labels, task }: ServiceSpec): readonly [string, string?] {
   const { image } = task.container;
   const [name = "", digest] = image.split("@");

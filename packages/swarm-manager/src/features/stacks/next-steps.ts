@@ -43,8 +43,9 @@ type HasOtherImage = (name: string) => boolean;
 const WAIT = immediately([]);
 
 /**
- * Computes a deployment's next steps. Networks come first. Then each service is written when its dependencies allow it, and watched until it is ready. Last,
- * services that the revision lacks are removed. It reads only the state, so any leader can continue.
+ * Computes a deployment's next steps. Networks come first. Then each service is written when its
+ * dependencies allow it, and watched until it is ready. Last, services that the revision lacks are
+ * removed. It reads only the state, so any leader can continue.
  */
 export function nextSteps(
   rollout: Rollout,
@@ -54,18 +55,22 @@ export function nextSteps(
   const { view, content, progress } = rollout;
   const entries = [...progress.values()];
   const removed = entries.find(({ serviceId }) => serviceId && !view.get("service", serviceId));
-  // A service was removed, for example by `docker stack rm`. A rollback would create again what the user has removed.
+  // A service was removed, for example by `docker stack rm`. A rollback would create again what the
+  // user has removed.
   if (removed !== undefined) {
     const failure = { service: removed.name, message: "it was removed during the deployment" };
     return immediately([{ type: "end", failure, isFinal: true }]);
   }
   const failed = entries.find(({ name, failure }) => failure && !rollout.isOptional(name));
-  if (failed !== undefined && !rollout.isRollback)
+  if (failed !== undefined && !rollout.isRollback) {
     return immediately([{ type: "end", failure: failed.failure }]);
-  // End this rollback now, so that the next one tries the service's other image. Waiting for its dependents to fail too would prolong the outage.
+  }
+  // End this rollback now, so that the next one tries the service's other image. Waiting for its
+  // dependents to fail too would prolong the outage.
   const recoverable = entries.find(({ name, failure }) => failure && hasOtherImage(name));
-  if (recoverable !== undefined)
+  if (recoverable !== undefined) {
     return immediately([{ type: "end", failure: recoverable.failure }]);
+  }
   const networks = content.networks
     .filter(({ name }) => !view.byName("network", name))
     .map((spec): DeploymentStep => ({ type: "create-network", spec }));
@@ -107,14 +112,16 @@ function stepsOfWaiting(
   }
   if (mustWait) return WAIT;
   const member = awaitedMember(rollout, wanted);
-  if (member !== undefined && member.steadyAtMs > times.nowMs)
+  if (member !== undefined && member.steadyAtMs > times.nowMs) {
     return waitForMember(rollout, times, name, member);
+  }
   const conflicting = handover.servicesToRemove(wanted.spec);
   if (conflicting.length > 0) return remove(conflicting);
   const writeAtMs = handover.hasOldTasks(wanted.spec) ? Infinity : retryAtMs;
   if (writeAtMs <= times.nowMs) return immediately([{ type: "write", wanted }]);
-  if (obstacle === undefined)
+  if (obstacle === undefined) {
     return record(name, { obstacle: "the tasks that it replaces still run" });
+  }
   const lateAtMs = Math.max(sinceMs + times.timeoutMs, times.graceUntilMs);
   if (lateAtMs > times.nowMs) return { steps: [], wakeAtMs: Math.min(writeAtMs, lateAtMs) };
   const message = `it waited for ${durationText(times.timeoutMs)}: ${obstacle}`;

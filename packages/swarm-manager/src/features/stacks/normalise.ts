@@ -24,16 +24,18 @@ export function servicesInOrder(spec: StackSpec): StackService[] {
     services.map((service) => service.spec),
     STACK_SERVICES_MAX,
   );
-  for (const kind of ["network", "secret", "config"] as const)
+  for (const kind of ["network", "secret", "config"] as const) {
     checkNames(kind, spec[`${kind}s`], STACK_OBJECTS_MAX);
+  }
   const byName = new Map(services.map((service) => [service.spec.name, service]));
   const ordered = new Set<StackService>();
   const path = new Set<string>();
   const visit = (service: StackService): void => {
     const { name } = service.spec;
     if (ordered.has(service)) return;
-    if (path.has(name))
+    if (path.has(name)) {
       throw invalid(`services depend on each other: ${[...path, name].join(" → ")}`);
+    }
     path.add(name);
     for (const dependency of service.dependsOn) visit(requireDependency(byName, name, dependency));
     path.delete(name);
@@ -44,8 +46,9 @@ export function servicesInOrder(spec: StackSpec): StackService[] {
 }
 
 function checkNames(kind: string, objects: readonly Annotations[], countMax: number): void {
-  if (objects.length > countMax)
+  if (objects.length > countMax) {
     throw invalid(`the stack has ${objects.length} ${kind}s, more than ${countMax}: divide it`);
+  }
   const names = new Set<string>();
   for (const { name } of objects) {
     if (names.has(name.toLowerCase())) throw invalid(`the stack has two ${kind}s named ${name}`);
@@ -59,18 +62,21 @@ function requireDependency(
   { service, condition }: StackDependency,
 ): StackService {
   const found = services.get(service);
-  if (found === undefined)
+  if (found === undefined) {
     throw invalid(`${name} depends on ${service}, which the stack does not have`);
-  if (isScheduled(found.spec))
+  }
+  if (isScheduled(found.spec)) {
     throw invalid(`${name} depends on ${service}, but a deployment starts no job with a schedule`);
+  }
   if (condition !== "completed" || isJob(found.spec)) return found;
   throw invalid(`${name} waits until ${service} has completed, but that is not a job`);
 }
 
 /** Each step before a service becomes a job that waits for the one before it. */
 function withJobs({ preStart, ...service }: StackSpec["services"][number]): StackService[] {
-  if (preStart.length > 0 && isScheduled(service.spec))
+  if (preStart.length > 0 && isScheduled(service.spec)) {
     throw invalid(`${service.spec.name} has a schedule, so it cannot have steps before it`);
+  }
   const all: StackService[] = [];
   let { dependsOn } = service;
   for (const [at, step] of preStart.entries()) {
@@ -96,10 +102,14 @@ function withJobs({ preStart, ...service }: StackSpec["services"][number]): Stac
   return [...all, { ...service, dependsOn }];
 }
 
-/** The labels of a `preStart` step. A step is the first to write to a volume, so it must pin it. It also gets its image as its service does. */
+/**
+ * The labels of a `preStart` step. A step is the first to write to a volume, so it must pin it. It
+ * also gets its image as its service does.
+ */
 function labelsOfStep({ spec: { labels, task } }: StackService, step: StackService): Labels {
   const kept = [PIN_VOLUMES_LABEL, PULL_POLICY_LABEL];
-  if (PULL_POLICY_LABEL in labels && step.spec.task.container.image === task.container.image)
+  if (PULL_POLICY_LABEL in labels && step.spec.task.container.image === task.container.image) {
     kept.push(IMAGE_LABEL);
+  }
   return Object.fromEntries(Object.entries(labels).filter(([key]) => kept.includes(key)));
 }

@@ -7,7 +7,10 @@ import type { StackOutage } from "./api.ts";
 
 type Cause = Pick<StackOutage, "cause" | "subject" | "needsHost">;
 
-/** Whether the change from `old` to `next`, which replaces these running tasks, leaves the service without one for a while. */
+/**
+ * Whether the change from `old` to `next`, which replaces these running tasks, leaves the service
+ * without one for a while.
+ */
 export function outageOf(
   view: View,
   { old, next }: { readonly old: Service; readonly next: Service },
@@ -32,7 +35,10 @@ export function outageOf(
   };
 }
 
-/** The first thing that two tasks cannot share. A port comes first, because no update order helps then. */
+/**
+ * The first thing that two tasks cannot share. A port comes first, because no update order helps
+ * then.
+ */
 function causeOf(service: Service, replaced: readonly Task[]): Cause {
   const other = causeBesidesPorts(service, replaced);
   const ports = hostPortsOf(service.spec).filter(({ publishedPort }) => publishedPort > 0);

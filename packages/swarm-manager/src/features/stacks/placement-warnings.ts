@@ -32,20 +32,22 @@ export function clusterWarnings(
       ...(isReplaced ? explainMissingMembers(present) : []),
       ...explainSharedNodes(after, clusterMembers(after, spec)),
     ].map(({ text, advice }) => [text, ...advice].join(" "));
-    if (isReplaced && !hasHealthCheck(spec))
+    if (isReplaced && !hasHealthCheck(spec)) {
       texts.push(
         `${spec.name} has no \`healthcheck\`, so the next member of its cluster stops after ${durationText(steadyAfterMs(spec))}. If a member needs longer to rejoin, add one.`,
       );
+    }
     return texts;
   });
   const members = new Set(clusters.flatMap(({ services }) => services));
   const stray = specs.find(
     ({ name, labels }) => (labels[CLUSTER_LABEL] ?? "false") !== "false" && !members.has(name),
   );
-  if (stray !== undefined)
+  if (stray !== undefined) {
     warnings.push(
       `\`x-cluster\` has no effect on ${stray.name}. A cluster has 2 to ${CLUSTER_MEMBERS_MAX} replicas, and no jobs or global services.`,
     );
+  }
   return [
     ...warnings,
     ...(changes.length > 0 ? possibleClusterWarnings(before, content, clusters) : []),
@@ -77,7 +79,10 @@ function possibleClusterWarnings(
   return [...outsiders, ...series];
 }
 
-/** Warns about nodes that take no new tasks. A drain is easy to forget, and new volumes stay on the other nodes for good. */
+/**
+ * Warns about nodes that take no new tasks. A drain is easy to forget, and new volumes stay on the
+ * other nodes for good.
+ */
 export function idleNodeWarnings(view: View): string[] {
   const nodes = [...view.list("node")];
   return Object.entries({ drain: "drained", pause: "paused" }).flatMap(([availability, word]) => {

@@ -46,14 +46,18 @@ import { awaitedDeployment } from "./deployment-order.ts";
 
 type PlanWork = ForkWork & { readonly stored: () => View };
 
-/** Simulates the deployment, and then runs the planners on the fork to see which tasks would not fit. */
+/**
+ * Simulates the deployment, and then runs the planners on the fork to see which tasks would not
+ * fit.
+ */
 export async function planStack(work: PlanWork, request: DeployRequest): Promise<StackPlan> {
   const { fork, time, pause } = work;
   const view = fork.view();
   const latest = findStack(view, request.name)?.deployment;
   const proposal = await buildProposal(work, request);
-  if (request.spec !== undefined)
+  if (request.spec !== undefined) {
     fork.update((tx) => assumeUploaded(tx, proposal.content, work.caller?.stacks));
+  }
   const waitsFor = awaitedDeployment(view, request, proposal.content)?.number;
   const mustWait = waitsFor !== undefined;
   const warnings = new Set(warningsBeforeDryRun(work, request, proposal, mustWait));
@@ -76,8 +80,9 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
     .flatMap(({ name }) => view.byName("service", name) ?? []);
   startTrialRuns(work, written);
   // Tasks that still stop with the data only delay the new ones.
-  for (const { name } of dataLocationsOf(view, proposal.content))
+  for (const { name } of dataLocationsOf(view, proposal.content)) {
     for (const task of formerConsumersOf(view, name)) simulation.include(task);
+  }
   await simulation.run();
   const views = { before: work.stored(), after: view };
   const section = await describeData(work, views, proposal.content, { ...located, newPaths });
@@ -89,19 +94,29 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
   for (const text of unmountedVolumeWarnings(views, request, section.data)) warnings.add(text);
   for (const text of exposureWarnings(views, request.name)) warnings.add(text);
   for (const text of warningsAfterDryRun(views, proposal, changes)) warnings.add(text);
-  if (latest?.state === "deploying" && changes.length > 0)
+  if (latest?.state === "deploying" && changes.length > 0) {
     warnings.add(
       `Revision ${latest.number} is still being deployed, and would ${mustWait ? "end first" : "be replaced"}.`,
     );
-  if (data !== undefined)
-    for (const text of rollbackDataWarnings(data, work.systemClock?.now() ?? time.nowMs))
+  }
+  if (data !== undefined) {
+    for (const text of rollbackDataWarnings(data, work.systemClock?.now() ?? time.nowMs)) {
       warnings.add(text);
-  else if (proposal.restores !== undefined)
+    }
+  } else if (proposal.restores !== undefined) {
     warnings.add("A rollback runs no jobs and undoes none: data stay as they are.");
-  for (const service of written.flatMap(({ id }) => view.get("service", id) ?? []))
-    if (warnings.size < FINDINGS_MAX)
-      for (const text of await warningsOf({ view, nowMs: time.nowMs, pause }, service, simulation))
+  }
+  for (const service of written.flatMap(({ id }) => view.get("service", id) ?? [])) {
+    if (warnings.size < FINDINGS_MAX) {
+      for (const text of await warningsOf(
+        { view, nowMs: time.nowMs, pause },
+        service,
+        simulation,
+      )) {
         warnings.add(text);
+      }
+    }
+  }
   return {
     version: latest?.number ?? 0,
     changes,
@@ -161,18 +176,23 @@ function plannedPoint(work: ForkWork, request: DeployRequest, proposal: Proposal
 
 async function plannedData(work: PlanWork, request: DeployRequest, proposal: Proposal) {
   const data = await chooseRollbackData(work, work.stored(), request, proposal);
-  if (data !== undefined)
+  if (data !== undefined) {
     requireNoAwaitedJob(plannedRollout(work, request, proposal), work.time.nowMs);
+  }
   return data;
 }
 
 /** A trial run shows whether the tasks of a scheduled job would fit. */
 function startTrialRuns({ fork }: ForkWork, services: readonly Service[]): void {
-  for (const job of services.filter(isScheduledJob).filter(isBetweenRuns))
+  for (const job of services.filter(isScheduledJob).filter(isBetweenRuns)) {
     fork.update((tx) => tx.update(startRun(job, { nowMs: tx.nowMs, systemMs: tx.nowMs })));
+  }
 }
 
-/** Creates the stack in the forked state. The planners keep the data of a service only if its stack exists, and find its cluster in the revision. */
+/**
+ * Creates the stack in the forked state. The planners keep the data of a service only if its stack
+ * exists, and find its cluster in the revision.
+ */
 function assumeStack(tx: Transaction, name: string, spec: RevisionSpec, newId: () => string): void {
   const revisionId = newId();
   tx.create({ kind: "revision", id: revisionId, spec });
@@ -201,9 +221,9 @@ function assumeUploaded(
   for (const digest of services.flatMap(({ spec }) => artifactsOf(spec.task.container))) {
     const id = artifactIdOf(digest);
     const known = findArtifact(tx, digest);
-    if (known === undefined)
+    if (known === undefined) {
       tx.create({ kind: "artifact", id, digest, blobs: [], holders: [], stacks });
-    else tx.update({ ...known, stacks });
+    } else tx.update({ ...known, stacks });
   }
 }
 

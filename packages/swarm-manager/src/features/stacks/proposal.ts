@@ -50,7 +50,11 @@ export interface Proposal {
 
 const jobsSchema = list(stackServiceSchema, STACK_SERVICES_MAX);
 
-/** Validates a request, and builds its revision. @throws ControlError `invalid-argument`, `not-found`, `failed-precondition`; the errors of the store. */
+/**
+ * Validates a request, and builds its revision.
+ * @throws ControlError `invalid-argument`, `not-found`, `failed-precondition`; the errors of the
+ *   store.
+ */
 export async function buildProposal(context: ForkWork, request: DeployRequest): Promise<Proposal> {
   const { fork, newId, pause } = context;
   const { name, spec, rollbackTo } = request;
@@ -64,8 +68,9 @@ export async function buildProposal(context: ForkWork, request: DeployRequest): 
     return { content: contentOf(fork.view(), restores), files: [], restores };
   }
   if (request.withData === true) throw invalid("only a rollback can restore data");
-  if (rollbackTo !== undefined)
+  if (rollbackTo !== undefined) {
     throw invalid("a request has a spec or a revision to return to, not both");
+  }
   const proposal = await fromSpec(context, name, spec);
   await pause();
   // The store refuses a revision that is too large, or too new for a manager.
@@ -95,8 +100,9 @@ async function fromSpec(context: ForkWork, stack: string, spec: StackSpec): Prom
     checkParameters(jobsSchema, `${path}.preStart`, service.preStart);
   }
   const ordered = withReadPaths(servicesInOrder(spec));
-  for (const { spec: each } of ordered)
+  for (const { spec: each } of ordered) {
     withErrorContext(`service ${each.name}`, () => routeSpecsOf(each));
+  }
   validateRoutesFit(ordered.map((service) => service.spec));
   const files: StackFile[] = [];
   const names = { secret: new Map<string, string>(), config: new Map<string, string>() };
@@ -138,7 +144,10 @@ async function fromSpec(context: ForkWork, stack: string, spec: StackSpec): Prom
   return { content: { services, networks, secrets, configs }, files };
 }
 
-/** A service keeps its credentials while its image comes from the same place. For the role `deploy`, that is the repository. */
+/**
+ * A service keeps its credentials while its image comes from the same place. For the role `deploy`,
+ * that is the repository.
+ */
 function withCredentials({ fork, caller }: ForkWork, { spec }: StackService): StackService["spec"] {
   const placeOf = isRestricted(caller) ? imageRepository : originOf;
   const { container } = spec.task;
@@ -153,7 +162,10 @@ function originOf(image: string): string {
   return image.slice(0, image.indexOf("/") + 1);
 }
 
-/** Chooses the deployment to roll back to. With `version`, the target is the same when the request is repeated. */
+/**
+ * Chooses the deployment to roll back to. With `version`, the target is the same when the request
+ * is repeated.
+ */
 function rollbackTarget(
   view: View,
   { name, rollbackTo, version, withData }: DeployRequest,
@@ -181,8 +193,9 @@ function rollbackTarget(
 }
 
 /**
- * The default target of a data rollback. After a rollback that left the data unchanged, such as an automatic one, the user wants the data of the same revision. After one
- * with data, the user wants to undo it. `undefined` after other deployments.
+ * The default target of a data rollback. After a rollback that left the data unchanged, such as an
+ * automatic one, the user wants the data of the same revision. After one with data, the user wants
+ * to undo it. `undefined` after other deployments.
  */
 function targetWithData(stack: Stack, latest: Deployment): Deployment | undefined {
   const wanted = latest.data?.phase === "done" ? latest.data.replaces : latest.rollbackTo;
@@ -196,7 +209,10 @@ function targetWithData(stack: Stack, latest: Deployment): Deployment | undefine
   );
 }
 
-/** What runs under the label of a stack that has no revisions yet. A failed first deployment returns to it. */
+/**
+ * What runs under the label of a stack that has no revisions yet. A failed first deployment returns
+ * to it.
+ */
 export function runningContent(view: View, stack: string): RevisionSpec | undefined {
   const services = deployedServices(view, stack).map((service) => asStackService(view, service));
   if (services.length === 0) return undefined;

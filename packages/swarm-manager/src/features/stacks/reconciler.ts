@@ -5,14 +5,20 @@ import { advanceDeployment } from "./advance.ts";
 import { NEW_LEADER_GRACE_MS, RECONCILE_IDLE_FACTOR, RECONCILE_SPACING_MS } from "./limits.ts";
 import { continueRemoval, collectStackGarbage } from "./remove.ts";
 
-/** Carries out deployments and removals, and deletes the unused objects of stacks. A key is the name of a stack. */
+/**
+ * Carries out deployments and removals, and deletes the unused objects of stacks. A key is the name
+ * of a stack.
+ */
 export function createStackReconciler({
   store,
   clock,
   newId,
 }: Pick<LeaderContext, "store" | "clock" | "newId">): LeaderReconciler {
   const leadsSinceMs = clock.now();
-  /** The stacks that are being deployed or removed. Only they react to changes of tasks, nodes and volumes. */
+  /**
+   * The stacks that are being deployed or removed. Only they react to changes of tasks, nodes and
+   * volumes.
+   */
   const changing = new Set<string>();
   let idleMs = 0;
 

@@ -38,10 +38,10 @@ const ORDERED_REMOVAL_SINCE = 11;
 type Context = Pick<ControlContext, "store" | "clock">;
 
 /**
- * Removes the stack, and all that has its label. If its services depend on each other, the reconciler does that, and the
- * call only waits.
- * @throws ControlError `not-found`; `failed-precondition` if others use a part of it, which then stays, or if it is
- * deployed again meanwhile; `unavailable` if its tasks take too long to stop.
+ * Removes the stack, and all that has its label. If its services depend on each other, the
+ * reconciler does that, and the call only waits.
+ * @throws ControlError `not-found`; `failed-precondition` if others use a part of it, which then
+ *   stays, or if it is deployed again meanwhile; `unavailable` if its tasks take too long to stop.
  */
 export async function removeStack({ store, clock }: Context, name: string): Promise<void> {
   const isOrdered = await store.update((tx) => beginRemoval(tx, name));
@@ -63,7 +63,10 @@ export async function removeStack({ store, clock }: Context, name: string): Prom
   );
 }
 
-/** Starts a removal, and returns whether the reconciler continues it. Otherwise the stack is deleted, and its members are still there. */
+/**
+ * Starts a removal, and returns whether the reconciler continues it. Otherwise the stack is
+ * deleted, and its members are still there.
+ */
 function beginRemoval(tx: Transaction, name: string): boolean {
   const stack = hasMembers(tx, name) ? findStack(tx, name) : requireStack(tx, name);
   if (stack === undefined) return false;
@@ -101,7 +104,10 @@ function deployedAgain(stack: string): ControlError {
   );
 }
 
-/** Takes the next step in the removal of a stack. Returns when to call it again, unless the stack's tasks change before. */
+/**
+ * Takes the next step in the removal of a stack. Returns when to call it again, unless the stack's
+ * tasks change before.
+ */
 export function continueRemoval(tx: Transaction, stack: Stack): number {
   const services = membersOf(tx, "service", stack.name);
   if (services.length === 0) {
@@ -116,7 +122,9 @@ export function continueRemoval(tx: Transaction, stack: Stack): number {
   return Math.min(...services.map(dueAtMs));
 }
 
-/** Deletes members of one kind, in the order in which they can go. Returns whether there were any. */
+/**
+ * Deletes members of one kind, in the order in which they can go. Returns whether there were any.
+ */
 function deleteSome(tx: Transaction, stack: string): boolean {
   for (const kind of MEMBER_KINDS) {
     const unused = membersOf(tx, kind, stack).filter(
@@ -139,7 +147,10 @@ export function isInUse(view: View, object: Network | Secret | Config): boolean 
   }
 }
 
-/** The networks of the stack that the revision does not have, and that no service or container needs. */
+/**
+ * The networks of the stack that the revision does not have, and that no service or container
+ * needs.
+ */
 export function removableNetworks({ view, name, content }: Rollout): Network[] {
   const wanted = new Set(content.networks.map((network) => network.name));
   return membersOf(view, "network", name).filter(
@@ -158,14 +169,15 @@ export function hasUsers(view: View, { id }: Network): boolean {
 }
 
 /**
- * Deletes a stack of which nothing is left, as after `docker stack rm`, and the secrets and configs that no kept revision
- * and no service needs. Those that a user has made are deleted only if a revision has named them. Returns when to call it
- * again.
+ * Deletes a stack of which nothing is left, as after `docker stack rm`, and the secrets and configs
+ * that no kept revision and no service needs. Those that a user has made are deleted only if a
+ * revision has named them. Returns when to call it again.
  */
 export function collectStackGarbage(tx: Transaction, name: string): number {
   const stack = findStack(tx, name);
   if (stack !== undefined && !hasMembers(tx, name)) {
-    // A deployment that failed before it created anything stays for a while, so that the user can read the reason.
+    // A deployment that failed before it created anything stays for a while, so that the user can
+    // read the reason.
     const hadNoService = stack.progress.every(({ serviceId }) => serviceId === undefined);
     const keptUntilMs = hadNoService ? stack.updatedAtMs + FAILED_TASK_KEPT_MS : 0;
     if (keptUntilMs > tx.nowMs) return keptUntilMs;

@@ -8,8 +8,9 @@ import type { StackChange } from "./api.ts";
 export type RevisionChange = Omit<StackChange, "restarts">;
 
 /**
- * The services that `after` creates, updates or removes, compared with `before`. A changed network, secret or config is a
- * detail of the services that use it. Values that could be secret are left out.
+ * The services that `after` creates, updates or removes, compared with `before`. A changed network,
+ * secret or config is a detail of the services that use it. Values that could be secret are left
+ * out.
  */
 export function revisionChanges(
   view: View,
@@ -22,11 +23,12 @@ export function revisionChanges(
     const old = left.get(service.spec.name);
     left.delete(service.spec.name);
     if (old === undefined) changes.push(change(service, "create"));
-    else if (!deepEqual(old, service))
+    else if (!deepEqual(old, service)) {
       changes.push({
         ...change(service, "update"),
         details: describeSpecChanges(view, old, service),
       });
+    }
   }
   return [...changes, ...Array.from(left.values(), (service) => change(service, "remove"))];
 }

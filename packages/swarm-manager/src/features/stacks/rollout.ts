@@ -23,7 +23,10 @@ export class Rollout {
   readonly isRollback: boolean;
   /** Whether the rollout skips waiting for the jobs of earlier deployments. */
   readonly isForced: boolean;
-  /** Whether the rollout restores data. Its stateful services were then all stopped, and start again. */
+  /**
+   * Whether the rollout restores data. Its stateful services were then all stopped, and start
+   * again.
+   */
   readonly restoresData: boolean;
   /** The progress of each service, by name. */
   readonly progress: Map<string, ServiceProgress>;
@@ -62,7 +65,10 @@ export class Rollout {
     return new Rollout(view, { ...setup, good, content: contentOf(view, deployment) }, progress);
   }
 
-  /** Summarizes a service's tasks, cached from the first call. Undefined if the service does not exist. */
+  /**
+   * Summarizes a service's tasks, cached from the first call. Undefined if the service does not
+   * exist.
+   */
   taskSummary(name: string): TaskSummary | undefined {
     if (!this.#summaries.has(name)) {
       const service = this.view.byName("service", name);
@@ -88,7 +94,10 @@ export class Rollout {
     );
   }
 
-  /** Whether the running cluster member `name` waits for the missing member `other`. A dependency of `other` on `name` is then ignored, to avoid a deadlock. */
+  /**
+   * Whether the running cluster member `name` waits for the missing member `other`. A dependency of
+   * `other` on `name` is then ignored, to avoid a deadlock.
+   */
   #awaitsMember(name: string, other: string): boolean {
     const members = this.progress.get(name)?.state === "waiting" ? this.clusterMembers(name) : [];
     return (
@@ -97,7 +106,10 @@ export class Rollout {
     );
   }
 
-  /** Whether a dependency condition is met. A failed or rejected service blocks no other: if it was required, the deployment has already ended. */
+  /**
+   * Whether a dependency condition is met. A failed or rejected service blocks no other: if it was
+   * required, the deployment has already ended.
+   */
   isMet(name: string, condition: StackDependency["condition"]): boolean {
     const { state, retryAtMs } = this.progress.get(name) ?? {};
     if (state !== "updating") return state !== "waiting" || retryAtMs !== undefined;

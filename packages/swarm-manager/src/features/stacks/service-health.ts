@@ -47,7 +47,10 @@ export type ServiceHealth =
       readonly untilMs: number;
     };
 
-/** Whether the service is ready or has failed. If neither, when that may change without a change of the state. */
+/**
+ * Whether the service is ready or has failed. If neither, when that may change without a change of
+ * the state.
+ */
 export function assessService(watched: WatchedService): ServiceHealth {
   const { service, summary, nowMs } = watched;
   const { monitorMs } = service.spec.update ?? DEFAULT_UPDATE_CONFIG;
@@ -63,8 +66,9 @@ export function assessService(watched: WatchedService): ServiceHealth {
   const isPaused = phaseOf(service.updateStatus) === "paused";
   const resumeAtMs = isPaused ? resumeTime(watched, stableAtMs) : Infinity;
   if (resumeAtMs <= nowMs) return { type: "resume" };
-  if (isUp && isPaused)
+  if (isUp && isPaused) {
     return { type: "open", failingSinceMs: failing?.sinceMs, untilMs: resumeAtMs };
+  }
   if (isUp && stableAtMs <= nowMs) return { type: "ready" };
   const deadline = isUp ? undefined : firstDeadline(watched);
   if (deadline !== undefined && deadline.atMs <= nowMs) return deadline.verdict();
@@ -77,7 +81,10 @@ interface FailureStreak {
   readonly last: Task | undefined;
 }
 
-/** The current streak of failures: those since the last start of a new task that stayed up for `monitorMs`. */
+/**
+ * The current streak of failures: those since the last start of a new task that stayed up for
+ * `monitorMs`.
+ */
 function failureStreakOf(
   { summary, progress, nowMs }: WatchedService,
   monitorMs: number,
@@ -103,7 +110,8 @@ function certainFailure(
     return { type: "failed", message, taskId };
   }
   if (summary.lastAttempt !== undefined) return failedBy(view, summary.lastAttempt, "");
-  // Each new task counts as progress, so one that brings its machine down would be replaced for ever.
+  // Each new task counts as progress, so one that brings its machine down would be replaced for
+  // ever.
   const lateAtMs = watched.beganAtMs + watched.timeoutMs;
   const late = summary.interrupted.find((task) => task.status.appliedAtMs > lateAtMs);
   if (late !== undefined) return failedBy(view, late, "");
@@ -119,7 +127,10 @@ function failedBy(view: View, task: Task, again: string): ServiceHealth {
   return { type: "failed", message: `task ${where}: ${errorText(task)}`, taskId: task.id };
 }
 
-/** When a paused update may resume. Further replicas are updated only when the new tasks have kept running, so that a broken version does not spread. */
+/**
+ * When a paused update may resume. Further replicas are updated only when the new tasks have kept
+ * running, so that a broken version does not spread.
+ */
 function resumeTime({ service, summary }: WatchedService, stableAtMs: number): number {
   if (summary.starting.length + summary.waiting.length > 0) return Infinity;
   const failedAtMs = latest(summary.failures, ({ status }) => status.appliedAtMs);
@@ -149,7 +160,10 @@ function healthDeadline({ view, service, graceUntilMs }: WatchedService, task: T
   };
 }
 
-/** The service's progress deadline. Each new task, and each one that begins to run, is progress. So the time does not depend on the number of replicas. */
+/**
+ * The service's progress deadline. Each new task, and each one that begins to run, is progress. So
+ * the time does not depend on the number of replicas.
+ */
 function progressDeadline(watched: WatchedService): Deadline {
   const { view, service, summary, progress, timeoutMs, graceUntilMs } = watched;
   const { running, starting, waiting, unplaced, failures } = summary;
@@ -187,15 +201,20 @@ function progressDeadline(watched: WatchedService): Deadline {
   };
 }
 
-/** Whether the task may still become schedulable: it waits for a volume move, a choice of data or an earlier task that uses the data, or a node that could run it is unavailable. */
+/**
+ * Whether the task may still become schedulable: it waits for a volume move, a choice of data or an
+ * earlier task that uses the data, or a node that could run it is unavailable.
+ */
 function mayBecomeSchedulable(view: View, task: Task): boolean {
-  for (const volume of pinnedVolumesOf(view, task))
+  for (const volume of pinnedVolumesOf(view, task)) {
     if (
       volume.move !== undefined ||
       isPinUnconfirmed(volume) ||
       formerConsumersOf(view, volume.name).length > 0
-    )
+    ) {
       return true;
+    }
+  }
   return hasNodeAway(view, task.spec);
 }
 
@@ -212,8 +231,9 @@ function lastChanceAtMs(view: View, task: Task | undefined): number {
 }
 
 function hasNodeAway(view: View, spec: TaskSpec): boolean {
-  for (const node of view.list("node"))
+  for (const node of view.list("node")) {
     if (node.status.state !== "ready" && meetsConstraints(node, spec)) return true;
+  }
   return false;
 }
 

@@ -24,14 +24,18 @@ import { filesOf, valueChanges } from "./value-changes.ts";
 /** The label that `deploy` changes with every new image. */
 const BUILD_INPUTS = "label waggle-build-inputs";
 
-/** How each part of a service changes. Variables, commands and labels can hold secrets, so their values are left out. */
+/**
+ * How each part of a service changes. Variables, commands and labels can hold secrets, so their
+ * values are left out.
+ */
 export function describeSpecChanges(view: View, old: StackService, next: StackService): string[] {
   const [a, b] = [modeFieldsOf(old), modeFieldsOf(next)];
   const [left, right] = [specPartsOf(old), specPartsOf(next)];
   const images = imageDifferences(old, next);
   // This label changes together with the name of the image.
-  if (images.some((text) => text.startsWith("image ")))
+  if (images.some((text) => text.startsWith("image "))) {
     for (const parts of [left, right]) parts.delete(`label ${IMAGE_LABEL}`);
+  }
   if (images.length > 0) for (const parts of [left, right]) parts.delete(BUILD_INPUTS);
   return [
     ...images,
@@ -70,8 +74,9 @@ function targetDifferences(view: View, old: StackService, next: StackService): s
     for (const {
       key,
       file: { name, uid, gid, mode },
-    } of filesOf(view, service))
+    } of filesOf(view, service)) {
       targets.set(key, [...(targets.get(key) ?? []), { target: name, uid, gid, mode }]);
+    }
     return targets;
   };
   const after = targetsOf(next);
@@ -87,7 +92,10 @@ export function routeName({ host, path }: Pick<Route, "host" | "path">): string 
   return path === "/" ? host : host + path;
 }
 
-/** Describes image changes. Names digests only where nothing else tells two images apart. The commits of the revisions tell two builds apart. */
+/**
+ * Describes image changes. Names digests only where nothing else tells two images apart. The
+ * commits of the revisions tell two builds apart.
+ */
 function imageDifferences({ spec: old }: StackService, { spec: next }: StackService): string[] {
   const images = [old.task.container.image, next.task.container.image];
   const copies = [old, next].map(({ task }) => task.container.imageCopy);
@@ -97,8 +105,9 @@ function imageDifferences({ spec: old }: StackService, { spec: next }: StackServ
   }
   const isStored = (image: string): boolean => storedImageDigest(image) !== undefined;
   const given = [old, next].map(({ labels }) => labels[IMAGE_LABEL] ?? "(built)");
-  if (images.every(isStored))
+  if (images.every(isStored)) {
     return [given[0] === given[1] ? "another build of its image" : `image ${given.join(" → ")}`];
+  }
   const tag = movedTag(old, next);
   if (tag !== undefined) return [`the tag ${tag} has moved to another image`];
   const names = images.map((image) => (isStored(image) ? "(uploaded)" : image.replace(/@.*/, "")));
@@ -168,10 +177,12 @@ function specPartsOf({ spec, networks, dependsOn }: StackService): Map<string, S
     ...containerSettings
   } = container;
   const parts = new Map<string, SpecPart>();
-  for (const value of networks)
+  for (const value of networks) {
     parts.set(`network ${value.name}`, { field: "network", value, summary: "" });
-  for (const value of dependsOn)
+  }
+  for (const value of dependsOn) {
     parts.set(`dependency on ${value.service}`, { field: "dependency", value, summary: "" });
+  }
   for (const mount of mounts) parts.set(`mount ${mount.target}`, mountPart(mount));
   for (const [name, value] of Object.entries(labels)) {
     // All users can read these.
@@ -189,8 +200,9 @@ function specPartsOf({ spec, networks, dependsOn }: StackService): Map<string, S
     endpointMode: endpoint?.mode ?? "vip",
     maxConcurrent: mode.type === "replicated-job" ? mode.maxConcurrent : undefined,
   };
-  for (const [field, value] of Object.entries(fields))
+  for (const [field, value] of Object.entries(fields)) {
     parts.set(fieldName(field), { field, value });
+  }
   return parts;
 }
 

@@ -28,8 +28,9 @@ export function stackView(view: View, stack: Stack): StackView {
   const { id, name, createdAtMs, updatedAtMs, deployment, progress } = stack;
   const lastGood = lastGoodOf(deploymentsOf(stack))?.number;
   const common = { id, name, createdAtMs, updatedAtMs, deployment, lastGood };
-  if (stack.isRemoving === true)
+  if (stack.isRemoving === true) {
     return { ...common, services: removalStatuses(view, stack), isRemoving: true };
+  }
   const rollout = Rollout.of(view, stack);
   const jobs = deployment.state === "deploying" ? awaitedJobs(rollout) : [];
   const services = [
@@ -70,7 +71,10 @@ function gracePeriodReason(
   return `: ${errorText(failure)}. It may be waiting for ${awaits}, so it is restarted for up to ${durationText(timeoutMs)}`;
 }
 
-/** The failed task to show in a service's status. After a last attempt, the deployment itself fails and names the task. */
+/**
+ * The failed task to show in a service's status. After a last attempt, the deployment itself fails
+ * and names the task.
+ */
 function crashOf({ failures, lastAttempt }: TaskSummary, { state, sinceMs }: ServiceProgress) {
   const task = state === "updating" && lastAttempt === undefined ? failures.at(-1) : undefined;
   if (task === undefined || task.status.appliedAtMs < sinceMs) return undefined;
@@ -99,20 +103,23 @@ function statusOf(
   const isDeploying = deployment.state === "deploying";
   if (failure !== undefined) return status("failed", failure.message);
   if (service !== undefined && jobs.includes(service)) return awaitedStatus(service, deployment);
-  if (rollout.isRollback && wanted !== undefined && runsImmediately(wanted.spec))
+  if (rollout.isRollback && wanted !== undefined && runsImmediately(wanted.spec)) {
     return status(
       "ready",
       `is not run by a rollback${deployment.data ? "" : ": data stay as they are"}`,
     );
-  if (state === "waiting" && !isDeploying)
+  }
+  if (state === "waiting" && !isDeploying) {
     return status(state, "was not reached by the deployment");
+  }
   if (state === "waiting") {
     if (jobs[0]) return status(state, `waits until the job ${jobs[0].spec.name} has ended`);
     const dataWait = dataWaitText(rollout, deployment);
     if (dataWait !== undefined) return status(state, dataWait);
     const awaited = wanted && rollout.awaitedBy(wanted);
-    if (awaited)
+    if (awaited) {
       return status(state, `waits until ${awaited.service} ${CONDITIONS[awaited.condition]}`);
+    }
     if (obstacle !== undefined) return status(state, `has to wait: ${obstacle}`);
     const member = wanted && awaitedMember(rollout, wanted);
     if (member) return status(state, waitText(member));
@@ -121,13 +128,15 @@ function statusOf(
   const summary = rollout.taskSummary(name);
   if (service === undefined || summary === undefined) return status("failed", "was removed");
   const text = progressText(service, summary);
-  if (toleratesLostReplicas(rollout, name))
+  if (toleratesLostReplicas(rollout, name)) {
     return status("updating", `${text}. Its cluster continues without it`);
-  if (isDeploying)
+  }
+  if (isDeploying) {
     return {
       ...status(state, text + gracePeriodReason(rollout, deployment, progress)),
       ...crashOf(summary, progress),
     };
+  }
   if ((summary.lastAttempt ?? summary.lost[0]) !== undefined) return status("failed", text);
   return status(
     hasReached(summary, isJob(service.spec) ? "completed" : "healthy") ? "ready" : "updating",

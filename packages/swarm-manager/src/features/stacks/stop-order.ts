@@ -1,4 +1,5 @@
-// As under Compose, a service is removed when the services that depend on it have stopped. Until then they can reach it.
+// As under Compose, a service is removed when the services that depend on it have stopped. Until
+// then they can reach it.
 import { STACK_LABEL, type Stack, type View } from "@waggle/swarm-state";
 import { STOP_WAIT_MS_MAX } from "../../planner/limits.ts";
 import { isLive, mayStillRun } from "../../planner/task-predicates.ts";
@@ -17,9 +18,11 @@ export function dependentsIn(view: View, stack: Stack): Map<string, Dependent> {
   const dependents = new Map<string, Dependent>();
   for (const { spec, dependsOn } of contentOf(view, stack.deployment).services) {
     const untilMs = ends.get(spec.name) ?? 0;
-    for (const { service } of dependsOn)
-      if (untilMs > (dependents.get(service)?.untilMs ?? 0))
+    for (const { service } of dependsOn) {
+      if (untilMs > (dependents.get(service)?.untilMs ?? 0)) {
         dependents.set(service, { name: spec.name, untilMs });
+      }
+    }
   }
   return dependents;
 }

@@ -3,7 +3,10 @@ import type { Service, View } from "@waggle/swarm-state";
 /** The state before a deployment, and after its dry run. */
 export type BeforeAndAfter = Readonly<Record<"before" | "after", View>>;
 
-/** Whether `next` is the service `old`, or could be that service under a new name. Only warnings may rely on this. */
+/**
+ * Whether `next` is the service `old`, or could be that service under a new name. Only warnings may
+ * rely on this.
+ */
 export function mayBeSuccessor(
   { before, after }: BeforeAndAfter,
   { spec: old }: Service,

@@ -15,17 +15,25 @@ export interface TaskSummary {
   readonly hasNoNode: boolean;
   /** Replicas that have completed, and get no other task. */
   readonly completed: number;
-  /** Tasks that should run now or soon, grouped by progress. With a health check, a task runs once it is healthy. */
+  /**
+   * Tasks that should run now or soon, grouped by progress. With a health check, a task runs once
+   * it is healthy.
+   */
   readonly running: readonly Task[];
   readonly starting: readonly Task[];
   readonly waiting: readonly Task[];
-  /** Tasks that fit on no node, although no other task of their replica is about to free resources. */
+  /**
+   * Tasks that fit on no node, although no other task of their replica is about to free resources.
+   */
   readonly unplaced: readonly Task[];
   /** Tasks that ended by themselves although they should not have, oldest first. */
   readonly failures: readonly Task[];
   /** A task that has not completed, and whose restart policy allows no other. */
   readonly lastAttempt: Task | undefined;
-  /** Tasks that had to leave their node or were interrupted, and whose restart policy allows no other. */
+  /**
+   * Tasks that had to leave their node or were interrupted, and whose restart policy allows no
+   * other.
+   */
   readonly lost: readonly Task[];
   /** Interrupted tasks of the replicas that have had several, or that get no other. */
   readonly interrupted: readonly Task[];
@@ -39,7 +47,10 @@ type Tally = {
     : TaskSummary[K];
 };
 
-/** Summarizes the tasks of a service. The runs of a scheduled job do not count: no deployment waits for them. */
+/**
+ * Summarizes the tasks of a service. The runs of a scheduled job do not count: no deployment waits
+ * for them.
+ */
 export function summarizeTasks(view: View, service: Service): TaskSummary {
   const isScheduled = service.schedule !== undefined;
   const tasks = (isScheduled ? [] : [...view.tasksOfService(service.id)]).filter(
@@ -81,8 +92,9 @@ function addReplica(tally: Tally, view: View, service: Service, replica: Replica
   }
   for (const task of tasks) if (isFailure(service, task)) tally.failures.push(task);
   const interrupted = tasks.filter(wasInterrupted).filter(isCurrent);
-  if (interrupted.length >= SUSPICIOUS_INTERRUPTIONS || interrupted.at(-1) === finished)
+  if (interrupted.length >= SUSPICIOUS_INTERRUPTIONS || interrupted.at(-1) === finished) {
     tally.interrupted.push(...interrupted);
+  }
   const current = live.filter(isCurrent);
   tally.outdated += live.length - current.length;
   const task = current.findLast((each) => !hasEnded(each));
@@ -110,7 +122,10 @@ function countWanted(view: View, service: Service, replicas: readonly Replica[])
     ).length;
 }
 
-/** Whether all replicas have completed, or have a task of the current spec that is at least this far. */
+/**
+ * Whether all replicas have completed, or have a task of the current spec that is at least this
+ * far.
+ */
 export function hasReached(
   summary: TaskSummary,
   goal: "started" | "healthy" | "completed",
@@ -121,7 +136,10 @@ export function hasReached(
   return isReplaced && summary.completed + running + starting >= summary.wanted;
 }
 
-/** Whether the task's container has started. A task is `starting` before the Engine has started its container. After that, its agent reports what it waits for. */
+/**
+ * Whether the task's container has started. A task is `starting` before the Engine has started its
+ * container. After that, its agent reports what it waits for.
+ */
 function hasStarted({ service, spec, status }: Task): boolean {
   return (
     !followsCompose(service) || spec.container.image === PROCESS_IMAGE || hasProgressMessage(status)
@@ -134,8 +152,9 @@ function hasProgressMessage({ message }: Task["status"]): boolean {
 
 /** Describes a service's progress, such as `2 of 3 tasks are running`. */
 export function progressText({ jobStatus, schedule }: Service, summary: TaskSummary): string {
-  if (schedule !== undefined)
+  if (schedule !== undefined) {
     return `has the schedule ${schedule.spec.cron} (${schedule.spec.timeZone})`;
+  }
   const { wanted, completed, running, unplaced, failures, outdated } = summary;
   if (wanted === 0) return "has no tasks to run";
   const isEnding = jobStatus !== undefined || completed >= wanted;

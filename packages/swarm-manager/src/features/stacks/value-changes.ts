@@ -12,7 +12,10 @@ interface Value {
 const ADDED = { set: "is added", empty: "is added, but empty", unset: "is added without a value" };
 const CHANGED = { set: "gets a value", empty: "becomes empty", unset: "loses its value" };
 
-/** Lists the changed values, such as `variable TOKEN` with `is removed`. A missing password must not look like a new one. */
+/**
+ * Lists the changed values, such as `variable TOKEN` with `is removed`. A missing password must not
+ * look like a new one.
+ */
 export function valueChanges(
   view: View,
   old: StackService,
@@ -24,8 +27,9 @@ export function valueChanges(
     const [a, b] = [before.get(key), after.get(key)];
     if (b === undefined) changes.set(key, "is removed");
     else if (a === undefined) changes.set(key, ADDED[b.state]);
-    else if (a.identity !== b.identity)
+    else if (a.identity !== b.identity) {
       changes.set(key, a.state === b.state ? "gets another value" : CHANGED[b.state]);
+    }
   }
   return changes;
 }
@@ -37,8 +41,9 @@ function valuesOf(view: View, service: StackService): Map<string, Value> {
     const state = entry.trimEnd() === `${name}=` ? "empty" : "set";
     values.set(`variable ${name}`, { state: entry === name ? "unset" : state, identity: entry });
   }
-  for (const { key, name, isEmpty } of filesOf(view, service))
+  for (const { key, name, isEmpty } of filesOf(view, service)) {
     values.set(key, { state: isEmpty ? "empty" : "set", identity: name });
+  }
   return values;
 }
 

@@ -68,8 +68,9 @@ function dropOutdatedTasks(tx: Transaction, serviceId: string, specVersion: numb
   const outdated = [...tx.tasksOfService(serviceId)].filter(
     (task) => isLive(task) && isUnassigned(task) && task.specVersion !== specVersion,
   );
-  for (const task of outdated.slice(0, JOB_TASKS_CANCELLED_MAX))
+  for (const task of outdated.slice(0, JOB_TASKS_CANCELLED_MAX)) {
     tx.update({ ...task, desiredState: "remove" });
+  }
 }
 
 /** Updates a service. An update without a change resumes a paused one. */
@@ -96,7 +97,10 @@ export function requireMember(
   );
 }
 
-/** The spec as it would be stored. `forceUpdate` is not compared: it only counts the restarts without a change. */
+/**
+ * The spec as it would be stored. `forceUpdate` is not compared: it only counts the restarts
+ * without a change.
+ */
 function specFor(rollout: Rollout, wanted: StackService, live: Service | undefined): ServiceSpec {
   const spec = validSpec(resolveReferences(rollout.view, wanted));
   if (live === undefined) return spec;
@@ -114,8 +118,9 @@ export function restartReason(rollout: Rollout, wanted: StackService): string | 
   const summary = rollout.taskSummary(spec.name);
   if ((summary?.lastAttempt ?? summary?.lost[0]) !== undefined) return "its last run failed";
   const keepsRunning = spec.task.restart.condition === "any" && !mayComplete(spec) && !isJob(spec);
-  if (keepsRunning && (summary?.completed ?? 0) > 0)
+  if (keepsRunning && (summary?.completed ?? 0) > 0) {
     return "it has ended, and is now to keep running";
+  }
   const cause = rollout.restartCauseOf(wanted);
   if (cause !== undefined) return `${cause} gets new tasks`;
   if (rollout.progress.get(spec.name)?.hasRunAhead === true) return undefined;
@@ -131,7 +136,10 @@ export function getsNewTasks(rollout: Rollout, wanted: StackService): boolean {
   return !needsSameTasks(specFor(rollout, wanted, live), live.spec);
 }
 
-/** Whether the deployment replaces the task. A task can stay although its service changes, as when a rollback comes before its replacement. */
+/**
+ * Whether the deployment replaces the task. A task can stay although its service changes, as when a
+ * rollback comes before its replacement.
+ */
 export function replacesTask(rollout: Rollout, wanted: StackService, task: Task): boolean {
   const live = requireObject(rollout.view, "service", task.serviceId);
   const own = task.specVersion === live.previousSpecVersion ? live.previousSpec : undefined;
@@ -159,7 +167,10 @@ export function resolveReferences(
   return { ...spec, task: { ...spec.task, container, networks: ids } };
 }
 
-/** Takes published ports over from other services of the stack, as when a service is renamed. The previous owner is updated or removed later anyway. */
+/**
+ * Takes published ports over from other services of the stack, as when a service is renamed. The
+ * previous owner is updated or removed later anyway.
+ */
 function takePorts(context: WriteContext, spec: ServiceSpec): void {
   const { tx, rollout } = context;
   for (const port of spec.endpoint?.ports ?? []) {

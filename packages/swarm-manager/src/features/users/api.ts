@@ -15,7 +15,10 @@ export interface UserReads {
 /** Writes of users. `name` is the complete name of a user, in any case. */
 export interface UserWrites {
   createUser(request: Caller & { readonly invitation: NewInvitation }): Promise<User>;
-  /** Updates a user. Omitted fields are unchanged, except that a user keeps stacks only with the role `deploy`. */
+  /**
+   * Updates a user. Omitted fields are unchanged, except that a user keeps stacks only with the
+   * role `deploy`.
+   */
   updateUser(request: {
     readonly name: string;
     readonly role?: Role | undefined;
@@ -27,7 +30,10 @@ export interface UserWrites {
     readonly invitation: NewInvitation;
     readonly revokesKeys: boolean;
   }): Promise<User>;
-  /** Adds the key to the invited user, and ends the invitation. Fails with `not-found` if it is unknown, used or expired. */
+  /**
+   * Adds the key to the invited user, and ends the invitation. Fails with `not-found` if it is
+   * unknown, used or expired.
+   */
   acceptInvitation(request: {
     readonly secretHash: string;
     readonly keyHash: string;

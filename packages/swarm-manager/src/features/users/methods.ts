@@ -115,8 +115,9 @@ function create(tx: Transaction, request: Request<"createUser">, context: Contro
       `user ${name} already exists. Nothing changed. \`swarm-node user invite ${name}\` prints a new invitation.`,
     );
   }
-  if (tx.count("user") >= USERS_MAX)
+  if (tx.count("user") >= USERS_MAX) {
     throw precondition(`a swarm has at most ${USERS_MAX} users. Nothing changed.`);
+  }
   ensureUserAuthority(tx, context);
   tx.create({
     kind: "user",
@@ -144,18 +145,23 @@ function accept(tx: Transaction, { secretHash, keyHash }: Request<"acceptInvitat
   // The response to an earlier attempt was lost.
   if (userWithKey(tx, keyHash) !== undefined) return;
   const user = invitedUser(tx, secretHash);
-  if (user?.invitation === undefined || tx.nowMs >= user.invitation.expiresAtMs)
+  if (user?.invitation === undefined || tx.nowMs >= user.invitation.expiresAtMs) {
     throw new ControlError("not-found", "the invitation is unknown, used or expired");
+  }
   const keys = [...user.keys, { keyHash, addedAtMs: tx.nowMs }];
   tx.update({ ...user, keys, invitation: undefined });
 }
 
-/** Creates the CA for user access if it is missing. There is none before the first user, and after the rotation of a compromised root. Creating it revokes all existing user keys and invitations. */
+/**
+ * Creates the CA for user access if it is missing. There is none before the first user, and after
+ * the rotation of a compromised root. Creating it revokes all existing user keys and invitations.
+ */
 function ensureUserAuthority(tx: Transaction, { crypto }: ControlContext): void {
   const cluster = requireCertificates(tx, "Inviting a user");
   if (cluster.keys.userAuthority !== undefined) return;
-  if (crypto === undefined)
+  if (crypto === undefined) {
     throw new ControlError("unimplemented", "this swarm has no certificates");
+  }
   const { root, key } = crypto.createRoot();
   const userAuthority = { certificate: root.certificate, key };
   tx.update({ ...cluster, keys: { ...cluster.keys, userAuthority } });
@@ -163,18 +169,22 @@ function ensureUserAuthority(tx: Transaction, { crypto }: ControlContext): void 
 }
 
 function invitationOf(tx: Transaction, { secretHash, validityMs }: NewInvitation): UserInvitation {
-  if (!(validityMs > 0 && validityMs <= INVITATION_VALIDITY_MS_MAX))
+  if (!(validityMs > 0 && validityMs <= INVITATION_VALIDITY_MS_MAX)) {
     throw invalid("the validity of an invitation must be more than 0, and at most 30 days");
+  }
   return { secretHash, expiresAtMs: tx.nowMs + validityMs };
 }
 
 function rightsOf({ role, stacks }: Omit<Caller, "name">): Omit<Caller, "name"> {
-  if (role === "deploy" && stacks.length === 0)
+  if (role === "deploy" && stacks.length === 0) {
     throw invalid("the role deploy needs at least one stack: add --stack NAME");
-  if (role !== "deploy" && stacks.length > 0)
+  }
+  if (role !== "deploy" && stacks.length > 0) {
     throw invalid(`only the role deploy has stacks. The role ${role} applies to the whole swarm`);
-  if (stacks.length > USER_STACKS_MAX)
+  }
+  if (stacks.length > USER_STACKS_MAX) {
     throw invalid(`a user has at most ${USER_STACKS_MAX} stacks`);
+  }
   for (const stack of stacks) validateName(stack);
   return { role, stacks: [...new Set(stacks)].sort() };
 }

@@ -1,6 +1,9 @@
 import type { Variable } from "@waggle/swarm-state";
 
-/** Changes some variables of a stack. The others stay, so users who change different ones do not undo each other's work. */
+/**
+ * Changes some variables of a stack. The others stay, so users who change different ones do not
+ * undo each other's work.
+ */
 export interface VariableUpdate {
   readonly stack: string;
   readonly set: readonly Pick<Variable, "name" | "value">[];
@@ -10,7 +13,10 @@ export interface VariableUpdate {
 
 /** The reads of the control API for the variables of stacks. */
 export interface VariableReads {
-  /** Lists a stack's variables with their values, sorted by name. Only for users who may deploy the stack. */
+  /**
+   * Lists a stack's variables with their values, sorted by name. Only for users who may deploy the
+   * stack.
+   */
   listVariables(stack: string): Promise<readonly Variable[]>;
   /** The names of the stacks that have variables, deployed or not. */
   listStacksWithVariables(): Promise<readonly string[]>;

@@ -36,11 +36,13 @@ export const variableWrites: WriteMethods<VariableWrites> = {
     request: variableUpdate,
     run: async ({ store, caller, newId }, request) => {
       checkParameters(variableUpdate, "request", request);
-      if (Math.max(request.set.length, request.remove.length) > VARIABLES_MAX)
+      if (Math.max(request.set.length, request.remove.length) > VARIABLES_MAX) {
         throw invalid(
           `too many variables: a stack can store at most ${VARIABLES_MAX} variables. Nothing changed. Repeat the command with fewer variables`,
         );
-      // Check access here too, because the transaction guard sees only writes. Otherwise a request that changes nothing would succeed, and so confirm a guessed value.
+      }
+      // Check access here too, because the transaction guard sees only writes. Otherwise a request
+      // that changes nothing would succeed, and so confirm a guessed value.
       requireStackAccess(caller, request.stack);
       validateName(request.stack);
       request.set.forEach(validateVariable);
@@ -49,7 +51,10 @@ export const variableWrites: WriteMethods<VariableWrites> = {
   },
 };
 
-/** Finds a stack's variables by exact name. The index is case-insensitive, but user permissions are not. */
+/**
+ * Finds a stack's variables by exact name. The index is case-insensitive, but user permissions are
+ * not.
+ */
 function findVariables(view: View, stack: string): Variables | undefined {
   const found = view.byName("variables", stack);
   return found?.name === stack ? found : undefined;
@@ -63,33 +68,37 @@ function update(
   const before = findVariables(tx, stack);
   const byName = new Map(before?.items.map((item) => [item.name, item]));
   for (const name of remove) byName.delete(name);
-  for (const { name, value } of set)
+  for (const { name, value } of set) {
     if (byName.get(name)?.value !== value) byName.set(name, { name, value, updatedAtMs: tx.nowMs });
+  }
   const items = [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   if (deepEqual(items, before?.items ?? [])) return;
   requireFit(items);
-  if (before === undefined)
+  if (before === undefined) {
     tx.create<Variables>({ kind: "variables", id: newId(), name: stack, items });
-  else if (items.length === 0) tx.delete("variables", before.id);
+  } else if (items.length === 0) tx.delete("variables", before.id);
   else tx.update({ ...before, items });
 }
 
 /** Validates a variable. An invalid name is not quoted, because it may be a part of a value. */
 function validateVariable({ name, value }: Pick<Variable, "name" | "value">, index: number): void {
-  if (name.length > VARIABLE_NAME_MAX || !NAME.test(name))
+  if (name.length > VARIABLE_NAME_MAX || !NAME.test(name)) {
     throw invalid(
       `variable number ${index + 1} has no valid name. Nothing changed. Use up to ${VARIABLE_NAME_MAX} letters, digits, "_", "." and "-"`,
     );
-  if (value.length > VARIABLE_VALUE_MAX || value.includes("\0"))
+  }
+  if (value.length > VARIABLE_VALUE_MAX || value.includes("\0")) {
     throw invalid(
       `the value of ${name} has more than ${VARIABLE_VALUE_MAX} characters, or a zero byte. Nothing changed. Store it as a secret`,
     );
+  }
 }
 
 function requireFit(items: readonly Variable[]): void {
   const characters = items.reduce((sum, { name, value }) => sum + name.length + value.length, 0);
-  if (items.length > VARIABLES_MAX || characters > VARIABLES_CHARACTERS_MAX)
+  if (items.length > VARIABLES_MAX || characters > VARIABLES_CHARACTERS_MAX) {
     throw invalid(
       `a stack has at most ${VARIABLES_MAX} variables, with ${VARIABLES_CHARACTERS_MAX} characters in all. Nothing changed. Remove some, or store large ones as secrets`,
     );
+  }
 }

@@ -12,7 +12,10 @@ export interface WaitingTask {
 /** A node that has a volume. */
 export interface VolumeCopyView {
   readonly nodeId: string;
-  /** The size. This and the next three fields are set only if sizes were requested and the node responded. */
+  /**
+   * The size. This and the next three fields are set only if sizes were requested and the node
+   * responded.
+   */
   readonly bytes?: number | undefined;
   /** Whether it has no files. */
   readonly isEmpty?: boolean | undefined;
@@ -26,7 +29,9 @@ export interface VolumeCopyView {
 export interface VolumeListRequest {
   /** Also the volumes that nodes have, but no pin names. Default: no. */
   readonly all?: boolean | undefined;
-  /** Only the volumes that a service of this stack mounts. Default: those of all stacks, and others. */
+  /**
+   * Only the volumes that a service of this stack mounts. Default: those of all stacks, and others.
+   */
   readonly stack?: string | undefined;
   /** Queries the nodes for sizes, which can take some seconds. Default: no. */
   readonly withSizes?: boolean | undefined;
@@ -38,8 +43,9 @@ export interface VolumeView {
   /** Names of the services that mount it. */
   readonly services: readonly string[];
   /**
-   * The volume's group, shared by all volumes and paths that tasks use together, directly or through other volumes. They move together, and are
-   * copied at one instant. The group is identified by the first of their names. Absent if the volume has no node.
+   * The volume's group, shared by all volumes and paths that tasks use together, directly or
+   * through other volumes. They move together, and are copied at one instant. The group is
+   * identified by the first of their names. Absent if the volume has no node.
    */
   readonly group?: string | undefined;
   /** Up to ten tasks that wait for the volume. */
@@ -48,21 +54,33 @@ export interface VolumeView {
   readonly labels?: Labels | undefined;
   /** All nodes that have it, also the one of its pin. */
   readonly copies?: readonly VolumeCopyView[] | undefined;
-  /** Only with sizes, while a recovery has left it open which copy counts: the nodes that may have one, and do not respond. */
+  /**
+   * Only with sizes, while a recovery has left it open which copy counts: the nodes that may have
+   * one, and do not respond.
+   */
   readonly silentNodeIds?: readonly string[] | undefined;
   /** Absent if it has no standby copy, and needs none. */
   readonly standby?: StandbyStatus | undefined;
-  /** The copy stores that contain the volume and get no further copies. Those without `untilMs` are not in the state, and stay until a user removes them. */
+  /**
+   * The copy stores that contain the volume and get no further copies. Those without `untilMs` are
+   * not in the state, and stay until a user removes them.
+   */
   readonly otherStores?:
     | readonly (VolumeStore & { readonly untilMs?: number | undefined })[]
     | undefined;
   /** No pin names it. `volume` has only its name then. */
   readonly isUnpinned?: boolean | undefined;
-  /** Only from `getVolume`, for the volume of a cluster's member: the volumes and paths of the other members. */
+  /**
+   * Only from `getVolume`, for the volume of a cluster's member: the volumes and paths of the other
+   * members.
+   */
   readonly clusterVolumes?: readonly string[] | undefined;
 }
 
-/** A request to move a volume to a node. The other volumes of its tasks move with it, unless `withoutCopy` is set. */
+/**
+ * A request to move a volume to a node. The other volumes of its tasks move with it, unless
+ * `withoutCopy` is set.
+ */
 export interface VolumeMoveRequest {
   readonly name: string;
   readonly nodeId: string;
@@ -70,9 +88,15 @@ export interface VolumeMoveRequest {
   readonly replace?: boolean | undefined;
   /** Uses the volume that the node has, as it is. The volume needs no pin yet. Default: no. */
   readonly withoutCopy?: boolean | undefined;
-  /** Lets one member of a cluster get other data while the others keep theirs. Default: that is refused. */
+  /**
+   * Lets one member of a cluster get other data while the others keep theirs. Default: that is
+   * refused.
+   */
   readonly alone?: boolean | undefined;
-  /** An import: the content comes from the node's volume `waggle-import-UPLOAD`, which is deleted afterwards. */
+  /**
+   * An import: the content comes from the node's volume `waggle-import-UPLOAD`, which is deleted
+   * afterwards.
+   */
   readonly uploadId?: string | undefined;
 }
 
@@ -85,20 +109,24 @@ export interface VolumeReads {
 /** Writes of pinned volumes. */
 export interface VolumeWrites {
   /**
-   * Begins a move, which the leader carries out. It has ended when `Volume.move` is gone, and has failed if
-   * `Volume.failure` is set then. A move to the volume's own node cancels the current one.
+   * Begins a move, which the leader carries out. It has ended when `Volume.move` is gone, and has
+   * failed if `Volume.failure` is set then. A move to the volume's own node cancels the current
+   * one.
    */
   moveVolume(request: VolumeMoveRequest): Promise<Volume>;
-  /** Removes the pin, so that the next task chooses a node. Deletes no data. Fails while a task runs with the volume. */
+  /**
+   * Removes the pin, so that the next task chooses a node. Deletes no data. Fails while a task runs
+   * with the volume.
+   */
   releaseVolume(request: { readonly name: string }): Promise<void>;
 }
 
 /** Deletes the data of volumes. */
 export interface VolumeRemovals {
   /**
-   * Deletes all copies of a volume that no service mounts, and its pin. With `nodeId`, deletes only the old copy on that
-   * node. Of a path of the host, it removes only the pin. `waggle-copy-ID` names one of `otherStores`.
-   * Fails with `unavailable` while tasks that had it still stop.
+   * Deletes all copies of a volume that no service mounts, and its pin. With `nodeId`, deletes only
+   * the old copy on that node. Of a path of the host, it removes only the pin. `waggle-copy-ID`
+   * names one of `otherStores`. Fails with `unavailable` while tasks that had it still stop.
    */
   removeVolume(request: {
     readonly name: string;
@@ -109,7 +137,9 @@ export interface VolumeRemovals {
 /** Starts services from standby copies. */
 export interface VolumeFailovers {
   /**
-   * Begins to replace the volume and the others of its group with their standby copy, on the node of that copy. Progress and completion are reported as for a move. The tasks lose all later writes, which the former node keeps. Only for administrators.
+   * Begins to replace the volume and the others of its group with their standby copy, on the node
+   * of that copy. Progress and completion are reported as for a move. The tasks lose all later
+   * writes, which the former node keeps. Only for administrators.
    */
   failoverVolume(request: VolumeFailoverRequest): Promise<Volume>;
 }
@@ -117,20 +147,35 @@ export interface VolumeFailovers {
 /** A request to start from a standby copy. */
 export interface VolumeFailoverRequest {
   readonly name: string;
-  /** The copy store to use. Default: that of the standby, unless another one is newer; without a standby, the newest. */
+  /**
+   * The copy store to use. Default: that of the standby, unless another one is newer; without a
+   * standby, the newest.
+   */
   readonly storeId?: string | undefined;
   /** Uses the copy also if some of its files are damaged. Default: the failover fails then. */
   readonly allowDamage?: boolean | undefined;
-  /** Lets one member of a cluster get other data while the others keep theirs. Default: that is refused. */
+  /**
+   * Lets one member of a cluster get other data while the others keep theirs. Default: that is
+   * refused.
+   */
   readonly alone?: boolean | undefined;
 }
 
-/** Earlier data of a volume: a recovery point, or a whole volume that a restore, a failover or a move has left. */
+/**
+ * Earlier data of a volume: a recovery point, or a whole volume that a restore, a failover or a
+ * move has left.
+ */
 export interface HistoryEntry extends Pick<VolumePoint, "name" | "origin" | "moment" | "damage"> {
-  /** The id of the recovery point. For a whole volume, `before-restore-ID`, `before-failover-ID` or `on-NODE`. */
+  /**
+   * The id of the recovery point. For a whole volume, `before-restore-ID`, `before-failover-ID` or
+   * `on-NODE`.
+   */
   readonly id: string;
   readonly nodeId: string;
-  /** The instant of a point, or the last change of a whole volume. Absent if its node has not responded. */
+  /**
+   * The instant of a point, or the last change of a whole volume. Absent if its node has not
+   * responded.
+   */
   readonly atMs?: number | undefined;
   readonly bytes?: number | undefined;
   /** As `VolumePoint.ownBytes`. */
@@ -139,7 +184,9 @@ export interface HistoryEntry extends Pick<VolumePoint, "name" | "origin" | "mom
   readonly storeId?: string | undefined;
   /** Whether it is the latest point of its store, which a failover would use. */
   readonly isWholeCopy?: boolean | undefined;
-  /** Of a whole copy or a whole volume: the latest modification time of its files, if that is known. */
+  /**
+   * Of a whole copy or a whole volume: the latest modification time of its files, if that is known.
+   */
   readonly changedAtMs?: number | undefined;
   /** When a restore replaced these data, if the state records that. */
   readonly setAsideAtMs?: number | undefined;
@@ -170,27 +217,42 @@ export interface VolumeRestoreRequest {
   readonly uploadId?: string | undefined;
   /** The volume that gets the data. It need not exist. Default: `name`. */
   readonly into?: string | undefined;
-  /** The node for a volume that is new, or whose node is lost. Default: the one that has the data. */
+  /**
+   * The node for a volume that is new, or whose node is lost. Default: the one that has the data.
+   */
   readonly nodeId?: string | undefined;
-  /** Leaves the `others` of the point as they are. Default: they are restored too, unless `into` is set. */
+  /**
+   * Leaves the `others` of the point as they are. Default: they are restored too, unless `into` is
+   * set.
+   */
   readonly only?: boolean | undefined;
-  /** Lets one member of a cluster get other data while the others keep theirs. Default: that is refused. */
+  /**
+   * Lets one member of a cluster get other data while the others keep theirs. Default: that is
+   * refused.
+   */
   readonly alone?: boolean | undefined;
-  /** A volume of each other member of its cluster, with an entry of that history. All are restored together. Default: none. */
+  /**
+   * A volume of each other member of its cluster, with an entry of that history. All are restored
+   * together. Default: none.
+   */
   readonly members?: readonly { readonly name: string; readonly point: string }[] | undefined;
 }
 
 /** Reads the earlier data of volumes. */
 export interface VolumeHistories {
-  /** Fetches a volume's history from the nodes, which can take some seconds. The volume needs no pin. */
+  /**
+   * Fetches a volume's history from the nodes, which can take some seconds. The volume needs no
+   * pin.
+   */
   getVolumeHistory(name: string): Promise<VolumeHistory>;
 }
 
 /** Restores earlier data of volumes. */
 export interface VolumeRestores {
   /**
-   * Begins a restore, whose progress and completion are reported as for a move. Returns the volume that gets the data. The data that it replaces
-   * are set aside, and become an entry of its history. A user with the role `deploy` must own all volumes concerned.
+   * Begins a restore, whose progress and completion are reported as for a move. Returns the volume
+   * that gets the data. The data that it replaces are set aside, and become an entry of its
+   * history. A user with the role `deploy` must own all volumes concerned.
    */
   restoreVolume(request: VolumeRestoreRequest): Promise<Volume>;
 }

@@ -25,7 +25,10 @@ interface ChosenCopy extends VolumeStore {
   readonly hasPoints?: true | undefined;
 }
 
-/** Stores a move of the volume's group whose source is a standby copy. @throws ControlError `failed-precondition`, `not-found` */
+/**
+ * Stores a move of the volume's group whose source is a standby copy.
+ * @throws ControlError `failed-precondition`, `not-found`
+ */
 export function beginFailover(
   tx: Transaction,
   request: VolumeFailoverRequest,
@@ -39,10 +42,11 @@ export function beginFailover(
   else requireNotMoving(tx, named);
   const { nodeId, storeId, atMs, names, isRecorded, hasPoints } = chooseCopy(tx, request, history);
   const node = requireObject(tx, "node", nodeId);
-  if (!isAvailable(node))
+  if (!isAvailable(node)) {
     throw precondition(
       `the standby copy of volume ${request.name} is on ${nodeStateText(tx, nodeId)}. Nothing changed. That node must be ready and active.`,
     );
+  }
   requireMoveCapacity(tx);
   const point = history.entries.find((each) => each.storeId === storeId && each.isWholeCopy);
   const groupId = newId();
@@ -50,14 +54,16 @@ export function beginFailover(
   for (const name of new Set([...group, ...names])) {
     const volume = volumeNamed(tx, name);
     const isCopied = names.includes(name);
-    // Skip a volume that is on the target node already. The exception is an untracked copy, which may replace the empty volume that a deployment created there.
+    // Skip a volume that is on the target node already. The exception is an untracked copy, which
+    // may replace the empty volume that a deployment created there.
     if (volume?.nodeId === nodeId && (isRecorded || !isCopied)) continue;
     if (volume !== undefined && !hasLostSource(volume)) requireNotMoving(tx, volume);
-    if (volume?.isCreated === true && !isCopied)
+    if (volume?.isCreated === true && !isCopied) {
       throw precondition(
         `a service that mounts volume ${request.name} also has ${name}, which is not in the standby copy. Nothing changed.` +
           ` Take it out of the service, or give up its data: \`swarm-node volume release ${shellQuote(name)}\`.`,
       );
+    }
     validateTarget(tx, name, node);
     writeMove(tx, name, {
       id: name === request.name ? groupId : newId(),
@@ -79,7 +85,10 @@ export function beginFailover(
   }
 }
 
-/** Chooses the copy for a failover. The nodes' responses decide, because a copy store can be newer than the state says, or missing from it. */
+/**
+ * Chooses the copy for a failover. The nodes' responses decide, because a copy store can be newer
+ * than the state says, or missing from it.
+ */
 function chooseCopy(
   view: View,
   { name, storeId }: VolumeFailoverRequest,
@@ -95,8 +104,9 @@ function chooseCopy(
     (storeId === undefined || storeId === recorded.storeId)
   ) {
     const atMs = copies.find((each) => each.storeId === recorded.storeId)?.atMs ?? recorded.atMs;
-    if (storeId === undefined && newest !== undefined && (newest.atMs ?? 0) > atMs)
+    if (storeId === undefined && newest !== undefined && (newest.atMs ?? 0) > atMs) {
       throw newerCopyExists(view, name, newest);
+    }
     const copied = consistencyGroupOf(view, volume).filter(
       ({ standby }) => standby?.copy?.storeId === recorded.storeId,
     );
@@ -112,10 +122,11 @@ function chooseCopy(
         : "no standby copy";
     throw precondition([`volume ${name} has ${cause}. Nothing changed.`, ...warnings].join(" "));
   }
-  if (volume?.standby?.copy?.storeId === chosen.storeId && chosen.nodeId === volume.nodeId)
+  if (volume?.standby?.copy?.storeId === chosen.storeId && chosen.nodeId === volume.nodeId) {
     throw precondition(
       `volume ${name} has only points in time on its own node. Nothing changed. To go back to one, use \`swarm-node volume restore ${name}\`.`,
     );
+  }
   const { nodeId, atMs = 0, others } = chosen;
   const hasPoints =
     entries.some((each) => each !== chosen && each.storeId === chosen.storeId) || undefined;

@@ -69,21 +69,27 @@ export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: ()
 }
 
 function validateRequest({ name, uploadId, replace, withoutCopy }: VolumeMoveRequest): void {
-  if (pathOfPin(name) !== undefined)
+  if (pathOfPin(name) !== undefined) {
     throw invalid(
       `${name} is a path of the host, which Waggle does not copy. Nothing changed. ${hostPathAdvice(name)}`,
     );
-  if (!isVolumeName(name))
+  }
+  if (!isVolumeName(name)) {
     throw invalid("a volume's name has 2 to 255 letters, digits and signs _.-");
+  }
   const bringsData = replace === true || uploadId !== undefined;
-  if (withoutCopy === true && bringsData)
+  if (withoutCopy === true && bringsData) {
     throw invalid("--no-copy cannot be combined with --replace or an upload. Nothing changed.");
+  }
 }
 
-/** Whether the request only cancels the current move, because it names the node that has the volume. */
+/**
+ * Whether the request only cancels the current move, because it names the node that has the volume.
+ */
 function isCancelRequest(view: View, volume: Volume, request: VolumeMoveRequest): boolean {
   if (volume.nodeId !== request.nodeId) return false;
-  // An in-place restore overwrites nothing during its pre-copy phase (`isEarly`), so it can still be cancelled then.
+  // An in-place restore overwrites nothing during its pre-copy phase (`isEarly`), so it can still
+  // be cancelled then.
   const isOverwriting = isInPlace(volume) && volume.move?.isEarly !== true;
   const concernsImport = request.uploadId !== undefined || isOverwriting;
   const acceptsDoubtfulData = request.withoutCopy === true && hasSuspectData(view, volume);
@@ -113,10 +119,11 @@ function sourceOf(
 /** Checks that a volume can come along with the one that the user has named. */
 function validateCompanion(view: View, companion: Volume, named: string, target: Node): void {
   const { name } = companion;
-  if (pathOfPin(name) !== undefined)
+  if (pathOfPin(name) !== undefined) {
     throw precondition(
       `a service that mounts volume ${named} also has data in a path of its node, which Waggle does not copy: ${name}. Nothing changed. ${hostPathAdvice(name)}`,
     );
+  }
   requireNotMoving(view, companion);
   validateSource(view, companion);
   validateTarget(view, name, target);
@@ -129,7 +136,9 @@ function moveOfCompanion(companion: Volume, move: VolumeMove, id: string): Volum
   return { ...move, id, source: { nodeId, name }, replaces };
 }
 
-/** Pins a volume that was made outside of the swarm, if only one node has it and no task uses it. */
+/**
+ * Pins a volume that was made outside of the swarm, if only one node has it and no task uses it.
+ */
 function pinWhereFound(tx: Transaction, name: string): void {
   const [copy, ...others] = copiesOf(tx, name);
   if (copy === undefined || others.length > 0 || volumeNamed(tx, name) !== undefined) return;
@@ -138,7 +147,10 @@ function pinWhereFound(tx: Transaction, name: string): void {
   tx.create<Volume>({ kind: "volume", id: volumeId(name), ...pin });
 }
 
-/** Whether the volume's data may be incomplete or outdated. To accept the data, a user moves the volume with `--no-copy` to the node that already has it, which creates a new pin. */
+/**
+ * Whether the volume's data may be incomplete or outdated. To accept the data, a user moves the
+ * volume with `--no-copy` to the node that already has it, which creates a new pin.
+ */
 function hasSuspectData(view: View, volume: Volume): boolean {
   if (volume.move !== undefined) return false;
   if (volume.partialImportId !== undefined) return true;
@@ -147,7 +159,11 @@ function hasSuspectData(view: View, volume: Volume): boolean {
   return !runs && last?.status.state === "rejected";
 }
 
-/** Lists the other volumes that must move together with the requested one. A move with `--no-copy` has none, because users choose the copy of each volume separately. An import omits those that cannot be copied, such as volumes on a lost node: each needs its own import. */
+/**
+ * Lists the other volumes that must move together with the requested one. A move with `--no-copy`
+ * has none, because users choose the copy of each volume separately. An import omits those that
+ * cannot be copied, such as volumes on a lost node: each needs its own import.
+ */
 function companionsFor(view: View, request: VolumeMoveRequest): Volume[] {
   const { name, nodeId, uploadId, withoutCopy } = request;
   if (withoutCopy === true || volumeNamed(view, name)?.nodeId === nodeId) return [];

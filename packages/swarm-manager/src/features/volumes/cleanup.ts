@@ -26,8 +26,9 @@ interface CleanupContext extends MoveContext {
 type Work = (target: VolumeAccess) => Promise<void>;
 
 /**
- * Deletes a move's temporary data on the target node. Never rejects. Call it right after the move has ended: only that state shows whether it has succeeded. The node refuses
- * to delete a volume that a task may have used.
+ * Deletes a move's temporary data on the target node. Never rejects. Call it right after the move
+ * has ended: only that state shows whether it has succeeded. The node refuses to delete a volume
+ * that a task may have used.
  */
 export async function cleanUpTarget(context: CleanupContext, moving: MovingVolume): Promise<void> {
   const { store, clock, open, logger } = context;
@@ -36,7 +37,8 @@ export async function cleanUpTarget(context: CleanupContext, moving: MovingVolum
   if (node === undefined || move.source === undefined) return;
   const { nodeId, failure, partialImportId } = volumeNamed(store.view(), name) ?? {};
   const hasArrived = nodeId === move.toNodeId && failure === undefined;
-  // If the move had begun to overwrite the volume in place, its staging volume may hold the only complete data.
+  // If the move had begun to overwrite the volume in place, its staging volume may hold the only
+  // complete data.
   const wasOverwriting = partialImportId === move.id;
   try {
     await withDeadline(clock, MOVE_STALL_TIMEOUT_MS, async (signal) => {
@@ -49,7 +51,8 @@ export async function cleanUpTarget(context: CleanupContext, moving: MovingVolum
     });
     // The volumes of a restore may be from different times now, so a user must decide.
     if (!wasOverwriting || move.restore !== undefined) return;
-    // Unblock the volume. The node now either has complete data, or lacks the volume and rejects its tasks.
+    // Unblock the volume. The node now either has complete data, or lacks the volume and rejects
+    // its tasks.
     await store.update((tx) => {
       const volume = volumeNamed(tx, name);
       if (volume?.partialImportId === move.id) tx.update({ ...volume, partialImportId: undefined });
@@ -67,7 +70,10 @@ export async function cleanUpTarget(context: CleanupContext, moving: MovingVolum
   }
 }
 
-/** Deletes a move's temporary copy store. It has the id of the first move of its group. A restore has one for each volume, and an import has none. */
+/**
+ * Deletes a move's temporary copy store. It has the id of the first move of its group. A restore
+ * has one for each volume, and an import has none.
+ */
 async function removeTemporaryStore(
   target: VolumeAccess,
   { name, move }: MovingVolume,
@@ -78,7 +84,9 @@ async function removeTemporaryStore(
   if (method.name === "changes") await method.copies.remove(move.id);
 }
 
-/** Repeats the work until it succeeds, the node is removed, the leadership ends, or the time is up. */
+/**
+ * Repeats the work until it succeeds, the node is removed, the leadership ends, or the time is up.
+ */
 async function retryOnNode(context: CleanupContext, nodeId: string, work: Work): Promise<void> {
   const { store, clock, open, logger, leadership } = context;
   const backoff = new Backoff(MOVE_RETRY_MS, CLEANUP_RETRY_MS_MAX);

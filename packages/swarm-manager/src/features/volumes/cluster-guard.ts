@@ -1,4 +1,5 @@
-// Prevents restoring only some members of a cluster. Members remember what each has acknowledged, so one that has forgotten it may crash, or lose acknowledged writes.
+// Prevents restoring only some members of a cluster. Members remember what each has acknowledged,
+// so one that has forgotten it may crash, or lose acknowledged writes.
 import { type View, type Volume, volumeNamed } from "@waggle/swarm-state";
 import { awaitedBackupOf } from "@waggle/swarm-state/internal";
 import { precondition } from "../../errors.ts";
@@ -6,8 +7,9 @@ import { otherMembersOf } from "../../planner/clusters/data.ts";
 import { groupIdOf, movingVolumes } from "./moving.ts";
 
 /**
- * Checks the move that a transaction has just given to the volume. Unless the user has asked for it, that must not replace the
- * data of only some members of a cluster. @throws ControlError `failed-precondition`
+ * Checks the move that a transaction has just given to the volume. Unless the user has asked for
+ * it, that must not replace the data of only some members of a cluster.
+ * @throws ControlError `failed-precondition`
  */
 export function requireWholeCluster(
   view: View,
@@ -39,7 +41,10 @@ function getsOtherData({ name, nodeId, newerNodeId, move }: Volume): boolean {
   return move.toNodeId !== nodeId && move.toNodeId !== newerNodeId;
 }
 
-/** Whether two volumes come from the same backup. The restore of a swarm imports one volume after the other. The other volume awaits the same backup, or has got its data since. */
+/**
+ * Whether two volumes come from the same backup. The restore of a swarm imports one volume after
+ * the other. The other volume awaits the same backup, or has got its data since.
+ */
 function sharesBackup(volume: Volume, other: Volume): boolean {
   const backupMs = awaitedBackupOf(volume);
   if (backupMs === undefined || volume.move?.failover !== undefined) return false;

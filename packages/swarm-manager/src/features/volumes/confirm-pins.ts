@@ -24,10 +24,17 @@ import {
 import { measureData } from "./measure.ts";
 import { nodesThatKeepVolumes, summarizeCopyScan } from "./copy-scan.ts";
 
-/** After a recovery, queries all nodes for their copies of each volume whose pin is unconfirmed. Tasks may start once every node has responded, and none has newer data. Otherwise the responses are stored for a user to choose from. A key is the name of a volume. */
+/**
+ * After a recovery, queries all nodes for their copies of each volume whose pin is unconfirmed.
+ * Tasks may start once every node has responded, and none has newer data. Otherwise the responses
+ * are stored for a user to choose from. A key is the name of a volume.
+ */
 export function createVolumeLocationVerifier(context: LeaderContext): LeaderReconciler {
   const { store, clock } = context;
-  /** Nodes change often, and volumes are rarely in doubt. So a change of a node does not search all volumes. */
+  /**
+   * Nodes change often, and volumes are rarely in doubt. So a change of a node does not search all
+   * volumes.
+   */
   const unconfirmedNames = new Set<string>();
 
   async function reconcile(name: string): Promise<number | undefined> {
@@ -43,8 +50,9 @@ export function createVolumeLocationVerifier(context: LeaderContext): LeaderReco
       const volume = volumeNamed(tx, name);
       const isUnchanged =
         volume !== undefined && volume.partialImportId === scanned.partialImportId;
-      if (isUnchanged && volume.move === undefined)
+      if (isUnchanged && volume.move === undefined) {
         record(tx, volume, summarizeCopyScan(tx, volume, answers));
+      }
     });
     const mayAnswerSoon = answers.some(
       ({ node, answer }) => answer === "unknown" && node.status.state !== "down",
@@ -83,8 +91,9 @@ function record(tx: Transaction, volume: Volume, survey: CopyInventory): void {
     copies: survey.copies.slice(0, COPY_SCAN_NODES_MAX),
     silentNodeIds: survey.silentNodeIds.slice(0, COPY_SCAN_NODES_MAX),
   };
-  if (understoodVersion(tx) >= COPY_SURVEYS_SINCE && !deepEqual(stored, volume.survey))
+  if (understoodVersion(tx) >= COPY_SURVEYS_SINCE && !deepEqual(stored, volume.survey)) {
     tx.update({ ...volume, survey: stored });
+  }
 }
 
 /** Whether the recovery has created the object, for a volume that had no pin yet. */

@@ -3,7 +3,10 @@ import { copiesOf, mayDiffer } from "../../planner/volumes/copies.ts";
 import { offersVolumes } from "../../planner/volumes/filters.ts";
 import type { MeasureResult } from "./measure.ts";
 
-/** The nodes to which a volume can have moved. Their stored reports may be as old as a recovered state. */
+/**
+ * The nodes to which a volume can have moved. Their stored reports may be as old as a recovered
+ * state.
+ */
 export function nodesThatKeepVolumes(view: View): Node[] {
   return [...view.list("node")].filter(keepsVolumes);
 }
@@ -12,7 +15,10 @@ function keepsVolumes(node: Node): boolean {
   return node.description?.engine.volumes !== undefined || offersVolumes(node);
 }
 
-/** Whether the node has the very files of the volume's own node, through a driver or a shared Engine. */
+/**
+ * Whether the node has the very files of the volume's own node, through a driver or a shared
+ * Engine.
+ */
 export function sharesOwnData(
   view: View,
   { name, nodeId: homeId }: Volume,

@@ -8,7 +8,10 @@ export interface OtherCopy {
   readonly name: string;
   readonly store?: {
     readonly storeId: string;
-    /** The recovery point to read. Absent if the copy store is unpacked in place, which needs no disk space, but forces the next copy to send everything. */
+    /**
+     * The recovery point to read. Absent if the copy store is unpacked in place, which needs no
+     * disk space, but forces the next copy to send everything.
+     */
     readonly pointId?: string;
     readonly atMs: number;
     readonly isAskedFor: boolean;
@@ -21,7 +24,10 @@ interface CopySelection {
   readonly orStandby: boolean;
 }
 
-/** Finds the copy to export. Returns `undefined` for the volume on the node of its pin. @throws ExportError, and the errors of the control API. */
+/**
+ * Finds the copy to export. Returns `undefined` for the volume on the node of its pin.
+ * @throws ExportError, and the errors of the control API.
+ */
 export async function findOtherCopy(
   { control }: ExportContext,
   name: string,
@@ -47,11 +53,12 @@ export async function findOtherCopy(
     (nodeId ?? copy.nodeId) === copy.nodeId;
   // Without a choice, the old copies of a pinned volume do not count.
   const [first, second] = nodeId !== undefined || !isPinned ? copies.filter(isWanted) : [];
-  if (second !== undefined)
+  if (second !== undefined) {
     throw new ExportError(
       "conflict",
       `several nodes have a volume ${name}. Choose one with --node.`,
     );
+  }
   if (first !== undefined) return { nodeId: first.nodeId, name };
 
   const isAskedFor = nodeId !== undefined;
@@ -60,12 +67,13 @@ export async function findOtherCopy(
     recorded !== undefined &&
     isWanted(recorded) &&
     (await mustUnpack(view, isAskedFor, loadHistory))
-  )
+  ) {
     return {
       nodeId: recorded.nodeId,
       name,
       store: { storeId: recorded.storeId, atMs: recorded.atMs, isAskedFor },
     };
+  }
   const hasStores = standby !== undefined || view.otherStores !== undefined;
   const latest = hasStores
     ? (await loadHistory()).find((entry) => entry.isWholeCopy === true && isWanted(entry))
@@ -75,7 +83,11 @@ export async function findOtherCopy(
   throw new ExportError("not-found", `that node has no copy of volume ${name}, or does not answer`);
 }
 
-/** Whether the standby's copy store must be unpacked in place. That applies to a store without recovery points, if it is a fallback for a lost node, or if its node does not list it in the history. */
+/**
+ * Whether the standby's copy store must be unpacked in place. That applies to a store without
+ * recovery points, if it is a fallback for a lost node, or if its node does not list it in the
+ * history.
+ */
 async function mustUnpack(
   { standby }: VolumeView,
   isAskedFor: boolean,

@@ -18,7 +18,10 @@ import { isInPlace } from "./writes.ts";
 export interface ExportRequest {
   /** The volumes, which must be on one node. */
   readonly names: readonly string[];
-  /** How long containers may be paused. Default: as long as for the standby of the volumes, or else 5 s. */
+  /**
+   * How long containers may be paused. Default: as long as for the standby of the volumes, or else
+   * 5 s.
+   */
   readonly maxPauseMs?: number | undefined;
   /** Takes the files as they are, also while containers write to them. */
   readonly asIs: boolean;
@@ -34,8 +37,9 @@ type WantedVolume = Pick<Volume, "name" | "isCreated" | "standby">;
 type FoundVolume = VolumeFacts & { readonly name: string };
 
 /**
- * Directs one export: it decides which node reads the volumes, and in which way. It changes nothing in the state, so it runs
- * on the manager that has got the request. Call {@link cleanUp} in the end.
+ * Directs one export: it decides which node reads the volumes, and in which way. It changes nothing
+ * in the state, so it runs on the manager that has got the request. Call {@link cleanUp} in the
+ * end.
  *
  * Its methods throw `ExportError`, `TaskAccessError`, and the errors of the context.
  */
@@ -57,7 +61,10 @@ export class VolumeExport {
     return { name, node, isConsistent: false, ...archiveOf(name, access, method) };
   }
 
-  /** Yields a consistent snapshot of the volumes, if their node can do that. The caller must read each archive before it asks for the next. */
+  /**
+   * Yields a consistent snapshot of the volumes, if their node can do that. The caller must read
+   * each archive before it asks for the next.
+   */
   async *readTogether(request: ExportRequest): AsyncGenerator<ExportedVolume, void> {
     const [name, ...others] = request.names;
     const other =
@@ -71,8 +78,9 @@ export class VolumeExport {
     const volumes = await Promise.all(request.names.map((each) => this.#requireExportable(each)));
     const [first] = volumes;
     if (first === undefined) return;
-    if (volumes.some(({ nodeId }) => nodeId !== first.nodeId))
+    if (volumes.some(({ nodeId }) => nodeId !== first.nodeId)) {
       throw new ExportError("conflict", `volumes ${request.names.join(", ")} are not on one node`);
+    }
     yield* this.#readFromNode(first.nodeId, volumes, request);
   }
 
@@ -101,8 +109,9 @@ export class VolumeExport {
       node,
       access: { points },
     } = await this.#context.open(nodeId);
-    if (points === undefined)
+    if (points === undefined) {
       throw new ExportError("conflict", `node ${hostnameOf(node)} cannot read its points`);
+    }
     const copies = { changes: () => points.read(point) };
     return this.#snapshot.take({ node, copies }, { names: [point.name], maxPauseMs: 0 });
   }
@@ -128,8 +137,9 @@ export class VolumeExport {
       return;
     }
 
-    for (const name of names)
+    for (const name of names) {
       yield { name, node, isConsistent: !isInUse, ...archiveOf(name, access, method) };
+    }
     if (!isInUse && !request.asIs) await requireStillUnused(access, names);
   }
 
@@ -150,11 +160,12 @@ async function inspectAll(
   for (const { name, isCreated } of volumes) {
     const facts = await access.inspect(name);
     if (facts !== undefined) found.push({ ...facts, name });
-    else if (isCreated)
+    else if (isCreated) {
       throw new ExportError(
         "not-found",
         `volume ${name} has vanished from node ${hostnameOf(node)}`,
       );
+    }
   }
   return found;
 }
@@ -168,13 +179,17 @@ function archiveOf(
   return { archive: method.files.pack(name) };
 }
 
-/** Throws if a container started while unused volumes were read, because their archives may then be inconsistent. */
+/**
+ * Throws if a container started while unused volumes were read, because their archives may then be
+ * inconsistent.
+ */
 async function requireStillUnused(access: VolumeAccess, names: readonly string[]): Promise<void> {
   for (const name of names) {
     const facts = await access.inspect(name);
     const isUnused = facts?.users.length === 0;
-    if (!isUnused)
+    if (!isUnused) {
       throw new ExportError("conflict", `a container has started with volume ${name}. Try again.`);
+    }
   }
 }
 

@@ -29,12 +29,18 @@ export function asideNameOf(name: string, asideId: string): string {
   return `${name.slice(0, 200)}-${asideId}`;
 }
 
-/** Converts a time of the replicated state to system time, which recovery points use. The state's clock can be ahead. */
+/**
+ * Converts a time of the replicated state to system time, which recovery points use. The state's
+ * clock can be ahead.
+ */
 export function toSystemTime({ clock, systemClock = clock }: HistoryContext, ms: number): number {
   return ms - Math.max(0, (clock?.now() ?? 0) - (systemClock?.now() ?? 0));
 }
 
-/** Queries the nodes for all copies of a volume except the one in use. The state determines only which nodes to query. Never rejects. */
+/**
+ * Queries the nodes for all copies of a volume except the one in use. The state determines only
+ * which nodes to query. Never rejects.
+ */
 export async function fetchHistory(
   context: HistoryContext,
   view: View,
@@ -53,7 +59,10 @@ export async function fetchHistory(
   };
 }
 
-/** Removes duplicate recovery points. A machine that rejoins may still have a copy store whose points have moved. The recorded store comes first. */
+/**
+ * Removes duplicate recovery points. A machine that rejoins may still have a copy store whose
+ * points have moved. The recorded store comes first.
+ */
 function withoutDuplicates(points: readonly HistoryEntry[]): HistoryEntry[] {
   const seen = new Set<string>();
   return points.filter(({ id, atMs }) => !seen.has(`${id} ${atMs}`) && seen.add(`${id} ${atMs}`));
@@ -66,13 +75,14 @@ async function fetchStorePoints(
 ): Promise<VolumeHistory> {
   const place = nodeStateText(view, nodeId);
   const answer = await queryStore(context, view, { nodeId, storeId });
-  if (typeof answer === "string")
+  if (typeof answer === "string") {
     return {
       entries: [],
       warnings: [`Points are not listed for ${place}${answer}.`],
       isIncomplete: true,
       completeAfterMs: lastPointAtMs(view, name, storeId),
     };
+  }
   if (answer?.names.includes(name) !== true) return { entries: [], warnings: [] };
   const others = companionsAmong(view, name, answer.names);
   const entries = answer.points.map((point): HistoryEntry => ({
@@ -94,7 +104,9 @@ async function fetchStorePoints(
   };
 }
 
-/** The recorded time of a store's last point. `undefined` for a store that may have got later ones. */
+/**
+ * The recorded time of a store's last point. `undefined` for a store that may have got later ones.
+ */
 function lastPointAtMs(view: View, name: string, storeId: string): number | undefined {
   const { target, copy, earlier } = volumeNamed(view, name)?.standby ?? {};
   if (storeId === target?.storeId || storeId === copy?.storeId) return undefined;
@@ -107,7 +119,10 @@ function completeAfter(answers: readonly VolumeHistory[]): number | undefined {
   return Number.isFinite(latestMs) ? latestMs : undefined;
 }
 
-/** Queries a copy store for its recovery points. On failure, returns the reason as a fragment to append to the node's name and state. */
+/**
+ * Queries a copy store for its recovery points. On failure, returns the reason as a fragment to
+ * append to the node's name and state.
+ */
 async function queryStore(
   { clock, openVolumes }: HistoryContext,
   view: View,
@@ -172,7 +187,10 @@ async function fetchOtherVolumes(
     }));
 }
 
-/** The volumes that the node reports. What its last restores have set aside may not be in its report yet. */
+/**
+ * The volumes that the node reports. What its last restores have set aside may not be in its report
+ * yet.
+ */
 function volumesOn(view: View, { id, description }: Node): string[] {
   const reported = description?.engine.volumes?.items.map(({ name }) => name) ?? [];
   const recent = [...view.listBy("volume", "node", id)].flatMap(({ name, asides }) => {
@@ -187,7 +205,10 @@ function changeOf(answer: MeasureResult): number | undefined {
   return typeof answer === "object" && answer.isEmpty !== true ? answer.changedAtMs : undefined;
 }
 
-/** Those of `names` that are restored together with the volume: all that its services use too. Without a pin, that is not known, so all do. */
+/**
+ * Those of `names` that are restored together with the volume: all that its services use too.
+ * Without a pin, that is not known, so all do.
+ */
 function companionsAmong(view: View, name: string, names: readonly string[]): string[] {
   const volume = volumeNamed(view, name);
   const group = volume && volume.nodeId !== "" ? consistencyGroupOf(view, volume) : undefined;

@@ -15,16 +15,25 @@ import type { TransferContext } from "./transfer.ts";
 type Context = Pick<TransferContext, "open" | "nameOf" | "progress">;
 type Nodes = Readonly<Record<"source" | "target", VolumeCopies>>;
 
-/** Transfers the volumes of a move incrementally into a copy store on the target node. Each copy sends only what has changed since the last one. */
+/**
+ * Transfers the volumes of a move incrementally into a copy store on the target node. Each copy
+ * sends only what has changed since the last one.
+ */
 export class IncrementalTransfer {
   readonly #context: Context;
   readonly #nodes: Nodes;
-  /** Whether a copy into the standby's copy store has failed, for example because of the pause that it needs. */
+  /**
+   * Whether a copy into the standby's copy store has failed, for example because of the pause that
+   * it needs.
+   */
   #avoidsStandby = false;
   /** The id of the copy store whose files were all compared with the volumes. */
   #comparedId = "";
 
-  /** Starts an incremental transfer, or returns `undefined` if the move must fall back to full tar archives. */
+  /**
+   * Starts an incremental transfer, or returns `undefined` if the move must fall back to full tar
+   * archives.
+   */
   static async open(
     context: Context,
     volumes: readonly MovingVolume[],
@@ -36,7 +45,8 @@ export class IncrementalTransfer {
       ({ name, move }) => move.source?.name === name && move.source.nodeId === first.nodeId,
     );
     if (!comeFromOneNode) return undefined;
-    // Open both nodes before calling either: `open` throws for a removed node, which would leave a pending call with an unhandled rejection.
+    // Open both nodes before calling either: `open` throws for a removed node, which would leave a
+    // pending call with an unhandled rejection.
     const from = context.open(first.nodeId);
     const to = context.open(first.move.toNodeId);
     const [source, target] = await Promise.all([chooseCopyMethod(from), chooseCopyMethod(to)]);
@@ -49,15 +59,22 @@ export class IncrementalTransfer {
     this.#nodes = nodes;
   }
 
-  /** Loads the images of the running tasks on the target. So the tasks do not wait for that later, and do not stop if an image is missing. */
+  /**
+   * Loads the images of the running tasks on the target. So the tasks do not wait for that later,
+   * and do not stop if an image is missing.
+   */
   async loadImages(tasks: readonly Task[]): Promise<void> {
     const requests = tasks.filter(({ status }) => status.state === "running").map(imageRequestOf);
     const requestsByImage = new Map(requests.map((request) => [request.image, request]));
-    for (const request of requestsByImage.values())
+    for (const request of requestsByImage.values()) {
       await this.#nodes.target.loadImage(request, () => this.#context.progress(0));
+    }
   }
 
-  /** Pre-copies while the tasks run, as long as the remaining changes shrink. Returns false if the move must fall back to tar archives. */
+  /**
+   * Pre-copies while the tasks run, as long as the remaining changes shrink. Returns false if the
+   * move must fall back to tar archives.
+   */
   async preCopy(volumes: readonly MovingVolume[]): Promise<boolean> {
     let previousBytes = Infinity;
     for (let round = 0; round < PRECOPY_ROUNDS_MAX; round++) {
@@ -71,7 +88,10 @@ export class IncrementalTransfer {
     return true;
   }
 
-  /** Copies the remaining changes, and creates the staging volumes once `checked`, the final check of the nodes, has resolved. Returns false if the move must fall back to tar archives. */
+  /**
+   * Copies the remaining changes, and creates the staging volumes once `checked`, the final check
+   * of the nodes, has resolved. Returns false if the move must fall back to tar archives.
+   */
   async stage(volumes: readonly MovingVolume[], checked: Promise<void>): Promise<boolean> {
     if (volumes.length === 0) return false;
     const sentBytes = await this.#copy(volumes);
@@ -83,7 +103,10 @@ export class IncrementalTransfer {
     return true;
   }
 
-  /** Runs one copy. Returns the bytes sent, or `undefined` if the volumes exceed the limits of a copy store. */
+  /**
+   * Runs one copy. Returns the bytes sent, or `undefined` if the volumes exceed the limits of a
+   * copy store.
+   */
   async #copy(volumes: readonly MovingVolume[]): Promise<number | undefined> {
     const store = this.#storeFor(volumes);
     const request: CopyRequest = {
@@ -110,7 +133,10 @@ export class IncrementalTransfer {
     return sentBytes;
   }
 
-  /** Chooses the copy store. The standby's already contains most of the data, but must stay consistent, so copies into it pause the tasks. */
+  /**
+   * Chooses the copy store. The standby's already contains most of the data, but must stay
+   * consistent, so copies into it pause the tasks.
+   */
   #storeFor(
     volumes: readonly MovingVolume[],
   ): Pick<CopyRequest, "storeId" | "maxPauseMs" | "isTemporary"> {
@@ -120,13 +146,18 @@ export class IncrementalTransfer {
     const isWorking = settings !== undefined && problem === undefined && !this.#avoidsStandby;
     // A copy store with recovery points would have to copy its files while the tasks are stopped.
     const hasPoints = settings?.keepMs !== undefined || copy?.points !== undefined;
-    if (isOnTarget && isWorking && !hasPoints)
+    if (isOnTarget && isWorking && !hasPoints) {
       return { storeId: target.storeId, maxPauseMs: settings.maxPauseMs, isTemporary: false };
+    }
     return { storeId: groupIdOf(move), maxPauseMs: 0, isTemporary: true };
   }
 }
 
-/** Creates the staging volumes of a failover from its copy store, without changing any volume. Returns the step that swaps them in. That step renames an existing volume of the same name instead of deleting it, because it may contain writes made after an earlier failover. */
+/**
+ * Creates the staging volumes of a failover from its copy store, without changing any volume.
+ * Returns the step that swaps them in. That step renames an existing volume of the same name
+ * instead of deleting it, because it may contain writes made after an earlier failover.
+ */
 export async function stageFailover(
   context: Context,
   volumes: readonly MovingVolume[],
@@ -136,20 +167,23 @@ export async function stageFailover(
   const { toNodeId, failover } = first.move;
   const node = `node ${context.nameOf(toNodeId)}`;
   const { files, copies } = context.open(toNodeId);
-  if (files === undefined || copies === undefined)
+  if (files === undefined || copies === undefined) {
     throw new TaskAccessError("unavailable", `${node} cannot reach its Docker Engine`);
+  }
   const copied = volumes.filter(({ move }) => move.source !== undefined);
   const states = new Map<MovingVolume, string | undefined>();
   for (const volume of copied) states.set(volume, await files.stateOf(volume.move.id));
-  // Once an earlier attempt has begun to swap, all staging volumes exist and are from one instant, so they must not be staged again.
+  // Once an earlier attempt has begun to swap, all staging volumes exist and are from one instant,
+  // so they must not be staged again.
   const hasBegunToSwap = [...states.values()].includes("swapping");
   const check = failover?.allowsDamage === true ? "none" : "all";
-  if (!hasBegunToSwap)
+  if (!hasBegunToSwap) {
     await copies
       .unpack(failover?.storeId ?? "", copied.map(stageOf), () => context.progress(0), { check })
       .catch((error: unknown) => {
         throw withAdviceOnDamage(error, first.name);
       });
+  }
   if (!hasBegunToSwap && hasSource) await requireChosenCopyTime(context, first);
   return async () => {
     for (const volume of volumes) {
@@ -162,7 +196,10 @@ export async function stageFailover(
   };
 }
 
-/** Checks that the copy store still holds the copy that the user chose. One that finished after the failover began may contain the very writes that the user wants to undo. */
+/**
+ * Checks that the copy store still holds the copy that the user chose. One that finished after the
+ * failover began may contain the very writes that the user wants to undo.
+ */
 async function requireChosenCopyTime(context: Context, { move }: MovingVolume): Promise<void> {
   const { storeId = "", atMs = Infinity } = move.failover ?? {};
   const history = await context.open(move.toNodeId).points?.history(storeId);

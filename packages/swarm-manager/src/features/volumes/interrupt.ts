@@ -6,8 +6,8 @@ import { movingVolumes } from "./moving.ts";
 import { stopConsumers } from "./writes.ts";
 
 /**
- * Ends all moves of a state that may be outdated. Such a move may have ended, and tasks may have written to its target
- * since. So no task starts until a user has chosen a copy.
+ * Ends all moves of a state that may be outdated. Such a move may have ended, and tasks may have
+ * written to its target since. So no task starts until a user has chosen a copy.
  */
 export function interruptMoves(tx: Transaction): void {
   for (const volume of movingVolumes(tx)) {

@@ -18,7 +18,9 @@ export interface MeasureRequest {
 
 export type MeasureResult = DataFacts | "missing" | "unknown";
 
-/** Measures these volumes and paths on their nodes. Takes a few seconds at most, and never rejects. */
+/**
+ * Measures these volumes and paths on their nodes. Takes a few seconds at most, and never rejects.
+ */
 export async function measureData<T extends MeasureRequest>(
   { openData, clock }: MeasureContext,
   requests: readonly T[],

@@ -26,14 +26,18 @@ export async function withMeasuredCopies(
     }));
   });
   const answersByName = new Map<string, NodeAnswer[]>();
-  for (const answer of await measureData(context, queries))
+  for (const answer of await measureData(context, queries)) {
     getOrInsert(answersByName, answer.name, () => []).push(answer);
+  }
   return volumes.map((listed) =>
     withAnswers(view, listed, answersByName.get(listed.volume.name) ?? []),
   );
 }
 
-/** Lists the nodes to query. After a recovery, their reports may be outdated, and only the leader's scan shows which nodes have no copy. */
+/**
+ * Lists the nodes to query. After a recovery, their reports may be outdated, and only the leader's
+ * scan shows which nodes have no copy.
+ */
 function nodesToQuery(view: View, { volume, copies = [] }: VolumeView): Node[] {
   const { nodeId, isCreated, survey } = volume;
   if (isPinUnconfirmed(volume) && survey === undefined) return nodesThatKeepVolumes(view);

@@ -82,7 +82,8 @@ export const volumeFailovers: WriteMethods<VolumeFailovers> = {
   failoverVolume: {
     request: record<VolumeFailoverRequest>({
       name: anyText,
-      // A leader on an older release would start from another copy than the one that the user has chosen.
+      // A leader on an older release would start from another copy than the one that the user has
+      // chosen.
       storeId: optional(requestId, { since: POINTS_SINCE }),
       allowDamage: optional(flag),
       alone: optional(flag),
@@ -91,8 +92,9 @@ export const volumeFailovers: WriteMethods<VolumeFailovers> = {
     timeoutMs: RESTORE_REQUEST_TIMEOUT_MS,
     run: async (context, request) => {
       const { store, newId, caller } = context;
-      if (isRestricted(caller))
+      if (isRestricted(caller)) {
         throw permissionDenied(caller, "start a service from a standby copy");
+      }
       const history = await fetchHistory(context, store.view(), request.name);
       await store.update((tx) => {
         beginFailover(tx, request, { history, newId });
@@ -152,28 +154,33 @@ function requireVolume(view: View, name: string): Volume {
   return volume;
 }
 
-/** Removes a volume's pin. While tasks or nodes reference the volume, its object stays. Otherwise they would pin it again where it was. */
+/**
+ * Removes a volume's pin. While tasks or nodes reference the volume, its object stays. Otherwise
+ * they would pin it again where it was.
+ */
 function release(tx: Transaction, volume: Volume): void {
   const { name } = volume;
   const users = consumersOf(tx, name);
   const running = users.find(
     (task) => ["starting", "running"].includes(task.status.state) && mayStillRun(tx, task),
   );
-  if (running !== undefined)
+  if (running !== undefined) {
     throw precondition(
       `a task of ${running.service.name} runs with volume ${name}. Nothing changed. ` +
         (pathOfPin(name) === undefined
           ? `To keep the data, use \`swarm-node volume move ${name} NODE\`. To give them up, scale the service to 0 first.`
           : "Scale the service to 0, and wait until the task has stopped."),
     );
-  if (!isReleasable(tx, volume))
+  }
+  if (!isReleasable(tx, volume)) {
     throw precondition(
       `volume ${name} has a standby copy. Nothing changed. To start from it, run \`swarm-node volume failover ${name}\`.` +
         " To give up the data, turn the standby off first.",
     );
+  }
   stopConsumers(tx, name);
   cancelCompanions(tx, volume);
-  if (users.length + nodesWith(tx, name).length === 0 && !volume.standby)
+  if (users.length + nodesWith(tx, name).length === 0 && !volume.standby) {
     tx.delete("volume", volume.id);
-  else setNode(tx, volume, { nodeId: "", isCreated: false });
+  } else setNode(tx, volume, { nodeId: "", isCreated: false });
 }

@@ -29,8 +29,9 @@ export interface MoveContext {
 }
 
 /**
- * One attempt to move volumes to one node: check the nodes, copy, stop the tasks, copy the rest, swap, and change the pins.
- * No task sees a copy before that last write, so an attempt can end at any point, and the next one starts over.
+ * One attempt to move volumes to one node: check the nodes, copy, stop the tasks, copy the rest,
+ * swap, and change the pins. No task sees a copy before that last write, so an attempt can end at
+ * any point, and the next one starts over.
  */
 export class MoveAttempt {
   readonly #context: MoveContext;
@@ -40,7 +41,10 @@ export class MoveAttempt {
   readonly #copiedBytes = new Map<string, number>();
   #progressAtMs: number;
 
-  /** The number of the attempt must be stored already: the target refuses lower ones, which a former leader may send. */
+  /**
+   * The number of the attempt must be stored already: the target refuses lower ones, which a former
+   * leader may send.
+   */
   constructor(context: MoveContext, volumes: readonly MovingVolume[]) {
     this.#context = context;
     this.#volumes = volumes;
@@ -86,7 +90,9 @@ export class MoveAttempt {
       await transfer.check();
       if (transfer.needsCopy) transfer.requireUnused();
     });
-    // The tasks are stopped now, so run the final copy concurrently with the second check to shorten the downtime. Wait for the check first only if it may find a volume that a task created after the first check.
+    // The tasks are stopped now, so run the final copy concurrently with the second check to
+    // shorten the downtime. Wait for the check first only if it may find a volume that a task
+    // created after the first check.
     const mayAddVolume = volumesToCopy().length < transfers.size;
     if (mayAddVolume) await secondCheck;
     const rest = volumesToCopy();
@@ -102,7 +108,10 @@ export class MoveAttempt {
     await this.#completeMoves((volume) => transfers.get(volume)?.hasData === true);
   }
 
-  /** Pre-copies data while the tasks run. Returns the transfer that sends the remaining changes, or `undefined` if the move must fall back to full tar archives. */
+  /**
+   * Pre-copies data while the tasks run. Returns the transfer that sends the remaining changes, or
+   * `undefined` if the move must fall back to full tar archives.
+   */
   async #preCopy(volumes: readonly MovingVolume[]): Promise<IncrementalTransfer | undefined> {
     if (volumes.length === 0) return undefined;
     const incremental = await IncrementalTransfer.open(this.#contextOf(), this.#volumes);
@@ -161,7 +170,10 @@ export class MoveAttempt {
     };
   }
 
-  /** Whether a restore may swap. The rollback of a stack first stops its other services. @throws if that rollback has ended. */
+  /**
+   * Whether a restore may swap. The rollback of a stack first stops its other services.
+   * @throws if that rollback has ended.
+   */
   #checkSwapAllowed(): boolean {
     const [{ move }] = this.#volumes as [MovingVolume];
     this.#ended.signal.throwIfAborted();
@@ -189,7 +201,10 @@ export class MoveAttempt {
     });
   }
 
-  /** The transfer context of a volume. Bytes sent to a copy store are attributed to the first volume. */
+  /**
+   * The transfer context of a volume. Bytes sent to a copy store are attributed to the first
+   * volume.
+   */
   #contextOf(id = this.#volumes[0]?.id ?? ""): Omit<TransferContext, "setOverwriting"> {
     return {
       open: (nodeId) => this.#open(nodeId),
@@ -208,16 +223,21 @@ export class MoveAttempt {
     return new Transfer({ ...this.#contextOf(moving.id), setOverwriting }, moving);
   }
 
-  /** Stores whether the data of these volumes may have changed on their own node. No task starts with such data. */
+  /**
+   * Stores whether the data of these volumes may have changed on their own node. No task starts
+   * with such data.
+   */
   async #setOverwriting(volumes: readonly MovingVolume[], isOverwriting: boolean): Promise<void> {
     const inPlace = volumes.filter(isInPlace);
     if (inPlace.length === 0) return;
     await updateMoves(this.#context.store, inPlace, (tx, volume) => {
       const { partialImportId, move } = volume;
-      // The `partialImportId` of an earlier import stays, because that import may have damaged the data already.
+      // The `partialImportId` of an earlier import stays, because that import may have damaged the
+      // data already.
       const hasEarlierMark = partialImportId !== undefined && partialImportId !== move.id;
-      if (!hasEarlierMark)
+      if (!hasEarlierMark) {
         tx.update({ ...volume, partialImportId: isOverwriting ? move.id : undefined });
+      }
     });
   }
 
@@ -228,7 +248,10 @@ export class MoveAttempt {
     return tasks.filter((task) => mayStillRun(view, task));
   }
 
-  /** Stops the tasks that use the volumes. Does not wait for a node that is down. The grace period counts as progress. */
+  /**
+   * Stops the tasks that use the volumes. Does not wait for a node that is down. The grace period
+   * counts as progress.
+   */
   async #stopTasks(): Promise<void> {
     const { clock } = this.#context;
     const { signal } = this.#ended;
@@ -245,7 +268,9 @@ export class MoveAttempt {
     }
   }
 
-  /** Stores the progress periodically. Rejects if the move stalls, or one of its nodes goes down. */
+  /**
+   * Stores the progress periodically. Rejects if the move stalls, or one of its nodes goes down.
+   */
   async #watch(): Promise<void> {
     const { store, clock } = this.#context;
     const { signal } = this.#ended;
@@ -254,14 +279,17 @@ export class MoveAttempt {
     for (;;) {
       await sleep(clock, MOVE_PROGRESS_MS, signal);
       if (signal.aborted) return;
-      if (clock.now() - this.#progressAtMs > MOVE_STALL_TIMEOUT_MS)
+      if (clock.now() - this.#progressAtMs > MOVE_STALL_TIMEOUT_MS) {
         throw new TaskAccessError(
           "unavailable",
           `no progress for ${MOVE_STALL_TIMEOUT_MS / 1_000} s`,
         );
-      for (const nodeId of nodeIds)
-        if (store.view().get("node", nodeId)?.status.state === "down")
+      }
+      for (const nodeId of nodeIds) {
+        if (store.view().get("node", nodeId)?.status.state === "down") {
           throw new TaskAccessError("unavailable", `node ${this.#nameOf(nodeId)} is down`);
+        }
+      }
       const total = [...this.#copiedBytes.values()].reduce((sum, bytes) => sum + bytes, 0);
       if (total === savedBytes) continue;
       savedBytes = total;
@@ -278,7 +306,10 @@ export class MoveAttempt {
     this.#noteProgress();
   }
 
-  /** Writes the copied bytes and a new phase to the state. The write of the phase `stopping` also stops the tasks. */
+  /**
+   * Writes the copied bytes and a new phase to the state. The write of the phase `stopping` also
+   * stops the tasks.
+   */
   async #saveProgress(phase?: VolumeMove["phase"]): Promise<void> {
     await updateMoves(this.#context.store, this.#volumes, (tx, volume) => {
       const copiedBytes = this.#copiedBytes.get(volume.id) ?? 0;

@@ -15,7 +15,10 @@ export function groupIdOf({ id, groupId = id }: VolumeMove): string {
   return groupId;
 }
 
-/** Calls `write` for each volume in one transaction, unless a move has ended. @throws TaskAccessError `permanentError` if one has. */
+/**
+ * Calls `write` for each volume in one transaction, unless a move has ended.
+ * @throws TaskAccessError `permanentError` if one has.
+ */
 export function updateMoves<T>(
   store: SwarmStore,
   volumes: readonly MovingVolume[],
@@ -32,9 +35,11 @@ export function updateMoves<T>(
 
 /** Ends the moves of the volumes that move together with this one. */
 export function cancelCompanions(tx: Transaction, { id, move }: Volume): void {
-  for (const other of movingVolumes(tx))
-    if (move !== undefined && other.id !== id && groupIdOf(other.move) === groupIdOf(move))
+  for (const other of movingVolumes(tx)) {
+    if (move !== undefined && other.id !== id && groupIdOf(other.move) === groupIdOf(move)) {
       tx.update({ ...other, move: undefined });
+    }
+  }
 }
 
 /** Creates a permanent error, which a retry would not fix. */

@@ -8,7 +8,10 @@ import type { Node, VolumeAccess, VolumeDeparture } from "@waggle/swarm-state";
 import { chooseCopyMethod } from "@waggle/swarm-state/internal";
 import type { OpenVolumes } from "../../ports/volumes.ts";
 
-/** Whether the node reports support for copy stores. This needs no call, but only `chooseCopyMethod` shows whether it can use them. */
+/**
+ * Whether the node reports support for copy stores. This needs no call, but only `chooseCopyMethod`
+ * shows whether it can use them.
+ */
 export function offersCopies({ description }: Node): boolean {
   return description?.engine.features?.includes(VOLUME_COPIES_FEATURE) === true;
 }
@@ -23,7 +26,10 @@ export function offersCopyBarriers(node: Node | undefined): boolean {
   return node?.description?.engine.features?.includes(VOLUME_MOMENTS_FEATURE) === true;
 }
 
-/** Marks a volume that has left this node as an old copy. A node that copies through its Engine cannot do that. */
+/**
+ * Marks a volume that has left this node as an old copy. A node that copies through its Engine
+ * cannot do that.
+ */
 export async function markOldCopy(
   access: VolumeAccess,
   name: string,

@@ -10,7 +10,9 @@ import { ASIDES_RECORDED_MAX } from "./limits.ts";
 import { groupIdOf, type MovingVolume } from "./moving.ts";
 import { isInPlace } from "./writes.ts";
 
-/** The origin of the current data of a group of volumes. `undefined` if no stack has run on them. */
+/**
+ * The origin of the current data of a group of volumes. `undefined` if no stack has run on them.
+ */
 export function currentOrigin(view: View, group: readonly Volume[]): DataOrigin | undefined {
   const [volume] = group;
   const stack = volume && stackUsing(view, volume);

@@ -18,7 +18,10 @@ import { isInPlace } from "./writes.ts";
 
 type Context = Pick<LeaderContext, "store" | "clock" | "newId" | "logger" | "openVolumes">;
 
-/** Carries out the moves of volumes. A key is the id of a group that moves together. A new leader starts a new attempt. */
+/**
+ * Carries out the moves of volumes. A key is the id of a group that moves together. A new leader
+ * starts a new attempt.
+ */
 export function createVolumeReconciler(context: Context): LeaderReconciler {
   return new VolumeReconciler(context);
 }
@@ -94,7 +97,8 @@ class VolumeReconciler implements LeaderReconciler {
       await attempt.run(ended.signal);
     } catch (error) {
       if (!ended.signal.aborted) await this.#noteFailure(volumes, error).catch(() => undefined);
-      // That write may have ended the move. Otherwise the error makes the queue start another attempt.
+      // That write may have ended the move. Otherwise the error makes the queue start another
+      // attempt.
       if (!ended.signal.aborted) throw error;
     } finally {
       unlink();
@@ -126,7 +130,10 @@ class VolumeReconciler implements LeaderReconciler {
     });
   }
 
-  /** Marks the old copy of a moved volume on its former node. After a failover or a restore, the standby cleaner does that instead. Never rejects. */
+  /**
+   * Marks the old copy of a moved volume on its former node. After a failover or a restore, the
+   * standby cleaner does that instead. Never rejects.
+   */
   async #markOldCopy({ name, nodeId, sinceMs, move }: MovingVolume): Promise<void> {
     const { store, clock, open } = this.#context;
     const view = store.view();
@@ -149,11 +156,14 @@ function aftermathOf(view: View, volume: MovingVolume, isFinal: boolean): string
   const { move, partialImportId } = volume;
   if (move.source === undefined || move.failover !== undefined) return "";
   const { name: target } = namedNode(view, move.toNodeId);
-  if (partialImportId === move.id && move.restore !== undefined)
+  if (partialImportId === move.id && move.restore !== undefined) {
     return `. It had begun to replace data, but has deleted none. Restore a point of \`swarm-node volume history ${volume.name}\``;
-  if (partialImportId === move.id)
+  }
+  if (partialImportId === move.id) {
     return `. The old data may be gone. Node ${target} keeps volume ${stagingVolumeName(move.id)}, which has the upload or the old data`;
+  }
   if (isInPlace(volume)) return partialImportId === undefined ? ". The old data are unchanged" : "";
-  // A target that cannot be reached keeps its copy. But its volume may also be an older one, so this does not advise deleting it.
+  // A target that cannot be reached keeps its copy. But its volume may also be an older one, so
+  // this does not advise deleting it.
   return isFinal ? "" : `. An incomplete copy may have stayed on node ${target}`;
 }

@@ -8,21 +8,26 @@ import { REMOVAL_MS_MAX } from "./limits.ts";
 import { isStoreRestored } from "./moving.ts";
 import { withStandby } from "./standby/fields.ts";
 
-/** Deletes a copy store that gets no further copies, with all its volumes and points. @throws ControlError */
+/**
+ * Deletes a copy store that gets no further copies, with all its volumes and points.
+ * @throws ControlError
+ */
 export async function removeStore(
   { store, clock, openVolumes }: ControlContext,
   storeId: string,
 ): Promise<void> {
-  if (openVolumes === undefined || clock === undefined)
+  if (openVolumes === undefined || clock === undefined) {
     throw new ControlError("unimplemented", "this manager cannot reach the volumes of nodes");
+  }
   const node = await store.update((tx) =>
     requireObject(tx, "node", requireUnusedStoreNode(tx, storeId)),
   );
   try {
     await withDeadline(clock, REMOVAL_MS_MAX, async (signal) => {
       const { copies } = openVolumes(node, signal);
-      if (copies === undefined)
+      if (copies === undefined) {
         throw new TaskAccessError("failed", "it cannot reach its Docker Engine");
+      }
       await copies.remove(storeId);
     });
   } catch (cause) {
@@ -45,17 +50,20 @@ function requireUnusedStoreNode(view: View, storeId: string): string {
   const owner = volumes.find(({ standby }) =>
     [standby?.copy?.storeId, standby?.target?.storeId].includes(storeId),
   );
-  if (owner !== undefined)
+  if (owner !== undefined) {
     throw precondition(
       `${name} is the standby copy of volume ${owner.name}. Nothing changed. Turn that standby off first, or remove the volume.`,
     );
-  if (isStoreRestored(view, storeId))
+  }
+  if (isStoreRestored(view, storeId)) {
     throw precondition(`a volume is being restored from ${name}. Nothing changed.`);
+  }
   const transfers = volumes.flatMap(({ standby }) => standby?.transfers ?? []);
-  if (transfers.some(({ to, doneAtMs }) => to?.storeId === storeId && doneAtMs === undefined))
+  if (transfers.some(({ to, doneAtMs }) => to?.storeId === storeId && doneAtMs === undefined)) {
     throw precondition(
       `points in time are moving into ${name}. Nothing changed. Try again when they have arrived.`,
     );
+  }
   const earlier = volumes.flatMap(({ standby }) => standby?.earlier ?? []);
   const nodeId =
     earlier.find((each) => each.storeId === storeId)?.nodeId ??
@@ -63,9 +71,10 @@ function requireUnusedStoreNode(view: View, storeId: string): string {
       description?.engine.volumes?.stored?.some((each) => each.storeId === storeId),
     )?.id;
   if (nodeId === undefined) throw new ControlError("not-found", `no node has a copy ${name}`);
-  if (isNodeLost(view, nodeId))
+  if (isNodeLost(view, nodeId)) {
     throw precondition(
       `${name} is on ${nodeStateText(view, nodeId)}, and cannot be deleted there now. Nothing changed.`,
     );
+  }
   return nodeId;
 }

@@ -16,7 +16,10 @@ import { NO_STANDBY, withStandby } from "./standby/fields.ts";
 import { nodesWith, servicesOf } from "./views.ts";
 import { setNode } from "./writes.ts";
 
-/** Removes a volume: the data first, and the pin last. So a task that starts meanwhile is rejected, and does not get an empty volume. */
+/**
+ * Removes a volume: the data first, and the pin last. So a task that starts meanwhile is rejected,
+ * and does not get an empty volume.
+ */
 export async function removeVolume(
   context: ControlContext,
   { name, nodeId }: { readonly name: string; readonly nodeId?: string | undefined },
@@ -28,8 +31,9 @@ export async function removeVolume(
   const nodes = await store.update((tx) =>
     nodeId === undefined ? allCopies(tx, name) : [oldCopy(tx, name, nodeId)],
   );
-  for (const [at, node] of nodes.entries())
+  for (const [at, node] of nodes.entries()) {
     await removeCopy(context, { name, node }, nodes.slice(0, at));
+  }
   await store.update((tx) => forget(tx, name, nodeId));
 }
 
@@ -43,10 +47,11 @@ function allCopies(view: View, name: string): Node[] {
     throw new ControlError("not-found", `no node has a volume ${name}${advice}`);
   }
   const services = servicesOf(view, name).map(({ spec }) => spec.name);
-  if (services.length > 0)
+  if (services.length > 0) {
     throw precondition(
       `volume ${name} is mounted by ${services.join(", ")}. Nothing changed. Remove it there first. To delete an old copy, add --node.`,
     );
+  }
   for (const node of nodes) requireIdle(view, name, node);
   return nodes;
 }
@@ -54,32 +59,38 @@ function allCopies(view: View, name: string): Node[] {
 function oldCopy(view: View, name: string, nodeId: string): Node {
   const node = requireObject(view, "node", nodeId);
   const place = `node ${namedNode(view, nodeId).name}`;
-  if (pathOfPin(name) !== undefined || !nodesWith(view, name).some(({ id }) => id === nodeId))
+  if (pathOfPin(name) !== undefined || !nodesWith(view, name).some(({ id }) => id === nodeId)) {
     throw new ControlError("not-found", `${place} has no volume ${name}`);
+  }
   const pinnedId = volumeNamed(view, name)?.nodeId;
   const both = copiesOf(view, name).filter((copy) => [nodeId, pinnedId].includes(copy.node.id));
   const sharesEngineWithPin = both.length > 1 && !mayDiffer(both);
-  if (pinnedId === nodeId || sharesEngineWithPin)
+  if (pinnedId === nodeId || sharesEngineWithPin) {
     throw precondition(
       `${place} has the current data of volume ${name}, not an old copy. Nothing changed. To delete all copies, leave out --node.`,
     );
+  }
   requireIdle(view, name, node);
   return node;
 }
 
 function requireIdle(view: View, name: string, node: Node): void {
-  if (volumeNamed(view, name)?.move !== undefined)
+  if (volumeNamed(view, name)?.move !== undefined) {
     throw precondition(`volume ${name} is moving. Nothing changed. Wait until that has ended.`);
-  if (node.status.state !== "ready")
+  }
+  if (node.status.state !== "ready") {
     throw precondition(
       `volume ${name} is on ${nodeStateText(view, node.id)}, and cannot be deleted there now. Nothing changed. Start that node, or remove it.`,
     );
-  for (const task of view.listBy("task", "volume", name))
-    if (task.nodeId === node.id && wasAssigned(task) && !hasEnded(task))
+  }
+  for (const task of view.listBy("task", "volume", name)) {
+    if (task.nodeId === node.id && wasAssigned(task) && !hasEnded(task)) {
       throw new ControlError(
         "unavailable",
         `a task of ${task.service.name} still uses volume ${name}. Nothing changed. Try again when it has stopped.`,
       );
+    }
+  }
 }
 
 async function removeCopy(
@@ -87,8 +98,9 @@ async function removeCopy(
   { name, node }: { readonly name: string; readonly node: Node },
   done: readonly Node[],
 ): Promise<void> {
-  if (openData === undefined || clock === undefined)
+  if (openData === undefined || clock === undefined) {
     throw new ControlError("unimplemented", "this manager cannot reach the volumes of nodes");
+  }
   try {
     await withDeadline(clock, REMOVAL_MS_MAX, async (signal) =>
       openData(node, signal).remove(name),
@@ -106,12 +118,17 @@ async function removeCopy(
   }
 }
 
-/** Removes a deleted volume or copy from the state. While tasks reference the volume, its object stays. Otherwise they would pin it again where they last ran. It also stays until its stores are deleted. */
+/**
+ * Removes a deleted volume or copy from the state. While tasks reference the volume, its object
+ * stays. Otherwise they would pin it again where they last ran. It also stays until its stores are
+ * deleted.
+ */
 function forget(tx: Transaction, name: string, nodeId: string | undefined): void {
   const stored = volumeNamed(tx, name);
   if (stored === undefined) return;
   if (nodeId !== undefined) {
-    // The node reports the deleted copy for a moment. Unless it stays a former node, that copy would get the next pin.
+    // The node reports the deleted copy for a moment. Unless it stays a former node, that copy
+    // would get the next pin.
     if (stored.nodeId === "") return;
     tx.update({ ...stored, formerNodeIds: stored.formerNodeIds?.filter((id) => id !== nodeId) });
     return;

@@ -5,7 +5,11 @@ import { readReplica, replicaOf } from "../../planner/replicas.ts";
 import { endedByItself } from "../../planner/restart-policy.ts";
 import { consumersOf } from "../../planner/volumes/pins.ts";
 
-/** Creates a new task for each replica that mounts the volume and has exhausted its restart policy. The orchestrator starts the others. Jobs, one-off commands and programs that exited with 0 are finished, and do not run again. */
+/**
+ * Creates a new task for each replica that mounts the volume and has exhausted its restart policy.
+ * The orchestrator starts the others. Jobs, one-off commands and programs that exited with 0 are
+ * finished, and do not run again.
+ */
 export function restartConsumers(tx: Transaction, name: string, newId: () => string): void {
   for (const task of consumersOf(tx, name)) {
     const service = tx.get("service", task.serviceId);

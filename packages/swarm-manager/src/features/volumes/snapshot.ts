@@ -39,7 +39,10 @@ export class ExportSnapshot {
     this.#context = context;
   }
 
-  /** Copies the volumes into a copy store on their own node. If that node is full, it tries others. @throws ExportError */
+  /**
+   * Copies the volumes into a copy store on their own node. If that node is full, it tries others.
+   * @throws ExportError
+   */
   async take(source: Source, request: SnapshotRequest): Promise<VolumeStore> {
     const errors: unknown[] = [];
     for (const node of await this.#candidates(source.node)) {
@@ -60,7 +63,10 @@ export class ExportSnapshot {
     );
   }
 
-  /** Yields the volumes in a copy store. It can be one that {@link take} has made, or that of a standby. */
+  /**
+   * Yields the volumes in a copy store. It can be one that {@link take} has made, or that of a
+   * standby.
+   */
   async *read(
     { nodeId, storeId }: VolumeStore,
     names: readonly string[],
@@ -69,17 +75,20 @@ export class ExportSnapshot {
     const context = this.#context;
     const { node, access } = await context.open(nodeId);
     const { copies, files } = access;
-    if (copies === undefined || files === undefined)
+    if (copies === undefined || files === undefined) {
       throw new ExportError("conflict", `node ${hostnameOf(node)} cannot read its copy`);
+    }
     const stages = names.map((name) => ({ name, moveId: context.newId(), attempt: 0 }));
-    for (const { moveId } of stages)
+    for (const { moveId } of stages) {
       this.#leftovers.push({
         node,
         remove: (later) => later.discard(stagingVolumeName(moveId), moveId),
       });
+    }
     await copies.unpack(storeId, stages, () => context.progress("preparing the files"), options);
-    for (const { name, moveId } of stages)
+    for (const { name, moveId } of stages) {
       yield { name, node, isConsistent: true, archive: files.pack(stagingVolumeName(moveId)) };
+    }
   }
 
   /** Deletes the copy, also after the client has gone. Never rejects. */
@@ -111,12 +120,13 @@ export class ExportSnapshot {
     const progress = (): void => context.progress(`making a copy on node ${hostnameOf(node)}`);
     this.#leftovers.push({ node, remove: async ({ copies }) => copies?.remove(storeId) });
     progress();
-    if (node === source.node && source.copies.copyHere !== undefined)
+    if (node === source.node && source.copies.copyHere !== undefined) {
       await source.copies.copyHere(request, progress);
-    else {
+    } else {
       const { copies: target } = (await context.open(node.id)).access;
-      if (target === undefined)
+      if (target === undefined) {
         throw new ExportError("conflict", `node ${hostnameOf(node)} cannot keep a copy`);
+      }
       await copyVolumes({ source: source.copies, target }, request, progress);
     }
     return { nodeId: node.id, storeId };

@@ -13,7 +13,10 @@ export interface TransferContext {
   progress(bytes: number): void;
 }
 
-/** Transfers one volume to its target node. It uses a tar archive, unless the data has arrived through a copy store. */
+/**
+ * Transfers one volume to its target node. It uses a tar archive, unless the data has arrived
+ * through a copy store.
+ */
 export class Transfer {
   readonly #context: TransferContext;
   readonly #volume: MovingVolume;
@@ -77,36 +80,45 @@ export class Transfer {
     // A volume that no task has created yet moves without data.
     const mustHaveData =
       isCreated || this.#isImport || this.#source !== undefined || existing !== undefined;
-    if (source === undefined && mustHaveData)
+    if (source === undefined && mustHaveData) {
       throw permanentError(
         `node ${from} has no volume ${move.source.name}. To use one that ${to} has, add --no-copy`,
       );
+    }
     this.#source = source;
-    if (source?.isLocal === false || existing?.isLocal === false)
+    if (source?.isLocal === false || existing?.isLocal === false) {
       throw permanentError(
         `a driver or a mount has the data of volume ${name}, so they are not copied. Add --no-copy`,
       );
+    }
     const isTargetFree = existing === undefined || existing.moveId === move.id;
     if (isTargetFree) return;
     const sharesEngine = existing.identity !== "" && existing.identity === source?.identity;
-    if (sharesEngine && !this.#isImport)
+    if (sharesEngine && !this.#isImport) {
       throw permanentError(`nodes ${from} and ${to} have the same Docker Engine. Add --no-copy`);
-    if (!move.replaces)
+    }
+    if (!move.replaces) {
       throw permanentError(`node ${to} has a volume ${name} already${this.#advice(existing)}`);
+    }
   }
 
-  /** Copies with an archive, and compares. A target that has {@link VolumeFiles} keeps its old data until {@link finish}. */
+  /**
+   * Copies with an archive, and compares. A target that has {@link VolumeFiles} keeps its old data
+   * until {@link finish}.
+   */
   async copy(): Promise<void> {
     const { name, move } = this.#volume;
     if (move.source === undefined || this.#source === undefined) return;
-    // An upload cannot change, so its staging volume is still valid. That of an earlier move attempt may be outdated.
+    // An upload cannot change, so its staging volume is still valid. That of an earlier move
+    // attempt may be outdated.
     const isUploadStaged = this.#isImport && this.#stage === "complete";
     if (isUploadStaged || this.#stage === "swapping") return;
     const sourceName = move.source.name;
     const options = { moveId: move.id, attempt: move.attempt, labels: this.#source.labels };
     const source = this.#context.open(move.source.nodeId);
     const target = this.#context.open(move.toNodeId);
-    // An upload that is not a staging volume has come through the Engine. And an Engine cannot unpack all archives of GNU tar.
+    // An upload that is not a staging volume has come through the Engine. And an Engine cannot
+    // unpack all archives of GNU tar.
     const targetFiles = this.#isImport ? undefined : await openFileAccess(target);
     const sourceFiles = targetFiles === undefined ? undefined : await openFileAccess(source);
 
@@ -127,8 +139,9 @@ export class Transfer {
         ? [sourceFiles.digests(sourceName), targetFiles.digests(copyName)]
         : [source.checksums(sourceName), target.checksums(copyName)];
     const [original, copy] = await Promise.all(sums.map((each) => this.#lastOf(each)));
-    if (original !== copy)
+    if (original !== copy) {
       throw permanentError(["the copy differs from the original", ...warnings].join(": "));
+    }
   }
 
   /** Replaces the old data of the target with the copy. */
@@ -151,10 +164,12 @@ export class Transfer {
     const isFormer = formerNodeIds.includes(move.toNodeId);
     const isLeftOver = existing.moveId !== undefined && !isFormer;
     const warning = isLeftOver ? ", which an earlier move left and may be incomplete" : "";
-    // The options of a command replace only the volume that it names, and the known old copies of the others.
+    // The options of a command replace only the volume that it names, and the known old copies of
+    // the others.
     const isCompanion = groupIdOf(move) !== move.id;
-    if (isCompanion && !isFormer)
+    if (isCompanion && !isFormer) {
       return `${warning}. If you do not need it, run \`docker volume rm ${name}\` on that node`;
+    }
     const keep = this.#isImport || isLeftOver ? "" : ", or --no-copy to use it as it is";
     return `${warning}. Add --replace to delete that one${keep}`;
   }
@@ -173,7 +188,10 @@ export class Transfer {
   }
 }
 
-/** Returns direct access to the node's volume files, or `undefined` if the node copies only through its Engine. */
+/**
+ * Returns direct access to the node's volume files, or `undefined` if the node copies only through
+ * its Engine.
+ */
 async function openFileAccess(access: VolumeAccess): Promise<VolumeFiles | undefined> {
   const method = await chooseCopyMethod(access);
   return method.name === "engine" ? undefined : method.files;

@@ -20,7 +20,10 @@ export function notPinnedError(name: string): ControlError {
   );
 }
 
-/** Checks that the volume's node can hand out the data. @throws ControlError `failed-precondition` */
+/**
+ * Checks that the volume's node can hand out the data.
+ * @throws ControlError `failed-precondition`
+ */
 export function validateSource(view: View, volume: Volume): void {
   const refusal = (reason: string): Error =>
     precondition(
@@ -29,12 +32,16 @@ export function validateSource(view: View, volume: Volume): void {
   const blockedReason = blockedReasonOf(volume);
   if (blockedReason !== undefined) throw refusal(blockedReason);
   const node = view.get("node", volume.nodeId);
-  if (node === undefined || node.status.state === "down")
+  if (node === undefined || node.status.state === "down") {
     throw refusal(`is on ${nodeStateText(view, volume.nodeId)}`);
+  }
   requireSupport(view, node);
 }
 
-/** Checks that all tasks that mount a volume can run on the target of its move. @throws ControlError `failed-precondition` */
+/**
+ * Checks that all tasks that mount a volume can run on the target of its move.
+ * @throws ControlError `failed-precondition`
+ */
 export function validateTarget(
   view: View,
   name: string,
@@ -49,39 +56,49 @@ export function validateTarget(
   for (const task of consumersOf(view, name)) {
     if (!isLive(task) || !mayStillRun(view, task)) continue;
     const { name: service } = task.service;
-    if (node.spec.availability !== "active")
+    if (node.spec.availability !== "active") {
       throw refusal(`: ${service} could not start there`, "Make the node active first.");
+    }
     // A rollback gives up the work of its own tasks, and its plan says so.
     if (stack !== undefined && task.service.labels[STACK_LABEL] === stack) continue;
-    if (task.jobIteration !== undefined)
+    if (task.jobIteration !== undefined) {
       throw refusal(` now: job ${service} would be stopped half way`, "Wait until it has ended.");
-    if (task.spec.restart.condition === "none")
+    }
+    if (task.spec.restart.condition === "none") {
       throw refusal(
         ` now: ${service} would be stopped, and its restart condition is none`,
         "Wait until it has ended, or scale it to 0.",
       );
+    }
   }
   const volume = volumeNamed(view, name);
-  // A volume that stays on its node needs no placement check, unless it awaits a backup: a restored manager keeps its node id on a different machine.
+  // A volume that stays on its node needs no placement check, unless it awaits a backup: a restored
+  // manager keeps its node id on a different machine.
   if (volume?.nodeId === node.id && awaitedBackupOf(volume) === undefined) return;
   for (const { service, spec } of allConsumersOf(view, name)) {
-    if (!meetsConstraints(node, spec))
+    if (!meetsConstraints(node, spec)) {
       throw refusal(`: it does not meet the constraints of ${service.name}`, "Change them first.");
-    if (!hasPlatform(node, spec))
+    }
+    if (!hasPlatform(node, spec)) {
       throw refusal(
         `: the image of ${service.name} is for other platforms`,
         "Choose another node.",
       );
+    }
   }
 }
 
-/** Validates a move again before it stops the tasks, because tasks and services may have changed during the pre-copy. A `ControlError` is worth a retry. */
+/**
+ * Validates a move again before it stops the tasks, because tasks and services may have changed
+ * during the pre-copy. A `ControlError` is worth a retry.
+ */
 export function validateStop(view: View, { name, move }: MovingVolume): void {
   const [other] = companionsOf(view, name, move.toNodeId);
-  if (other !== undefined && move.restore === undefined)
+  if (other !== undefined && move.restore === undefined) {
     throw permanentError(
       `a service that mounts volume ${name} now also mounts ${other.name}. Move the volume again`,
     );
+  }
   validateTarget(view, name, requireObject(view, "node", move.toNodeId), move.restore);
 }
 

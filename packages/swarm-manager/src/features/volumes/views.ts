@@ -61,18 +61,23 @@ export function servicesOf(view: View, name: string): Service[] {
   const services = new Set(
     [name, mountedKey(name)].flatMap((key) => [...view.listBy("service", "volume", key)]),
   );
-  // If the volume's name comes from a template or from a Dockerfile `VOLUME`, the service's spec does not contain it. Only the service's tasks do.
+  // If the volume's name comes from a template or from a Dockerfile `VOLUME`, the service's spec
+  // does not contain it. Only the service's tasks do.
   for (const task of view.listBy("task", "volume", name)) {
     const service = view.get("service", task.serviceId);
-    if (service !== undefined && (isLive(task) || service.jobStatus !== undefined))
+    if (service !== undefined && (isLive(task) || service.jobStatus !== undefined)) {
       services.add(service);
+    }
   }
   const keeper = imageVolumeOwnerOf(view, name);
   if (keeper !== undefined) services.add(keeper);
   return [...services];
 }
 
-/** The service whose next task will reuse this image volume (a Dockerfile `VOLUME`). The task index does not find a service that is global or scaled to 0. */
+/**
+ * The service whose next task will reuse this image volume (a Dockerfile `VOLUME`). The task index
+ * does not find a service that is global or scaled to 0.
+ */
 function imageVolumeOwnerOf(view: View, name: string): Service | undefined {
   const { replica } = volumeNamed(view, name) ?? {};
   const service = view.byName("service", replica?.service ?? name.split(".0.")[0] ?? "");
@@ -110,7 +115,10 @@ function isWorthListing({
   return nodeId !== "" || hasStatus || services.length > 0 || copies.length > 0;
 }
 
-/** Lists the volumes that have no pin. Without `all`, only those of which a node has a standby copy. After losing a swarm, users need these to recover from the surviving copies. */
+/**
+ * Lists the volumes that have no pin. Without `all`, only those of which a node has a standby copy.
+ * After losing a swarm, users need these to recover from the surviving copies.
+ */
 function unpinnedVolumes(view: View, { all }: { readonly all: boolean }): VolumeView[] {
   const names = new Set<string>();
   for (const { description } of view.list("node")) {
@@ -133,12 +141,17 @@ function unpinnedVolumes(view: View, { all }: { readonly all: boolean }): Volume
     });
 }
 
-/** Lists the tasks that mount the volume and should run but do not: one for each service replica, up to `NAMED_VOLUMES_MAX`. */
+/**
+ * Lists the tasks that mount the volume and should run but do not: one for each service replica, up
+ * to `NAMED_VOLUMES_MAX`.
+ */
 export function waitingTasksOf(view: View, { name, sinceMs }: Volume): WaitingTask[] {
   const replicas = new Map<string, Task[]>();
-  for (const task of consumersOf(view, name).toSorted(byAge))
-    if (task.desiredState !== "remove")
+  for (const task of consumersOf(view, name).toSorted(byAge)) {
+    if (task.desiredState !== "remove") {
       replicas.set(replicaKey(task), [...(replicas.get(replicaKey(task)) ?? []), task]);
+    }
+  }
   const hasFailed = ({ status }: Task): boolean =>
     ["failed", "rejected"].includes(status.state) && status.appliedAtMs >= sinceMs;
   const waiting = [...replicas.values()].flatMap((tasks): WaitingTask[] => {

@@ -11,7 +11,10 @@ import { offersVolumes } from "../../planner/volumes/filters.ts";
 import { consumersOf } from "../../planner/volumes/pins.ts";
 import { FORMER_NODES_MAX } from "./limits.ts";
 
-/** Stops the tasks that use the volume, also those that could stay when their node returns. The orchestrator replaces them. */
+/**
+ * Stops the tasks that use the volume, also those that could stay when their node returns. The
+ * orchestrator replaces them.
+ */
 export function stopConsumers(tx: Transaction, name: string): void {
   for (const task of consumersOf(tx, name)) {
     if (task.mayStay === true) tx.update({ ...task, mayStay: undefined });
@@ -58,7 +61,10 @@ export function setNode(
   });
 }
 
-/** Whether an import or a restore overwrites the volume on its own node. Unlike a move, that leaves no original on another node. */
+/**
+ * Whether an import or a restore overwrites the volume on its own node. Unlike a move, that leaves
+ * no original on another node.
+ */
 export function isInPlace({ nodeId, move }: Volume): boolean {
   return move?.toNodeId === nodeId;
 }

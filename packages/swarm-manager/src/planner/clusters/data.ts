@@ -16,7 +16,10 @@ export interface MemberData {
   readonly volumes: readonly Volume[];
 }
 
-/** The data of all members of the service's cluster, also of those that have no task, or were scaled to 0 manually. */
+/**
+ * The data of all members of the service's cluster, also of those that have no task, or were scaled
+ * to 0 manually.
+ */
 export function dataOfMembers(view: View, service: Annotations): MemberData[] {
   const names = clusterOfService(view, service)?.services;
   if (names === undefined) return [];
@@ -41,8 +44,8 @@ export function homeOfMember({ volumes: [volume] }: MemberData): string | undefi
 }
 
 /**
- * The members that would keep their data if these volumes of other members were replaced. Volumes that all members share,
- * such as one with certificates, do not count. Nor do those without data.
+ * The members that would keep their data if these volumes of other members were replaced. Volumes
+ * that all members share, such as one with certificates, do not count. Nor do those without data.
  */
 export function otherMembersOf(view: View, names: readonly string[]): MemberData[] {
   const users = names.flatMap((name) => allConsumersOf(view, name));

@@ -1,4 +1,5 @@
-// Finds the application cluster that a service belongs to. A revision does not show the `VOLUME`s of its images. Their pins do, once the first tasks have started.
+// Finds the application cluster that a service belongs to. A revision does not show the `VOLUME`s
+// of its images. Their pins do, once the first tasks have started.
 import { STACK_LABEL } from "@waggle/swarm-state";
 import type { Annotations, RevisionSpec, Stack, View } from "@waggle/swarm-state";
 import { getOrInsert } from "../../internal/maps.ts";

@@ -31,7 +31,10 @@ export function isMissing({ steadyAtMs }: ClusterMember): boolean {
   return steadyAtMs === Infinity;
 }
 
-/** How long a member's task must run before it counts as stable. Without a health check, nothing tells when it has rejoined. */
+/**
+ * How long a member's task must run before it counts as stable. Without a health check, nothing
+ * tells when it has rejoined.
+ */
 export function steadyAfterMs(spec: ServiceSpec): number {
   const { monitorMs, delayMs } = spec.update ?? DEFAULT_UPDATE_CONFIG;
   return Math.max(monitorMs, delayMs, hasHealthCheck(spec) ? 0 : UNCHECKED_MEMBER_WAIT_MS);
@@ -66,17 +69,26 @@ function membersOfService(view: View, stack: Stack, name: string): ClusterMember
   return members.length < Math.max(1, replicasOf(service.spec)) ? [...members, absent] : members;
 }
 
-/** When a member's task counts as stable. The status of a task is only its node's last report. A reboot, or the end of the Engine, shows there later. */
+/**
+ * When a member's task counts as stable. The status of a task is only its node's last report. A
+ * reboot, or the end of the Engine, shows there later.
+ */
 function steadyTime(view: View, { spec }: Service, task: Task): number {
   const node = view.get("node", task.nodeId);
   if (node?.status.state !== "ready" || isPaused(task.status)) return Infinity;
-  if (node.description?.engine.executors.includes(executorFor(task.spec.container.image)) !== true)
+  if (
+    node.description?.engine.executors.includes(executorFor(task.spec.container.image)) !== true
+  ) {
     return Infinity;
+  }
   const startMs = task.runningSinceMs ?? task.status.appliedAtMs;
   return Math.max(startMs + steadyAfterMs(spec), (node.returnedAtMs ?? 0) + MEMBER_REPORT_WAIT_MS);
 }
 
-/** Until when to wait for a new member. One that the current deployment adds may be unable to start before the others know it. */
+/**
+ * Until when to wait for a new member. One that the current deployment adds may be unable to start
+ * before the others know it.
+ */
 function newMemberDeadline(stack: Stack, name: string, service: Service | undefined): number {
   const { state, createdAtMs: beganAtMs } = stack.deployment;
   const createdAtMs = service?.createdAtMs ?? beganAtMs;

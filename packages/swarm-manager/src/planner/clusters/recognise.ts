@@ -1,4 +1,5 @@
-// Detects application clusters, such as etcd, among a stack's services. Compose cannot declare them. People write one as several services of one image, or as replicas with a volume each.
+// Detects application clusters, such as etcd, among a stack's services. Compose cannot declare
+// them. People write one as several services of one image, or as replicas with a volume each.
 import type { ServiceSpec, StackService } from "@waggle/swarm-state";
 import {
   dataPathOf,
@@ -88,7 +89,10 @@ function groupsBy(services: Group, keyOf: (spec: ServiceSpec) => string): Group[
   );
 }
 
-/** The key of a series of services. It is the same for `nats`, `nats-2` and `nats-c`, even while their images have different versions or builds. */
+/**
+ * The key of a series of services. It is the same for `nats`, `nats-2` and `nats-c`, even while
+ * their images have different versions or builds.
+ */
 export function seriesOf(spec: ServiceSpec): string {
   return `${repositoryOf(spec)} ${spec.name.replace(/[_-]?\d+|[_-][a-z]$/g, "")}`;
 }
@@ -103,7 +107,10 @@ function imageOf({ task: { container } }: ServiceSpec): string {
   return storedImageDigest(container.image) ?? container.image;
 }
 
-/** Whether a series of services is a cluster. The members of Patroni and RabbitMQ do not name each other. But unlike numbered workers, each has an identity. */
+/**
+ * Whether a series of services is a cluster. The members of Patroni and RabbitMQ do not name each
+ * other. But unlike numbered workers, each has an identity.
+ */
 function isClusterSeries(group: Group, imageVolumes: ImageVolumes): boolean {
   const hasIdentity = (service: StackService): boolean =>
     service.spec.task.container.hostname !== "" ||
@@ -125,7 +132,10 @@ function namedBy(service: StackService, group: Group): Group {
   return group.filter((other) => hostNamesOf(other).some(isNamed));
 }
 
-/** A service's host names, without their domain. The name of the image is left out: `postgres` is also a user and a command. */
+/**
+ * A service's host names, without their domain. The name of the image is left out: `postgres` is
+ * also a user and a command.
+ */
 function hostNamesOf({ spec, networks }: StackService): string[] {
   const { hostname, image } = spec.task.container;
   const program = imageRepository(spec.labels[IMAGE_LABEL] ?? image).replace(/.*\//, "");

@@ -11,7 +11,10 @@ import { decideInRun, type Decision, type Mode } from "./mode.ts";
 /** One replica on each node that can run it. */
 export const globalMode: Mode = onEachNode(decideOnNode);
 
-/** One replica on each node that can run it, which runs until it has completed. New nodes run it too. */
+/**
+ * One replica on each node that can run it, which runs until it has completed. New nodes run it
+ * too.
+ */
 export const globalJobMode: Mode = onEachNode((view, service, replica) => {
   const decision = decideOnNode(view, service, replica);
   return decision === "run" ? decideInRun(service, replica) : decision;
@@ -34,7 +37,9 @@ function onEachNode(decide: typeof decideOnNode): Mode {
   };
 }
 
-/** What to do with the replica on its node, which depends on the state of the node and on the spec. */
+/**
+ * What to do with the replica on its node, which depends on the state of the node and on the spec.
+ */
 function decideOnNode(view: View, service: Service, replica: Replica): Decision {
   const node = view.get("node", replica.nodeId);
   if (node === undefined) return "remove";
@@ -48,11 +53,15 @@ function decideOnNode(view: View, service: Service, replica: Replica): Decision 
   if (blockingConditionOn(node, spec, networksOf(spec, service)) !== undefined) return "keep";
   const task = { spec, hostPorts: hostPortsOf(service.spec) };
   if (missingCapability(node, task, service, view) === undefined) return "run";
-  // A Docker Engine is unavailable for a moment during its upgrade. Keep its tasks, unless they are outdated.
+  // A Docker Engine is unavailable for a moment during its upgrade. Keep its tasks, unless they are
+  // outdated.
   return replica.live.some((task) => isTaskDirty(service, task, node)) ? "stop" : "keep";
 }
 
-/** Whether the service should run on the node. A node's attributes are known only after its first session. */
+/**
+ * Whether the service should run on the node. A node's attributes are known only after its first
+ * session.
+ */
 function isWanted(node: Node, { spec: { task } }: Service): boolean {
   return node.description !== undefined && meetsConstraints(node, task) && hasPlatform(node, task);
 }

@@ -14,11 +14,14 @@ import { mustLeaveNode } from "../task-predicates.ts";
 export type Decision = "run" | "keep" | "stop" | "remove";
 
 /**
- * Decides which replicas a service has. This is the only difference between service modes; restarts, updates and
- * history are the same for all.
+ * Decides which replicas a service has. This is the only difference between service modes;
+ * restarts, updates and history are the same for all.
  */
 export interface Mode {
-  /** Decides on all replicas of the service: those in `replicas`, which have tasks, and missing ones. */
+  /**
+   * Decides on all replicas of the service: those in `replicas`, which have tasks, and missing
+   * ones.
+   */
   decideAll(
     view: View,
     service: Service,
@@ -27,22 +30,24 @@ export interface Mode {
   /** Decides on one replica. `undefined` if the decision depends on the others. */
   decideOne(view: View, service: Service, replica: Replica): Decision | undefined;
   /**
-   * Replicas that can start now because others have ended. `changed` are the replicas with changed tasks, on which {@link
-   * decideOne} has decided. Absent if replicas do not wait for each other.
+   * Replicas that can start now because others have ended. `changed` are the replicas with changed
+   * tasks, on which {@link decideOne} has decided. Absent if replicas do not wait for each other.
    */
   startNext?(view: View, service: Service, changed: readonly Replica[]): readonly Replica[];
 }
 
 /**
- * What to do with a replica that belongs to the current run of a job. A node that was lost for a while may report that
- * its task completed after all; the replacement is then stopped.
+ * What to do with a replica that belongs to the current run of a job. A node that was lost for a
+ * while may report that its task completed after all; the replacement is then stopped.
  */
 export function decideInRun(service: Service, replica: Replica): Decision {
   if (!replica.tasks.some((task) => isResult(service, task))) return "run";
   return replica.live.every(hasEnded) ? "keep" : "stop";
 }
 
-/** Whether the replica still has a live task after the orchestrator has applied {@link decideInRun}. */
+/**
+ * Whether the replica still has a live task after the orchestrator has applied {@link decideInRun}.
+ */
 export function staysActive(view: View, service: Service, replica: Replica): boolean {
   const task = replica.live.at(-1);
   if (task === undefined || decideInRun(service, replica) !== "run") return false;

@@ -9,8 +9,9 @@ const NOTHING: ReplicatedJobMode = {
 };
 
 /**
- * `totalCompletions` replicas, of which `maxConcurrent` run at the same time. They start in the order of their slots. A
- * replica whose restart policy allows no further attempt gives way to the next one.
+ * `totalCompletions` replicas, of which `maxConcurrent` run at the same time. They start in the
+ * order of their slots. A replica whose restart policy allows no further attempt gives way to the
+ * next one.
  */
 export const replicatedJobMode: Mode = {
   decideAll(view, service, replicas) {
@@ -44,11 +45,13 @@ export const replicatedJobMode: Mode = {
     const { maxConcurrent } = settingsOf(service);
     const { iteration = 0 } = service.jobStatus ?? {};
     let active = view.countBy("task", "job", jobKey(service.id, iteration));
-    for (const replica of changed)
+    for (const replica of changed) {
       if (replica.live.length > 0 && !staysActive(view, service, replica)) active--;
+    }
     if (active >= maxConcurrent) return [];
     const next = openSlots(view, service, firstOpenSlot(view, service), maxConcurrent - active);
-    // Checking all slots takes long in a large job, so it is only done each time the number of active replicas has halved.
+    // Checking all slots takes long in a large job, so it is only done each time the number of
+    // active replicas has halved.
     return next.length === 0 && isPowerOfTwo(active)
       ? openSlots(view, service, 1, maxConcurrent - active)
       : next;
@@ -68,9 +71,11 @@ function decide(_view: View, service: Service, replica: Replica): Decision {
 function openSlots(view: View, service: Service, first: number, count: number): readonly Replica[] {
   const { totalCompletions } = settingsOf(service);
   const open: Replica[] = [];
-  for (let slot = first; slot <= totalCompletions && open.length < count; slot++)
-    if (!hasStarted(view, service, slot))
+  for (let slot = first; slot <= totalCompletions && open.length < count; slot++) {
+    if (!hasStarted(view, service, slot)) {
       open.push(readReplica(view, service, { slot, nodeId: "" }));
+    }
+  }
   return open;
 }
 
@@ -80,8 +85,9 @@ function isPowerOfTwo(count: number): boolean {
 }
 
 /**
- * Finds the first slot that has not started, by binary search: replicas start in the order of their slots, so those that have not started are usually the last ones. One
- * is left behind if its earlier task changed while the new one was written.
+ * Finds the first slot that has not started, by binary search: replicas start in the order of their
+ * slots, so those that have not started are usually the last ones. One is left behind if its
+ * earlier task changed while the new one was written.
  */
 function firstOpenSlot(view: View, service: Service): number {
   let low = 1;
@@ -95,7 +101,8 @@ function firstOpenSlot(view: View, service: Service): number {
 }
 
 function hasStarted(view: View, service: Service, slot: number): boolean {
-  for (const task of view.tasksOfSlot(service.id, slot))
+  for (const task of view.tasksOfSlot(service.id, slot)) {
     if (task.desiredState !== "remove" && isInCurrentRun(service, task)) return true;
+  }
   return false;
 }

@@ -3,8 +3,8 @@ import { orderForScaleDown } from "../scale-down.ts";
 import type { Decision, Mode } from "./mode.ts";
 
 /**
- * A fixed number of replicas. New ones get the lowest free slots; surplus ones are removed in the order of {@link
- * orderForScaleDown}.
+ * A fixed number of replicas. New ones get the lowest free slots; surplus ones are removed in the
+ * order of {@link orderForScaleDown}.
  */
 export const replicatedMode: Mode = {
   decideAll(_view, service, replicas) {

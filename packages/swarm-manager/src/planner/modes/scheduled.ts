@@ -3,7 +3,10 @@ import { openRunOf } from "@waggle/swarm-state/internal";
 import { isResult, type Replica } from "../replicas.ts";
 import type { Decision, Mode } from "./mode.ts";
 
-/** The rules of a job that has a schedule: those of its mode during a run, and no tasks between runs. */
+/**
+ * The rules of a job that has a schedule: those of its mode during a run, and no tasks between
+ * runs.
+ */
 export function withScheduleRules(mode: Mode): Mode {
   return {
     decideAll: (view, service, replicas) =>
@@ -19,7 +22,10 @@ export function withScheduleRules(mode: Mode): Mode {
   };
 }
 
-/** Adjusts a decision for a scheduled job. A changed spec stops no task of the run under way, and a lower scale deletes no task of a kept run. */
+/**
+ * Adjusts a decision for a scheduled job. A changed spec stops no task of the run under way, and a
+ * lower scale deletes no task of a kept run.
+ */
 function adjust(service: Service, { slot, tasks, live }: Replica, decision: Decision): Decision {
   if (decision === "remove" && slot === 0) return decision;
   if (openRunOf(service) === undefined) return "stop";

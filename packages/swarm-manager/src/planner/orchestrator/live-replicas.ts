@@ -13,7 +13,10 @@ interface NodeTasks {
   sorted?: Float64Array | undefined;
 }
 
-/** The live tasks of one replicated service. Chooses the slots to add and to remove without reading the tasks. */
+/**
+ * The live tasks of one replicated service. Chooses the slots to add and to remove without reading
+ * the tasks.
+ */
 export class LiveReplicas {
   readonly #tasks = new Map<string, Task>();
   readonly #tasksPerSlot = new Map<number, number>();
@@ -42,7 +45,10 @@ export class LiveReplicas {
     return Array.from(this.#waiting, ({ slot }) => slot);
   }
 
-  /** Whether there are this many replicas with one live task each. Only then the chosen slots are right. */
+  /**
+   * Whether there are this many replicas with one live task each. Only then the chosen slots are
+   * right.
+   */
   isExactly(replicas: number): boolean {
     return this.#tasks.size === replicas && this.#tasksPerSlot.size === replicas;
   }
@@ -68,23 +74,26 @@ export class LiveReplicas {
   freeSlots(count: number): number[] {
     while (this.#tasksPerSlot.has(this.#firstFree)) this.#firstFree += 1;
     const slots: number[] = [];
-    for (let slot = this.#firstFree; slots.length < count; slot++)
+    for (let slot = this.#firstFree; slots.length < count; slot++) {
       if (!this.#tasksPerSlot.has(slot)) slots.push(slot);
+    }
     return slots;
   }
 
   /** The slots that come last in the order of `orderForScaleDown`. */
   surplusSlots(count: number): number[] {
-    if (this.#withOwnData > 0)
+    if (this.#withOwnData > 0) {
       return [...this.#tasksPerSlot.keys()].sort((a, b) => b - a).slice(0, count);
+    }
     const unplaced = this.#byNode.get("");
     const ranks = unplaced === undefined ? [] : [...sortedRanks(unplaced).slice(-count)];
     const nodes = [...this.#byNode.values()].filter((node) => node !== unplaced);
     let most = nodes.reduce((max, node) => Math.max(max, node.ranks.size), 0);
     for (; most > 0 && ranks.length < count; most--) {
       const last: number[] = [];
-      for (const node of nodes)
+      for (const node of nodes) {
         if (node.ranks.size >= most) last.push(sortedRanks(node)[most - 1] ?? 0);
+      }
       ranks.push(
         ...Float64Array.from(last)
           .sort()

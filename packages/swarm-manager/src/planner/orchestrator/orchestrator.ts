@@ -28,13 +28,14 @@ export interface OrchestratorOptions {
 }
 
 /**
- * Keeps the tasks of each service as its mode requires: a number of replicas, or one per node. Those of jobs run until
- * they have completed.
+ * Keeps the tasks of each service as its mode requires: a number of replicas, or one per node.
+ * Those of jobs run until they have completed.
  *
- * Creates missing tasks and removes surplus ones. Restarts ended tasks according to their restart policy. Replaces
- * tasks immediately if their node is down, removed, drained, or no longer meets their constraints. A waiting task (desired
- * state `ready`) starts when its delay is over and the old task has stopped, or one minute after its grace period. Marks the tasks of
- * removed services for removal. Nodes in state `unknown` or `disconnected` keep their tasks, so a change of leader
+ * Creates missing tasks and removes surplus ones. Restarts ended tasks according to their restart
+ * policy. Replaces tasks immediately if their node is down, removed, drained, or no longer meets
+ * their constraints. A waiting task (desired state `ready`) starts when its delay is over and the
+ * old task has stopped, or one minute after its grace period. Marks the tasks of removed services
+ * for removal. Nodes in state `unknown` or `disconnected` keep their tasks, so a change of leader
  * restarts nothing. A task whose node returns before its replacement runs stays.
  */
 export function createOrchestrator(options: OrchestratorOptions): Planner {
@@ -53,8 +54,9 @@ export function createOrchestrator(options: OrchestratorOptions): Planner {
       const context = { view, newId: options.newId, out, steady };
       for (const id of [...services].sort()) planService(context, id);
       const single = [...replicas.values()].filter(({ service }) => !services.has(service.id));
-      for (const { service, replica, decision } of single)
+      for (const { service, replica, decision } of single) {
         applyDecision({ ...context, service }, replica, decision);
+      }
       startNext(context, single);
       for (const id of steady.uncounted) out.wakeAt(nowMs, { kind: "service", id });
       const plan = out.build();
@@ -85,7 +87,10 @@ function allServices(view: View): AffectedObjects {
   return { services, replicas: new Map() };
 }
 
-/** Finds the services and replicas to check. A changed task affects only its replica, unless the decision depends on the whole service. */
+/**
+ * Finds the services and replicas to check. A changed task affects only its replica, unless the
+ * decision depends on the whole service.
+ */
 function affectedBy(view: View, changed: ChangedIds, steady: SteadyServices): AffectedObjects {
   const services = new Set<string>();
   const replicas: AffectedObjects["replicas"] = new Map();
@@ -119,21 +124,28 @@ function affectedBy(view: View, changed: ChangedIds, steady: SteadyServices): Af
     if (service !== undefined) add(service, replicaOf(task));
     else services.add(task.serviceId);
   };
-  for (const task of changedTasks)
+  for (const task of changedTasks) {
     if (task !== undefined && !needsNoAction(view, task)) addTask(task);
+  }
   for (const nodeId of changed.nodes) {
-    for (const task of view.tasksOfNode(nodeId))
-      if ((isLive(task) || !hasEnded(task) || task.mayStay === true) && !needsNoAction(view, task))
+    for (const task of view.tasksOfNode(nodeId)) {
+      if (
+        (isLive(task) || !hasEnded(task) || task.mayStay === true) &&
+        !needsNoAction(view, task)
+      ) {
         addTask(task);
-    for (const mode of ["global", "global-job"])
+      }
+    }
+    for (const mode of ["global", "global-job"]) {
       for (const service of view.listBy("service", "mode", mode)) add(service, { slot: 0, nodeId });
+    }
   }
   return { services, replicas };
 }
 
 /**
- * Whether a change of the task needs no action: it runs as it should, or it will be stopped and no other task waits for
- * that. Most changes are of this kind.
+ * Whether a change of the task needs no action: it runs as it should, or it will be stopped and no
+ * other task waits for that. Most changes are of this kind.
  */
 function needsNoAction(view: View, task: Task): boolean {
   const isRemoved = task.desiredState === "remove";
@@ -149,7 +161,9 @@ function needsNoAction(view: View, task: Task): boolean {
   return hasSuccessor || isRemoved;
 }
 
-/** Whether the replica has exactly one task, which runs as it should. This is the most common case. */
+/**
+ * Whether the replica has exactly one task, which runs as it should. This is the most common case.
+ */
 function hasOneRunningTask(view: View, { tasks, live }: Replica): boolean {
   const [task] = live;
   return tasks.length === 1 && task !== undefined && isRunningWell(view, task);
@@ -207,8 +221,9 @@ function applyDecision(context: ServiceContext, replica: Replica, decision: Deci
     for (const task of replica.tasks) out.wakeAt(out.nowMs, task);
     return;
   }
-  if (decision !== "remove")
+  if (decision !== "remove") {
     for (const task of replica.outdated) shutDown(context, task, "job-restarted");
+  }
   switch (decision) {
     case "run":
       if (hasOneRunningTask(context.view, replica)) return;
@@ -231,8 +246,9 @@ function applyDecision(context: ServiceContext, replica: Replica, decision: Deci
 }
 
 function causeToStop(view: View, service: Service, { nodeId, tasks }: Replica): StopCause {
-  if (isBetweenRuns(service) || tasks.some((task) => isResult(service, task)))
+  if (isBetweenRuns(service) || tasks.some((task) => isResult(service, task))) {
     return "job-completed";
+  }
   return causeToLeave(view, { nodeId, spec: service.spec.task }) ?? "node-unsuitable";
 }
 

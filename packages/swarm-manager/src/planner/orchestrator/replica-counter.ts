@@ -36,11 +36,15 @@ export class ReplicaCounter {
   /** Call it for each changed task; with `undefined` for a deleted one. */
   set(id: string, task: Task | undefined): void {
     this.live.set(id, task);
-    if (task !== undefined && !isLive(task) && task.desiredState !== "remove")
+    if (task !== undefined && !isLive(task) && task.desiredState !== "remove") {
       this.#usedSlots.add(task.slot);
+    }
   }
 
-  /** Returns the number of replicas, or `undefined` if a replica may have no live task. Whether it counts then depends on its restart policy. */
+  /**
+   * Returns the number of replicas, or `undefined` if a replica may have no live task. Whether it
+   * counts then depends on its restart policy.
+   */
   count(): number | undefined {
     for (const slot of this.#usedSlots) if (!this.live.has(slot)) return undefined;
     return this.live.slots;

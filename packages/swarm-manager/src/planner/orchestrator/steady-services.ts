@@ -35,8 +35,9 @@ export interface CountingStep extends ScalingSlots {
 const NO_SCALING: ScalingSlots = { added: [], removed: [], waiting: [] };
 
 /**
- * Replicated services that have as many replicas as they should. When such a service is scaled, only the added or removed
- * slots need a check, not all of its tasks. Later changes of its tasks are checked one by one.
+ * Replicated services that have as many replicas as they should. When such a service is scaled,
+ * only the added or removed slots need a check, not all of its tasks. Later changes of its tasks
+ * are checked one by one.
  */
 export class SteadyServices {
   readonly #services = new Map<string, SteadyService>();
@@ -48,7 +49,10 @@ export class SteadyServices {
   /** Slots that the current plan may still change. */
   #budget = NEW_TASKS_PER_PLAN_MAX;
 
-  /** Services with more slots to change than earlier plans had budget for. The tasks of those plans cause the next one. */
+  /**
+   * Services with more slots to change than earlier plans had budget for. The tasks of those plans
+   * cause the next one.
+   */
   get unfinished(): ReadonlySet<string> {
     return this.#unfinished;
   }
@@ -61,9 +65,11 @@ export class SteadyServices {
   /** Updates the tables from the changes. Call it at the start of each plan. */
   refresh(view: View, changed: ChangedIds | undefined): void {
     this.#budget = NEW_TASKS_PER_PLAN_MAX;
-    if (changed === undefined || changed.portion?.isFirst === true)
-      for (const each of [this.#services, this.#live, this.#counters, this.#unfinished])
+    if (changed === undefined || changed.portion?.isFirst === true) {
+      for (const each of [this.#services, this.#live, this.#counters, this.#unfinished]) {
         each.clear();
+      }
+    }
     for (const id of changed?.services ?? []) {
       if (view.countBy("task", "service", id) === 0) this.#services.set(id, steady(0, false));
       this.#track(view, id);
@@ -87,28 +93,34 @@ export class SteadyServices {
     this.#unfinished.delete(id);
   }
 
-  /** Records that all replicas of the service were checked. `slots` are those that it keeps or gets. */
+  /**
+   * Records that all replicas of the service were checked. `slots` are those that it keeps or gets.
+   */
   checked({ id, spec: { mode } }: Service, slots: readonly number[]): void {
     const hasGaps = slots.some((slot) => slot > slots.length);
-    if (mode.type === "replicated" && slots.length === mode.replicas)
+    if (mode.type === "replicated" && slots.length === mode.replicas) {
       this.#services.set(id, steady(slots.length, hasGaps));
-    else this.#services.delete(id);
+    } else this.#services.delete(id);
   }
 
   /** Records the tasks that a plan creates. */
   planned(changes: readonly PlannedChange[]): void {
-    for (const { type, object } of changes)
-      if (type === "create" && object.kind === "task")
+    for (const { type, object } of changes) {
+      if (type === "create" && object.kind === "task") {
         this.#services.get(object.serviceId)?.awaited.add(object.id);
+      }
+    }
   }
 
   /**
-   * Reads the next tasks of a large service that is not known yet. The caller checks them one by one. With the last ones come
-   * the slots to add or remove. `undefined` if this is no such service, or if all replicas must be checked together.
+   * Reads the next tasks of a large service that is not known yet. The caller checks them one by
+   * one. With the last ones come the slots to add or remove. `undefined` if this is no such
+   * service, or if all replicas must be checked together.
    */
   count(view: View, { id, spec: { mode } }: Service): CountingStep | undefined {
-    if (mode.type !== "replicated" || this.#services.has(id) || this.#live.has(id))
+    if (mode.type !== "replicated" || this.#services.has(id) || this.#live.has(id)) {
       return undefined;
+    }
     if (view.countBy("task", "service", id) <= COUNTED_TASKS_PER_PLAN_MAX) return undefined;
     const counter = getOrInsert(this.#counters, id, () => new ReplicaCounter(id));
     const tasks = counter.read(view);
@@ -125,13 +137,14 @@ export class SteadyServices {
   }
 
   /**
-   * The slots that an update of the service adds or removes, as many as the plan has budget for. `undefined` if all replicas
-   * must be checked.
+   * The slots that an update of the service adds or removes, as many as the plan has budget for.
+   * `undefined` if all replicas must be checked.
    */
   scale({ id, spec: { mode } }: Service, changed: ChangedIds): ScalingSlots | undefined {
     const known = this.#services.get(id);
-    if (known === undefined || known.awaited.size > 0 || mode.type !== "replicated")
+    if (known === undefined || known.awaited.size > 0 || mode.type !== "replicated") {
       return undefined;
+    }
     if (changed.wokenServices?.has(id) !== false) return undefined;
     // A deleted task matters only if it was live, or if another one waited for it.
     const hasLostTasks = changed.servicesOfDeletedTasks?.has(id) !== false;
@@ -167,7 +180,10 @@ export class SteadyServices {
     return table?.isExactly(replicas) === true ? table : undefined;
   }
 
-  /** Starts tracking a service's live replicas. Creating the table reads all tasks. So it is created while the service is still small, or when it is needed. */
+  /**
+   * Starts tracking a service's live replicas. Creating the table reads all tasks. So it is created
+   * while the service is still small, or when it is needed.
+   */
   #track(view: View, id: string): void {
     const mode = view.get("service", id)?.spec.mode;
     const known = this.#services.get(id);

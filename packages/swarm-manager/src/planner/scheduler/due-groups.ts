@@ -4,9 +4,15 @@ import type { PlanBuilder } from "../plan-builder.ts";
 import type { ChangedIds } from "../planner.ts";
 import type { WaitingGroup } from "./waiting-group.ts";
 
-/** Selects the waiting groups for each plan. Every change makes all of them due; if there are too many for one plan, they are served round-robin. */
+/**
+ * Selects the waiting groups for each plan. Every change makes all of them due; if there are too
+ * many for one plan, they are served round-robin.
+ */
 export class DueGroups {
-  /** The groups left over from the last plan. They come first in the next plan, so that groups that never fit do not keep it from reaching others. */
+  /**
+   * The groups left over from the last plan. They come first in the next plan, so that groups that
+   * never fit do not keep it from reaching others.
+   */
   #rest: readonly WaitingGroup[] = [];
   /** The task for which the next plan was requested. */
   #woken: Task | undefined;
@@ -29,8 +35,9 @@ export class DueGroups {
   #isOnlyWoken(view: View, changed: ChangedIds | undefined): boolean {
     if (changed === undefined || this.#woken === undefined) return false;
     const { tasks, nodes, services, hasVolumes = false, portion } = changed;
-    if (tasks.size > 1 || nodes.size > 0 || services.size > 0 || hasVolumes || portion)
+    if (tasks.size > 1 || nodes.size > 0 || services.size > 0 || hasVolumes || portion) {
       return false;
+    }
     const [id = ""] = tasks;
     return view.get("task", id) === this.#woken;
   }

@@ -11,8 +11,9 @@ import { isActive, isAvailable, isLive } from "../task-predicates.ts";
 import { hasOverlay, isInNetwork } from "../task-networks.ts";
 
 /**
- * Stops tasks for which the node has too few resources, because it has fewer than before. The oldest tasks stay. The
- * orchestrator then creates replacements. Nodes that are paused or not ready keep their tasks.
+ * Stops tasks for which the node has too few resources, because it has fewer than before. The
+ * oldest tasks stay. The orchestrator then creates replacements. Nodes that are paused or not ready
+ * keep their tasks.
  */
 export function evictTasks(view: View, out: PlanBuilder, usage: UsedNode): void {
   const { node } = usage;
@@ -24,8 +25,9 @@ export function evictTasks(view: View, out: PlanBuilder, usage: UsedNode): void 
   for (const task of [...view.tasksOfNode(node.id)].filter(isActive).sort(byAge)) {
     if (predecessorOf(view, task)?.nodeId === node.id) continue;
     // While a Docker Engine is down, its generic resources are unknown. Its tasks stay.
-    if (missingCapability(node, task, view.get("service", task.serviceId), view) !== undefined)
+    if (missingCapability(node, task, view.get("service", task.serviceId), view) !== undefined) {
       continue;
+    }
     countTask(kept, task, 1);
     if (hasEnough(node, kept)) continue;
     countTask(kept, task, -1);
@@ -34,7 +36,10 @@ export function evictTasks(view: View, out: PlanBuilder, usage: UsedNode): void 
   }
 }
 
-/** Stops tasks in networks that the node no longer supports, e.g. because it has lost WireGuard. Returns whether there are any. */
+/**
+ * Stops tasks in networks that the node no longer supports, e.g. because it has lost WireGuard.
+ * Returns whether there are any.
+ */
 function evictFromNetworks(view: View, out: PlanBuilder, node: Node): boolean {
   const lost = (node.addresses ?? []).filter(
     ({ networkId }) =>

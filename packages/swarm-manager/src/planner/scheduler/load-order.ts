@@ -7,10 +7,16 @@ interface Entry {
   readonly usage: UsedNode;
 }
 
-/** The most entries that are moved individually, since each move shifts the whole list. With more, the list is rebuilt. */
+/**
+ * The most entries that are moved individually, since each move shifts the whole list. With more,
+ * the list is rebuilt.
+ */
 const SINGLE_MOVES_MAX = 50;
 
-/** The existing nodes, sorted by their number of live tasks, then by id. Only changed nodes are sorted again. */
+/**
+ * The existing nodes, sorted by their number of live tasks, then by id. Only changed nodes are
+ * sorted again.
+ */
 export class LoadOrder {
   #sorted: Entry[] = [];
   readonly #entries = new Map<NodeUsage, Entry>();

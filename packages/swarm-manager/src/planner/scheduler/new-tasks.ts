@@ -1,4 +1,5 @@
-// Schedules new tasks before they are written. A task that is created with its node needs one write instead of two, on every manager.
+// Schedules new tasks before they are written. A task that is created with its node needs one write
+// instead of two, on every manager.
 import type { View } from "@waggle/swarm-state";
 import { pinNamesOf } from "@waggle/swarm-state/internal";
 import { getOrInsert } from "../../internal/maps.ts";
@@ -8,16 +9,18 @@ import { hasOwnData } from "../volumes/own-data.ts";
 import { WaitingGroup } from "./waiting-group.ts";
 
 /**
- * The tasks of a plan that can be placed before they are written. There are none if the place of a task could depend on
- * more than the current state: if older tasks wait, or the plan does more than add tasks without volumes that start immediately.
+ * The tasks of a plan that can be placed before they are written. There are none if the place of a
+ * task could depend on more than the current state: if older tasks wait, or the plan does more than
+ * add tasks without volumes that start immediately.
  */
 export function groupsOfNewTasks(
   view: View,
   nowMs: number,
   changes: readonly PlannedChange[],
 ): readonly WaitingGroup[] {
-  if (view.countBy("task", "state", "new") + view.countBy("task", "state", "pending") > 0)
+  if (view.countBy("task", "state", "new") + view.countBy("task", "state", "pending") > 0) {
     return [];
+  }
   const groups = new Map<string, WaitingGroup>();
   for (const { type, object } of changes) {
     if (type !== "create" || object.kind !== "task") return [];
@@ -29,7 +32,10 @@ export function groupsOfNewTasks(
   return [...groups.values()];
 }
 
-/** Creates the tasks as the scheduler has assigned them, after its changes of nodes. A task without a node stays new. */
+/**
+ * Creates the tasks as the scheduler has assigned them, after its changes of nodes. A task without
+ * a node stays new.
+ */
 export function withAssignments(
   creations: readonly PlannedChange[],
   placed: readonly PlannedChange[],

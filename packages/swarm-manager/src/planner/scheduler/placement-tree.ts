@@ -7,7 +7,10 @@ import type { UsedNode } from "../node-usage.ts";
 export interface PlacementOptions {
   /** The nodes that pass the filters. */
   readonly nodes: readonly UsedNode[];
-  /** Labels to spread over, most important first: `node.labels.X` or `engine.labels.X`. Others are ignored. */
+  /**
+   * Labels to spread over, most important first: `node.labels.X` or `engine.labels.X`. Others are
+   * ignored.
+   */
   readonly spread: readonly string[];
   /** Returns the number of live tasks of the service on the node. */
   readonly tasksOn: (usage: UsedNode) => number;
@@ -33,8 +36,8 @@ interface Branch {
 }
 
 /**
- * Chooses nodes one by one. For each spread label it takes the value with the fewest tasks of the service, and among
- * these nodes the best one. Nodes without the label count as one value.
+ * Chooses nodes one by one. For each spread label it takes the value with the fewest tasks of the
+ * service, and among these nodes the best one. Nodes without the label count as one value.
  */
 export function createPlacementTree(options: PlacementOptions): NodeChooser {
   const { isBetter, fits } = options;
@@ -60,8 +63,9 @@ export function createPlacementTree(options: PlacementOptions): NodeChooser {
 function grow(options: PlacementOptions, nodes: readonly UsedNode[], level: number): Branch {
   const tasks = nodes.reduce((sum, usage) => sum + options.tasksOn(usage), 0);
   const label = options.spread[level];
-  if (label === undefined)
+  if (label === undefined) {
     return { tasks, children: [], heap: new Heap([...nodes], options.isBetter) };
+  }
   const read = /^(node|engine)\.labels\./i.test(label) ? attributeOf(label) : undefined;
   if (read === undefined) return grow(options, nodes, level + 1);
   const byValue = groupBy(nodes, ({ node }) => read(node));
@@ -69,7 +73,10 @@ function grow(options: PlacementOptions, nodes: readonly UsedNode[], level: numb
   return { tasks, children, heap: undefined };
 }
 
-/** The path from `branch` to the leaf with the best node. `undefined` if the branch has no nodes left. */
+/**
+ * The path from `branch` to the leaf with the best node. `undefined` if the branch has no nodes
+ * left.
+ */
 function bestPath(
   branch: Branch,
   isBetter: (a: UsedNode, b: UsedNode) => boolean,

@@ -15,7 +15,9 @@ export class PlanBudget {
     return this.#left;
   }
 
-  /** Whether budget is left for the task. If not, the planner immediately continues in a new plan. */
+  /**
+   * Whether budget is left for the task. If not, the planner immediately continues in a new plan.
+   */
   isLeftFor(task: Task): boolean {
     if (this.#left > 0) return this.#out.hasBudgetFor(task);
     this.#out.wakeAt(this.#out.nowMs, task);

@@ -6,8 +6,9 @@ import { hasFailed, versionKey } from "../node-usage.ts";
 export type FailuresByNode = ReadonlyMap<string, readonly number[]>;
 
 /**
- * Recent failures of tasks that were deleted from the history of their replica. Without them, a service with few replicas
- * and a short history would never have enough failures to avoid a faulty node. A new leader can start without them.
+ * Recent failures of tasks that were deleted from the history of their replica. Without them, a
+ * service with few replicas and a short history would never have enough failures to avoid a faulty
+ * node. A new leader can start without them.
  */
 export class RecentFailures {
   /** By {@link versionKey}. The longest unchanged entry is first. */
@@ -25,8 +26,9 @@ export class RecentFailures {
     this.#byVersion.delete(version);
     this.#byVersion.set(version, byNode);
     const [oldest] = this.#byVersion.keys();
-    if (this.#byVersion.size > RECENT_FAILURES_MAX && oldest !== undefined)
+    if (this.#byVersion.size > RECENT_FAILURES_MAX && oldest !== undefined) {
       this.#byVersion.delete(oldest);
+    }
   }
 
   /** The failures of a service version, older ones included. */

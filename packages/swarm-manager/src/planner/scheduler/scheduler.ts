@@ -33,22 +33,27 @@ import { WaitingTasks } from "./waiting-tasks.ts";
 /**
  * Assigns nodes and network addresses to waiting tasks.
  *
- * First, nodes are filtered: pinned volumes, ready and active, free resources, capabilities, constraints, platform, host ports, tasks
- * per node, free addresses. Then they are ranked: spread labels first, then nodes without repeated failures of this
- * service version, then the fewest tasks of the service or its cluster, then the fewest tasks overall, then the lowest id. So the same
- * state always gives the same plan. Tasks of global services are created for a node; they are assigned first, and wait
- * until their node passes the filters. A task does not count for its service when its replacement is placed.
+ * First, nodes are filtered: pinned volumes, ready and active, free resources, capabilities,
+ * constraints, platform, host ports, tasks per node, free addresses. Then they are ranked: spread
+ * labels first, then nodes without repeated failures of this service version, then the fewest tasks
+ * of the service or its cluster, then the fewest tasks overall, then the lowest id. So the same
+ * state always gives the same plan. Tasks of global services are created for a node; they are
+ * assigned first, and wait until their node passes the filters. A task does not count for its
+ * service when its replacement is placed.
  *
- * A task that fits on no node stays `pending`, with the reasons in `status.error`. It is tried again whenever a node,
- * its load or a service changes. The oldest services come first, unless so many wait that they are served round-robin; see
- * `DueGroups`. A task that is stopped before it got a node becomes `shutdown`.
+ * A task that fits on no node stays `pending`, with the reasons in `status.error`. It is tried
+ * again whenever a node, its load or a service changes. The oldest services come first, unless so
+ * many wait that they are served round-robin; see `DueGroups`. A task that is stopped before it got
+ * a node becomes `shutdown`.
  *
  * While no task waits, new tasks get their node before they are written; see `groupsOfNewTasks`.
  *
- * If a node has fewer resources than before, tasks that no longer fit are stopped, and the orchestrator replaces them.
+ * If a node has fewer resources than before, tasks that no longer fit are stopped, and the
+ * orchestrator replaces them.
  *
- * An agent gets a task in state `assigned`. By then the task's node has an address in each of the task's networks, too.
- * On a node without overlay networks, neither gets addresses: relays carry the task's connections.
+ * An agent gets a task in state `assigned`. By then the task's node has an address in each of the
+ * task's networks, too. On a node without overlay networks, neither gets addresses: relays carry
+ * the task's connections.
  */
 export function createScheduler(): Planner {
   const name = "scheduler";
@@ -113,8 +118,9 @@ export function createScheduler(): Planner {
 /** Whether the changes may affect waiting tasks. Mere progress of assigned tasks does not. */
 function mayMatter(view: View, changed: ChangedIds): boolean {
   if (changed.hasVolumes === true) return true;
-  if (changed.nodes.size > 0 || changed.services.size > 0 || changed.portion?.isLast === true)
+  if (changed.nodes.size > 0 || changed.services.size > 0 || changed.portion?.isLast === true) {
     return true;
+  }
   for (const id of changed.tasks) {
     const task = view.get("task", id);
     if (task === undefined || isUnassigned(task) || hasEnded(task) || !isLive(task)) return true;
@@ -158,13 +164,15 @@ function placeOnOwnNode(context: PlacementContext, task: Task): void {
   const service = context.view.get("service", task.serviceId);
   const filters = createNodeFilters(task, service, context.allocator);
   if (placeOnPredecessorNode(context, task, filters)) return;
-  if (!filters.passes(node) || !assign(context, task, node))
+  if (!filters.passes(node) || !assign(context, task, node)) {
     keepWaiting(context.out, task, filters.explainNode(node));
+  }
 }
 
 /**
- * Assigns a successor to the node of its predecessor, which has most layers of its image. The two never run concurrently, so they
- * can have the same ports and reservations. Returns whether the node took the task.
+ * Assigns a successor to the node of its predecessor, which has most layers of its image. The two
+ * never run concurrently, so they can have the same ports and reservations. Returns whether the
+ * node took the task.
  */
 function placeOnPredecessorNode(
   context: PlacementContext,
@@ -186,7 +194,10 @@ interface UnschedulableGroup {
   readonly placed: ReadonlySet<Task>;
 }
 
-/** Places the waiting groups. Errors are written last, and those of small groups first. So a large group that cannot be placed delays no other. */
+/**
+ * Places the waiting groups. Errors are written last, and those of small groups first. So a large
+ * group that cannot be placed delays no other.
+ */
 function placeGroups(context: PlacementContext, groups: readonly WaitingGroup[]): void {
   const budget = new PlanBudget(context.out, NEW_TASKS_PER_PLAN_MAX);
   const unschedulableGroups: UnschedulableGroup[] = [];
@@ -199,13 +210,14 @@ function placeGroups(context: PlacementContext, groups: readonly WaitingGroup[])
   }
   for (const { group, rejection, placed } of unschedulableGroups.sort(
     (a, b) => a.group.size - b.group.size,
-  ))
+  )) {
     for (const task of group.withOtherError(rejection.error)) {
       if (placed.has(task)) continue;
       if (!budget.isLeftFor(task)) return;
       budget.use();
       keepWaiting(context.out, task, rejection);
     }
+  }
 }
 
 /** Places the oldest tasks, until one does not fit. */
@@ -235,19 +247,23 @@ function placeGroup(
   return undefined;
 }
 
-/** Places one task, and returns whether a node took it. If a node has no address for it, it fails the filters from then on. */
+/**
+ * Places one task, and returns whether a node took it. If a node has no address for it, it fails
+ * the filters from then on.
+ */
 function placeOne(context: PlacementContext, task: Task, chooser: NodeChooser): boolean {
-  for (let node = chooser.next(); node !== undefined; node = chooser.next())
+  for (let node = chooser.next(); node !== undefined; node = chooser.next()) {
     if (assign(context, task, node)) {
       chooser.placed();
       return true;
     }
+  }
   return false;
 }
 
 /**
- * Chooses nodes for `count` tasks. Compares all nodes only if there are spread labels, or too few nodes without a task of
- * the service.
+ * Chooses nodes for `count` tasks. Compares all nodes only if there are spread labels, or too few
+ * nodes without a task of the service.
  */
 function createChooser(
   context: PlacementContext,
@@ -265,8 +281,9 @@ function createChooser(
   const compareAll = (): NodeChooser => {
     const nodes = context.usage.nodes();
     // For a single task, one pass over the nodes is cheaper than sorting them.
-    if (count === 1 && spread.length === 0)
+    if (count === 1 && spread.length === 0) {
       return { next: () => bestNode(nodes, fits, isBetter), placed: () => undefined };
+    }
     return createPlacementTree({ nodes: nodes.filter(fits), spread, tasksOn, isBetter, fits });
   };
   if (spread.length > 0) return compareAll();
@@ -277,8 +294,9 @@ function createChooser(
   return {
     next: () => {
       // Earlier tasks may have taken the last addresses that a node needs.
-      for (let usage = unused.shift(); usage !== undefined; usage = unused.shift())
+      for (let usage = unused.shift(); usage !== undefined; usage = unused.shift()) {
         if (fits(usage)) return usage;
+      }
       others ??= compareAll();
       return others.next();
     },
@@ -286,7 +304,10 @@ function createChooser(
   };
 }
 
-/** Counts the recent failures of the task's service version on a node. Too few for a faulty node count as none. */
+/**
+ * Counts the recent failures of the task's service version on a node. Too few for a faulty node
+ * count as none.
+ */
 function countFailures({ out: { nowMs }, failures }: PlacementContext, task: Task): TaskCount {
   const version = versionKey(task);
   const deleted = failures.of(version);
@@ -299,8 +320,8 @@ function countFailures({ out: { nowMs }, failures }: PlacementContext, task: Tas
 }
 
 /**
- * Assigns the task to the node, with an address in each of its networks. Returns false if a network has no free
- * address.
+ * Assigns the task to the node, with an address in each of its networks. Returns false if a network
+ * has no free address.
  */
 function assign(context: PlacementContext, task: Task, usage: UsedNode): boolean {
   const { node } = usage;
@@ -328,7 +349,10 @@ function assign(context: PlacementContext, task: Task, usage: UsedNode): boolean
   return true;
 }
 
-/** Marks a task as pending. Writes only new errors, so that a task that cannot be placed does not cause a write at every attempt. */
+/**
+ * Marks a task as pending. Writes only new errors, so that a task that cannot be placed does not
+ * cause a write at every attempt.
+ */
 function keepWaiting(out: PlanBuilder, task: Task, { error, reason }: Rejection): void {
   out.addReason(task.id, error);
   if (task.status.state === "pending" && task.status.error === error) return;

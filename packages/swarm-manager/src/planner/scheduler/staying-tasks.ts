@@ -11,10 +11,11 @@ import type { WaitingGroup } from "./waiting-group.ts";
 export type TaskCount = (usage: UsedNode) => number;
 
 /**
- * Counts the live tasks of the group's service, without those that its oldest `count` tasks replace. With the order
- * start-first, those still run. If they counted, an update could put all replicas on one node. The services of a
- * cluster count as one, which spreads its members. Another member that `planned` replaces counts only on its new node.
- * A member without a placed task counts where its data are.
+ * Counts the live tasks of the group's service, without those that its oldest `count` tasks
+ * replace. With the order start-first, those still run. If they counted, an update could put all
+ * replicas on one node. The services of a cluster count as one, which spreads its members. Another
+ * member that `planned` replaces counts only on its new node. A member without a placed task counts
+ * where its data are.
  */
 export function countStaying(
   view: View,
@@ -30,12 +31,15 @@ export function countStaying(
       : names.flatMap((name) => view.byName("service", name)?.id ?? []);
   const leaving = new Map<string, number>();
   const replace = (task: Task): void => {
-    for (const old of view.tasksOfReplica(task))
+    for (const old of view.tasksOfReplica(task)) {
       if (isLive(old) && wasAssigned(old)) addCount(leaving, old.nodeId, 1);
+    }
   };
-  if (names.length > 0)
-    for (const task of planned)
+  if (names.length > 0) {
+    for (const task of planned) {
       if (task.serviceId !== serviceId && ids.includes(task.serviceId)) replace(task);
+    }
+  }
   let left = phaseOf(view.get("service", serviceId)?.updateStatus) === "idle" ? 0 : count;
   for (const task of group.oldestFirst()) {
     if (left-- === 0) break;
@@ -48,7 +52,10 @@ export function countStaying(
     (absent?.get(node.id) ?? 0);
 }
 
-/** Lists the services that are spread as one, including possible cluster members. The `VOLUME` of an image shows only when its task is pinned, which is too late to spread it. */
+/**
+ * Lists the services that are spread as one, including possible cluster members. The `VOLUME` of an
+ * image shows only when its task is pinned, which is too late to spread it.
+ */
 function spreadTogether(view: View, service: Annotations): readonly string[] {
   const content = latestContentOf(view, service);
   if (content === undefined) return [];

@@ -5,8 +5,8 @@ import { countTask, emptyUsage, type NodeUsage, type UsedNode } from "../node-us
 import type { ChangedIds } from "../planner.ts";
 
 /**
- * The resources that tasks use on each node. Computed from the state and updated with each change, so that placing a
- * task does not require reading all others.
+ * The resources that tasks use on each node. Computed from the state and updated with each change,
+ * so that placing a task does not require reading all others.
  */
 export class UsageTable {
   readonly #byNode = new Map<string, NodeUsage>();
@@ -20,8 +20,8 @@ export class UsageTable {
   readonly #onDeleted: (task: Task) => void;
 
   /**
-   * `onEnd` is called with the last counted version of each task that has ended or was deleted since, and `onDeleted` with
-   * that of each deleted task.
+   * `onEnd` is called with the last counted version of each task that has ended or was deleted
+   * since, and `onDeleted` with that of each deleted task.
    */
   constructor(
     onEnd: (task: Task) => void = () => undefined,
@@ -75,8 +75,8 @@ export class UsageTable {
   }
 
   /**
-   * Counts a task that the current plan assigns, until {@link endPlan}. The state shows later whether the plan was
-   * written.
+   * Counts a task that the current plan assigns, until {@link endPlan}. The state shows later
+   * whether the plan was written.
    */
   plan(task: Task): void {
     this.#add(task, 1);

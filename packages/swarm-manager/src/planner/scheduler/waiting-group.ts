@@ -2,11 +2,15 @@ import type { Task } from "@waggle/swarm-state";
 import { addTo, deleteFrom } from "../../internal/maps.ts";
 import { Heap } from "./heap.ts";
 
-/** The tasks of one service version that wait for any node. If one of them fits nowhere, none does. */
+/**
+ * The tasks of one service version that wait for any node. If one of them fits nowhere, none does.
+ */
 export class WaitingGroup {
   /** The tasks, grouped by their scheduling error. New tasks have none. */
   readonly #byError = new Map<string | undefined, Set<Task>>();
-  /** The tasks by age. Deleted tasks stay in the heap until they come first, or are the majority. */
+  /**
+   * The tasks by age. Deleted tasks stay in the heap until they come first, or are the majority.
+   */
   #byAge = new Heap<Task>([], isOlder);
   #size = 0;
 
@@ -38,7 +42,10 @@ export class WaitingGroup {
     return undefined;
   }
 
-  /** Yields the tasks, oldest first. Reads only as many tasks as the caller takes. Do not use the group otherwise during the iteration. */
+  /**
+   * Yields the tasks, oldest first. Reads only as many tasks as the caller takes. Do not use the
+   * group otherwise during the iteration.
+   */
   *oldestFirst(): Generator<Task> {
     const taken: Task[] = [];
     try {

@@ -11,8 +11,8 @@ import { WaitingGroup } from "./waiting-group.ts";
 const FREE_ADDRESSES = "free addresses";
 
 /**
- * The tasks that wait for the scheduler. Computed from the state and updated with each change, so that a plan does not read
- * those that still cannot be placed.
+ * The tasks that wait for the scheduler. Computed from the state and updated with each change, so
+ * that a plan does not read those that still cannot be placed.
  */
 export class WaitingTasks {
   readonly #tasks = new Map<string, Task>();
@@ -27,31 +27,35 @@ export class WaitingTasks {
   update(view: View, changed: ChangedIds | undefined): void {
     const isWhole = changed === undefined || (changed.portion === undefined && !this.#hasRead);
     this.#hasRead = true;
-    if (isWhole || changed.portion?.isFirst === true)
+    if (isWhole || changed.portion?.isFirst === true) {
       for (const each of [this.#tasks, this.#groups, this.#byCause, this.#due]) each.clear();
+    }
     if (isWhole) {
-      for (const state of ["new", "pending"])
+      for (const state of ["new", "pending"]) {
         for (const task of view.listBy("task", "state", state)) this.#add(task);
+      }
       return;
     }
     const causes = new Set([...changed.nodes, ...changed.services]);
     if (causes.size > 0) causes.add(FREE_ADDRESSES);
     for (const id of changed.tasks) {
       const task = view.get("task", id);
-      // An unchanged task is listed only to continue an earlier plan, and frees no resources. Treating it as a change would requeue the tasks of its node that were already checked.
+      // An unchanged task is listed only to continue an earlier plan, and frees no resources.
+      // Treating it as a change would requeue the tasks of its node that were already checked.
       const isUnchanged = task !== undefined && task === this.#tasks.get(id);
       this.#replace(id, task);
       if (isUnchanged || this.#byCause.size === 0) continue;
       if (task !== undefined) causes.add(task.nodeId);
       if (task === undefined || hasEnded(task)) causes.add(FREE_ADDRESSES);
     }
-    for (const cause of causes)
+    for (const cause of causes) {
       for (const task of this.#byCause.get(cause) ?? []) this.#due.add(task);
+    }
   }
 
   /**
-   * Tasks that must be checked one by one: those that were stopped, and those of global services that may fit now. Call
-   * {@link checked} for each.
+   * Tasks that must be checked one by one: those that were stopped, and those of global services
+   * that may fit now. Call {@link checked} for each.
    */
   due(): Iterable<Task> {
     return this.#due;
@@ -108,7 +112,10 @@ export class WaitingTasks {
   }
 }
 
-/** The key of a task's waiting group. Replicas with volumes of their own do not fit on the same nodes. */
+/**
+ * The key of a task's waiting group. Replicas with volumes of their own do not fit on the same
+ * nodes.
+ */
 function groupKey(task: Task): string {
   const hasOwnVolume = localSourcesOf(task.spec).some((source) => source.includes("{{"));
   return hasOwnVolume || hasOwnData(task) ? `${versionKey(task)}/${task.slot}` : versionKey(task);
@@ -118,7 +125,10 @@ function needsNode(task: Task): boolean {
   return task.nodeId === "" && isLive(task);
 }
 
-/** What must change before a task may fit on its own node: the node or its tasks, the service, or the free addresses. */
+/**
+ * What must change before a task may fit on its own node: the node or its tasks, the service, or
+ * the free addresses.
+ */
 function causesOf(task: Task): readonly string[] {
   if (!isLive(task)) return [];
   const { nodeId, serviceId, status } = task;

@@ -11,8 +11,9 @@ export type Rollback =
   | { readonly obstacle: string };
 
 /**
- * Checks the previous spec as the API checks a user's rollback: its secrets, configs and networks may be gone, and its
- * ports and routes taken. Undefined if both specs need the same tasks, as in a rebalance, so that a rollback would not help.
+ * Checks the previous spec as the API checks a user's rollback: its secrets, configs and networks
+ * may be gone, and its ports and routes taken. Undefined if both specs need the same tasks, as in a
+ * rebalance, so that a rollback would not help.
  */
 export function prepareRollback(view: View, service: Service): Rollback | undefined {
   const { id: serviceId, previousSpec: spec, endpoint: before } = service;

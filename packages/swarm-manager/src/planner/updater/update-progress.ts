@@ -30,7 +30,8 @@ export function updateConfigOf(service: Service): UpdateConfig {
   const isRollback = state === "rollback-started" || state === "rollback-paused";
   const { mode, update, rollback } = service.spec;
   const config = (isRollback ? rollback : update) ?? DEFAULT_UPDATE_CONFIG;
-  // Two tasks of a global service on one node cannot use the same host port, so start-first would wait forever.
+  // Two tasks of a global service on one node cannot use the same host port, so start-first would
+  // wait forever.
   const isAlone = mode.type === "global" && hostPortsOf(service.spec).length > 0;
   return isAlone ? { ...config, order: "stop-first" } : config;
 }
@@ -42,7 +43,10 @@ export interface UpdatedReplica {
   readonly clean: readonly Task[];
   /** Up-to-date tasks that were created since the update began, including ended ones. */
   readonly made: readonly Task[];
-  /** Whether it can get a new task now. False on a paused node, whose replicas are updated when it is active again. */
+  /**
+   * Whether it can get a new task now. False on a paused node, whose replicas are updated when it
+   * is active again.
+   */
   readonly isUpdatable: boolean;
 }
 
@@ -71,9 +75,9 @@ export function classifyReplica(
 }
 
 /**
- * When a new task of the replica was first observed running, or ended on its own. `undefined` if neither has happened.
- * A task that was stopped does not count: its replacement decides. That can be the old task, if its node has come to meet
- * the new constraints.
+ * When a new task of the replica was first observed running, or ended on its own. `undefined` if
+ * neither has happened. A task that was stopped does not count: its replacement decides. That can
+ * be the old task, if its node has come to meet the new constraints.
  */
 export function settledAtMs({ replica, made, clean }: UpdatedReplica): number | undefined {
   let earliest: number | undefined;
@@ -94,7 +98,8 @@ export function isBeforeRunning({ status }: Task): boolean {
 export function isBusy(updated: UpdatedReplica, config: UpdateConfig, nowMs: number): boolean {
   // If the new task was lost while the old one still runs, the replica waits for its turn again.
   if (updated.clean.length === 0) return false;
-  // A change of the service, such as its scale, starts the update anew. Tasks of the interrupted one may still start.
+  // A change of the service, such as its scale, starts the update anew. Tasks of the interrupted
+  // one may still start.
   if (updated.made.length === 0) return updated.clean.every(isBeforeRunning);
   const settled = settledAtMs(updated);
   return settled === undefined || nowMs < settled + config.delayMs;
@@ -112,8 +117,9 @@ export function verifiedAtMs(
 /** Of ended tasks, the one that ended first. */
 export function firstEnded(tasks: Iterable<Task>): Task | undefined {
   let first: Task | undefined;
-  for (const task of tasks)
+  for (const task of tasks) {
     if (first === undefined || task.status.appliedAtMs < first.status.appliedAtMs) first = task;
+  }
   return first;
 }
 

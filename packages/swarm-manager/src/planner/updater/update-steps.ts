@@ -40,13 +40,14 @@ export function continueUpdate(context: ServiceContext, tracker: UpdateTracker):
 }
 
 /**
- * Reduces each replica that needs no update to one live task. Returns whether any replica had several, or was not
- * checked yet.
+ * Reduces each replica that needs no update to one live task. Returns whether any replica had
+ * several, or was not checked yet.
  *
- * The old tasks stop when the new one runs. With order stop-first they stop immediately, or when a successor is prepared. Replicas that still need their update are
- * skipped, unless the update is paused. A task can be up to date although the version increased: its spec is the same
- * again, or only the placement changed and its node still fits. Such tasks get the current version and spec, so that
- * comparing versions is enough later.
+ * The old tasks stop when the new one runs. With order stop-first they stop immediately, or when a
+ * successor is prepared. Replicas that still need their update are skipped, unless the update is
+ * paused. A task can be up to date although the version increased: its spec is the same again, or
+ * only the placement changed and its node still fits. Such tasks get the current version and spec,
+ * so that comparing versions is enough later.
  */
 function mergeTasks(
   context: ServiceContext,
@@ -79,7 +80,8 @@ function oldTaskStays(context: ServiceContext, task: Task, { order }: UpdateConf
     if (atMs > context.out.nowMs) context.out.wakeAt(atMs, context.service);
     return atMs > context.out.nowMs;
   };
-  // A new task that still cannot be placed at this time stops waiting for capacity beside the old one, which is then stopped first.
+  // A new task that still cannot be placed at this time stops waiting for capacity beside the old
+  // one, which is then stopped first.
   const placeAtMs = task.createdAtMs + START_FIRST_WAIT_MS;
   if (predecessorOf(context.view, task) !== undefined) {
     const allowedAtMs = disruptionAllowedAtMs(context.view, context.service, task);
@@ -109,29 +111,33 @@ function mostAdvanced(tasks: readonly Task[]): Task {
 function advance(context: ServiceContext, tracker: UpdateTracker): void {
   const { view, service, out } = context;
   const { config, phase } = tracker;
-  if (phase === "idle")
+  if (phase === "idle") {
     setStatus(context, {
       state: "updating",
       startedAtMs: out.nowMs,
       completedAtMs: undefined,
       message: "update in progress",
     });
+  }
   let free = config.parallelism === 0 ? Infinity : config.parallelism;
-  if (free !== Infinity)
+  if (free !== Infinity) {
     for (const busy of tracker.busy(view, out.nowMs)) {
       free--;
       const settled = settledAtMs(busy);
       if (settled !== undefined) out.wakeAt(settled + config.delayMs, service);
     }
+  }
   // The missing members of a cluster may need each other to become healthy.
   const startsAllIdle = clusterOfService(view, service.spec) !== undefined;
-  for (const priority of UPDATE_PRIORITIES)
+  for (const priority of UPDATE_PRIORITIES) {
     for (const replica of tracker.outdated(view, priority)) {
-      // If a replica's new task failed while the old one still runs, the next attempt does not count for `parallelism`.
+      // If a replica's new task failed while the old one still runs, the next attempt does not
+      // count for `parallelism`.
       if (priority !== "retry" && free-- <= 0 && !(priority === "idle" && startsAllIdle)) return;
       if (!out.hasBudgetFor(service)) return;
       replace(context, replica);
     }
+  }
 }
 
 function replace(context: ServiceContext, updated: UpdatedReplica): void {
@@ -141,9 +147,11 @@ function replace(context: ServiceContext, updated: UpdatedReplica): void {
   const stopping = replica.tasks.some((task) => mayStillRun(view, task));
   // Nothing waits for a task on a node that is down, so it can have no successor.
   const keepsOld = startFirst || (stopping && preparesFirst(view, service));
-  for (const task of replica.live)
-    if (!keepsOld || task.status.state !== "running")
+  for (const task of replica.live) {
+    if (!keepsOld || task.status.state !== "running") {
       shutDown(context, task, causeToReplace(context, task));
+    }
+  }
   const [old] = replica.live;
   const startAfterMs = keepsOld ? retryAtMs(updated, out.nowMs) : undefined;
   const { id } = createTask(context, replica, {
@@ -159,7 +167,10 @@ function causeToReplace({ service }: ServiceContext, task: Task): StopCause {
   return service.updateStatus?.state.startsWith("rollback") === true ? "rollback" : "update";
 }
 
-/** When to retry a replica's update. If a new task failed while the old one still runs, the next attempt waits for the restart delay. */
+/**
+ * When to retry a replica's update. If a new task failed while the old one still runs, the next
+ * attempt waits for the restart delay.
+ */
 function retryAtMs({ made }: UpdatedReplica, nowMs: number): number | undefined {
   const failed = made.findLast(endedByItself);
   if (failed === undefined) return undefined;
@@ -180,7 +191,8 @@ function complete(context: ServiceContext, tracker: UpdateTracker): void {
   const isRollback = tracker.phase === "rolling-back";
   const startedAtMs = service.updateStatus?.startedAtMs ?? 0;
   if (startedAtMs === out.nowMs) {
-    // Write the start of the update first, even if there is nothing to replace, so that clients can see it.
+    // Write the start of the update first, even if there is nothing to replace, so that clients can
+    // see it.
     out.wakeAt(startedAtMs + 1, service);
     return;
   }
@@ -228,7 +240,8 @@ function rollBack(
   const restored: Service = {
     ...service,
     ...previous,
-    // Versions never decrease. Tasks that already match the previous spec get the new version and stay.
+    // Versions never decrease. Tasks that already match the previous spec get the new version and
+    // stay.
     specVersion: service.specVersion + 1,
     previousSpec: undefined,
     previousSpecVersion: undefined,
@@ -243,7 +256,8 @@ function rollBack(
   // Another transaction may remove a secret or take a port meanwhile.
   out.update(service.id, restored, (view) => deepEqual(prepareRollback(view, service), previous));
   out.addReason(service.id, why.message);
-  // A user's update may come first, and get the same version. Tasks of this plan would then pass for up to date.
+  // A user's update may come first, and get the same version. Tasks of this plan would then pass
+  // for up to date.
   const isRestored = (view: View): boolean =>
     deepEqual(view.get("service", service.id)?.spec, restored.spec);
   const rolling = { ...context, service: restored, out: onlyIf(out, isRestored) };

@@ -22,8 +22,9 @@ export const UPDATE_PRIORITIES = ["retry", "idle", "serving"] as const;
 export type UpdatePriority = (typeof UPDATE_PRIORITIES)[number];
 
 /**
- * The progress of one service's update. Keeps a few facts on each replica, so that a changed task costs the same in large
- * and small services. Everything follows from the state: a new tracker for the same state has the same content.
+ * The progress of one service's update. Keeps a few facts on each replica, so that a changed task
+ * costs the same in large and small services. Everything follows from the state: a new tracker for
+ * the same state has the same content.
  */
 export class UpdateTracker {
   readonly config: UpdateConfig;
@@ -70,12 +71,17 @@ export class UpdateTracker {
       if (!this.#known.has(key)) this.#add(view, key);
     }
     this.#lastRead = undefined;
-    for (const priority of UPDATE_PRIORITIES)
+    for (const priority of UPDATE_PRIORITIES) {
       this.#outdated[priority] = sorted(this.#outdated[priority]);
+    }
     return true;
   }
 
-  /** Switches the tracker to this version of the service if its data stay valid, and returns whether it did. They stay valid if nothing has changed, or if the update has only just begun and so has no tasks yet. */
+  /**
+   * Switches the tracker to this version of the service if its data stay valid, and returns whether
+   * it did. They stay valid if nothing has changed, or if the update has only just begun and so has
+   * no tasks yet.
+   */
   tryAdopt(service: Service): boolean {
     const before = this.#service;
     const hasBegun = this.phase === "idle" && phaseOf(service.updateStatus) === "updating";
@@ -118,13 +124,17 @@ export class UpdateTracker {
 
   /** Replicas that count for `parallelism`. */
   *busy(view: View, nowMs: number): Generator<UpdatedReplica> {
-    for (const updated of this.#read(view, this.#busy))
+    for (const updated of this.#read(view, this.#busy)) {
       if (isBusy(updated, this.config, nowMs)) yield updated;
       // Time only moves on, so the replica is not busy again before one of its tasks changes.
       else this.#busy.delete(keyInService(updated.replica));
+    }
   }
 
-  /** If more replicas failed than `maxFailureRatio` allows, the task that failed first; else `undefined`. */
+  /**
+   * If more replicas failed than `maxFailureRatio` allows, the task that failed first; else
+   * `undefined`.
+   */
   firstFailure(): Task | undefined {
     const { failureAction, maxFailureRatio } = this.config;
     if (failureAction === "continue") return undefined;
@@ -133,8 +143,8 @@ export class UpdateTracker {
   }
 
   /**
-   * When the last new task was first observed running: `undefined` if one does not run yet, and `-Infinity` if nothing was
-   * replaced.
+   * When the last new task was first observed running: `undefined` if one does not run yet, and
+   * `-Infinity` if nothing was replaced.
    */
   lastSettledAtMs(): number | undefined {
     if (this.#unsettled.size > 0) return undefined;
@@ -156,8 +166,9 @@ export class UpdateTracker {
     const { replica, clean, made, isUpdatable } = updated;
     this.#known.add(key);
     const isOld = (task: Task): boolean => isOutdated(this.#service, task);
-    if (replica.live.length > 1 || (clean.length > 0 && replica.live.some(isOld)))
+    if (replica.live.length > 1 || (clean.length > 0 && replica.live.some(isOld))) {
       this.#mixed.add(key);
+    }
     if (clean.length === 0 || made.length > 0) this.#concerned.add(key);
     const failed = firstEnded(made.filter((task) => hasFailed(task, this.config)));
     if (failed !== undefined) this.#failed.set(key, failed);
@@ -172,10 +183,12 @@ export class UpdateTracker {
 
   #remove(key: Key): void {
     if (!this.#known.delete(key)) return;
-    for (const keys of [...Object.values(this.#outdated), this.#mixed, this.#busy])
+    for (const keys of [...Object.values(this.#outdated), this.#mixed, this.#busy]) {
       keys.delete(key);
-    for (const keys of [this.#concerned, this.#failed, this.#settledAtMs, this.#unsettled])
+    }
+    for (const keys of [this.#concerned, this.#failed, this.#settledAtMs, this.#unsettled]) {
       keys.delete(key);
+    }
   }
 }
 
@@ -183,7 +196,10 @@ function hasSameSpecObject(a: Service, b: Service): boolean {
   return a.spec === b.spec || (a.specIndex ?? a.version) === (b.specIndex ?? b.version);
 }
 
-/** Sorts replicas by slot, or by node. Large services keep the order of the task ids, because sorting them would take too long. */
+/**
+ * Sorts replicas by slot, or by node. Large services keep the order of the task ids, because
+ * sorting them would take too long.
+ */
 function sorted(keys: Set<Key>): Set<Key> {
   if (keys.size > UPDATE_TASKS_PER_PLAN_MAX) return keys;
   return new Set([...keys].sort((a, b) => (a < b ? -1 : 1)));
@@ -194,7 +210,10 @@ function classify(view: View, service: Service, key: Key): UpdatedReplica | unde
   return classifyReplica(view, service, readReplica(view, service, name));
 }
 
-/** Returns a replica's update priority. Replicas without a running task are updated first, since this interrupts nothing. */
+/**
+ * Returns a replica's update priority. Replicas without a running task are updated first, since
+ * this interrupts nothing.
+ */
 function priorityOf({ replica, made }: UpdatedReplica): UpdatePriority {
   if (made.some(endedByItself)) return "retry";
   return replica.live.some((task) => task.status.state === "running") ? "serving" : "idle";

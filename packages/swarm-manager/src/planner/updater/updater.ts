@@ -22,19 +22,23 @@ export interface UpdaterOptions {
 /**
  * Applies a changed task spec to a service, some replicas at a time, and maintains `updateStatus`.
  *
- * The progress is computed from the tasks, so a new leader continues where the old one stopped. A replica is busy from
- * the moment its task is replaced until the new task was observed running and the update delay is over. At most
- * `parallelism` replicas are busy. A replica has failed if a new task of it ended on its own before it had run for
- * `monitorMs`. The share of failed replicas is compared with `maxFailureRatio`.
+ * The progress is computed from the tasks, so a new leader continues where the old one stopped. A
+ * replica is busy from the moment its task is replaced until the new task was observed running and
+ * the update delay is over. At most `parallelism` replicas are busy. A replica has failed if a new
+ * task of it ended on its own before it had run for `monitorMs`. The share of failed replicas is
+ * compared with `maxFailureRatio`.
  *
- * A paused update continues only when the user updates the service again, which clears `updateStatus`.
+ * A paused update continues only when the user updates the service again, which clears
+ * `updateStatus`.
  */
 export function createUpdater(options: UpdaterOptions): Planner {
   const name = "updater";
   /** The trackers of services that are being updated, or whose update is paused. */
   const trackers: Trackers = new Map();
   const settled: SettledServices = new Map();
-  /** Services whose update may wait for the tasks of others in their cluster. Each plan checks them. */
+  /**
+   * Services whose update may wait for the tasks of others in their cluster. Each plan checks them.
+   */
   const inClusters = new Set<string>();
   return {
     name,
@@ -66,12 +70,15 @@ export function createUpdater(options: UpdaterOptions): Planner {
 type Trackers = Map<string, UpdateTracker>;
 
 /**
- * Services without an update whose tasks were all up to date, with their `specVersion`. If only something else of the
- * service changes, such as its scale, or tasks are deleted, the tasks need not be read again.
+ * Services without an update whose tasks were all up to date, with their `specVersion`. If only
+ * something else of the service changes, such as its scale, or tasks are deleted, the tasks need
+ * not be read again.
  */
 type SettledServices = Map<string, number>;
 
-/** Updates the trackers with the changed services and tasks. Drops those that are no longer valid. */
+/**
+ * Updates the trackers with the changed services and tasks. Drops those that are no longer valid.
+ */
 function refresh(trackers: Trackers, view: View, changed: ChangedIds): void {
   for (const id of changed.servicesOfDeletedTasks ?? changed.services) trackers.delete(id);
   // Services first: what a changed task means depends on the start of the update.
@@ -84,8 +91,9 @@ function refresh(trackers: Trackers, view: View, changed: ChangedIds): void {
     if (task !== undefined) trackers.get(task.serviceId)?.taskChanged(view, task);
   };
   for (const id of changed.tasks) refreshTask(view.get("task", id));
-  for (const nodeId of changed.nodes)
+  for (const nodeId of changed.nodes) {
     for (const task of view.tasksOfNode(nodeId)) refreshTask(task);
+  }
 }
 
 /** Sorted ids of all services, or with `changed` of the affected ones. */
@@ -104,14 +112,19 @@ function servicesToPlan(
   }
   for (const id of changed.tasks) {
     const task = view.get("task", id);
-    if (task !== undefined && !ids.has(task.serviceId) && !needsNoAction(view, task))
+    if (task !== undefined && !ids.has(task.serviceId) && !needsNoAction(view, task)) {
       ids.add(task.serviceId);
+    }
   }
-  for (const nodeId of changed.nodes)
+  for (const nodeId of changed.nodes) {
     for (const task of view.tasksOfNode(nodeId))
-      // A replica on a paused node no longer counts as busy, so another one may be updated.
-      if (!ids.has(task.serviceId) && (isBeingUpdated(view, task) || !needsNoAction(view, task)))
+    // A replica on a paused node no longer counts as busy, so another one may be updated.
+    {
+      if (!ids.has(task.serviceId) && (isBeingUpdated(view, task) || !needsNoAction(view, task))) {
         ids.add(task.serviceId);
+      }
+    }
+  }
   return [...ids].sort();
 }
 
@@ -120,15 +133,20 @@ function isBeingUpdated(view: View, { serviceId }: Task): boolean {
   return phase === "updating" || phase === "rolling-back";
 }
 
-/** Whether a change of the task needs no action. Outside an update, that is true of up-to-date tasks. During an update, it is true of new tasks that do not run yet. A task that is being prepared while its predecessor runs (see `predecessorOf`) always needs action. */
+/**
+ * Whether a change of the task needs no action. Outside an update, that is true of up-to-date
+ * tasks. During an update, it is true of new tasks that do not run yet. A task that is being
+ * prepared while its predecessor runs (see `predecessorOf`) always needs action.
+ */
 function needsNoAction(view: View, task: Task): boolean {
   const service = view.get("service", task.serviceId);
   if (service === undefined) return true;
   if (predecessorOf(view, task) !== undefined) return false;
-  if (isBeingUpdated(view, task))
+  if (isBeingUpdated(view, task)) {
     return (
       isLive(task) && isBeforeRunning(task) && !isCrowdedOut(task) && !isOutdated(service, task)
     );
+  }
   let live = 0;
   for (const sibling of view.tasksOfReplica(task)) if (isLive(sibling)) live++;
   const isPaused = phaseOf(service.updateStatus) === "paused";
@@ -136,7 +154,8 @@ function needsNoAction(view: View, task: Task): boolean {
 }
 
 /**
- * Whether there is nothing to do: no update is running, all live tasks are up to date, and each replica has only one.
+ * Whether there is nothing to do: no update is running, all live tasks are up to date, and each
+ * replica has only one.
  */
 function isSettled({ view, service }: ServiceContext): boolean {
   if (service.updateStatus !== undefined && phaseOf(service.updateStatus) !== "idle") return false;
@@ -170,7 +189,8 @@ function planService(context: ServiceContext, trackers: Trackers): "settled" | u
   }
   if (tracker.isSettled) {
     trackers.delete(service.id);
-    // Do not cache a service with the restart condition `none` as settled. A deployment may remove its lost task, which leaves an outdated task as the last one of that replica.
+    // Do not cache a service with the restart condition `none` as settled. A deployment may remove
+    // its lost task, which leaves an outdated task as the last one of that replica.
     return service.spec.task.restart.condition === "none" ? undefined : "settled";
   }
   continueUpdate(context, tracker);

@@ -8,10 +8,16 @@ import { deployingServicesByVolume } from "./shared-volumes.ts";
 
 type PlannedService = Pick<Service, "id" | "spec">;
 
-/** The tasks that each service would create, by the names of their volumes. It is valid for one view. */
+/**
+ * The tasks that each service would create, by the names of their volumes. It is valid for one
+ * view.
+ */
 type FutureConsumersCache = Map<ServiceSpec, ReadonlyMap<string, readonly VolumeUser[]>>;
 
-/** The live tasks that mount the volume, and those that its services would create: later runs, and replicas after scaling up. */
+/**
+ * The live tasks that mount the volume, and those that its services would create: later runs, and
+ * replicas after scaling up.
+ */
 export function allConsumersOf(
   view: View,
   name: string,
@@ -47,12 +53,17 @@ function futureConsumersByVolume(view: View, service: PlannedService): Map<strin
 
 /** The services that mount the volume in a revision that is being deployed. */
 function* unwrittenServices(view: View, name: string): Generator<PlannedService> {
-  for (const stack of view.list("stack"))
-    for (const spec of deployingServicesByVolume(view, stack).get(name) ?? [])
+  for (const stack of view.list("stack")) {
+    for (const spec of deployingServicesByVolume(view, stack).get(name) ?? []) {
       yield { id: view.byName("service", spec.name)?.id ?? "", spec };
+    }
+  }
 }
 
-/** Yields the tasks that a service would create. Slots beyond the replicas count as long as they have volumes of their own. */
+/**
+ * Yields the tasks that a service would create. Slots beyond the replicas count as long as they
+ * have volumes of their own.
+ */
 function* futureConsumers(view: View, service: PlannedService): Generator<VolumeUser> {
   const { id: serviceId, spec } = service;
   if (!isPlacedByPins(spec)) return;
@@ -69,7 +80,10 @@ function* futureConsumers(view: View, service: PlannedService): Generator<Volume
   }
 }
 
-/** The other volumes that must move to the node too, so that no task ends up with its volumes on different nodes. */
+/**
+ * The other volumes that must move to the node too, so that no task ends up with its volumes on
+ * different nodes.
+ */
 export function companionsOf(
   view: View,
   name: string,
@@ -79,17 +93,22 @@ export function companionsOf(
   const found = new Map<string, Volume>();
   // The set grows while it is read.
   const names = new Set([name]);
-  for (const each of names)
-    for (const user of allConsumersOf(view, each, cache))
+  for (const each of names) {
+    for (const user of allConsumersOf(view, each, cache)) {
       for (const volume of pinnedVolumesOf(view, user)) {
         if (names.has(volume.name) || (volume.move?.toNodeId ?? volume.nodeId) === nodeId) continue;
         names.add(volume.name);
         found.set(volume.name, volume);
       }
+    }
+  }
   return [...found.values()];
 }
 
-/** The volume and all pinned volumes and paths that shared services connect it with, by name. They are copied at one instant. */
+/**
+ * The volume and all pinned volumes and paths that shared services connect it with, by name. They
+ * are copied at one instant.
+ */
 export function consistencyGroupOf(
   view: View,
   volume: Volume,
@@ -101,8 +120,9 @@ export function consistencyGroupOf(
 }
 
 /**
- * Returns a function that names the group of a pinned volume, by the first volume of that group. It reads each service and
- * each group only once. Otherwise a list of the volumes of many replicas would take quadratic time.
+ * Returns a function that names the group of a pinned volume, by the first volume of that group. It
+ * reads each service and each group only once. Otherwise a list of the volumes of many replicas
+ * would take quadratic time.
  */
 export function createGroupNamer(view: View): (volume: Volume) => string {
   const cache: FutureConsumersCache = new Map();
@@ -117,7 +137,10 @@ export function createGroupNamer(view: View): (volume: Volume) => string {
   };
 }
 
-/** The names of the pinned volumes that the service's spec gives to its tasks, also if it has none now. */
+/**
+ * The names of the pinned volumes that the service's spec gives to its tasks, also if it has none
+ * now.
+ */
 export function volumesOf(view: View, service: PlannedService): string[] {
   return [...futureConsumers(view, service)].flatMap((user) =>
     pinnedVolumesOf(view, user).map(({ name }) => name),

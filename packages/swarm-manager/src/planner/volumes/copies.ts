@@ -17,12 +17,18 @@ export function copiesOf(view: View, name: string): ReportedCopy[] {
     .sort((a, b) => (a.node.id < b.node.id ? -1 : 1));
 }
 
-/** Whether the copies may have different data. They do not if a driver has the data, or their nodes share an Engine. */
+/**
+ * Whether the copies may have different data. They do not if a driver has the data, or their nodes
+ * share an Engine.
+ */
 export function mayDiffer(copies: readonly ReportedCopy[]): boolean {
   return new Set(copies.map(({ isMounted, identity }) => isMounted ?? identity)).size > 1;
 }
 
-/** The copies on the nodes that meet the constraints, if they may differ. A task then waits until the user chooses one. */
+/**
+ * The copies on the nodes that meet the constraints, if they may differ. A task then waits until
+ * the user chooses one.
+ */
 export function conflictingCopies(
   copies: readonly ReportedCopy[] | undefined,
   spec: TaskSpec,

@@ -1,4 +1,5 @@
-// Where the copy stores of a standby belong: not on a drained node, and not on the node of their volumes.
+// Where the copy stores of a standby belong: not on a drained node, and not on the node of their
+// volumes.
 import { STORE_TRANSFERS_FEATURE } from "@waggle/swarm-state";
 import type { Node, StoreTransfer, View, Volume, VolumeUser } from "@waggle/swarm-state";
 import { conditionsOf, MOMENTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
@@ -18,7 +19,10 @@ export interface RecoveryPointStore {
   readonly transfer: StoreTransfer | undefined;
 }
 
-/** Looks up a copy store. Returns `undefined` if no volume has recovery points in it, or if its node was removed. */
+/**
+ * Looks up a copy store. Returns `undefined` if no volume has recovery points in it, or if its node
+ * was removed.
+ */
 export function pointStoreOf(view: View, storeId: string): RecoveryPointStore | undefined {
   const all = [...view.listBy("volume", "standby", storeId)];
   const recordOf = ({ standby }: Volume) =>
@@ -43,16 +47,22 @@ export function isMisplaced({ node, volumes }: RecoveryPointStore): boolean {
 
 /** Why the node can neither send nor receive a copy store, with advice. */
 export function whyNoTransfer(view: View, node: Node): string | undefined {
-  if (node.status.state !== "ready")
+  if (node.status.state !== "ready") {
     return `They are on ${nodeStateText(view, node.id)}. Start it.`;
-  if (node.description?.engine.features?.includes(STORE_TRANSFERS_FEATURE) !== true)
+  }
+  if (node.description?.engine.features?.includes(STORE_TRANSFERS_FEATURE) !== true) {
     return "Their node runs an earlier release, or cannot reach its Docker Engine. Update it, or start the Engine.";
-  if (understoodVersion(view) < MOMENTS_SINCE)
+  }
+  if (understoodVersion(view) < MOMENTS_SINCE) {
     return "A manager runs an earlier release. Update all managers.";
+  }
   return undefined;
 }
 
-/** The nodes that can take a misplaced store, best first: that of the standby, other suitable ones, and the volumes' own. */
+/**
+ * The nodes that can take a misplaced store, best first: that of the standby, other suitable ones,
+ * and the volumes' own.
+ */
 export function destinationsOf(view: View, { node: source, volumes }: RecoveryPointStore): Node[] {
   const users = volumes.flatMap(({ name }) => allConsumersOf(view, name));
   const isHome = ({ id }: Node): boolean => volumes.some(({ nodeId }) => nodeId === id);
@@ -79,7 +89,10 @@ export function destinationsOf(view: View, { node: source, volumes }: RecoveryPo
   ];
 }
 
-/** Whether the node has disk space, and all tasks that mount the volumes could run there after a failover. */
+/**
+ * Whether the node has disk space, and all tasks that mount the volumes could run there after a
+ * failover.
+ */
 export function canHostStandby(
   node: Node,
   {

@@ -15,7 +15,10 @@ import { isBlockedByMove, type VolumePins } from "./pins.ts";
 import { unpinnedVolumeFilters } from "./released.ts";
 import { sharerFilters } from "./shared-volumes.ts";
 
-/** Whether the node can copy volumes, and notices one that has vanished. Not while its Engine is down. */
+/**
+ * Whether the node can copy volumes, and notices one that has vanished. Not while its Engine is
+ * down.
+ */
 export function offersVolumes(node: Node | undefined): boolean {
   return node?.description?.engine.features?.includes(VOLUMES_FEATURE) === true;
 }
@@ -51,17 +54,24 @@ export function volumeFilters(
   return [...filters, supported, ...sharerFilters(pins, task)];
 }
 
-/** Why no task may start with the volume's data, as a phrase that follows the volume's name in a message. `undefined` if tasks may start. */
+/**
+ * Why no task may start with the volume's data, as a phrase that follows the volume's name in a
+ * message. `undefined` if tasks may start.
+ */
 export function blockedReasonOf(
   volume: Pick<Volume, "partialImportId" | "newerNodeId">,
 ): string | undefined {
-  if ((volume.newerNodeId ?? unconfirmedSince(volume)) !== undefined)
+  if ((volume.newerNodeId ?? unconfirmedSince(volume)) !== undefined) {
     return "may have newer data on another node";
+  }
   if (awaitedBackupOf(volume) !== undefined) return "waits for its data from a backup";
   return volume.partialImportId && "may be outdated, or have only a part of an import";
 }
 
-/** Keeps a task on its volume's node. The location is read on each call, because the first task of a plan chooses it for the others. */
+/**
+ * Keeps a task on its volume's node. The location is read on each call, because the first task of a
+ * plan chooses it for the others.
+ */
 function volumeNodeFilter(pins: VolumePins, task: VolumeUser, name: string): NodeFilter {
   const home = pins.locationOf(name);
   if (isBlockedByMove(home) || home.partialImportId !== undefined) {
@@ -70,8 +80,9 @@ function volumeNodeFilter(pins: VolumePins, task: VolumeUser, name: string): Nod
       "is moving";
     return rejectAllNodes(`volume ${name} ${state}`);
   }
-  if (conflictingCopies(home.copies, task.spec) !== undefined)
+  if (conflictingCopies(home.copies, task.spec) !== undefined) {
     return rejectAllNodes(`volume ${name} has several copies`);
+  }
   return {
     name: "volume",
     passes: ({ node }) => pins.allows(name, node.id),
@@ -89,7 +100,10 @@ export function placeText(name: string): string {
   return path === undefined ? `volume ${name}` : `path ${path}`;
 }
 
-/** Requires a node that has the external volume. A node that does not report its volumes rejects the task itself. */
+/**
+ * Requires a node that has the external volume. A node that does not report its volumes rejects the
+ * task itself.
+ */
 function externalVolumeFilter({ view }: VolumePins, name: string): NodeFilter {
   const nodeIds = new Set(copiesOf(view, name).map(({ node }) => node.id));
   return {
@@ -100,7 +114,10 @@ function externalVolumeFilter({ view }: VolumePins, name: string): NodeFilter {
   };
 }
 
-/** Services of a stack that use one path get the same node, as under Compose, unless their constraints separate them. */
+/**
+ * Services of a stack that use one path get the same node, as under Compose, unless their
+ * constraints separate them.
+ */
 function sharedPathFilters(
   pins: VolumePins,
   task: VolumeUser,
@@ -120,7 +137,10 @@ function sharedPathFilters(
   return [{ name: "volume", passes: ({ node }) => nodeIds.includes(node.id), explain }];
 }
 
-/** Requires a node that can keep a replica's volumes. Earlier releases would give the task an empty volume instead. */
+/**
+ * Requires a node that can keep a replica's volumes. Earlier releases would give the task an empty
+ * volume instead.
+ */
 const keepsVolumes: NodeFilter = {
   name: "capability",
   passes: ({ node }) =>
@@ -138,8 +158,8 @@ function formerConsumerFilters({ view }: VolumePins, name: string): NodeFilter[]
 }
 
 /**
- * Tasks that may still write to the volume although the orchestrator does not wait for them: their service was removed,
- * or their node was down. A new task must not share the data with them.
+ * Tasks that may still write to the volume although the orchestrator does not wait for them: their
+ * service was removed, or their node was down. A new task must not share the data with them.
  */
 export function formerConsumersOf(view: View, name: string): Task[] {
   return [...view.listBy("task", "volume", name)].filter((task) =>

@@ -1,4 +1,5 @@
-// A replica of a stack has data of its own: anonymous volumes, the `VOLUME`s of its image, and writable paths of the host.
+// A replica of a stack has data of its own: anonymous volumes, the `VOLUME`s of its image, and
+// writable paths of the host.
 import {
   type KeptVolume,
   PIN_VOLUMES_LABEL,
@@ -21,11 +22,15 @@ import type { ReplicaName } from "../replicas.ts";
 
 type WithSpec = Pick<Service, "spec">;
 
-/** Whether the replicas of the service stay with their own data. Services of Docker's API do not, as in Docker Swarm. */
+/**
+ * Whether the replicas of the service stay with their own data. Services of Docker's API do not, as
+ * in Docker Swarm.
+ */
 export function keepsOwnData(view: View, service: WithSpec | undefined): boolean {
   const { [STACK_LABEL]: stack, [PIN_VOLUMES_LABEL]: pins } = service?.spec.labels ?? {};
-  if (stack === undefined || pins === "false" || view.byName("stack", stack) === undefined)
+  if (stack === undefined || pins === "false" || view.byName("stack", stack) === undefined) {
     return false;
+  }
   return understoodVersion(view) >= OWN_DATA_SINCE;
 }
 
@@ -37,14 +42,17 @@ export function keptVolumesFor(
 ): readonly KeptVolume[] | undefined {
   if (service.spec.mode.type.endsWith("job") || !keepsOwnData(view, service)) return undefined;
   const names = new Map<string, string>();
-  for (const { name, replica } of ownVolumesOf(view, service.spec.name, slot))
+  for (const { name, replica } of ownVolumesOf(view, service.spec.name, slot)) {
     names.set(replica?.target ?? "", name);
+  }
   // A pin follows the report of a task a moment later, and global services have none.
   const earlier = [...view.tasksOfReplica({ serviceId: service.id, slot, nodeId })];
-  for (const { status } of earlier.sort((a, b) => a.createdAtMs - b.createdAtMs))
+  for (const { status } of earlier.sort((a, b) => a.createdAtMs - b.createdAtMs)) {
     for (const { name, target } of status.volumes ?? []) names.set(target, name);
-  for (const { type, source, target } of spec.container.mounts ?? [])
+  }
+  for (const { type, source, target } of spec.container.mounts ?? []) {
     if (type !== "volume" || source !== "") names.delete(target.replace(/(?<=.)\/+$/, ""));
+  }
   return Array.from(names, ([target, name]) => ({ name, target }));
 }
 
@@ -60,9 +68,13 @@ export function hasOwnData(task: VolumeUser): boolean {
   return task.keptVolumes !== undefined && task.keptVolumes.length + hostPathsOf(task).length > 0;
 }
 
-/** Whether the task must stop before its successor starts, in any update order: both would write to one volume. */
+/**
+ * Whether the task must stop before its successor starts, in any update order: both would write to
+ * one volume.
+ */
 export function mustStopFirst(view: View, service: Service, { status }: Task): boolean {
-  if (status.volumes === undefined || service.spec.labels[SHARE_VOLUMES_LABEL] === "true")
+  if (status.volumes === undefined || service.spec.labels[SHARE_VOLUMES_LABEL] === "true") {
     return false;
+  }
   return keepsOwnData(view, service);
 }

@@ -21,7 +21,10 @@ import { isBlockedByMove, type Pin, ranAtMs, type VolumePins } from "./pins.ts";
 export interface VolumeClaim {
   /** The value of `Task.requiredVolumes`. */
   readonly required: readonly string[] | undefined;
-  /** Whether the pins that the assignment relies on are stored, and no move keeps the task from starting. */
+  /**
+   * Whether the pins that the assignment relies on are stored, and no move keeps the task from
+   * starting.
+   */
   holds(view: View): boolean;
   /** Adds the new pins to the task's group. Call it right after the task was added. */
   write(): void;
@@ -73,9 +76,11 @@ export class PinWriter {
           return volume?.nodeId === nodeId && !isBlockedByMove(volume);
         }),
       write: () => {
-        for (const name of names)
-          if (!pinned.includes(name))
+        for (const name of names) {
+          if (!pinned.includes(name)) {
             this.#write(task.id, task, { name, nodeId, isCreated: created.includes(name) });
+          }
+        }
       },
     };
   }
@@ -93,25 +98,33 @@ export class PinWriter {
       if (nodeId === undefined || isBlockedByMove({ move }) || pins.isPlanned(name)) continue;
       const { sinceMs = this.#out.nowMs } = volumeNamed(pins.view, name) ?? {};
       const isNews = !isCreated && task.nodeId === nodeId && (ranAtMs(task) ?? -1) >= sinceMs;
-      if (!isPinned || isNews)
+      if (!isPinned || isNews) {
         this.#write(name, task, { name, nodeId, isCreated: isCreated || isNews });
+      }
     }
   }
 
-  /** Pins the volumes that the task has reported and did not get from the managers. Returns the task with them. */
+  /**
+   * Pins the volumes that the task has reported and did not get from the managers. Returns the task
+   * with them.
+   */
   #adoptVolumes(stored: Task, service: Service | undefined): Task {
     const { view } = this.#pins;
     const added = unknownVolumesOf(stored);
-    if (added.length === 0 || stored.jobIteration !== undefined || !keepsOwnData(view, service))
+    if (added.length === 0 || stored.jobIteration !== undefined || !keepsOwnData(view, service)) {
       return stored;
+    }
     const { id, nodeId, keptVolumes = [] } = stored;
     const task = { ...stored, keptVolumes: [...keptVolumes, ...added] };
     this.#out.update(id, task);
     // The live task has the data that count, also if an earlier one has reported first.
-    if (task.slot !== 0 && (isLive(task) || isNewest(view, task)))
-      for (const { name } of added)
-        if (!this.#pins.isPlanned(name))
+    if (task.slot !== 0 && (isLive(task) || isNewest(view, task))) {
+      for (const { name } of added) {
+        if (!this.#pins.isPlanned(name)) {
           this.#write(id, task, { name, nodeId, isCreated: ranAtMs(task) !== undefined });
+        }
+      }
+    }
     return task;
   }
 
@@ -121,14 +134,16 @@ export class PinWriter {
     const ownership = stored?.owner === undefined ? ownershipOf(view, task, place.name) : {};
     const pin = { ...place, ...ownership };
     const sinceMs = stored?.nodeId === pin.nodeId ? stored.sinceMs : this.#out.nowMs;
-    if (stored === undefined)
+    if (stored === undefined) {
       this.#out.create(group, { kind: "volume", id: volumeId(pin.name), ...pin, sinceMs });
-    else this.#out.update(group, { ...stored, ...pin, sinceMs });
+    } else this.#out.update(group, { ...stored, ...pin, sinceMs });
     this.#pins.plan({ ...stored, ...pin });
   }
 }
 
-/** Whether the service's tasks show no data that lack a pin. One running task stands for the others. */
+/**
+ * Whether the service's tasks show no data that lack a pin. One running task stands for the others.
+ */
 function isSettled(view: View, service: Service): boolean {
   const isCreated = (name: string): boolean => volumeNamed(view, name)?.isCreated === true;
   if (!localSourcesOf(service.spec.task).every(isCreated)) return false;
@@ -151,7 +166,9 @@ function isNewest(view: View, task: Task): boolean {
   );
 }
 
-/** The fields with which an agent notices that one of these volumes has vanished, or is an old copy. */
+/**
+ * The fields with which an agent notices that one of these volumes has vanished, or is an old copy.
+ */
 export function requiredFieldsOf(
   view: View,
   requiredVolumes: readonly string[],

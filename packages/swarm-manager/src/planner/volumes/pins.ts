@@ -22,7 +22,9 @@ import { keepsOwnData } from "./own-data.ts";
 
 type WithSpec = Pick<Service, "spec">;
 
-/** Whether the service asks for pins, by its label, by a standby, or by the setting of the swarm. */
+/**
+ * Whether the service asks for pins, by its label, by a standby, or by the setting of the swarm.
+ */
 export function wantsPins(view: View, service: WithSpec | undefined): boolean {
   if (service === undefined || understoodVersion(view) < VOLUMES_SINCE) return false;
   const label = service.spec.labels[PIN_VOLUMES_LABEL];
@@ -72,11 +74,20 @@ export function isBlockedByMove({ move }: Pick<Volume, "move">): boolean {
 
 /** Where the data of a volume or path are. */
 export interface VolumeLocation extends Pick<Volume, "isCreated" | "move" | "partialImportId"> {
-  /** One node; none for a new volume; several if it has no pin, and its replicas have data of their own. */
+  /**
+   * One node; none for a new volume; several if it has no pin, and its replicas have data of their
+   * own.
+   */
   readonly nodeIds: readonly string[];
-  /** Whether a pin is stored. If not, `nodeIds` follows from the tasks, or from the reports of the nodes. */
+  /**
+   * Whether a pin is stored. If not, `nodeIds` follows from the tasks, or from the reports of the
+   * nodes.
+   */
   readonly isPinned: boolean;
-  /** The conflicting copies, if several nodes report the volume, and nothing shows which copy counts. `nodeIds` is empty then. */
+  /**
+   * The conflicting copies, if several nodes report the volume, and nothing shows which copy
+   * counts. `nodeIds` is empty then.
+   */
   readonly copies?: readonly ReportedCopy[] | undefined;
 }
 
@@ -130,14 +141,18 @@ export class VolumePins {
     });
   }
 
-  /** The nodes on which the first replicas of the stack's other services use the path, or one above or below it. */
+  /**
+   * The nodes on which the first replicas of the stack's other services use the path, or one above
+   * or below it.
+   */
   nodesSharing({ path, replica }: HostPath, stack: string): readonly string[] {
     const stored = this.view.listBy("volume", "label", `${STACK_LABEL}=${stack}`);
     const sharers = [...stored, ...this.#planned.values()].filter(
       ({ name, owner, replica: other }) => {
         const otherPath = pathOfPin(name);
-        if (otherPath === undefined || owner !== stack || other?.service === replica.service)
+        if (otherPath === undefined || owner !== stack || other?.service === replica.service) {
           return false;
+        }
         return other?.slot === 1 && pathsOverlap(path, otherPath);
       },
     );
@@ -148,25 +163,31 @@ export class VolumePins {
 function readLocation(view: View, name: string): VolumeLocation {
   const volume = volumeNamed(view, name);
   const { nodeId = "", isCreated = false, sinceMs = 0, move, partialImportId } = volume ?? {};
-  if (volume !== undefined && isPinBinding(view, volume))
+  if (volume !== undefined && isPinBinding(view, volume)) {
     return { nodeIds: [nodeId], isCreated, isPinned: true, move, partialImportId };
+  }
   const users = consumersOf(view, name).filter(wasAssigned);
   const ran = users.filter((task) => (ranAtMs(task) ?? -1) >= sinceMs);
-  // A job may have run beside an empty volume. What counts is where the long-running services wrote.
+  // A job may have run beside an empty volume. What counts is where the long-running services
+  // wrote.
   const decisiveTasks = [
     ran.filter((task) => task.jobIteration === undefined && task.desiredState !== "remove"),
     ran,
     users.filter((task) => isLive(task) && !hasEnded(task)),
   ].find((tasks) => tasks.length > 0);
   const home = { isPinned: false, move, partialImportId };
-  if (decisiveTasks !== undefined)
+  if (decisiveTasks !== undefined) {
     return { ...home, nodeIds: lastNodesOf(decisiveTasks), isCreated: ran.length > 0 };
+  }
   const copies = currentCopiesOf(view, name, volume);
   if (copies.length > 1) return { ...home, nodeIds: [], isCreated: true, copies };
   return { ...home, nodeIds: copies.map(({ node }) => node.id), isCreated: copies.length > 0 };
 }
 
-/** Whether a pin is binding. One with data or a move always is. One without data is binding only while a live task uses it, or if it is for a named volume that no other node has. */
+/**
+ * Whether a pin is binding. One with data or a move always is. One without data is binding only
+ * while a live task uses it, or if it is for a named volume that no other node has.
+ */
 function isPinBinding(view: View, volume: Volume): boolean {
   const { name, nodeId, isCreated, move, replica } = volume;
   if (nodeId === "" || isCreated || move !== undefined) return nodeId !== "";

@@ -12,7 +12,10 @@ interface LeftCopies {
   readonly olderNodeIds: readonly string[];
 }
 
-/** Finds the copies left on former nodes. Returns `undefined` unless the volume was unpinned, has no new node yet, and a former node still has it. */
+/**
+ * Finds the copies left on former nodes. Returns `undefined` unless the volume was unpinned, has no
+ * new node yet, and a former node still has it.
+ */
 export function leftCopiesOf(pins: VolumePins, name: string): LeftCopies | undefined {
   const { nodeIds, copies } = pins.locationOf(name);
   return nodeIds.length > 0 || copies !== undefined ? undefined : formerCopiesOf(pins.view, name);
@@ -30,8 +33,9 @@ function formerCopiesOf(view: View, name: string): LeftCopies | undefined {
 }
 
 /**
- * Filters nodes for an unpinned volume. Its next task goes to the data that were in use last, if it can run there. Otherwise it starts empty,
- * which unpinning permits. It never gets an older copy by chance, because that would look like the right data.
+ * Filters nodes for an unpinned volume. Its next task goes to the data that were in use last, if it
+ * can run there. Otherwise it starts empty, which unpinning permits. It never gets an older copy by
+ * chance, because that would look like the right data.
  */
 export function unpinnedVolumeFilters(
   pins: VolumePins,

@@ -11,7 +11,10 @@ const RESOURCES = ["nanoCpus", "memoryBytes"] as const;
 
 const explain = (nodes: string): string => `other users of its volume do not fit on ${nodes}`;
 
-/** Node filters for shared volumes. The first task of a volume chooses the node for all services that share it, directly or through other volumes. */
+/**
+ * Node filters for shared volumes. The first task of a volume chooses the node for all services
+ * that share it, directly or through other volumes.
+ */
 export function sharerFilters(pins: VolumePins, task: VolumeUser): NodeFilter[] {
   const { view } = pins;
   const isNew = (name: string): boolean => pins.locationOf(name).nodeIds.length === 0;
@@ -23,7 +26,7 @@ export function sharerFilters(pins: VolumePins, task: VolumeUser): NodeFilter[] 
   const specs = new Map([[task.service.name, task.spec]]);
   const filters: NodeFilter[] = [];
   // The set grows while it is read.
-  for (const source of sources)
+  for (const source of sources) {
     for (const spec of [
       ...(coming.get(source) ?? []),
       ...Array.from(view.listBy("service", "volume", source), (each) => each.spec),
@@ -43,6 +46,7 @@ export function sharerFilters(pins: VolumePins, task: VolumeUser): NodeFilter[] 
         details: `no place for ${spec.name}, which shares volume ${source}`,
       });
     }
+  }
   if (filters.length === 0) return [];
   const reserved = (kind: (typeof RESOURCES)[number]): number =>
     [...specs.values()].reduce((sum, { reservations }) => sum + reservations[kind], 0);
@@ -60,10 +64,16 @@ export function sharerFilters(pins: VolumePins, task: VolumeUser): NodeFilter[] 
 
 type UsersByVolume = ReadonlyMap<string, readonly ServiceSpec[]>;
 
-/** Caches the volume consumers of each immutable revision, because every waiting task of a stack needs them. */
+/**
+ * Caches the volume consumers of each immutable revision, because every waiting task of a stack
+ * needs them.
+ */
 const usersInRevision = new WeakMap<Revision, UsersByVolume>();
 
-/** The services of the revision being deployed, by the volumes that they mount. A deployment writes its services one after the other, so some do not exist yet. */
+/**
+ * The services of the revision being deployed, by the volumes that they mount. A deployment writes
+ * its services one after the other, so some do not exist yet.
+ */
 export function deployingServicesByVolume(view: View, stack: Stack | undefined): UsersByVolume {
   const deployment = stack?.deployment;
   const revision =
@@ -73,8 +83,10 @@ export function deployingServicesByVolume(view: View, stack: Stack | undefined):
 
 function usersIn({ spec: { services } }: Revision): UsersByVolume {
   const users = new Map<string, readonly ServiceSpec[]>();
-  for (const { spec } of services)
-    for (const source of localSourcesOf(spec.task))
+  for (const { spec } of services) {
+    for (const source of localSourcesOf(spec.task)) {
       users.set(source, [...(users.get(source) ?? []), spec]);
+    }
+  }
   return users;
 }

@@ -27,8 +27,9 @@ export interface EndpointRequest {
 }
 
 /**
- * Allocates virtual IPs and published ports for a service, and reads its routes. Returns undefined if it needs none. Call it in the
- * transaction that writes the service, so that no other service gets the same ones.
+ * Allocates virtual IPs and published ports for a service, and reads its routes. Returns undefined
+ * if it needs none. Call it in the transaction that writes the service, so that no other service
+ * gets the same ones.
  * @throws ControlError `failed-precondition` if a network has no free address, or no port is free.
  */
 export function allocateEndpoint(
@@ -120,22 +121,27 @@ function freePort(view: View, port: PortConfig, chosen: ReadonlySet<string>): Po
 
 /**
  * The version of the PROXY protocol that the service's label asks for.
- * @throws ControlError `invalid-argument`; `failed-precondition` if a node would send connections without the header.
+ * @throws ControlError `invalid-argument`; `failed-precondition` if a node would send connections
+ *   without the header.
  */
 function proxyProtocolOf(view: View, { labels, endpoint }: ServiceSpec): 1 | 2 | undefined {
   const value = labels[PROXY_PROTOCOL_LABEL];
   if (value === undefined) return undefined;
-  if (value !== "1" && value !== "2")
+  if (value !== "1" && value !== "2") {
     throw invalid(`the label ${PROXY_PROTOCOL_LABEL} must be 1 or 2`);
+  }
   const ports = endpoint?.ports ?? [];
-  if (!ports.some(({ protocol, publishMode }) => protocol === "tcp" && publishMode === "ingress"))
+  if (!ports.some(({ protocol, publishMode }) => protocol === "tcp" && publishMode === "ingress")) {
     throw invalid(
       `the label ${PROXY_PROTOCOL_LABEL} needs a TCP port that is published in mode ingress: publish one, or remove the label`,
     );
-  for (const node of view.listBy("node", "mode", "overlay"))
-    if (node.description?.engine.relay === undefined)
+  }
+  for (const node of view.listBy("node", "mode", "overlay")) {
+    if (node.description?.engine.relay === undefined) {
       throw precondition(
         `node ${hostnameOf(node)} cannot send the PROXY protocol: update or remove the node, or remove the label ${PROXY_PROTOCOL_LABEL}`,
       );
+    }
+  }
   return value === "1" ? 1 : 2;
 }

@@ -16,8 +16,9 @@ import { ROUTES_MAX, ROUTES_PER_HOST_MAX } from "../limits.ts";
 export function routeSpecsOf({ labels, endpoint }: ServiceSpec): readonly RouteSpec[] {
   const { routes, problem } = readRouteLabels(labels);
   if (problem !== undefined) throw invalid(problem);
-  if (endpoint?.mode === "dnsrr" && routes.some(({ port }) => port !== undefined))
+  if (endpoint?.mode === "dnsrr" && routes.some(({ port }) => port !== undefined)) {
     throw invalid("a route needs the endpoint mode vip, as a port in mode ingress does");
+  }
   return routes;
 }
 
@@ -42,15 +43,19 @@ export function resolveRoutes(view: View, spec: ServiceSpec): readonly Route[] {
 /** A route, and the name of its service. */
 type Claim = readonly [route: Route | RouteSpec, service: string];
 
-/** Checks that the routes of these specs fit together. @throws ControlError `invalid-argument`, `already-exists` */
+/**
+ * Checks that the routes of these specs fit together.
+ * @throws ControlError `invalid-argument`, `already-exists`
+ */
 export function validateRoutesFit(specs: readonly ServiceSpec[]): void {
   const byHost = new Map<string, Claim[]>();
-  for (const spec of specs)
+  for (const spec of specs) {
     for (const route of routeSpecsOf(spec)) {
       const others = byHost.get(route.host) ?? [];
       refuseConflict(route, others);
       byHost.set(route.host, [...others, [route, spec.name]]);
     }
+  }
 }
 
 /** Whose routes {@link validateRoutesFree} checks. */
@@ -80,7 +85,8 @@ export function addedRoutes(view: View, routes: readonly Route[], id: string): r
 }
 
 /**
- * Checks new and changed routes against those of other services. Call it in the transaction that writes the service.
+ * Checks new and changed routes against those of other services. Call it in the transaction that
+ * writes the service.
  * @throws ControlError `already-exists`, `invalid-argument`, `failed-precondition`
  */
 export function validateRoutesFree(view: View, routes: readonly Route[], owner: RouteOwner): void {
@@ -95,28 +101,33 @@ export function validateRoutesFree(view: View, routes: readonly Route[], owner: 
     refuseConflict(route, claims);
   }
   const others = otherRoutedServices(view, "*", { serviceId: owner.serviceId });
-  if (others.reduce((sum, each) => sum + routesOf(each).length, routes.length) > ROUTES_MAX)
+  if (others.reduce((sum, each) => sum + routesOf(each).length, routes.length) > ROUTES_MAX) {
     throw precondition(`a swarm can have ${ROUTES_MAX} routes. Nothing was changed.`);
+  }
 }
 
 function refuseConflict(route: Route | RouteSpec, claims: readonly Claim[]): void {
   const { host, path, tls, certificate } = route;
-  if (claims.length >= ROUTES_PER_HOST_MAX)
+  if (claims.length >= ROUTES_PER_HOST_MAX) {
     throw invalid(
       `a host name can have ${ROUTES_PER_HOST_MAX} routes, and ${host} would have more`,
     );
+  }
   for (const [other, service] of claims) {
-    if (other.path === path)
+    if (other.path === path) {
       throw new ControlError(
         "already-exists",
         `service ${service} already has the route ${host}${path}: remove it there, or use another name or path`,
       );
+    }
     const its = `the route ${host}${other.path} of service ${service}`;
-    if (other.tls !== tls)
+    if (other.tls !== tls) {
       throw invalid(`all routes of a host name need the same tls, and ${its} has ${other.tls}`);
-    if ((other.certificate === undefined) !== (certificate === undefined))
+    }
+    if ((other.certificate === undefined) !== (certificate === undefined)) {
       throw invalid(
         `all routes of a host name need an own certificate, or none of them, and ${its} has ${other.certificate ? "one" : "none"}`,
       );
+    }
   }
 }

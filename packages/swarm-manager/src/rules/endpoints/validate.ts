@@ -5,7 +5,10 @@ import { ControlError, invalid } from "../../errors.ts";
 
 const PORT_MAX = 65_535;
 
-/** Checks an endpoint spec on its own. @throws ControlError `invalid-argument` with Docker's text. */
+/**
+ * Checks an endpoint spec on its own.
+ * @throws ControlError `invalid-argument` with Docker's text.
+ */
 export function validateEndpoint(endpoint: EndpointSpec | undefined): void {
   if (endpoint === undefined) return;
   const published = new Set<string>();
@@ -23,7 +26,8 @@ export function validateEndpoint(endpoint: EndpointSpec | undefined): void {
 }
 
 /**
- * Rejects SCTP ports, which the load balancers do not forward. Earlier releases accepted such a port, so a service may keep one that it has.
+ * Rejects SCTP ports, which the load balancers do not forward. Earlier releases accepted such a
+ * port, so a service may keep one that it has.
  * @throws ControlError `unimplemented`
  */
 export function validateProtocols(
@@ -54,17 +58,21 @@ function validatePort({ targetPort, publishedPort }: PortConfig): void {
 
 function validateAddress({ address, publishMode }: PortConfig): void {
   if (address === undefined) return;
-  if ((parseIpv4(address) ?? parseIpv6(address)) === undefined)
+  if ((parseIpv4(address) ?? parseIpv6(address)) === undefined) {
     throw invalid(`EndpointSpec: HostIP ${JSON.stringify(address)} is not an IP address`);
-  if (publishMode !== "host")
+  }
+  if (publishMode !== "host") {
     throw invalid(
       `EndpointSpec: a port in mode "ingress" opens on all addresses: use mode "host" to open it only on ${address}`,
     );
+  }
 }
 
 /**
- * Checks that no other service publishes the same ports. An ingress port conflicts with every other use; host ports
- * conflict only with ingress ports. Call it in the transaction that writes the service. @throws ControlError
+ * Checks that no other service publishes the same ports. An ingress port conflicts with every other
+ * use; host ports conflict only with ingress ports. Call it in the transaction that writes the
+ * service.
+ * @throws ControlError
  * `invalid-argument`
  */
 export function validatePortsFree(
@@ -74,8 +82,9 @@ export function validatePortsFree(
 ): void {
   for (const port of endpoint?.ports ?? []) {
     if (port.publishedPort === 0) continue;
-    for (const other of view.listBy("service", "port", portKey(port)))
+    for (const other of view.listBy("service", "port", portKey(port))) {
       if (other.id !== serviceId) refuseOverlap(port, other);
+    }
   }
 }
 

@@ -8,17 +8,26 @@ export function holdMsOf({ holdMs }: Route, { spec }: Service): number {
   return holdMs ?? Math.min(graceMs + ROUTE_HOLD_START_MS, ROUTE_HOLD_MS_MAX);
 }
 
-/** Whether the task should run now or soon. A failed task is wanted until the write that creates its replacement. */
+/**
+ * Whether the task should run now or soon. A failed task is wanted until the write that creates its
+ * replacement.
+ */
 export function isWanted({ desiredState }: Task): boolean {
   return desiredState === "running" || desiredState === "ready";
 }
 
-/** Whether the task should run, or was stopped for a volume move. The move of a volume stops a task in one write, and the planner creates its successor in a later one. */
+/**
+ * Whether the task should run, or was stopped for a volume move. The move of a volume stops a task
+ * in one write, and the planner creates its successor in a later one.
+ */
 export function isWantedOrMoving(task: Task): boolean {
   return isWanted(task) || (task.stopCause === "volume" && !hasEnded(task));
 }
 
-/** Whether the service will have a task. False if the service is scaled to 0, or if its restart policy has given up. */
+/**
+ * Whether the service will have a task. False if the service is scaled to 0, or if its restart
+ * policy has given up.
+ */
 export function expectsTask(view: View, { id }: Service): boolean {
   for (const task of view.tasksOfService(id)) if (isWantedOrMoving(task)) return true;
   return false;

@@ -5,11 +5,16 @@ import { ROUTE_SECRET_BYTES_MAX } from "../limits.ts";
 
 const HTPASSWD_LINE = /^[^:\s][^:]*:\$2[aby]\$(?:0[4-9]|1[0-4])\$[./A-Za-z\d]{53}$/;
 
-/** Caches parsed certificates. Many routes can share a certificate, and parsing takes up to a millisecond. */
+/**
+ * Caches parsed certificates. Many routes can share a certificate, and parsing takes up to a
+ * millisecond.
+ */
 const certificates = new WeakMap<Secret, X509Certificate | undefined>();
 const keysChecked = new WeakMap<X509Certificate, string>();
 
-/** The content of a route's secret. It exists, because it cannot be removed while a route uses it. */
+/**
+ * The content of a route's secret. It exists, because it cannot be removed while a route uses it.
+ */
 export function textOf(view: View, { id }: RouteSecret): string {
   // This drops a byte order mark, which some editors write.
   return new TextDecoder().decode(Buffer.from(view.get("secret", id)?.spec.data ?? "", "base64"));
@@ -19,17 +24,19 @@ export function textOf(view: View, { id }: RouteSecret): string {
 export function ownCertificate(view: View, reference: RouteSecret): X509Certificate | undefined {
   const secret = view.get("secret", reference.id);
   if (secret === undefined) return undefined;
-  if (!certificates.has(secret))
+  if (!certificates.has(secret)) {
     certificates.set(
       secret,
       attempt(() => new X509Certificate(textOf(view, reference))),
     );
+  }
   return certificates.get(secret);
 }
 
 /**
- * Refuses secrets with which a route cannot work, so that they never replace good ones. An expired certificate is
- * accepted: otherwise a rollback could fail. @throws ControlError `invalid-argument`
+ * Refuses secrets with which a route cannot work, so that they never replace good ones. An expired
+ * certificate is accepted: otherwise a rollback could fail.
+ * @throws ControlError `invalid-argument`
  */
 export function validateRouteSecrets(view: View, route: Route): void {
   const { host, path, password, certificate, key } = route;
@@ -39,12 +46,14 @@ export function validateRouteSecrets(view: View, route: Route): void {
   for (const secret of [password, certificate, key]) {
     const { data = "", templating } = view.get("secret", secret?.id ?? "")?.spec ?? {};
     if (secret && templating !== undefined) refuse(secret, "it is a template");
-    if (secret && Buffer.byteLength(data, "base64") > ROUTE_SECRET_BYTES_MAX)
+    if (secret && Buffer.byteLength(data, "base64") > ROUTE_SECRET_BYTES_MAX) {
       refuse(secret, `it has more than ${ROUTE_SECRET_BYTES_MAX} bytes`);
+    }
   }
   const mistake = password && passwordFileError(textOf(view, password));
-  if (password && mistake !== undefined)
+  if (password && mistake !== undefined) {
     refuse(password, `${mistake}. Write each line with \`htpasswd -nB NAME\``);
+  }
   if (certificate === undefined || key === undefined) return;
 
   const leaf =
@@ -57,8 +66,9 @@ export function validateRouteSecrets(view: View, route: Route): void {
   const privateKey =
     attempt(() => createPrivateKey({ key: textOf(view, key), passphrase: "" })) ??
     refuse(key, "it is no private key in PEM, or has a passphrase");
-  if (!leaf.checkPrivateKey(privateKey))
+  if (!leaf.checkPrivateKey(privateKey)) {
     refuse(key, `it is not the key of the certificate in secret ${certificate.name}`);
+  }
   keysChecked.set(leaf, key.id);
 }
 

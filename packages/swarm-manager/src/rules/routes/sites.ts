@@ -11,7 +11,10 @@ export interface OwnedRoute {
   readonly service: Service;
 }
 
-/** Caches routes by host name. A service can have hundreds of routes, and each host name reads its own. */
+/**
+ * Caches routes by host name. A service can have hundreds of routes, and each host name reads its
+ * own.
+ */
 const grouped = new WeakMap<readonly Route[], ReadonlyMap<string, readonly Route[]>>();
 
 function byHost(routes: readonly Route[]): ReadonlyMap<string, readonly Route[]> {
@@ -34,21 +37,26 @@ export function routedHosts(view: View): ReadonlySet<string> {
 }
 
 /**
- * The routes of a host name that are in effect. While a deployment moves a route, two services have it. The older one
- * keeps it, so a renamed service gets requests only when it is ready.
+ * The routes of a host name that are in effect. While a deployment moves a route, two services have
+ * it. The older one keeps it, so a renamed service gets requests only when it is ready.
  */
 export function routesOfHost(view: View, host: string): readonly OwnedRoute[] {
   const services = [...view.listBy("service", "host", host)].sort(
     (a, b) => a.createdAtMs - b.createdAtMs || (a.id < b.id ? -1 : 1),
   );
   const byPath = new Map<string, OwnedRoute>();
-  for (const service of services)
-    for (const route of byHost(routesOf(service)).get(host) ?? [])
+  for (const service of services) {
+    for (const route of byHost(routesOf(service)).get(host) ?? []) {
       if (!byPath.has(route.path)) byPath.set(route.path, { route, service });
+    }
+  }
   return [...byPath.values()];
 }
 
-/** The route whose own certificate the host name uses: the newest secret, so that any of its services can renew it. */
+/**
+ * The route whose own certificate the host name uses: the newest secret, so that any of its
+ * services can renew it.
+ */
 function certifiedRoute(view: View, held: readonly OwnedRoute[]): Route | undefined {
   const ageOf = ({ certificate }: Route): number =>
     view.get("secret", certificate?.id ?? "")?.createdAtMs ?? 0;
@@ -74,7 +82,10 @@ export function ownCertificateOf(view: View, host: string): OwnCertificate | und
   return { secretName: secret.name, notBeforeMs, notAfterMs };
 }
 
-/** What nodes get for a host name. Deeply frozen, so that it is encoded once. Undefined if the name has no route. */
+/**
+ * What nodes get for a host name. Deeply frozen, so that it is encoded once. Undefined if the name
+ * has no route.
+ */
 export function describeSite(view: View, host: string): Site | undefined {
   const held = routesOfHost(view, host);
   if (held.length === 0) return undefined;
@@ -128,8 +139,9 @@ export function hostsOfChange(view: View, change: Change): Iterable<string> {
     return deepEqual(proxies, object.spec.trustedProxies) ? [] : routedHosts(view);
   }
   if (object.kind === "task") {
-    if ((before?.kind === "task" && isWantedOrMoving(before)) === isWantedOrMoving(object))
+    if ((before?.kind === "task" && isWantedOrMoving(before)) === isWantedOrMoving(object)) {
       return [];
+    }
     return byHost(routesOf(view.get("service", object.serviceId) ?? {})).keys();
   }
   if (object.kind !== "service") return [];

@@ -10,7 +10,10 @@ import {
 } from "../endpoints/routes.ts";
 import { validateRouteSecrets } from "./secrets.ts";
 
-/** Checks what a spec changes for routes. Call it in the transaction that writes the service. @throws ControlError */
+/**
+ * Checks what a spec changes for routes. Call it in the transaction that writes the service.
+ * @throws ControlError
+ */
 export function validateRoutes(view: View, spec: ServiceSpec, owner: RouteOwner): void {
   const routes = resolveRoutes(view, spec);
   validateRoutesFree(view, routes, owner);
@@ -18,7 +21,10 @@ export function validateRoutes(view: View, spec: ServiceSpec, owner: RouteOwner)
   validateRoutePortsKept(view, spec, owner);
 }
 
-/** Rejects published ports that routes need. Published ports take priority over routes, so publishing port 80 or 443 would break the routes of all other services. */
+/**
+ * Rejects published ports that routes need. Published ports take priority over routes, so
+ * publishing port 80 or 443 would break the routes of all other services.
+ */
 function validateRoutePortsKept(view: View, spec: ServiceSpec, owner: RouteOwner): void {
   const before = publishedBy(view.get("service", owner.serviceId)?.spec);
   const added = publishedBy(spec).filter((port) => !before.includes(port));
@@ -27,10 +33,11 @@ function validateRoutePortsKept(view: View, spec: ServiceSpec, owner: RouteOwner
   for (const node of view.list("node")) {
     const ports = routePortsOf(node);
     const port = added.find((each) => each === ports?.http || each === ports?.https);
-    if (port !== undefined)
+    if (port !== undefined) {
       throw precondition(
         `port ${port} serves routes, such as those of service ${routed.spec.name}: give this service a route, publish another port, or remove all routes first`,
       );
+    }
   }
 }
 

@@ -15,8 +15,9 @@ export function newJobFields({ nowMs }: Transaction, service: ServiceSpec): JobF
 }
 
 /**
- * The run and the schedule of a job that gets the spec `service`. Without a schedule, new tasks mean a new run. With one,
- * no run starts or ends. A job that loses its schedule runs now, as any other new job.
+ * The run and the schedule of a job that gets the spec `service`. Without a schedule, new tasks
+ * mean a new run. With one, no run starts or ends. A job that loses its schedule runs now, as any
+ * other new job.
  */
 export function changedJobFields(
   tx: Transaction,

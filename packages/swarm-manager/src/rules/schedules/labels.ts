@@ -19,31 +19,37 @@ export function isScheduled({ labels }: Annotations): boolean {
 }
 
 /**
- * The schedule in the labels of a service. It does not check the fields of the cron text, or that the zone exists.
+ * The schedule in the labels of a service. It does not check the fields of the cron text, or that
+ * the zone exists.
  * @throws ControlError `invalid-argument`
  */
 export function parseSchedule({ labels, mode, task }: ServiceSpec): ScheduleSpec | undefined {
   const cron = labels[SCHEDULE_LABEL]?.trim().replace(/\s+/g, " ");
   for (const name of Object.keys(labels)) {
     if (!name.startsWith(`${SCHEDULE_LABEL}.`)) continue;
-    if (!SETTINGS.some((setting) => name === labelOf(setting)))
+    if (!SETTINGS.some((setting) => name === labelOf(setting))) {
       throw invalid(`the label ${name} is unknown. A schedule has: ${SETTINGS.join(", ")}`);
-    if (cron === undefined)
+    }
+    if (cron === undefined) {
       throw invalid(`the label ${name} needs the label ${SCHEDULE_LABEL}, with a cron text`);
+    }
   }
   if (cron === undefined) return undefined;
-  if (!mode.type.endsWith("-job"))
+  if (!mode.type.endsWith("-job")) {
     throw invalid(
       `the label ${SCHEDULE_LABEL} needs a job: create the service with the mode replicated-job or global-job`,
     );
-  if (cron.length > SCHEDULE_TEXT_MAX || !/^(?:@\w+|[^ :]+(?: [^ :]+){4})$/.test(cron))
+  }
+  if (cron.length > SCHEDULE_TEXT_MAX || !/^(?:@\w+|[^ :]+(?: [^ :]+){4})$/.test(cron)) {
     throw invalid(
       `the label ${SCHEDULE_LABEL} needs five fields (minute, hour, day, month, weekday), such as "0 3 * * *", or a name such as @daily`,
     );
+  }
   const timeZone = labels[labelOf("timezone")] ?? "UTC";
   // Only some releases of Node accept an offset, and all managers must agree.
-  if (timeZone.length > SCHEDULE_TEXT_MAX || !/^[a-z][\w/+-]*$/i.test(timeZone))
+  if (timeZone.length > SCHEDULE_TEXT_MAX || !/^[a-z][\w/+-]*$/i.test(timeZone)) {
     throw invalid(`the label ${labelOf("timezone")} needs a name such as Europe/Berlin`);
+  }
   return {
     cron,
     timeZone,
@@ -54,7 +60,10 @@ export function parseSchedule({ labels, mode, task }: ServiceSpec): ScheduleSpec
   };
 }
 
-/** Whether the labels, which must be valid, forbid a replacement for a task that has to leave its node. */
+/**
+ * Whether the labels, which must be valid, forbid a replacement for a task that has to leave its
+ * node.
+ */
 export function failsOnLoss(labels: Labels, restart: RestartPolicy): boolean {
   return (labels[labelOf("on-lost")] ?? defaultOnLost(restart)) === "fail";
 }

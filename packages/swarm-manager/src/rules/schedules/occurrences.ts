@@ -1,12 +1,14 @@
-// Finds the occurrence of a schedule that is due. A clock may be wrong or jump, so the schedule remembers the occurrences that it has handled.
+// Finds the occurrence of a schedule that is due. A clock may be wrong or jump, so the schedule
+// remembers the occurrences that it has handled.
 import type { Schedule, ScheduleSpec, ServiceSpec, TimeSpan } from "@waggle/swarm-state";
 import { HANDLED_SPANS_MAX } from "@waggle/swarm-state/internal";
 import { ControlError, invalid } from "../../errors.ts";
 import { parseSchedule } from "./labels.ts";
 
 /**
- * Returns the first time after `afterMs` that matches the cron text in its zone, or `undefined` if there is none. Times are
- * Unix milliseconds, at whole minutes. Throws an error for users if the text or the zone is invalid.
+ * Returns the first time after `afterMs` that matches the cron text in its zone, or `undefined` if
+ * there is none. Times are Unix milliseconds, at whole minutes. Throws an error for users if the
+ * text or the zone is invalid.
  */
 export type NextTime = (
   schedule: Pick<ScheduleSpec, "cron" | "timeZone">,
@@ -23,12 +25,16 @@ export interface ScheduleAdvance extends Pick<Schedule, "next" | "handled"> {
 
 const MINUTE_MS = 60_000;
 
-/** Checks what {@link parseSchedule} cannot check. @throws ControlError `invalid-argument`, `unimplemented` */
+/**
+ * Checks what {@link parseSchedule} cannot check.
+ * @throws ControlError `invalid-argument`, `unimplemented`
+ */
 export function validateTimes(service: ServiceSpec, nextTime: NextTime | undefined): void {
   const spec = parseSchedule(service);
   if (spec === undefined) return;
-  if (nextTime === undefined)
+  if (nextTime === undefined) {
     throw new ControlError("unimplemented", "this manager does not support schedules");
+  }
   try {
     timeAfter(nextTime, spec, 0);
   } catch (error) {
@@ -36,13 +42,17 @@ export function validateTimes(service: ServiceSpec, nextTime: NextTime | undefin
   }
 }
 
-/** Whether `next` does not fit the clock: its time has come, the clock was set back, or it is not computed yet. */
+/**
+ * Whether `next` does not fit the clock: its time has come, the clock was set back, or it is not
+ * computed yet.
+ */
 export function needsAdvance({ next }: Schedule, nowMs: number): boolean {
   return next === undefined || next.atMs <= nowMs || nowMs < next.afterMs;
 }
 
 /**
- * Moves a schedule that {@link needsAdvance} to `nowMs`. Of the times that have passed, only the latest can be due.
+ * Moves a schedule that {@link needsAdvance} to `nowMs`. Of the times that have passed, only the
+ * latest can be due.
  * @throws the errors of `nextTime`.
  */
 export function advanceSchedule(
@@ -52,13 +62,15 @@ export function advanceSchedule(
 ): ScheduleAdvance {
   const { spec, next, handled } = schedule;
   const after = (ms: number): number => timeAfter(nextTime, spec, ms);
-  if (next === undefined || nowMs < next.atMs)
+  if (next === undefined || nowMs < next.atMs) {
     return { handled, next: firstOpen(after, handled, nowMs) };
+  }
   const latestMs = latestUntil(after, next.atMs, nowMs);
   const following = firstOpen(after, handled, latestMs);
   const isOpen = spanOf(handled, latestMs) === undefined;
-  if (isOpen && nowMs - latestMs > spec.deadlineMs)
+  if (isOpen && nowMs - latestMs > spec.deadlineMs) {
     return { handled, next: following, missed: { fromMs: next.atMs, toMs: latestMs } };
+  }
   const isFirst = latestMs === next.atMs;
   return {
     next: following,
@@ -81,12 +93,16 @@ function timeAfter(nextTime: NextTime, spec: ScheduleSpec, afterMs: number): num
 
 function firstOpen(after: After, handled: readonly TimeSpan[], afterMs: number): Schedule["next"] {
   let atMs = after(afterMs);
-  for (let span = spanOf(handled, atMs); span !== undefined; span = spanOf(handled, atMs))
+  for (let span = spanOf(handled, atMs); span !== undefined; span = spanOf(handled, atMs)) {
     atMs = after(span.toMs);
+  }
   return { afterMs, atMs };
 }
 
-/** The latest occurrence between `firstMs`, itself an occurrence, and `untilMs`. It bisects, since a year can have half a million. */
+/**
+ * The latest occurrence between `firstMs`, itself an occurrence, and `untilMs`. It bisects, since a
+ * year can have half a million.
+ */
 function latestUntil(after: After, firstMs: number, untilMs: number): number {
   let latestMs = firstMs;
   let highMs = untilMs;

@@ -43,7 +43,10 @@ export function nextRun(job: ScheduledJob, at: LeaderTime, scheduledAtMs?: numbe
   return { iteration, state: "running", scheduledAtMs, startedAtMs: at.systemMs, message: "" };
 }
 
-/** Starts a run, which replaces the one under way. The orchestrator then stops and creates the tasks. */
+/**
+ * Starts a run, which replaces the one under way. The orchestrator then stops and creates the
+ * tasks.
+ */
 export function startRun(job: ScheduledJob, at: LeaderTime, scheduledAtMs?: number): ScheduledJob {
   const run = nextRun(job, at, scheduledAtMs);
   const { iteration } = run;

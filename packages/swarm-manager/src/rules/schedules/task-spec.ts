@@ -7,7 +7,10 @@ const TIME_VARIABLE = "WAGGLE_SCHEDULED_TIME";
 /** The tasks of a run share one object, so that the store checks and logs it once. */
 const specs = new WeakMap<Service, TaskSpec>();
 
-/** The spec for a new task of the service. In a run of a scheduled job, it has the run's time and a limit of restarts. */
+/**
+ * The spec for a new task of the service. In a run of a scheduled job, it has the run's time and a
+ * limit of restarts.
+ */
 export function taskSpecOf(service: Service): TaskSpec {
   const { task } = service.spec;
   const run = openRunOf(service);

@@ -20,8 +20,9 @@ async function setup() {
   const able = { description: { ...rest, engine: { ...engine, executors: ["docker"] } } };
   await create(store, node("n1", able), node("n2", able));
   const { id: web } = await api.createService({ spec: serviceSpec("web") });
-  for (let slot = 1; slot <= 4; slot++)
+  for (let slot = 1; slot <= 4; slot++) {
     await create(store, { ...task(`t${slot}`, "n1", "running"), serviceId: web, slot });
+  }
   const marked = (): string[] =>
     [...store.view().list("task")]
       .filter((found: Task) => found.mustMove === true)

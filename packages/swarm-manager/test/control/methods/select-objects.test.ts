@@ -25,13 +25,14 @@ test("a selection returns what filtering the whole list returns", async () => {
   await fc.assert(
     fc.asyncProperty(writes, fc.array(selection), async (written, selections) => {
       const { store, api } = openControl();
-      for (const [at, { id, ...fields }] of written.entries())
+      for (const [at, { id, ...fields }] of written.entries()) {
         await store.update((tx) => {
           const spec = { name: `${fields.name}${at}`, labels: { ...fields.labels }, data: "" };
           const before = tx.get("config", id);
           if (before === undefined) tx.create<Config>({ kind: "config", id, spec });
           else tx.update({ ...before, spec });
         });
+      }
       const all = await api.listConfigs();
       for (const wanted of selections) {
         const expected = all.filter(({ id, spec }) => {
@@ -74,8 +75,9 @@ async function expectList(
   limit: number,
 ): Promise<void> {
   expect((await list({})).sort()).toEqual(expected);
-  for (let at = 0; at <= expected.length; at += limit)
+  for (let at = 0; at <= expected.length; at += limit) {
     expect(await list({ limit, after: expected[at - 1] })).toEqual(expected.slice(at, at + limit));
+  }
 }
 
 test("tasks are selected and divided into pages as in a plain list", async () => {
@@ -106,15 +108,16 @@ test("tasks are selected and divided into pages as in a plain list", async () =>
     fc.array(fc.tuple(filters, fc.integer({ min: 1, max: 4 })), { minLength: 10 }),
     async (written, requests) => {
       const { store, api } = openControl();
-      for (const { id, desiredState, ...fields } of written)
+      for (const { id, desiredState, ...fields } of written) {
         await store.update((tx) => {
           const before = tx.get("task", id);
           if (desiredState === undefined) {
             if (before !== undefined) tx.delete("task", id);
-          } else if (before !== undefined)
+          } else if (before !== undefined) {
             tx.update({ ...before, desiredState, service: fields.service });
-          else tx.create<Task>({ ...task("t", "n"), ...fields, id, slot: 1, desiredState });
+          } else tx.create<Task>({ ...task("t", "n"), ...fields, id, slot: 1, desiredState });
         });
+      }
       for (const [{ serviceIds, nodeIds, ...wanted }, limit] of requests) {
         const expected = [...store.view().list("task")].filter(
           (each) =>
@@ -156,7 +159,7 @@ test("nodes are selected and divided into pages as in a plain list", async () =>
     async (written, requests) => {
       const { store, api } = openControl();
       const sample = makeNode("n").description!;
-      for (const { id, hostname, own, engine, ...fields } of written)
+      for (const { id, hostname, own, engine, ...fields } of written) {
         await store.update((tx) => {
           const spec = { ...node("n").spec, ...fields, labels: { ...own } };
           const description = {
@@ -168,6 +171,7 @@ test("nodes are selected and divided into pages as in a plain list", async () =>
           if (before !== undefined) tx.update({ ...before, spec, description });
           else tx.create<Node>({ ...node("n"), id, spec, description });
         });
+      }
       for (const [wanted, limit] of requests) {
         const expected = [...store.view().list("node")].filter(
           ({ id, spec, description }) =>

@@ -65,8 +65,9 @@ test("a long list yields to other work, and still shows one state", async () => 
     return () => undefined;
   };
   ({ store, api } = openControl({ clock: { now: () => 1, setTimer } }));
-  for (let at = 0; at < ids.length; at += 500)
+  for (let at = 0; at < ids.length; at += 500) {
     await create(store, ...ids.slice(at, at + 500).map((id) => task(id, "n1")));
+  }
   expect(await listed()).toEqual(ids.map(idOf));
   expect(store.view().count("task")).toBe(ids.length - 1);
 });
@@ -79,8 +80,9 @@ test("long lists leave forks for explanations, and are also read if no fork is f
   };
   ({ store, api } = openControl({ clock: { now: () => 1, setTimer } }));
   await create(store, node("n2"));
-  for (let at = 0; at < ids.length; at += 500)
+  for (let at = 0; at < ids.length; at += 500) {
     await create(store, ...ids.slice(at, at + 500).map((id) => task(id, "n1")));
+  }
   const lists = Array.from({ length: FORKS_MAX }, () => api.listTasks());
   // The lists have begun by then, and wait for their next time slice.
   await new Promise((resolve) => setImmediate(resolve));

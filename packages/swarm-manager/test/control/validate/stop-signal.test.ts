@@ -15,8 +15,9 @@ test("a service may have any stop signal that a node can send", async () => {
     "",
     ...Object.keys(constants.signals),
     ...others.split(" "),
-  ].entries())
+  ].entries()) {
     await expect(api.createService({ spec: withSignal(signal, `s${at}`) })).resolves.toBeDefined();
+  }
 });
 
 test.each("TERMM SIG SIGSIGTERM SIG15 0 -9 65 1e1 RTMIN-1 RTMAX+1 RTMIN+31 RTMAX-31".split(" "))(

@@ -114,8 +114,9 @@ describe("what is posted", () => {
     expect(
       lines.find((line) => line.startsWith("Services that are down: "))?.split(", "),
     ).toHaveLength(40);
-    for (const name of names)
+    for (const name of names) {
       expect(lines).toContain(`swarm-node volume failover ${name}_data  # copy: 3 min old`);
+    }
   });
 
   it("adds the problems that follow some seconds later to the same message", async () => {

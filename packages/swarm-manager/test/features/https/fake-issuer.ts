@@ -48,8 +48,9 @@ export function unknownOrder(): Error {
 }
 
 /**
- * An authority with the limits of Let's Encrypt, and the DNS and the web around it. `clock` has the true time. As there,
- * validations and finalizations take time, open orders and valid authorizations are used again, and an expired order is unknown.
+ * An authority with the limits of Let's Encrypt, and the DNS and the web around it. `clock` has the
+ * true time. As there, validations and finalizations take time, open orders and valid
+ * authorizations are used again, and an expired order is unknown.
  */
 export class FakeIssuer implements IssuerPort {
   /** Names that are missing here point to the node. */
@@ -111,8 +112,9 @@ export class FakeIssuer implements IssuerPort {
 
   connect({ directoryUrl, key }: AcmeAccess, signal: AbortSignal): AcmePort {
     const requireAccount = (): void => {
-      if (this.deactivated.has(key))
+      if (this.deactivated.has(key)) {
         throw acmeError("refused", "Account is not valid", { type: "unauthorized", status: 403 });
+      }
     };
     const call = async <T>(name: string, act: () => T): Promise<Awaited<T>> => {
       this.calls++;
@@ -171,8 +173,9 @@ export class FakeIssuer implements IssuerPort {
     const atMs = this.#clock.now();
     if (atMs - order.atMs > ORDER_LIFETIME_MS) throw unknownOrder();
     if (order.status === "pending") this.#validate(order, isOverdue === true);
-    if (order.status === "invalid")
+    if (order.status === "invalid") {
       throw acmeError("order-failed", "wrong answer", { type: "unauthorized" });
+    }
     if (order.status === "ready") {
       const own = this.issued.filter((each) => each.host === host);
       this.#limit(`certificates of ${host}`, own, 7 * DAY, 5);

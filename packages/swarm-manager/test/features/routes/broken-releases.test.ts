@@ -18,8 +18,9 @@ test("a wrong check that is added alone is tried, and rolled back", async () => 
     message: "failing /typo",
   } as const;
   run.swarm.behaviour = (task) => {
-    if (routeChecksOf(task.service).length === 0 || task.desiredState !== "running")
+    if (routeChecksOf(task.service).length === 0 || task.desiredState !== "running") {
       return behaviour(task);
+    }
     return task.status.message === failing.message ? undefined : failing;
   };
   await run.deploy(web());

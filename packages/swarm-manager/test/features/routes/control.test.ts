@@ -130,8 +130,9 @@ test("an own certificate must fit its key and name", { tags: ["openssl"] }, asyn
     [{ host: "example.com" }, "is for *.example.com, not for example.com"],
     [{ host: "*.a.example.com" }, "not for *.a.example.com"],
     [{ host: "*.org", certificate: "other.crt" }, "is for other.org, not for *.org"],
-  ] as const)
+  ] as const) {
     await expect(swarm.deploy(routed("web", { ...keys, ...change }))).rejects.toThrow(problem);
+  }
   await swarm.deploy(routed("web", keys));
   await swarm.deploy(routed("all", { ...keys, host: "*.Example.com" }));
   await expect(swarm.deploy(routed("api", { path: "/api" }))).rejects.toThrow(

@@ -97,8 +97,9 @@ test("a route goes on holding requests between the two writes of a volume's move
   const serviceId = await swarm.deploy(routed("web", {}));
   let hold;
   await swarm.store.update((tx) => {
-    for (const task of [...tx.tasksOfService(serviceId)])
+    for (const task of [...tx.tasksOfService(serviceId)]) {
       tx.update({ ...task, desiredState: "shutdown", stopCause: "volume" });
+    }
     hold = describeSite(tx, HOST)?.routes[0]?.holdMs;
   });
   expect(hold).toBe(30_000);

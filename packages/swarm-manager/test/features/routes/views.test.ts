@@ -7,8 +7,9 @@ import { createPair, routed, serving, startServing, trust } from "./support.ts";
 
 test("the list has the nodes' ports, the ready tasks and why a name has no certificate", async () => {
   const swarm = await startServing();
-  for (const name of ["a", "b"])
+  for (const name of ["a", "b"]) {
     await swarm.connect(name, serving({ routePorts: { http: 80, https: 8443 } }));
+  }
   await swarm.deploy(routed("web", { path: "/api" }, { host: "a.test", tls: "false" }));
   const problem = expect.stringContaining("No ACME authority is set") as string;
   expect(await swarm.api.listRoutes()).toMatchObject([
@@ -33,8 +34,9 @@ test("explain names the nodes that do not serve a route", async () => {
   expect(text).toContain("The port for HTTP routes is not open on 1 node (b).\n- b: in use");
   expect(await isClosed()).toBe(true);
 
-  for (const name of ["a", "b", "old"])
+  for (const name of ["a", "b", "old"]) {
     await swarm.updateNode(name, { labels: { [SERVE_ROUTES_LABEL]: "false" } });
+  }
   expect((await swarm.api.listRoutes())[0]?.problems).toEqual(["No node serves routes."]);
 });
 

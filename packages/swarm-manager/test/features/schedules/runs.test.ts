@@ -62,8 +62,9 @@ describe("a scheduled job", () => {
     const run = await StagedJob.start(job(), "fail");
     const created = vi.fn();
     run.swarm.store.subscribe(({ changes }) => {
-      for (const { type, object } of changes)
+      for (const { type, object } of changes) {
         if (type === "create" && object.kind === "task") created(object.jobIteration);
+      }
     });
     await run.until(17);
     await run.swarm.pass(20_000);
@@ -227,8 +228,9 @@ test("1,000 jobs cost no transaction and no computed time between their times, a
   const run = new StagedJob(await StagedSwarm.start([]));
   const { api, clock, store } = run.swarm;
   const labels = { "waggle.schedule": "*/60 * * * *" };
-  for (let at = 0; at < 1_000; at++)
+  for (let at = 0; at < 1_000; at++) {
     await api.createService({ spec: job({}, { name: `job-${at}`, labels }) });
+  }
   await clock.advance(1_000);
   const [update, nextTime] = [vi.spyOn(store, "update"), vi.spyOn(run, "nextTime")];
   run.changeLeader();

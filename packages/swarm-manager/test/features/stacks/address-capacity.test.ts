@@ -5,8 +5,9 @@ import { network, replicas, service, stack, StagedStack } from "./staged-stack.t
 
 async function start(): Promise<StagedStack> {
   const run = await StagedStack.start();
-  for (const name of ["a", "b", "c"])
+  for (const name of ["a", "b", "c"]) {
     await run.swarm.connect(name, { engine: { ...description().engine, networks: ["overlay"] } });
+  }
   return run;
 }
 
@@ -60,8 +61,9 @@ test("the advice to replace a network with a fixed subnet asks for another subne
   for (const spec of [
     web(20, "back", { addressing }),
     web(1, "back", { addressing, internal: true }),
-  ])
+  ]) {
     expect(await refused(run.plan(spec))).toContain("a subnet that does not overlap");
+  }
   const next = web(20, "large", { addressing: { subnet: "10.8.0.0/24" }, internal: true });
   expect(await run.plan(next)).toContain("remove network back");
 });

@@ -24,8 +24,9 @@ function delay(run: StagedStack, name: string, ms: number, status: Partial<TaskS
   const { behaviour, clock } = run.swarm;
   const [fromMs, untilMs] = [clock.now(), clock.now() + ms];
   run.swarm.behaviour = (task: Task) => {
-    if (task.service.name !== name || task.createdAtMs < fromMs || clock.now() >= untilMs)
+    if (task.service.name !== name || task.createdAtMs < fromMs || clock.now() >= untilMs) {
       return behaviour(task);
+    }
     const isNews = task.desiredState === "running" && task.status.message !== status.message;
     return isNews ? status : undefined;
   };
@@ -167,8 +168,9 @@ describe("a service without `restart` that exits with 0", () => {
   test("runs once for each version", async () => {
     const run = await start();
     const update = { ...DEFAULT_UPDATE_CONFIG, failureAction: "rollback" } as const;
-    for (const version of ["once-1", "once-1", "once-2"])
+    for (const version of ["once-1", "once-1", "once-2"]) {
       await run.deploy(seed(version, { update }));
+    }
     await run.pass(60_000);
     expect(await run.finish()).toEqual(["1 deployed", "2 deployed"]);
     expect(run.created).toEqual(["seed:once-1", "seed:once-2"]);

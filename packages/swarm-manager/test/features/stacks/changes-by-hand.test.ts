@@ -37,8 +37,9 @@ describe("objects that others have made", () => {
   test("are deleted only after a takeover has happened, with its first revision", async () => {
     const run = await StagedStack.start();
     const { api, store } = run.swarm;
-    for (const name of ["key", "spare"])
+    for (const name of ["key", "spare"]) {
       await api.createSecret({ spec: { ...file(name, "one"), labels } });
+    }
     await run.swarm.deploy({ ...service("web").spec, labels });
     const before = [...store.view().list("secret")];
     const update = store.update.bind(store);
@@ -56,8 +57,9 @@ describe("objects that others have made", () => {
     await run.pass(2 * UNUSED_FILE_AGE_MS);
     expect([...store.view().list("secret")]).toEqual(before);
 
-    for (let at = 0; at <= DEPLOYMENTS_KEPT; at++)
+    for (let at = 0; at <= DEPLOYMENTS_KEPT; at++) {
       await run.deploy(stack([service("web", `${at}`)]));
+    }
     await run.pass(2 * UNUSED_FILE_AGE_MS);
     expect(run.names("secret")).toEqual([]);
   });

@@ -15,7 +15,10 @@ const slots = (version: string) => [
 ];
 const SOON = { timeoutMs: 40_000 };
 
-/** `least` is the lowest number of members that served after the first deployment. A member needs 3 s to rejoin. */
+/**
+ * `least` is the lowest number of members that served after the first deployment. A member needs
+ * 3 s to rejoin.
+ */
 async function deployed(services: ReturnType<typeof three>) {
   const data = await StagedData.start();
   const { staged } = data;
@@ -320,8 +323,9 @@ test("the restore of a swarm imports a member only if no other one has kept its 
   const backupMs = swarm.clock.now();
   const change = (name: string, fields: object) =>
     swarm.store.update((tx) => tx.update({ ...volumeNamed(tx, name)!, ...fields }));
-  for (const name of ["data1", "data2"])
+  for (const name of ["data1", "data2"]) {
     await change(name, { partialImportId: awaitingBackup(backupMs) });
+  }
   const request = { name: "data1", nodeId: idOf("a"), uploadId: idOf("upload") };
   await expect(swarm.api.moveVolume(request)).rejects.toThrow("and kv3 would not go back");
   await change("data3", { sinceMs: backupMs + 1 });

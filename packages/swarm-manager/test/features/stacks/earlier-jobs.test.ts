@@ -169,8 +169,9 @@ describe("a job that has not begun", () => {
   test("and has a schedule starts with the restored spec", async () => {
     const run = await StagedStack.start();
     const labels = { "waggle.schedule": "*/60 * * * *" };
-    for (const version of ["1", "long"])
+    for (const version of ["1", "long"]) {
       await run.deploy(stack([job("backup", version, { ...onB, labels })]));
+    }
     await run.swarm.updateNode("b", { availability: "pause" });
     await run.swarm.api.runJob({ id: run.service("backup")!.id, replace: false });
     await run.pass(1_000);

@@ -85,8 +85,9 @@ describe("a failure", () => {
     const run = await StagedStack.start();
     await run.deploy(stack([service("web")]));
     await run.deploy(stack([service("web"), job("seed", "crash")]));
-    for (let count = 0; count < DEPLOYMENTS_KEPT; count++)
+    for (let count = 0; count < DEPLOYMENTS_KEPT; count++) {
       await run.deploy(stack([service("web", `v${count}`)]));
+    }
     expect(run.swarm.tasks("seed")).toHaveLength(1);
     await run.swarm.api.removeStack({ name: "shop" });
     await run.pass(1_000);

@@ -13,8 +13,9 @@ beforeEach(async () => {
   const { swarm } = data.staged;
   const { behaviour } = swarm;
   swarm.behaviour = (task) => {
-    for (const path of newPathsOf(swarm.store.view(), task) ?? [])
+    for (const path of newPathsOf(swarm.store.view(), task) ?? []) {
       data.placesOf(data.nameOf(task.nodeId)).set(path, { bytes: 0 });
+    }
     return behaviour(task);
   };
 });

@@ -69,8 +69,9 @@ export class StagedData {
       const { image, mounts = [] } = task.spec.container;
       const lacks = ({ type, source }: Mount) =>
         type === "bind" && !this.placesOf(this.nameOf(task.nodeId)).has(source);
-      if (mounts.some(lacks))
+      if (mounts.some(lacks)) {
         return { state: "rejected", error: "bind source path does not exist" };
+      }
       const status = behaviour(task);
       if (!image.startsWith("redis") || mounts.length > 0) return status;
       const name = task.keptVolumes

@@ -102,9 +102,11 @@ export class StagedStack {
     this.swarm = swarm;
     swarm.behaviour = (task) => this.#behave(task);
     swarm.store.subscribe(({ changes }) => {
-      for (const { type, object } of changes)
-        if (type === "create" && object.kind === "task")
+      for (const { type, object } of changes) {
+        if (type === "create" && object.kind === "task") {
           this.created.push(`${object.service.name}:${versionOf(object.spec)}`);
+        }
+      }
     });
     this.changeLeader();
   }
@@ -143,8 +145,9 @@ export class StagedStack {
   }
 
   async finish(): Promise<string[]> {
-    for (let round = 0; round < 100 && this.latest?.state === "deploying"; round++)
+    for (let round = 0; round < 100 && this.latest?.state === "deploying"; round++) {
       await this.pass(2_000);
+    }
     await this.pass(500);
     return (await this.swarm.api.listDeployments("shop")).map(
       ({ number, state, rollbackTo }) =>
@@ -202,10 +205,12 @@ export class StagedStack {
     if (version === "slow") return { state: "starting" };
     if (version === "long" && !this.endsLongJobs) return { state: "running" };
     if (version === "missing") return { state: "rejected", error: "no such image" };
-    if (version === "flaky" && !this.#flaky.has(task.serviceId))
+    if (version === "flaky" && !this.#flaky.has(task.serviceId)) {
       this.#flaky.set(task.serviceId, task.id);
-    if (hasRun && (version === "crash" || this.#flaky.get(task.serviceId) === task.id))
+    }
+    if (hasRun && (version === "crash" || this.#flaky.get(task.serviceId) === task.id)) {
       return FAILED;
+    }
     if (hasRun && task.jobIteration !== undefined) return { state: "complete" };
     return hasRun ? undefined : { state: "running" };
   }

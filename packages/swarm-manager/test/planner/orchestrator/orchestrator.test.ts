@@ -252,8 +252,9 @@ describe("restart", () => {
 
 it("allows removals to be written in any parts", () => {
   const state = new FakeState(makeNode("n1"), makeService("web", 0), makeTask("live", 1));
-  for (let at = 0; at < 5; at++)
+  for (let at = 0; at < 5; at++) {
     state.put(makeTask(`old${at}`, 1, { state: "failed", desiredState: "shutdown" }));
+  }
   const { changes } = state.run(orchestrator());
   expect(changes).toHaveLength(6);
   expect(new Set(changes.map(({ group }) => group)).size).toBe(6);

@@ -21,8 +21,9 @@ it.each([
     state.put({ ...node, spec: { ...node.spec, labels: { zone: node.id } } });
     state.put(makeTask(`old${slot}`, slot, { nodeId: node.id }));
   }
-  for (const slot of update.slots)
+  for (const slot of update.slots) {
     state.put(makeTask(`new${slot}`, slot, { spec, nodeId: "", state: "new" }));
+  }
   state.run(createScheduler());
   const staying = [1, 2].map((slot) => (update.slots.includes(slot) ? `new${slot}` : `old${slot}`));
   expect(staying.map((id) => state.task(id).nodeId).sort()).toEqual(["n1", "n2"]);

@@ -24,8 +24,9 @@ function schedule(
   const service = makeService("web", count, { task: spec, ...more });
   const state = new FakeState(...nodes, makeNetwork("net", { subnet: "10.0.1.0/24" }), service);
   const hostPorts = more.endpoint?.ports.filter((port) => port.publishMode === "host");
-  for (let slot = 1; slot <= count; slot++)
+  for (let slot = 1; slot <= count; slot++) {
     state.put(makeTask(`a${slot}`, slot, { spec, ...fresh, hostPorts }));
+  }
   state.run(createScheduler());
   const tasks = [...state.tasksOfService("web")];
   const places = tasks.map((task) => task.nodeId || "-");
@@ -478,12 +479,14 @@ describe("spread", () => {
         const { places } = schedule(nodes, placed({ spread, maxReplicasPerNode: limit }), count);
         const counts = (keyOf: (at: number) => string) => {
           const sums = new Map<string, number>(labels.map((_, at) => [keyOf(at), 0]));
-          for (const place of places)
-            if (place !== "-")
+          for (const place of places) {
+            if (place !== "-") {
               sums.set(
                 keyOf(Number(place.slice(1))),
                 (sums.get(keyOf(Number(place.slice(1)))) ?? 0) + 1,
               );
+            }
+          }
           return [...sums.values()];
         };
         const perNode = counts((at) => `n${at}`);
@@ -491,8 +494,9 @@ describe("spread", () => {
         expect(perNode.reduce((sum, n) => sum + n, 0)).toBe(Math.min(count, capacity));
         if (limit > 0) expect(Math.max(...perNode)).toBeLessThanOrEqual(limit);
         const levels = limit > 0 ? [] : counts((at) => (spreads ? (labels[at] ?? "") : `n${at}`));
-        if (levels.length > 0)
+        if (levels.length > 0) {
           expect(Math.max(...levels) - Math.min(...levels)).toBeLessThanOrEqual(1);
+        }
       }),
       { seed: 7, numRuns: 200 },
     );

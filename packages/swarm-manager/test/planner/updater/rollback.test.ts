@@ -16,7 +16,10 @@ const IN_BACK = { networks: [{ networkId: idOf("back"), aliases: [] }] };
 const publishing = (number: number) =>
   ({ endpoint: { mode: "vip", ports: [port(number, "ingress")] } }) as const;
 
-/** A service that was updated from `task` and `rest` to a plain spec. With a delay, only its first replica is new. */
+/**
+ * A service that was updated from `task` and `rest` to a plain spec. With a delay, only its first
+ * replica is new.
+ */
 async function updated(task: Partial<TaskSpec>, rest: Partial<ServiceSpec> = {}, replicas = 1) {
   const swarm = await StagedSwarm.start([]);
   const { engine } = description();

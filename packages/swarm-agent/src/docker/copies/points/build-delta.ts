@@ -57,7 +57,9 @@ export class OverwrittenBlocks {
   }
 }
 
-/** Builds the reverse delta for an incremental copy. Reads only the blocks that the copy overwrites. */
+/**
+ * Builds the reverse delta for an incremental copy. Reads only the blocks that the copy overwrites.
+ */
 export function deltaOfChanges(
   replacement: CopyReplacement,
   overwritten: OverwrittenBlocks,
@@ -67,12 +69,13 @@ export function deltaOfChanges(
   for (const content of earlier.files.values()) {
     const next = later.files.get(content.file);
     if (next === undefined) files.push({ ...content, sharedBlocks: 0 });
-    else if (!isSame(content, next))
+    else if (!isSame(content, next)) {
       files.push({
         ...content,
         from: content.file,
         sharedBlocks: overwritten.uncutBlocksOf(content),
       });
+    }
   }
   function* blocks(): Generator<BlocksRecord> {
     for (const { file, size, sharedBlocks } of files) {
@@ -86,7 +89,11 @@ export function deltaOfChanges(
   return { summary, files, entries: reverseEntryChanges(earlier, later), blocks: blocks() };
 }
 
-/** Builds the reverse delta for a full copy, received into `newFolder`. Its data files are numbered differently, so they are matched by path and compared. This also repairs a damaged store: `onDamage` is called if damage remains. */
+/**
+ * Builds the reverse delta for a full copy, received into `newFolder`. Its data files are numbered
+ * differently, so they are matched by path and compared. This also repairs a damaged store:
+ * `onDamage` is called if damage remains.
+ */
 export function deltaOfWholeCopy(
   replacement: CopyReplacement,
   newFolder: string,
@@ -94,9 +101,11 @@ export function deltaOfWholeCopy(
 ): Delta {
   const { summary, earlier, later, folder, progress } = replacement;
   const successors = new Map<number, FileRecord | undefined>();
-  for (const [path, { file }] of earlier.entries)
-    if (file !== undefined && successors.get(file) === undefined)
+  for (const [path, { file }] of earlier.entries) {
+    if (file !== undefined && successors.get(file) === undefined) {
       successors.set(file, later.files.get(later.entries.get(path)?.file ?? 0));
+    }
+  }
   const files = Array.from(earlier.files.values(), (content): EarlierFile => {
     const next = successors.get(content.file);
     return { ...content, from: next?.file, sharedBlocks: blocksIn(next?.size ?? 0) };
@@ -125,7 +134,11 @@ export function deltaOfWholeCopy(
   return { summary, files, entries: reverseEntryChanges(earlier, later), blocks: blocks() };
 }
 
-/** Returns hashes to compare a stored data file with, such that only real changes differ. A single corrupt block counts as unchanged if the new file contains the block that restores the original digest, which repairs all earlier recovery points. `undefined` for any other corruption. */
+/**
+ * Returns hashes to compare a stored data file with, such that only real changes differ. A single
+ * corrupt block counts as unchanged if the new file contains the block that restores the original
+ * digest, which repairs all earlier recovery points. `undefined` for any other corruption.
+ */
 function repairedHashes(
   { digest }: FileRecord,
   stored: string,

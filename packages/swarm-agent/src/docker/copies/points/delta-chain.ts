@@ -19,7 +19,12 @@ export interface DeltaLink {
   readonly bytes: number;
 }
 
-/** The recovery points of a copy store, as a chain of reverse deltas. Each delta is named after the copy that it applies to, and begins with the summary of the older copy that it rebuilds. No index is needed: a delta takes effect when its copy is committed, and deleting the oldest delta drops the oldest point. Deltas that are unreachable from the current copy are orphans. */
+/**
+ * The recovery points of a copy store, as a chain of reverse deltas. Each delta is named after the
+ * copy that it applies to, and begins with the summary of the older copy that it rebuilds. No index
+ * is needed: a delta takes effect when its copy is committed, and deleting the oldest delta drops
+ * the oldest point. Deltas that are unreachable from the current copy are orphans.
+ */
 export class DeltaChain {
   readonly folder: string;
   readonly #storeFolder: string;
@@ -48,7 +53,10 @@ export class DeltaChain {
     return [...links.values()];
   }
 
-  /** Lists the recovery points. Reads only the start of each file, and changes nothing. So it needs neither the store's lock nor a thread. */
+  /**
+   * Lists the recovery points. Reads only the start of each file, and changes nothing. So it needs
+   * neither the store's lock nor a thread.
+   */
   async history(): Promise<StoreHistory | undefined> {
     const manifest = join(this.#storeFolder, "manifest");
     const latest = await readSummary(manifest);
@@ -76,7 +84,10 @@ export class DeltaChain {
     await writeFile(path + DAMAGED, "");
   }
 
-  /** Deletes the oldest points, until that has freed `bytes`. Deletes nothing and resolves to false if deleting all would not free enough. */
+  /**
+   * Deletes the oldest points, until that has freed `bytes`. Deletes nothing and resolves to false
+   * if deleting all would not free enough.
+   */
   async reclaimSpace(bytes: number): Promise<boolean> {
     const oldestFirst = (await this.links()).reverse();
     if (oldestFirst.reduce((sum, link) => sum + link.bytes, 0) < bytes) return false;
@@ -90,7 +101,10 @@ export class DeltaChain {
     return true;
   }
 
-  /** Records that recovery points were evicted. Best effort: the disk may still be full, and a copy store without points lacks the folder. */
+  /**
+   * Records that recovery points were evicted. Best effort: the disk may still be full, and a copy
+   * store without points lacks the folder.
+   */
   async recordEviction(): Promise<void> {
     await writeFile(join(this.folder, EVICTION_MARKER_FILE), "").catch(
       ignoreCodes("ENOSPC", "EDQUOT", "ENOENT"),
@@ -103,9 +117,11 @@ export class DeltaChain {
     // Without its manifest, the store cannot tell which files are orphans.
     if ((await readSummary(join(this.#storeFolder, "manifest"))) === undefined) return;
     const used = new Set((await this.links()).map(({ path }) => basename(path)));
-    for (const name of names)
-      if (name !== EVICTION_MARKER_FILE && !used.has(basename(name, DAMAGED)))
+    for (const name of names) {
+      if (name !== EVICTION_MARKER_FILE && !used.has(basename(name, DAMAGED))) {
         await rm(join(this.folder, name), { force: true });
+      }
+    }
   }
 }
 

@@ -11,7 +11,11 @@ import {
   writeRecords,
 } from "../records.ts";
 
-/** A data file that differs from the newer copy. Files are treated as padded with zeros. Each block comes from the first source that provides it: the delta; the newer data file `from`, for the first `sharedBlocks` blocks; or zeros. */
+/**
+ * A data file that differs from the newer copy. Files are treated as padded with zeros. Each block
+ * comes from the first source that provides it: the delta; the newer data file `from`, for the
+ * first `sharedBlocks` blocks; or zeros.
+ */
 export interface EarlierFile extends FileRecord {
   readonly from?: number | undefined;
   readonly sharedBlocks: number;
@@ -38,7 +42,10 @@ interface Frame {
   readonly sum?: string | undefined;
 }
 
-/** Writes a delta file: the summary, frames with the metadata and blocks, and an empty final record. Does not sync it. */
+/**
+ * Writes a delta file: the summary, frames with the metadata and blocks, and an empty final record.
+ * Does not sync it.
+ */
 export async function writeDelta(
   path: string,
   { summary, files, entries, blocks }: Delta,
@@ -52,8 +59,9 @@ export async function writeDelta(
   }
   async function* frames(): AsyncGenerator<CopySummary | Frame> {
     yield summary;
-    for await (const data of compressRecords(records(), COPY_POINT_QUALITY))
+    for await (const data of compressRecords(records(), COPY_POINT_QUALITY)) {
       yield { data, sum: checksumOf(data) };
+    }
     yield {};
   }
   await writeRecords(path, frames(), reserveSpace);
@@ -72,8 +80,9 @@ export async function readDeltaMetadata(path: string): Promise<DeltaMetadata> {
 }
 
 export async function* readBlocks(path: string): AsyncGenerator<BlocksRecord> {
-  for await (const record of decompressRecords<DeltaRecord>(checkedFrames(path)))
+  for await (const record of decompressRecords<DeltaRecord>(checkedFrames(path))) {
     if (record.type === "blocks") yield record;
+  }
 }
 
 /** The compressed parts of the file. */
@@ -97,8 +106,9 @@ export function reverseEntryChanges(earlier: Manifest, later: Manifest): EntryRe
     const isSame = entry === other || JSON.stringify(entry) === JSON.stringify(other);
     if (!isSame) records.push({ type: "entry", path, entry });
   }
-  for (const path of later.entries.keys())
+  for (const path of later.entries.keys()) {
     if (!earlier.entries.has(path)) records.push({ type: "entry", path });
+  }
   return records;
 }
 

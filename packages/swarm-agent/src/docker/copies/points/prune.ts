@@ -12,7 +12,10 @@ import { mergeLinks, rewind } from "./rewind.ts";
 /** Temporary name of a merged delta until it is synced. */
 const MERGED_FILE = "merged";
 
-/** Removes the points of a copy store that are too old, or too close to another one. It can be interrupted at any step. */
+/**
+ * Removes the points of a copy store that are too old, or too close to another one. It can be
+ * interrupted at any step.
+ */
 export async function prunePoints(
   storeFolder: string,
   { latest, keepMs }: { readonly latest: CopySummary; readonly keepMs: number },

@@ -17,8 +17,9 @@ const SPACINGS = [
 type Point = Pick<CopySummary, "atMs" | "storeMs" | "name">;
 
 /**
- * The time of the next copy by the store's own clock, by which points age. That clock never goes back, and takes no large
- * step. So neither a wrong clock nor a long outage expires all points simultaneously.
+ * The time of the next copy by the store's own clock, by which points age. That clock never goes
+ * back, and takes no large step. So neither a wrong clock nor a long outage expires all points
+ * simultaneously.
  */
 export function nextStoreMs(last: Point | undefined, atMs: number, keepMs: number): number {
   if (last?.atMs === undefined) return atMs;
@@ -26,7 +27,11 @@ export function nextStoreMs(last: Point | undefined, atMs: number, keepMs: numbe
   return (last.storeMs ?? last.atMs) + Math.max(stepMs, 0);
 }
 
-/** Selects the recovery points before `latest` to retain, covering at least `keepMs`. All lists are newest first. A period is pruned only when all of it is old enough, so that its deltas are merged once rather than after every copy. */
+/**
+ * Selects the recovery points before `latest` to retain, covering at least `keepMs`. All lists are
+ * newest first. A period is pruned only when all of it is old enough, so that its deltas are merged
+ * once rather than after every copy.
+ */
 export function keptPoints<T extends Point>(
   latest: Point,
   points: readonly T[],

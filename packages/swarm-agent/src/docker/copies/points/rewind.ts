@@ -1,4 +1,5 @@
-// Applies a copy store's reverse deltas, to read a recovery point or to merge several deltas into one.
+// Applies a copy store's reverse deltas, to read a recovery point or to merge several deltas into
+// one.
 import { join } from "node:path";
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { PointRequest } from "@waggle/swarm-state";
@@ -19,8 +20,9 @@ export async function* changesOfPoint(
 ): AsyncGenerator<CopyRecord> {
   const { summary, links } = await findPoint(storeFolder, pointId);
   const volumes = summary.volumes.filter((volume) => volume.name === name);
-  if (volumes.length === 0)
+  if (volumes.length === 0) {
     throw new TaskAccessError("not-found", `the point ${pointId} has no volume ${name}`);
+  }
   yield { type: "head", id: summary.id, base: "", volumes };
   try {
     const manifest = await Manifest.read(join(storeFolder, "manifest"));
@@ -37,7 +39,10 @@ export async function* changesOfPoint(
   yield { type: "end", isWhole: summary.isWhole, afterMs: 0, pauseMs: 0 };
 }
 
-/** Merges `links` into one reverse delta. `later` is the manifest at their newer end, and is rewound in place. */
+/**
+ * Merges `links` into one reverse delta. `later` is the manifest at their newer end, and is rewound
+ * in place.
+ */
 export async function mergeLinks(
   later: Manifest,
   links: readonly DeltaLink[],
@@ -84,8 +89,9 @@ async function findPoint(
   if (latest !== undefined && pointIdOf(latest) === pointId) return { summary: latest, links: [] };
   const links = await new DeltaChain(storeFolder).links();
   const found = links.find(({ summary }) => pointIdOf(summary) === pointId);
-  if (found === undefined)
+  if (found === undefined) {
     throw new TaskAccessError("not-found", `the point ${pointId} is no longer kept`);
+  }
   return { summary: found.summary, links: links.slice(0, links.indexOf(found) + 1) };
 }
 
@@ -107,12 +113,17 @@ async function* readPointBlocks(
 ): AsyncGenerator<BlocksRecord> {
   const traces = new BlockTracer(files.values());
   yield* savedBlocks(traces, links);
-  for (const file of traces.openContents())
-    for (const run of storedBlocks(join(storeFolder, "data", String(file)), file))
+  for (const file of traces.openContents()) {
+    for (const run of storedBlocks(join(storeFolder, "data", String(file)), file)) {
       yield* traces.take(run);
+    }
+  }
 }
 
-/** Passes the blocks on, but no zeros, so that they stay holes. @throws Error if a data file does not have its digest. */
+/**
+ * Passes the blocks on, but no zeros, so that they stay holes.
+ * @throws Error if a data file does not have its digest.
+ */
 async function* checkedContents(
   manifest: Manifest,
   blocks: AsyncIterable<BlocksRecord>,
@@ -127,8 +138,9 @@ async function* checkedContents(
     yield { type: "busy" };
   }
   for (const content of manifest.files.values()) {
-    if (checks.get(content.file)?.digest() !== content.digest)
+    if (checks.get(content.file)?.digest() !== content.digest) {
       throw new Error(`${manifest.nameOf(content.file)} differs from the original`);
+    }
     yield content;
   }
 }

@@ -1,4 +1,5 @@
-// What must stop before a rollback swaps the data. A task can write over the network, without mounting a volume.
+// What must stop before a rollback swaps the data. A task can write over the network, without
+// mounting a volume.
 import {
   hasEnded,
   type Service,
@@ -19,24 +20,27 @@ import type { Rollout } from "../rollout.ts";
 import { updateStackService, type WriteContext } from "../write-service.ts";
 
 /**
- * Stops the services that the rollback changes, scheduled runs and one-off commands. It also removes the jobs that have
- * run since the point, so that the next deployment runs them again. Returns the ids of the services whose tasks must end.
+ * Stops the services that the rollback changes, scheduled runs and one-off commands. It also
+ * removes the jobs that have run since the point, so that the next deployment runs them again.
+ * Returns the ids of the services whose tasks must end.
  */
 export function stopWriters(context: WriteContext, pointAtMs: number): string[] {
   const { tx, rollout } = context;
   const writers = membersOf(tx, "service", rollout.name).filter((service) => {
     if (isInterrupted(tx, service)) return true;
-    if (runsImmediately(service.spec))
+    if (runsImmediately(service.spec)) {
       return (service.jobStatus?.startedAtMs ?? Infinity) >= pointAtMs;
+    }
     return isReplaced(rollout, service) || hasOutdatedTask(tx, service);
   });
   for (const service of writers) {
     const { spec } = service;
     if (spec.mode.type !== "replicated" || runsImmediately(spec)) remove(tx, rollout, service);
-    else
+    else {
       updateStackService(context, service, {
         spec: { ...spec, mode: { ...spec.mode, replicas: 0 } },
       });
+    }
   }
   return [...new Set([...writers.map(({ id }) => id), ...removedServices(tx, rollout.name)])];
 }
@@ -72,7 +76,10 @@ export function unreachableTaskWarnings(view: View, stack: string): string[] {
   );
 }
 
-/** Rejects a one-off command during a data rollback, because it could run the abandoned code. @throws ControlError */
+/**
+ * Rejects a one-off command during a data rollback, because it could run the abandoned code.
+ * @throws ControlError
+ */
 export function requireNoDataRollback(view: View, stack: string): void {
   const { state, data } = findStack(view, stack)?.deployment ?? {};
   if (state !== "deploying" || data === undefined) return;
@@ -81,20 +88,29 @@ export function requireNoDataRollback(view: View, stack: string): void {
   );
 }
 
-/** Whether a data rollback interrupts the service's run. Even a run with the restored code would act on what it has read from the abandoned data. */
+/**
+ * Whether a data rollback interrupts the service's run. Even a run with the restored code would act
+ * on what it has read from the abandoned data.
+ */
 function isInterrupted(view: View, { id, spec, schedule }: Service): boolean {
   if (isOneOff(spec)) return true;
   return schedule !== undefined && runsAnyTask(view, id);
 }
 
-/** Whether the service still runs a task of an earlier spec. That happens if this rollback replaces one without data, which updated the service but has not stopped its tasks yet. */
+/**
+ * Whether the service still runs a task of an earlier spec. That happens if this rollback replaces
+ * one without data, which updated the service but has not stopped its tasks yet.
+ */
 function hasOutdatedTask(view: View, service: Service): boolean {
   return [...view.tasksOfService(service.id)].some(
     (task) => mayStillRun(view, task) && isTaskDirty(service, task, view.get("node", task.nodeId)),
   );
 }
 
-/** Lists the stack's removed services whose tasks are still stopping, such as a job that `--force` has cancelled. */
+/**
+ * Lists the stack's removed services whose tasks are still stopping, such as a job that `--force`
+ * has cancelled.
+ */
 function removedServices(view: View, stack: string): string[] {
   return [...view.servicesOfTasks({ label: `${STACK_LABEL}=${stack}` })].filter(
     (id) =>

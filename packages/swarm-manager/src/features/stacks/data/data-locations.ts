@@ -30,11 +30,14 @@ export interface DataLocation {
   readonly users: readonly [PlannedReplica, ...PlannedReplica[]];
 }
 
-/** The volumes and host paths of a revision, in the order of its services. The volumes of an image are known once a task has had them. */
+/**
+ * The volumes and host paths of a revision, in the order of its services. The volumes of an image
+ * are known once a task has had them.
+ */
 export function dataLocationsOf(view: View, { services }: RevisionSpec): DataLocation[] {
   const locations = new Map<string, DataLocation>();
-  for (const { spec } of services)
-    for (const replica of replicasOf(view, spec))
+  for (const { spec } of services) {
+    for (const replica of replicasOf(view, spec)) {
       for (const place of locationsOfReplica(view, replica)) {
         const known = locations.get(place.name);
         if (known?.users.some(({ service }) => service.name === spec.name) === true) continue;
@@ -44,6 +47,8 @@ export function dataLocationsOf(view: View, { services }: RevisionSpec): DataLoc
           users: known === undefined ? place.users : [...known.users, replica],
         });
       }
+    }
+  }
   return [...locations.values()];
 }
 
@@ -78,16 +83,19 @@ function locationsOfReplica(view: View, replica: PlannedReplica): DataLocation[]
   return [...volumes, ...paths];
 }
 
-/** Lists a service's planned replicas. A service scaled to zero keeps the data of its first replica. */
+/**
+ * Lists a service's planned replicas. A service scaled to zero keeps the data of its first replica.
+ */
 function replicasOf(view: View, spec: ServiceSpec): PlannedReplica[] {
   const { mode, task } = spec;
   const live = view.byName("service", spec.name);
   const isReplicated = mode.type === "replicated";
   const count = isReplicated ? Math.min(Math.max(mode.replicas, 1), PLANNED_REPLICAS_MAX) : 1;
   const slots = new Set<number>();
-  for (const each of isReplicated && live ? view.tasksOfService(live.id) : [])
+  for (const each of isReplicated && live ? view.tasksOfService(live.id) : []) {
     if (slots.size >= count && count === PLANNED_REPLICAS_MAX) break;
     else if (isLive(each) && each.slot > 0) slots.add(each.slot);
+  }
   for (let slot = 1; slots.size < count; slot++) slots.add(slot);
   return [...slots]
     .sort((a, b) => a - b)
@@ -101,7 +109,10 @@ function replicasOf(view: View, spec: ServiceSpec): PlannedReplica[] {
     });
 }
 
-/** Returns a representative replica of a global service. The volumes of its image have the same names on all nodes. */
+/**
+ * Returns a representative replica of a global service. The volumes of its image have the same
+ * names on all nodes.
+ */
 function anyGlobalReplica(view: View, serviceId: string): ReplicaName {
   const [task] = view.listBy("task", "running", serviceId);
   return { slot: 0, nodeId: task?.nodeId ?? "" };

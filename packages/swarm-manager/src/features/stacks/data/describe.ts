@@ -28,7 +28,8 @@ export interface DataSection {
 /**
  * Says where each volume and host path of the revision is, and what it contains.
  * @param views The state before the deployment, and after the planners have placed its tasks.
- * @param found The pins that the deployment writes before it starts a task, and the paths that nodes can create.
+ * @param found The pins that the deployment writes before it starts a task, and the paths that
+ *   nodes can create.
  */
 export async function describeData(
   context: MeasureContext,
@@ -64,8 +65,9 @@ export async function describeData(
     const startsEmpty = path === undefined ? isNew : !wasCreated && isEmpty(answer);
     const others =
       mayDiffer(copies) || !isHere ? copies.filter(({ node }) => node.id !== nodeId) : [];
-    if (nodeId !== undefined && !found.newPaths.includes(path?.path ?? ""))
+    if (nodeId !== undefined && !found.newPaths.includes(path?.path ?? "")) {
       warnings.push(...problemsOf(before, { ...place, nodeId }, { answer, wasCreated }));
+    }
     if (startsEmpty) warnings.push(...replacedVolumes(before, place));
     return {
       kind,
@@ -92,10 +94,11 @@ export async function describeData(
   }
   const empty = data.filter(({ kind, startsEmpty }) => kind !== "path" && startsEmpty);
   const unknown = empty.length > 0 && unknownNodesText(before);
-  if (unknown)
+  if (unknown) {
     warnings.push(
       `${unknown} If one of them has data of ${empty.map(({ name }) => name).join(" or ")}, do not apply this plan.`,
     );
+  }
   warnings.push(
     ...(await newerCopyWarnings(context, before, places)),
     ...splitPathWarnings(after, places),
@@ -124,17 +127,21 @@ function problemsOf(
 ): string[] {
   const node = namedNode(view, nodeId).name;
   if (answer !== "missing") return [];
-  if (path !== undefined)
+  if (path !== undefined) {
     return [
       `Node ${node} does not have ${path.path}, and does not create it. Create it there, or copy its files there.`,
     ];
+  }
   const hasVanished = wasCreated && volumeNamed(view, name)?.move === undefined;
   return hasVanished
     ? [`Volume ${name} has vanished from node ${node}, so no task starts with it.`]
     : [];
 }
 
-/** Warns when a new mount replaces an image's volume. A user who gives a database its first named volume expects its data there. */
+/**
+ * Warns when a new mount replaces an image's volume. A user who gives a database its first named
+ * volume expects its data there.
+ */
 function replacedVolumes(view: View, { name, path, users }: DataLocation): string[] {
   return users.flatMap(({ service, slot, spec }) => {
     // Where the service has a named volume or a path already, its own volume has older data.
@@ -171,15 +178,20 @@ export function leftVolumeWarnings(view: View, removed: readonly string[]): stri
     );
 }
 
-/** Warns about services that mount the same path on different nodes. Under Compose, they would see the same files. */
+/**
+ * Warns about services that mount the same path on different nodes. Under Compose, they would see
+ * the same files.
+ */
 function splitPathWarnings(
   view: View,
   places: readonly (DataLocation & { readonly nodeId: string | undefined })[],
 ): string[] {
   const nodes = new Map<string, Set<string>>();
-  for (const { path, nodeId } of places)
-    if (path !== undefined && nodeId !== undefined)
+  for (const { path, nodeId } of places) {
+    if (path !== undefined && nodeId !== undefined) {
       nodes.set(path.path, (nodes.get(path.path) ?? new Set<string>()).add(nodeId));
+    }
+  }
   return [...nodes]
     .filter(([, ids]) => ids.size > 1)
     .map(

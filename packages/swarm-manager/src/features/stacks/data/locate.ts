@@ -28,9 +28,10 @@ interface NodeMeasurement {
 }
 
 /**
- * Finds the node of all data whose location the state does not determine: a volume with several copies, and a path of the host.
- * @throws ControlError `failed-precondition` if an external volume is missing, several copies have data, or a replica's
- * data are on several nodes.
+ * Finds the node of all data whose location the state does not determine: a volume with several
+ * copies, and a path of the host.
+ * @throws ControlError `failed-precondition` if an external volume is missing, several copies have
+ *   data, or a replica's data are on several nodes.
  */
 export async function locateData(
   context: HistoryContext,
@@ -110,15 +111,19 @@ function chooseCopy(
   measurements: readonly NodeMeasurement[],
 ): Node | undefined {
   const nonEmpty = measurements.filter(({ answer }) => !isEmpty(answer));
-  if (nonEmpty.length <= 1)
+  if (nonEmpty.length <= 1) {
     return (nonEmpty[0] ?? measurements.find(({ answer }) => answer !== "missing"))?.node;
+  }
   throw precondition(
     `volume ${name} has several copies: ${sizesText(view, nonEmpty)}. Nothing changed. Choose the one that counts:` +
       ` \`swarm-node volume move ${name} NODE --no-copy\`.`,
   );
 }
 
-/** Chooses the node for a host path. The same path may be a folder of its own on each node, or shared storage. So several copies only get a warning. */
+/**
+ * Chooses the node for a host path. The same path may be a folder of its own on each node, or
+ * shared storage. So several copies only get a warning.
+ */
 function choosePath(
   {
     homes,
@@ -135,8 +140,9 @@ function choosePath(
   const silent = measurements
     .filter(({ answer }) => answer === "unknown")
     .map(({ node }) => node.id);
-  if (silent.length > 0)
+  if (silent.length > 0) {
     warnings.push(`It is unknown whether ${path.path} has data on ${nodeNames(view, silent)}.`);
+  }
   const nodesOf = (isMeant: (other: number) => boolean): string[] =>
     places
       .filter(({ users }) =>
@@ -151,10 +157,11 @@ function choosePath(
   if (
     nonEmpty.length > 1 ||
     (isBound && nonEmpty.length === 1 && !sharers.includes(nonEmpty[0]?.node.id ?? ""))
-  )
+  ) {
     warnings.push(
       `${path.path} has files on ${sizesText(view, nonEmpty)}. Check the node of ${service} in the plan.`,
     );
+  }
   const best = commonEligibleNodes(places, path, nonEmpty.length > 0 ? nonEmpty : existing);
   if (isBound || (best.length === measurements.length && best.length > 1)) return undefined;
   const taken = nodesOf((other) => other !== slot);
@@ -176,7 +183,9 @@ function commonEligibleNodes(
   return replica.slot === 1 && suiting.length > 0 ? suiting : measurements;
 }
 
-/** Formats copy sizes, such as `a (41.5 MB, last changed 2027-01-15 08:01:30 UTC), b (size unknown)` */
+/**
+ * Formats copy sizes, such as `a (41.5 MB, last changed 2027-01-15 08:01:30 UTC), b (size unknown)`
+ */
 function sizesText(view: View, measurements: readonly NodeMeasurement[]): string {
   return abbreviateList(measurements, NAMED_NODES_MAX, ({ node, answer }) => {
     const bytes = bytesOf(answer);
@@ -187,14 +196,16 @@ function sizesText(view: View, measurements: readonly NodeMeasurement[]): string
 }
 
 /**
- * Checks that each replica's data is on one node. Volumes get separated if one is moved or imported while no service has both. A scheduled job would be deployed, and never run.
+ * Checks that each replica's data is on one node. Volumes get separated if one is moved or imported
+ * while no service has both. A scheduled job would be deployed, and never run.
  * @throws ControlError `failed-precondition` if a replica has data on several nodes.
  */
 export function requireColocated(homes: VolumePins, places: readonly DataLocation[]): void {
   for (const user of new Set(places.flatMap(({ users }) => users))) {
     const { name: service, mode } = user.service;
-    if (!isPlacedByPins(user.service) || (mode.type === "replicated" && mode.replicas === 0))
+    if (!isPlacedByPins(user.service) || (mode.type === "replicated" && mode.replicas === 0)) {
       continue;
+    }
     const placed = placedDataOf(homes, user);
     // Only volumes can be moved.
     const anchor = placed.find(({ name }) => pathOfPin(name) !== undefined) ?? placed[0];

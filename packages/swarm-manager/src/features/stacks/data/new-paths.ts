@@ -1,4 +1,5 @@
-// Finds the host paths that nodes may create. Compose creates the missing source of a bind mount. In a swarm, an empty folder must not hide the files of another node.
+// Finds the host paths that nodes may create. Compose creates the missing source of a bind mount.
+// In a swarm, an empty folder must not hide the files of another node.
 import { type RevisionSpec, type ServiceSpec, type View, volumeNamed } from "@waggle/swarm-state";
 import { followsCompose, understoodVersion } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../../planner/placement.ts";
@@ -43,7 +44,10 @@ export async function findNewPaths(
   return [...missing].filter((path) => !taken.has(path)).slice(0, STACK_OBJECTS_MAX);
 }
 
-/** The host paths that a service may create. A scheduled job starts after its deployment. It then creates only the paths that get a pin. */
+/**
+ * The host paths that a service may create. A scheduled job starts after its deployment. It then
+ * creates only the paths that get a pin.
+ */
 function pathsOf(spec: ServiceSpec): string[] {
   const { image, mounts = [] } = spec.task.container;
   if (!followsCompose(spec) || image === "process") return [];
@@ -57,7 +61,10 @@ function runsWith(view: View, { name }: ServiceSpec, path: string): boolean {
   return task?.spec.container.mounts?.some((mount) => creatablePathOf(mount) === path) === true;
 }
 
-/** The paths with which a task has run. If one of them is missing now, its data are lost or not mounted. */
+/**
+ * The paths with which a task has run. If one of them is missing now, its data are lost or not
+ * mounted.
+ */
 function pinnedPaths(view: View, content: RevisionSpec): string[] {
   return dataLocationsOf(view, content).flatMap(({ name, path }) =>
     path !== undefined && volumeNamed(view, name)?.isCreated === true ? path.path : [],

@@ -10,7 +10,10 @@ interface PlacedVolume {
   readonly nodeId: string | undefined;
 }
 
-/** Warns of each volume whose tasks would get older data, or none, although another node has newer data. */
+/**
+ * Warns of each volume whose tasks would get older data, or none, although another node has newer
+ * data.
+ */
 export async function newerCopyWarnings(
   context: MeasureContext,
   view: View,

@@ -6,7 +6,8 @@ import { type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
 import { type DataLocation, dataLocationsOf } from "./data-locations.ts";
 
 /**
- * Pins the existing data of services that are not written yet. The tasks that show where it is may be gone by then.
+ * Pins the existing data of services that are not written yet. The tasks that show where it is may
+ * be gone by then.
  * @param located Pins of data whose node the state does not show.
  */
 export function pinAhead(tx: Transaction, content: RevisionSpec, located: readonly Pin[]): void {
@@ -29,7 +30,10 @@ export function pinAhead(tx: Transaction, content: RevisionSpec, located: readon
   }
 }
 
-/** Updates the stack that owns a volume. Imports and earlier releases record no owner. A volume that its stack now calls external must outlive `stack rm --volumes`. */
+/**
+ * Updates the stack that owns a volume. Imports and earlier releases record no owner. A volume that
+ * its stack now calls external must outlive `stack rm --volumes`.
+ */
 function updateOwner(tx: Transaction, { name, isExternal, users: [user] }: DataLocation): void {
   const stored = volumeNamed(tx, name);
   if (stored === undefined) return;

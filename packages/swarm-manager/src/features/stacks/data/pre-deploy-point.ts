@@ -27,8 +27,9 @@ import type { DeploymentTimes } from "../service-health.ts";
 import { changesImageOnData } from "./shared-data.ts";
 
 /**
- * The recovery point that the deployment takes, if any volume keeps recovery points. It is required if the deployment runs a job, or changes the
- * image of a service with data. `running` is the deployment that this one replaces.
+ * The recovery point that the deployment takes, if any volume keeps recovery points. It is required
+ * if the deployment runs a job, or changes the image of a service with data. `running` is the
+ * deployment that this one replaces.
  */
 export function neededPoint(
   rollout: Rollout,
@@ -38,18 +39,23 @@ export function neededPoint(
   const { view, content, isRollback, isForced } = rollout;
   if (understoodVersion(view) < POINTS_SINCE) return undefined;
   const live = deployedServices(view, rollout.name).map(({ spec }) => spec);
-  // The labels of this revision count too, so that `keep` can come with the migration that needs it.
+  // The labels of this revision count too, so that `keep` can come with the migration that needs
+  // it.
   const point = pointOf(view, [...content.services.map(({ spec }) => spec), ...live], nowMs);
   if (point === undefined) return undefined;
   if (!isRollback && content.services.some((each) => mayChangeData(rollout, each))) return point;
-  // A forced deployment, or the rollback of an unsuccessful one, must not wait for an optional recovery point.
+  // A forced deployment, or the rollback of an unsuccessful one, must not wait for an optional
+  // recovery point.
   const isUrgent = isForced || (isRollback && running?.state !== "deployed");
   if (isUrgent || understoodVersion(view) < MOMENTS_SINCE) return undefined;
   const optional = pointOf(view, live, nowMs);
   return optional && { ...optional, isOptional: true };
 }
 
-/** A recovery point that covers these services' volumes, as far as they contain data and keep recovery points. */
+/**
+ * A recovery point that covers these services' volumes, as far as they contain data and keep
+ * recovery points.
+ */
 function pointOf(
   view: View,
   specs: readonly ServiceSpec[],
@@ -104,7 +110,10 @@ export function deadlineOfPoint(
   return { atMs, failure: { service: standby?.askedBy ?? stack, message } };
 }
 
-/** When the deployment continues without its optional point. A lasting problem of a standby does not delay it. */
+/**
+ * When the deployment continues without its optional point. A lasting problem of a standby does not
+ * delay it.
+ */
 export function deadlineOfOptionalPoint(view: View, point: DeploymentPoint): number {
   const problems = volumesOfPoint(view, point).flatMap(({ standby }) => standby?.problem ?? []);
   return Math.min(

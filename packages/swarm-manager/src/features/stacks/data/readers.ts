@@ -1,9 +1,13 @@
-// Places the readers of a host path beside its writer. Under Compose, a service that mounts a path read-only sees what another one writes there, as a backup of a database does.
+// Places the readers of a host path beside its writer. Under Compose, a service that mounts a path
+// read-only sees what another one writes there, as a backup of a database does.
 import type { ServiceSpec, StackService } from "@waggle/swarm-state";
 import { dataPathOf, pathsOverlap, READ_PATHS_LABEL } from "@waggle/swarm-state/internal";
 import { isPlacedByPins } from "../../../planner/volumes/pins.ts";
 
-/** Labels the readers that have one replica, so that they go to the node of the writer and stay there. */
+/**
+ * Labels the readers that have one replica, so that they go to the node of the writer and stay
+ * there.
+ */
 export function withReadPaths(services: readonly StackService[]): StackService[] {
   const written = writtenPaths(services);
   return services.map((service) => {
@@ -34,7 +38,10 @@ function hasOnePlace(spec: ServiceSpec): boolean {
   return isPlacedByPins(spec) && (mode.type !== "replicated" || mode.replicas <= 1);
 }
 
-/** Lists the host paths whose readers can follow the writer. A writer with several replicas has its files on each of their nodes, or on shared storage. */
+/**
+ * Lists the host paths whose readers can follow the writer. A writer with several replicas has its
+ * files on each of their nodes, or on shared storage.
+ */
 function writtenPaths(services: readonly StackService[]): string[] {
   const mounts = services
     .filter(({ spec }) => hasOnePlace(spec))

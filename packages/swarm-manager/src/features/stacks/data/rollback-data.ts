@@ -23,7 +23,10 @@ export function timeOf({ setAsideAtMs, atMs = 0 }: HistoryEntry): number {
   return setAsideAtMs ?? atMs;
 }
 
-/** Whether all entries are from the same instant. The volumes of one copy have the same id, and so have those that one restore has set aside. */
+/**
+ * Whether all entries are from the same instant. The volumes of one copy have the same id, and so
+ * have those that one restore has set aside.
+ */
 export function isOneMoment(points: readonly ChosenPoint[]): boolean {
   return new Set(points.map(({ entry }) => entry.moment ?? entry.id)).size === 1;
 }

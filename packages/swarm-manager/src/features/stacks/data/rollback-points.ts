@@ -27,8 +27,8 @@ interface PointSearch {
 type Choice = Pick<RollbackData, "points" | "note">;
 
 /**
- * Queries the nodes for the latest recovery point of the restored revision, or for the points that the user has named.
- * `undefined` unless the request is a rollback with data.
+ * Queries the nodes for the latest recovery point of the restored revision, or for the points that
+ * the user has named. `undefined` unless the request is a rollback with data.
  * @throws ControlError `failed-precondition` if these are out of reach, or the user must choose.
  */
 export async function chooseRollbackData(
@@ -39,10 +39,11 @@ export async function chooseRollbackData(
 ): Promise<RollbackData | undefined> {
   if (request.withData !== true || target === undefined) return undefined;
   const stack = requireStack(view, request.name);
-  if (understoodVersion(view) < POINTS_SINCE)
+  if (understoodVersion(view) < POINTS_SINCE) {
     throw precondition(
       "a rollback with data needs this release on every manager. Nothing changed.",
     );
+  }
   const mounted = contentOf(view, target).services.flatMap(({ spec }) =>
     volumesOf(view, { id: view.byName("service", spec.name)?.id ?? "", spec }),
   );
@@ -90,7 +91,10 @@ function latestMoment(search: PointSearch): Choice {
   return { points, note };
 }
 
-/** Whether ordinary points show one instant of a finished deployment, for all volumes that keep points. */
+/**
+ * Whether ordinary points show one instant of a finished deployment, for all volumes that keep
+ * points.
+ */
 function isWholeMoment({ histories }: PointSearch, points: readonly ChosenPoint[]): boolean {
   const withPoints = [...histories.values()].filter(({ entries }) =>
     entries.some(({ storeId }) => storeId !== undefined),
@@ -170,7 +174,10 @@ function findPoints(
   });
 }
 
-/** Whether a recovery point belongs to this instance of the stack. A stack that was removed and deployed again repeats the names of its points. */
+/**
+ * Whether a recovery point belongs to this instance of the stack. A stack that was removed and
+ * deployed again repeats the names of its points.
+ */
 function isOfStack(
   { context, stack }: PointSearch,
   { origin, storeId, atMs = 0 }: HistoryEntry,
@@ -179,7 +186,10 @@ function isOfStack(
   return atMs >= toSystemTime(context, stack.createdAtMs);
 }
 
-/** Whether the record of the point shows that no deployment of the target's code has run all its jobs on it. */
+/**
+ * Whether the record of the point shows that no deployment of the target's code has run all its
+ * jobs on it.
+ */
 function lacksJobs({ stack, sameCode }: PointSearch, { entry: { origin } }: ChosenPoint): boolean {
   if (origin?.stackId !== stack.id) return false;
   return sameCode.every(
@@ -188,7 +198,10 @@ function lacksJobs({ stack, sameCode }: PointSearch, { entry: { origin } }: Chos
   );
 }
 
-/** Throws if the history is incomplete: a node that did not respond may store the right recovery point. */
+/**
+ * Throws if the history is incomplete: a node that did not respond may store the right recovery
+ * point.
+ */
 function requireComplete(volume: string, { isIncomplete, warnings }: VolumeHistory): void {
   if (isIncomplete !== true) return;
   throw refusal(`volume ${volume} cannot go back now`, [
@@ -197,7 +210,10 @@ function requireComplete(volume: string, { isIncomplete, warnings }: VolumeHisto
   ]);
 }
 
-/** Builds the error that makes the user choose. It lists the closest recovery points, and the command that restores them. */
+/**
+ * Builds the error that makes the user choose. It lists the closest recovery points, and the
+ * command that restores them.
+ */
 function choiceRequiredError(
   { stack, target }: PointSearch,
   cause: string,

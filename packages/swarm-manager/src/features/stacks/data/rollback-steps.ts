@@ -1,5 +1,6 @@
-// A rollback with data: the volumes are staged, the newer services stop, and the volumes are swapped. Only then are the
-// earlier services written. So neither revision ever runs on the data of the other.
+// A rollback with data: the volumes are staged, the newer services stop, and the volumes are
+// swapped. Only then are the earlier services written. So neither revision ever runs on the data of
+// the other.
 import { volumeNamed } from "@waggle/swarm-state";
 import type { DeploymentData, Transaction, View, Volume } from "@waggle/swarm-state";
 import { MOMENTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
@@ -32,7 +33,10 @@ export function beginRestoringData(
   };
 }
 
-/** Advances a data rollback by one step, and returns its new state, or an error message if it has failed. */
+/**
+ * Advances a data rollback by one step, and returns its new state, or an error message if it has
+ * failed.
+ */
 export function advanceData(
   context: WriteContext,
   data: DeploymentData,

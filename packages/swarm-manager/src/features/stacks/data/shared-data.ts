@@ -3,13 +3,17 @@ import { dataPathOf } from "@waggle/swarm-state/internal";
 import { isJob } from "../../../control/methods/service.ts";
 import { keepsOwnData, ownVolumesOf } from "../../../planner/volumes/own-data.ts";
 
-/** Whether `next` would run a different image on data that the service has written with its current spec. */
+/**
+ * Whether `next` would run a different image on data that the service has written with its current
+ * spec.
+ */
 export function changesImageOnData(view: View, current: ServiceSpec, next: ServiceSpec): boolean {
   if (isJob(current) || isJob(next) || hasSameImage(current, next)) return false;
   const written = writableSourcesOf(current);
   const wanted = writableSourcesOf(next);
   if (wanted.some((source) => written.includes(source))) return true;
-  // Users often give a new major version a new volume. The old version then finds its data as it left them.
+  // Users often give a new major version a new volume. The old version then finds its data as it
+  // left them.
   return wanted.length === 0 && hasVolumesOfImage(view, next);
 }
 

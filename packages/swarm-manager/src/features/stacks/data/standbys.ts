@@ -6,7 +6,10 @@ import { nodeStateText } from "../../../rules/volume-advice.ts";
 import { durationText } from "../../../rules/format.ts";
 import type { DataLocation } from "./data-locations.ts";
 
-/** Plans the standby copies of a revision. Returns each volume's maximum copy age and recovery point retention, and warnings about services that cannot get a standby copy. */
+/**
+ * Plans the standby copies of a revision. Returns each volume's maximum copy age and recovery point
+ * retention, and warnings about services that cannot get a standby copy.
+ */
 export function plannedStandbys(
   view: View,
   { services }: RevisionSpec,
@@ -14,7 +17,10 @@ export function plannedStandbys(
 ): {
   readonly everyMs: ReadonlyMap<string, number>;
   readonly keepMs: ReadonlyMap<string, number>;
-  /** The volumes and paths whose services request a standby, including those that cannot get one now. */
+  /**
+   * The volumes and paths whose services request a standby, including those that cannot get one
+   * now.
+   */
   readonly wanted: ReadonlySet<string>;
   readonly warnings: readonly string[];
 } {
@@ -34,13 +40,14 @@ export function plannedStandbys(
     const group: DataLocation[] = [];
     // Services that share a volume are copied together. The set grows while it is read.
     const members = new Set([name]);
-    for (const member of members)
+    for (const member of members) {
       for (const place of open) {
         if (!place.users.some(({ service }) => service.name === member)) continue;
         open.delete(place);
         group.push(place);
         for (const { service } of place.users) members.add(service.name);
       }
+    }
     const obstacle = group.length === 0 ? undefined : obstacleOf(view, group);
     if (obstacle === undefined) for (const place of group) everyMs.set(place.name, ms);
     const keeps = Math.max(
@@ -49,8 +56,9 @@ export function plannedStandbys(
     const getsPoints = keeps > 0 && group.every(({ path }) => path === undefined);
     if (getsPoints) for (const place of group) keepMs.set(place.name, keeps);
     const meanwhile = getsPoints ? " Until then, its points in time are on its own node." : "";
-    if (obstacle !== undefined)
+    if (obstacle !== undefined) {
       warnings.push(`${name} gets no standby copy ${obstacle}.${meanwhile}`);
+    }
   }
   const wanted = new Set(
     locations.filter((place) => place.getsPin && !open.has(place)).map(({ name }) => name),
@@ -60,8 +68,9 @@ export function plannedStandbys(
 
 function obstacleOf(view: View, group: readonly DataLocation[]): string | undefined {
   const { path, users } = group.find((place) => place.path !== undefined) ?? {};
-  if (path !== undefined)
+  if (path !== undefined) {
     return `while ${users?.[0].service.name} has data in the path ${path.path} of the host, which is not copied. Put this data into a volume`;
+  }
   if (view.count("node") === 1) return "until a second node joins the swarm";
   const specs = group.flatMap((place) => place.users.map(({ spec }) => spec));
   const suitable = [...view.list("node")].filter((node) =>
@@ -70,7 +79,10 @@ function obstacleOf(view: View, group: readonly DataLocation[]): string | undefi
   return suitable.length > 1 ? undefined : "until a second node meets the placement constraints";
 }
 
-/** Warns about what a volume's current standby loses with this revision. `keepMs` and `isWanted` are the revision's settings. */
+/**
+ * Warns about what a volume's current standby loses with this revision. `keepMs` and `isWanted` are
+ * the revision's settings.
+ */
 export function endingStandbyWarnings(
   view: View,
   name: string,

@@ -1,4 +1,5 @@
-// Warns about volumes that are no longer mounted. A renamed volume starts empty and its data seems lost, so the plan names the old volume.
+// Warns about volumes that are no longer mounted. A renamed volume starts empty and its data seems
+// lost, so the plan names the old volume.
 import { type Mount, type Service, type View, volumeNamed } from "@waggle/swarm-state";
 import { copiesOf } from "../../../planner/volumes/copies.ts";
 import { deployedServices } from "../../../rules/stack-members.ts";
@@ -8,7 +9,10 @@ import { runningContent } from "../proposal.ts";
 import { mayBeSuccessor, type BeforeAndAfter } from "../successors.ts";
 import { type DataLocation, dataLocationsOf } from "./data-locations.ts";
 
-/** Names the volumes and writable host paths that a service stops using, and the volumes that the whole stack does. */
+/**
+ * Names the volumes and writable host paths that a service stops using, and the volumes that the
+ * whole stack does.
+ */
 export function unmountedVolumeWarnings(
   views: BeforeAndAfter,
   request: DeployRequest,
@@ -20,7 +24,7 @@ export function unmountedVolumeWarnings(
   const places = content ? dataLocationsOf(views.before, content) : [];
   const warnings: string[] = [];
   const described = new Set<string>();
-  for (const old of deployedServices(views.before, request.name))
+  for (const old of deployedServices(views.before, request.name)) {
     for (const { type, source, target } of mountsOf(old)) {
       const pin = type === "volume" ? source : pinOfPath(places, old, target);
       const nodes = pin === undefined ? "" : nodesOf(views.before, pin);
@@ -41,6 +45,7 @@ export function unmountedVolumeWarnings(
           ` The data stay in ${source}.${advises ? ` ${adviceFor(source)}` : ""}`,
       );
     }
+  }
   const advises = request.spec !== undefined && data.some(({ startsEmpty }) => startsEmpty);
   // A removed stack has only its pins.
   const earlier = content
@@ -50,10 +55,11 @@ export function unmountedVolumeWarnings(
       );
   for (const { name } of earlier) {
     const nodes = used.has(name) || described.has(name) ? "" : nodesOf(views.before, name);
-    if (nodes !== "")
+    if (nodes !== "") {
       warnings.push(
         `No service of this plan mounts volume ${name}. Its data stay on ${nodes}.${advises ? ` ${adviceFor(name)}` : ""}`,
       );
+    }
   }
   return warnings;
 }

@@ -12,9 +12,11 @@ import { type HistoryContext, fetchHistory } from "../../volumes/history.ts";
 import type { DataLocation } from "./data-locations.ts";
 
 /**
- * Checks for standby copies that the state does not track. For example, a node that stores a standby copy may now belong to a new swarm. Services must not ignore that copy and start on an
+ * Checks for standby copies that the state does not track. For example, a node that stores a
+ * standby copy may now belong to a new swarm. Services must not ignore that copy and start on an
  * empty volume, or on an old one that a move has left.
- * @throws ControlError `failed-precondition` if such a copy is newer than all that the nodes have of a volume without a pin.
+ * @throws ControlError `failed-precondition` if such a copy is newer than all that the nodes have
+ *   of a volume without a pin.
  */
 export async function requireNoUntrackedCopy(
   context: HistoryContext,

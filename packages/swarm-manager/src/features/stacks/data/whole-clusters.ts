@@ -3,8 +3,9 @@ import { precondition } from "../../../errors.ts";
 import { otherMembersOf } from "../../../planner/clusters/data.ts";
 
 /**
- * Refuses a rollback that would take only some members of a cluster back. `names` are the volumes of its revision, and `kept`
- * those without a point. @throws ControlError `failed-precondition`
+ * Refuses a rollback that would take only some members of a cluster back. `names` are the volumes
+ * of its revision, and `kept` those without a point.
+ * @throws ControlError `failed-precondition`
  */
 export function requireWholeClusters(
   view: View,

@@ -39,10 +39,15 @@ const SYSCTLS = [
 /** Matches names that an Engine treats as an id prefix of any of its images. */
 const IMAGE_ID = /^(?:sha256:)?[\da-f]+$/;
 
-/** The name that a build gives its image, such as `shop_web`, in each form that an Engine accepts. */
+/**
+ * The name that a build gives its image, such as `shop_web`, in each form that an Engine accepts.
+ */
 const BUILT_IMAGE = /^(?:(?:index\.)?docker\.io\/)?(?:library\/)?([\w.-]+)(?:[:@][^/]*)?$/;
 
-/** The rule for image names. If a pull fails, a node uses the image that its Engine has under that name. */
+/**
+ * The rule for image names. If a pull fails, a node uses the image that its Engine has under that
+ * name.
+ */
 const imageName: Rule<string> = (image, scope) => {
   if (executorFor(image) === "process") return "a process without a container";
   if (IMAGE_ID.test(image)) return "the id of an image instead of its name";
@@ -97,7 +102,10 @@ const mount: Rule<Mount> = (value, scope) =>
   mountFields(value, scope) ??
   (value.type === "volume" ? volumeName(value.source, scope) : undefined);
 
-/** The rule for secrets and configs. Their templates read only the task's own variables, secrets and configs. */
+/**
+ * The rule for secrets and configs. Their templates read only the task's own variables, secrets and
+ * configs.
+ */
 const files = (kind: "secret" | "config"): Rule<readonly FileReference[]> =>
   each(
     fields<FileReference>({
@@ -108,7 +116,10 @@ const files = (kind: "secret" | "config"): Rule<readonly FileReference[]> =>
     }),
   );
 
-/** The rule for container specs. Images and bundles in the managers' image store have their own rule, which depends on the stored service. */
+/**
+ * The rule for container specs. Images and bundles in the managers' image store have their own
+ * rule, which depends on the stored service.
+ */
 export const containerRule: Rule<ContainerSpec> = fields<ContainerSpec>({
   image: imageName,
   labels: engineLabels,

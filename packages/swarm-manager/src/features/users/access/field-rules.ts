@@ -1,12 +1,18 @@
 import type { AccessScope } from "../../../rules/ownership.ts";
 
-/** An access rule. It names what the role `deploy` may not use, such as `the capability SYS_ADMIN`. `undefined` if the value is allowed. */
+/**
+ * An access rule. It names what the role `deploy` may not use, such as `the capability SYS_ADMIN`.
+ * `undefined` if the value is allowed.
+ */
 export type Rule<T> = (value: T, scope: AccessScope) => string | undefined;
 
 /** Allows every value. */
 export const any = (): undefined => undefined;
 
-/** Combines one rule for each field, so that a new field does not compile without a decision. Absent values are allowed. */
+/**
+ * Combines one rule for each field, so that a new field does not compile without a decision. Absent
+ * values are allowed.
+ */
 export function fields<T extends object>(rules: {
   readonly [K in keyof T]-?: Rule<NonNullable<T[K]>>;
 }): Rule<T> {

@@ -64,8 +64,9 @@ const CHECKS: { readonly [K in ObjectKind]: Check<ObjectOf<K>> } = {
     requireStackAccess(scope.caller, object.name);
     if (after !== undefined && after.isRemoving !== true) return;
     // Later transactions remove the services of the stack, without a check.
-    for (const service of membersOf(scope.view, "service", object.name))
+    for (const service of membersOf(scope.view, "service", object.name)) {
       requireConfined(scope, "remove", service);
+    }
   },
   variables: ({ caller }, { object }) => requireStackAccess(caller, object.name),
   // A revision has no effect without its stack, and each step of its deployment is checked.
@@ -104,7 +105,10 @@ export function guardTransaction(tx: Transaction, caller: Caller | undefined): T
   });
 }
 
-/** A store whose transactions are those of {@link guardTransaction}. Its forks are not checked: planners write there too. */
+/**
+ * A store whose transactions are those of {@link guardTransaction}. Its forks are not checked:
+ * planners write there too.
+ */
 export function guardStore(store: SwarmStore, caller: Caller): SwarmStore {
   return overriding(store, {
     update: (write) => store.update((tx) => write(guardTransaction(tx, caller))),
@@ -137,12 +141,14 @@ function checkMember<S extends Annotations>(
       );
     }
     const why = whyForeignName(scope, spec.name);
-    if (why !== undefined)
+    if (why !== undefined) {
       throw permissionDenied(caller, `create ${subject}: that ${why}`, "Choose another name");
+    }
   } else requireOwner(caller, `${after === undefined ? "remove" : "change"} ${kind}`, spec);
   if (after === undefined) return;
-  if (after.spec.labels[STACK_LABEL] !== spec.labels[STACK_LABEL])
+  if (after.spec.labels[STACK_LABEL] !== spec.labels[STACK_LABEL]) {
     throw permissionDenied(caller, `change the label ${STACK_LABEL} of ${subject}`);
+  }
   const refused = rule(after.spec, scope);
   if (refused !== undefined) throw permissionDenied(caller, `give ${subject} ${refused}`);
 }
@@ -160,8 +166,9 @@ function checkService(scope: AccessScope, write: Write<Service>): void {
   // A failed update returns to the previous spec, which can be older than the replaced one.
   const canReturn = previous !== undefined && hasReferences(scope.view, previous.task);
   const refused = serviceRule(after, scope) ?? (canReturn ? specRule(previous, scope) : undefined);
-  if (refused !== undefined)
+  if (refused !== undefined) {
     throw permissionDenied(scope.caller, `give service ${spec.name} ${refused}`);
+  }
 }
 
 /** The service without the fields that every update changes, even if the spec is the same. */
@@ -174,12 +181,16 @@ function comparableFields(service: Service): object {
   return { ...service, ...history, updateStatus: undefined };
 }
 
-/** Rejects changes to anything that an administrator gave extra privileges, even in the user's own stack. */
+/**
+ * Rejects changes to anything that an administrator gave extra privileges, even in the user's own
+ * stack.
+ */
 export function requireConfined(scope: AccessScope, action: string, service: Service): void {
   const refused = serviceRule(service, scope);
-  if (refused !== undefined)
+  if (refused !== undefined) {
     throw permissionDenied(
       scope.caller,
       `${action} service ${service.spec.name}, because it has ${refused}`,
     );
+  }
 }

@@ -72,13 +72,17 @@ const port = fields<PortConfig>({
   address: never("a port on one address"),
   publishedPort: (number, { view }) => {
     if (number === 0) return undefined;
-    if (number < FIRST_UNPRIVILEGED_PORT)
+    if (number < FIRST_UNPRIVILEGED_PORT) {
       return `port ${number}, which is below ${FIRST_UNPRIVILEGED_PORT}`;
+    }
     return isPortOfNodes(view, number) ? `port ${number}, which nodes use` : undefined;
   },
 });
 
-/** Whether the nodes themselves listen on this port. A service could take such a port while its node restarts, and get the tokens that browsers send. */
+/**
+ * Whether the nodes themselves listen on this port. A service could take such a port while its node
+ * restarts, and get the tokens that browsers send.
+ */
 function isPortOfNodes(view: View, number: number): boolean {
   const dataPathPort = clusterOf(view)?.dataPathPort ?? DEFAULT_DATA_PATH_PORT;
   if (number === dataPathPort || number === WIREGUARD_PORT) return true;
@@ -93,7 +97,8 @@ function isPortOfNodes(view: View, number: number): boolean {
 }
 
 export const specRule: Rule<ServiceSpec> = fields<ServiceSpec>({
-  // The guard checks the name and the stack's label. Routes are checked after they were read from the labels.
+  // The guard checks the name and the stack's label. Routes are checked after they were read from
+  // the labels.
   name: any,
   labels: any,
   task: taskRule,
@@ -105,12 +110,13 @@ export const specRule: Rule<ServiceSpec> = fields<ServiceSpec>({
 
 /** The rule for routes. Browsers trust all paths of a host alike, so stacks do not share one. */
 const route: Rule<Route> = (value, scope) => {
-  for (const host of overlappingHosts(scope.view, value.host))
+  for (const host of overlappingHosts(scope.view, value.host)) {
     for (const { spec } of scope.view.listBy("service", "host", host)) {
       if (owns(scope.caller, spec)) continue;
       const overlap = host === value.host ? "" : `, which overlaps ${host}`;
       return `the host name ${value.host}${overlap} of ${ownerText(spec)}`;
     }
+  }
   return each(ownObject("secret"))(
     secretsOfRoute(value).map(({ id }) => id),
     scope,
@@ -118,8 +124,9 @@ const route: Rule<Route> = (value, scope) => {
 };
 
 /**
- * The names whose owners a route concerns. A new name takes requests from its wildcard, and a new wildcard gets those of each name
- * that is removed later. Names that have a route already stay with their owners.
+ * The names whose owners a route concerns. A new name takes requests from its wildcard, and a new
+ * wildcard gets those of each name that is removed later. Names that have a route already stay with
+ * their owners.
  */
 function overlappingHosts(view: View, host: string): readonly string[] {
   if (view.countBy("service", "host", host) > 0) return [host];
@@ -127,12 +134,16 @@ function overlappingHosts(view: View, host: string): readonly string[] {
   return [...routedHosts(view)].filter((other) => wildcardOf(other) === host);
 }
 
-/** Whether a user has uploaded the image or bundle for one of these stacks, or the stack has it already. */
+/**
+ * Whether a user has uploaded the image or bundle for one of these stacks, or the stack has it
+ * already.
+ */
 export function mayUseArtifact({ view, caller }: AccessScope, digest: string): boolean {
   const stacks = findArtifact(view, digest)?.stacks ?? [];
   if (stacks.some((stack) => ownsStack(caller, stack))) return true;
-  for (const { spec } of view.listBy("service", "artifact", digest))
+  for (const { spec } of view.listBy("service", "artifact", digest)) {
     if (owns(caller, spec)) return true;
+  }
   const revisions = new Set(
     Array.from(view.listBy("revision", "artifact", digest), ({ id }) => id),
   );

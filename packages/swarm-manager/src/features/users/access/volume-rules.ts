@@ -7,23 +7,28 @@ import { volumeOfAside } from "../../../rules/set-aside-volumes.ts";
 import type { Rule } from "./field-rules.ts";
 import { owns, ownsStack, type AccessScope, whyForeignName } from "../../../rules/ownership.ts";
 
-/** Matches the allowed volume names. A slot cannot change which stack has the name, if no `_` follows it. Other templates could give any name. */
+/**
+ * Matches the allowed volume names. A slot cannot change which stack has the name, if no `_`
+ * follows it. Other templates could give any name.
+ */
 const VOLUME_NAME = /^([\w.-]+)(?:(\{\{ *\.Task\.Slot *\}\})([a-zA-Z\d.-]*))?$/;
 
 /** The rule for volume names. Engines identify a volume only by its name. */
 export const volumeName: Rule<string> = (source, scope) => {
   if (source === "") return undefined;
   const [, start, slot, end = ""] = VOLUME_NAME.exec(source) ?? [];
-  if (start === undefined)
+  if (start === undefined) {
     return "a template other than {{.Task.Slot}} at the end of a volume's name";
+  }
   const why = whyForeignName(scope, source);
   if (why !== undefined) return `the volume ${source}, which ${why}`;
   const names = slot === undefined ? [source] : [source, ...namesWithSlot(scope, start, end)];
   const users = [...scope.view.listBy("service", "volume", source)].map(({ spec }) => spec);
   // An administrator may have given the stack a volume of another owner.
   const isInStack = users.some((spec) => owns(scope.caller, spec));
-  if (!isInStack && users[0] !== undefined)
+  if (!isInStack && users[0] !== undefined) {
     return `the volume ${source}, which service ${users[0].name} uses`;
+  }
   for (const name of names) {
     const reason =
       whyMounted(scope, name) ?? (isInStack ? undefined : whyOwnedByOthers(scope, name));
@@ -48,7 +53,10 @@ function namesWithSlot({ view }: AccessScope, start: string, end: string): Set<s
   return names;
 }
 
-/** Why existing mounts forbid using the volume. An Engine keeps the options of a volume, so a mount without options gets them too. */
+/**
+ * Why existing mounts forbid using the volume. An Engine keeps the options of a volume, so a mount
+ * without options gets them too.
+ */
 function whyMounted({ view }: AccessScope, name: string): string | undefined {
   const isMounted =
     view.countBy("service", "volume", mountedKey(name)) > 0 ||
@@ -56,7 +64,10 @@ function whyMounted({ view }: AccessScope, name: string): string | undefined {
   return isMounted ? "has a driver or options" : undefined;
 }
 
-/** Why the volume belongs to someone else. The owner outlives its stack: in the pin, and in a label of the volume. */
+/**
+ * Why the volume belongs to someone else. The owner outlives its stack: in the pin, and in a label
+ * of the volume.
+ */
 function whyOwnedByOthers({ view, caller }: AccessScope, name: string): string | undefined {
   const pinned = volumeNamed(view, name)?.owner;
   const owners = pinned === undefined ? copiesOf(view, name).map(({ stack }) => stack) : [pinned];
@@ -65,11 +76,15 @@ function whyOwnedByOthers({ view, caller }: AccessScope, name: string): string |
   return `belongs to ${other === "" ? "a service outside of stacks" : `stack ${other}`}`;
 }
 
-/** Whether a deployment of the user may write this pin: it gives a volume of the stack its node, its owner or its first data. */
+/**
+ * Whether a deployment of the user may write this pin: it gives a volume of the stack its node, its
+ * owner or its first data.
+ */
 export function isOwnPin(scope: AccessScope, before: Volume | undefined, after: Volume): boolean {
   if (whyForeignName(scope, after.replica?.service ?? after.name) !== undefined) return false;
-  if (after.move !== undefined && before?.move === undefined)
+  if (after.move !== undefined && before?.move === undefined) {
     return isFirstImport(scope, after) || isOwnRestore(scope, after);
+  }
   if (before === undefined) return true;
   if (before.owner !== undefined && !ownsStack(scope.caller, before.owner)) return false;
   if (deepEqual({ ...before, owner: after.owner }, after)) return true;
@@ -78,14 +93,18 @@ export function isOwnPin(scope: AccessScope, before: Volume | undefined, after: 
 
 /** Whether the move imports a volume that the user may mount, and of which no node has data. */
 function isFirstImport(scope: AccessScope, { name, move }: Volume): boolean {
-  if (move === undefined || move.replaces || move.source?.name !== stagingVolumeName(move.id))
+  if (move === undefined || move.replaces || move.source?.name !== stagingVolumeName(move.id)) {
     return false;
+  }
   const { isCreated } = new VolumePins(scope.view).locationOf(name);
   const isNew = !isCreated && copiesOf(scope.view, name).length === 0;
   return isNew && volumeName(name, scope) === undefined;
 }
 
-/** Whether the move is a restore between volumes that the user may mount. It sets the replaced data aside, so nothing is lost. */
+/**
+ * Whether the move is a restore between volumes that the user may mount. It sets the replaced data
+ * aside, so nothing is lost.
+ */
 function isOwnRestore(scope: AccessScope, { name, move }: Volume): boolean {
   if (move?.restore === undefined || move.source === undefined) return false;
   return [name, move.source.name].every((each) => volumeName(each, scope) === undefined);

@@ -22,7 +22,10 @@ export interface RestoreTarget extends Pick<VolumeMove, "origin"> {
   readonly name: string;
   readonly source: NonNullable<VolumeMove["source"]>;
   readonly restore: VolumeRestore;
-  /** Whether to ignore the requested node, because the user chose it for another member of the cluster. */
+  /**
+   * Whether to ignore the requested node, because the user chose it for another member of the
+   * cluster.
+   */
   readonly ignoresNode?: boolean;
 }
 
@@ -35,22 +38,27 @@ export function validateRestore({
   members = [],
 }: VolumeRestoreRequest): void {
   for (const each of [name, into]) {
-    if (pathOfPin(each) !== undefined)
+    if (pathOfPin(each) !== undefined) {
       throw invalid(
         `${each} is a path of the host, of which Waggle keeps no points. Nothing changed.`,
       );
-    if (!isVolumeName(each))
+    }
+    if (!isVolumeName(each)) {
       throw invalid("a volume's name has 2 to 255 letters, digits and signs _.-");
+    }
   }
-  if ((point === undefined) === (uploadId === undefined))
+  if ((point === undefined) === (uploadId === undefined)) {
     throw invalid("a restore needs either a point or an upload. Nothing changed.");
-  if (members.length > 0 && into !== name)
+  }
+  if (members.length > 0 && into !== name) {
     throw invalid("the members of a cluster go back only in their own volumes. Nothing changed.");
+  }
   if (
     (point === CURRENT_DATA && into === name) ||
     members.some((each) => each.point === CURRENT_DATA)
-  )
+  ) {
     throw invalid("the current data can be restored only into another volume. Nothing changed.");
+  }
 }
 
 /** The volumes that a request replaces, and where their data are. @throws ControlError */
@@ -59,10 +67,12 @@ export function restorationsOf(
   { name, into = name, point = "", uploadId, nodeId = "", only = false }: VolumeRestoreRequest,
   history: VolumeHistory,
 ): RestoreTarget[] {
-  if (uploadId !== undefined)
+  if (uploadId !== undefined) {
     return [{ name: into, source: { nodeId, name: stagingVolumeName(uploadId) }, restore: {} }];
-  if (point === CURRENT_DATA)
+  }
+  if (point === CURRENT_DATA) {
     return [{ name: into, source: currentDataOf(view, name), restore: {} }];
+  }
   const entry = requireEntry(history, name, point);
   const others = only || into !== name ? [] : entry.others;
   return [
@@ -71,7 +81,10 @@ export function restorationsOf(
   ];
 }
 
-/** Describes the restore of one volume. `entry` is from the history of the volume `listed`, and has the volume `name` too. */
+/**
+ * Describes the restore of one volume. `entry` is from the history of the volume `listed`, and has
+ * the volume `name` too.
+ */
 export function restorationOf(entry: HistoryEntry, listed: string, name: string): RestoreTarget {
   const { nodeId, storeId, id, atMs, volume, origin } = entry;
   // Volumes that were set aside together have the same ending.
@@ -98,8 +111,9 @@ export function requireEntry(history: VolumeHistory, name: string, id: string): 
 }
 
 /**
- * Stores one move for all restorations, whose id is `groupId`. Each volume stays on its node. Only if that is lost, or the
- * volume is new, it goes to `nodeId`, or else to where its data are. @throws ControlError
+ * Stores one move for all restorations, whose id is `groupId`. Each volume stays on its node. Only
+ * if that is lost, or the volume is new, it goes to `nodeId`, or else to where its data are.
+ * @throws ControlError
  */
 export function beginRestore(
   tx: Transaction,
@@ -110,8 +124,9 @@ export function beginRestore(
   for (const [at, { name, source, restore, origin, ignoresNode }] of restorations.entries()) {
     endStrandedMove(tx, volumeNamed(tx, name));
     requireNotMoving(tx, volumeNamed(tx, name));
-    if (isNodeLost(tx, source.nodeId))
+    if (isNodeLost(tx, source.nodeId)) {
       throw precondition(`this data is on ${nodeStateText(tx, source.nodeId)}. Nothing changed.`);
+    }
     const wantedId = ignoresNode === true ? undefined : nodeId;
     const target = requireObject(
       tx,
@@ -119,10 +134,11 @@ export function beginRestore(
       homeOf(tx, name, wantedId) ?? wantedId ?? source.nodeId,
     );
     validateTarget(tx, name, target, restore);
-    if (!offersPoints(target))
+    if (!offersPoints(target)) {
       throw precondition(
         `${nodeStateText(tx, target.id)} needs this release to restore a volume. Nothing changed.`,
       );
+    }
     writeMove(tx, name, {
       id: at === 0 ? groupId : newId(),
       groupId,
@@ -146,13 +162,17 @@ function endStrandedMove(tx: Transaction, volume: Volume | undefined): void {
   tx.update({ ...volume, move: undefined });
 }
 
-/** The node that has the volume, unless that is lost. @throws ControlError if the user has asked for another one. */
+/**
+ * The node that has the volume, unless that is lost.
+ * @throws ControlError if the user has asked for another one.
+ */
 function homeOf(view: View, name: string, wantedId: string | undefined): string | undefined {
   const { nodeIds, copies = [] } = new VolumePins(view).locationOf(name);
-  if (nodeIds.length + copies.length > 1 && wantedId === undefined)
+  if (nodeIds.length + copies.length > 1 && wantedId === undefined) {
     throw precondition(
       `several nodes have a volume ${name}. Nothing changed. Choose one with --node.`,
     );
+  }
   const [homeId] = nodeIds;
   if (homeId === undefined || nodeIds.length > 1 || isNodeLost(view, homeId)) return undefined;
   if (wantedId === undefined || wantedId === homeId) return homeId;
@@ -165,8 +185,9 @@ function currentDataOf(view: View, name: string): RestoreTarget["source"] {
   const { nodeIds, isCreated, partialImportId, move } = new VolumePins(view).locationOf(name);
   const [nodeId] = nodeIds;
   const isSettled = partialImportId === undefined && move === undefined;
-  if (nodeId !== undefined && nodeIds.length === 1 && isCreated && isSettled)
+  if (nodeId !== undefined && nodeIds.length === 1 && isCreated && isSettled) {
     return { nodeId, name };
+  }
   throw precondition(
     `volume ${name} is not on one node now, or its data are in doubt. Nothing changed. See \`swarm-node volume ls --all\`.`,
   );

@@ -33,11 +33,13 @@ export class RestoreSteps {
     // What an earlier attempt has staged is still right.
     if ((await files.stateOf(move.id)) !== undefined) return;
     const { source } = move;
-    if (source === undefined || source.name === stagingVolumeName(move.id))
+    if (source === undefined || source.name === stagingVolumeName(move.id)) {
       throw permanentError("the upload has vanished from its node");
+    }
     const existing = await this.#target.inspect(name);
-    if (existing?.isLocal === false)
+    if (existing?.isLocal === false) {
       throw permanentError(`a driver or a mount has the data of volume ${name}`);
+    }
 
     const request = {
       storeId: move.id,
@@ -61,12 +63,16 @@ export class RestoreSteps {
     await copies.unpack(move.id, [stage], () => this.#context.progress(0));
   }
 
-  /** Sets the current data aside, and puts the staged ones in their place. Call it when the tasks have stopped. */
+  /**
+   * Sets the current data aside, and puts the staged ones in their place. Call it when the tasks
+   * have stopped.
+   */
   async swap(): Promise<void> {
     const { name, move } = this.#volume;
     const { files, copies } = await this.#openCopyMethod(move.toNodeId);
-    if ((await files.stateOf(move.id)) !== "swapping")
+    if ((await files.stateOf(move.id)) !== "swapping") {
       await copies.setAside(name, { moveId: move.id, as: this.#asideName(), keepsVolume: true });
+    }
     await files.swap(move.id, { replaces: true });
     this.#context.progress(0);
   }

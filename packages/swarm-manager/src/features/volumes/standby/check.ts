@@ -12,13 +12,17 @@ import {
   withStallTimeout,
 } from "./run.ts";
 
-/** Checks that the node can send and receive changes, which a standby needs. @throws CopyBlockedError, TaskAccessError */
+/**
+ * Checks that the node can send and receive changes, which a standby needs.
+ * @throws CopyBlockedError, TaskAccessError
+ */
 export async function checkNode(run: NodeRun, node: Node): Promise<void> {
   const subject = `Node ${namedNode(run.store.view(), node.id).name}`;
   const cannotCopy = (reason: string): Error =>
     new CopyBlockedError(`${subject} cannot copy volumes: ${reason}.`);
-  if (node.status.state === "down")
+  if (node.status.state === "down") {
     throw new CopyBlockedError(`${subject} is down. Start it, or remove it.`);
+  }
   if (!offersCopies(node)) throw cannotCopy("it needs this release, and a running Docker Engine");
   const method = await callNode(run, node, chooseCopyMethod);
   if (method.name !== "changes") throw cannotCopy(method.reason);
@@ -34,7 +38,10 @@ export async function canKeepCopies(run: StandbyRun, node: Node): Promise<boolea
   }
 }
 
-/** Verifies a part of each of the group's copy stores, and records which are damaged or missing. Returns false if the current store is damaged or missing. */
+/**
+ * Verifies a part of each of the group's copy stores, and records which are damaged or missing.
+ * Returns false if the current store is damaged or missing.
+ */
 export async function checkStores(run: StandbyRun): Promise<boolean> {
   const standbys = run.group.volumes.flatMap(({ standby }) => standby ?? []);
   const copies = standbys.flatMap(({ copy }) => copy ?? []);

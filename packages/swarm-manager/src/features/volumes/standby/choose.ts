@@ -10,7 +10,10 @@ import { canKeepCopies, checkNode } from "./check.ts";
 import { pinDigestOf, type StandbyTarget } from "./fields.ts";
 import { callNode, CopyBlockedError, type StandbyRun } from "./run.ts";
 
-/** The recorded target, if it was chosen for the current pins of the group, and its node still suits the group. */
+/**
+ * The recorded target, if it was chosen for the current pins of the group, and its node still suits
+ * the group.
+ */
 export function currentTarget(
   { store, group }: StandbyRun,
   volume: Volume,
@@ -18,18 +21,20 @@ export function currentTarget(
   const { target, copy } = volume.standby ?? {};
   if (target?.pins !== pinDigestOf(group.created)) return undefined;
   const keepsPoints = group.settings?.keepMs !== undefined;
-  // The next copy would delete the recovery points of this store immediately. As an earlier store, it keeps them for their time.
-  if (!keepsPoints && copy?.storeId === target.storeId && copy.points !== undefined)
+  // The next copy would delete the recovery points of this store immediately. As an earlier store,
+  // it keeps them for their time.
+  if (!keepsPoints && copy?.storeId === target.storeId && copy.points !== undefined) {
     return undefined;
+  }
   if (target.nodeId === volume.nodeId) return keepsPoints ? target : undefined;
   const node = store.view().get("node", target.nodeId);
   return node !== undefined && canHostStandby(node, group) ? target : undefined;
 }
 
 /**
- * Chooses the copy store for the next copy. The current one stays, unless its node has failed and another node can take
- * its place. If no other node can, recovery points are kept on the volume's own node. `failedNodeIds` collects the nodes that have
- * failed, with the latest one last.
+ * Chooses the copy store for the next copy. The current one stays, unless its node has failed and
+ * another node can take its place. If no other node can, recovery points are kept on the volume's
+ * own node. `failedNodeIds` collects the nodes that have failed, with the latest one last.
  * @throws CopyBlockedError, TaskAccessError
  */
 export async function chooseTarget(
@@ -65,14 +70,20 @@ export async function chooseTarget(
   return found === undefined || found.nodeId === current.nodeId ? (local ?? current) : found;
 }
 
-/** Whether the points are on the volume's own node, and another node has joined or changed since the last copy began. */
+/**
+ * Whether the points are on the volume's own node, and another node has joined or changed since the
+ * last copy began.
+ */
 export function hasNewCandidate(run: StandbyRun, { nodeId, standby }: Volume): boolean {
   const copy = standby?.copy;
   if (copy?.nodeId !== nodeId) return false;
   return candidatesOf(run, []).some(({ updatedAtMs }) => updatedAtMs >= copy.atMs - copy.tookMs);
 }
 
-/** A copy store on the volume's own node, for recovery points. It replaces a copy that a failover could use only after a drain. */
+/**
+ * A copy store on the volume's own node, for recovery points. It replaces a copy that a failover
+ * could use only after a drain.
+ */
 function localTarget(
   { store, group, newId }: StandbyRun,
   volume: Volume,
@@ -80,8 +91,9 @@ function localTarget(
 ): StandbyTarget | undefined {
   const { nodeId, standby } = volume;
   if (current?.nodeId === nodeId) return current;
-  if (group.settings?.keepMs === undefined || hasLastingCopy(store.view(), volume))
+  if (group.settings?.keepMs === undefined || hasLastingCopy(store.view(), volume)) {
     return undefined;
+  }
   const copy = standby?.copy;
   const isInCopy = (each: Volume): boolean =>
     each.standby?.copy?.storeId === copy?.storeId &&
@@ -100,8 +112,8 @@ function hasLastingCopy(view: View, volume: Volume): boolean {
 }
 
 /**
- * Whether the last copy has failed because this node is full, or lacks a program. Leaders of earlier releases stored no
- * `reason`. In that case, the next failed copy adds it.
+ * Whether the last copy has failed because this node is full, or lacks a program. Leaders of
+ * earlier releases stored no `reason`. In that case, the next failed copy adds it.
  */
 function isUnfit(volume: Volume, node: Node): boolean {
   const problem = volume.standby?.problem;
@@ -109,7 +121,9 @@ function isUnfit(volume: Volume, node: Node): boolean {
   return problem.reason === "disk-full" || problem.reason === "cannot-copy-changes";
 }
 
-/** Whether copies have failed for longer than a reboot takes, and this node still cannot keep one. */
+/**
+ * Whether copies have failed for longer than a reboot takes, and this node still cannot keep one.
+ */
 async function isGone(run: StandbyRun, volume: Volume, node: Node): Promise<boolean> {
   const problem = volume.standby?.problem;
   if (problem === undefined) return false;
@@ -117,7 +131,10 @@ async function isGone(run: StandbyRun, volume: Volume, node: Node): Promise<bool
   return hasLasted && !(await canKeepCopies(run, node));
 }
 
-/** Returns a new copy store on the best node that can keep it. @throws CopyBlockedError, TaskAccessError */
+/**
+ * Returns a new copy store on the best node that can keep it.
+ * @throws CopyBlockedError, TaskAccessError
+ */
 async function findTarget(
   run: StandbyRun,
   volume: Volume,
@@ -129,7 +146,7 @@ async function findTarget(
   };
   const homeIdentity = await identityOn(requireObject(run.store.view(), "node", volume.nodeId));
   let lastRefusal = "";
-  for (const node of candidates)
+  for (const node of candidates) {
     try {
       await checkNode(run, node);
       const sharesEngine = homeIdentity !== "" && (await identityOn(node)) === homeIdentity;
@@ -138,10 +155,15 @@ async function findTarget(
     } catch (error) {
       if (error instanceof CopyBlockedError) lastRefusal = ` ${error.message}`;
     }
+  }
   throw new CopyBlockedError(`No other node can keep the copy. ${SUITABLE_NODE}${lastRefusal}`);
 }
 
-/** Lists the candidate nodes for a standby copy, best first. Prefers nodes that have not failed, then those that support recovery points, those without another member of the same cluster, managers, and finally nodes with few standby copies. */
+/**
+ * Lists the candidate nodes for a standby copy, best first. Prefers nodes that have not failed,
+ * then those that support recovery points, those without another member of the same cluster,
+ * managers, and finally nodes with few standby copies.
+ */
 function candidatesOf({ store, group }: StandbyRun, failedNodeIds: readonly string[]): Node[] {
   const view = store.view();
   const failureRank = ({ id }: Node): number => failedNodeIds.indexOf(id);

@@ -8,10 +8,15 @@ import { REMOVAL_MS_MAX, STANDBY_CHECK_MS, STANDBY_RETRY_MS } from "../limits.ts
 import { markOldCopy, noVolumes, offersCopies } from "../nodes.ts";
 import { withStandby } from "./fields.ts";
 
-/** An obsolete copy store, or the old copy that a failover has left on the former node of a volume. */
+/**
+ * An obsolete copy store, or the old copy that a failover has left on the former node of a volume.
+ */
 type Leftover = NonNullable<VolumeStandby["obsolete" | "departures"]>[number];
 
-/** Deletes obsolete copy stores, and marks the old copies that failovers have left. It waits for nodes that are unavailable. A key is the name of a volume. */
+/**
+ * Deletes obsolete copy stores, and marks the old copies that failovers have left. It waits for
+ * nodes that are unavailable. A key is the name of a volume.
+ */
 export function createStandbyCleaner({
   store,
   clock,
@@ -67,7 +72,10 @@ function hasLeftovers({ standby }: Volume): boolean {
   return standby?.obsolete !== undefined || standby?.departures !== undefined;
 }
 
-/** Removes a leftover from the state. The object of a removed volume stays only for its leftovers, so it goes with the last one. */
+/**
+ * Removes a leftover from the state. The object of a removed volume stays only for its leftovers,
+ * so it goes with the last one.
+ */
 function forgetLeftover(tx: Transaction, name: string, leftover: Leftover): void {
   const stored = volumeNamed(tx, name);
   if (stored === undefined) return;

@@ -1,4 +1,5 @@
-// Coordinates the standby copies of a stack, so that a deployment's recovery point is consistent across volumes.
+// Coordinates the standby copies of a stack, so that a deployment's recovery point is consistent
+// across volumes.
 import { TaskAccessError, volumeNamed } from "@waggle/swarm-state";
 import type { CopyBarrier, SwarmStore, View } from "@waggle/swarm-state";
 import {
@@ -23,11 +24,16 @@ interface Run {
   readonly ended: AbortController;
 }
 
-/** One attempt to take a consistent recovery point of all volumes of a deployment. Each group is copied in its own run. */
+/**
+ * One attempt to take a consistent recovery point of all volumes of a deployment. Each group is
+ * copied in its own run.
+ */
 export class CoordinatedCopy {
   /** Absent if the copies do not wait for each other: there is only one, or they cannot. */
   readonly id: string | undefined;
-  /** After an attempt has failed, idle volumes are paused too, so that none can miss the instant. */
+  /**
+   * After an attempt has failed, idle volumes are paused too, so that none can miss the instant.
+   */
   readonly mustPause: boolean;
   readonly ended: AbortController = new AbortController();
   readonly #point: WantedPoint;
@@ -54,7 +60,9 @@ export class CoordinatedCopy {
     return this.#arrived.get("stored")?.has(name) === true;
   }
 
-  /** Notes that the copy of this run is in its store. After the last one, the deployment continues. */
+  /**
+   * Notes that the copy of this run is in its store. After the last one, the deployment continues.
+   */
   async noteStored(run: Run): Promise<void> {
     if (!this.#arrive(run, "stored")) return;
     await run.store.update((tx) => {
@@ -65,7 +73,9 @@ export class CoordinatedCopy {
     });
   }
 
-  /** Lets the group of this run take its point again. The others must too, if they waited for it. */
+  /**
+   * Lets the group of this run take its point again. The others must too, if they waited for it.
+   */
   noteFailure({ group }: Run): void {
     for (const { name } of group.created) this.#arrived.get("stored")?.delete(name);
     if (this.id !== undefined) this.ended.abort();
@@ -81,7 +91,10 @@ export class CoordinatedCopy {
   }
 }
 
-/** Tracks the coordinated copies in progress. They are not in the state, so a new leader starts over. */
+/**
+ * Tracks the coordinated copies in progress. They are not in the state, so a new leader starts
+ * over.
+ */
 export class CopyCoordinator {
   /** The current attempt of each stack, by stack id. */
   readonly #attempts = new Map<string, CoordinatedCopy>();
@@ -97,7 +110,10 @@ export class CopyCoordinator {
     return moment?.ended.signal.aborted === false && moment.hasStored(name);
   }
 
-  /** Runs `copy` as a part of the attempt in progress, or of a new one. The run ends if the attempt does. */
+  /**
+   * Runs `copy` as a part of the attempt in progress, or of a new one. The run ends if the attempt
+   * does.
+   */
   async participate(
     run: Run,
     point: WantedPoint,
@@ -116,7 +132,10 @@ export class CopyCoordinator {
     }
   }
 
-  /** Aborts the stack's attempt. Call it when the deployment waits no longer. A later copy could have the writes of its revision. */
+  /**
+   * Aborts the stack's attempt. Call it when the deployment waits no longer. A later copy could
+   * have the writes of its revision.
+   */
   end(stackId: string): void {
     this.#attempts.get(stackId)?.ended.abort();
     this.#attempts.delete(stackId);

@@ -46,9 +46,11 @@ export function copyGroup(
     async (signal, progress) => {
       const source = open(nodes.source, signal).copies;
       const target = open(nodes.target, signal).copies;
-      if (source === undefined || target === undefined)
+      if (source === undefined || target === undefined) {
         throw permanentError("this manager cannot copy volumes");
-      // The store is inspected first, which can take seconds. A point must not seem older than it is.
+      }
+      // The store is inspected first, which can take seconds. A point must not seem older than it
+      // is.
       const receive: VolumeCopies["receive"] = (_request, ...rest) =>
         target.receive({ ...request, nowMs: systemClock.now() }, ...rest);
       let sentBytes = 0;

@@ -21,7 +21,10 @@ import { STANDBY_LEFTOVERS_MAX } from "../limits.ts";
 /** The copy store that gets the next copy of a standby. */
 export type StandbyTarget = NonNullable<VolumeStandby["target"]>;
 
-/** The change that ends a standby. Its current copy stores are deleted, unless they become `earlier` ones. */
+/**
+ * The change that ends a standby. Its current copy stores are deleted, unless they become `earlier`
+ * ones.
+ */
 export const NO_STANDBY: VolumeStandby = {
   settings: undefined,
   askedBy: undefined,
@@ -30,7 +33,10 @@ export const NO_STANDBY: VolumeStandby = {
   problem: undefined,
 };
 
-/** A digest of the pins of these volumes. A copy store is valid for one such digest, recorded in `target.pins`. */
+/**
+ * A digest of the pins of these volumes. A copy store is valid for one such digest, recorded in
+ * `target.pins`.
+ */
 export function pinDigestOf(volumes: readonly Volume[]): string {
   const pins = volumes.map(({ name, nodeId, sinceMs }) => `${name} ${nodeId} ${sinceMs}`);
   return volumeId(pins.sort().join());
@@ -50,8 +56,9 @@ export function withStandby<T extends Volume>(volume: T, change: VolumeStandby):
   const kept = { ...merged, earlier: lastFew(merged.earlier) };
   const changed = { ...kept, transfers: validTransfersOf(kept) };
   const obsolete = new Map<string, VolumeStore>();
-  for (const { nodeId, storeId } of [...(changed.obsolete ?? []), ...storesOf(volume.standby)])
+  for (const { nodeId, storeId } of [...(changed.obsolete ?? []), ...storesOf(volume.standby)]) {
     obsolete.set(storeId, { nodeId, storeId });
+  }
   for (const { storeId } of storesOf(changed)) obsolete.delete(storeId);
   const standby = {
     ...changed,
@@ -62,7 +69,10 @@ export function withStandby<T extends Volume>(volume: T, change: VolumeStandby):
   return { ...volume, standby: isEmpty ? undefined : standby };
 }
 
-/** The earlier stores of the volume, with that of its last copy. That one stays for its points, and at least until `untilMs`. */
+/**
+ * The earlier stores of the volume, with that of its last copy. That one stays for its points, and
+ * at least until `untilMs`.
+ */
 export function withCopyAsEarlier(
   view: View,
   { standby }: Volume,
@@ -99,10 +109,11 @@ export function afterArrival<T extends Volume>(tx: Transaction, volume: T): T {
   const isCopiedMove = move.source?.name === name;
   // The user has chosen other data than those of the copy, and may regret that.
   const untilMs = tx.nowMs + STANDBY_UNWANTED_MS;
-  if ((failover ?? restore) === undefined && !isCopiedMove)
+  if ((failover ?? restore) === undefined && !isCopiedMove) {
     return understoodVersion(tx) < POINTS_SINCE
       ? volume
       : withStandby(volume, { earlier: withCopyAsEarlier(tx, volume, untilMs) });
+  }
   const { copy, departures = [], obsolete = [] } = volume.standby ?? {};
   const leavesOldCopy = (failover ?? restore) !== undefined && nodeId !== "" && nodeId !== toNodeId;
   const change = {
@@ -128,7 +139,8 @@ export function afterArrival<T extends Volume>(tx: Transaction, volume: T): T {
         : { earlier, obsolete: [...obsolete, ...used] };
     return withStandby(volume, { ...change, ...leftovers, copy: undefined });
   }
-  // A copy store on the volume's new node cannot serve as its standby copy. Without recovery points, it may even share its files with the volume.
+  // A copy store on the volume's new node cannot serve as its standby copy. Without recovery
+  // points, it may even share its files with the volume.
   if (copy?.nodeId !== toNodeId) return withStandby(volume, change);
   const others = volume.standby?.earlier?.filter(({ storeId }) => storeId !== copy.storeId);
   const earlier =
@@ -147,7 +159,10 @@ function storesOf({
   return [target, copy, ...earlier, ...moving].filter((store) => store !== undefined);
 }
 
-/** Lists the copy store transfers that are still valid. A transfer ends early if its source is given up, or gets copies again. */
+/**
+ * Lists the copy store transfers that are still valid. A transfer ends early if its source is given
+ * up, or gets copies again.
+ */
 function validTransfersOf(standby: VolumeStandby): StoreTransfer[] | undefined {
   const canMove = ({ storeId }: VolumeStore): boolean =>
     pointStoresOf(standby).some((each) => each.storeId === storeId) &&

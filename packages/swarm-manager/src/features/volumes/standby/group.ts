@@ -14,7 +14,10 @@ export interface ConsistencyGroup {
   /** The volumes that have data. */
   readonly created: readonly Volume[];
   readonly users: readonly VolumeUser[];
-  /** What the services, or a deployment in progress, ask for. `undefined` if none asks for a standby. */
+  /**
+   * What the services, or a deployment in progress, ask for. `undefined` if none asks for a
+   * standby.
+   */
   readonly settings: StandbySettings | undefined;
   /** The alphabetically first service that requests a standby. */
   readonly askedBy: string | undefined;
@@ -52,7 +55,10 @@ function requestedSettings(
   });
 }
 
-/** Whether a move needs the volume, or the store of its standby. While the tasks of a move still run, copies to other nodes continue. */
+/**
+ * Whether a move needs the volume, or the store of its standby. While the tasks of a move still
+ * run, copies to other nodes continue.
+ */
 export function isNeededByMove({ move, standby }: Volume): boolean {
   if (move === undefined) return false;
   const stopsTasks = move.isEarly !== true;
@@ -60,8 +66,9 @@ export function isNeededByMove({ move, standby }: Volume): boolean {
 }
 
 /**
- * Whether a user has turned the standby off: the service that asked for it still mounts the volume, or one of its group.
- * Call it only if no service asks. The copy stays while it may be the last one.
+ * Whether a user has turned the standby off: the service that asked for it still mounts the volume,
+ * or one of its group. Call it only if no service asks. The copy stays while it may be the last
+ * one.
  */
 export function isTurnedOff(view: View, { volumes }: ConsistencyGroup, volume: Volume): boolean {
   const service = view.byName("service", volume.standby?.askedBy ?? "");
@@ -81,13 +88,16 @@ export function isPrimaryAvailable(view: View, volume: Volume): boolean {
 export function whyNoSource(view: View, { volumes }: ConsistencyGroup): string | undefined {
   for (const volume of volumes) {
     const { name, nodeId } = volume;
-    if (pathOfPin(name) !== undefined)
+    if (pathOfPin(name) !== undefined) {
       return `A service also has data in a path of its node, which Waggle does not copy: ${name}. Put this data into a volume, or mount the path read-only.`;
+    }
     const blockedReason = blockedReasonOf(volume);
-    if (blockedReason !== undefined)
+    if (blockedReason !== undefined) {
       return `Volume ${name} ${blockedReason}. ${recoveryOptions(view, volume).join(" ")}`;
-    if (isNodeLost(view, nodeId))
+    }
+    if (isNodeLost(view, nodeId)) {
       return `Volume ${name} is on ${nodeStateText(view, nodeId)}.${failoverAdvice(view, volume)}`;
+    }
   }
   const nodeIds = [...new Set(volumes.map(({ nodeId }) => nodeId))];
   if (nodeIds.length === 1) return undefined;

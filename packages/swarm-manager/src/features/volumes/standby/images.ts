@@ -14,15 +14,18 @@ import {
 import { noVolumes, offersCopies } from "../nodes.ts";
 
 /**
- * Loads the images of a volume's tasks on the node of its standby copy. So a failover needs no registry, and does not wait
- * for a pull. A key is the name of a volume.
+ * Loads the images of a volume's tasks on the node of its standby copy. So a failover needs no
+ * registry, and does not wait for a pull. A key is the name of a volume.
  */
 export function createStandbyImageLoader({
   store,
   clock,
   openVolumes: open = noVolumes,
 }: LeaderContext): LeaderReconciler {
-  /** Records for each volume which images were loaded where, and when. A cron job may delete unused images, so that counts only for a while. */
+  /**
+   * Records for each volume which images were loaded where, and when. A cron job may delete unused
+   * images, so that counts only for a while.
+   */
   const loaded = new Map<string, { readonly what: string; readonly atMs: number }>();
 
   async function reconcile(name: string, signal: AbortSignal): Promise<number | undefined> {

@@ -50,8 +50,9 @@ export async function maintainStandby(run: StandbyRun, retries: RetryState): Pro
     const goodCopy = areStoresWhole && point === undefined ? goodCopyOf(run, volume) : undefined;
     const dueAtMs = goodCopy === undefined ? 0 : nextCopyAtMs(goodCopy, settings);
     const startAtMs = Math.max(dueAtMs, retries.retryAtMs);
-    if (startAtMs > clock.now())
+    if (startAtMs > clock.now()) {
       return point ? startAtMs : Math.min(startAtMs, retries.checkStoresAtMs);
+    }
 
     if (point === undefined) await makeCopy(run, standby);
     else await run.moments.participate(run, point, (moment) => makeCopy(run, standby, moment));
@@ -65,7 +66,10 @@ export async function maintainStandby(run: StandbyRun, retries: RetryState): Pro
   }
 }
 
-/** The steps of one copy: choose a store, check its node, copy, and record the result. @throws CopyBlockedError, TaskAccessError */
+/**
+ * The steps of one copy: choose a store, check its node, copy, and record the result.
+ * @throws CopyBlockedError, TaskAccessError
+ */
 async function makeCopy(
   run: StandbyRun,
   standby: WantedStandby,
@@ -98,10 +102,11 @@ async function makeCopy(
   const copy = await copyGroup(run, { source, target }, options, moment);
 
   const kept = await fetchPoints(run, { node: target, storeId }, settings);
-  if (point !== undefined && kept === undefined)
+  if (point !== undefined && kept === undefined) {
     throw permanentError(
       `node ${hostnameOf(target)} keeps no points in time. It needs this release`,
     );
+  }
   await recordCopy(run, chosen, copy, { startMs, comparedAtMs, points: kept });
 }
 
@@ -118,18 +123,26 @@ function goodCopyOf(run: StandbyRun, volume: Volume): StandbyCopy | undefined {
   return isInCurrentStore && !isNodeDown ? copy : undefined;
 }
 
-/** When all files of this store were last compared with the volumes. `undefined` if the next copy must do that. */
+/**
+ * When all files of this store were last compared with the volumes. `undefined` if the next copy
+ * must do that.
+ */
 function validComparisonAtMs({ standby }: Volume, storeId: string): number | undefined {
   const last = standby?.copy;
   return last?.storeId === storeId && !isComparisonDue(last) ? last.comparedAtMs : undefined;
 }
 
-/** Whether the reconciler has ended the run: a move has begun, a pin has changed, or a node is down. */
+/**
+ * Whether the reconciler has ended the run: a move has begun, a pin has changed, or a node is down.
+ */
 function wasInterrupted({ ended: { signal } }: StandbyRun): boolean {
   return signal.aborted;
 }
 
-/** Records the problem for users. After a copy that has failed, it also delays the next one. Throws unexpected errors again. */
+/**
+ * Records the problem for users. After a copy that has failed, it also delays the next one. Throws
+ * unexpected errors again.
+ */
 async function noteProblem(run: StandbyRun, standby: WantedStandby, error: unknown): Promise<void> {
   const { volume, settings, retries, point } = standby;
   if (error instanceof CopyBlockedError) {

@@ -21,7 +21,10 @@ import { RetryState } from "./schedule.ts";
 
 type StandbyContext = Omit<StandbyRun, "group" | "moments" | "ended">;
 
-/** Keeps the standby copies fresh. A key is the name of a volume. The first volume of a group does the work for all. */
+/**
+ * Keeps the standby copies fresh. A key is the name of a volume. The first volume of a group does
+ * the work for all.
+ */
 export function createStandbyReconciler({
   openVolumes: open = noVolumes,
   ...context
@@ -81,8 +84,9 @@ class StandbyReconciler implements LeaderReconciler {
       this.#interruptForVolume(object, previous as Volume | undefined);
       return changesOnlyStandby(change) ? [] : [object.name];
     }
-    if (object.kind === "service")
+    if (object.kind === "service") {
       return keysOfService(view, object, previous as Service | undefined);
+    }
     if (object.kind === "node") return this.#keysOfNode(view, object, previous as Node | undefined);
     return object.kind === "cluster" ? this.allKeys(view) : [];
   }
@@ -101,7 +105,10 @@ class StandbyReconciler implements LeaderReconciler {
     if (hasNewPin || isNeededByMove(volume)) this.#runs.get(volume.name)?.abort();
   }
 
-  /** The volumes affected by a change of a node. Also aborts the runs that copy from or to a node that is down. */
+  /**
+   * The volumes affected by a change of a node. Also aborts the runs that copy from or to a node
+   * that is down.
+   */
   #keysOfNode(view: View, node: Node, previous: Node | undefined): string[] {
     const isUnchanged =
       previous?.status.state === node.status.state && deepEqual(previous.spec, node.spec);
@@ -131,8 +138,9 @@ class StandbyReconciler implements LeaderReconciler {
     const isFirst = first.name === name;
     if (!isFirst) this.#enqueue?.(first.name);
     // The group can split when a task ends, so each volume with a standby comes back later.
-    if (!isFirst || volumes.some(isNeededByMove))
+    if (!isFirst || volumes.some(isNeededByMove)) {
       return volume.standby === undefined ? undefined : clock.now() + STANDBY_CHECK_MS;
+    }
 
     const group = readGroup(view, volumes);
     const hasStandby = volumes.some(({ standby }) => standby !== undefined);
@@ -153,8 +161,9 @@ class StandbyReconciler implements LeaderReconciler {
     } finally {
       unlink();
       ended.abort();
-      for (const { name } of group.volumes)
+      for (const { name } of group.volumes) {
         if (this.#runs.get(name) === ended) this.#runs.delete(name);
+      }
     }
   }
 }

@@ -20,7 +20,11 @@ import {
 import { isPrimaryAvailable, isNeededByMove, isTurnedOff } from "./group.ts";
 import type { StandbyRun } from "./run.ts";
 
-/** Stores the standby settings that the services request. If none requests a standby, the volume keeps its last copy: indefinitely, or for `STANDBY_UNWANTED_MS` if a user has turned the standby off. */
+/**
+ * Stores the standby settings that the services request. If none requests a standby, the volume
+ * keeps its last copy: indefinitely, or for `STANDBY_UNWANTED_MS` if a user has turned the standby
+ * off.
+ */
 export async function recordSettings(run: StandbyRun): Promise<void> {
   const { store, clock, group } = run;
   const { settings, askedBy } = group;
@@ -28,7 +32,8 @@ export async function recordSettings(run: StandbyRun): Promise<void> {
     await writeStandbys(run, () => ({ settings, askedBy }));
     return;
   }
-  // Managers of earlier releases do not know `standby.earlier`, so the copy is not retired until all managers are updated.
+  // Managers of earlier releases do not know `standby.earlier`, so the copy is not retired until
+  // all managers are updated.
   const canEnd = ({ standby }: Volume): boolean =>
     standby?.copy === undefined || understoodVersion(store.view()) >= POINTS_SINCE;
   const turnedOff = group.volumes.filter(
@@ -45,7 +50,10 @@ export async function recordSettings(run: StandbyRun): Promise<void> {
   );
 }
 
-/** Releases the earlier copy stores that have expired. They stay while their volume is not safe on its node. */
+/**
+ * Releases the earlier copy stores that have expired. They stay while their volume is not safe on
+ * its node.
+ */
 export async function recordExpiry(run: StandbyRun): Promise<void> {
   const view = run.store.view();
   await writeStandbys(run, (volume) => {
@@ -56,7 +64,10 @@ export async function recordExpiry(run: StandbyRun): Promise<void> {
   });
 }
 
-/** Records the store before it is created, so that it can be deleted after a crash. Returns false if the run is outdated. */
+/**
+ * Records the store before it is created, so that it can be deleted after a crash. Returns false if
+ * the run is outdated.
+ */
 export function recordTarget(run: StandbyRun, target: StandbyTarget): Promise<boolean> {
   return writeStandbys(run, () => ({ target }));
 }
@@ -76,7 +87,10 @@ export async function recordStoreCheck(
   });
 }
 
-/** Records a copy that has just arrived. `comparedAtMs` is absent if this copy has compared all files. */
+/**
+ * Records a copy that has just arrived. `comparedAtMs` is absent if this copy has compared all
+ * files.
+ */
 export async function recordCopy(
   run: StandbyRun,
   { nodeId, storeId }: StandbyTarget,
@@ -125,7 +139,10 @@ export async function recordProblem(
   }));
 }
 
-/** Updates the group's standbys. Writes nothing and returns false if the run is outdated: a pin has changed, or a move has begun. */
+/**
+ * Updates the group's standbys. Writes nothing and returns false if the run is outdated: a pin has
+ * changed, or a move has begun.
+ */
 function writeStandbys(
   { store, group }: StandbyRun,
   changeOf: (volume: Volume) => VolumeStandby,

@@ -10,7 +10,10 @@ export function awaitedPoint({ store, group, moments }: StandbyRun): WantedPoint
   return point && names.some((name) => !moments.hasStored(point, name)) ? point : undefined;
 }
 
-/** Fetches the recovery points in the copy store after a copy. `undefined` if it keeps no points. @throws TaskAccessError */
+/**
+ * Fetches the recovery points in the copy store after a copy. `undefined` if it keeps no points.
+ * @throws TaskAccessError
+ */
 export async function fetchPoints(
   run: StandbyRun,
   { node, storeId }: { readonly node: Node; readonly storeId: string },

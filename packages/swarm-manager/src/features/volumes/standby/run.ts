@@ -38,7 +38,10 @@ export function callNode<T>(
   );
 }
 
-/** Runs long work on nodes. The work is aborted if it does not call `progress` for `silenceMs`. @throws TaskAccessError */
+/**
+ * Runs long work on nodes. The work is aborted if it does not call `progress` for `silenceMs`.
+ * @throws TaskAccessError
+ */
 export async function withStallTimeout<T>(
   { clock, ended }: NodeRun,
   silenceMs: number,

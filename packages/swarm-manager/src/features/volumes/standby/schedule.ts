@@ -19,7 +19,10 @@ export function isComparisonDue({ atMs, comparedAtMs }: StandbyCopy): boolean {
   return atMs - comparedAtMs >= STANDBY_COMPARE_MS;
 }
 
-/** When to start the next copy. It must finish in time even if it takes twice as long. A comparison of all files takes longer, so it begins early. */
+/**
+ * When to start the next copy. It must finish in time even if it takes twice as long. A comparison
+ * of all files takes longer, so it begins early.
+ */
 export function nextCopyAtMs(last: StandbyCopy, { everyMs }: StandbySettings): number {
   const earliestMs = last.atMs + everyMs / 4;
   if (isComparisonDue(last)) return earliestMs;
@@ -39,15 +42,18 @@ interface CopySetup {
   readonly point?: DeploymentPoint | undefined;
 }
 
-/** The retry backoffs. A copy that has reached its nodes may have paused the tasks, so its failure has longer delays. */
+/**
+ * The retry backoffs. A copy that has reached its nodes may have paused the tasks, so its failure
+ * has longer delays.
+ */
 interface Backoffs {
   readonly unreachable: Backoff;
   readonly failed: Backoff;
 }
 
 /**
- * What the leader remembers of a group between its runs. It is not in the state, so a new leader checks the stores, and
- * repeats a failed copy, immediately.
+ * What the leader remembers of a group between its runs. It is not in the state, so a new leader
+ * checks the stores, and repeats a failed copy, immediately.
  */
 export class RetryState {
   /** When the leader asks again whether the stores exist. */
@@ -61,7 +67,10 @@ export class RetryState {
     return this.#failure?.retryAtMs ?? 0;
   }
 
-  /** Ends the delay if the settings or the store have changed, because the next copy may then succeed. A deployment gets an attempt too. */
+  /**
+   * Ends the delay if the settings or the store have changed, because the next copy may then
+   * succeed. A deployment gets an attempt too.
+   */
   noteSetup(setup: CopySetup): void {
     if (!deepEqual(this.#failure?.setup, setup)) this.#failure = undefined;
   }

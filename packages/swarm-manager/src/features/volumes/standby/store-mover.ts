@@ -25,8 +25,9 @@ import { CopyBlockedError, type NodeRun } from "./run.ts";
 import { transferStore, writeTransfer } from "./store-transfer.ts";
 
 /**
- * Moves recovery points off drained nodes, and off the node of their volumes. A key is the id of a copy store. Only stores that get
- * no copies move, so neither a standby copy nor a deployment waits for this.
+ * Moves recovery points off drained nodes, and off the node of their volumes. A key is the id of a
+ * copy store. Only stores that get no copies move, so neither a standby copy nor a deployment waits
+ * for this.
  */
 export function createCopyStoreMover({
   openVolumes: open = noVolumes,
@@ -106,7 +107,10 @@ async function releaseSource(
   return clock.now() + STANDBY_RETRY_MS;
 }
 
-/** When to retry a transfer. The delay is as long as the failures have lasted, so it doubles, also across leaders. */
+/**
+ * When to retry a transfer. The delay is as long as the failures have lasted, so it doubles, also
+ * across leaders.
+ */
 function retryAtMsOf(problem: StoreTransfer["problem"]): number {
   if (problem === undefined) return 0;
   const { sinceMs, atMs } = problem;
@@ -121,7 +125,7 @@ async function tryDestinations(
 ): Promise<void> {
   const { storeId, node, transfer } = source;
   let message = "";
-  for (const destination of destinations)
+  for (const destination of destinations) {
     try {
       await transferStore(run, source, destination);
       return;
@@ -131,6 +135,7 @@ async function tryDestinations(
       message ||= error.message.slice(0, MOVE_ERROR_CHARS_MAX).replace(/\.$/, "");
       if (error instanceof TaskAccessError && error.nodeId === node.id) break;
     }
+  }
   const atMs = run.clock.now();
   const problem = { message, sinceMs: transfer?.problem?.sinceMs ?? atMs, atMs };
   const from = { nodeId: node.id, storeId };

@@ -15,8 +15,9 @@ import { type NodeRun, withStallTimeout } from "./run.ts";
 type Attempt = StoreTransfer & { readonly to: VolumeStore };
 
 /**
- * Copies the store, and lets the copy take its place in the state. Each attempt fills a store with a new id, so a late call of a
- * former leader can neither change nor delete it. Aborts the run if the transfer becomes pointless.
+ * Copies the store, and lets the copy take its place in the state. Each attempt fills a store with
+ * a new id, so a late call of a former leader can neither change nor delete it. Aborts the run if
+ * the transfer becomes pointless.
  * @throws CopyBlockedError, TaskAccessError
  */
 export async function transferStore(
@@ -51,8 +52,9 @@ export async function transferStore(
   }
   await withStallTimeout(run, MOVE_STALL_TIMEOUT_MS, async (signal, progress) => {
     const [source, target] = [open(node, signal).points, open(destination, signal).points];
-    if (source?.sendStore === undefined || target?.receiveStore === undefined)
+    if (source?.sendStore === undefined || target?.receiveStore === undefined) {
       throw permanentError("this manager cannot move points in time");
+    }
     const request = { storeId: attempt.to.storeId, names: volumes.map(({ name }) => name) };
     await target.receiveStore(request, counted(source.sendStore(storeId), progress), progress);
   });
@@ -61,7 +63,10 @@ export async function transferStore(
   });
 }
 
-/** Sets or ends the transfer of a store, in all its volumes. The cleaner deletes each store that this leaves unrecorded. */
+/**
+ * Sets or ends the transfer of a store, in all its volumes. The cleaner deletes each store that
+ * this leaves unrecorded.
+ */
 export function writeTransfer(
   tx: Transaction,
   storeId: string,

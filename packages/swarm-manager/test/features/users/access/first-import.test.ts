@@ -22,7 +22,8 @@ test("the role deploy imports only the first data of its own volumes", async () 
     ["shop_left", {}],
     ["shop_new", { replace: true }],
     ["shop_new", { uploadId: undefined, withoutCopy: true }],
-  ] as const)
+  ] as const) {
     await expect(move(name, more), name).rejects.toMatchObject({ code: "permission-denied" });
+  }
   expect(await move("shop_new")).toMatchObject({ move: { toNodeId: idOf("a") } });
 });

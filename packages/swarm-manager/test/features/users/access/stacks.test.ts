@@ -35,8 +35,9 @@ test("a user's deployment and its rollback have the user as author", async () =>
   const run = await start();
   const users = new Set<string | undefined>();
   run.swarm.store.subscribe(({ changes, user }) => {
-    if (changes.some(({ type, object }) => type === "create" && object.kind === "service"))
+    if (changes.some(({ type, object }) => type === "create" && object.kind === "service")) {
       users.add(user);
+    }
   });
   const first = service("shop_web", "1", { ...image(), secrets: using("shop_key") });
   await submit(
@@ -91,10 +92,11 @@ test("an administrator's privileged service can stay as it is, but not change, g
   await run.deploy(stack([web("1"), agent("1")]));
   await submit(run, stack([web("2"), agent("1")]));
   expect(await run.finish()).toEqual(["1 deployed", "2 deployed"]);
-  for (const services of [[web("2"), agent("2")], [web("2")]])
+  for (const services of [[web("2"), agent("2")], [web("2")]]) {
     expect(await refused(submit(run, stack(services)))).toContain(
       "because it has a privileged container",
     );
+  }
   await run.deploy(stack([web("3")]));
   expect(await refused(submit(run))).toContain("a privileged container");
   await submit(run, stack([web("crash")]));

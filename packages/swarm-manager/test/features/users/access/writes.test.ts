@@ -185,8 +185,9 @@ test("objects of other stacks, and of none, can be neither used nor changed", as
     [() => guess("right"), "belongs to stack blog"],
     [() => guess("wrong"), "belongs to stack blog"],
   ] as const;
-  for (const [call, text] of cases)
+  for (const [call, text] of cases) {
     expect(await refused(call())).toMatch(new RegExp(`^permission-denied: .*${text}`));
+  }
 });
 
 test("a host name belongs to one stack, with all its paths", async () => {
@@ -265,8 +266,12 @@ test("the label of the stack stays, even between two stacks of the user", async 
 test("a name belongs to the longest stack that it begins with", async () => {
   await create(spec({}, {}, { name: "shop_eu_web" }));
   await api.createNetwork({ spec: network("other", inStack("shop_eu")) });
-  for (const wanted of [spec({}, {}, { name: "shop_EU_db" }), mounting({ source: "shop_eu_data" })])
+  for (const wanted of [
+    spec({}, {}, { name: "shop_EU_db" }),
+    mounting({ source: "shop_eu_data" }),
+  ]) {
     expect(await refused(create(wanted))).toMatch(/is a name of stack shop_eu/i);
+  }
 });
 
 test("a privileged service of an administrator cannot be changed, removed, entered or restored", async () => {
@@ -281,8 +286,9 @@ test("a privileged service of an administrator cannot be changed, removed, enter
     () => asUser(api, "removeService", { id: privileged.id }),
     () => asUser(api, "removeStack", { name: "shop" }),
     enter,
-  ])
+  ]) {
     expect(await refused(call())).toContain("because it has a privileged container");
+  }
   const same = (await update(privileged, privileged.spec)) as Service;
   const plain = await api.updateService({ id: same.id, version: same.version, spec: spec() });
   expect(await refused(update(plain, plain.spec, true))).toContain("a privileged container");
@@ -296,8 +302,9 @@ test("a stored image needs an upload, unless the stack has it already", async ()
     tx.create({ kind: "artifact", id: "a".repeat(25), digest, blobs, holders: [] }),
   );
   const wanted = spec({ image: storedImageName("shop_web", digest) });
-  for (const each of [wanted, mounting({ type: "bundle", source: digest })])
+  for (const each of [wanted, mounting({ type: "bundle", source: digest })]) {
     expect(await refused(create(each))).toContain("without uploading it");
+  }
   const { id } = await api.createService({ spec: { ...wanted, name: "shop_old" } });
   await asUser(api, "removeService", { id: (await create(wanted)).id });
   await api.removeService({ id });
@@ -309,10 +316,12 @@ test("the names under which Engines keep the images of other stacks are refused"
   await api.createNetwork({ spec: network("blog_net", inStack("blog")) });
   const pulled = `waggle.invalid/blog_web:${"a".repeat(64)}`;
   expect(await refused(create(spec({ image: pulled })))).toContain("needs a digest");
-  for (const image of ["blog_web", "blog_web:latest", "docker.io/library/blog_web"])
+  for (const image of ["blog_web", "blog_web:latest", "docker.io/library/blog_web"]) {
     expect(await refused(create(spec({ image })))).toContain("a name of stack blog");
-  for (const image of ["shop_web", "my_app:1", "team/blog_web"])
+  }
+  for (const image of ["shop_web", "my_app:1", "team/blog_web"]) {
     await asUser(api, "removeService", { id: (await create(spec({ image }))).id });
+  }
 });
 
 test("the ports of the nodes cannot be published", async () => {
@@ -321,8 +330,9 @@ test("the ports of the nodes cannot be published", async () => {
     userPorts: { api: "a.test:7376", dashboard: "a.test:7443" },
     routePorts: { http: 8080, https: 8443 },
   });
-  for (const port of [4788, 7376, 7377, 7443, 8080, 8443])
+  for (const port of [4788, 7376, 7377, 7443, 8080, 8443]) {
     expect(await refused(create(publishing(port)))).toContain(`port ${port}, which nodes use`);
+  }
 });
 
 test("the owner counts as it is in the transaction, also if that change is still in flight", async () => {
