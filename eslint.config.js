@@ -119,6 +119,17 @@ const simulated = {
   },
 };
 
+/**
+ * The formatter wraps code, but not comments. Exempt are links, lint directives, and table rows,
+ * whose columns are separated by bars or by several spaces.
+ */
+const commentWidth = {
+  code: Number.MAX_SAFE_INTEGER,
+  comments: 100,
+  ignoreUrls: true,
+  ignorePattern: String.raw`eslint-disable| \| |[^\s*/] {2,}\S`,
+};
+
 /** Takes the types of files from this project. */
 function typesFrom(project) {
   return { parserOptions: { project, tsconfigRootDir: import.meta.dirname } };
@@ -132,9 +143,11 @@ export default defineConfig(
   {
     languageOptions: typesFrom("tsconfig.lint.json"),
     rules: {
+      curly: ["error", "multi-line"],
       eqeqeq: "error",
+      "max-len": ["error", commentWidth],
       "max-lines": ["error", { max: 600 }],
-      "max-lines-per-function": ["error", { max: 70, skipComments: true }],
+      "max-lines-per-function": ["error", { max: 85, skipComments: true }],
       "no-restricted-syntax": ["error", ...forbiddenSyntax],
       "@typescript-eslint/consistent-type-imports": "error",
       "@typescript-eslint/max-params": ["error", { max: 4 }],

@@ -1,7 +1,8 @@
 // `npm run bench:raft`: compares three members of our Raft group with three of etcd, as processes
 // on this machine and disk.
-//   npm run bench:raft [-- --quick] [--rounds 3] [--seconds 3] [--clients 1,16,64,256,1000] [--mib 1024]
-//                      [--only writes|reads|catch-up|store] [--etcd install|if-present|none] [--directory DIR] [--json]
+//   npm run bench:raft [-- --quick] [--rounds 3] [--seconds 3] [--clients 1,16,64,256,1000]
+//     [--mib 1024] [--only writes|reads|catch-up|store] [--etcd install|if-present|none]
+//     [--directory DIR] [--json]
 // packages/raft/docs/benchmarks.md describes the method.
 import { spawnSync } from "node:child_process";
 import { tmpdir } from "node:os";

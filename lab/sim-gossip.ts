@@ -1,5 +1,6 @@
 // `npm run sim:gossip`: runs a cluster of any size in virtual time, with the production core.
-//   npm run sim:gossip -- --members 1000 [--profile lan] [--loss 1] [--slow 1] [--churn 0] [--seed 1] [--minutes 5] [--json]
+//   npm run sim:gossip -- --members 1000 [--profile lan] [--loss 1] [--slow 1] [--churn 0]
+//     [--seed 1] [--minutes 5] [--json]
 // `--loss`, `--slow` and `--churn` are percentages: of lost packets, of members that sometimes
 // pause for 5 s, and of members that restart per minute. The same seed always gives the same run.
 // Lists of values run one after the other. The output is a Markdown table; `--json` prints more

@@ -1,5 +1,6 @@
 // `npm run soak`: runs the simulations with many seeds, or repeats one of them.
-//   npm run soak -- --seeds 2000 [--first 1] [--only raft|replica|operator|store-operator|gossip|swarm|shortage|history] [--jobs 2] [--coverage]
+//   npm run soak -- --seeds 2000 [--first 1] [--jobs 2] [--coverage]
+//     [--only raft|replica|operator|store-operator|gossip|swarm|shortage|history]
 //   npm run soak -- --only raft --replay 4711
 // Without `--only`, all of these and the following run one after the other. These four run in
 // separate processes:
@@ -14,7 +15,8 @@
 //
 // The campaign on five hosts, and the recovery of real databases from standby copies and points in
 // time, run only by name and have their own options:
-//   npm run soak -- --only hosts [--minutes 20] [--seed SEED] [--faults kill,reboot] [--without prune] [--once]
+//   npm run soak -- --only hosts [--minutes 20] [--seed SEED] [--faults kill,reboot]
+//     [--without prune] [--once]
 //   npm run soak -- --only copies [--count 100] [--databases postgres,mariadb]
 //   npm run soak -- --only points [--count 50] [--databases postgres,sqlite-wal]
 import { spawn } from "node:child_process";

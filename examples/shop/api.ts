@@ -1,5 +1,5 @@
 // Accepts orders and shows their state, as JSON.
-//   GET /           the number of orders, the catalogue, the replica that answered, and the load of all nodes
+//   GET /           the order count, the catalogue, the responding replica, and each node's load
 //   POST /orders    orders the item in the request body
 //   GET /orders/1   the state of an order
 import { createServer, type IncomingMessage } from "node:http";

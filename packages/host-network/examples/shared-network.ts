@@ -1,6 +1,7 @@
 // Connects hosts with the network 10.20.0.0/24, in which host N has the address 10.20.0.N. Run on
 // each host, as root:
-//   node --conditions=@waggle/source examples/shared-network.ts N ADDRESS-OF-HOST-1 ADDRESS-OF-HOST-2 …
+//   node --conditions=@waggle/source examples/shared-network.ts \
+//     N ADDRESS-OF-HOST-1 ADDRESS-OF-HOST-2 …
 // Ctrl-C stops it and removes the network.
 import { once } from "node:events";
 import { createHostNetwork } from "@waggle/host-network";

@@ -3,7 +3,8 @@
 // a file that was filled with zeros before. So was the store's segment, except for `sustained`:
 // there segments have the default size and are filled with zeros in the background meanwhile, so
 // that every byte is written twice. Recovery is what opening takes a fresh process.
-//   pnpm --filter @waggle/raft-storage bench [--rounds 20] [--ms 50] [--recover-mib 1024] [--directory DIR] [--json]
+//   pnpm --filter @waggle/raft-storage bench [--rounds 20] [--ms 50] [--recover-mib 1024]
+//     [--directory DIR] [--json]
 import { execFile } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -47,7 +47,7 @@ describe("the unit of a node", () => {
     expect(startLine(printed)).toMatch(
       new RegExp(
         `^${process.execPath} .* run --data-dir=${here}/data --socket=${here}/api.sock` +
-          ` --engine=${here}/engine.sock --http-port=8080 --https-port=0 --stop-tasks$`,
+          ` --http-port=8080 --https-port=0 --engine=${here}/engine.sock --stop-tasks$`,
       ),
     );
   });

@@ -79,10 +79,10 @@ test("a new volume gets the folder with its root and links, only when the plan i
   await chmod(data, 0o700);
   await link(join(data, "rows"), join(data, "hard"));
   await symlink("../elsewhere", join(data, "soft"));
-  const { folders, execute: carryOut } = await plan();
+  const { folders, execute } = await plan();
   expect(folders.fills).toMatchObject([{ folder: { shown: "./data" }, bytes: 6 }]);
   expect(imports).toEqual([]);
-  await carryOut();
+  await execute();
   expect(imports).toMatchObject([
     { options: { node: "id1" }, entries: ["./ 700", "./soft 777", "file", "link"] },
   ]);
@@ -95,9 +95,9 @@ test("the volume of a file gets only that file, also through a link", async () =
     "data/rows": "old",
   });
   await symlink("rows", join(data, "a.db"));
-  const { folders, execute: carryOut } = await plan();
+  const { folders, execute } = await plan();
   expect(folders.fills).toMatchObject([{ folder: { shown: "./data/a.db" }, bytes: 3 }]);
-  await carryOut();
+  await execute();
   expect(imports).toMatchObject([{ entries: ["file"] }]);
 });
 
@@ -142,11 +142,9 @@ test("a container that can write to the folder stops the fill, also if it starts
   const { data, imports, plan, startEngine } = await setup();
   const sources = [`${data}base`, "/"];
   await startEngine(sources);
-  const { execute: carryOut } = await plan();
+  const { execute } = await plan();
   sources.push(data);
-  await expect(carryOut()).rejects.toThrow(
-    /shop-db-1 runs on this machine.*No service was changed/,
-  );
+  await expect(execute()).rejects.toThrow(/shop-db-1 runs on this machine.*No service was changed/);
   await expect(plan()).rejects.toThrow(/docker compose stop.*Nothing changed/);
   expect(imports).toEqual([]);
 });

@@ -40,10 +40,12 @@ export interface Laptop extends SshAccess, AsyncDisposable {
  *
  * ```ts
  * const laptop = await createLaptop({ servers: 3, engines: true });
- * for (const { name } of laptop.servers) await laptop.run(["machine", "add", `deploy@${name}`]); // or root@, guest@
+ * // The other SSH users are root and guest.
+ * for (const { name } of laptop.servers) await laptop.run(["machine", "add", `deploy@${name}`]);
  * await laptop.run(["deploy", "--yes"], { cwd: project });
  * await laptop.servers[0].run(["swarm-node", "node", "ls"]); // on a server, as root
- * await laptop.servers[0].crash(); // back: reconnect(), startEngine(), laptop.startSshd(server), `machine add`
+ * await laptop.servers[0].crash();
+ * // To bring it back: reconnect(), startEngine(), laptop.startSshd(server), `machine add`
  * await laptop.close();
  * ```
  */

@@ -35,7 +35,7 @@ test("a node that could not lower its score raises that of its tasks; without sc
   expect(oomScoreOfTasks(join(file, "absent"))).toBeUndefined();
 });
 
-test("the heap is roomy while the node is busy or has a large state, and tight again afterwards", () => {
+test("the heap is relaxed while the node is busy or has a large state, and tight again afterwards", () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   const usage = { user: 5e6, system: 0 };
   const spy = vi.spyOn(process, "cpuUsage").mockReturnValue(usage);
@@ -85,7 +85,7 @@ function urlOf(module: string): string {
  */
 async function runFitted(memoryBytes: number, code: string): Promise<number> {
   const script = `import { getHeapSpaceStatistics } from "node:v8";
-    import { fitProcessToMemory } from "${urlOf("system/own-memory")}";
+    import { fitProcessToMemory } from "${urlOf("system/memory-tuning")}";
     const young = () => getHeapSpaceStatistics().find((space) => space.space_name === "new_space").space_size;
     await fitProcessToMemory(${memoryBytes});
     ${code}`;

@@ -1,7 +1,8 @@
 // One member of a replicated key-value store, as a process: a file store, TCP to the others, a port
 // for clients. Its parent tells it through Node's IPC channel where the others are, and it ends
 // when that channel closes.
-//   node --conditions=@waggle/source member.ts '{"id":1,"directory":"/var/lib/kv","voters":[1,2,3]}'
+//   node --conditions=@waggle/source member.ts \
+//     '{"id":1,"directory":"/var/lib/kv","voters":[1,2,3]}'
 import type { FromMember, MemberConfig, ToMember } from "./control.ts";
 import { createAddressBook, createPeerTransport, createRaftNode, nodeId } from "@waggle/raft";
 import { openFileStore } from "@waggle/raft-storage/file";

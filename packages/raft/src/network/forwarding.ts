@@ -12,7 +12,8 @@ import { encodeMessages, getU64, malformed, setU64, splitFrame, viewOf } from ".
  * request   (u32 length, bytes), repeated        the first part is u64 term, u64 id; the others are proposals, whose
  *                                                ids count up from that one
  * answer    u8 code, u64 id, u64 index           to the dialer, one for each proposal; code 1: appended at that index
- *                                                in the term of the request, 2: not-leader, 3: overloaded
+ *                                                in the term of the request,
+ *                                                2: not-leader, 3: overloaded
  * ```
  */
 export interface ForwardRequest {
