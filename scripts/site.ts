@@ -64,6 +64,6 @@ if (project !== undefined) {
   for (const link of findBrokenLinks(out)) app.logger.error(`Broken link in ${link}`);
 }
 if (project === undefined || app.logger.hasErrors() || app.logger.hasWarnings()) {
-  console.error("The site is not fit to publish. Mend what the messages above name.");
+  console.error("The site cannot be published. Fix the problems listed above.");
   process.exitCode = 1;
 } else console.log(`Open ${join(out, "index.html")}`);

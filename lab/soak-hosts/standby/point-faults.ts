@@ -103,7 +103,7 @@ async function pruneStandby({ swarm, journal, random }: Scene): Promise<void> {
 
 /**
  * The source is lost, and one byte of its copy has changed. A failover must refuse that copy, and
- * the source must mend it after its return.
+ * the source must repair it after its return.
  */
 async function damageCopy({ swarm, journal, random }: Scene): Promise<void> {
   const { run } = swarm;

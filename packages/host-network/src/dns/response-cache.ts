@@ -39,7 +39,7 @@ export class ResponseCache {
   }
 
   /**
-   * Caches a response from ``. A truncated one is not kept, because it lacks some
+   * Caches a response from `encodeAnswer`. A truncated one is not kept, because it lacks some
    * addresses.
    */
   put(client: string, query: Buffer, response: Buffer): void {

@@ -139,7 +139,7 @@ export interface Volume extends ObjectWithoutSpec {
   /**
    * Blocks all tasks that mount the volume. It is the ID of an import that began to overwrite the
    * data and did not complete, the ID of a move that a swarm recovery interrupted, or a marker from
-   * {@link awaitingBackup} or {@link awaitingSurvey}.
+   * `awaitingBackup` or `awaitingSurvey`.
    */
   readonly partialImportId?: string | undefined;
   /** The target node of a move that a swarm recovery interrupted. That node may have newer data. */
