@@ -2,8 +2,8 @@
 // docs/BENCHMARKS.md.
 //   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,
 //     deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,points,pauses,logs,locks,
-//     small,idle,workers,thousand,memory] [--rounds 5] [--agents COUNT] [--killed COUNT] [--rest SECONDS]
-//     [--megabytes SIZE] [--quick] [--json]
+//     small,idle,workers,thousand,memory] [--rounds 5] [--agents COUNT] [--killed COUNT]
+//     [--rest SECONDS] [--megabytes SIZE] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
