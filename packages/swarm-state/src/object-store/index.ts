@@ -21,18 +21,17 @@ export type {
   ValueOf,
 } from "./kinds.ts";
 export { createLocalLog } from "./local-log.ts";
+export type * from "./object-view.ts";
 export type { ObjectStoreOptions, StoreClock } from "./options.ts";
 export type {
   WritePrecondition,
   /** @deprecated Use `WritePrecondition`. */
   WritePrecondition as Expected,
-  IdRange,
   Log,
   ObjectChange,
   ObjectEvent,
   ObjectStore,
   ObjectTransaction,
-  ObjectView,
   StoreMachine,
   TransactionResult,
   /** @deprecated Use `TransactionResult`. */

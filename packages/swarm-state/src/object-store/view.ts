@@ -9,7 +9,7 @@ import { type Catalog, UNINDEXED } from "./catalog.ts";
 import { isIndexKey } from "./kind-rules.ts";
 import type { IndexKey, StoredObject } from "./kinds.ts";
 import type { Row } from "./row.ts";
-import type { IdRange } from "./store.ts";
+import type { IdRange } from "./object-view.ts";
 
 /** The tables of objects, and the log index that they reflect. */
 export interface Rows {
