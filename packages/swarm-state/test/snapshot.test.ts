@@ -1,5 +1,7 @@
 import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { swarmModel } from "../src/codec/swarm-model.ts";
+import { CommittedState } from "../src/core/committed.ts";
 import { encodeSnapshot } from "../src/core/snapshot-writer.ts";
 import { isStoreError } from "../src/errors.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX } from "../src/limits.ts";
@@ -150,6 +152,15 @@ test.each([
   };
   await restore([2, 3, 4], { service: 1, task: 2 });
   await expect(restore(positions, counts)).rejects.toMatchObject({ code: "damaged" });
+});
+
+test("a snapshot is read only by a model that knows its format version", async () => {
+  const newer = new CommittedState({ ...swarmModel, snapshotVersionMax: 2 });
+  const snapshot = (version?: number) => newer.snapshot({ lineage: 1, timeUs: 1 }, version);
+  await empty().restore(0, snapshot());
+  await expect(empty().restore(0, snapshot(2))).rejects.toThrow("update @waggle/swarm-state");
+  for (const version of [1, 2]) await newer.restore(0, snapshot(version), vi.fn());
+  await expect(newer.restore(0, snapshot(3), vi.fn())).rejects.toMatchObject({ code: "damaged" });
 });
 
 test("a restore tells readers to read the view again", async () => {

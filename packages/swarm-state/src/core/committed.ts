@@ -3,6 +3,7 @@ import { StoreError } from "../errors.ts";
 import { CAPTURED_OBJECTS_PER_ENTRY } from "../limits.ts";
 import { SnapshotCapture } from "./capture.ts";
 import { compareKinds, type CoreChange, type CoreObject, type Model } from "./model.ts";
+import { SNAPSHOT_VERSION } from "./snapshot-format.ts";
 import { readSnapshot, snapshotOf } from "./snapshot.ts";
 import { HashSum, type StateHash } from "./state-hash.ts";
 import type { Table } from "./table.ts";
@@ -59,14 +60,15 @@ export class CommittedState<O extends CoreObject, P extends object> {
     this.index = index;
   }
 
-  snapshot(position: P): AsyncIterable<Uint8Array> {
+  /** Captures the state. Releases that do not know the format `version` refuse the snapshot. */
+  snapshot(position: P, version: number = SNAPSHOT_VERSION): AsyncIterable<Uint8Array> {
     const first = this.#model.kinds;
     const used = this.tables.kinds().filter((kind) => this.tables.of(kind).count() > 0);
     const kinds = [...new Set([...first, ...used])].sort((a, b) => compareKinds(first, a, b));
     const capture = new SnapshotCapture(this.tables, kinds);
     this.#captures.add(capture);
     this.#collect();
-    return snapshotOf(capture, { index: this.index, ...position }, this.#model);
+    return snapshotOf(capture, { index: this.index, ...position }, this.#model, version);
   }
 
   /**

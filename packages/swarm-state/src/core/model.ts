@@ -47,6 +47,8 @@ export interface Summary<O> {
 export interface Model<O extends CoreObject, P> extends Indexing<O> {
   /** A snapshot has these kinds first, and then all others that have objects, sorted by name. */
   readonly kinds: readonly string[];
+  /** The newest format version of snapshots that the store can read. Default: 1. */
+  readonly snapshotVersionMax?: number;
   /** The plain data of an object that all members have in common. The state hash covers it. */
   replicatedOf(object: O): unknown;
   /** Returns the function that encodes the objects of one snapshot as JSON. */

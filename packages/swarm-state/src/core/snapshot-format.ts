@@ -3,7 +3,7 @@
  *
  * ```
  * +----------------+-----------+-------------------------------+-------------+----------------+
- * | "WGSNAP"  6 B  | version 1 | records: length u32 LE, JSON  | length 0    | CRC-32 u32 LE  |
+ * | "WGSNAP"  6 B  | version   | records: length u32 LE, JSON  | length 0    | CRC-32 u32 LE  |
  * +----------------+-----------+-------------------------------+-------------+----------------+
  * ```
  *
@@ -12,7 +12,7 @@
  */
 export const SNAPSHOT_MAGIC: readonly number[] = [0x57, 0x47, 0x53, 0x4e, 0x41, 0x50];
 
-/** Raised when the format changes. */
+/** The first format version. A store writes a higher one if older releases must not read it. */
 export const SNAPSHOT_VERSION = 1;
 
 /** The first record of a snapshot. Each store adds fields of its own. */

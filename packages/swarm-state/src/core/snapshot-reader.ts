@@ -68,7 +68,7 @@ export class SnapshotReader<O extends CoreObject, P> {
     this.#crc.update(piece);
     switch (this.#stage) {
       case "magic":
-        checkMagic(piece);
+        checkMagic(piece, this.#model.snapshotVersionMax);
         this.#expect("length", 4);
         return;
       case "length":
@@ -133,12 +133,13 @@ function uint32(bytes: Uint8Array): number {
   return new DataView(bytes.buffer, bytes.byteOffset, 4).getUint32(0, true);
 }
 
-function checkMagic(bytes: Uint8Array): void {
+function checkMagic(bytes: Uint8Array, versionMax = SNAPSHOT_VERSION): void {
   if (SNAPSHOT_MAGIC.some((byte, i) => bytes[i] !== byte)) {
     throw new ShapeError("snapshot: not a snapshot of a store");
   }
-  if (bytes[SNAPSHOT_MAGIC.length] !== SNAPSHOT_VERSION) {
-    throw new ShapeError("snapshot: unknown format version");
+  const version = bytes[SNAPSHOT_MAGIC.length] ?? 0;
+  if (version < SNAPSHOT_VERSION || version > versionMax) {
+    throw new ShapeError(`snapshot: unknown format version ${version}; update @waggle/swarm-state`);
   }
 }
 

@@ -10,9 +10,10 @@ export function* encodeSnapshot<O>(
   header: SnapshotHeader,
   objects: Iterable<O>,
   toJson: (object: O) => string,
+  version: number = SNAPSHOT_VERSION,
 ): Chunks {
   const writer = new ChunkWriter();
-  yield* writer.write(Uint8Array.from([...SNAPSHOT_MAGIC, SNAPSHOT_VERSION]));
+  yield* writer.write(Uint8Array.from([...SNAPSHOT_MAGIC, version]));
   yield* writer.writeRecord(JSON.stringify(header));
   for (const object of objects) {
     const text = toJson(object);

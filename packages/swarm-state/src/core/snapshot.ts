@@ -24,10 +24,12 @@ export function snapshotOf<O extends CoreObject>(
   capture: SnapshotCapture<O>,
   position: Omit<SnapshotHeader, "counts">,
   model: Model<O, unknown>,
+  version: number,
 ): AsyncIterable<Uint8Array> {
   const header = { ...position, counts: capture.counts };
   return {
-    [Symbol.asyncIterator]: () => read(encodeSnapshot(header, capture, model.createEncoder())),
+    [Symbol.asyncIterator]: () =>
+      read(encodeSnapshot(header, capture, model.createEncoder(), version)),
   };
 }
 
