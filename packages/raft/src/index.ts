@@ -74,9 +74,11 @@ export type { Dial, RaftTransport } from "./transport.ts";
 export type { PeerConnection } from "./network/connection.ts";
 export type {
   AppliedEntry,
+  MemberFormat,
   ResultOf,
   StateCheckStatus,
   StateDifference,
+  StateFormats,
   StateHash,
   StateMachine,
 } from "./state-machine.ts";

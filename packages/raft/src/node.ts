@@ -6,7 +6,7 @@ import type { ConfState, NodeId, RaftStatus } from "@waggle/raft-core";
 import type { PeerConnection } from "./network/connection.ts";
 import type { ProposalPlace } from "./errors.ts";
 import type { RaftNodeListener } from "./events.ts";
-import type { StateCheckStatus } from "./state-machine.ts";
+import type { MemberFormat, StateCheckStatus } from "./state-machine.ts";
 
 /** Options to cancel a call. */
 export interface CallOptions {
@@ -78,6 +78,8 @@ export interface RaftNodeStatus {
   readonly snapshotTransfers: readonly SnapshotTransfer[];
   /** Whether the members have the same state. It needs `stateHash` of the state machine. */
   readonly stateCheck: StateCheckStatus;
+  /** The formats that all voters and learners support, in the order of their ids. */
+  readonly memberFormats: readonly MemberFormat[];
 }
 
 /**
@@ -200,7 +202,8 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
    * resolves immediately if the node is a voter. After any rejection, the node may be a learner,
    * which is harmless.
    * @throws RaftNodeError `not-caught-up`, `not-leader`, `timeout`, `unsupported-change` (the id of
-   *   a removed member, or a node of another group), `leadership-lost`, …
+   *   a removed member, or a node of another group or too old for the state's format),
+   *   `leadership-lost`, …
    */
   addMember(id: NodeId, context?: Uint8Array, options?: CallOptions): Promise<ConfState>;
   /**
@@ -213,8 +216,8 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
   /**
    * Makes a learner a voter once it has caught up; resolves immediately if it is a voter. The
    * second half of `addMember`, for learners of an earlier leader.
-   * @throws RaftNodeError `not-caught-up`, `unsupported-change` (not a member), `not-leader`,
-   *   `leadership-lost`, …
+   * @throws RaftNodeError `not-caught-up`, `unsupported-change` (not a member, or too old for the
+   *   state's format), `not-leader`, `leadership-lost`, …
    */
   promoteMember(id: NodeId, options?: CallOptions): Promise<ConfState>;
   /**
@@ -245,8 +248,8 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
    * end, and the others elect a leader after an election timeout. To avoid this pause, transfer
    * leadership first.
    * @throws RaftNodeError `not-caught-up`, `quorum-at-risk` if too few voters are alive,
-   *   `unsupported-change` if `old` is not a voter or `by` already is one, `not-leader`,
-   *   `leadership-lost`, …
+   *   `unsupported-change` if `old` is not a voter or `by` already is one or is too old for the
+   *   state's format, `not-leader`, `leadership-lost`, …
    */
   replaceMember(
     old: NodeId,

@@ -250,6 +250,7 @@ export class RaftNodeImpl implements RaftNode {
       snapshotsSending: sender.count,
       snapshotTransfers: options.recorder.transfers.inProgress,
       stateCheck: replica.stateCheck.status,
+      memberFormats: replica.formats.status,
     };
   }
 

@@ -1,5 +1,8 @@
 import type { NodeId } from "@waggle/raft-core";
 
+/** The format of a state machine, or a release, that names none. */
+export const FIRST_FORMAT = 1;
+
 /** A committed proposal. */
 export interface AppliedEntry {
   readonly index: number;
@@ -53,6 +56,26 @@ export interface StateMachine<R = unknown> {
    * to skip a comparison. If it throws, the error is logged and the node continues.
    */
   stateHash?: (() => StateHash | undefined) | undefined;
+  /**
+   * Returns the versions of the format of commands and snapshots, for rolling upgrades. See
+   * `status().memberFormats`. Default: 1 and 1.
+   */
+  formats?(): StateFormats;
+}
+
+/** The format versions of a state machine, as integers from 1. */
+export interface StateFormats {
+  /** The newest format that the machine can apply. It is read once, when the node starts. */
+  readonly supported: number;
+  /** The format that its state already uses. A node that supports less cannot become a voter. */
+  readonly required: number;
+}
+
+/** The newest format that a member's state machine can apply. @sealed */
+export interface MemberFormat {
+  readonly id: NodeId;
+  /** As last seen by any member. Undefined if it is not known. */
+  readonly supported: number | undefined;
 }
 
 /** A hash of a state. Both strings have at most 128 characters. */

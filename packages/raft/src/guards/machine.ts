@@ -1,5 +1,10 @@
 import type { RaftLogger } from "../logger.ts";
-import type { AppliedEntry, StateMachine } from "../state-machine.ts";
+import {
+  type AppliedEntry,
+  FIRST_FORMAT,
+  type StateFormats,
+  type StateMachine,
+} from "../state-machine.ts";
 import { typeNameOf } from "../internal/is-bytes.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { machineFailure } from "./errors.ts";
@@ -112,6 +117,19 @@ export class GuardedMachine<R = unknown> implements StateMachine<R> {
     return this.#inner.fingerprint?.();
   }
 
+  formats(): StateFormats {
+    if (typeof this.#inner.formats !== "function") {
+      return { supported: FIRST_FORMAT, required: FIRST_FORMAT };
+    }
+    try {
+      const { supported, required } = this.#inner.formats();
+      if ([supported, required].every(isFormat)) return { supported, required };
+      throw new RangeError("supported and required must be integers from 1");
+    } catch (cause) {
+      throw machineFailure("formats", cause);
+    }
+  }
+
   /** Warns once about behaviour that is suspicious but may be correct. */
   #warn(what: string, advice: string): void {
     if (this.#warned.has(what)) return;
@@ -120,4 +138,8 @@ export class GuardedMachine<R = unknown> implements StateMachine<R> {
     if (this.#logger === undefined) process.emitWarning(`${message}: ${advice}`, "RaftWarning");
     else this.#logger.warn(message, { error: new Error(advice) });
   }
+}
+
+function isFormat(value: number): boolean {
+  return Number.isSafeInteger(value) && value >= FIRST_FORMAT;
 }

@@ -23,6 +23,8 @@ export interface PeerReport {
   readonly membersAt: LogPosition;
   /** State hashes, or the result of their comparison. `readStateReport` validates it. */
   readonly stateCheck?: unknown;
+  /** The formats that members support. `readFormatReport` validates it. */
+  readonly formats?: unknown;
 }
 
 /** The node's side of the exchange of reports. */

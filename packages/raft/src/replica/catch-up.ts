@@ -2,7 +2,7 @@ import type { CallOptions } from "../node.ts";
 import type { NodeId } from "@waggle/raft-core";
 import type { Replica } from "./replica.ts";
 import { RaftNodeError } from "../errors.ts";
-import { CATCH_UP_ROUNDS_MAX, CATCH_UP_STALL_MS } from "../limits.ts";
+import { CATCH_UP_ROUNDS_MAX, CATCH_UP_STALL_MS, REDIAL_MS_MAX } from "../limits.ts";
 import { checkCall } from "./call.ts";
 
 /** A member's replication progress at one moment. */
@@ -77,13 +77,18 @@ export async function untilCaughtUp(
   id: NodeId,
   options: CallOptions,
 ): Promise<void> {
-  const { electionTicks, tickMs } = replica.options;
+  const { clock, electionTicks, tickMs } = replica.options;
   const rounds = new CatchUpRounds(electionTicks * tickMs);
+  const startedMs = clock.now();
   for (;;) {
     checkCall(replica, options);
     const progress = progressOf(replica, id);
     const verdict = rounds.update(progress);
-    const { match, lastIndex } = progress;
+    const { match, lastIndex, heardMs, nowMs } = progress;
+    // A learner that is too old may never catch up. One that was just upgraded gets time to say so.
+    if (heardMs > startedMs || nowMs - startedMs > 2 * REDIAL_MS_MAX) {
+      replica.formats.checkPromotion(id);
+    }
     if (verdict === "caught-up") return;
     if (verdict === "stalled" || verdict === "too-slow") throw notCaughtUp(replica, id, verdict);
     if (verdict === "next-round") {

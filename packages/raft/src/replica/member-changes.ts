@@ -56,6 +56,7 @@ export function checkLearner(replica: Replica, id: NodeId): void {
   if (!replica.confState.learners.includes(id)) {
     throw new RaftNodeError("unsupported-change", `node ${id} is no longer a learner`);
   }
+  replica.formats.checkPromotion(id);
   if (!replica.inbox.isAlive(id)) throw notCaughtUp(replica, id, "silent");
 }
 

@@ -25,6 +25,7 @@ import { DiskStallDetector } from "./disk-stall-detector.ts";
 import { Inbox } from "./inbox.ts";
 import { Leadership } from "./leadership.ts";
 import { Lease } from "./lease.ts";
+import { MemberFormats } from "./member-formats.ts";
 import { Proposals } from "./proposals.ts";
 import { createProposalHandler, appendAndLocate } from "./propose.ts";
 import { Reads } from "./reads.ts";
@@ -74,6 +75,7 @@ export class Replica {
   readonly inbox: Inbox = new Inbox(this);
   readonly identity: Identity;
   readonly reports: Reports = new Reports(this);
+  readonly formats: MemberFormats;
   readonly commits: CommitHandler;
   readonly snapshotter: Snapshotter;
   readonly stateCheck: StateCheck = new StateCheck(this);
@@ -94,6 +96,7 @@ export class Replica {
     this.options = options;
     this.core = core;
     this.events.subscribe((event) => options.recorder.event(event));
+    this.formats = new MemberFormats(this);
     this.identity = new Identity(this, store, identity);
     this.leadership = new Leadership(this);
     this.proposals = new Proposals(options.limits, options.recorder);

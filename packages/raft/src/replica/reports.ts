@@ -9,6 +9,7 @@ import type { ResolvedOptions } from "../options.ts";
 import type { LogPosition } from "../recovery.ts";
 import { EMPTY_STATE_INDEX } from "./applier.ts";
 import type { Leadership } from "./leadership.ts";
+import type { MemberFormats } from "./member-formats.ts";
 import type { ReplicaState } from "./state.ts";
 import type { StateCheck } from "./state-check.ts";
 
@@ -18,6 +19,7 @@ export interface ReportsDependencies {
   readonly state: ReplicaState;
   readonly core: RaftCore;
   readonly events: EventHub;
+  readonly formats: MemberFormats;
   readonly identity: Identity;
   readonly leadership: Leadership;
   readonly links: PeerLinks;
@@ -67,16 +69,18 @@ export class Reports implements ReportExchange {
   }
 
   receive(peer: NodeId, report: PeerReport | undefined): boolean {
-    const { identity, state, stateCheck } = this.#replica;
+    const { formats, identity, state, stateCheck } = this.#replica;
     if (report === undefined) {
       this.#reporting.delete(peer);
       stateCheck.receive(peer, undefined);
+      if (state === "running") formats.receive(peer, undefined);
       return true;
     }
     if (this.#reporting.size >= INBOUND_CONNECTIONS_MAX) this.#reporting.clear();
     this.#reporting.add(peer);
     if (state !== "running" || !identity.receive(peer, report)) return false;
     stateCheck.receive(peer, report.stateCheck);
+    formats.receive(peer, report);
     if (report.membersAt.index > this.#membersAt.index && identity.trusts(peer, report)) {
       this.#membersAt = report.membersAt;
     }
@@ -113,7 +117,7 @@ export class Reports implements ReportExchange {
   }
 
   #build(): void {
-    const { core, identity, commits, options, stateCheck } = this.#replica;
+    const { core, formats, identity, commits, options, stateCheck } = this.#replica;
     const status = core.status();
     const report: PeerReport = {
       term: status.term,
@@ -122,6 +126,7 @@ export class Reports implements ReportExchange {
       record: identity.refresh(),
       membersAt: commits.membersAt,
       stateCheck: stateCheck.report(),
+      formats: formats.report(),
     };
     const bytes = encodeJson(report);
     if (Buffer.compare(bytes, this.#current) !== 0) this.#current = bytes;

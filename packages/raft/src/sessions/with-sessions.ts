@@ -45,6 +45,7 @@ export function withSessions(inner: StateMachine, options: SessionOptions = {}):
     snapshot: () => joinTable(table.save(), guarded.snapshot()),
     releasedBytes: () => guarded.releasedBytes(),
     fingerprint: () => guarded.fingerprint(),
+    formats: () => guarded.formats(),
     stateHash: guarded.stateHash,
     restore: async (index, chunks) => {
       const { saved, rest } = await splitTable(chunks);

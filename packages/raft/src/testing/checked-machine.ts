@@ -45,6 +45,7 @@ export class AppliedChecker {
       snapshot: () => machine.snapshot(),
       releasedBytes: () => machine.releasedBytes(),
       fingerprint: () => machine.fingerprint(),
+      formats: () => machine.formats(),
       stateHash: machine.stateHash,
       restore: async (index, chunks) => {
         if (index <= last) this.#report(`member ${by} went back from ${last} to ${index}`);
