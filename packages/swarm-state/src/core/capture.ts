@@ -1,4 +1,5 @@
 import { assert } from "../base/assert.ts";
+import { LargeMap } from "./large-map.ts";
 import type { CoreObject } from "./model.ts";
 import type { Table } from "./table.ts";
 import type { PerKind } from "./tables.ts";
@@ -9,10 +10,8 @@ interface TableCapture<O extends CoreObject> {
   readonly ids: readonly string[];
   /** The objects collected so far, in the order of `ids`. */
   readonly objects: O[];
-  /**
-   * Objects that the store has changed since, as they were before. `undefined` if there was none.
-   */
-  readonly kept: Map<string, O | undefined>;
+  /** Objects that the store has changed since, as they were before. */
+  readonly kept: LargeMap<O>;
 }
 
 /**
@@ -31,7 +30,7 @@ export class SnapshotCapture<O extends CoreObject> implements Iterable<O> {
     for (const kind of kinds) {
       const table = tables.of(kind);
       counts[kind] = table.count();
-      this.#parts.set(kind, { table, ids: table.copyIds(), objects: [], kept: new Map() });
+      this.#parts.set(kind, { table, ids: table.copyIds(), objects: [], kept: new LargeMap() });
     }
     this.counts = counts;
   }
@@ -39,7 +38,9 @@ export class SnapshotCapture<O extends CoreObject> implements Iterable<O> {
   /** Preserves an object's current version before the store changes it (copy-on-write). */
   keep(kind: string, id: string): void {
     const part = this.#parts.get(kind);
-    if (part?.kept.has(id) === false) part.kept.set(id, part.table.get(id));
+    if (part === undefined || part.kept.get(id) !== undefined) return;
+    const object = part.table.get(id);
+    if (object !== undefined) part.kept.set(id, object);
   }
 
   /** Collects up to `count` more objects. Returns whether it has all of them. */

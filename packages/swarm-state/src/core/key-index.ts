@@ -1,10 +1,11 @@
 import { assert } from "../base/assert.ts";
+import { LargeMap } from "./large-map.ts";
 import { type IdCursor, NO_IDS, SortedIds } from "./sorted-ids.ts";
 
 /** Maps a key to the sorted ids of the objects that have it. */
 export class KeyIndex {
   /** Most keys have one id, which needs no set. */
-  readonly #ids = new Map<string, SortedIds | string>();
+  readonly #ids = new LargeMap<SortedIds | string>();
 
   add(key: string, id: string): void {
     const before = this.#ids.get(key);

@@ -1,4 +1,5 @@
 import { hashPlain } from "./hash-plain.ts";
+import { LargeMap } from "./large-map.ts";
 import type { CoreObject, Model } from "./model.ts";
 import { PerKind } from "./tables.ts";
 
@@ -7,12 +8,6 @@ import { PerKind } from "./tables.ts";
  * earlier release.
  */
 const SCHEME = "waggle-objects/1";
-
-/**
- * Number of map shards. One large map would block the event loop each time it doubles; small ones
- * grow at different times.
- */
-const SHARDS = 64;
 
 /** A hash of all objects of a store. Only hashes with the same `scheme` can be compared. */
 export interface StateHash {
@@ -24,7 +19,7 @@ export interface StateHash {
 export class HashSum<O extends CoreObject> {
   readonly #model: Model<O, unknown>;
   /** Object hashes by ID, so that a replaced or deleted object need not be hashed again. */
-  readonly #hashes = new PerKind(() => new Array<Map<string, number> | undefined>(SHARDS));
+  readonly #hashes = new PerKind(() => new LargeMap<number>());
   #sum = 0;
 
   constructor(model: Model<O, unknown>) {
@@ -36,19 +31,15 @@ export class HashSum<O extends CoreObject> {
   }
 
   put(object: O): void {
-    const hashes = this.#shardOf(object);
+    const hashes = this.#hashes.of(object.kind);
     const hash = hashPlain(this.#model.replicatedOf(object));
     this.#sum = (this.#sum - (hashes.get(object.id) ?? 0) + hash) | 0;
     hashes.set(object.id, hash);
   }
 
   remove(object: O): void {
-    const hashes = this.#shardOf(object);
+    const hashes = this.#hashes.of(object.kind);
     this.#sum = (this.#sum - (hashes.get(object.id) ?? 0)) | 0;
     hashes.delete(object.id);
-  }
-
-  #shardOf({ kind, id }: O): Map<string, number> {
-    return (this.#hashes.of(kind)[hashPlain(id) & (SHARDS - 1)] ??= new Map<string, number>());
   }
 }

@@ -1,4 +1,5 @@
 import { KeyIndex } from "./key-index.ts";
+import { LargeMap } from "./large-map.ts";
 import type { CoreObject, Indexing, Summary } from "./model.ts";
 import { type IdCursor, NO_IDS, SortedIds } from "./sorted-ids.ts";
 
@@ -28,7 +29,7 @@ export interface TableReader<O> {
 /** The objects of one kind with their indexes. Does not validate: transactions do that before. */
 export class Table<O extends CoreObject> implements TableReader<O> {
   readonly indexing: Indexing<O>;
-  readonly #objects = new Map<string, O>();
+  readonly #objects = new LargeMap<O>();
   readonly #ids = new SortedIds();
   readonly #names = new KeyIndex();
   readonly #sortedNames = new SortedIds();
@@ -45,7 +46,7 @@ export class Table<O extends CoreObject> implements TableReader<O> {
   }
 
   count(): number {
-    return this.#objects.size;
+    return this.#ids.size;
   }
 
   ids(): IdCursor {
