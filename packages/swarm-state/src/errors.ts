@@ -15,6 +15,7 @@ import type { NewContent } from "./schema/schema.ts";
  * | `invalid-object` | a field is missing or has the wrong type | no | no |
  * | `misuse` | API misuse, e.g. a transaction used after its end, nested or asynchronous | no | no |
  * | `too-large` | a limit of `limits.ts` | no | in smaller parts |
+ * | `quota-exceeded` | the write would grow an object store beyond its quota | no | after deleting objects |
  * | `busy` | too many transactions in flight | no | yes, later |
  * | `not-leader` | this manager is not the leader, or the log refused the entry | no | yes, on the leader |
  * | `superseded` | another entry, which the transaction had not seen, was committed first | no | yes |
@@ -39,7 +40,8 @@ export type StoreErrorCode =
   | "unknown-outcome"
   | "unavailable"
   | "unreadable"
-  | "damaged";
+  | "damaged"
+  | "quota-exceeded";
 
 const STORE_ERROR = Symbol.for("@waggle/swarm-state.StoreError");
 

@@ -22,8 +22,13 @@ export interface LocalProposer extends Proposer {
  * the store used alone. It applies each entry in order, in a microtask. Proposals before `bind` are
  * refused.
  *
- * @example const proposer = createLocalProposer(); const store = createSwarmStore({ proposer, now:
- *   Date.now }); proposer.bind((index, data) => store.apply(index, data)); store.startLeading();
+ * @example
+ * ```ts
+ * const proposer = createLocalProposer();
+ * const store = createSwarmStore({ proposer, now: Date.now });
+ * proposer.bind((index, data) => store.apply(index, data));
+ * store.startLeading();
+ * ```
  */
 export function createLocalProposer(options: LocalProposerOptions = {}): LocalProposer {
   let index = options.index ?? 0;

@@ -1,24 +1,9 @@
 import { describeValue, isPromise } from "../base/values.ts";
 import { StoreError } from "../errors.ts";
-import { onAbort } from "../base/abort.ts";
+import { EventQueue, type QueuedEvent } from "./event-queue.ts";
 import { rejectUnhandled } from "./options.ts";
 
-interface Event {
-  readonly changes: readonly unknown[];
-  readonly restored: boolean;
-}
-
 type Listener<E> = (event: E) => unknown;
-
-/** Options of one watch reader. */
-export interface WatchReaderOptions<E> {
-  /** Earlier events, which come first. */
-  readonly missed?: Iterable<E>;
-  /** Returns the part of an event that the reader wants, if any. */
-  readonly select?: (event: E) => E | undefined;
-  /** Ends the iteration. */
-  readonly signal?: AbortSignal | undefined;
-}
 
 /** Options of {@link Watchers}. */
 export interface WatchersOptions {
@@ -27,12 +12,16 @@ export interface WatchersOptions {
 }
 
 /** Sends committed changes to listeners and readers. */
-export class Watchers<E extends Event> {
+export class Watchers<E extends QueuedEvent> {
   readonly #options: WatchersOptions;
   readonly #listeners = new Set<Listener<E>>();
 
   constructor(options: WatchersOptions) {
     this.#options = options;
+  }
+
+  get isEmpty(): boolean {
+    return this.#listeners.size === 0;
   }
 
   /** Calls every listener. If one throws, reports the error and continues. */
@@ -58,33 +47,10 @@ export class Watchers<E extends Event> {
     return () => void this.#listeners.delete(own);
   }
 
-  watch({
-    missed = [],
-    select = (event) => event,
-    signal,
-  }: WatchReaderOptions<E> = {}): AsyncIterableIterator<E> {
-    const queue = new EventQueue<E>(this.#options.eventsMax);
-    const offer = (event: E): void => {
-      const selected = select(event);
-      if (selected !== undefined) queue.push(selected);
-    };
-    for (const event of missed) offer(event);
-    const unsubscribe = this.subscribe(offer);
-    const close = (): void => {
-      unsubscribe();
-      queue.close();
-    };
-    const release = onAbort(signal, close);
-    const iterator: AsyncIterableIterator<E> = {
-      next: () => queue.take(),
-      return: () => {
-        release();
-        close();
-        return Promise.resolve({ done: true, value: undefined });
-      },
-      [Symbol.asyncIterator]: () => iterator,
-    };
-    return iterator;
+  watch(): AsyncIterableIterator<E> {
+    const queue = new EventQueue<E>(this.#options, () => unsubscribe());
+    const unsubscribe = this.subscribe((event) => queue.push(event));
+    return queue.iterator;
   }
 
   /**
@@ -97,43 +63,5 @@ export class Watchers<E extends Event> {
     } catch (thrown) {
       rejectUnhandled(thrown);
     }
-  }
-}
-
-/** Queue of one reader. If it gets too long, one `restored` event replaces all others. */
-class EventQueue<E extends Event> {
-  readonly #eventsMax: number;
-  #events: E[] = [];
-  readonly #readers: ((result: IteratorResult<E, undefined>) => void)[] = [];
-  #closed = false;
-
-  constructor(eventsMax: number) {
-    this.#eventsMax = eventsMax;
-  }
-
-  push(event: E): void {
-    const reader = this.#readers.shift();
-    if (reader !== undefined) {
-      reader({ done: false, value: event });
-      return;
-    }
-    // A `restored` event makes the reader read the whole state, so events before it are not needed.
-    const behind = this.#events[0]?.restored === true || this.#events.length >= this.#eventsMax;
-    if (behind || event.restored) {
-      this.#events = [Object.freeze({ ...event, changes: [], restored: true })];
-    } else this.#events.push(event);
-  }
-
-  take(): Promise<IteratorResult<E, undefined>> {
-    const event = this.#events.shift();
-    if (event !== undefined) return Promise.resolve({ done: false, value: event });
-    if (this.#closed) return Promise.resolve({ done: true, value: undefined });
-    return new Promise((resolve) => this.#readers.push(resolve));
-  }
-
-  close(): void {
-    this.#closed = true;
-    this.#events = [];
-    for (const reader of this.#readers.splice(0)) reader({ done: true, value: undefined });
   }
 }

@@ -12,6 +12,10 @@ export function checkText(name: string, value: unknown): void {
   if (typeof value !== "string") throw wrongArgument(name, "a string", value);
 }
 
+export function checkFlag(name: string, value: unknown): void {
+  if (typeof value !== "boolean") throw wrongArgument(name, "true or false", value);
+}
+
 /** Refuses a misspelt option. */
 export function checkOptions(options: unknown, names: readonly string[]): void {
   if (!isPlain(options)) throw wrongArgument("the options", `{ ${names.join(", ")} }`, options);

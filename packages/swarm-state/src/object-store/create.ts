@@ -1,25 +1,26 @@
-import { isCount } from "../base/values.ts";
 import { checkLimit } from "../core/options.ts";
 import type { StateHash } from "../core/state-hash.ts";
 import { Watchers } from "../core/watch.ts";
 import { StoreError } from "../errors.ts";
-import { checkMethods, checkOptions, checkText, wrongArgument } from "./arguments.ts";
+import { checkFlag, checkMethods, checkOptions, wrongArgument } from "./arguments.ts";
 import { Catalog } from "./catalog.ts";
-import { ConflictDetector } from "./conflicts.ts";
 import { StarvationGuard } from "./contention.ts";
 import { decodeEntry } from "./formats.ts";
-import { EventHistory } from "./history.ts";
 import type { Kinds } from "./kinds.ts";
 import { HISTORY_EVENTS_DEFAULT } from "./limits.ts";
-import { LogCall, type ApplyOutcome } from "./log-call.ts";
-import type { ObjectStoreOptions, StoreClock } from "./options.ts";
+import type { ApplyOutcome } from "./log-call.ts";
+import { Member } from "./member.ts";
+import type { ObjectStoreOptions } from "./options.ts";
 import { PendingRows } from "./pending-rows.ts";
+import { Quota } from "./quota.ts";
 import { ReleaseCheck } from "./release-check.ts";
 import { ObjectState } from "./state.ts";
 import type {
   Log,
   ObjectEvent,
   ObjectStore,
+  ReaderOptions,
+  StoreUsage,
   TransactionResult,
   WaitOptions,
   WatchOptions,
@@ -28,6 +29,8 @@ import { printError, systemClock } from "./system.ts";
 import type { RowTransaction } from "./transaction.ts";
 import { TransactionRunner } from "./updates.ts";
 import { RowView } from "./view.ts";
+import { type RowEvent, toObjectEvent } from "./watches/events.ts";
+import { Watches } from "./watches/watches.ts";
 
 /**
  * Creates an empty store for your own kinds of objects. Pass it to `createRaftNode` as the
@@ -41,17 +44,17 @@ export function createObjectStore<K extends Kinds>(options: ObjectStoreOptions<K
 
 class RowStore {
   readonly #catalog: Catalog;
-  readonly #clock: StoreClock;
+  readonly #member: Member;
   readonly #state: ObjectState;
   readonly #starvationGuard: StarvationGuard;
   readonly #pendingRows: PendingRows;
   readonly #updates: TransactionRunner;
-  readonly #watchers: Watchers<ObjectEvent>;
-  readonly #history: EventHistory;
-  #log: Log | undefined;
+  readonly #listeners: Watchers<ObjectEvent>;
+  readonly #watches: Watches;
+  readonly #quota: Quota;
 
   constructor(options: ObjectStoreOptions<Kinds>) {
-    checkOptions(options, ["kinds", "watchEventsMax", "onError", "clock"]);
+    checkOptions(options, ["kinds", "watchEventsMax", "quotaBytes", "onError", "clock"]);
     const {
       watchEventsMax = HISTORY_EVENTS_DEFAULT,
       onError = printError,
@@ -60,10 +63,11 @@ class RowStore {
     checkLimit("watchEventsMax", watchEventsMax);
     checkMethods("clock", clock, ["now", "setTimer"]);
     if (typeof onError !== "function") throw wrongArgument("onError", "a function", onError);
-    this.#clock = clock;
-    const report = (error: unknown): void => this.#watchers.report(error);
+    this.#member = new Member(clock);
+    const report = (error: unknown): void => this.#listeners.report(error);
     this.#catalog = new Catalog(options.kinds, report);
     this.#state = new ObjectState(this.#catalog);
+    this.#quota = new Quota(this.#state, options.quotaBytes);
     this.#starvationGuard = new StarvationGuard(clock);
     this.#pendingRows = new PendingRows(this.#catalog, this.#state, clock);
     this.#updates = new TransactionRunner({
@@ -72,30 +76,33 @@ class RowStore {
       clock,
       starvationGuard: this.#starvationGuard,
       pendingRows: this.#pendingRows,
+      quota: this.#quota,
       releaseCheck: new ReleaseCheck(this.#catalog, this.#state, report),
     });
-    this.#watchers = new Watchers({ eventsMax: watchEventsMax, onListenerError: onError });
-    this.#history = new EventHistory(watchEventsMax);
+    this.#listeners = new Watchers({ eventsMax: watchEventsMax, onListenerError: onError });
+    this.#watches = new Watches(this.#member, clock, watchEventsMax);
   }
 
   connect(log: Log): void {
-    checkMethods("the log", log, ["submit", "read"]);
-    if (this.#log !== undefined) {
-      throw new StoreError(
-        "misuse",
-        "the store has a log already; each start of a log needs a new store",
-      );
-    }
-    this.#log = log;
+    this.#member.connect(log);
   }
 
-  view(): RowView {
+  view(options: ReaderOptions = {}): RowView {
     this.#updates.assertOutside("view");
+    checkOptions(options, ["requireLeader"]);
+    this.#checkLeader(options);
     return new RowView(this.#catalog, this.#state);
   }
 
-  async read(options?: WaitOptions): Promise<RowView> {
-    const call = this.#call(options);
+  usage(): StoreUsage {
+    return { bytes: this.#state.bytes, quotaBytes: this.#quota.bytes };
+  }
+
+  async read(options: WaitOptions & ReaderOptions = {}): Promise<RowView> {
+    checkOptions(options, ["timeoutMs", "signal", "requireLeader"]);
+    const { requireLeader, ...waitOptions } = options;
+    const call = this.#member.call(waitOptions);
+    this.#checkLeader({ requireLeader });
     await call.read();
     await this.#updates.prepare(call);
     return this.view();
@@ -105,31 +112,17 @@ class RowStore {
     write: (tx: RowTransaction) => T,
     options?: WaitOptions,
   ): Promise<TransactionResult<T>> {
-    return await this.#updates.update(write, this.#call(options));
+    return await this.#updates.update(write, this.#member.call(options));
   }
 
   watch(options: WatchOptions = {}): AsyncIterableIterator<ObjectEvent> {
-    checkOptions(options, ["after", "kind", "prefix", "signal"]);
-    const { after = this.#state.index, kind, prefix = "", signal } = options;
-    if (!isCount(after)) throw wrongArgument("after", "an index", after);
-    if (kind !== undefined) this.#catalog.rulesOf(kind);
-    if (signal !== undefined) checkMethods("signal", signal, ["addEventListener"]);
-    checkText("prefix", prefix);
-    const select = (event: ObjectEvent): ObjectEvent | undefined => {
-      if (event.index <= after) return undefined;
-      const changes = event.changes.filter(
-        ({ object }) => object.kind === (kind ?? object.kind) && object.id.startsWith(prefix),
-      );
-      return changes.length > 0 || event.restored ? { ...event, changes } : undefined;
-    };
-    const missed = this.#history.after(after) ?? [
-      { index: this.#state.index, changes: [], restored: true },
-    ];
-    return this.#watchers.watch({ missed, select, signal });
+    checkOptions(options, ["after", "kind", "prefix", "signal", "requireLeader"]);
+    if (options.kind !== undefined) this.#catalog.rulesOf(options.kind);
+    return this.#watches.open(options, this.#state.index);
   }
 
   subscribe(listener: (event: ObjectEvent) => void): () => void {
-    return this.#watchers.subscribe(listener);
+    return this.#listeners.subscribe(listener);
   }
 
   apply(entries: readonly { readonly index: number; readonly data: Uint8Array }[]): ApplyOutcome[] {
@@ -145,10 +138,8 @@ class RowStore {
   }
 
   async restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    await this.#state.restore(index, chunks, (saved) => {
-      this.#state.conflicts = new ConflictDetector(saved);
-      this.#state.migrationChanges += 1;
-      this.#publish({ index, changes: [], restored: true }, 0);
+    await this.#state.load(index, chunks, () => {
+      this.#publish({ index, changes: [], restored: true });
     });
     await this.#pendingRows.ended;
   }
@@ -159,7 +150,7 @@ class RowStore {
     const entry = decodeEntry(index, data);
     if (entry === undefined) {
       // An error would stop every member at this entry, even after a restart.
-      this.#watchers.report(
+      this.#listeners.report(
         new StoreError(
           "misuse",
           `log entry ${index} is no transaction, and was ignored: write only with update()`,
@@ -173,23 +164,23 @@ class RowStore {
       state.commit(index, []);
       return "conflict";
     }
-    const changes = state.write(index, entry);
-    if (changes.length > 0) this.#publish({ index, changes, restored: false }, data.length);
+    const changes = state
+      .write(index, entry)
+      .filter(({ object }) => this.#catalog.knows(object.kind));
+    if (changes.length > 0) this.#publish({ index, changes, restored: false });
     return "committed";
   }
 
-  #publish(event: ObjectEvent, bytes: number): void {
-    Object.freeze(event.changes);
+  #publish(event: RowEvent): void {
     this.#pendingRows.whenReady(() => {
-      this.#history.add(Object.freeze(event), bytes);
-      this.#watchers.publish(event);
+      this.#watches.publish(event);
+      if (!this.#listeners.isEmpty) this.#listeners.publish(toObjectEvent(event));
     });
   }
 
-  #call(options: WaitOptions | undefined): LogCall {
-    if (this.#log === undefined) {
-      throw new StoreError("misuse", "the store has no log: call connect() first");
-    }
-    return new LogCall(this.#log, this.#clock, options);
+  #checkLeader({ requireLeader = false }: ReaderOptions): void {
+    checkFlag("requireLeader", requireLeader);
+    const error = requireLeader ? this.#member.findLeaderError() : undefined;
+    if (error !== undefined) throw error;
   }
 }

@@ -5,7 +5,6 @@ import { StoreError } from "../errors.ts";
 import { PLAIN_VALUES_MAX, TRANSACTION_BYTES_MAX, TRANSACTION_CHANGES_MAX } from "../limits.ts";
 import { freezePlain } from "../schema/plain.ts";
 import { fail, isPlain } from "../schema/schema.ts";
-import type { Catalog } from "./catalog.ts";
 import type { ReadWriteSet, SavedConflicts } from "./conflicts.ts";
 import type { StoredObject } from "./kinds.ts";
 import type { Put, Row } from "./row.ts";
@@ -60,7 +59,7 @@ export function decodeEntry(index: number, data: Uint8Array): Entry | undefined 
 }
 
 /** Describes the user's objects to the core of the store. */
-export function modelOf(catalog: Catalog): Model<Row, SavedConflicts> {
+export function modelOf(decodeRow: (stored: StoredObject) => Row): Model<Row, SavedConflicts> {
   return {
     kinds: [],
     entriesOf: (row) => row.entries,
@@ -71,7 +70,7 @@ export function modelOf(catalog: Catalog): Model<Row, SavedConflicts> {
       if (!isChange(object) || !("value" in object)) fail("object", "a kind, an id and a value");
       freezePlain(object.value, PLAIN_VALUES_MAX);
       // The core checks the version and the times.
-      return catalog.rowOf(object as StoredObject);
+      return decodeRow(object as StoredObject);
     },
     readPosition({ changedAt, layout, layoutSince }) {
       if (

@@ -32,7 +32,9 @@ export type {
   ObjectEvent,
   ObjectStore,
   ObjectTransaction,
+  ReaderOptions,
   StoreMachine,
+  StoreUsage,
   TransactionResult,
   /** @deprecated Use `TransactionResult`. */
   TransactionResult as Updated,

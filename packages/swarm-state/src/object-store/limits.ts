@@ -1,11 +1,20 @@
 /**
- * Bytes of the entries whose events are kept for watches that resume: 32 MiB. Older events are
- * forgotten.
+ * Bytes of the objects in the events that are kept for watches that resume, and in the queue of
+ * each watch: 32 MiB. A watch that needs more gets a `restored` event.
  */
 export const HISTORY_BYTES_MAX = 33_554_432;
 
 /** Default of the option `watchEventsMax`. */
 export const HISTORY_EVENTS_DEFAULT = 10_000;
+
+/** How often a member with `requireLeader` watches checks that it has a leader. */
+export const LEADER_CHECK_MS = 250;
+
+/** Default of the option `quotaBytes`: 2 GiB. */
+export const QUOTA_BYTES_DEFAULT = 2_147_483_648;
+
+/** How far concurrent writes on five members can exceed a quota: 128 MiB. */
+export const QUOTA_OVERSHOOT_BYTES = 134_217_728;
 
 /** Default of `timeoutMs`. It outlasts several elections. */
 export const TIMEOUT_MS_DEFAULT = 10_000;

@@ -18,6 +18,11 @@ export interface ObjectStoreOptions<K extends Kinds> {
   /** Events that are kept for watches that resume, and queued for a slow one. Default: 10 000. */
   readonly watchEventsMax?: number | undefined;
   /**
+   * The size of all objects, as JSON, beyond which this member refuses writes that grow the store.
+   * Default: 2 GiB; none for a store that has outgrown that under an earlier release.
+   */
+  readonly quotaBytes?: number | undefined;
+  /**
    * Gets the errors that no call can throw: those of listeners, entries of the log that no store
    * wrote, and likely mistakes in a kind. The store continues. Default: `console.error`.
    */

@@ -1,6 +1,8 @@
 import type { CoreObject } from "../core/model.ts";
 import type { StoreError } from "../errors.ts";
 import type { StoredObject } from "./kinds.ts";
+import { sizeOf } from "./size.ts";
+import type { ObjectChange } from "./store.ts";
 
 /** An object in a table, with what this program has derived from it. */
 export class Row implements CoreObject {
@@ -17,6 +19,8 @@ export class Row implements CoreObject {
   readonly entries: readonly string[];
   /** Why the object could not be migrated or indexed. */
   readonly failure: StoreError | undefined;
+  /** The size of the stored object; see `sizeOf`. */
+  readonly bytes: number;
 
   constructor(
     stored: StoredObject,
@@ -28,6 +32,7 @@ export class Row implements CoreObject {
     this.shown = Object.freeze(shown);
     this.entries = entries;
     this.failure = failure;
+    this.bytes = sizeOf(stored);
   }
 
   get kind(): string {
@@ -50,6 +55,9 @@ export class Row implements CoreObject {
     return this.stored.updatedAtMs;
   }
 }
+
+/** A committed change to a row. */
+export type RowChange = ObjectChange<Row>;
 
 /** What a transaction writes into an object. */
 export type Put = Pick<StoredObject, "kind" | "id" | "format" | "value">;

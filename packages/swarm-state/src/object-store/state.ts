@@ -2,19 +2,34 @@ import { CommittedState } from "../core/committed.ts";
 import type { Catalog } from "./catalog.ts";
 import { ConflictDetector, type SavedConflicts } from "./conflicts.ts";
 import { type Entry, modelOf } from "./formats.ts";
-import { type Row, objectAfterPut } from "./row.ts";
-import type { ObjectChange } from "./store.ts";
+import type { StoredObject } from "./kinds.ts";
+import { type Row, type RowChange, objectAfterPut } from "./row.ts";
 
 /** The replicated state of an object store, identical on all members. */
 export class ObjectState extends CommittedState<Row, SavedConflicts> {
   conflicts: ConflictDetector = new ConflictDetector();
   /** Grows whenever objects may have been migrated. Local to this member. */
   migrationChanges = 0;
+  /** The size of all objects. */
+  bytes = 0;
   readonly #catalog: Catalog;
+  /** The size of the objects that the current `load` has decoded. */
+  #loadedBytes = 0;
 
   constructor(catalog: Catalog) {
-    super(modelOf(catalog));
+    super(modelOf((stored) => this.#decodeRow(stored)));
     this.#catalog = catalog;
+  }
+
+  /** Replaces the state with a snapshot. Calls `onLoaded` before any other code sees it. */
+  load(index: number, chunks: AsyncIterable<Uint8Array>, onLoaded: () => void): Promise<void> {
+    this.#loadedBytes = 0;
+    return this.restore(index, chunks, (saved) => {
+      this.conflicts = new ConflictDetector(saved);
+      this.bytes = this.#loadedBytes;
+      this.migrationChanges += 1;
+      onLoaded();
+    });
   }
 
   /** Changes what this program derives from a stored object, unless that is gone. */
@@ -24,16 +39,15 @@ export class ObjectState extends CommittedState<Row, SavedConflicts> {
     this.migrationChanges += 1;
   }
 
-  /**
-   * Applies an entry that has no conflict. Returns the changes to the kinds that this program
-   * knows.
-   */
-  write(index: number, entry: Entry): readonly ObjectChange[] {
-    const changes: ObjectChange<Row>[] = [];
+  /** Applies an entry that has no conflict, and returns its changes. */
+  write(index: number, entry: Entry): readonly RowChange[] {
+    const changes: RowChange[] = [];
     for (const change of entry.changes) {
       const previous = this.tables.of(change.kind).get(change.id);
+      this.bytes -= previous?.bytes ?? 0;
       if ("value" in change) {
         const object = this.#catalog.rowOf(objectAfterPut(change, previous, index, entry.nowMs));
+        this.bytes += object.bytes;
         changes.push({ type: previous === undefined ? "create" : "update", object, previous });
       } else if (previous !== undefined) {
         changes.push({ type: "delete", object: previous, previous: undefined });
@@ -44,10 +58,12 @@ export class ObjectState extends CommittedState<Row, SavedConflicts> {
     }
     this.commit(index, changes);
     this.conflicts.note(index, entry);
-    return changes
-      .filter(({ object }) => this.#catalog.knows(object.kind))
-      .map(({ type, object, previous }) =>
-        Object.freeze({ type, object: object.shown, previous: previous?.shown }),
-      );
+    return changes;
+  }
+
+  #decodeRow(stored: StoredObject): Row {
+    const row = this.#catalog.rowOf(stored);
+    this.#loadedBytes += row.bytes;
+    return row;
   }
 }

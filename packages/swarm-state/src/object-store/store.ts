@@ -64,8 +64,21 @@ export interface ObjectEvent<O = StoredObject> {
   readonly restored: boolean;
 }
 
+/** Options of a reader that prefers an error to stale data. */
+export interface ReaderOptions {
+  /** Throws StoreError `unavailable` while this member has no leader. Default: false. */
+  readonly requireLeader?: boolean | undefined;
+}
+
+/** The size of a store. @sealed */
+export interface StoreUsage {
+  /** The approximate size of all objects as JSON, with their ids and metadata. */
+  readonly bytes: number;
+  readonly quotaBytes: number;
+}
+
 /** Options of {@link ObjectStore.watch}. */
-export interface WatchOptions<N extends string = string> {
+export interface WatchOptions<N extends string = string> extends ReaderOptions {
   /** The `index` of a view or an event, from any member. Default: that of this member's state. */
   readonly after?: number | undefined;
   /** Default: all kinds. */
@@ -125,18 +138,20 @@ export interface ObjectStore<K extends Kinds> extends StoreMachine {
   /** A hash of all objects as they were written. `@waggle/raft` compares it between members. */
   stateHash(): StateHash;
   /** Returns this member's state immediately. It may lag behind other members. */
-  view(): ObjectView<K>;
+  view(options?: ReaderOptions): ObjectView<K>;
+  /** Returns the size of this member's state, and its quota. */
+  usage(): StoreUsage;
   /**
    * A linearizable read: the view has all writes that any member confirmed before the call.
    * @throws StoreError `unavailable`.
    */
-  read(options?: WaitOptions): Promise<ObjectView<K>>;
+  read(options?: WaitOptions & ReaderOptions): Promise<ObjectView<K>>;
   /**
    * Runs a transaction, on any member. All of its writes take effect, or none. `write` is called
    * again if another transaction has changed what it read, so it must be synchronous and have no
    * other effects.
-   * @throws what `write` throws. StoreError `unavailable`, `busy`, `too-large`, `misuse`: nothing
-   *   changed. `unknown-outcome`: the transaction may take effect.
+   * @throws what `write` throws. StoreError `unavailable`, `busy`, `too-large`, `quota-exceeded`,
+   *   `misuse`: nothing changed. `unknown-outcome`: the transaction may take effect.
    */
   update<T>(
     write: (tx: ObjectTransaction<K>) => T,
@@ -144,7 +159,8 @@ export interface ObjectStore<K extends Kinds> extends StoreMachine {
   ): Promise<TransactionResult<T>>;
   /**
    * One event for each transaction with a matching change, in order. Check
-   * {@link ObjectEvent.restored}.
+   * {@link ObjectEvent.restored}. The iteration ends when the member is stopped. It throws
+   * StoreError `unavailable` if the member is removed or fails, or has stopped before the call.
    */
   watch<N extends keyof K & string = keyof K & string>(
     options?: WatchOptions<N>,

@@ -3,10 +3,11 @@ import { StoreError } from "../errors.ts";
 import { TRANSACTIONS_IN_FLIGHT_MAX } from "../limits.ts";
 import type { Catalog } from "./catalog.ts";
 import { TransactionQueues, type StarvationGuard } from "./contention.ts";
-import { encodeEntry } from "./formats.ts";
+import { encodeEntry, type Entry } from "./formats.ts";
 import type { LogCall } from "./log-call.ts";
 import type { StoreClock } from "./options.ts";
 import type { PendingRows } from "./pending-rows.ts";
+import type { Quota } from "./quota.ts";
 import type { ReleaseCheck } from "./release-check.ts";
 import { type TransactionRun, runTransaction, type TransactionFunction } from "./run.ts";
 import type { ObjectState } from "./state.ts";
@@ -19,6 +20,7 @@ export interface TransactionRunnerDependencies {
   readonly clock: StoreClock;
   readonly starvationGuard: StarvationGuard;
   readonly pendingRows: PendingRows;
+  readonly quota: Quota;
   readonly releaseCheck: ReleaseCheck;
 }
 
@@ -82,7 +84,7 @@ export class TransactionRunner {
     first: TransactionRun<T>,
     call: LogCall,
   ): Promise<TransactionResult<T>> {
-    const { state, starvationGuard } = this.#deps;
+    const { state, starvationGuard, quota } = this.#deps;
     /** Whether this member has applied all that was committed before the call. */
     let isUpToDate = false;
     for (let run = first, attempt = 1; ;) {
@@ -99,11 +101,17 @@ export class TransactionRunner {
       if (run.paused !== undefined) continue;
       const { entry } = run;
       const otherFirst = starvationGuard.backOff(entry);
+      const growth = quota.growthOf(entry);
+      const refusal = quota.findRefusal(growth);
       if (otherFirst !== undefined) {
         await call.waitFor(otherFirst);
+      } else if (refusal !== undefined) {
+        if (isUpToDate) throw refusal;
+        // Another member may have deleted objects.
+        await call.read();
+        isUpToDate = true;
       } else if (entry.changes.length > 0) {
-        const index = await call.submit(encodeEntry(entry));
-        this.#checkApplied(entry.base);
+        const index = await this.#submit(entry, growth, call);
         if (index !== undefined) return settle(run, index);
         isUpToDate = true;
         attempt += 1;
@@ -114,6 +122,18 @@ export class TransactionRunner {
         await call.read();
         isUpToDate = true;
       }
+    }
+  }
+
+  async #submit(entry: Entry, growth: number, call: LogCall): Promise<number | undefined> {
+    const { quota } = this.#deps;
+    quota.reservedBytes += growth;
+    try {
+      const index = await call.submit(encodeEntry(entry));
+      this.#checkApplied(entry.base);
+      return index;
+    } finally {
+      quota.reservedBytes -= growth;
     }
   }
 

@@ -1,30 +1,10 @@
 // The store on real Raft nodes, with simulated disks and a simulated network.
-import { createTestCluster, type TestCluster } from "@waggle/raft/testing";
 import { expect, test } from "vitest";
-import { createObjectStore, isStoreError } from "../../src/object-store/index.ts";
-import type { ObjectStore, ObjectTransaction } from "../../src/object-store/index.ts";
-import { kinds } from "./stores.ts";
+import { isStoreError, type ObjectTransaction } from "../../src/object-store/index.ts";
+import { startGroup, type Store } from "./group.ts";
+import type { kinds } from "./stores.ts";
 
-type Store = ObjectStore<typeof kinds>;
 type Tx = ObjectTransaction<typeof kinds>;
-
-async function startGroup(seed: number) {
-  const cluster: TestCluster<Store> = await createTestCluster({
-    seed,
-    snapshots: { intervalEntries: 40, trailingEntries: 5 },
-    stateMachine: () =>
-      createObjectStore({
-        kinds,
-        clock: {
-          now: () => cluster.nowMs,
-          setTimer: (ms, call) => cluster.clock.setTimer(ms, call),
-        },
-      }),
-  });
-  for (const { stateMachine, node } of cluster.members) stateMachine.connect(node);
-  await cluster.elected();
-  return cluster;
-}
 
 /** Returns the number before. */
 function increment(tx: Tx): number {

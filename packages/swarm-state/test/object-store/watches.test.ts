@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { kinds, LazyLog, localStore } from "./stores.ts";
+import { z } from "zod";
+import { followerOf, startGroup } from "./group.ts";
+import { idsOf, kinds, LazyLog, localStore } from "./stores.ts";
 
 test("a watch resumes on another member, whether that is ahead or behind", async () => {
   const log = new LazyLog();
@@ -42,3 +44,78 @@ test("a signal ends a watch that waits", async () => {
   stop.abort();
   expect((await next).done).toBe(true);
 });
+
+test("each watch gets the changes of its kind and prefix, also after others have closed", async () => {
+  const store = localStore({ kinds });
+  const open = () => ["", "a", "a/", "a/1", "b"].map((prefix) => store.watch({ prefix }));
+  const watches = [...open(), store.watch({ kind: "user", prefix: "a" })];
+  for (const closed of open()) await closed.return!();
+  await store.update((tx) => {
+    for (const id of ["a", "a/1", "b/1"]) tx.put("counter", id, 0);
+    tx.put("user", "a/2", { email: "" });
+  });
+  const seen = [];
+  for (const watch of watches) {
+    for await (const { changes } of watch) {
+      seen.push(idsOf(changes.map(({ object }) => object)).join(" "));
+      break;
+    }
+  }
+  expect(seen).toEqual(["a a/1 b/1 a/2", "a a/1 a/2", "a/1 a/2", "a/1", "b/1", "a/2"]);
+});
+
+test("the queue of a stalled watch and the history count deleted objects too", async () => {
+  const store = localStore({ kinds: { file: { schema: z.string() } } });
+  const ids = Array.from({ length: 26 }, (_, n) => String(n));
+  const [writes, unrelated] = [store.watch(), store.watch({ prefix: "25" })];
+  for (const id of ids) await store.update((tx) => tx.put("file", id, "x".repeat(1_400_000)));
+  const deletions = store.watch();
+  for (const id of ids) await store.update((tx) => tx.delete("file", id));
+  for (const watch of [writes, deletions, store.watch({ after: 26 })]) {
+    expect((await watch.next()).value).toEqual({ index: 52, changes: [], restored: true });
+  }
+  expect((await unrelated.next()).value).toMatchObject({ index: 26, restored: false });
+});
+
+test("a watch ends after its last event when the member stops, and cannot be reopened", async () => {
+  await using group = await startGroup(1);
+  const { id, stateMachine: store } = followerOf(group);
+  const watch = store.watch();
+  await group.settle(store.update((tx) => tx.put("counter", "n", 1)));
+  await group.stop(id);
+  expect([(await watch.next()).done, (await watch.next()).done]).toEqual([false, true]);
+  await expect(store.watch().next()).rejects.toThrow("this member has stopped");
+});
+
+test("a watch throws when its member is removed", async () => {
+  await using group = await startGroup(1);
+  const { id, stateMachine: store } = followerOf(group);
+  const both = Promise.all([store.watch().next(), group.leader!.node.removeMember(id)]);
+  await expect(group.settle(both)).rejects.toThrow("this member was removed");
+});
+
+test.each(["leader", "follower", "learner"])(
+  "requireLeader fails on a cut-off %s",
+  async (role) => {
+    await using group = await startGroup(1);
+    const { id, node, stateMachine: store } = role === "leader" ? group.leader! : followerOf(group);
+    if (role === "learner") await group.settle(node.demoteMember(id));
+    const options = { requireLeader: true };
+    const [strict, patient] = [store.watch(options), store.watch()];
+    await group.advance(5_000);
+    await group.settle(store.update((tx) => tx.put("counter", "n", 1)));
+    await Promise.all([strict.next(), patient.next()]);
+
+    group.partition([id]);
+    await expect(group.settle(strict.next(), { timeoutMs: 4_000 })).rejects.toThrow("no leader");
+    await expect(store.watch(options).next()).rejects.toThrow("no leader");
+    await expect(store.read(options)).rejects.toThrow("no leader");
+    expect(() => store.view(options)).toThrow("no leader");
+
+    group.network.heal();
+    await group.elected();
+    await group.settle(store.update((tx) => tx.put("counter", "n", 2)));
+    expect((await patient.next()).done).toBe(false);
+    expect(store.view(options).count("counter")).toBe(1);
+  },
+);

@@ -1,11 +1,11 @@
-import { HISTORY_BYTES_MAX } from "./limits.ts";
-import type { ObjectEvent } from "./store.ts";
+import { HISTORY_BYTES_MAX } from "../limits.ts";
+import { retainedBytes, type RowEvent } from "./events.ts";
 
 /** The newest events, for watches that resume. */
 export class EventHistory {
   readonly #eventsMax: number;
   /** The retained events by sequence number, starting at `#first`. */
-  readonly #kept = new Map<number, { readonly event: ObjectEvent; readonly bytes: number }>();
+  readonly #kept = new Map<number, { readonly event: RowEvent; readonly bytes: number }>();
   #first = 0;
   #bytes = 0;
   /** All events with a greater index are kept. */
@@ -15,7 +15,8 @@ export class EventHistory {
     this.#eventsMax = eventsMax;
   }
 
-  add(event: ObjectEvent, bytes: number): void {
+  add(event: RowEvent): void {
+    const bytes = retainedBytes(event);
     this.#kept.set(this.#first + this.#kept.size, { event, bytes });
     this.#bytes += bytes;
     for (
@@ -38,9 +39,9 @@ export class EventHistory {
   }
 
   /** The events after an index, or undefined if some of them are forgotten. */
-  after(index: number): readonly ObjectEvent[] | undefined {
+  after(index: number): readonly RowEvent[] | undefined {
     if (index < this.#completeAfter) return undefined;
-    const events: ObjectEvent[] = [];
+    const events: RowEvent[] = [];
     for (let at = this.#first + this.#kept.size - 1; ; at--) {
       const event = this.#kept.get(at)?.event;
       if (event === undefined || event.index <= index) return events.reverse();
