@@ -23,6 +23,8 @@ import { EMPTY_STATE_INDEX, restoreNewest } from "./replica/applier.ts";
 import { membersOf } from "./replica/members.ts";
 
 const GAP_EPOCH_MS = Date.UTC(2026, 0);
+/** How far the clock must have passed a restored group's numbers to be trusted: one second. */
+const CLOCK_LEAD_MIN = 1_000_000;
 
 /** The index of a log entry, and its term. */
 export interface LogPosition {
@@ -50,7 +52,8 @@ export interface NewGroupOptions<R = unknown> {
    * Number of indexes and terms to skip, at least 1: the lost members may have used them, for
    * example as versions or fencing tokens. Default: 1 000 000 000, or as many more as it takes to
    * reach the number of microseconds since 2026. So a second restore of a backup does not repeat
-   * the first one's versions.
+   * the first one's versions. A group that was itself restored skips only to that number, if that
+   * is at least 1 000 000 ahead.
    */
   readonly gap?: number | undefined;
   /** The time for the default of `gap`, in milliseconds since 1970. Default: `Date.now()`. */
@@ -219,6 +222,10 @@ function skipAhead(
   if (gap !== undefined) return last + gap;
   // The bound keeps a clock that is far ahead from using up the numbers.
   const microseconds = Math.min((nowMs - GAP_EPOCH_MS) * 1_000, COUNTER_MAX / 2);
+  // A restored group's numbers came from the clock. The whole gap would overtake it, and the next
+  // restore would then start at the same number or below.
+  const wasRestored = last >= RECOVERY_GAP_DEFAULT;
+  if (wasRestored && microseconds >= last + CLOCK_LEAD_MIN) return microseconds;
   return Math.max(last + RECOVERY_GAP_DEFAULT, microseconds);
 }
 

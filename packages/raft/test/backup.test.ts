@@ -94,6 +94,24 @@ describe("backup", () => {
     expect(await restore({ nowMs: Date.UTC(9999, 0) })).toMatchObject({ index: 2 ** 51 });
   });
 
+  it("starts above all earlier restores, also minutes after the last one", async () => {
+    const restore = (last: { index: number; term: number }, minute: number) =>
+      restoreGroup({
+        id: nodeId(4),
+        to: createMemoryStore,
+        stateMachine: new Register(),
+        last,
+        nowMs: Date.UTC(2030, 0, 1, 0, minute),
+      });
+    const original = { index: 5, term: 2 };
+    const first = await restore(original, 0);
+    const later = [await restore(first, 1), await restore(first, 2), await restore(original, 3)];
+    expect(later.map(({ index }) => index - first.index)).toEqual([60e6, 120e6, 180e6]);
+    // A clock that stands still or is behind leaves the whole gap.
+    for (const minute of [0, -1])
+      expect((await restore(first, minute)).index).toBe(first.index + 1e9);
+  });
+
   it("is refused if it is cut, changed or extended anywhere, or the id is an old one", async () => {
     const { cluster, leader } = await start();
     const bytes = await cluster.settle(buffer(leader.node.backup()));
