@@ -4,9 +4,8 @@ import { hasCounters } from "../identity/record.ts";
 /** The format that a member was seen to support, and when. */
 export interface FormatObservation {
   readonly id: NodeId;
-  /** 0 if it is no longer known. */
   readonly supported: number;
-  /** The term of the observation; 0 for a presumption. */
+  /** The term of the observation. A presumption has term 1 and revision 0. */
   readonly term: number;
   /** Orders the observations of one term. */
   readonly revision: number;
@@ -16,14 +15,21 @@ export interface FormatObservation {
 export interface FormatReport {
   /** The sender's own format. */
   readonly supported: number;
+  /**
+   * The last term whose leader was of a release without this report; 0 if none is known. Such a
+   * leader tells nobody of a rollback, so observations up to that term may be too high.
+   */
+  readonly unsharedTerm: number;
   readonly observations: readonly FormatObservation[];
 }
 
 /** Reads the report of a peer. Returns undefined if its release sends none. */
 export function readFormatReport(json: unknown): FormatReport | undefined {
-  if (!hasCounters(json, "supported") || !Array.isArray(json["observations"])) return undefined;
+  if (!hasCounters(json, "supported", "unsharedTerm")) return undefined;
+  if (!Array.isArray(json["observations"])) return undefined;
   return {
     supported: Number(json["supported"]),
+    unsharedTerm: Number(json["unsharedTerm"]),
     observations: json["observations"].filter(isObservation),
   };
 }

@@ -15,8 +15,6 @@ import {
 } from "./format-report.ts";
 import { membersOf } from "./members.ts";
 
-const UNKNOWN = 0;
-
 /** Dependencies of {@link MemberFormats}. */
 export interface MemberFormatsDependencies {
   readonly options: Pick<ResolvedOptions, "stateMachine">;
@@ -24,6 +22,7 @@ export interface MemberFormatsDependencies {
   readonly confState: ConfState;
   readonly events: Pick<EventHub, "subscribe">;
   readonly identity: Pick<Identity, "trusts">;
+  readonly inbox: { isAlive(peer: NodeId): boolean };
   readonly reports: { push(): void };
 }
 
@@ -36,6 +35,9 @@ export class MemberFormats {
   readonly #supported: number;
   /** Includes peers whose addition is not yet known here. */
   readonly #observations = new Map<NodeId, FormatObservation>();
+  /** Peers whose release told no formats when they last connected. */
+  readonly #earlierPeers = new Set<NodeId>();
+  #unsharedTerm = 0;
 
   constructor(deps: MemberFormatsDependencies) {
     this.#deps = deps;
@@ -56,23 +58,33 @@ export class MemberFormats {
   report(): FormatReport {
     const members = [...membersOf(this.#deps.confState)];
     const observations = members.flatMap((id) => this.#observations.get(id) ?? []);
-    return { supported: this.#supported, observations };
+    return { supported: this.#supported, unsharedTerm: this.#unsharedTerm, observations };
   }
 
   /** Learns from a peer's new report, or from its lack of one. */
   receive(peer: NodeId, report: PeerReport | undefined): void {
     const { core, identity } = this.#deps;
     const formats = readFormatReport(report?.formats);
+    if (formats === undefined) this.#earlierPeers.add(peer);
+    else this.#earlierPeers.delete(peer);
     let term: number = core.status().term;
     if (report !== undefined && identity.trusts(peer, report)) {
       term = Math.max(term, report.term);
       for (const observation of formats?.observations ?? []) this.#merge(observation);
-      // A leader of an earlier release would not tell this member of another one's rollback.
-      if (formats === undefined && report.isLeader && report.term === term) {
-        this.#forgetAllBut(peer, term);
-      }
+      this.#unsharedTerm = Math.max(this.#unsharedTerm, formats?.unsharedTerm ?? 0);
     }
     this.#observe(peer, formats?.supported ?? FIRST_FORMAT, term);
+  }
+
+  /** Renews the observations of earlier releases, which may send no reports at all. */
+  tick(): void {
+    if (this.#earlierPeers.size === 0) return;
+    const { id, leader, term } = this.#deps.core.status();
+    if (this.#earlierPeers.has(leader)) this.#unsharedTerm = Math.max(this.#unsharedTerm, term);
+    for (const peer of this.#earlierPeers) {
+      const isInContact = (leader === id || leader === peer) && this.#deps.inbox.isAlive(peer);
+      if (isInContact) this.#observe(peer, FIRST_FORMAT, term);
+    }
   }
 
   /** @throws RaftNodeError `unsupported-change` if a learner is too old for the state. */
@@ -89,19 +101,15 @@ export class MemberFormats {
 
   #supportedBy(id: NodeId): number | undefined {
     if (id === this.#deps.core.id) return this.#supported;
-    const supported = this.#observations.get(id)?.supported;
-    return supported === UNKNOWN ? undefined : supported;
+    const { supported, term = 0 } = this.#observations.get(id) ?? {};
+    return term > this.#unsharedTerm || supported === FIRST_FORMAT ? supported : undefined;
   }
 
   // Lets a new group work before all its founders have started. Any observation takes precedence.
   #presumeFounders(): void {
     for (const id of this.#deps.confState.voters) {
-      this.#merge({ id, supported: this.#supported, term: 0, revision: 0 });
+      this.#merge({ id, supported: this.#supported, term: 1, revision: 0 });
     }
-  }
-
-  #forgetAllBut(leader: NodeId, term: number): void {
-    for (const id of this.#observations.keys()) if (id !== leader) this.#observe(id, UNKNOWN, term);
   }
 
   #observe(id: NodeId, supported: number, term: number): void {
@@ -117,7 +125,9 @@ export class MemberFormats {
     if (this.#observations.size >= INBOUND_CONNECTIONS_MAX) {
       const members = membersOf(this.#deps.confState);
       for (const id of this.#observations.keys()) {
-        if (!members.has(id)) this.#observations.delete(id);
+        if (members.has(id)) continue;
+        this.#observations.delete(id);
+        this.#earlierPeers.delete(id);
       }
     }
     this.#observations.set(observation.id, observation);

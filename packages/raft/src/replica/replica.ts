@@ -373,6 +373,7 @@ export class Replica {
         this.core.tick();
         this.writer.flush();
         this.disk.tick();
+        this.formats.tick();
         this.reports.tick();
         this.commits.removalDetector.tick();
         this.leadership.campaignIfSoleVoter(this.confState);
