@@ -197,6 +197,12 @@ export const MEMBER_CONTEXT_BYTES_MAX = 65_536;
  */
 export const SNAPSHOT_INTERVAL_BYTES_DEFAULT = 67_108_864;
 
+/**
+ * Bytes that an entry counts in addition to its data when the log is compared with the last
+ * snapshot. It stands for the entry's memory, and the time to apply it again after a restart.
+ */
+export const SNAPSHOT_ENTRY_BYTES = 256;
+
 /** Default size limit of the trailing entries that stay in the log after compaction, 16 MiB. */
 export const TRAILING_BYTES_DEFAULT = 16_777_216;
 

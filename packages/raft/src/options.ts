@@ -91,7 +91,7 @@ export interface RaftCoreSettings {
 export interface SnapshotSettings {
   /**
    * Number of entries between snapshots, at least 1. A function is called whenever a snapshot may
-   * be due. Default 10 000.
+   * be due. Default: 10 000, or as many more as make the log as large as the last snapshot.
    */
   readonly intervalEntries?: number | (() => number) | undefined;
   /**
@@ -178,6 +178,8 @@ export interface ResolvedOptions extends ElectionSettings {
   readonly priority: number;
   readonly trace: RaftTracer | undefined;
   readonly snapshotIntervalEntries: () => number;
+  /** Whether a large state prolongs that interval. */
+  readonly isSnapshotIntervalScaled: boolean;
   readonly trailingEntries: () => number;
   readonly snapshotIntervalBytes: number;
   readonly trailingBytes: number;
@@ -233,6 +235,7 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
       fallback: 10_000,
       logger,
     }),
+    isSnapshotIntervalScaled: snapshots.intervalEntries === undefined,
     trailingEntries: resolveDynamicNumber(snapshots.trailingEntries, 0, {
       name: "snapshots.trailingEntries",
       fallback: 500,

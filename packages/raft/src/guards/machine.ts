@@ -48,6 +48,11 @@ export class GuardedMachine<R = unknown> implements StateMachine<R> {
     this.#mayHaveState = mayHaveState;
   }
 
+  /** Size of the last snapshot that was restored; 0 if none was. */
+  get restoredBytes(): number {
+    return this.#lastRestore?.bytes ?? 0;
+  }
+
   async apply(entries: readonly AppliedEntry[]): Promise<readonly R[]> {
     if (this.#frozen !== undefined) await this.#frozen;
     this.#lastRestore?.assertIdle();

@@ -352,6 +352,7 @@ export class Replica {
   #onRestored({ index }: SnapshotMetadata): void {
     this.proposals.onStateReplaced(index);
     this.submissions.restored(index);
+    this.snapshotter.restored();
     this.reads.applied(index);
     this.events.emit({ type: "restored", index });
   }

@@ -1,4 +1,4 @@
-import type { AppliedBatch, Applier } from "./applier.ts";
+import { type AppliedBatch, type Applier, EMPTY_STATE_INDEX } from "./applier.ts";
 import type { LogIndex, NodeId, RaftCore, SnapshotMetadata } from "@waggle/raft-core";
 import type { RaftStore } from "@waggle/raft-storage";
 import type { ResolvedOptions } from "../options.ts";
@@ -7,7 +7,7 @@ import { SnapshotRejectedError } from "../guards/errors.ts";
 import { storeSnapshot } from "../guards/take-snapshot.ts";
 import { Watchdog } from "../guards/watchdog.ts";
 import { isCode } from "../internal/is-code.ts";
-import { DISK_FULL_RETRY_MS } from "../limits.ts";
+import { DISK_FULL_RETRY_MS, SNAPSHOT_ENTRY_BYTES } from "../limits.ts";
 import { LogRetention } from "./log-retention.ts";
 import { membersOf } from "./members.ts";
 
@@ -17,6 +17,7 @@ export interface SnapshotterDependencies {
     ResolvedOptions,
     | "clock"
     | "snapshotIntervalEntries"
+    | "isSnapshotIntervalScaled"
     | "snapshotIntervalBytes"
     | "trailingEntries"
     | "trailingBytes"
@@ -42,7 +43,7 @@ export class Snapshotter {
   #newestIndex: number;
   /** The last snapshot that failed verification. The next one is due an interval later. */
   #rejectedSnapshot: { readonly index: number; readonly error: Error } | undefined;
-  /** Size of the last snapshot that this node took. */
+  /** Size of the last snapshot that this node took or restored. */
   #newestBytes = 0;
   /** Data of all applied entries. */
   #dataBytes = 0;
@@ -59,6 +60,7 @@ export class Snapshotter {
     this.#deps = deps;
     this.#watchdog = new Watchdog(deps.options);
     this.#newestIndex = newestIndex;
+    if (newestIndex > EMPTY_STATE_INDEX) this.restored();
   }
 
   /** Takes a snapshot if one is due. The state machine is exactly at the end of the batch. */
@@ -68,7 +70,7 @@ export class Snapshotter {
     this.#position = position;
     const triedIndex = Math.max(this.#newestIndex, this.#rejectedSnapshot?.index ?? 0);
     const entries = position.index - triedIndex;
-    const isDue = entries >= this.#deps.options.snapshotIntervalEntries() || this.#isDueByBytes();
+    const isDue = this.#isDueByEntries(entries) || this.#isDueByBytes();
     if (isDue || this.#wantedIndex > triedIndex) this.#start(position);
   }
 
@@ -89,6 +91,12 @@ export class Snapshotter {
     this.#newestIndex = Math.max(this.#newestIndex, index);
   }
 
+  /** Called when the state machine has restored a snapshot. The log is measured from there. */
+  restored(): void {
+    this.#newestBytes = this.#deps.options.stateMachine.restoredBytes;
+    this.#staleBytesBefore = this.#staleBytes();
+  }
+
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#watchdog.stop();
@@ -99,6 +107,14 @@ export class Snapshotter {
   // together are about twice the state, so released bytes count twice.
   #staleBytes(): number {
     return this.#dataBytes + 2 * this.#deps.options.releasedBytes();
+  }
+
+  #isDueByEntries(entries: number): boolean {
+    const { options } = this.#deps;
+    if (entries < options.snapshotIntervalEntries()) return false;
+    if (!options.isSnapshotIntervalScaled) return true;
+    const dataBytes = Math.max(0, this.#staleBytes() - this.#staleBytesBefore);
+    return entries * SNAPSHOT_ENTRY_BYTES + dataBytes >= this.#newestBytes;
   }
 
   #isDueByBytes(): boolean {
