@@ -16,6 +16,8 @@ import type { NewContent } from "./schema/schema.ts";
  * | `misuse` | API misuse, e.g. a transaction used after its end, nested or asynchronous | no | no |
  * | `too-large` | a limit of `limits.ts` | no | in smaller parts |
  * | `quota-exceeded` | the write would grow an object store beyond its quota | no | after deleting objects |
+ * | `lease-ended` | the lease has expired, or was revoked or given up | no | with a new lease |
+ * | `members-too-old` | not all members of an object store are known to support leases | no | after updating them |
  * | `busy` | too many transactions in flight | no | yes, later |
  * | `not-leader` | this manager is not the leader, or the log refused the entry | no | yes, on the leader |
  * | `superseded` | another entry, which the transaction had not seen, was committed first | no | yes |
@@ -41,7 +43,9 @@ export type StoreErrorCode =
   | "unavailable"
   | "unreadable"
   | "damaged"
-  | "quota-exceeded";
+  | "quota-exceeded"
+  | "lease-ended"
+  | "members-too-old";
 
 const STORE_ERROR = Symbol.for("@waggle/swarm-state.StoreError");
 

@@ -2,6 +2,7 @@
 // match nothing or skip a condition.
 import { describeValue } from "../base/values.ts";
 import { StoreError } from "../errors.ts";
+import { SHORT_TEXT_MAX } from "../limits.ts";
 import { isPlain } from "../schema/schema.ts";
 
 export function wrongArgument(name: string, expected: string, value: unknown): StoreError {
@@ -10,6 +11,15 @@ export function wrongArgument(name: string, expected: string, value: unknown): S
 
 export function checkText(name: string, value: unknown): void {
   if (typeof value !== "string") throw wrongArgument(name, "a string", value);
+}
+
+export function checkId(name: string, id: string): void {
+  checkText(name, id);
+  if (id !== "" && id.length <= SHORT_TEXT_MAX) return;
+  throw new StoreError(
+    "invalid-object",
+    `${name} has 1 to ${SHORT_TEXT_MAX} UTF-16 code units, not ${id.length}`,
+  );
 }
 
 export function checkFlag(name: string, value: unknown): void {

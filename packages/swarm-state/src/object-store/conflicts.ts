@@ -48,8 +48,14 @@ export class ConflictDetector {
     return reads.every(isUnchanged) && (areKeysNamed || searched.every(isUnchanged));
   }
 
+  /** Records a write to slots. */
+  touch(index: number, slots: readonly number[]): void {
+    for (const slot of slots) this.#changedAt.set(slot, index);
+  }
+
+  /** Records a committed transaction. */
   note(index: number, { layout, writes }: ReadWriteSet): void {
-    for (const slot of writes) this.#changedAt.set(slot, index);
+    this.touch(index, writes);
     if (layout === this.#layout) return;
     this.#layout = layout;
     this.#layoutSince = index;
@@ -74,6 +80,14 @@ export function slotOfObject(kind: string, id: string): number {
 
 export function slotOfEntry(kind: string, indexEntry: string): number {
   return hashOf(`${kind}:${indexEntry}`) % SLOTS;
+}
+
+/**
+ * Stands for all index keys of a kind. Leases write it, because members with different indexes
+ * would name different keys.
+ */
+export function slotOfUnknownKeys(kind: string): number {
+  return slotOfEntry(kind, "");
 }
 
 /**

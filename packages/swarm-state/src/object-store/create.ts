@@ -2,11 +2,25 @@ import { checkLimit } from "../core/options.ts";
 import type { StateHash } from "../core/state-hash.ts";
 import { Watchers } from "../core/watch.ts";
 import { StoreError } from "../errors.ts";
+import { applyEntry } from "./apply-entry.ts";
 import { checkFlag, checkMethods, checkOptions, wrongArgument } from "./arguments.ts";
 import { Catalog } from "./catalog.ts";
 import { StarvationGuard } from "./contention.ts";
-import { decodeEntry } from "./formats.ts";
+import { decodeEntry, LEASE_FORMAT } from "./formats.ts";
 import type { Kinds } from "./kinds.ts";
+import { LeaseClient } from "./leases/client.ts";
+import { Locks } from "./leases/locks.ts";
+import { leaseIdOf } from "./leases/rules.ts";
+import { Timekeeper } from "./leases/timekeeper.ts";
+import type {
+  Lease,
+  LeaseInfo,
+  LeaseOptions,
+  LeaseRef,
+  Lock,
+  LockOptions,
+  RenewOptions,
+} from "./leases/types.ts";
 import { HISTORY_EVENTS_DEFAULT } from "./limits.ts";
 import type { ApplyOutcome } from "./log-call.ts";
 import { Member } from "./member.ts";
@@ -52,6 +66,9 @@ class RowStore {
   readonly #listeners: Watchers<ObjectEvent>;
   readonly #watches: Watches;
   readonly #quota: Quota;
+  readonly #leases: LeaseClient;
+  readonly #locks: Locks;
+  readonly #timekeeper: Timekeeper;
 
   constructor(options: ObjectStoreOptions<Kinds>) {
     checkOptions(options, ["kinds", "watchEventsMax", "quotaBytes", "onError", "clock"]);
@@ -81,10 +98,15 @@ class RowStore {
     });
     this.#listeners = new Watchers({ eventsMax: watchEventsMax, onListenerError: onError });
     this.#watches = new Watches(this.#member, clock, watchEventsMax);
+    const context = { state: this.#state, member: this.#member, clock };
+    this.#leases = new LeaseClient(context);
+    this.#locks = new Locks(context, this.#leases, this.#catalog);
+    this.#timekeeper = new Timekeeper(context);
   }
 
   connect(log: Log): void {
     this.#member.connect(log);
+    this.#timekeeper.update();
   }
 
   view(options: ReaderOptions = {}): RowView {
@@ -125,6 +147,35 @@ class RowStore {
     return this.#listeners.subscribe(listener);
   }
 
+  async grantLease(options?: LeaseOptions): Promise<Lease> {
+    this.#updates.assertOutside("grantLease");
+    return await this.#leases.grantLease(options);
+  }
+
+  async renewLease(lease: LeaseRef, options?: RenewOptions): Promise<void> {
+    await this.#leases.renew(leaseIdOf(lease), options);
+  }
+
+  async revokeLease(lease: LeaseRef, options?: WaitOptions): Promise<boolean> {
+    this.#updates.assertOutside("revokeLease");
+    return await this.#leases.revoke(leaseIdOf(lease), options);
+  }
+
+  leases(): Iterable<LeaseInfo> {
+    this.#updates.assertOutside("leases");
+    return this.#leases.list();
+  }
+
+  async lock(name: string, options?: LockOptions): Promise<Lock> {
+    this.#updates.assertOutside("lock");
+    return await this.#locks.lock(name, options);
+  }
+
+  async campaign(kind: string, id: string, value: unknown, options?: LockOptions): Promise<Lock> {
+    this.#updates.assertOutside("campaign");
+    return await this.#locks.campaign(kind, id, value, options);
+  }
+
   apply(entries: readonly { readonly index: number; readonly data: Uint8Array }[]): ApplyOutcome[] {
     return entries.map(({ index, data }) => this.#apply(index, data));
   }
@@ -133,13 +184,18 @@ class RowStore {
     return this.#state.hash;
   }
 
+  formats(): { supported: number; required: number } {
+    return { supported: LEASE_FORMAT, required: this.#state.format };
+  }
+
   snapshot(): AsyncIterable<Uint8Array> {
-    return this.#state.snapshot(this.#state.conflicts.save());
+    return this.#state.snapshot(this.#state.conflicts.save(), this.#state.format);
   }
 
   async restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     await this.#state.load(index, chunks, () => {
       this.#publish({ index, changes: [], restored: true });
+      this.#onLeasesChanged();
     });
     await this.#pendingRows.ended;
   }
@@ -158,17 +214,18 @@ class RowStore {
       );
       return "ignored";
     }
-    const isCurrent = state.conflicts.isCurrent(entry);
-    this.#starvationGuard.observe(entry, isCurrent);
-    if (!isCurrent) {
-      state.commit(index, []);
-      return "conflict";
-    }
-    const changes = state
-      .write(index, entry)
-      .filter(({ object }) => this.#catalog.knows(object.kind));
+    const effects = applyEntry(state, index, entry);
+    if (!("type" in entry)) this.#starvationGuard.observe(entry, effects !== undefined);
+    if (effects === undefined) return "conflict";
+    const changes = effects.changes.filter(({ object }) => this.#catalog.knows(object.kind));
     if (changes.length > 0) this.#publish({ index, changes, restored: false });
+    if (effects.affected !== undefined) this.#onLeasesChanged(effects.affected);
     return "committed";
+  }
+
+  #onLeasesChanged(affected?: readonly number[]): void {
+    this.#leases.refresh(affected);
+    this.#timekeeper.update();
   }
 
   #publish(event: RowEvent): void {

@@ -7,20 +7,29 @@ import { freezePlain } from "../schema/plain.ts";
 import { fail, isPlain } from "../schema/schema.ts";
 import type { ReadWriteSet, SavedConflicts } from "./conflicts.ts";
 import type { StoredObject } from "./kinds.ts";
+import { isLeaseEntry, type LeaseEntry } from "./leases/commands.ts";
+import { LEASE, type LeaseRecord, scheduleKeyOf } from "./leases/records.ts";
 import type { Put, Row } from "./row.ts";
 
-/** An entry is "WGOS", a byte with the version, and the JSON of {@link Entry} in UTF-8. */
+/**
+ * An entry is "WGOS", a byte with the format, and the JSON of an {@link Entry} or a
+ * {@link LeaseEntry} in UTF-8.
+ */
 const MAGIC = [0x57, 0x47, 0x4f, 0x53];
-const VERSION = 1;
-const HEADER = [...MAGIC, VERSION];
+const HEADER_BYTES = MAGIC.length + 1;
+
+/** The format of entries and snapshots that involve leases. All others have format 1. */
+export const LEASE_FORMAT = 2;
+
+/** A change without a value deletes the object. */
+export type Change = Put | Pick<Put, "kind" | "id">;
 
 /** A transaction in the log. */
 export interface Entry extends ReadWriteSet {
   /** The attempt number, starting at 1. */
   readonly attempt: number;
   readonly nowMs: number;
-  /** A change without a value deletes the object. */
-  readonly changes: readonly (Put | Pick<Put, "kind" | "id">)[];
+  readonly changes: readonly Change[];
 }
 
 /** Throws StoreError `too-large`. */
@@ -28,9 +37,18 @@ export function encodeEntry(entry: Entry): Uint8Array {
   // The store's internal kinds, which start with `$`, do not count toward the limit.
   const { length } = entry.changes.filter(({ kind }) => !kind.startsWith("$"));
   checkSize(length, TRANSACTION_CHANGES_MAX, "changes");
-  const data = encodeUtf8(JSON.stringify(entry), HEADER.length);
+  return encode(entry, entry.changes.some((change) => "lease" in change) ? LEASE_FORMAT : 1);
+}
+
+export function encodeLeaseEntry(entry: LeaseEntry): Uint8Array {
+  return encode(entry, LEASE_FORMAT);
+}
+
+function encode(entry: object, format: number): Uint8Array {
+  const data = encodeUtf8(JSON.stringify(entry), HEADER_BYTES);
   checkSize(data.length, TRANSACTION_BYTES_MAX, "bytes");
-  data.set(HEADER);
+  data.set(MAGIC);
+  data[MAGIC.length] = format;
   return data;
 }
 
@@ -41,11 +59,18 @@ function checkSize(size: number, max: number, unit: string): void {
 }
 
 /** Returns undefined for data that no store has written. Throws StoreError `damaged`. */
-export function decodeEntry(index: number, data: Uint8Array): Entry | undefined {
+export function decodeEntry(index: number, data: Uint8Array): Entry | LeaseEntry | undefined {
   if (MAGIC.some((byte, at) => data[at] !== byte)) return undefined;
   try {
-    if (data[MAGIC.length] !== VERSION) fail("format", `${VERSION}; update @waggle/swarm-state`);
-    const entry: unknown = JSON.parse(decodeUtf8(data, HEADER.length) ?? fail("entry", "UTF-8"));
+    const format = data[MAGIC.length];
+    if (format !== 1 && format !== LEASE_FORMAT) {
+      fail("format", `at most ${LEASE_FORMAT}; update @waggle/swarm-state`);
+    }
+    const entry: unknown = JSON.parse(decodeUtf8(data, HEADER_BYTES) ?? fail("entry", "UTF-8"));
+    if (format === LEASE_FORMAT && isLeaseEntry(entry)) {
+      if (entry.type === "grant") freezePlain(entry.spec.candidate?.value, PLAIN_VALUES_MAX);
+      return entry;
+    }
     if (!isEntry(entry)) fail("entry", "a transaction");
     for (const change of entry.changes) {
       if ("value" in change) freezePlain(change.value, PLAIN_VALUES_MAX);
@@ -62,13 +87,20 @@ export function decodeEntry(index: number, data: Uint8Array): Entry | undefined 
 export function modelOf(decodeRow: (stored: StoredObject) => Row): Model<Row, SavedConflicts> {
   return {
     kinds: [],
+    snapshotVersionMax: LEASE_FORMAT,
+    nameOf: scheduleKeyOf,
     entriesOf: (row) => row.entries,
     entriesToCompare: (before, after) => [before.entries, after.entries],
     replicatedOf: (row) => row.stored,
     createEncoder: () => (row) => JSON.stringify(row.stored),
     createDecoder: () => (object) => {
       if (!isChange(object) || !("value" in object)) fail("object", "a kind, an id and a value");
-      freezePlain(object.value, PLAIN_VALUES_MAX);
+      // A lease wraps its candidate's value, which may already be nested as deeply as allowed.
+      const { kind, value } = object;
+      freezePlain(
+        kind === LEASE ? (value as LeaseRecord).candidate?.value : value,
+        PLAIN_VALUES_MAX,
+      );
       // The core checks the version and the times.
       return decodeRow(object as StoredObject);
     },
@@ -97,7 +129,7 @@ function isEntry(entry: unknown): entry is Entry {
   );
 }
 
-function isChange(change: unknown): change is Entry["changes"][number] {
+function isChange(change: unknown): change is Change {
   if (!isPlain(change)) return false;
   const { kind, id, format, value } = change;
   return (

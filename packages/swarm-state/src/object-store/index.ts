@@ -1,6 +1,6 @@
 /**
- * A replicated store for your own kinds of objects: transactions, indexes, watches, snapshots and
- * migrations.
+ * A replicated store for your own kinds of objects: transactions, indexes, watches, leases, locks,
+ * elections, snapshots and migrations.
  * @packageDocumentation
  */
 export type { StateHash } from "../core/state-hash.ts";
@@ -20,6 +20,7 @@ export type {
   Validator,
   ValueOf,
 } from "./kinds.ts";
+export type * from "./leases/types.ts";
 export { createLocalLog } from "./local-log.ts";
 export type * from "./object-view.ts";
 export type { ObjectStoreOptions, StoreClock } from "./options.ts";
@@ -27,6 +28,7 @@ export type {
   WritePrecondition,
   /** @deprecated Use `WritePrecondition`. */
   WritePrecondition as Expected,
+  LeaseAttachment,
   Log,
   ObjectChange,
   ObjectEvent,

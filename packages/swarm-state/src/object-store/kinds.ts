@@ -103,6 +103,8 @@ export interface StoredObject<Value = unknown, Name extends string = string> {
    * {@link Kind.migrations}.
    */
   readonly format: number;
+  /** The id of the lease that the object belongs to. */
+  readonly lease?: number;
   /**
    * @throws StoreError `unreadable` if a migration fails, or if the format is newer than this
    *   program.

@@ -62,3 +62,42 @@ export const MIGRATION_SAMPLES = 64;
 
 /** Published samples of a kind. They suffice for four releases side by side. */
 export const MIGRATION_SAMPLES_KEPT = 256;
+
+/** Default of `ttlMs`. It outlasts several elections. */
+export const LEASE_TTL_MS_DEFAULT = 10_000;
+
+/** Least `ttlMs`. Smaller values are usually seconds, given by mistake. */
+export const LEASE_TTL_MS_MIN = 100;
+
+/** Greatest `ttlMs`: seven days. */
+export const LEASE_TTL_MS_MAX = 604_800_000;
+
+/** Leases of a store, including those of locks and their waiters. Part of the entry format. */
+export const LEASES_MAX = 100_000;
+
+/** Objects of one lease, which are deleted in one step. Part of the entry format. */
+export const LEASE_OBJECTS_MAX = 4_096;
+
+/** Size of the object that a candidate brings to an election. */
+export const CANDIDATE_BYTES_MAX = 4_096;
+
+/** Least number of automatic renewals within one time to live. */
+export const RENEWALS_PER_TTL = 3;
+
+/** Leases that one entry renews, and leases and objects after which a tick expires no more. */
+export const LEASE_BATCH_MAX = 1_000;
+
+/** How long renewals are collected while they arrive faster than the log takes them. */
+export const RENEWAL_LINGER_MS = 10;
+
+/** How often a member checks for due leases, and retries after a failure. */
+export const LEASE_POLL_MS = 100;
+
+/** Longest time between two ticks of the lease clock. A restart of all members loses this much. */
+export const TICK_INTERVAL_MS = 1_000;
+
+/** How long other members wait for a due tick before they send it. */
+export const TICK_TAKEOVER_MS = 300;
+
+/** How long the first lease of a group waits for all members to report a new release. */
+export const FORMAT_WAIT_MS = 2_000;

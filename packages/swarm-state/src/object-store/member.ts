@@ -35,7 +35,11 @@ export class Member {
   #fate: "removed" | "failed" | undefined;
 
   constructor(clock: StoreClock) {
-    this.#clock = clock;
+    // Timeouts must not follow the jumps of the wall clock.
+    this.#clock = {
+      now: () => clock.monotonicNow?.() ?? clock.now(),
+      setTimer: (delayMs, call) => clock.setTimer(delayMs, call),
+    };
   }
 
   get isRunning(): boolean {

@@ -4,6 +4,11 @@ import type { Kinds } from "./kinds.ts";
 export interface StoreClock {
   /** Unix milliseconds. */
   now(): number;
+  /**
+   * Milliseconds since any moment, from a clock that never jumps. Without it, leases measure time
+   * only with timers, so after a pause of the process their signals abort when the timers run.
+   */
+  monotonicNow?(): number;
   /** Calls `call` once after the delay. Returns a function that cancels the timer. */
   setTimer(delayMs: number, call: () => void): () => void;
 }

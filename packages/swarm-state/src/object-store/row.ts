@@ -1,6 +1,7 @@
 import type { CoreObject } from "../core/model.ts";
 import type { StoreError } from "../errors.ts";
 import type { StoredObject } from "./kinds.ts";
+import { leaseEntryOf } from "./leases/records.ts";
 import { sizeOf } from "./size.ts";
 import type { ObjectChange } from "./store.ts";
 
@@ -30,7 +31,9 @@ export class Row implements CoreObject {
   ) {
     this.stored = stored;
     this.shown = Object.freeze(shown);
-    this.entries = entries;
+    const leaseEntry = leaseEntryOf(stored);
+    this.entries =
+      leaseEntry === undefined || entries.includes(leaseEntry) ? entries : [...entries, leaseEntry];
     this.failure = failure;
     this.bytes = sizeOf(stored);
   }
@@ -60,16 +63,21 @@ export class Row implements CoreObject {
 export type RowChange = ObjectChange<Row>;
 
 /** What a transaction writes into an object. */
-export type Put = Pick<StoredObject, "kind" | "id" | "format" | "value">;
+export interface Put extends Pick<StoredObject, "kind" | "id" | "format" | "value"> {
+  /** The new lease of the object, or null for none. Default: the one that it has. */
+  readonly lease?: number | null | undefined;
+}
 
 /** The object after a write. */
 export function objectAfterPut(
-  { kind, id, format, value }: Put,
+  put: Put,
   before: Row | undefined,
   version: number,
   nowMs: number,
 ): StoredObject {
+  const { kind, id, format, value, lease = before?.stored.lease ?? null } = put;
   const createdAtMs = before?.createdAtMs ?? nowMs;
   const updatedAtMs = Math.max(nowMs, before?.updatedAtMs ?? nowMs);
-  return { kind, id, version, createdAtMs, updatedAtMs, format, value };
+  const object = { kind, id, version, createdAtMs, updatedAtMs, format, value };
+  return lease === null ? object : { ...object, lease };
 }

@@ -2,7 +2,7 @@ import { WriteSet } from "../core/write-set.ts";
 import { StoreError } from "../errors.ts";
 import type { Catalog } from "./catalog.ts";
 import { slotOfEntry, slotOfKind, slotOfObject } from "./conflicts.ts";
-import type { Entry } from "./formats.ts";
+import type { Change, Entry } from "./formats.ts";
 import { OBJECTS_MAX, RUNS_WITHOUT_PROGRESS_MAX } from "./limits.ts";
 import { ReadSet } from "./read-set.ts";
 import type { Row } from "./row.ts";
@@ -102,17 +102,19 @@ function entryOf(written: WriteSet<Row>["changes"], reads: ReadSet, setup: RunSe
   const { catalog, committed, attempt, nowMs } = setup;
   const slots = new Set<number>();
   const kinds: string[] = [];
-  const changes = written.map(({ type, object }): Entry["changes"][number] => {
-    const { kind, id, format, value } = object.stored;
-    const before = committed.tables.of(kind).get(id)?.entries ?? [];
+  const changes = written.map(({ type, object }): Change => {
+    const { kind, id, format, value, lease } = object.stored;
+    const before = committed.tables.of(kind).get(id);
     const slot = slotOfObject(kind, id);
     slots.add(slotOfKind(kind)).add(slot);
-    for (const entry of [...before, ...object.entries]) slots.add(slotOfEntry(kind, entry));
+    for (const entry of [...(before?.entries ?? []), ...object.entries])
+      slots.add(slotOfEntry(kind, entry));
     if (type === "delete") return { kind, id };
     // Even a write that reads nothing must notice that the object has got a newer format.
     if (!reads.slots.has(slot)) reads.searched.add(slot);
     if (!kinds.includes(kind)) kinds.push(kind);
-    return { kind, id, format, value };
+    const put = { kind, id, format, value };
+    return lease === before?.stored.lease ? put : { ...put, lease: lease ?? null };
   });
   for (const kind of kinds) {
     const slot = slotOfObject(UNIQUE, kind);

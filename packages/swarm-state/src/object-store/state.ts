@@ -1,8 +1,9 @@
 import { CommittedState } from "../core/committed.ts";
 import type { Catalog } from "./catalog.ts";
 import { ConflictDetector, type SavedConflicts } from "./conflicts.ts";
-import { type Entry, modelOf } from "./formats.ts";
+import { type Change, LEASE_FORMAT, modelOf } from "./formats.ts";
 import type { StoredObject } from "./kinds.ts";
+import { readClock } from "./leases/records.ts";
 import { type Row, type RowChange, objectAfterPut } from "./row.ts";
 
 /** The replicated state of an object store, identical on all members. */
@@ -19,6 +20,11 @@ export class ObjectState extends CommittedState<Row, SavedConflicts> {
   constructor(catalog: Catalog) {
     super(modelOf((stored) => this.#decodeRow(stored)));
     this.#catalog = catalog;
+  }
+
+  /** The format that a member must support to hold this state. */
+  get format(): number {
+    return readClock(this) === undefined ? 1 : LEASE_FORMAT;
   }
 
   /** Replaces the state with a snapshot. Calls `onLoaded` before any other code sees it. */
@@ -39,14 +45,14 @@ export class ObjectState extends CommittedState<Row, SavedConflicts> {
     this.migrationChanges += 1;
   }
 
-  /** Applies an entry that has no conflict, and returns its changes. */
-  write(index: number, entry: Entry): readonly RowChange[] {
+  /** Applies changes of the entry at `index`, at most one for each object. */
+  write(index: number, written: readonly Change[], nowMs: number): readonly RowChange[] {
     const changes: RowChange[] = [];
-    for (const change of entry.changes) {
+    for (const change of written) {
       const previous = this.tables.of(change.kind).get(change.id);
       this.bytes -= previous?.bytes ?? 0;
       if ("value" in change) {
-        const object = this.#catalog.rowOf(objectAfterPut(change, previous, index, entry.nowMs));
+        const object = this.#catalog.rowOf(objectAfterPut(change, previous, index, nowMs));
         this.bytes += object.bytes;
         changes.push({ type: previous === undefined ? "create" : "update", object, previous });
       } else if (previous !== undefined) {
@@ -57,7 +63,6 @@ export class ObjectState extends CommittedState<Row, SavedConflicts> {
       this.migrationChanges += 1;
     }
     this.commit(index, changes);
-    this.conflicts.note(index, entry);
     return changes;
   }
 

@@ -1,5 +1,6 @@
 import type { StateHash } from "../core/state-hash.ts";
 import type { InputOf, Kinds, ObjectOf, StoredObject } from "./kinds.ts";
+import type { LeaseMethods, LeaseRef } from "./leases/types.ts";
 import type { ObjectView } from "./object-view.ts";
 
 /** The condition of a compare-and-set. */
@@ -8,15 +9,27 @@ export interface WritePrecondition {
   readonly version?: number | undefined;
 }
 
+/** Attaches a written object to a lease. */
+export interface LeaseAttachment {
+  /** The lease whose end deletes the object, or null for none. Default: the one that it has. */
+  readonly lease?: LeaseRef | null | undefined;
+}
+
 /** A view that can write. Its reads include its own writes. @sealed */
 export interface ObjectTransaction<K extends Kinds> extends ObjectView<K> {
   /** Unix milliseconds at the start of the transaction, by this member's clock. */
   readonly nowMs: number;
   /**
    * Adds an object.
-   * @throws StoreError `exists` if the id or a unique key is in use, `invalid-object`, `too-large`.
+   * @throws StoreError `exists` if the id or a unique key is in use, `invalid-object`, `too-large`,
+   *   `lease-ended`.
    */
-  create<N extends keyof K & string>(kind: N, id: string, value: InputOf<K, N>): void;
+  create<N extends keyof K & string>(
+    kind: N,
+    id: string,
+    value: InputOf<K, N>,
+    options?: LeaseAttachment,
+  ): void;
   /**
    * Adds or replaces an object.
    * @throws StoreError `out-of-sequence` if it has another version; `unreadable` if only a newer
@@ -26,13 +39,18 @@ export interface ObjectTransaction<K extends Kinds> extends ObjectView<K> {
     kind: N,
     id: string,
     value: InputOf<K, N>,
-    expected?: WritePrecondition,
+    expected?: WritePrecondition & LeaseAttachment,
   ): void;
   /**
    * Returns whether the object existed.
    * @throws StoreError `out-of-sequence` if it has another version.
    */
   delete(kind: keyof K & string, id: string, expected?: WritePrecondition): boolean;
+  /**
+   * Lets the transaction commit only while a lease lasts, or a lock is held.
+   * @throws StoreError `lease-ended`.
+   */
+  assertLease(lease: LeaseRef): void;
 }
 
 /** The outcome of a transaction. @sealed */
@@ -130,13 +148,15 @@ export interface StoreMachine {
 }
 
 /** One member's copy of the replicated objects. @sealed */
-export interface ObjectStore<K extends Kinds> extends StoreMachine {
+export interface ObjectStore<K extends Kinds> extends StoreMachine, LeaseMethods<K> {
   /**
    * Attaches the log whose state machine this store is. Call it once, before `update` and `read`.
    */
   connect(log: Log): void;
   /** A hash of all objects as they were written. `@waggle/raft` compares it between members. */
   stateHash(): StateHash;
+  /** The newest format that this release applies, and the one in use. `@waggle/raft` calls it. */
+  formats(): { readonly supported: number; readonly required: number };
   /** Returns this member's state immediately. It may lag behind other members. */
   view(options?: ReaderOptions): ObjectView<K>;
   /** Returns the size of this member's state, and its quota. */

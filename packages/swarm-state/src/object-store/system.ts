@@ -3,12 +3,14 @@
 import type { StoreClock } from "./options.ts";
 
 declare const Date: { now(): number };
+declare const performance: { now(): number };
 declare const console: { error(error: unknown): void };
 declare function setTimeout(call: () => void, delayMs: number): unknown;
 declare function clearTimeout(timer: unknown): void;
 
 export const systemClock: StoreClock = {
   now: () => Date.now(),
+  monotonicNow: () => performance.now(),
   setTimer(delayMs, call) {
     const timer = setTimeout(call, delayMs);
     return () => clearTimeout(timer);

@@ -1,15 +1,17 @@
 import { indexEntry } from "../core/table.ts";
 import type { WriteSet } from "../core/write-set.ts";
 import { isStoreError, StoreError } from "../errors.ts";
-import { SHORT_TEXT_MAX } from "../limits.ts";
 import { isPlain } from "../schema/schema.ts";
-import { checkOptions, checkText, wrongArgument } from "./arguments.ts";
+import { checkId, checkOptions, wrongArgument } from "./arguments.ts";
 import type { Catalog } from "./catalog.ts";
 import { NO_ENTRIES } from "./kind-rules.ts";
+import { LEASE, leaseRow, sortable, winnerOf } from "./leases/records.ts";
+import { leaseEnded, leaseIdOf } from "./leases/rules.ts";
+import type { LeaseRef } from "./leases/types.ts";
 import type { ReadSet } from "./read-set.ts";
 import type { RewriteSource } from "./rewrite.ts";
-import { Row, objectAfterPut } from "./row.ts";
-import type { WritePrecondition } from "./store.ts";
+import { type Put, Row, objectAfterPut } from "./row.ts";
+import type { LeaseAttachment, WritePrecondition } from "./store.ts";
 import { UNIQUE, uniqueRefusal } from "./unique-indexes.ts";
 import type { ValidationOutcome, Validations } from "./validations.ts";
 import { type Rows, RowView } from "./view.ts";
@@ -50,15 +52,22 @@ export class RowTransaction extends RowView {
     this.#reads = journal.reads;
   }
 
-  create(kind: string, id: string, input: unknown): void {
+  create(kind: string, id: string, input: unknown, options: LeaseAttachment = {}): void {
+    checkOptions(options, ["lease"]);
     this.#target(kind, id, undefined);
     this.#reads.object(kind, id);
     this.#writes.assertAbsent({ kind, id });
-    this.put(kind, id, input);
+    this.put(kind, id, input, options);
   }
 
-  put(kind: string, id: string, input: unknown, expected?: WritePrecondition): void {
-    const before = this.#target(kind, id, expected);
+  put(
+    kind: string,
+    id: string,
+    input: unknown,
+    expected?: WritePrecondition & LeaseAttachment,
+  ): void {
+    const before = this.#target(kind, id, versionOf(expected, ["version", "lease"]));
+    const target = { kind, id, lease: this.#leaseAfterPut(kind, id, expected?.lease) };
     const rules = this.#catalog.rulesOf(kind);
     const subject = `${kind} ${id}`;
     const refusal = uniqueRefusal(this.#committed, kind, rules);
@@ -70,19 +79,42 @@ export class RowTransaction extends RowView {
     this.#dependOnFailure(kind, id, () => {
       if (before !== undefined) rules.checkFormat(subject, before.stored.format);
       const answer = this.#journal.validations.validate({ rules, subject, input, source });
-      this.#store(kind, id, answer);
+      this.#store(target, answer);
       this.#journal.calls.push((tx) =>
-        tx.#dependOnFailure(kind, id, () => tx.#store(kind, id, answer)),
+        tx.#dependOnFailure(kind, id, () => tx.#store(target, answer)),
       );
     });
   }
 
   delete(kind: string, id: string, expected?: WritePrecondition): boolean {
-    const before = this.#target(kind, id, expected);
+    const before = this.#target(kind, id, versionOf(expected, ["version"]));
     this.#reads.object(kind, id);
     if (before !== undefined) this.#writes.delete(before);
     this.#journal.calls.push((tx) => tx.delete(kind, id));
     return before !== undefined;
+  }
+
+  assertLease(lease: LeaseRef): void {
+    const id = leaseIdOf(lease);
+    this.#reads.object(LEASE, sortable(id));
+    if (leaseRow(this.#committed, id) === undefined) throw leaseEnded(id);
+  }
+
+  /** Checks the `lease` option of a write, and returns it as `Put.lease`. */
+  #leaseAfterPut(kind: string, id: string, option: LeaseAttachment["lease"]): Put["lease"] {
+    if (option === undefined && this.#writes.tables.of(kind).get(id) !== undefined)
+      return undefined;
+    const lease = option === undefined || option === null ? option : leaseIdOf(option);
+    if (typeof lease === "number") this.assertLease(lease);
+    // The entry names the lease only if it differs from the stored one.
+    if (lease !== undefined) this.#reads.object(kind, id);
+    const stored = this.#committed.tables.of(kind).get(id)?.stored;
+    const winner = stored && winnerOf(this.#committed, stored);
+    if (winner === undefined || winner === lease) return lease;
+    throw new StoreError(
+      "misuse",
+      `${kind} ${id} must keep lease ${winner}, which has won its election. Nothing was written`,
+    );
   }
 
   /**
@@ -114,14 +146,17 @@ export class RowTransaction extends RowView {
     return { value: row.shown.value, isReplaced: before !== undefined, wasRead };
   }
 
-  #store(kind: string, id: string, { take }: ValidationOutcome): void {
+  #store(
+    { kind, id, lease }: Pick<Put, "kind" | "id" | "lease">,
+    { take }: ValidationOutcome,
+  ): void {
     const rules = this.#catalog.rulesOf(kind);
     const before = this.#writes.tables.of(kind).get(id);
     if (take === undefined) this.#reads.addPending(kind, id);
     else this.#journal.answered += 1;
     const value = take?.();
     const object = objectAfterPut(
-      { kind, id, format: rules.format, value },
+      { kind, id, format: rules.format, value, lease },
       before,
       UNCOMMITTED,
       this.nowMs,
@@ -140,17 +175,10 @@ export class RowTransaction extends RowView {
   }
 
   /** Checks the arguments and the condition of a write. Returns the object before it. */
-  #target(kind: string, id: string, expected: WritePrecondition | undefined): Row | undefined {
+  #target(kind: string, id: string, version: number | undefined): Row | undefined {
     this.#writes.assertOpen();
     this.#catalog.rulesOf(kind);
-    checkText("an id", id);
-    if (id === "" || id.length > SHORT_TEXT_MAX) {
-      throw new StoreError(
-        "invalid-object",
-        `an id has 1 to ${SHORT_TEXT_MAX} UTF-16 code units, not ${id.length}`,
-      );
-    }
-    const version = versionOf(expected);
+    checkId("an id", id);
     if (version !== undefined) {
       this.#reads.object(kind, id);
       this.#writes.assertVersion({ kind, id, version });
@@ -184,9 +212,10 @@ export class RowTransaction extends RowView {
  * Extracts the expected version from a condition. An object that was read is a valid condition too;
  * one with only other fields is treated as misspelt.
  */
-function versionOf(expected: unknown = {}): number | undefined {
+function versionOf(expected: unknown, names: readonly string[]): number | undefined {
+  if (expected === undefined) return undefined;
   if (!isPlain(expected)) throw wrongArgument("a condition", "{ version }", expected);
-  if (!("version" in expected)) checkOptions(expected, ["version"]);
+  if (!("version" in expected)) checkOptions(expected, names);
   const { version } = expected;
   if (version === undefined || (typeof version === "number" && Number.isSafeInteger(version))) {
     return version;

@@ -4,6 +4,7 @@ import { TRANSACTIONS_IN_FLIGHT_MAX } from "../limits.ts";
 import type { Catalog } from "./catalog.ts";
 import { TransactionQueues, type StarvationGuard } from "./contention.ts";
 import { encodeEntry, type Entry } from "./formats.ts";
+import { findAttachRefusal } from "./leases/rules.ts";
 import type { LogCall } from "./log-call.ts";
 import type { StoreClock } from "./options.ts";
 import type { PendingRows } from "./pending-rows.ts";
@@ -102,7 +103,7 @@ export class TransactionRunner {
       const { entry } = run;
       const otherFirst = starvationGuard.backOff(entry);
       const growth = quota.growthOf(entry);
-      const refusal = quota.findRefusal(growth);
+      const refusal = quota.findRefusal(growth) ?? findAttachRefusal(state, entry);
       if (otherFirst !== undefined) {
         await call.waitFor(otherFirst);
       } else if (refusal !== undefined) {

@@ -8,20 +8,22 @@ export type Group = TestCluster<Store>;
 /** Three stores on real Raft nodes, with simulated disks and a simulated network. */
 export async function startGroup(
   seed: number,
-  { skewMs = new Map<number, number>(), isMonotonic = true } = {},
+  { skewMs = new Map<number, number>(), isMonotonic = true, earlier = new Set<number>() } = {},
 ) {
   const group: Group = await createTestCluster({
     seed,
     snapshots: { intervalEntries: 40, trailingEntries: 5 },
-    stateMachine: (id) =>
-      createObjectStore({
+    stateMachine: (id) => {
+      const store = createObjectStore({
         kinds,
         clock: {
           now: () => group.nowMs + (skewMs.get(id) ?? 0),
           setTimer: (ms, call) => group.member(id).clock.setTimer(ms, call),
           ...(isMonotonic && { monotonicNow: () => group.nowMs }),
         },
-      }),
+      });
+      return earlier.has(id) ? Object.assign(store, { formats: undefined }) : store;
+    },
   });
   group.members.forEach(connect);
   await group.elected();

@@ -1,0 +1,187 @@
+import { onAbort, sleep } from "../../base/abort.ts";
+import { CursorIterable } from "../../core/cursor-iterable.ts";
+import { StoreError } from "../../errors.ts";
+import { checkFlag, checkOptions } from "../arguments.ts";
+import {
+  LEASE_POLL_MS,
+  LEASE_TTL_MS_DEFAULT,
+  RENEWALS_PER_TTL,
+  TIMEOUT_MS_DEFAULT,
+} from "../limits.ts";
+import type { LogCall } from "../log-call.ts";
+import type { Row } from "../row.ts";
+import type { WaitOptions } from "../store.ts";
+import type { Grant } from "./commands.ts";
+import { isOutage, type LeaseContext, submitCommand } from "./context.ts";
+import { Deadline } from "./deadline.ts";
+import { HeldLease, startValidity } from "./held-lease.ts";
+import { KeepAlive } from "./keep-alive.ts";
+import { holderOf, LEASE, leaseRow, readClock, recordOf } from "./records.ts";
+import { RenewalBatcher } from "./renewal-batcher.ts";
+import { checkTtl, findGrantRefusal, leaseEnded } from "./rules.ts";
+import type { Lease, LeaseInfo, LeaseOptions, RenewOptions } from "./types.ts";
+import { checkMembers } from "./upgrade-check.ts";
+
+/** Grants, renews and revokes leases, and tracks those that this process holds. */
+export class LeaseClient {
+  readonly keepAlive: KeepAlive;
+  readonly #context: LeaseContext;
+  readonly #batcher: RenewalBatcher;
+  readonly #held = new Map<number, HeldLease>();
+
+  constructor(context: LeaseContext) {
+    this.#context = context;
+    this.#batcher = new RenewalBatcher(context);
+    this.keepAlive = new KeepAlive(context.clock, this.#batcher);
+    onAbort(context.member.stopped, () => this.refresh());
+  }
+
+  /** Notifies the holders of leases that have ended or won. By default, it checks all. */
+  refresh(ids: Iterable<number> = this.#held.keys()): void {
+    const { state, member } = this.#context;
+    for (const id of ids) {
+      const held = this.#held.get(id);
+      if (held === undefined) continue;
+      if (!member.isRunning) held.end("can no longer be renewed, because this member has stopped");
+      else if (leaseRow(state, id) === undefined) held.end("has expired or was revoked");
+      else if (holderOf(state, held.spec) === id) held.win();
+    }
+  }
+
+  async grantLease(options: LeaseOptions = {}): Promise<Lease> {
+    checkOptions(options, ["ttlMs", "keepAlive", "timeoutMs", "signal"]);
+    const { ttlMs = LEASE_TTL_MS_DEFAULT, keepAlive = true, ...waitOptions } = options;
+    checkTtl(ttlMs);
+    checkFlag("keepAlive", keepAlive);
+    const call = this.#context.member.call(waitOptions);
+    const held = await this.grant({ type: "grant", spec: { ttlMs }, wait: false }, call);
+    if (keepAlive && held.checkValid()) this.keepAlive.add(held);
+    return this.handleOf(held);
+  }
+
+  async grant(grant: Grant, call: LogCall): Promise<HeldLease> {
+    const { state, clock } = this.#context;
+    const { spec } = grant;
+    if (readClock(state) === undefined) await checkMembers(this.#context, call);
+    const renewalDue = new Deadline(clock, spec.ttlMs / RENEWALS_PER_TTL);
+    let validity = startValidity(clock, spec);
+    try {
+      const id = await this.#submitGrant(grant, call);
+      // A grant that had to wait for a leader would leave too little time for the first renewal.
+      if (renewalDue.hasPassed) {
+        const renewed = startValidity(clock, spec);
+        const isRenewed = await this.#batcher.add(id, Math.min(spec.ttlMs, TIMEOUT_MS_DEFAULT));
+        (isRenewed ? validity : renewed).cancel();
+        if (isRenewed) validity = renewed;
+      }
+      const held = new HeldLease(id, spec, validity, () => {
+        this.#held.delete(id);
+        this.keepAlive.delete(held);
+      });
+      this.#held.set(id, held);
+      if (held.checkValid()) this.refresh([id]);
+      return held;
+    } catch (error) {
+      validity.cancel();
+      throw error;
+    } finally {
+      renewalDue.cancel();
+    }
+  }
+
+  async renew(id: number, options: RenewOptions = {}): Promise<void> {
+    checkOptions(options, ["ttlMs", "timeoutMs", "signal"]);
+    const { state, member, clock } = this.#context;
+    const { ttlMs, ...waitOptions } = options;
+    if (ttlMs !== undefined) checkTtl(ttlMs);
+    const call = member.call(waitOptions);
+    const row = await this.#find(id, call);
+    if (row === undefined) throw leaseEnded(id);
+    const settle = this.#held.get(id)?.beginRenewal(clock);
+    try {
+      if (ttlMs !== undefined && ttlMs > recordOf(row).ttlMs) {
+        await submitCommand(this.#context, { type: "renew", ids: [id], ttlMs }, call);
+      } else await this.#renewInBatch(id, call);
+    } catch (error) {
+      settle?.(false);
+      throw error;
+    }
+    settle?.(true);
+    if (leaseRow(state, id) === undefined) throw leaseEnded(id);
+  }
+
+  async revoke(id: number, options?: WaitOptions): Promise<boolean> {
+    const call = this.#context.member.call(options);
+    this.#held.get(id)?.end("was released");
+    if ((await this.#find(id, call)) === undefined) return false;
+    return (await submitCommand(this.#context, { type: "revoke", id }, call)) !== undefined;
+  }
+
+  /** Like `revoke`, but resolves to false during an outage. */
+  async release(id: number, options?: WaitOptions): Promise<boolean> {
+    try {
+      await this.revoke(id, options);
+      return true;
+    } catch (error) {
+      if (isOutage(error)) return false;
+      throw error;
+    }
+  }
+
+  *list(): Iterable<LeaseInfo> {
+    const table = this.#context.state.tables.of(LEASE);
+    for (const row of new CursorIterable<Row>(table, () => table.ids())) {
+      const { ttlMs, lock, candidate } = recordOf(row);
+      const election = candidate && { kind: candidate.kind, id: candidate.id };
+      yield { id: Number(row.id), ttlMs, lock, election };
+    }
+  }
+
+  /** Returns the object that the application gets. Its methods can be destructured. */
+  handleOf(held: HeldLease): Lease {
+    return {
+      id: held.id,
+      get signal() {
+        return held.signal;
+      },
+      renew: async (options) => {
+        held.assertValid();
+        await this.renew(held.id, options);
+        held.assertValid();
+      },
+      release: (options) => this.release(held.id, options),
+    };
+  }
+
+  async #submitGrant(grant: Grant, call: LogCall): Promise<number> {
+    for (;;) {
+      const id = await submitCommand(this.#context, grant, call);
+      if (id !== undefined) return id;
+      // A later entry may already have removed the cause.
+      const refusal = findGrantRefusal(this.#context.state, grant);
+      if (refusal !== undefined) throw refusal;
+    }
+  }
+
+  /** Retries until the deadline, since a repeated renewal does no harm. */
+  async #renewInBatch(id: number, call: LogCall): Promise<void> {
+    const { member, clock } = this.#context;
+    do {
+      if (!member.isRunning) throw member.stopError();
+      const isApplied = this.#batcher.add(id, TIMEOUT_MS_DEFAULT);
+      if (!(await call.waitFor(isApplied))) break;
+      if (await isApplied) return;
+    } while (await call.waitFor(sleep(clock, LEASE_POLL_MS)));
+    throw new StoreError(
+      "unavailable",
+      `the renewal of lease ${id} was not confirmed; a retry is safe, here or on another member`,
+    );
+  }
+
+  /** Looks up a lease. If this member has not applied its grant yet, it catches up first. */
+  async #find(id: number, call: LogCall): Promise<Row | undefined> {
+    const { state } = this.#context;
+    if (id > state.index) await call.read();
+    return leaseRow(state, id);
+  }
+}

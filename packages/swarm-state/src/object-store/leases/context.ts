@@ -1,0 +1,29 @@
+import { checkedTime } from "../../core/options.ts";
+import { isStoreError } from "../../errors.ts";
+import { encodeLeaseEntry } from "../formats.ts";
+import type { LogCall } from "../log-call.ts";
+import type { Member } from "../member.ts";
+import type { StoreClock } from "../options.ts";
+import type { Rows } from "../view.ts";
+import type { LeaseCommand } from "./commands.ts";
+
+/** The parts of a store that its leases use. */
+export interface LeaseContext {
+  readonly state: Rows;
+  readonly member: Member;
+  readonly clock: StoreClock;
+}
+
+/** Resolves to the index of the command, or to undefined if it had no effect. */
+export function submitCommand(
+  { clock }: LeaseContext,
+  command: LeaseCommand,
+  call: LogCall,
+): Promise<number | undefined> {
+  return call.submit(encodeLeaseEntry({ ...command, nowMs: checkedTime(clock.now()) }));
+}
+
+/** Whether a call has failed because the group could not be reached. */
+export function isOutage(error: unknown): boolean {
+  return isStoreError(error) && (error.code === "unavailable" || error.code === "unknown-outcome");
+}

@@ -1,0 +1,105 @@
+import { withResolvers } from "../../base/promises.ts";
+import type { StoreClock } from "../options.ts";
+import type { LeaseSpec } from "./commands.ts";
+import { Deadline } from "./deadline.ts";
+import { leaseEnded } from "./rules.ts";
+
+/** The part of the time to live that a holder relies on. The rest allows for clock drift. */
+const TRUSTED_SHARE = 0.95;
+
+/** Starts the period for which a grant or a renewal is valid. Call it before sending that. */
+export function startValidity(clock: StoreClock, { ttlMs }: LeaseSpec): Deadline {
+  return new Deadline(clock, Math.floor(ttlMs * TRUSTED_SHARE));
+}
+
+/** What this process knows about a lease that it was granted. */
+export class HeldLease {
+  readonly id: number;
+  readonly spec: LeaseSpec;
+  readonly #onEnd: () => void;
+  readonly #decided = withResolvers<undefined>();
+  #validity: Deadline;
+  #renewalsStarted = 0;
+  #renewalConfirmed = 0;
+  /** How the lease has ended for this process. */
+  #ending: string | undefined;
+  /** Created on demand, since signals and their reasons are costly. */
+  #controller: AbortController | undefined;
+
+  constructor(id: number, spec: LeaseSpec, validity: Deadline, onEnd: () => void) {
+    this.id = id;
+    this.spec = spec;
+    this.#onEnd = onEnd;
+    this.#validity = validity;
+    validity.onPassed = () => this.checkValid();
+  }
+
+  /** Resolves when the lease has reached the head of its queue, or has ended. */
+  get decided(): Promise<undefined> {
+    return this.#decided.promise;
+  }
+
+  get signal(): AbortSignal {
+    if (this.#controller === undefined) {
+      this.#controller = new AbortController();
+      checkOnAccess(this.#controller.signal, () => this.checkValid());
+      if (this.#ending !== undefined) this.#controller.abort(leaseEnded(this.id, this.#ending));
+    }
+    return this.#controller.signal;
+  }
+
+  /** Ends the lease if its validity has run out. Returns whether it is still held. */
+  checkValid(): boolean {
+    if (this.#validity.hasPassed) this.end("was not renewed in time, and may have expired");
+    return this.#ending === undefined;
+  }
+
+  assertValid(): void {
+    if (!this.checkValid()) throw leaseEnded(this.id, this.#ending);
+  }
+
+  /** Call it before sending a renewal, and call the returned function with the outcome. */
+  beginRenewal(clock: StoreClock): (isConfirmed: boolean) => void {
+    const validity = startValidity(clock, this.spec);
+    const number = ++this.#renewalsStarted;
+    return (isConfirmed) => {
+      if (!isConfirmed || number < this.#renewalConfirmed || !this.checkValid()) {
+        validity.cancel();
+        return;
+      }
+      this.#renewalConfirmed = number;
+      this.#validity.cancel();
+      validity.onPassed = this.#validity.onPassed;
+      this.#validity = validity;
+    };
+  }
+
+  win(): void {
+    this.#decided.resolve(undefined);
+  }
+
+  end(how: string): void {
+    if (this.#ending !== undefined) return;
+    this.#ending = how;
+    this.#validity.cancel();
+    this.#onEnd();
+    this.#decided.resolve(undefined);
+    this.#controller?.abort(leaseEnded(this.id, how));
+  }
+}
+
+/**
+ * Runs `check` whenever the signal is queried. When a frozen process resumes, its own timers may
+ * run before the one that aborts the signal.
+ */
+function checkOnAccess(signal: AbortSignal, check: () => unknown): void {
+  const prototype = Object.getPrototypeOf(signal) as object;
+  for (const name of ["aborted", "throwIfAborted"]) {
+    Object.defineProperty(signal, name, {
+      get(): unknown {
+        check();
+        return Reflect.get(prototype, name, signal);
+      },
+    });
+  }
+}

@@ -1,0 +1,61 @@
+import { LEASE_BATCH_MAX, RENEWALS_PER_TTL, TIMEOUT_MS_DEFAULT } from "../limits.ts";
+import { sleep } from "../../base/abort.ts";
+import type { StoreClock } from "../options.ts";
+import type { HeldLease } from "./held-lease.ts";
+import type { RenewalBatcher } from "./renewal-batcher.ts";
+
+interface Group {
+  readonly leases: Set<HeldLease>;
+  cancel?: () => void;
+}
+
+/**
+ * Renews leases periodically. Those with a similar time to live share one timer, and so their log
+ * entries.
+ */
+export class KeepAlive {
+  readonly #clock: StoreClock;
+  readonly #batcher: RenewalBatcher;
+  readonly #byPeriod = new Map<number, Group>();
+
+  constructor(clock: StoreClock, batcher: RenewalBatcher) {
+    this.#clock = clock;
+    this.#batcher = batcher;
+  }
+
+  add(lease: HeldLease): void {
+    const periodMs = periodOf(lease);
+    const group = this.#byPeriod.get(periodMs) ?? { leases: new Set() };
+    this.#byPeriod.set(periodMs, group);
+    if (group.leases.add(lease).size === 1) this.#schedule(group, periodMs);
+  }
+
+  delete(lease: HeldLease): void {
+    const group = this.#byPeriod.get(periodOf(lease));
+    if (group?.leases.delete(lease) === true && group.leases.size === 0) group.cancel?.();
+  }
+
+  #schedule(group: Group, periodMs: number): void {
+    group.cancel = this.#clock.setTimer(periodMs, () => {
+      this.#schedule(group, periodMs);
+      void this.#renewAll(group);
+    });
+  }
+
+  async #renewAll({ leases }: Group): Promise<void> {
+    let count = 0;
+    for (const lease of leases) {
+      if (!lease.checkValid()) continue;
+      const settle = lease.beginRenewal(this.#clock);
+      // A renewal that arrives after its holder has given up would only delay the expiry.
+      const timeoutMs = Math.min(Math.ceil(lease.spec.ttlMs / 2), TIMEOUT_MS_DEFAULT);
+      void this.#batcher.add(lease.id, timeoutMs).then(settle);
+      if (++count % LEASE_BATCH_MAX === 0) await sleep(this.#clock, 0);
+    }
+  }
+}
+
+/** The time between renewals, rounded down to a power of the square root of two. */
+function periodOf({ spec }: HeldLease): number {
+  return Math.floor(Math.SQRT2 ** Math.floor(2 * Math.log2(spec.ttlMs / RENEWALS_PER_TTL)));
+}

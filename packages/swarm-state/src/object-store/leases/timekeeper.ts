@@ -1,0 +1,102 @@
+import { onAbort } from "../../base/abort.ts";
+import { LEASE_BATCH_MAX, LEASE_POLL_MS, TICK_INTERVAL_MS, TICK_TAKEOVER_MS } from "../limits.ts";
+import { type LeaseContext, submitCommand } from "./context.ts";
+import { countObjects, expiredLeases, LEASE, leasesWithoutDeadline, readClock } from "./records.ts";
+
+/**
+ * Advances the lease clock, which is part of the replicated state and so survives elections and
+ * restarts. Each tick adds the time that one member has measured since the tick before, so the
+ * clock never runs ahead of real time. A lease gets its deadline from the first tick after its
+ * renewal, and expires with the first tick that reaches it.
+ *
+ * The sender of the last tick sends the next one. If it is late, the other members compete.
+ */
+export class Timekeeper {
+  readonly #context: LeaseContext;
+  /** The time that this member has measured, as of the last poll. */
+  #measuredMs = 0;
+  /** The last tick, and a value of `#measuredMs` that is no earlier than its time. */
+  #last = { index: 0, measuredMs: 0, isOwn: false };
+  #dueSinceMs: number | undefined;
+  #isSending = false;
+  #cancelPoll: (() => void) | undefined;
+
+  constructor(context: LeaseContext) {
+    this.#context = context;
+    onAbort(context.member.stopped, () => this.update());
+  }
+
+  /** Starts or stops polling. A store without leases has no timer. */
+  update(): void {
+    const { state, member } = this.#context;
+    if (!member.isRunning || state.tables.of(LEASE).count() === 0) {
+      this.#cancelPoll?.();
+      this.#cancelPoll = undefined;
+    } else if (this.#cancelPoll === undefined) this.#pollAfter(LEASE_POLL_MS);
+  }
+
+  #pollAfter(delayMs: number): void {
+    const { clock } = this.#context;
+    this.#cancelPoll?.();
+    this.#cancelPoll = clock.setTimer(delayMs, () => {
+      this.#measuredMs = clock.monotonicNow?.() ?? this.#measuredMs + delayMs;
+      this.#pollAfter(LEASE_POLL_MS);
+      this.#poll();
+    });
+  }
+
+  #poll(): void {
+    const measuredMs = this.#measuredMs;
+    const { index = 0, timeMs = 0 } = readClock(this.#context.state) ?? {};
+    if (index !== this.#last.index) {
+      this.#last = { index, measuredMs, isOwn: false };
+      this.#dueSinceMs = undefined;
+    }
+    if (this.#isSending) return;
+    const elapsedMs = Math.max(0, Math.floor(measuredMs - this.#last.measuredMs));
+    const due = this.#findDue(timeMs + elapsedMs);
+    if (due.ids.length === 0 && elapsedMs < TICK_INTERVAL_MS) return;
+    this.#dueSinceMs ??= measuredMs;
+    const isLate = measuredMs - this.#dueSinceMs >= TICK_TAKEOVER_MS;
+    if (this.#last.isOwn || isLate || timeMs === 0) void this.#send(elapsedMs, due);
+  }
+
+  /** Selects a bounded batch of each sort, so that no tick blocks the event loop. */
+  #findDue(timeMs: number): DueLeases {
+    const { state } = this.#context;
+    const due: DueLeases = { ids: [], hasMore: false };
+    const take = (ids: Iterable<number>, costOf: (id: number) => number): void => {
+      let cost = 0;
+      for (const id of ids) {
+        due.ids.push(id);
+        if ((cost += costOf(id)) >= LEASE_BATCH_MAX) break;
+      }
+      due.hasMore ||= cost >= LEASE_BATCH_MAX;
+    };
+    take(expiredLeases(state, timeMs), (id) => 1 + countObjects(state, id));
+    take(leasesWithoutDeadline(state), () => 1);
+    return due;
+  }
+
+  async #send(elapsedMs: number, { ids, hasMore }: DueLeases): Promise<void> {
+    const { state, member } = this.#context;
+    const measuredMs = this.#measuredMs;
+    const tick = { previous: this.#last.index, elapsedMs, base: state.index, ids };
+    this.#isSending = true;
+    try {
+      const index = await submitCommand(this.#context, { type: "tick", ...tick }, member.call());
+      if (index === undefined) return;
+      this.#last = { index, measuredMs, isOwn: true };
+      if (hasMore && this.#cancelPoll !== undefined) this.#pollAfter(0);
+    } catch {
+      // The log is unavailable. The next poll tries again.
+    } finally {
+      this.#isSending = false;
+    }
+  }
+}
+
+interface DueLeases {
+  readonly ids: number[];
+  hasMore: boolean;
+}
