@@ -12,7 +12,9 @@ const STATUSES: Partial<Record<StoreErrorCode, number>> = {
   "too-large": 413,
   busy: 503,
   unavailable: 503,
+  "members-too-old": 503,
   "unknown-outcome": 504,
+  "quota-exceeded": 507,
 };
 
 const text = z.string().optional();
@@ -24,6 +26,7 @@ const querySchema = z.strictObject({
   version: count,
   index: count,
   ttl: count,
+  wait: count,
 });
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 

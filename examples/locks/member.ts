@@ -12,7 +12,7 @@ import { createTcpTransport } from "@waggle/transport/node";
 import { createSealedTransport } from "@waggle/transport/sealed";
 import { serve } from "./http.ts";
 import { createRoutes } from "./routes.ts";
-import { expireLocks, kinds } from "./store.ts";
+import { kinds } from "./store.ts";
 
 const { values: flags } = parseArgs({
   options: {
@@ -42,7 +42,6 @@ const raft = await createRaftNode({
   storage: await openFileStore({ directory: join(flags.data, `member-${id}`) }),
   transport: createPeerTransport({ transport, listen: { ...listen, port: 0 }, addresses }),
   stateMachine: store,
-  snapshots: { intervalEntries: 100_000 },
 });
 store.connect(raft);
 raft.subscribe((event) => {
@@ -73,7 +72,7 @@ console.log(`member ${id} serves ${flags.http}, pid ${process.pid}`);
 for (const name of ["SIGINT", "SIGTERM"]) process.on(name, () => void raft.stop());
 
 // This resolves when the member is stopped or removed, or has failed.
-await raft.whileLeader((tenure) => expireLocks(store, tenure));
+await raft.whileLeader(() => undefined);
 await raft.stop();
 server.close().closeAllConnections();
 await Promise.all([gossip.close(), transport.close()]);

@@ -3,10 +3,9 @@ import { once } from "node:events";
 import { nodeId, type RaftNode } from "@waggle/raft";
 import { type StoredObject, StoreError } from "@waggle/swarm-state/store";
 import type { Request, Routes } from "./http.ts";
-import { acquire, release, type Store } from "./store.ts";
+import { acquire, ownLock, type Store } from "./store.ts";
 
 const PAGE_LENGTH = 1_000;
-const TTL_DEFAULT = 10;
 
 export function createRoutes(store: Store, raft: RaftNode): Routes {
   const get = async (kind: "config" | "lock", name: string) => {
@@ -30,13 +29,14 @@ export function createRoutes(store: Store, raft: RaftNode): Routes {
     },
 
     "GET /locks/NAME": ({ name }) => get("lock", name),
-    "PUT /locks/NAME": async ({ name, query: { owner = "", ttl = TTL_DEFAULT } }) => {
-      const { result } = await store.update((tx) => acquire(tx, name, owner, ttl));
-      return { token: result };
-    },
+    "PUT /locks/NAME": async (request) => ({
+      token: await acquire(store, request, hangUp(request)),
+    }),
     "DELETE /locks/NAME": async ({ name, query: { owner = "" } }) => {
-      const { result } = await store.update((tx) => release(tx, name, owner));
-      return { deleted: result };
+      const { result } = await store.update(
+        (tx) => ownLock(tx, name, owner) && tx.delete("lock", name),
+      );
+      return { deleted: result ?? false };
     },
     "GET /locks": async ({ query: { owner, prefix, after } }) => {
       const view = await store.read();
@@ -57,10 +57,9 @@ export function createRoutes(store: Store, raft: RaftNode): Routes {
 }
 
 /** Sends one line of JSON for each transaction, until the client hangs up. */
-async function watch(store: Store, { query, response }: Request): Promise<undefined> {
-  const closed = new AbortController();
-  const { signal } = closed;
-  response.once("close", () => closed.abort());
+async function watch(store: Store, request: Request): Promise<undefined> {
+  const { query, response } = request;
+  const signal = hangUp(request);
   const events = store.watch({ after: query.index, prefix: query.prefix, signal });
   response.writeHead(200, { "content-type": "application/x-ndjson" }).flushHeaders();
   for await (const event of events) {
@@ -68,6 +67,13 @@ async function watch(store: Store, { query, response }: Request): Promise<undefi
     const hasRoom = response.write(`${JSON.stringify({ ...event, changes })}\n`);
     if (!hasRoom) await once(response, "drain", { signal });
   }
+}
+
+/** Aborts if the client disconnects before the response is complete. */
+function hangUp({ response }: Request): AbortSignal {
+  const controller = new AbortController();
+  response.once("close", () => response.writableEnded || controller.abort());
+  return controller.signal;
 }
 
 function page(index: number, objects: Iterable<StoredObject>) {
@@ -79,6 +85,6 @@ function page(index: number, objects: Iterable<StoredObject>) {
   return { index, items, more: false };
 }
 
-function shown({ kind, id, version, value }: StoredObject) {
-  return { kind, name: id, version, value };
+function shown({ kind, id, version, value, lease }: StoredObject) {
+  return { kind, name: id, version, value: lease ? { ...(value as object), token: lease } : value };
 }
