@@ -1,5 +1,6 @@
 import type { CoreObject, Indexing } from "./model.ts";
-import type { IdCursor } from "./sorted-ids.ts";
+import { firstOf, follows, type IdCursor, unionOf } from "./sorted-ids.ts";
+import type { KeyList } from "./sorted-keys.ts";
 import { indexEntry, Table, type TableReader } from "./table.ts";
 
 /**
@@ -34,8 +35,8 @@ export class Overlay<O extends CoreObject> implements TableReader<O> {
     return count;
   }
 
-  ids(): IdCursor {
-    return this.#merged(this.#below.ids(), (written) => written.ids());
+  ids(reverse = false): IdCursor {
+    return this.#merged(this.#below.ids(reverse), (written) => written.ids(reverse), reverse);
   }
 
   names(): IdCursor {
@@ -50,8 +51,13 @@ export class Overlay<O extends CoreObject> implements TableReader<O> {
     return this.#merged(this.#below.named(name), (written) => written.named(name));
   }
 
-  keyed(index: string, key: string): IdCursor {
-    return this.#merged(this.#below.keyed(index, key), (written) => written.keyed(index, key));
+  keyed(index: string, key: string, reverse = false): IdCursor {
+    const cursorOf = (table: TableReader<O>): IdCursor => table.keyed(index, key, reverse);
+    return this.#merged(cursorOf(this.#below), cursorOf, reverse);
+  }
+
+  keys(list: KeyList, reverse: boolean): IdCursor {
+    return this.#united((table) => table.keys(list, reverse), reverse);
   }
 
   countKeyed(index: string, key: string): number {
@@ -104,28 +110,23 @@ export class Overlay<O extends CoreObject> implements TableReader<O> {
     return this.#indexed;
   }
 
-  #united(cursorOf: (table: TableReader<O>) => IdCursor): IdCursor {
-    const below = cursorOf(this.#below);
-    return { after: (last) => lower(below.after(last), cursorOf(this.#indexes()).after(last)) };
+  #united(cursorOf: (table: TableReader<O>) => IdCursor, reverse = false): IdCursor {
+    const written: IdCursor = { after: (last) => cursorOf(this.#indexes()).after(last) };
+    return unionOf(cursorOf(this.#below), written, reverse);
   }
 
-  #merged(below: IdCursor, cursorOf: (written: Table<O>) => IdCursor): IdCursor {
+  #merged(below: IdCursor, cursorOf: (written: Table<O>) => IdCursor, reverse = false): IdCursor {
     // Hidden ids are skipped only once. Otherwise each step over a written object would skip them
     // again.
     let skipped = "";
     return {
       after: (last) => {
-        let low = below.after(last > skipped ? last : skipped);
+        let low = below.after(skipped !== "" && follows(skipped, last, reverse) ? skipped : last);
         for (; low !== undefined && this.#hides(low); low = below.after(low)) skipped = low;
         // Objects may be written during the iteration, so the cursor is created at each step.
         const high = this.#written.size === 0 ? undefined : cursorOf(this.#indexes()).after(last);
-        return lower(low, high);
+        return firstOf(low, high, reverse);
       },
     };
   }
-}
-
-function lower(a: string | undefined, b: string | undefined): string | undefined {
-  if (a === undefined || b === undefined) return a ?? b;
-  return a < b ? a : b;
 }

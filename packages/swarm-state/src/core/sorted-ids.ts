@@ -5,12 +5,32 @@ import { assert } from "../base/assert.ts";
  * searches for the id after `last`.
  */
 export interface IdCursor {
-  /** The first id greater than `last`. Start with the empty string. */
+  /** The id that follows `last` in the cursor's direction. Start with the empty string. */
   after(last: string): string | undefined;
 }
 
 /** A cursor without ids. */
 export const NO_IDS: IdCursor = { after: () => undefined };
+
+/** Whether a cursor reaches `id` after `last`. The empty string is the start in both directions. */
+export function follows(id: string, last: string, reverse: boolean): boolean {
+  return reverse ? id < last || last === "" : id > last;
+}
+
+/** The one of two ids that a cursor reaches first. */
+export function firstOf(
+  a: string | undefined,
+  b: string | undefined,
+  reverse = false,
+): string | undefined {
+  if (a === undefined || b === undefined) return a ?? b;
+  return follows(b, a, reverse) ? a : b;
+}
+
+/** A cursor over the ids of two cursors with the same direction. */
+export function unionOf(a: IdCursor, b: IdCursor, reverse: boolean): IdCursor {
+  return { after: (last) => firstOf(a.after(last), b.after(last), reverse) };
+}
 
 /**
  * A chunk is split at this length. Longer chunks make inserts slower; shorter ones make too many
@@ -66,7 +86,12 @@ export class SortedIds {
     return ([] as string[]).concat(...this.#chunks);
   }
 
-  cursor(): IdCursor {
+  /** Creates a cursor. It seeks at its first step and after a change, and otherwise walks. */
+  cursor(reverse = false): IdCursor {
+    return reverse ? this.#descending() : this.#ascending();
+  }
+
+  #ascending(): IdCursor {
     let chunk = 0;
     let place = 0;
     let revision = -1;
@@ -85,6 +110,30 @@ export class SortedIds {
             chunk += 1;
             place = 0;
           } else place += 1;
+        }
+      },
+    };
+  }
+
+  #descending(): IdCursor {
+    let chunk = 0;
+    let place = 0;
+    let revision = -1;
+    return {
+      after: (last) => {
+        if (revision !== this.#revision) {
+          revision = this.#revision;
+          chunk = last === "" ? this.#chunks.length : this.#chunkFor(last);
+          place = lowerBound(this.#chunks[chunk] ?? [], last) - 1;
+        }
+        for (;;) {
+          const id = this.#chunks[chunk]?.[place];
+          if (id !== undefined && follows(id, last, true)) return id;
+          if (id === undefined) {
+            if (chunk <= 0) return undefined;
+            chunk -= 1;
+            place = (this.#chunks[chunk]?.length ?? 0) - 1;
+          } else place -= 1;
         }
       },
     };

@@ -2,6 +2,7 @@ import { KeyIndex } from "./key-index.ts";
 import { LargeMap } from "./large-map.ts";
 import type { CoreObject, Indexing, Summary } from "./model.ts";
 import { type IdCursor, NO_IDS, SortedIds } from "./sorted-ids.ts";
+import { type KeyList, SortedKeys } from "./sorted-keys.ts";
 
 /** The key as it is stored: a table has a single map for all of its indexes. */
 export function indexEntry(index: string, key: string): string {
@@ -13,13 +14,15 @@ export interface TableReader<O> {
   readonly indexing: Indexing<O>;
   get(id: string): O | undefined;
   count(): number;
-  ids(): IdCursor;
+  ids(reverse?: boolean): IdCursor;
   /** The names of the objects. May include names that no object has any more. */
   names(): IdCursor;
   /** Ids of the objects with this name. */
   named(name: string): IdCursor;
   /** Ids of the objects with this key in the index. */
-  keyed(index: string, key: string): IdCursor;
+  keyed(index: string, key: string, reverse?: boolean): IdCursor;
+  /** The sorted index entries, if the table keeps them. May include stale ones. */
+  keys(list: KeyList, reverse: boolean): IdCursor;
   /** Number of the objects with this key in the index. */
   countKeyed(index: string, key: string): number;
   /** The keys of the {@link Summary}. May include stale keys. */
@@ -33,12 +36,16 @@ export class Table<O extends CoreObject> implements TableReader<O> {
   readonly #ids = new SortedIds();
   readonly #names = new KeyIndex();
   readonly #sortedNames = new SortedIds();
-  readonly #keys = new KeyIndex();
+  readonly #keys: KeyIndex;
+  readonly #sortedKeys: SortedKeys | undefined;
   readonly #summary: Summary<O> | undefined;
 
   constructor(indexing: Indexing<O>) {
     this.indexing = indexing;
     this.#summary = indexing.createSummary?.();
+    // A model with a summary searches that instead, and need not pay for sorted keys.
+    this.#sortedKeys = this.#summary === undefined ? new SortedKeys() : undefined;
+    this.#keys = new KeyIndex(this.#sortedKeys);
   }
 
   get(id: string): O | undefined {
@@ -49,8 +56,8 @@ export class Table<O extends CoreObject> implements TableReader<O> {
     return this.#ids.size;
   }
 
-  ids(): IdCursor {
-    return this.#ids.cursor();
+  ids(reverse = false): IdCursor {
+    return this.#ids.cursor(reverse);
   }
 
   /** All ids, sorted. Much faster than a cursor. */
@@ -66,8 +73,12 @@ export class Table<O extends CoreObject> implements TableReader<O> {
     return this.#names.cursor(name);
   }
 
-  keyed(index: string, key: string): IdCursor {
-    return this.#keys.cursor(indexEntry(index, key));
+  keyed(index: string, key: string, reverse = false): IdCursor {
+    return this.#keys.cursor(indexEntry(index, key), reverse);
+  }
+
+  keys(list: KeyList, reverse: boolean): IdCursor {
+    return this.#sortedKeys?.cursor(list, reverse) ?? NO_IDS;
   }
 
   countKeyed(index: string, key: string): number {

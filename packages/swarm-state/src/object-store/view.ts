@@ -1,15 +1,17 @@
 import { CursorIterable } from "../core/cursor-iterable.ts";
+import { scanIndex } from "../core/index-scan.ts";
+import { narrow, within, withPrefix } from "../core/interval.ts";
 import type { IdCursor } from "../core/sorted-ids.ts";
 import type { TableReader } from "../core/table.ts";
 import type { PerKind } from "../core/tables.ts";
 import { StoreError } from "../errors.ts";
-import { SHORT_TEXT_MAX } from "../limits.ts";
-import { checkOptions, checkText, wrongArgument } from "./arguments.ts";
+import { checkText, wrongArgument } from "./arguments.ts";
 import { type Catalog, UNINDEXED } from "./catalog.ts";
 import { isIndexKey } from "./kind-rules.ts";
 import type { IndexKey, StoredObject } from "./kinds.ts";
+import type { IdRange, KeyRange, Page, PageCursor } from "./object-view.ts";
+import { checkIdRange, checkKeyRange } from "./range-checks.ts";
 import type { Row } from "./row.ts";
-import type { IdRange } from "./object-view.ts";
 
 /** The tables of objects, and the log index that they reflect. */
 export interface Rows {
@@ -55,7 +57,7 @@ export class RowView {
     this.#recorder?.kind(kind);
     return inRange(
       (id) => this.#show(table.get(id)),
-      () => table.ids(),
+      (reverse) => table.ids(reverse),
       range,
     );
   }
@@ -68,11 +70,11 @@ export class RowView {
 
   listBy(kind: string, index: string, key: IndexKey, range: IdRange = {}): Iterable<StoredObject> {
     const table = this.#searched(kind, index, key);
-    const ids = (): IdCursor => {
-      const cursor = table.keyed(index, String(key));
+    const ids = (reverse: boolean): IdCursor => {
+      const cursor = table.keyed(index, String(key), reverse);
       return {
         after: (last) => {
-          this.#recorder?.search(kind, last);
+          this.#recorder?.search(kind, reverse ? "" : last);
           return cursor.after(last);
         },
       };
@@ -82,6 +84,24 @@ export class RowView {
 
   countBy(kind: string, index: string, key: IndexKey): number {
     return this.#searched(kind, index, key).countKeyed(index, String(key));
+  }
+
+  pageBy(kind: string, index: string, range: KeyRange = {}): Page<StoredObject> {
+    this.#checkIndex(kind, index);
+    checkKeyRange(range);
+    // Conflict slots are hashes, which cannot express a range.
+    this.#recorder?.kind(kind);
+    this.#recorder?.search(kind, "");
+    const table = this.#fullyIndexed(kind);
+    const objects: StoredObject[] = [];
+    let last: PageCursor | undefined;
+    for (const position of scanIndex(table, index, range)) {
+      if (objects.length === range.limit) return { objects, next: last };
+      const object = this.#show(table.get(position.id));
+      if (object !== undefined) objects.push(object);
+      last = position;
+    }
+    return { objects, next: undefined };
   }
 
   #show(row: Row | undefined): StoredObject | undefined {
@@ -94,7 +114,7 @@ export class RowView {
     return this.#rows.tables.of(kind);
   }
 
-  #searched(kind: string, index: string, key: IndexKey): TableReader<Row> {
+  #checkIndex(kind: string, index: string): void {
     const { indexNames } = this.#catalog.rulesOf(kind);
     if (!indexNames.includes(index)) {
       throw new StoreError(
@@ -102,10 +122,18 @@ export class RowView {
         `${index} is not an index; ${kind} has ${indexNames.join(", ") || "none"}`,
       );
     }
+  }
+
+  #searched(kind: string, index: string, key: IndexKey): TableReader<Row> {
+    this.#checkIndex(kind, index);
     if (!isIndexKey(key)) throw wrongArgument("a key", "a string, a number or a boolean", key);
     this.#recorder?.key(kind, index, String(key));
+    return this.#fullyIndexed(kind);
+  }
+
+  #fullyIndexed(kind: string): TableReader<Row> {
     const table = this.#rows.tables.of(kind);
-    // An object that could not be indexed may have this key. Fail, because an incomplete result
+    // An object that could not be indexed may have any key. Fail, because an incomplete result
     // would look complete.
     const failure = table.get(table.keyed(...UNINDEXED).after("") ?? "")?.failure;
     if (failure !== undefined) throw failure;
@@ -115,29 +143,17 @@ export class RowView {
 
 function inRange(
   get: (id: string) => StoredObject | undefined,
-  ids: () => IdCursor,
+  ids: (reverse: boolean) => IdCursor,
   range: IdRange,
 ): Iterable<StoredObject> {
-  checkOptions(range, ["prefix", "after"]);
-  const { prefix = "", after = "" } = range;
-  checkText("prefix", prefix);
-  checkText("after", after);
-  const start = (): IdCursor => withPrefix(ids(), prefix);
-  return new CursorIterable({ get }, start, after >= prefix ? after : justBefore(prefix));
+  checkIdRange(range);
+  const { prefix = "", after = "", limit = Infinity, reverse = false } = range;
+  let interval = narrow(withPrefix(prefix), range, String);
+  if (after !== "") interval = narrow(interval, reverse ? { lt: after } : { gt: after }, String);
+  return new CursorIterable({ get }, () => limited(within(ids(reverse), interval, reverse), limit));
 }
 
-function withPrefix(ids: IdCursor, prefix: string): IdCursor {
-  return {
-    after(last) {
-      const id = ids.after(last);
-      return id?.startsWith(prefix) === true ? id : undefined;
-    },
-  };
-}
-
-/** A text that is less than `prefix`, with no possible id between them. */
-function justBefore(prefix: string): string {
-  const last = prefix.charCodeAt(prefix.length - 1);
-  const lower = last === 0 ? "" : String.fromCharCode(last - 1).padEnd(SHORT_TEXT_MAX, "\uffff");
-  return prefix.slice(0, -1) + lower;
+function limited(ids: IdCursor, limit: number): IdCursor {
+  let steps = 0;
+  return { after: (last) => (steps++ < limit ? ids.after(last) : undefined) };
 }

@@ -27,6 +27,11 @@ test("holds the same as a sorted set", () => {
         } else if (step === "delete" && model.delete(id)) ids.delete(id);
       }
       expect(walk(ids.cursor())).toEqual([...model].sort());
+      const descending = [...model].sort().reverse();
+      expect(walk(ids.cursor(true))).toEqual(descending);
+      expect(descending.flatMap((id) => ids.cursor(true).after(id) ?? [])).toEqual(
+        descending.slice(1),
+      );
       expect(ids.size).toBe(model.size);
     }),
     { numRuns: 20 },
