@@ -26,8 +26,9 @@ import {
   runOperatorSeed,
   traceOperatorSeed,
 } from "../../packages/raft/test/simulation/operator/operator-simulation.ts";
+import { runLeaseSeed } from "../../packages/swarm-state/test/object-store/lease-simulation.ts";
 import type { SeedOutcome } from "@waggle/simkit";
-import { createStoreApplication } from "./store-application.ts";
+import { runStoreOperatorSeed } from "./store-application.ts";
 
 /** The result of a run. If the simulation counts events, `coverage` has their numbers. */
 type Outcome = SeedOutcome & {
@@ -45,6 +46,7 @@ export type SimulationName =
   | "replica"
   | "operator"
   | "store-operator"
+  | "leases"
   | "gossip"
   | "swarm"
   | "shortage"
@@ -59,9 +61,10 @@ export const simulations: Readonly<Record<SimulationName, Simulation>> = {
   replica: { run: runReplicaSeed, trace: traceReplicaSeed },
   operator: { run: runOperatorSeed, trace: traceOperatorSeed },
   "store-operator": {
-    run: (seed) => runOperatorSeed(seed, createStoreApplication),
-    trace: (seed) => traceOperatorSeed(seed, createStoreApplication),
+    run: runStoreOperatorSeed,
+    trace: async (seed) => [...(await runStoreOperatorSeed(seed)).facts.trace],
   },
+  leases: { run: runLeaseSeed, trace: async (seed) => (await runLeaseSeed(seed)).facts.trace },
   gossip: { run: runSwimSeed, trace: traceSwimSeed },
   swarm: { run: runSwarmSeed, trace: traceSwarmSeed },
   shortage: { run: runShortageSeed, trace: traceShortageSeed },
@@ -73,6 +76,7 @@ export const simulationNames: readonly SimulationName[] = [
   "replica",
   "operator",
   "store-operator",
+  "leases",
   "gossip",
   "swarm",
   "shortage",
