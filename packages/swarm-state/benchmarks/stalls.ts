@@ -2,6 +2,9 @@
  * Measures the longest stalls of the event loop in a large object store.
  *
  *   node --conditions=@waggle/source --expose-gc benchmarks/stalls.ts [OBJECTS]
+ *
+ * V8 does not report the steps of incremental marking, so "without GC" includes them unless you
+ * also pass `--no-incremental-marking`. That flag makes the collector's own pauses much longer.
  */
 import { setImmediate } from "node:timers/promises";
 import { GCProfiler } from "node:v8";

@@ -62,7 +62,17 @@ export class Overlay<O extends CoreObject> implements TableReader<O> {
 
   countKeyed(index: string, key: string): number {
     const written = this.#written.size === 0 ? 0 : this.#indexes().countKeyed(index, key);
-    let count = this.#below.countKeyed(index, key) + written;
+    const below = this.#below.countKeyed(index, key);
+    // Walks the shorter list. Otherwise, checking a unique key at each write takes quadratic time.
+    const isKeyRare = below <= this.#written.size + (this.#deleted?.size ?? 0);
+    let count = below + written;
+    if (isKeyRare) {
+      const ids = this.#below.keyed(index, key);
+      for (let id = ids.after(""); id !== undefined; id = ids.after(id)) {
+        if (this.#hides(id)) count -= 1;
+      }
+      return count;
+    }
     const entry = indexEntry(index, key);
     for (const id of this.#hidden()) {
       const hidden = this.#below.get(id);

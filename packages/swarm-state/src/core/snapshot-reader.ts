@@ -130,7 +130,7 @@ export class SnapshotReader<O extends CoreObject, P> {
 }
 
 function uint32(bytes: Uint8Array): number {
-  return new DataView(bytes.buffer, bytes.byteOffset, 4).getUint32(0, true);
+  return bytes.reduceRight((value, byte) => value * 256 + byte, 0);
 }
 
 function checkMagic(bytes: Uint8Array, versionMax = SNAPSHOT_VERSION): void {

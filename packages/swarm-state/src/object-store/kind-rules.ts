@@ -145,7 +145,9 @@ export class KindRules {
       const keys = call(subject, `the index ${name}`, () =>
         this.#kind.indexes?.[name]?.(value as never),
       );
-      for (const key of [keys ?? []].flat()) {
+      if (keys === undefined || keys === null) continue;
+      // `flat` skips the holes of an array, but is too slow to use on a single key.
+      for (const key of Array.isArray(keys) ? keys.flat(0) : [keys]) {
         if (!isIndexKey(key)) {
           throw new StoreError(
             "misuse",

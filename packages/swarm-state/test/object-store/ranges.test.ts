@@ -88,6 +88,8 @@ function check(view: ObjectView<typeof kinds>, model: Model, ids: IdRange, keys:
   const withOne = all.filter((id) => model.get(id)!.map(String).includes("1"));
   expect(idsOf(view.list("item", ids))).toEqual(expectedIds(all, ids));
   expect(idsOf(view.listBy("item", "key", 1, ids))).toEqual(expectedIds(withOne, ids));
+  expect(view.countBy("item", "key", 1)).toBe(withOne.length);
+  expect(view.countBy("item", "key0", 1)).toBe(all.length);
   const { objects, next } = view.pageBy("item", "key", keys);
   expect({ ids: idsOf(objects), next }).toEqual(expectedPage(model, keys));
   return next;

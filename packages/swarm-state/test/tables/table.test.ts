@@ -1,7 +1,8 @@
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { Task } from "../../src/objects/task.ts";
 import { indexEntries, type IndexName } from "../../src/tables/index-keys.ts";
+import { Overlay } from "../../src/core/overlay.ts";
 import { Table } from "../../src/core/table.ts";
 import { swarmIndexing } from "../../src/tables/tables.ts";
 import { idOf, taskDraft } from "../objects.ts";
@@ -31,6 +32,15 @@ test("a task that is assigned and started is found by exactly its present keys",
       }
     }),
   );
+});
+
+test("counting a rare key does not look up every write of a transaction", () => {
+  const table = new Table(swarmIndexing);
+  const overlay = new Overlay(table);
+  for (let n = 0; n < 10; n++) overlay.remove(idOf(`t${n}`));
+  const get = vi.spyOn(table, "get");
+  expect(overlay.countKeyed("service", idOf("s1"))).toBe(0);
+  expect(get).not.toHaveBeenCalled();
 });
 
 test("the cursor of a key with one id finds ids that are added later", () => {
