@@ -12,6 +12,9 @@ import { SNAPSHOT_MAGIC, SNAPSHOT_VERSION, type SnapshotHeader } from "./snapsho
  */
 const RECORD_BYTES_MAX = OBJECT_BYTES_MAX + 1_024;
 
+/** Enough for the deadlines of all leases of an object store. */
+const HEADER_BYTES_MAX = 16_777_216;
+
 type Stage = "magic" | "length" | "record" | "sum" | "done";
 
 /**
@@ -88,7 +91,8 @@ export class SnapshotReader<O extends CoreObject, P> {
   }
 
   #takeLength(length: number): void {
-    if (length > RECORD_BYTES_MAX) throw new ShapeError("snapshot: a record is too large");
+    const bytesMax = this.#header === undefined ? HEADER_BYTES_MAX : RECORD_BYTES_MAX;
+    if (length > bytesMax) throw new ShapeError("snapshot: a record is too large");
     if (length === 0) this.#expect("sum", 4);
     else this.#expect("record", length);
   }

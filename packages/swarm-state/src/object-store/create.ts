@@ -189,7 +189,7 @@ class RowStore {
   }
 
   snapshot(): AsyncIterable<Uint8Array> {
-    return this.#state.snapshot(this.#state.conflicts.save(), this.#state.format);
+    return this.#state.save();
   }
 
   async restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {

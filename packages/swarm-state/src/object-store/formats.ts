@@ -7,8 +7,9 @@ import { freezePlain } from "../schema/plain.ts";
 import { fail, isPlain } from "../schema/schema.ts";
 import type { ReadWriteSet, SavedConflicts } from "./conflicts.ts";
 import type { StoredObject } from "./kinds.ts";
-import { isLeaseEntry, type LeaseEntry } from "./leases/commands.ts";
-import { LEASE, type LeaseRecord, scheduleKeyOf } from "./leases/records.ts";
+import { isLeaseEntry, type LeaseEntry, type LeaseSpec } from "./leases/commands.ts";
+import { LEASE } from "./leases/records.ts";
+import { isSavedSchedule, type SavedSchedule } from "./leases/schedule.ts";
 import type { Put, Row } from "./row.ts";
 
 /**
@@ -83,12 +84,16 @@ export function decodeEntry(index: number, data: Uint8Array): Entry | LeaseEntry
   }
 }
 
+/** The replicated state apart from the objects, in the header of a snapshot. */
+export interface SavedPosition extends SavedConflicts {
+  readonly leases: SavedSchedule | undefined;
+}
+
 /** Describes the user's objects to the core of the store. */
-export function modelOf(decodeRow: (stored: StoredObject) => Row): Model<Row, SavedConflicts> {
+export function modelOf(decodeRow: (stored: StoredObject) => Row): Model<Row, SavedPosition> {
   return {
     kinds: [],
     snapshotVersionMax: LEASE_FORMAT,
-    nameOf: scheduleKeyOf,
     entriesOf: (row) => row.entries,
     entriesToCompare: (before, after) => [before.entries, after.entries],
     replicatedOf: (row) => row.stored,
@@ -97,23 +102,21 @@ export function modelOf(decodeRow: (stored: StoredObject) => Row): Model<Row, Sa
       if (!isChange(object) || !("value" in object)) fail("object", "a kind, an id and a value");
       // A lease wraps its candidate's value, which may already be nested as deeply as allowed.
       const { kind, value } = object;
-      freezePlain(
-        kind === LEASE ? (value as LeaseRecord).candidate?.value : value,
-        PLAIN_VALUES_MAX,
-      );
+      freezePlain(kind === LEASE ? (value as LeaseSpec).candidate?.value : value, PLAIN_VALUES_MAX);
       // The core checks the version and the times.
       return decodeRow(object as StoredObject);
     },
-    readPosition({ changedAt, layout, layoutSince }) {
+    readPosition({ changedAt, layout, layoutSince, leases }) {
       if (
         !Array.isArray(changedAt) ||
         !changedAt.every(isPair) ||
         !isCount(layout) ||
-        !isCount(layoutSince)
+        !isCount(layoutSince) ||
+        (leases !== undefined && !isSavedSchedule(leases))
       ) {
         fail("header", "a snapshot of an object store");
       }
-      return { changedAt, layout, layoutSince };
+      return { changedAt, layout, layoutSince, leases };
     },
   };
 }

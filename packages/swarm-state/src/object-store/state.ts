@@ -1,14 +1,15 @@
 import { CommittedState } from "../core/committed.ts";
 import type { Catalog } from "./catalog.ts";
-import { ConflictDetector, type SavedConflicts } from "./conflicts.ts";
-import { type Change, LEASE_FORMAT, modelOf } from "./formats.ts";
+import { ConflictDetector } from "./conflicts.ts";
+import { type Change, LEASE_FORMAT, modelOf, type SavedPosition } from "./formats.ts";
 import type { StoredObject } from "./kinds.ts";
-import { readClock } from "./leases/records.ts";
+import { LeaseSchedule } from "./leases/schedule.ts";
 import { type Row, type RowChange, objectAfterPut } from "./row.ts";
 
 /** The replicated state of an object store, identical on all members. */
-export class ObjectState extends CommittedState<Row, SavedConflicts> {
+export class ObjectState extends CommittedState<Row, SavedPosition> {
   conflicts: ConflictDetector = new ConflictDetector();
+  schedule: LeaseSchedule = new LeaseSchedule();
   /** Grows whenever objects may have been migrated. Local to this member. */
   migrationChanges = 0;
   /** The size of all objects. */
@@ -24,7 +25,11 @@ export class ObjectState extends CommittedState<Row, SavedConflicts> {
 
   /** The format that a member must support to hold this state. */
   get format(): number {
-    return readClock(this) === undefined ? 1 : LEASE_FORMAT;
+    return this.schedule.isInUse ? LEASE_FORMAT : 1;
+  }
+
+  save(): AsyncIterable<Uint8Array> {
+    return this.snapshot({ ...this.conflicts.save(), leases: this.schedule.save() }, this.format);
   }
 
   /** Replaces the state with a snapshot. Calls `onLoaded` before any other code sees it. */
@@ -32,6 +37,7 @@ export class ObjectState extends CommittedState<Row, SavedConflicts> {
     this.#loadedBytes = 0;
     return this.restore(index, chunks, (saved) => {
       this.conflicts = new ConflictDetector(saved);
+      this.schedule = new LeaseSchedule(saved.leases);
       this.bytes = this.#loadedBytes;
       this.migrationChanges += 1;
       onLoaded();

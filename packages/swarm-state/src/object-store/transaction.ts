@@ -5,7 +5,7 @@ import { isPlain } from "../schema/schema.ts";
 import { checkId, checkOptions, wrongArgument } from "./arguments.ts";
 import type { Catalog } from "./catalog.ts";
 import { NO_ENTRIES } from "./kind-rules.ts";
-import { LEASE, leaseRow, sortable, winnerOf } from "./leases/records.ts";
+import { LEASE, leaseRow, rowIdOf, winnerOf } from "./leases/records.ts";
 import { leaseEnded, leaseIdOf } from "./leases/rules.ts";
 import type { LeaseRef } from "./leases/types.ts";
 import type { ReadSet } from "./read-set.ts";
@@ -96,7 +96,7 @@ export class RowTransaction extends RowView {
 
   assertLease(lease: LeaseRef): void {
     const id = leaseIdOf(lease);
-    this.#reads.object(LEASE, sortable(id));
+    this.#reads.object(LEASE, rowIdOf(id));
     if (leaseRow(this.#committed, id) === undefined) throw leaseEnded(id);
   }
 

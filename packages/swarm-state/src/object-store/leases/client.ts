@@ -16,7 +16,7 @@ import { isOutage, type LeaseContext, submitCommand } from "./context.ts";
 import { Deadline } from "./deadline.ts";
 import { HeldLease, startValidity } from "./held-lease.ts";
 import { KeepAlive } from "./keep-alive.ts";
-import { holderOf, LEASE, leaseRow, readClock, recordOf } from "./records.ts";
+import { holderOf, LEASE, specOf } from "./records.ts";
 import { RenewalBatcher } from "./renewal-batcher.ts";
 import { checkTtl, findGrantRefusal, leaseEnded } from "./rules.ts";
 import type { Lease, LeaseInfo, LeaseOptions, RenewOptions } from "./types.ts";
@@ -43,7 +43,7 @@ export class LeaseClient {
       const held = this.#held.get(id);
       if (held === undefined) continue;
       if (!member.isRunning) held.end("can no longer be renewed, because this member has stopped");
-      else if (leaseRow(state, id) === undefined) held.end("has expired or was revoked");
+      else if (state.schedule.ttlOf(id) === undefined) held.end("has expired or was revoked");
       else if (holderOf(state, held.spec) === id) held.win();
     }
   }
@@ -62,7 +62,7 @@ export class LeaseClient {
   async grant(grant: Grant, call: LogCall): Promise<HeldLease> {
     const { state, clock } = this.#context;
     const { spec } = grant;
-    if (readClock(state) === undefined) await checkMembers(this.#context, call);
+    if (!state.schedule.isInUse) await checkMembers(this.#context, call);
     const renewalDue = new Deadline(clock, spec.ttlMs / RENEWALS_PER_TTL);
     let validity = startValidity(clock, spec);
     try {
@@ -95,11 +95,11 @@ export class LeaseClient {
     const { ttlMs, ...waitOptions } = options;
     if (ttlMs !== undefined) checkTtl(ttlMs);
     const call = member.call(waitOptions);
-    const row = await this.#find(id, call);
-    if (row === undefined) throw leaseEnded(id);
+    const currentTtlMs = await this.#findTtl(id, call);
+    if (currentTtlMs === undefined) throw leaseEnded(id);
     const settle = this.#held.get(id)?.beginRenewal(clock);
     try {
-      if (ttlMs !== undefined && ttlMs > recordOf(row).ttlMs) {
+      if (ttlMs !== undefined && ttlMs > currentTtlMs) {
         await submitCommand(this.#context, { type: "renew", ids: [id], ttlMs }, call);
       } else await this.#renewInBatch(id, call);
     } catch (error) {
@@ -107,13 +107,13 @@ export class LeaseClient {
       throw error;
     }
     settle?.(true);
-    if (leaseRow(state, id) === undefined) throw leaseEnded(id);
+    if (state.schedule.ttlOf(id) === undefined) throw leaseEnded(id);
   }
 
   async revoke(id: number, options?: WaitOptions): Promise<boolean> {
     const call = this.#context.member.call(options);
     this.#held.get(id)?.end("was released");
-    if ((await this.#find(id, call)) === undefined) return false;
+    if ((await this.#findTtl(id, call)) === undefined) return false;
     return (await submitCommand(this.#context, { type: "revoke", id }, call)) !== undefined;
   }
 
@@ -129,11 +129,13 @@ export class LeaseClient {
   }
 
   *list(): Iterable<LeaseInfo> {
-    const table = this.#context.state.tables.of(LEASE);
+    const { state } = this.#context;
+    const table = state.tables.of(LEASE);
     for (const row of new CursorIterable<Row>(table, () => table.ids())) {
-      const { ttlMs, lock, candidate } = recordOf(row);
+      const { ttlMs, lock, candidate } = specOf(row);
       const election = candidate && { kind: candidate.kind, id: candidate.id };
-      yield { id: Number(row.id), ttlMs, lock, election };
+      const id = Number(row.id);
+      yield { id, ttlMs: state.schedule.ttlOf(id) ?? ttlMs, lock, election };
     }
   }
 
@@ -178,10 +180,10 @@ export class LeaseClient {
     );
   }
 
-  /** Looks up a lease. If this member has not applied its grant yet, it catches up first. */
-  async #find(id: number, call: LogCall): Promise<Row | undefined> {
+  /** Returns the time to live of a lease. A member that has not seen its grant catches up first. */
+  async #findTtl(id: number, call: LogCall): Promise<number | undefined> {
     const { state } = this.#context;
     if (id > state.index) await call.read();
-    return leaseRow(state, id);
+    return state.schedule.ttlOf(id);
   }
 }

@@ -38,7 +38,7 @@ export interface Tick {
   readonly elapsedMs: number;
   /** The last entry that the sender had applied when it read its clock. */
   readonly base: number;
-  /** The leases that need a deadline, or have reached theirs. */
+  /** The leases to expire, unless they were renewed in the meantime. */
   readonly ids: readonly number[];
 }
 

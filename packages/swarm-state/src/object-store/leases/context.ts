@@ -4,12 +4,12 @@ import { encodeLeaseEntry } from "../formats.ts";
 import type { LogCall } from "../log-call.ts";
 import type { Member } from "../member.ts";
 import type { StoreClock } from "../options.ts";
-import type { Rows } from "../view.ts";
+import type { ObjectState } from "../state.ts";
 import type { LeaseCommand } from "./commands.ts";
 
 /** The parts of a store that its leases use. */
 export interface LeaseContext {
-  readonly state: Rows;
+  readonly state: ObjectState;
   readonly member: Member;
   readonly clock: StoreClock;
 }

@@ -1,7 +1,7 @@
 import { onAbort } from "../../base/abort.ts";
 import { LEASE_BATCH_MAX, LEASE_POLL_MS, TICK_INTERVAL_MS, TICK_TAKEOVER_MS } from "../limits.ts";
 import { type LeaseContext, submitCommand } from "./context.ts";
-import { countObjects, expiredLeases, LEASE, leasesWithoutDeadline, readClock } from "./records.ts";
+import { countObjects } from "./records.ts";
 
 /**
  * Advances the lease clock, which is part of the replicated state and so survives elections and
@@ -29,7 +29,7 @@ export class Timekeeper {
   /** Starts or stops polling. A store without leases has no timer. */
   update(): void {
     const { state, member } = this.#context;
-    if (!member.isRunning || state.tables.of(LEASE).count() === 0) {
+    if (!member.isRunning || state.schedule.size === 0) {
       this.#cancelPoll?.();
       this.#cancelPoll = undefined;
     } else if (this.#cancelPoll === undefined) this.#pollAfter(LEASE_POLL_MS);
@@ -47,7 +47,7 @@ export class Timekeeper {
 
   #poll(): void {
     const measuredMs = this.#measuredMs;
-    const { index = 0, timeMs = 0 } = readClock(this.#context.state) ?? {};
+    const { tickIndex: index, timeMs, hasRenewals } = this.#context.state.schedule;
     if (index !== this.#last.index) {
       this.#last = { index, measuredMs, isOwn: false };
       this.#dueSinceMs = undefined;
@@ -55,27 +55,23 @@ export class Timekeeper {
     if (this.#isSending) return;
     const elapsedMs = Math.max(0, Math.floor(measuredMs - this.#last.measuredMs));
     const due = this.#findDue(timeMs + elapsedMs);
-    if (due.ids.length === 0 && elapsedMs < TICK_INTERVAL_MS) return;
+    if (due.ids.length === 0 && !hasRenewals && elapsedMs < TICK_INTERVAL_MS) return;
     this.#dueSinceMs ??= measuredMs;
     const isLate = measuredMs - this.#dueSinceMs >= TICK_TAKEOVER_MS;
     if (this.#last.isOwn || isLate || timeMs === 0) void this.#send(elapsedMs, due);
   }
 
-  /** Selects a bounded batch of each sort, so that no tick blocks the event loop. */
+  /** Selects a bounded batch, so that no tick blocks the event loop. */
   #findDue(timeMs: number): DueLeases {
     const { state } = this.#context;
-    const due: DueLeases = { ids: [], hasMore: false };
-    const take = (ids: Iterable<number>, costOf: (id: number) => number): void => {
-      let cost = 0;
-      for (const id of ids) {
-        due.ids.push(id);
-        if ((cost += costOf(id)) >= LEASE_BATCH_MAX) break;
-      }
-      due.hasMore ||= cost >= LEASE_BATCH_MAX;
-    };
-    take(expiredLeases(state, timeMs), (id) => 1 + countObjects(state, id));
-    take(leasesWithoutDeadline(state), () => 1);
-    return due;
+    const ids: number[] = [];
+    let deletions = 0;
+    for (const id of state.schedule.dueAt(timeMs)) {
+      if (deletions >= LEASE_BATCH_MAX) return { ids, hasMore: true };
+      ids.push(id);
+      deletions += 1 + countObjects(state, id);
+    }
+    return { ids, hasMore: false };
   }
 
   async #send(elapsedMs: number, { ids, hasMore }: DueLeases): Promise<void> {
@@ -97,6 +93,6 @@ export class Timekeeper {
 }
 
 interface DueLeases {
-  readonly ids: number[];
-  hasMore: boolean;
+  readonly ids: readonly number[];
+  readonly hasMore: boolean;
 }

@@ -2,8 +2,8 @@ import { slotOfKind, slotOfObject, slotOfUnknownKeys } from "../conflicts.ts";
 import type { Change } from "../formats.ts";
 import type { Row, RowChange } from "../row.ts";
 import type { ObjectState } from "../state.ts";
-import type { Grant, LeaseCommand, Renew, Tick } from "./commands.ts";
-import { CLOCK, holderOf, leaseRow, objectsOf, putLease, readClock, recordOf } from "./records.ts";
+import type { Grant, LeaseCommand } from "./commands.ts";
+import { holderOf, LEASE, leaseRow, objectsOf, rowIdOf, specOf } from "./records.ts";
 import { findGrantRefusal } from "./rules.ts";
 
 /** Applies one log entry to the leases. It reads no clock and runs the same on all members. */
@@ -23,14 +23,19 @@ export class LeaseTransition {
 
   /** Returns whether the command took effect. */
   apply(command: LeaseCommand): boolean {
-    this.#write(readClock(this.#state) === undefined ? [{ ...CLOCK, format: 1, value: 0 }] : []);
+    const { schedule } = this.#state;
+    this.#state.commit(this.#index, []);
+    schedule.tickIndex ||= this.#index;
     switch (command.type) {
       case "grant":
         return this.#grant(command);
       case "renew":
-        return this.#renew(command);
+        for (const id of command.ids) schedule.renew(id, this.#index, command.ttlMs);
+        return true;
       case "tick":
-        return this.#tick(command);
+        if (command.previous !== schedule.tickIndex) return false;
+        this.end(schedule.advance(this.#index, command));
+        return true;
       case "revoke":
         return this.end([command.id]);
     }
@@ -40,79 +45,48 @@ export class LeaseTransition {
   end(ids: readonly number[]): boolean {
     const state = this.#state;
     const leases = this.#existing(ids);
-    const vacated = leases.filter((row) => holderOf(state, recordOf(row)) === Number(row.id));
+    const vacated = leases.filter((row) => holderOf(state, specOf(row)) === Number(row.id));
     const objects = leases.flatMap((row) => [...objectsOf(state, Number(row.id))]);
-    this.#writeObservable([...leases, ...objects].map(({ kind, id }) => ({ kind, id })));
-    for (const row of leases) this.affected.push(Number(row.id));
-    this.#promote(vacated.flatMap((row) => holderOf(state, recordOf(row)) ?? []));
+    this.#write([...leases, ...objects].map(({ kind, id }) => ({ kind, id })));
+    for (const id of ids) state.schedule.delete(id);
+    this.affected.push(...ids);
+    this.#promote(vacated.flatMap((row) => holderOf(state, specOf(row)) ?? []));
     return leases.length > 0;
   }
 
   #grant(grant: Grant): boolean {
     if (findGrantRefusal(this.#state, grant) !== undefined) return false;
-    this.#writeObservable([putLease(this.#index, grant.spec)]);
+    this.#write([{ kind: LEASE, id: rowIdOf(this.#index), format: 1, value: grant.spec }]);
+    this.#state.schedule.add(this.#index, grant.spec.ttlMs);
     if (holderOf(this.#state, grant.spec) === this.#index) this.#promote([this.#index]);
-    return true;
-  }
-
-  #renew({ ids, ttlMs }: Pick<Renew, "ids" | "ttlMs">): boolean {
-    const renewed = this.#existing(ids).map((row) => {
-      const record = recordOf(row);
-      const longer = Math.max(record.ttlMs, ttlMs);
-      return putLease(Number(row.id), { ...record, ttlMs: longer, deadlineMs: undefined });
-    });
-    this.#write(renewed);
-    return true;
-  }
-
-  #tick({ previous, elapsedMs, base, ids }: Tick): boolean {
-    const clock = readClock(this.#state);
-    if (clock?.index !== previous) return false;
-    const timeMs = clock.timeMs + elapsedMs;
-    const changes: Change[] = [{ ...CLOCK, format: 1, value: timeMs }];
-    const expired: number[] = [];
-    for (const row of this.#existing(ids)) {
-      const record = recordOf(row);
-      // This renewal may be later than the time of the tick.
-      if (row.version > base) continue;
-      if (record.deadlineMs === undefined) {
-        changes.push(putLease(Number(row.id), { ...record, deadlineMs: timeMs + record.ttlMs }));
-      } else if (record.deadlineMs <= timeMs) expired.push(Number(row.id));
-    }
-    this.#write(changes);
-    this.end(expired);
     return true;
   }
 
   #promote(ids: readonly number[]): void {
     const objects: Change[] = [];
-    const renewed: number[] = [];
     for (const row of this.#existing(ids)) {
-      const { candidate, renewsOnWin } = recordOf(row);
+      const { candidate, renewsOnWin } = specOf(row);
       const lease = Number(row.id);
       this.affected.push(lease);
       if (candidate !== undefined) objects.push({ ...candidate, lease });
-      if (renewsOnWin === true) renewed.push(lease);
+      if (renewsOnWin === true) this.#state.schedule.renew(lease, this.#index);
     }
-    this.#writeObservable(objects);
-    this.#renew({ ids: renewed, ttlMs: 0 });
+    this.#write(objects);
   }
 
   #existing(ids: readonly number[]): Row[] {
     return ids.flatMap((id) => leaseRow(this.#state, id) ?? []);
   }
 
-  /** Writes what transactions may have read, so that those conflict. */
-  #writeObservable(changes: readonly Change[]): void {
+  /** Writes objects, and makes the transactions that have read them conflict. */
+  #write(changes: readonly Change[]): void {
+    if (changes.length === 0) return;
     const slots = changes.map(({ kind, id }) => slotOfObject(kind, id));
     for (const kind of new Set(changes.map((change) => change.kind))) {
       slots.push(slotOfKind(kind), slotOfUnknownKeys(kind));
     }
     this.#state.conflicts.touch(this.#index, slots);
-    for (const change of this.#write(changes)) this.changes.push(change);
-  }
-
-  #write(changes: readonly Change[]): readonly RowChange[] {
-    return this.#state.write(this.#index, changes, this.#nowMs);
+    const written = this.#state.write(this.#index, changes, this.#nowMs);
+    for (const change of written) this.changes.push(change);
   }
 }

@@ -5,7 +5,6 @@ import { FORMAT_WAIT_MS, LEASE_POLL_MS } from "../limits.ts";
 import type { LogCall } from "../log-call.ts";
 import type { MemberFormat } from "../member.ts";
 import type { LeaseContext } from "./context.ts";
-import { readClock } from "./records.ts";
 
 /**
  * Refuses the first lease of a group unless every member is known to understand it. A member of an
@@ -15,7 +14,7 @@ export async function checkMembers(context: LeaseContext, call: LogCall): Promis
   const { state, member, clock } = context;
   // This member may have missed the first lease, or a new member.
   await call.read();
-  for (let waitedMs = 0; readClock(state) === undefined; waitedMs += LEASE_POLL_MS) {
+  for (let waitedMs = 0; !state.schedule.isInUse; waitedMs += LEASE_POLL_MS) {
     const { formats } = member;
     if (formats === undefined) throw refusal("this member needs a newer @waggle/raft", "Update it");
     const old = formats.filter(({ supported = Infinity }) => supported < LEASE_FORMAT);
