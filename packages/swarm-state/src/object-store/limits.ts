@@ -10,6 +10,9 @@ export const HISTORY_EVENTS_DEFAULT = 10_000;
 /** How often a member with `requireLeader` watches checks that it has a leader. */
 export const LEADER_CHECK_MS = 250;
 
+/** How long a new watch on a stopped member waits for its signal to abort, before it throws. */
+export const SHUTDOWN_GRACE_MS = 3_000;
+
 /** Default of the option `quotaBytes`: 2 GiB. */
 export const QUOTA_BYTES_DEFAULT = 2_147_483_648;
 

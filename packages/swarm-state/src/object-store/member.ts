@@ -1,4 +1,4 @@
-import { StoreError } from "../errors.ts";
+import { isStoreError, StoreError } from "../errors.ts";
 import { checkMethods } from "./arguments.ts";
 import { LogCall } from "./log-call.ts";
 import type { StoreClock } from "./options.ts";
@@ -24,8 +24,8 @@ interface RaftLog extends Log {
 }
 
 /**
- * The store's connection to its group. A log other than a Raft node is assumed to run forever, and
- * to always have a leader.
+ * The store's connection to its group. A log other than a Raft node is assumed to always have a
+ * leader.
  */
 export class Member {
   readonly #clock: StoreClock;
@@ -90,6 +90,13 @@ export class Member {
       throw new StoreError("misuse", "the store has no log: call connect() first");
     }
     return new LogCall(this.#log, this.#clock, options);
+  }
+
+  /** Recognizes the stop of a Raft node behind a wrapper, so that background retries end. */
+  noteFailure(error: unknown): void {
+    if (this.#raft !== undefined || !isStoreError(error)) return;
+    const code: unknown = Reflect.get(Object(error.cause), "code");
+    if (code === "stopped" || code === "not-a-member") this.#stop.abort();
   }
 
   /** Returns the error for calls on a member that has stopped. */

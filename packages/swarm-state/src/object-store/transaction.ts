@@ -102,8 +102,6 @@ export class RowTransaction extends RowView {
 
   /** Checks the `lease` option of a write, and returns it as `Put.lease`. */
   #leaseAfterPut(kind: string, id: string, option: LeaseAttachment["lease"]): Put["lease"] {
-    if (option === undefined && this.#writes.tables.of(kind).get(id) !== undefined)
-      return undefined;
     const lease = option === undefined || option === null ? option : leaseIdOf(option);
     if (typeof lease === "number") this.assertLease(lease);
     // The entry names the lease only if it differs from the stored one.
@@ -111,9 +109,10 @@ export class RowTransaction extends RowView {
     const stored = this.#committed.tables.of(kind).get(id)?.stored;
     const winner = stored && winnerOf(this.#committed, stored);
     if (winner === undefined || winner === lease) return lease;
+    this.#reads.object(kind, id);
     throw new StoreError(
       "misuse",
-      `${kind} ${id} must keep lease ${winner}, which has won its election. Nothing was written`,
+      `${kind} ${id} belongs to the winner of its election. Nothing was written. Pass its lock, lease ${winner}, as { lease }`,
     );
   }
 

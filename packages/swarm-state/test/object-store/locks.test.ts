@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { Lock } from "../../src/object-store/index.ts";
 import { followerOf, type Group, startGroup, type Store } from "./group.ts";
@@ -43,10 +44,10 @@ test("each release wakes the next waiter, and skips those that have given up", a
   expect([...storeOf(group, 5).leases()]).toEqual([]);
 });
 
-test("an abort while the request is in flight leaves no waiter behind", async () => {
+test.each([true, false])("an abort in flight leaves no lease behind (wait: %s)", async (wait) => {
   await using group = await startGroup(1);
   const stop = new AbortController();
-  const waiting = storeOf(group, 0).lock("a", { signal: stop.signal });
+  const waiting = storeOf(group, 0).lock("a", { wait, signal: stop.signal });
   stop.abort();
   await expect(waiting).rejects.toThrow("was aborted");
   await group.advance(500);
@@ -67,6 +68,38 @@ test.each<[string, (group: Group, id: number) => unknown]>([
   await fault(group, id);
   await group.settle(next, { timeoutMs: 6_000 });
   expect(() => signal.throwIfAborted()).toThrow("renewed");
+});
+
+test("an abort at any moment of a handover gives a held lock, or leaves none", async () => {
+  for (let steps = 0; steps < 12; steps++) {
+    const store = localStore({ kinds });
+    const stop = new AbortController();
+    const first = await store.lock("a");
+    const second = store.lock("a", { signal: stop.signal }).catch(() => undefined);
+    await setImmediate();
+    void first.release();
+    for (let step = 0; step < steps; step++) await Promise.resolve();
+    stop.abort();
+    const lock = await second;
+    expect(lock?.signal.aborted).not.toBe(true);
+    await lock?.release();
+    await setImmediate();
+    expect([...store.leases()]).toEqual([]);
+  }
+});
+
+test("renewals and releases that fail in an outage are repeated right after it", async () => {
+  await using group = await startGroup(1);
+  const { id, stateMachine: store } = followerOf(group);
+  const held = await group.settle(store.lock("a", { ttlMs: 100_000 }));
+  void store.lock("a", { ttlMs: 600_000, timeoutMs: 1_000 }).catch(String);
+  await group.advance(100);
+  group.partition([id]);
+  await group.advance(80_000);
+  group.network.heal();
+  await group.advance(17_000);
+  expect(held.signal.aborted).toBe(false);
+  expect([...store.leases()]).toMatchObject([{ id: held.id }]);
 });
 
 test("a waiter outlasts an outage, and fails when its member stops", async () => {
@@ -99,8 +132,10 @@ test("the object of an election shows the winner, and deleting it elects the nex
   const second = campaign(2);
   await expect(campaign(3, false)).rejects.toMatchObject({ code: "exists" });
   await store.update((tx) => tx.put("counter", "leader", 10, { lease: first }));
-  const detach = store.update((tx) => tx.put("counter", "leader", 0, { lease: null }));
-  await expect(detach).rejects.toThrow("must keep lease");
+  for (const lease of [null, undefined]) {
+    const unfenced = store.update((tx) => tx.put("counter", "leader", 0, { lease }));
+    await expect(unfenced).rejects.toThrow("belongs to the winner");
+  }
   await store.update((tx) => tx.delete("counter", "leader"));
   expect(first.signal.aborted).toBe(true);
   expect(store.view().get("counter", "leader")?.lease).toBe((await second).token);

@@ -85,6 +85,10 @@ test("a watch ends after its last event when the member stops, and cannot be reo
   await group.stop(id);
   expect([(await watch.next()).done, (await watch.next()).done]).toEqual([false, true]);
   await expect(store.watch().next()).rejects.toThrow("this member has stopped");
+  const shutdown = new AbortController();
+  const late = store.watch({ signal: shutdown.signal }).next();
+  shutdown.abort();
+  expect((await late).done).toBe(true);
 });
 
 test("a watch throws when its member is removed", async () => {

@@ -64,12 +64,12 @@ export class LeaseClient {
     const { spec } = grant;
     if (!state.schedule.isInUse) await checkMembers(this.#context, call);
     const renewalDue = new Deadline(clock, spec.ttlMs / RENEWALS_PER_TTL);
-    let validity = startValidity(clock, spec);
+    let validity = startValidity(clock, spec.ttlMs);
     try {
       const id = await this.#submitGrant(grant, call);
       // A grant that had to wait for a leader would leave too little time for the first renewal.
       if (renewalDue.hasPassed) {
-        const renewed = startValidity(clock, spec);
+        const renewed = startValidity(clock, spec.ttlMs);
         const isRenewed = await this.#batcher.add(id, Math.min(spec.ttlMs, TIMEOUT_MS_DEFAULT));
         (isRenewed ? validity : renewed).cancel();
         if (isRenewed) validity = renewed;
@@ -97,7 +97,7 @@ export class LeaseClient {
     const call = member.call(waitOptions);
     const currentTtlMs = await this.#findTtl(id, call);
     if (currentTtlMs === undefined) throw leaseEnded(id);
-    const settle = this.#held.get(id)?.beginRenewal(clock);
+    const settle = this.#held.get(id)?.beginRenewal(clock, Math.max(ttlMs ?? 0, currentTtlMs));
     try {
       if (ttlMs !== undefined && ttlMs > currentTtlMs) {
         await submitCommand(this.#context, { type: "renew", ids: [id], ttlMs }, call);
@@ -117,14 +117,16 @@ export class LeaseClient {
     return (await submitCommand(this.#context, { type: "revoke", id }, call)) !== undefined;
   }
 
-  /** Like `revoke`, but resolves to false during an outage. */
+  /** Like `revoke`, but during an outage it resolves to false, and keeps trying. */
   async release(id: number, options?: WaitOptions): Promise<boolean> {
+    const { member, clock } = this.#context;
     try {
       await this.revoke(id, options);
       return true;
     } catch (error) {
-      if (isOutage(error)) return false;
-      throw error;
+      if (!isOutage(error)) throw error;
+      if (member.isRunning) clock.setTimer(LEASE_POLL_MS, () => void this.release(id));
+      return false;
     }
   }
 

@@ -15,12 +15,17 @@ export interface LeaseContext {
 }
 
 /** Resolves to the index of the command, or to undefined if it had no effect. */
-export function submitCommand(
-  { clock }: LeaseContext,
+export async function submitCommand(
+  { clock, member }: LeaseContext,
   command: LeaseCommand,
   call: LogCall,
 ): Promise<number | undefined> {
-  return call.submit(encodeLeaseEntry({ ...command, nowMs: checkedTime(clock.now()) }));
+  try {
+    return await call.submit(encodeLeaseEntry({ ...command, nowMs: checkedTime(clock.now()) }));
+  } catch (error) {
+    member.noteFailure(error);
+    throw error;
+  }
 }
 
 /** Whether a call has failed because the group could not be reached. */

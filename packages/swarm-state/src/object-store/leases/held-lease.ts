@@ -8,7 +8,7 @@ import { leaseEnded } from "./rules.ts";
 const TRUSTED_SHARE = 0.95;
 
 /** Starts the period for which a grant or a renewal is valid. Call it before sending that. */
-export function startValidity(clock: StoreClock, { ttlMs }: LeaseSpec): Deadline {
+export function startValidity(clock: StoreClock, ttlMs: number): Deadline {
   return new Deadline(clock, Math.floor(ttlMs * TRUSTED_SHARE));
 }
 
@@ -18,6 +18,7 @@ export class HeldLease {
   readonly spec: LeaseSpec;
   readonly #onEnd: () => void;
   readonly #decided = withResolvers<undefined>();
+  #ttlMs: number;
   #validity: Deadline;
   #renewalsStarted = 0;
   #renewalConfirmed = 0;
@@ -29,6 +30,7 @@ export class HeldLease {
   constructor(id: number, spec: LeaseSpec, validity: Deadline, onEnd: () => void) {
     this.id = id;
     this.spec = spec;
+    this.#ttlMs = spec.ttlMs;
     this.#onEnd = onEnd;
     this.#validity = validity;
     validity.onPassed = () => this.checkValid();
@@ -59,8 +61,8 @@ export class HeldLease {
   }
 
   /** Call it before sending a renewal, and call the returned function with the outcome. */
-  beginRenewal(clock: StoreClock): (isConfirmed: boolean) => void {
-    const validity = startValidity(clock, this.spec);
+  beginRenewal(clock: StoreClock, ttlMs: number = this.#ttlMs): (isConfirmed: boolean) => void {
+    const validity = startValidity(clock, ttlMs);
     const number = ++this.#renewalsStarted;
     return (isConfirmed) => {
       if (!isConfirmed || number < this.#renewalConfirmed || !this.checkValid()) {
@@ -68,6 +70,7 @@ export class HeldLease {
         return;
       }
       this.#renewalConfirmed = number;
+      this.#ttlMs = ttlMs;
       this.#validity.cancel();
       validity.onPassed = this.#validity.onPassed;
       this.#validity = validity;

@@ -1,11 +1,13 @@
-import { LEASE_BATCH_MAX, RENEWALS_PER_TTL, TIMEOUT_MS_DEFAULT } from "../limits.ts";
 import { sleep } from "../../base/abort.ts";
+import { LEASE_BATCH_MAX, LEASE_POLL_MS, RENEWALS_PER_TTL, TIMEOUT_MS_DEFAULT } from "../limits.ts";
 import type { StoreClock } from "../options.ts";
 import type { HeldLease } from "./held-lease.ts";
 import type { RenewalBatcher } from "./renewal-batcher.ts";
 
 interface Group {
   readonly leases: Set<HeldLease>;
+  readonly periodMs: number;
+  isRetryScheduled?: boolean;
   cancel?: () => void;
 }
 
@@ -25,7 +27,7 @@ export class KeepAlive {
 
   add(lease: HeldLease): void {
     const periodMs = periodOf(lease);
-    const group = this.#byPeriod.get(periodMs) ?? { leases: new Set() };
+    const group = this.#byPeriod.get(periodMs) ?? { leases: new Set(), periodMs };
     this.#byPeriod.set(periodMs, group);
     if (group.leases.add(lease).size === 1) this.#schedule(group, periodMs);
   }
@@ -35,21 +37,28 @@ export class KeepAlive {
     if (group?.leases.delete(lease) === true && group.leases.size === 0) group.cancel?.();
   }
 
-  #schedule(group: Group, periodMs: number): void {
-    group.cancel = this.#clock.setTimer(periodMs, () => {
-      this.#schedule(group, periodMs);
+  #schedule(group: Group, delayMs: number): void {
+    group.cancel?.();
+    group.isRetryScheduled = delayMs <= LEASE_POLL_MS;
+    group.cancel = this.#clock.setTimer(delayMs, () => {
+      this.#schedule(group, group.periodMs);
       void this.#renewAll(group);
     });
   }
 
-  async #renewAll({ leases }: Group): Promise<void> {
+  async #renewAll(group: Group): Promise<void> {
+    const { leases } = group;
     let count = 0;
     for (const lease of leases) {
       if (!lease.checkValid()) continue;
       const settle = lease.beginRenewal(this.#clock);
       // A renewal that arrives after its holder has given up would only delay the expiry.
       const timeoutMs = Math.min(Math.ceil(lease.spec.ttlMs / 2), TIMEOUT_MS_DEFAULT);
-      void this.#batcher.add(lease.id, timeoutMs).then(settle);
+      void this.#batcher.add(lease.id, timeoutMs).then((isConfirmed) => {
+        settle(isConfirmed);
+        const mustRetry = !isConfirmed && leases.has(lease) && group.isRetryScheduled !== true;
+        if (mustRetry) this.#schedule(group, LEASE_POLL_MS);
+      });
       if (++count % LEASE_BATCH_MAX === 0) await sleep(this.#clock, 0);
     }
   }

@@ -8,6 +8,7 @@ import {
   CANDIDATE_BYTES_MAX,
   LEASE_POLL_MS,
   LEASE_TTL_MS_DEFAULT,
+  TIMEOUT_MS_DEFAULT,
   TIMEOUT_MS_MAX,
 } from "../limits.ts";
 import { sizeOf } from "../size.ts";
@@ -23,6 +24,8 @@ import type { Lock, LockOptions } from "./types.ts";
 
 /** One call that waits for a lock. */
 interface Waiter {
+  /** The timeout of each attempt to join the queue. */
+  readonly timeoutMs: number;
   isCancelled: boolean;
   /** Its current place in the queue. */
   lease?: HeldLease;
@@ -82,17 +85,8 @@ export class Locks {
       spec: { ...queue, ttlMs, renewsOnWin: !keepAlive },
       wait,
     };
-    const held = wait
-      ? await this.#waitWithin(grant, limits)
-      : await this.#leases.grant(grant, this.#context.member.call(limits));
-    if (!wait && !held.checkValid()) {
-      throw new StoreError(
-        "unknown-outcome",
-        `${describeQueue(grant.spec)} was granted too late to be used, and will expire; try again`,
-      );
-    }
+    const held = await this.#waitWithin(grant, limits);
     if (!keepAlive) this.#leases.keepAlive.delete(held);
-    else if (!wait) this.#leases.keepAlive.add(held);
     return Object.assign(this.#leases.handleOf(held), { token: held.id });
   }
 
@@ -101,18 +95,19 @@ export class Locks {
     if (timeoutMs !== undefined) checkLimit("timeoutMs", timeoutMs, TIMEOUT_MS_MAX);
     if (signal !== undefined) checkMethods("signal", signal, ["addEventListener"]);
     const { state, clock } = this.#context;
-    const waiter: Waiter = { isCancelled: false };
+    const attemptMs = grant.wait ? undefined : timeoutMs;
+    const waiter: Waiter = { timeoutMs: attemptMs ?? TIMEOUT_MS_DEFAULT, isCancelled: false };
     const cancelled = withResolvers<undefined>();
     const cancel = (): void => {
       waiter.isCancelled = true;
-      waiter.lease?.end("is no longer wanted");
+      if (waiter.lease !== undefined) void this.#leases.release(waiter.lease.id);
       cancelled.resolve(undefined);
     };
     const cancelTimer = timeoutMs === undefined ? undefined : clock.setTimer(timeoutMs, cancel);
     const removeListener = onAbort(signal, cancel);
     try {
       const held = await Promise.race([this.#wait(grant, waiter), cancelled.promise]);
-      if (held !== undefined) return held;
+      if (held !== undefined && !waiter.isCancelled) return held;
     } finally {
       cancelTimer?.();
       removeListener();
@@ -131,11 +126,17 @@ export class Locks {
       if (member.stopped.aborted) throw member.stopError();
       try {
         // A grant is never aborted in flight: its unknown lease would block the queue.
-        const lease = await this.#leases.grant(grant, member.call());
+        const lease = await this.#leases.grant(grant, member.call({ timeoutMs: waiter.timeoutMs }));
         if (await this.#waitForTurn(lease, waiter)) return lease;
         await this.#leases.release(lease.id);
+        if (!grant.wait) {
+          throw new StoreError(
+            "unknown-outcome",
+            `${describeQueue(grant.spec)} was granted too late to be used; try again`,
+          );
+        }
       } catch (error) {
-        if (!isOutage(error)) throw error;
+        if (!grant.wait || !isOutage(error)) throw error;
         await sleep(clock, LEASE_POLL_MS);
       }
     }

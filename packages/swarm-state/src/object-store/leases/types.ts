@@ -19,8 +19,8 @@ export interface Lease {
    */
   renew(options?: WaitOptions): Promise<void>;
   /**
-   * Aborts the signal and ends the lease. Resolves to false if the group could not be reached; the
-   * lease then expires.
+   * Aborts the signal and ends the lease. Resolves to false if the group could not be reached. The
+   * store then keeps trying, until the lease has ended.
    */
   release(options?: WaitOptions): Promise<boolean>;
 }

@@ -3,7 +3,7 @@ import { isCount } from "../../base/values.ts";
 import { EventQueue } from "../../core/event-queue.ts";
 import { PerKind } from "../../core/tables.ts";
 import { checkFlag, checkMethods, checkText, wrongArgument } from "../arguments.ts";
-import { HISTORY_BYTES_MAX, LEADER_CHECK_MS } from "../limits.ts";
+import { HISTORY_BYTES_MAX, LEADER_CHECK_MS, SHUTDOWN_GRACE_MS } from "../limits.ts";
 import type { Member } from "../member.ts";
 import type { StoreClock } from "../options.ts";
 import type { RowChange } from "../row.ts";
@@ -68,9 +68,13 @@ export class Watches {
     if (requireLeader) cleanups.push(this.#requireLeader(watch));
     cleanups.push(onAbort(signal, () => queue.cancel()));
     // On a stopped member, a quiet end would make a loop that reopens its watch spin.
-    if (requireLeader || this.#member.stopped.aborted) {
-      const error = this.#member.findLeaderError();
-      if (error !== undefined) queue.end(error);
+    const member = this.#member;
+    const error = requireLeader || member.stopped.aborted ? member.findLeaderError() : undefined;
+    if (error !== undefined) {
+      const mayAbortSoon = signal?.aborted === false && !requireLeader && !member.isRemovedOrFailed;
+      if (mayAbortSoon)
+        cleanups.push(this.#clock.setTimer(SHUTDOWN_GRACE_MS, () => queue.end(error)));
+      else queue.end(error);
     }
     return queue.iterator;
   }
