@@ -136,6 +136,12 @@ importers:
       '@waggle/node':
         specifier: workspace:^
         version: link:../packages/node
+      '@waggle/raft':
+        specifier: workspace:^
+        version: link:../packages/raft
+      '@waggle/raft-storage':
+        specifier: workspace:^
+        version: link:../packages/raft-storage
       '@waggle/relay':
         specifier: workspace:^
         version: link:../packages/relay

@@ -6,7 +6,9 @@ export const labPathImports: Readonly<Record<string, string>> = {
   // A package's own benchmarks and simulations are not published, so they have no entry point.
   "bench-raft.ts": "packages/raft/benchmarks/",
   "bench/locks.ts": "packages/raft/benchmarks/",
-  "bench/locks/clients.ts": "packages/raft/benchmarks/",
+  "bench/locks/bare-writers.ts": "packages/raft/benchmarks/",
+  "bench/locks/loads.ts": "packages/raft/benchmarks/",
+  "bench/locks/members.ts": "packages/raft/benchmarks/",
   "bench/locks/targets.ts": "packages/raft/benchmarks/",
   "bench/orchestration.ts": "packages/swarm-manager/benchmarks/",
   "bench/throughput.ts": "packages/host-network/benchmarks/",

@@ -1,83 +1,36 @@
-// The clients of one round, as a process of their own.
-// Usage: clients.ts SYSTEM PORTS MILLISECONDS. The leader's port is the first. Prints the figures
-// as JSON.
-import { setTimeout as sleep } from "node:timers/promises";
-import { applyLoad } from "../../../packages/raft/benchmarks/load/apply-load.ts";
-import type { WatchingTarget } from "../../../packages/raft/benchmarks/load/target.ts";
-import { median } from "../figures.ts";
-import { type System, TARGETS } from "./targets.ts";
+// The clients of one round, as a process of their own. The members are the other children of its
+// parent. Prints the figures as JSON.
+// Usage: clients.ts SYSTEM PORTS MILLISECONDS. The leader's port is the first.
+import {
+  handoversPerSecond,
+  measureWrites,
+  perSecond,
+  watchDelayMs,
+  writeAllKeys,
+} from "./loads.ts";
+import { SYSTEMS } from "./targets.ts";
 
-const [system, portList = "", duration] = process.argv.slice(2);
-const ports = portList.split(",").map(Number);
-const measureMs = Number(duration);
-const VALUE = Buffer.alloc(256, "v");
-const order = { warmUpMs: 2 * measureMs, measureMs, valueBytes: VALUE.length, keys: 10_000 };
+const [name = "", portList = "", duration] = process.argv.slice(2);
+const { openBare, open } = SYSTEMS[name]!;
+const setup = { ports: portList.split(",").map(Number), measureMs: Number(duration) };
 
-const open = TARGETS[system as System];
-/** Between the writes that are watched, so that each one finds the members idle. */
-const PAUSE_MS = 3;
-
-/** Each client has its own connection, as separate programs have. */
-function connect(clients: number, among: readonly number[]): Promise<WatchingTarget[]> {
-  return Promise.all(Array.from({ length: clients }, (_, at) => open(among[at % among.length]!)));
-}
-
-function put(target: WatchingTarget, key: Buffer): Promise<void> {
-  return new Promise((resolve, reject) =>
-    target.put(key, VALUE, (succeeded) =>
-      succeeded ? resolve() : reject(new Error("a write failed")),
-    ),
-  );
-}
-
-async function perSecond(kind: "write" | "read", clients: number): Promise<number> {
-  const targets = await connect(clients, kind === "write" ? ports.slice(0, 1) : ports);
-  const report = await applyLoad(targets, { ...order, kind, clients });
-  if (report.failed > 0) throw new Error(`${report.failed} requests failed`);
-  return report.perSecond;
-}
-
-/**
- * From the start of a write on the leader until the last watcher has it. The first watcher is on a
- * follower.
- */
-async function watchDelayMs(clients: number): Promise<number> {
-  const key = Buffer.from(`watched-by-${clients}.`);
-  const writer = await open(ports[0]!);
-  let onChange = (): void => undefined;
-  for (const target of await connect(clients, ports.toReversed())) {
-    await target.watch(key, () => onChange());
-  }
-  const delays: number[] = [];
-  for (const endMs = performance.now() + 2 * measureMs; performance.now() < endMs;) {
-    const startMs = performance.now();
-    let missing = clients;
-    const seen = new Promise<number>((resolve) => {
-      onChange = () => {
-        if (--missing === 0) resolve(performance.now() - startMs);
-      };
-    });
-    await put(writer, key);
-    delays.push(await seen);
-    await sleep(PAUSE_MS);
-  }
-  // The first half warms up.
-  return median(delays.slice(delays.length / 2));
-}
-
-let filled = 0;
-await Promise.all(
-  (await connect(64, ports)).map(async (target) => {
-    while (filled < order.keys) await put(target, Buffer.from(`key-${filled++}`));
-  }),
-);
+await writeAllKeys({ ...setup, open: openBare ?? open! });
 const figures: Record<string, number> = {};
-for (const clients of [64, 1]) {
-  figures[`writes/s, clients: ${clients}`] = await perSecond("write", clients);
-  figures[`linearizable reads/s, clients: ${clients}`] = await perSecond("read", clients);
+for (const [label, openWriter] of Object.entries({ "bare clients": openBare, clients: open })) {
+  if (openWriter === undefined) continue;
+  Object.assign(figures, await measureWrites({ ...setup, open: openWriter }, label));
 }
-for (const clients of [1, 64]) {
-  figures[`delay of a watch in ms, clients: ${clients}`] = await watchDelayMs(clients);
+if (open !== undefined) {
+  const load = { ...setup, open };
+  figures["writes/s, clients: 1"] = await perSecond(load, "write", 1);
+  for (const clients of [64, 1]) {
+    figures[`linearizable reads/s, clients: ${clients}`] = await perSecond(load, "read", clients);
+  }
+  for (const clients of [1, 64]) {
+    figures[`delay of a watch in ms, clients: ${clients}`] = await watchDelayMs(load, clients);
+  }
+  const handovers = await handoversPerSecond(load, 16);
+  if (handovers !== undefined) figures["handovers/s of one lock, waiters: 16"] = handovers;
 }
 console.log(JSON.stringify(figures));
 process.exit(0);

@@ -1,18 +1,32 @@
-// All systems are called through Node's own HTTP modules.
+// The systems that are compared, and their clients.
 import { once } from "node:events";
 import { Agent, type IncomingMessage, request } from "node:http";
 import { openEtcdTarget } from "../../../packages/raft/benchmarks/load/etcd-target.ts";
-import type { WatchingTarget } from "../../../packages/raft/benchmarks/load/target.ts";
+import {
+  succeeding,
+  type Target,
+  type WatchingTarget,
+} from "../../../packages/raft/benchmarks/load/target.ts";
 import { sendRequest } from "../../support/send-request.ts";
+import { openGrpcWriter, openHttpWriter, openLineWriter } from "./bare-writers.ts";
 
-/** Each function opens a connection to the member with that port. */
-export const TARGETS = {
-  example: openLocks,
-  "etcd's gRPC": openEtcdTarget,
-  "etcd's JSON": openEtcdJson,
+export interface System {
+  /** The members: those of the example, of etcd, or a layer of `layer-member.ts`. */
+  readonly members: "example" | "etcd" | "raft" | "encryption" | "store";
+  /** Connects to a member through Node's own HTTP modules. */
+  readonly open?: (port: number) => Promise<WatchingTarget>;
+  /** Connects a client that only writes, and needs less CPU. */
+  readonly openBare?: (port: number) => Promise<Target>;
+}
+
+export const SYSTEMS: Readonly<Record<string, System>> = {
+  Raft: { members: "raft", openBare: openLineWriter },
+  "with encryption": { members: "encryption", openBare: openLineWriter },
+  "with the store": { members: "store", openBare: openLineWriter },
+  example: { members: "example", open: openLocks, openBare: openHttpWriter },
+  "etcd's gRPC": { members: "etcd", open: openEtcdTarget, openBare: openGrpcWriter },
+  "etcd's JSON": { members: "etcd", open: openEtcdJson },
 };
-
-export type System = keyof typeof TARGETS;
 
 function openLocks(port: number): Promise<WatchingTarget> {
   const { call, stream } = connectTo(port);
@@ -21,6 +35,13 @@ function openLocks(port: number): Promise<WatchingTarget> {
     get: (key, done) => call(`GET /config/${String(key)}`, undefined, done),
     watch: async (key, onChange) => {
       (await stream("GET", `/watch?prefix=${String(key)}`)).on("data", onChange);
+    },
+    openLock: (name, owner) => {
+      const send = (line: string) => succeeding(line, (done) => call(line, undefined, done));
+      return Promise.resolve({
+        acquire: () => send(`PUT /locks/${name}?owner=${owner}&ttl=10&wait=60`),
+        release: () => send(`DELETE /locks/${name}?owner=${owner}`),
+      });
     },
   });
 }

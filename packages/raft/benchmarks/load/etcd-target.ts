@@ -1,10 +1,12 @@
-import type { WatchingTarget } from "./target.ts";
+import { succeeding, type TargetLock, type WatchingTarget } from "./target.ts";
 import type { IncomingHttpHeaders } from "node:http";
 import { once } from "node:events";
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from "node:http2";
 
 const PREFIX_BYTES = 5;
 const STREAMS_MAX = 4_096;
+/** Longer than a load lasts, so that leases need no renewal. */
+const LEASE_SECONDS = 60;
 
 /** A varint (protobuf) of a small number. */
 function varint(value: number): readonly number[] {
@@ -15,7 +17,7 @@ function varint(value: number): readonly number[] {
  * gRPC's prefix, then fields 1 and 2 of bytes: a `PutRequest`, or a `RangeRequest` without the
  * second.
  */
-function encode(key: Uint8Array, value: Uint8Array | undefined): Uint8Array {
+export function encode(key: Uint8Array, value: Uint8Array | undefined): Uint8Array {
   const head = [0x0a, ...varint(key.byteLength)];
   const middle = value === undefined ? [] : [0x12, ...varint(value.byteLength)];
   const length = head.length + key.byteLength + middle.length + (value?.byteLength ?? 0);
@@ -62,6 +64,26 @@ export async function openEtcdTarget(port: number): Promise<WatchingTarget> {
       await once(stream, "data");
       stream.on("data", onChange);
     },
+    openLock: (name, owner) => openLock(session, name, owner),
+  };
+}
+
+/** Grants the client a lease, with which it calls etcd's lock service. */
+async function openLock(
+  session: ClientHttp2Session,
+  name: string,
+  lease: number,
+): Promise<TargetLock> {
+  const send = (path: string, fields: readonly number[]) => {
+    const message = Buffer.of(0, 0, 0, 0, fields.length, ...fields);
+    return succeeding(path, (done) => call(session, path, { message, done }));
+  };
+  const textField = (text: string) => [0x0a, text.length, ...Buffer.from(text)];
+  const leaseField = [0x10, ...varint(lease)];
+  await send("/etcdserverpb.Lease/LeaseGrant", [0x08, LEASE_SECONDS, ...leaseField]);
+  return {
+    acquire: () => send("/v3lockpb.Lock/Lock", [...textField(name), ...leaseField]),
+    release: () => send("/v3lockpb.Lock/Unlock", textField(`${name}/${lease.toString(16)}`)),
   };
 }
 
