@@ -1,4 +1,4 @@
-import type { Message, NodeId } from "@waggle/raft-core";
+import type { AppendMessage, AppendResponse, Message, NodeId } from "@waggle/raft-core";
 import type { Clock } from "../clock.ts";
 import { COMMIT_NOTICE_DELAY_MS } from "../limits.ts";
 
@@ -6,14 +6,17 @@ import { COMMIT_NOTICE_DELAY_MS } from "../limits.ts";
  * Delays the empty appends that announce a new commit index. A leader sends one to each peer after
  * each commit, and each gets a response. The next append also carries the commit index and replaces
  * a delayed one, which halves the messages for consecutive writes. After an idle period another
- * append is unlikely, so a single write is announced immediately. Raft tolerates late or lost
- * messages.
+ * append is unlikely, so a single write is announced immediately. A follower delays its response
+ * likewise, because that acknowledges nothing new. Raft tolerates late or lost messages.
  */
 export class CommitCoalescer {
   readonly #clock: Clock;
   readonly #send: (message: Message) => void;
   readonly #delayed = new Map<NodeId, Message>();
   #awaitedIndex = 0;
+  /** Whether `#awaitedIndex` is still to be raised to the commit index that first includes it. */
+  #isAwaiting = false;
+  #lastResponse: AppendResponse | undefined;
   #lastNoticeMs = -Infinity;
   /**
    * Whether the newest entries followed an idle period: more than `COMMIT_NOTICE_DELAY_MS` after
@@ -30,11 +33,8 @@ export class CommitCoalescer {
   /** Sends a message of any type, now or after the delay. */
   send(message: Message): void {
     const { to } = message;
-    if (message.type === "append") {
-      const isNotice = message.entries.length === 0;
-      if (isNotice) this.#lastNoticeMs = this.#clock.now();
-      else this.#hasPaused = this.#clock.now() - this.#lastNoticeMs > COMMIT_NOTICE_DELAY_MS;
-      if (isNotice && !this.#hasPaused && message.commit > this.#awaitedIndex) {
+    if (message.type === "append" || (message.type === "append-response" && !message.reject)) {
+      if (message.type === "append" ? this.#mayDelay(message) : this.#isRepeated(message)) {
         this.#delayed.set(to, message);
         this.#cancelTimer ??= this.#clock.setTimer(COMMIT_NOTICE_DELAY_MS, () => this.flush());
         return;
@@ -50,6 +50,7 @@ export class CommitCoalescer {
   /** Records that a peer waits for this entry, so commits up to it are not delayed. */
   awaited(index: number): void {
     this.#awaitedIndex = index;
+    this.#isAwaiting = true;
   }
 
   /** Sends the delayed messages now. */
@@ -63,5 +64,22 @@ export class CommitCoalescer {
     this.#delayed.clear();
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
+  }
+
+  #mayDelay({ entries, commit }: AppendMessage): boolean {
+    if (this.#isAwaiting && commit >= this.#awaitedIndex) {
+      this.#awaitedIndex = commit;
+      this.#isAwaiting = false;
+    }
+    const isNotice = entries.length === 0;
+    if (isNotice) this.#lastNoticeMs = this.#clock.now();
+    else this.#hasPaused = this.#clock.now() - this.#lastNoticeMs > COMMIT_NOTICE_DELAY_MS;
+    return isNotice && !this.#hasPaused && commit > this.#awaitedIndex;
+  }
+
+  #isRepeated(response: AppendResponse): boolean {
+    const last = this.#lastResponse;
+    this.#lastResponse = response;
+    return last?.term === response.term && last.index === response.index;
   }
 }

@@ -87,4 +87,33 @@ describe("an append without entries", () => {
     notices.send(append(2, 6));
     expect(sent).toEqual([append(2, 5)]);
   });
+
+  it("does not delay a forwarded proposal that commits together with later entries", () => {
+    const { sent, notices } = create();
+    notices.awaited(5);
+    for (const message of [append(2, 7), append(3, 7), append(2, 8)]) notices.send(message);
+    expect(sent).toEqual([append(2, 7), append(3, 7)]);
+  });
+});
+
+describe("a response that acknowledges nothing new", () => {
+  function response(index: number, reject = false): Message {
+    const hints = { rejectHint: logIndex(0), logTerm: term(0) };
+    return { ...envelope(2), ...hints, type: "append-response", index: logIndex(index), reject };
+  }
+
+  it("is replaced by the next one, or sent after the delay", () => {
+    const { clock, sent, notices } = create();
+    for (const index of [5, 5, 6, 6]) notices.send(response(index));
+    expect(sent.splice(0)).toEqual([response(5), response(6)]);
+    clock.advance(COMMIT_NOTICE_DELAY_MS);
+    expect(sent).toEqual([response(6)]);
+  });
+
+  it("is sent at once if it is a rejection, or goes to a new leader", () => {
+    const { sent, notices } = create();
+    const messages = [response(5), response(5, true), { ...response(5), term: term(2) }];
+    for (const message of messages) notices.send(message);
+    expect(sent).toEqual(messages);
+  });
 });
