@@ -42,6 +42,7 @@ const raft = await createRaftNode({
   storage: await openFileStore({ directory: join(flags.data, `member-${id}`) }),
   transport: createPeerTransport({ transport, listen: { ...listen, port: 0 }, addresses }),
   stateMachine: store,
+  snapshots: { intervalEntries: 100_000 },
 });
 store.connect(raft);
 raft.subscribe((event) => {
