@@ -61,7 +61,7 @@ export class Submissions {
       return Promise.reject(new RaftNodeError("overloaded", message));
     }
     const { promise, resolve, reject } = withResolvers<ProposalResult>();
-    const { signal } = request;
+    const { signal, deadlineMs } = request;
     const abort = (): void => fail(submission, "aborted", "the caller aborted", signal?.reason);
     const settle = (outcome: ProposalResult | RaftNodeError): void => {
       if (!this.#all.delete(submission)) return;
@@ -72,7 +72,7 @@ export class Submissions {
       if (outcome instanceof RaftNodeError) reject(outcome);
       else resolve(outcome);
     };
-    const submission: Submission = { ...request, data, settle, attempt: undefined };
+    const submission: Submission = { signal, deadlineMs, data, settle, attempt: undefined };
     this.#all.add(submission);
     this.#waiting.add(submission);
     this.#bytes += data.length;

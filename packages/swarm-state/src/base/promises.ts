@@ -37,7 +37,8 @@ export function orTimeout<T>(
 ): Promise<T | "timeout"> {
   return new Promise((resolve, reject) => {
     const cancel = startTimer(timers, timeoutMs, () => resolve("timeout"));
-    void work.then(resolve, reject).finally(cancel);
+    work.then(resolve, reject);
+    work.then(cancel, cancel);
   });
 }
 

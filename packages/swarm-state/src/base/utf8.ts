@@ -10,10 +10,12 @@ declare const TextDecoder: new (
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+const NON_ASCII = /[\u0080-\uffff]/;
 
 /** Length of `text` in UTF-8 bytes. A lone surrogate counts as U+FFFD: three bytes. */
 export function utf8Length(text: string): number {
   let bytes = text.length;
+  if (!NON_ASCII.test(text)) return bytes;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
     if (unit < 0x80) continue;

@@ -5,7 +5,7 @@ export function isCount(value: unknown): value is number {
 
 /** Whether `value` is a Uint8Array, including one from another realm, where `instanceof` fails. */
 export function isBytes(value: unknown): value is Uint8Array {
-  return ArrayBuffer.isView(value) && tagOf(value) === "Uint8Array";
+  return ArrayBuffer.isView(value) && Reflect.get(value, Symbol.toStringTag) === "Uint8Array";
 }
 
 export function isPromise(value: unknown): value is PromiseLike<unknown> {
