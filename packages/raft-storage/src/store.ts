@@ -102,8 +102,11 @@ export interface RaftStore {
 export interface SnapshotReader {
   readonly metadata: SnapshotMetadata;
   readonly byteLength: number;
-  /** Yields the data in order. Verifies the checksum before the last chunk. Can be called once. */
-  chunks(): AsyncIterable<Uint8Array>;
+  /**
+   * Yields the data in order. Verifies the checksum before the last chunk. Can be called once. With
+   * `reuseBuffer`, the store may overwrite a chunk when the next one is requested.
+   */
+  chunks(options?: { readonly reuseBuffer?: boolean | undefined }): AsyncIterable<Uint8Array>;
   close(): Promise<void>;
 }
 

@@ -1,6 +1,7 @@
 import { logIndex } from "@waggle/raft-core";
 import { expect, it } from "vitest";
 import { crc32 } from "../../src/internal/crc32.ts";
+import { SNAPSHOT_CHUNK_BYTES } from "../../src/limits.ts";
 import {
   chunksOf,
   entriesOf,
@@ -41,6 +42,19 @@ it("the log continues without a gap after a manually restored snapshot (hashicor
   const reopened = await openOn(disk.reboot(options));
   assertEntries(reopened.initial(), [entryAt(91)]);
   expect(reopened.initial().entries[0]?.index).toBe(91);
+});
+
+it.each([true, false])("a snapshot is read with reuseBuffer: %s", async (reuseBuffer) => {
+  const store = await openOn(createFaultVfs(options));
+  await store.saveSnapshot(metadataAt(9), chunksOf(1, [SNAPSHOT_CHUNK_BYTES, 5]), {
+    truncateLog: true,
+  });
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of (await store.openSnapshot())!.chunks({ reuseBuffer })) {
+    chunks.push(chunk);
+  }
+  expect(chunks.map(({ length }) => length)).toEqual([SNAPSHOT_CHUNK_BYTES, 5]);
+  expect(chunks[0]!.buffer === chunks[1]!.buffer).toBe(reuseBuffer);
 });
 
 it("close waits until unused files are deleted (etcd-io/etcd 11308)", async () => {

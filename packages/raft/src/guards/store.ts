@@ -26,7 +26,8 @@ export function loadInitialState(store: RaftStore, name: string): StoredState {
 }
 
 /**
- * Opens the newest snapshot, which must include `index`, and closes it when `use` settles.
+ * Opens the newest snapshot, which must include `index`, and closes it when `use` settles. A chunk
+ * is valid only until the next one is requested.
  * @throws RaftNodeError `storage`.
  */
 export async function withSnapshot<T>(
@@ -49,14 +50,14 @@ export async function withSnapshot<T>(
 
 async function* verifiedChunks(reader: SnapshotReader): AsyncGenerator<Uint8Array> {
   let bytes = 0;
-  for await (const chunk of reader.chunks()) {
+  // A new buffer for each chunk would make V8 mark the whole heap again and again, in long steps.
+  for await (const chunk of reader.chunks({ reuseBuffer: true })) {
     if (!isBytes(chunk)) {
       throw storeContractError(`openSnapshot gave a chunk of the type ${typeNameOf(chunk)}`);
     }
     bytes += chunk.byteLength;
     if (bytes > reader.byteLength) break;
-    // The store may reuse its buffer, and the state machine may keep the chunk.
-    yield Uint8Array.prototype.slice.call(chunk);
+    yield chunk;
   }
   if (bytes !== reader.byteLength) {
     throw storeContractError(`openSnapshot gave ${bytes} of ${reader.byteLength} bytes`);

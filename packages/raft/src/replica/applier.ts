@@ -212,9 +212,14 @@ export async function restoreNewest(
 ): Promise<SnapshotMetadata> {
   if (metadata.index === EMPTY_STATE_INDEX) return metadata;
   return withSnapshot(deps.store, metadata.index, async (newest, chunks) => {
-    await deps.stateMachine.restore(newest.index, chunks);
+    await deps.stateMachine.restore(newest.index, copiesOf(chunks));
     return newest;
   });
+}
+
+// The store may reuse its buffer, and the state machine may keep a chunk.
+async function* copiesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  for await (const chunk of chunks) yield Uint8Array.prototype.slice.call(chunk);
 }
 
 function* batchesOf(entries: readonly Entry[]): Generator<readonly Entry[]> {

@@ -3,7 +3,7 @@ import type { LogLocation } from "../segment/walk.ts";
 import type { SnapshotHeader, SnapshotEncryption } from "./format.ts";
 import type { SnapshotMetadata } from "@waggle/raft-core";
 import type { SnapshotReader } from "../../store.ts";
-import { readFully, type Vfs, type VfsFile, withFile } from "../vfs/vfs.ts";
+import { readFully, readInto, type Vfs, type VfsFile, withFile } from "../vfs/vfs.ts";
 import { join } from "node:path";
 import { crc32 } from "../crc32.ts";
 import { corrupt, RaftStoreError } from "../../errors.ts";
@@ -49,7 +49,7 @@ export async function openSnapshotFile(
     const pieces =
       seal &&
       readPieces(file, head, { seal, cipher: snapshotCipher(keys, path, { ...head, seal }) });
-    return readerOf(file, head, pieces ?? readChunks(file, head));
+    return readerOf(file, head, pieces);
   } catch (error) {
     await file.close();
     throw error;
@@ -73,24 +73,31 @@ async function readHead(file: VfsFile): Promise<SnapshotHeader> {
 function readerOf(
   file: VfsFile,
   head: SnapshotHeader,
-  chunks: AsyncIterable<Uint8Array>,
+  pieces: AsyncIterable<Uint8Array> | undefined,
 ): SnapshotReader {
+  let chunks = pieces;
   let closed: Promise<void> | undefined;
   return {
     metadata: head.metadata,
     byteLength: head.dataBytes,
-    chunks: () => chunks,
+    chunks: (options) => (chunks ??= readChunks(file, head, options?.reuseBuffer === true)),
     close: () => (closed ??= file.close()),
   };
 }
 
 // Streams an unencrypted snapshot. The last chunk is yielded only after the overall checksum is
 // verified.
-async function* readChunks(file: VfsFile, head: SnapshotHeader): AsyncGenerator<Uint8Array> {
+async function* readChunks(
+  file: VfsFile,
+  head: SnapshotHeader,
+  reuseBuffer: boolean,
+): AsyncGenerator<Uint8Array> {
+  let buffer: Uint8Array | undefined;
   let crc = 0;
   for (let done = 0; done < head.dataBytes;) {
     const wanted = Math.min(SNAPSHOT_CHUNK_BYTES, head.dataBytes - done);
-    const chunk = await readFully(file, head.dataOffset + done, wanted);
+    if (buffer === undefined || !reuseBuffer) buffer = new Uint8Array(wanted);
+    const chunk = await readInto(file, head.dataOffset + done, buffer.subarray(0, wanted));
     done += wanted;
     crc = crc32(chunk, crc);
     const atEnd = done === head.dataBytes;
