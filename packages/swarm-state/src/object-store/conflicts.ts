@@ -45,7 +45,9 @@ export class ConflictDetector {
     // A writer with different indexes does not list the index keys that this transaction read. In
     // that case, any write to a searched kind is a conflict.
     const areKeysNamed = layout === this.#layout && this.#layoutSince <= base;
-    return reads.every(isUnchanged) && (areKeysNamed || searched.every(isUnchanged));
+    const isSearchValid = (slot: number): boolean =>
+      isUnchanged(SLOTS + slot) && (areKeysNamed || isUnchanged(slot));
+    return reads.every(isUnchanged) && searched.every(isSearchValid);
   }
 
   /** Records a write to slots. */
@@ -84,10 +86,10 @@ export function slotOfEntry(kind: string, indexEntry: string): number {
 
 /**
  * Stands for all index keys of a kind. Leases write it, because members with different indexes
- * would name different keys.
+ * would name different keys. A transaction reads it by listing the kind in `searched`.
  */
 export function slotOfUnknownKeys(kind: string): number {
-  return slotOfEntry(kind, "");
+  return SLOTS + slotOfKind(kind);
 }
 
 /**

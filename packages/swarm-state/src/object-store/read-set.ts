@@ -1,6 +1,6 @@
 import { indexEntry } from "../core/table.ts";
 import { StoreError } from "../errors.ts";
-import { slotOfEntry, slotOfKind, slotOfObject, slotOfUnknownKeys } from "./conflicts.ts";
+import { slotOfEntry, slotOfKind, slotOfObject } from "./conflicts.ts";
 import type { Row } from "./row.ts";
 import type { ReadRecorder } from "./view.ts";
 
@@ -26,7 +26,7 @@ export class ReadSet implements ReadRecorder {
   }
 
   key(kind: string, index: string, key: string): void {
-    this.slots.add(slotOfEntry(kind, indexEntry(index, key))).add(slotOfUnknownKeys(kind));
+    this.slots.add(slotOfEntry(kind, indexEntry(index, key)));
     this.searched.add(slotOfKind(kind));
     this.search(kind, "");
   }
