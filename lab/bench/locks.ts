@@ -47,7 +47,7 @@ function rounded(value: number): number {
 
 async function measure(system: string, cluster: BenchCluster, isQuick: boolean): Promise<Figures> {
   const program = join(import.meta.dirname, "locks/clients.ts");
-  const args = [program, system, cluster.clientPorts.join(), isQuick ? "200" : "1500"];
+  const args = [program, system, cluster.clientPorts.join(), isQuick ? "200" : "3000"];
   try {
     const { stdout } = await promisify(execFile)(process.execPath, args, { timeout: 300_000 });
     return JSON.parse(stdout) as Figures;
