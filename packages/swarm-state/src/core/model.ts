@@ -31,6 +31,8 @@ export interface Indexing<O> {
   ) => readonly [readonly string[], readonly string[]];
   /** Returns the object's name: a key that also supports prefix search. */
   readonly nameOf?: (object: O) => string | undefined;
+  /** Whether tables keep their index keys sorted, for reads by range. Default: false. */
+  readonly sortsKeys?: boolean;
   readonly createSummary?: () => Summary<O>;
 }
 

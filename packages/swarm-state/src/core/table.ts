@@ -43,8 +43,7 @@ export class Table<O extends CoreObject> implements TableReader<O> {
   constructor(indexing: Indexing<O>) {
     this.indexing = indexing;
     this.#summary = indexing.createSummary?.();
-    // A model with a summary searches that instead, and need not pay for sorted keys.
-    this.#sortedKeys = this.#summary === undefined ? new SortedKeys() : undefined;
+    this.#sortedKeys = indexing.sortsKeys === true ? new SortedKeys() : undefined;
     this.#keys = new KeyIndex(this.#sortedKeys);
   }
 

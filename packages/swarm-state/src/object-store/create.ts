@@ -24,10 +24,11 @@ import type {
 import { HISTORY_EVENTS_DEFAULT } from "./limits.ts";
 import type { ApplyOutcome } from "./log-call.ts";
 import { Member } from "./member.ts";
-import type { ObjectStoreOptions } from "./options.ts";
+import type { ObjectStoreOptions, StoreClock } from "./options.ts";
 import { PendingRows } from "./pending-rows.ts";
 import { Quota } from "./quota.ts";
 import { ReleaseCheck } from "./release-check.ts";
+import { slicedChunks } from "./sliced-chunks.ts";
 import { ObjectState } from "./state.ts";
 import type {
   Log,
@@ -58,6 +59,7 @@ export function createObjectStore<K extends Kinds>(options: ObjectStoreOptions<K
 
 class RowStore {
   readonly #catalog: Catalog;
+  readonly #clock: StoreClock;
   readonly #member: Member;
   readonly #state: ObjectState;
   readonly #starvationGuard: StarvationGuard;
@@ -82,6 +84,7 @@ class RowStore {
     if (typeof onError !== "function") throw wrongArgument("onError", "a function", onError);
     this.#member = new Member(clock);
     const report = (error: unknown): void => this.#listeners.report(error);
+    this.#clock = clock;
     this.#catalog = new Catalog(options.kinds, report);
     this.#state = new ObjectState(this.#catalog);
     this.#quota = new Quota(this.#state, options.quotaBytes);
@@ -193,7 +196,9 @@ class RowStore {
   }
 
   async restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    await this.#state.load(index, chunks, () => {
+    // A virtual clock may not advance during a restore.
+    const paced = this.#clock === systemClock ? slicedChunks(chunks, this.#clock) : chunks;
+    await this.#state.load(index, paced, () => {
       this.#publish({ index, changes: [], restored: true });
       this.#onLeasesChanged();
     });

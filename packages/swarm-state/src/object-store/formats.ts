@@ -93,6 +93,7 @@ export interface SavedPosition extends SavedConflicts {
 export function modelOf(decodeRow: (stored: StoredObject) => Row): Model<Row, SavedPosition> {
   return {
     kinds: [],
+    sortsKeys: true,
     snapshotVersionMax: LEASE_FORMAT,
     entriesOf: (row) => row.entries,
     entriesToCompare: (before, after) => [before.entries, after.entries],
