@@ -3,6 +3,8 @@ import { profileNames } from "../simulation/profile.ts";
 import { runReplicaSeed, traceReplicaSeed } from "../simulation/replica-simulation.ts";
 
 const SEEDS = 100;
+/** A further seed, in which a member loses track of a submitted proposal. That is rare. */
+const RARE_SEED = 157;
 const REPLAY = "npm run soak -- --only replica --replay";
 
 /** What must have happened over all seeds, so that no part of the simulation dies unnoticed. */
@@ -54,7 +56,7 @@ const EXPECTED_COVERAGE = [
 test(`${SEEDS} seeds: replicas are safe under faults, and make progress after them`, async () => {
   const failures: string[] = [];
   const coverage = new Set<string>();
-  for (let seed = 1; seed <= SEEDS; seed += 1) {
+  for (const seed of [...Array.from({ length: SEEDS }, (_, at) => at + 1), RARE_SEED]) {
     const result = await runReplicaSeed(seed);
     for (const what of result.facts.coverage.keys()) coverage.add(what);
     if (!result.ok) failures.push(`${REPLAY} ${seed}: ${result.violation}`);
