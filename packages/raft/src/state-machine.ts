@@ -45,6 +45,11 @@ export interface StateMachine<R = unknown> {
    */
   releasedBytes?(): number;
   /**
+   * Whether an entry may take much longer to apply than its size suggests. It is then the last one
+   * in its call of `apply`, so that the event loop can run in between. Default: false.
+   */
+  isCostlyEntry?(data: Uint8Array): boolean;
+  /**
    * Returns plain data that is equal for equal states, such as a count, a hash or a small state
    * itself. Compute it without `snapshot`. Only used with `snapshots.trialMachine`, which must have
    * the same after its `restore`.

@@ -118,6 +118,14 @@ export class GuardedMachine<R = unknown> implements StateMachine<R> {
     return this.#inner.releasedBytes?.() ?? 0;
   }
 
+  isCostlyEntry(data: Uint8Array): boolean {
+    try {
+      return this.#inner.isCostlyEntry?.(data) === true;
+    } catch (cause) {
+      throw machineFailure("isCostlyEntry", cause);
+    }
+  }
+
   fingerprint(): unknown {
     return this.#inner.fingerprint?.();
   }

@@ -158,7 +158,9 @@ export class Applier {
     for (let done: number = this.#applied; last !== undefined && done < last.index;) {
       const checkpoint = this.hashes.checkpointAfter(done);
       const part = own.filter(({ index }) => index > done && index <= checkpoint);
-      for (const batch of batchesOf(part)) outcomes.push(...(await this.#feed(batch)));
+      for (const batch of batchesOf(part, this.#deps.stateMachine)) {
+        outcomes.push(...(await this.#feed(batch)));
+      }
       if (checkpoint <= last.index) this.hashes.take(checkpoint);
       done = checkpoint;
     }
@@ -222,12 +224,16 @@ async function* copiesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint
   for await (const chunk of chunks) yield Uint8Array.prototype.slice.call(chunk);
 }
 
-function* batchesOf(entries: readonly Entry[]): Generator<readonly Entry[]> {
+function* batchesOf(
+  entries: readonly Entry[],
+  machine: GuardedMachine,
+): Generator<readonly Entry[]> {
   let batch: Entry[] = [];
   let bytes = 0;
   for (const entry of entries) {
     bytes += entry.data.byteLength;
-    if (batch.push(entry) < APPLY_BATCH_ENTRIES_MAX && bytes < APPLY_BATCH_BYTES) continue;
+    const isFull = batch.push(entry) >= APPLY_BATCH_ENTRIES_MAX || bytes >= APPLY_BATCH_BYTES;
+    if (!isFull && !machine.isCostlyEntry(entry.data)) continue;
     yield batch;
     batch = [];
     bytes = 0;

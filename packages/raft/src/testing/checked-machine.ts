@@ -45,6 +45,7 @@ export class AppliedChecker {
       snapshot: () => machine.snapshot(),
       releasedBytes: () => machine.releasedBytes(),
       fingerprint: () => machine.fingerprint(),
+      isCostlyEntry: (data) => machine.isCostlyEntry(data),
       formats: () => machine.formats(),
       stateHash: machine.stateHash,
       restore: async (index, chunks) => {

@@ -4,10 +4,13 @@ import { createRaftNode, nodeId, systemClock } from "../../src/index.ts";
 import { APPLY_BATCH_ENTRIES_MAX, APPLY_SLICE_MS } from "../../src/limits.ts";
 import { Register, text } from "../register.ts";
 
-it("the event loop gets turns while many entries are applied", async () => {
+it.each([
+  ["many", APPLY_BATCH_ENTRIES_MAX],
+  ["costly", 1],
+])("the event loop gets turns while %s entries are applied", async (sort, batchLength) => {
   let nowMs = 0;
   const order: (number | "turn")[] = [];
-  const stateMachine = new Register();
+  const stateMachine = Object.assign(new Register(), { isCostlyEntry: () => sort === "costly" });
   const apply = stateMachine.apply.bind(stateMachine);
   stateMachine.apply = (entries) => {
     nowMs += APPLY_SLICE_MS;
@@ -23,8 +26,8 @@ it("the event loop gets turns while many entries are applied", async () => {
     clock: { ...systemClock, now: () => nowMs },
     stateMachine,
   });
-  const lines = Array.from({ length: APPLY_BATCH_ENTRIES_MAX + 1 }, (_, at) => String(at));
+  const lines = Array.from({ length: batchLength + 1 }, (_, at) => String(at));
   await Promise.all(lines.map((line) => node.submit(text(line))));
-  expect(order.slice(0, 3)).toEqual([APPLY_BATCH_ENTRIES_MAX, "turn", 1]);
+  expect(order.slice(0, 3)).toEqual([batchLength, "turn", 1]);
   expect(stateMachine.lines).toEqual(lines);
 });

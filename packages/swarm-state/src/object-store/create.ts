@@ -6,7 +6,7 @@ import { applyEntry } from "./apply-entry.ts";
 import { checkFlag, checkMethods, checkOptions, wrongArgument } from "./arguments.ts";
 import { Catalog } from "./catalog.ts";
 import { StarvationGuard } from "./contention.ts";
-import { decodeEntry, LEASE_FORMAT } from "./formats.ts";
+import { decodeEntry, involvesLeases, LEASE_FORMAT } from "./formats.ts";
 import type { Kinds } from "./kinds.ts";
 import { LeaseClient } from "./leases/client.ts";
 import { Locks } from "./leases/locks.ts";
@@ -181,6 +181,11 @@ class RowStore {
 
   apply(entries: readonly { readonly index: number; readonly data: Uint8Array }[]): ApplyOutcome[] {
     return entries.map(({ index, data }) => this.#apply(index, data));
+  }
+
+  /** Tells Raft that a few bytes may delete thousands of objects. */
+  isCostlyEntry(data: Uint8Array): boolean {
+    return involvesLeases(data);
   }
 
   stateHash(): StateHash {

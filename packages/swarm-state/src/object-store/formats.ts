@@ -53,6 +53,10 @@ function encode(entry: object, format: number): Uint8Array {
   return data;
 }
 
+export function involvesLeases(data: Uint8Array): boolean {
+  return data[MAGIC.length] === LEASE_FORMAT;
+}
+
 function checkSize(size: number, max: number, unit: string): void {
   if (size > max) {
     throw new StoreError("too-large", `the transaction has ${size} ${unit}, more than ${max}`);
