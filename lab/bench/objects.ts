@@ -16,12 +16,7 @@ const REST_MS = 3_000;
 export async function measureObjects({ isQuick, say }: PartOptions): Promise<Report> {
   const objects = isQuick ? 10_000 : 1_000_000;
   await using opened = new AsyncDisposableStack();
-  const folder = await temporaryFolder(opened);
-  const ports = (await freePorts(4)).map(String);
-  const program = join(import.meta.dirname, "objects/member.ts");
-  const members = ["1", "2", "3", "4"].map((id) => fork(program, [join(folder, id), id, ...ports]));
-  opened.defer(() => stopAll(members));
-  await Promise.all(members.map(nextMessage));
+  const members = await startMembers(opened, 4);
   const [first, newcomer] = [members[0]!, members[3]!];
   const snapshot = () => Promise.all(members.slice(0, 3).map((each) => call(each, "snapshot")));
 
@@ -49,6 +44,36 @@ export async function measureObjects({ isQuick, say }: PartOptions): Promise<Rep
     return textRow(`${objects} objects, ${name}`, `${seconds(tookMs)}, ${text}`);
   });
   return { rows, json: { objects: phases } };
+}
+
+/** Measures the CPU time of three members that hold no leases, and then 10,000 of 10 s. */
+export async function measureLeases({ isQuick }: PartOptions): Promise<Report> {
+  await using opened = new AsyncDisposableStack();
+  const members = await startMembers(opened, 3);
+  for (const id of [2, 3]) await call(members[0]!, "add", id);
+  const rows = [];
+  for (const count of [0, 10_000]) {
+    await call(members[1]!, "grant", count);
+    await sleep(REST_MS);
+    const loads = await Promise.all(
+      members.map((each) => call(each, "load", isQuick ? 500 : 20_000)),
+    );
+    const { leases, entriesPerSecond } = loads[0]!;
+    const cpu = loads.map(({ cpuPercent }) => cpuPercent.toFixed(1)).join(", ");
+    rows.push(textRow(`${leases} leases`, `${cpu}% of a core, ${entriesPerSecond} entries/s`));
+  }
+  return { rows, json: {} };
+}
+
+async function startMembers(opened: AsyncDisposableStack, count: number): Promise<ChildProcess[]> {
+  const folder = await temporaryFolder(opened);
+  const ports = (await freePorts(count)).map(String);
+  const program = join(import.meta.dirname, "objects/member.ts");
+  const ids = ports.map((_, at) => String(at + 1));
+  const members = ids.map((id) => fork(program, [join(folder, id), id, ...ports]));
+  opened.defer(() => stopAll(members));
+  await Promise.all(members.map(nextMessage));
+  return members;
 }
 
 async function measurePhase(members: readonly ChildProcess[], run: () => Promise<unknown>) {

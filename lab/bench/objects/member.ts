@@ -4,7 +4,7 @@ import { createObjectStore, defineKind } from "@waggle/swarm-state/store";
 import { createTcpTransport } from "@waggle/transport/node";
 import { createPeerTransport, createRaftNode, nodeId } from "../../../packages/raft/src/index.ts";
 import { openFileStore } from "../../../packages/raft-storage/src/file/index.ts";
-import { watchStalls } from "./stalls.ts";
+import { type Stalls, watchStalls } from "./stalls.ts";
 
 const OBJECTS_PER_TRANSACTION = 500;
 const WRITE_PAUSE_MS = 10;
@@ -36,7 +36,8 @@ const raft = await createRaftNode({
   stateMachine: store,
 });
 store.connect(raft);
-const takeStalls = watchStalls();
+/** Started on demand, because watching takes CPU time. */
+let takeStalls: (() => Stalls) | undefined;
 
 function put(first: number, count: number): Promise<unknown> {
   const command = String(Date.now()).padEnd(80, "x");
@@ -61,10 +62,25 @@ const commands = {
     }
   },
   write: (objects: number) => void writeForever(objects),
+  grant: async (leases: number) => {
+    for (let at = 0; at < leases; at += 100) {
+      await Promise.all(Array.from({ length: 100 }, () => store.grantLease({ ttlMs: 10_000 })));
+    }
+  },
+  load: async (durationMs: number) => {
+    const [before, { index }] = [process.cpuUsage(), store.view()];
+    await sleep(durationMs);
+    const { user, system } = process.cpuUsage(before);
+    return {
+      cpuPercent: (user + system) / durationMs / 10,
+      entriesPerSecond: (1_000 * (store.view().index - index)) / durationMs,
+      leases: [...store.leases()].length,
+    };
+  },
   snapshot: () => raft.snapshot(),
   add: (member: number) => raft.addMember(nodeId(member)),
   read: () => raft.read({ timeoutMs: 120_000 }),
-  figures: () => ({ ...takeStalls(), term: raft.status().core.term }),
+  figures: () => ({ ...(takeStalls ??= watchStalls())(), term: raft.status().core.term }),
 };
 
 export type Commands = typeof commands;
