@@ -2,8 +2,8 @@
 // docs/BENCHMARKS.md.
 //   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,
 //     deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,points,pauses,logs,locks,
-//     objects,small,idle,workers,thousand,memory] [--rounds 5] [--agents COUNT] [--killed COUNT]
-//     [--rest SECONDS] [--megabytes SIZE] [--quick] [--json]
+//     objects,leases,small,idle,workers,thousand,memory] [--rounds 5] [--agents COUNT]
+//     [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -22,7 +22,7 @@ import {
   missingForNetworks,
 } from "./bench/networks.ts";
 import { measureNodeLosses } from "./bench/node-losses.ts";
-import { measureObjects } from "./bench/objects.ts";
+import { measureLeases, measureObjects } from "./bench/objects.ts";
 import { measureOrchestration } from "./bench/orchestration.ts";
 import { measurePauses } from "./bench/pauses.ts";
 import { measureRelay, missingForRelay } from "./bench/relay.ts";
@@ -73,6 +73,7 @@ const parts = new Map<string, Part>([
   ["logs", { measure: measureLogs, missing: missingForLogs }],
   ["locks", { measure: measureLocks, missing: missingForLocks }],
   ["objects", { measure: measureObjects }],
+  ["leases", { measure: measureLeases }],
   ["small", { measure: measureSmall, missing: missingForSmall }],
   ["containers", { measure: measureContainers, missing: missingForContainers }],
   ["idle", { measure: measureIdle, missing: missingForIdle, isLong: true }],

@@ -10,6 +10,8 @@ export const labPathImports: Readonly<Record<string, string>> = {
   "bench/locks/loads.ts": "packages/raft/benchmarks/",
   "bench/locks/members.ts": "packages/raft/benchmarks/",
   "bench/locks/targets.ts": "packages/raft/benchmarks/",
+  "bench/objects.ts": "packages/raft/benchmarks/",
+  "bench/objects/stalls.ts": "packages/swarm-manager/benchmarks/",
   "bench/orchestration.ts": "packages/swarm-manager/benchmarks/",
   "bench/throughput.ts": "packages/host-network/benchmarks/",
   "sim-gossip.ts": "packages/gossip-swim/benchmarks/",

@@ -26,7 +26,7 @@ import {
   runOperatorSeed,
   traceOperatorSeed,
 } from "../../packages/raft/test/simulation/operator/operator-simulation.ts";
-import { runLeaseSeed } from "../../packages/swarm-state/test/object-store/lease-simulation.ts";
+import { runLeaseSeed } from "../../packages/swarm-state/test/simulation/lease-simulation.ts";
 import type { SeedOutcome } from "@waggle/simkit";
 import { runStoreOperatorSeed } from "./store-application.ts";
 

@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { createObjectStore, defineKind } from "@waggle/swarm-state/store";
 import { createTcpTransport } from "@waggle/transport/node";
-import { createPeerTransport, createRaftNode, nodeId } from "../../../packages/raft/src/index.ts";
-import { openFileStore } from "../../../packages/raft-storage/src/file/index.ts";
+import { createPeerTransport, createRaftNode, nodeId } from "@waggle/raft";
+import { openFileStore } from "@waggle/raft-storage/file";
 import { type Stalls, watchStalls } from "./stalls.ts";
 
 const OBJECTS_PER_TRANSACTION = 500;

@@ -108,8 +108,9 @@ describe("backup", () => {
     const later = [await restore(first, 1), await restore(first, 2), await restore(original, 3)];
     expect(later.map(({ index }) => index - first.index)).toEqual([60e6, 120e6, 180e6]);
     // A clock that stands still or is behind leaves the whole gap.
-    for (const minute of [0, -1])
+    for (const minute of [0, -1]) {
       expect((await restore(first, minute)).index).toBe(first.index + 1e9);
+    }
   });
 
   it("is refused if it is cut, changed or extended anywhere, or the id is an old one", async () => {

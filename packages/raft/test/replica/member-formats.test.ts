@@ -14,8 +14,9 @@ function release(supported: number, required = 1): MemberOptions {
 
 async function found(...formats: readonly (readonly [number, number?])[]): Promise<Cluster> {
   const cluster = new Cluster();
-  for (const [at, pair] of formats.entries())
+  for (const [at, pair] of formats.entries()) {
     await cluster.add(at + 1, { core, ...release(...pair) });
+  }
   await cluster.elect();
   return cluster;
 }

@@ -80,7 +80,9 @@ describe("snapshots by default", () => {
     return {
       apply: (entries) => entries.map(() => undefined),
       snapshot: vi.fn(() => Readable.from([new Uint8Array(bytes)])),
-      restore: async (_index, chunks) => void (await buffer(chunks)),
+      restore: async (_index, chunks) => {
+        await buffer(chunks);
+      },
     } satisfies StateMachine;
   }
 

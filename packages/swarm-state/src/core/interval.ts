@@ -8,7 +8,7 @@ export interface Interval {
 }
 
 /** Conditions that a value must all meet. */
-export type Bounds<T> = { readonly [Name in "gt" | "gte" | "lt" | "lte"]?: T | undefined };
+export type Bounds<T> = Readonly<Partial<Record<"gt" | "gte" | "lt" | "lte", T | undefined>>>;
 
 /** The interval of the texts that begin with `prefix`. */
 export function withPrefix(prefix: string): Interval {

@@ -101,7 +101,7 @@ class RowStore {
     });
     this.#listeners = new Watchers({ eventsMax: watchEventsMax, onListenerError: onError });
     this.#watches = new Watches(this.#member, clock, watchEventsMax);
-    const context = { state: this.#state, member: this.#member, clock };
+    const context = { state: this.#state, member: this.#member, clock, report };
     this.#leases = new LeaseClient(context);
     this.#locks = new Locks(context, this.#leases, this.#catalog);
     this.#timekeeper = new Timekeeper(context);

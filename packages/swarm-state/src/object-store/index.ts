@@ -20,9 +20,25 @@ export type {
   Validator,
   ValueOf,
 } from "./kinds.ts";
-export type * from "./leases/types.ts";
+export type {
+  Lease,
+  LeaseInfo,
+  LeaseMethods,
+  LeaseOptions,
+  LeaseRef,
+  Lock,
+  LockOptions,
+  RenewOptions,
+} from "./leases/types.ts";
 export { createLocalLog } from "./local-log.ts";
-export type * from "./object-view.ts";
+export type {
+  IdRange,
+  KeyRange,
+  ObjectView,
+  Page,
+  PageCursor,
+  RangeOptions,
+} from "./object-view.ts";
 export type { ObjectStoreOptions, StoreClock } from "./options.ts";
 export type {
   WritePrecondition,

@@ -5,6 +5,8 @@ import { QUOTA_BYTES_DEFAULT, QUOTA_OVERSHOOT_BYTES } from "./limits.ts";
 import { sizeOf } from "./size.ts";
 import type { ObjectState } from "./state.ts";
 
+type SizedState = Pick<ObjectState, "bytes" | "tables">;
+
 /**
  * Limits the size of the store. Only the writing member checks it, so members with different quotas
  * or releases cannot diverge.
@@ -12,10 +14,10 @@ import type { ObjectState } from "./state.ts";
 export class Quota {
   /** The growth from this member's transactions that are in flight. */
   reservedBytes = 0;
-  readonly #state: ObjectState;
+  readonly #state: SizedState;
   #bytes: number | undefined;
 
-  constructor(state: ObjectState, bytes: number | undefined) {
+  constructor(state: SizedState, bytes: number | undefined) {
     if (bytes !== undefined && bytes !== Infinity) checkLimit("quotaBytes", bytes);
     this.#state = state;
     this.#bytes = bytes;

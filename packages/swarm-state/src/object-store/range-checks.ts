@@ -26,8 +26,9 @@ export function checkKeyRange(range: KeyRange): void {
       throw wrongArgument(name, "a string or a number", bound);
     }
     if (!isNumeric) checkText(name, bound);
-    else if (typeof bound !== "number")
+    else if (typeof bound !== "number") {
       throw wrongArgument(name, "a number, like the other bounds", bound);
+    }
   }
   if (range.after !== undefined && !isCursor(range.after, isNumeric)) {
     throw wrongArgument("after", "the `next` of a page of this range", range.after);

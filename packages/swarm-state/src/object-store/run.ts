@@ -107,8 +107,9 @@ function entryOf(written: WriteSet<Row>["changes"], reads: ReadSet, setup: RunSe
     const before = committed.tables.of(kind).get(id);
     const slot = slotOfObject(kind, id);
     slots.add(slotOfKind(kind)).add(slot);
-    for (const entry of [...(before?.entries ?? []), ...object.entries])
+    for (const entry of [...(before?.entries ?? []), ...object.entries]) {
       slots.add(slotOfEntry(kind, entry));
+    }
     if (type === "delete") return { kind, id };
     // Even a write that reads nothing must notice that the object has got a newer format.
     if (!reads.slots.has(slot)) reads.searched.add(slot);

@@ -2,7 +2,6 @@ import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { Lock } from "../../src/object-store/index.ts";
 import { followerOf, type Group, startGroup, type Store } from "./group.ts";
-import { runLeaseSeed } from "./lease-simulation.ts";
 import { kinds, localStore } from "./stores.ts";
 
 const storeOf = (group: Group, n: number) => group.members[n % 3]!.stateMachine;
@@ -156,10 +155,4 @@ test.each<[string, (store: Store) => Promise<unknown>]>([
   await store.update((tx) => tx.put("counter", "n", 1));
   await expect(call(store)).rejects.toThrow(message);
   expect([...store.leases()]).toEqual([]);
-});
-
-test("locks and leases keep their promises under random faults", async () => {
-  const { facts, ...outcome } = await runLeaseSeed(Number(process.env["TEST_SEED"] ?? 1));
-  expect(outcome).toMatchObject({ ok: true });
-  expect(facts.coverage.get("lock won")).toBeGreaterThan(1);
 });

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { z } from "zod";
 import { Quota } from "../../src/object-store/quota.ts";
-import type { ObjectState } from "../../src/object-store/state.ts";
 import { localStore } from "./stores.ts";
 
 const kinds = { file: { schema: z.string() } };
@@ -30,8 +29,7 @@ test("a store beyond its quota opens, and takes writes that do not grow it", asy
 });
 
 test("the default quota spares a store that has outgrown it already", () => {
-  const refusalAt = (bytes: number) =>
-    new Quota({ bytes } as ObjectState, undefined).findRefusal(1);
+  const refusalAt = (bytes: number) => new Quota({ bytes } as never, undefined).findRefusal(1);
   expect(refusalAt(2 ** 31)).toBeDefined();
   expect(refusalAt(3e9)).toBeUndefined();
 });

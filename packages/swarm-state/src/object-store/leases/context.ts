@@ -12,6 +12,8 @@ export interface LeaseContext {
   readonly state: ObjectState;
   readonly member: Member;
   readonly clock: StoreClock;
+  /** Gets the errors of background work. */
+  readonly report: (error: unknown) => void;
 }
 
 /** Resolves to the index of the command, or to undefined if it had no effect. */

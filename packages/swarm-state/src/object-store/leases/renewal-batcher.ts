@@ -1,7 +1,7 @@
 import { sleep } from "../../base/abort.ts";
 import { orTimeout, type PromiseWithResolvers, withResolvers } from "../../base/promises.ts";
 import { LEASE_BATCH_MAX, LEASE_POLL_MS, RENEWAL_LINGER_MS } from "../limits.ts";
-import { type LeaseContext, submitCommand } from "./context.ts";
+import { isOutage, type LeaseContext, submitCommand } from "./context.ts";
 
 interface Batch {
   readonly ids: Set<number>;
@@ -52,7 +52,8 @@ export class RenewalBatcher {
       const call = this.#context.member.call({ timeoutMs });
       await submitCommand(this.#context, { type: "renew", ids: [...ids], ttlMs: 0 }, call);
       return true;
-    } catch {
+    } catch (error) {
+      if (!isOutage(error)) this.#context.report(error);
       return false;
     }
   }

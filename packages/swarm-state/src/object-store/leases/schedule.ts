@@ -85,7 +85,7 @@ export class LeaseSchedule {
     this.#renewals.delete(id);
   }
 
-  /** Advances the clock and sets deadlines. Returns those of the tick's leases that have expired. */
+  /** Advances the clock and sets deadlines. Returns the tick's leases that have expired. */
   advance(index: number, { elapsedMs, base, ids }: Tick): number[] {
     this.timeMs += elapsedMs;
     this.tickIndex = index;
@@ -119,8 +119,9 @@ export class LeaseSchedule {
     if (!this.isInUse) return undefined;
     const timers: number[] = [];
     const renewals: number[] = [];
-    for (const { id, ttlMs, deadlineMs } of this.#timers.values())
+    for (const { id, ttlMs, deadlineMs } of this.#timers.values()) {
       timers.push(id, ttlMs, deadlineMs);
+    }
     for (const [id, index] of this.#renewals) renewals.push(id, index);
     return { timeMs: this.timeMs, tickIndex: this.tickIndex, timers, renewals };
   }

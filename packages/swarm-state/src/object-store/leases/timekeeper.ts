@@ -1,6 +1,6 @@
 import { onAbort } from "../../base/abort.ts";
 import { LEASE_BATCH_MAX, LEASE_POLL_MS, TICK_INTERVAL_MS, TICK_TAKEOVER_MS } from "../limits.ts";
-import { type LeaseContext, submitCommand } from "./context.ts";
+import { isOutage, type LeaseContext, submitCommand } from "./context.ts";
 import { countObjects } from "./records.ts";
 
 /**
@@ -84,8 +84,9 @@ export class Timekeeper {
       if (index === undefined) return;
       this.#last = { index, measuredMs, isOwn: true };
       if (hasMore && this.#cancelPoll !== undefined) this.#pollAfter(0);
-    } catch {
-      // The log is unavailable. The next poll tries again.
+    } catch (error) {
+      // The next poll tries again.
+      if (!isOutage(error)) this.#context.report(error);
     } finally {
       this.#isSending = false;
     }

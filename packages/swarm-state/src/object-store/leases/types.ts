@@ -96,7 +96,7 @@ export interface LeaseMethods<K extends Kinds> {
   /**
    * Waits until this candidate is elected. An election is a lock with an object, which exists with
    * the winner's value while it leads. Others `get` or `watch` that object.
-   * @throws StoreError `invalid-object`; `exists` if an ordinary object has the id; and like `lock`.
+   * @throws StoreError `invalid-object`; `exists` if an ordinary object has the id; see `lock`.
    */
   campaign<N extends keyof K & string>(
     kind: N,

@@ -72,9 +72,9 @@ export class Watches {
     const error = requireLeader || member.stopped.aborted ? member.findLeaderError() : undefined;
     if (error !== undefined) {
       const mayAbortSoon = signal?.aborted === false && !requireLeader && !member.isRemovedOrFailed;
-      if (mayAbortSoon)
+      if (mayAbortSoon) {
         cleanups.push(this.#clock.setTimer(SHUTDOWN_GRACE_MS, () => queue.end(error)));
-      else queue.end(error);
+      } else queue.end(error);
     }
     return queue.iterator;
   }

@@ -3,7 +3,7 @@ import { isRaftNodeError } from "@waggle/raft";
 import type { TestMember } from "@waggle/raft/testing";
 import { isStoreError, type Lock } from "../../src/object-store/index.ts";
 import { FencedResource } from "./fenced-resource.ts";
-import { connect, type Group, startGroup, type Store } from "./group.ts";
+import { connect, type Group, startGroup, type Store } from "../object-store/group.ts";
 
 type Member = TestMember<Store>;
 
@@ -52,8 +52,9 @@ class LeaseRun {
     await group.advance(1_000);
     for (const [id, endedMs] of this.#endedMs) {
       const earlyMs = (this.#promisedMs.get(id) ?? 0) - endedMs;
-      if (earlyMs > 0 && !this.#revoked.has(id))
+      if (earlyMs > 0 && !this.#revoked.has(id)) {
         throw new Error(`lease ${id} ended ${earlyMs} ms early`);
+      }
     }
     group.check();
   }
@@ -91,7 +92,10 @@ class LeaseRun {
       },
     };
     for (const { id } of members) this.#skewMs.set(id, random.pick([0, 2_000, -2_000, 1e9, -1e9]));
-    if (random.chance(0.1)) return await this.#replace(victim);
+    if (random.chance(0.1)) {
+      await this.#replace(victim);
+      return;
+    }
     for (const name of random.shuffle(Object.keys(faults)).slice(0, random.pick([1, 2]))) {
       this.#count(name);
       faults[name]!();

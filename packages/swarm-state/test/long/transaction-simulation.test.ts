@@ -1,8 +1,8 @@
 // The store on real Raft nodes, with simulated disks and a simulated network.
 import { expect, test } from "vitest";
 import { isStoreError, type ObjectTransaction } from "../../src/object-store/index.ts";
-import { startGroup, type Store } from "./group.ts";
-import type { kinds } from "./stores.ts";
+import { startGroup, type Store } from "../object-store/group.ts";
+import type { kinds } from "../object-store/stores.ts";
 
 type Tx = ObjectTransaction<typeof kinds>;
 
