@@ -24,7 +24,9 @@ type Stage = "magic" | "length" | "record" | "sum" | "done";
 export class SnapshotReader<O extends CoreObject, P> {
   readonly #crc = new Crc32();
   #stage: Stage = "magic";
-  #piece = new Uint8Array(SNAPSHOT_MAGIC.length + 1);
+  /** Reused for all pieces: a buffer for each would keep the garbage collector busy. */
+  #buffer = new Uint8Array(SNAPSHOT_MAGIC.length + 1);
+  #piece = this.#buffer;
   #filled = 0;
   #header: (SnapshotHeader & P) | undefined;
   readonly #onObject: (object: O) => void;
@@ -128,7 +130,8 @@ export class SnapshotReader<O extends CoreObject, P> {
 
   #expect(stage: Stage, length: number): void {
     this.#stage = stage;
-    this.#piece = new Uint8Array(length);
+    if (length > this.#buffer.length) this.#buffer = new Uint8Array(length);
+    this.#piece = this.#buffer.subarray(0, length);
     this.#filled = 0;
   }
 }
