@@ -8,7 +8,7 @@ import { fail, isPlain } from "../schema/schema.ts";
 import type { ReadWriteSet, SavedConflicts } from "./conflicts.ts";
 import type { StoredObject } from "./kinds.ts";
 import { isLeaseEntry, type LeaseEntry, type LeaseSpec } from "./leases/commands.ts";
-import { LEASE } from "./leases/records.ts";
+import { LEASE } from "./leases/keys.ts";
 import { isSavedSchedule, type SavedSchedule } from "./leases/schedule.ts";
 import type { Put, Row } from "./row.ts";
 

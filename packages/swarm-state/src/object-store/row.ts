@@ -1,7 +1,7 @@
 import type { CoreObject } from "../core/model.ts";
 import type { StoreError } from "../errors.ts";
 import type { StoredObject } from "./kinds.ts";
-import { leaseEntryOf } from "./leases/records.ts";
+import { leaseEntryOf } from "./leases/keys.ts";
 import { sizeOf } from "./size.ts";
 import type { ObjectChange } from "./store.ts";
 

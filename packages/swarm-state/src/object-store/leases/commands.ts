@@ -2,7 +2,7 @@
 // outcome from its state.
 import { isCount } from "../../base/values.ts";
 import { isPlain } from "../../schema/schema.ts";
-import type { Put } from "../row.ts";
+import type { StoredObject } from "../kinds.ts";
 
 /** What a lease is granted for. */
 export interface LeaseSpec {
@@ -10,7 +10,7 @@ export interface LeaseSpec {
   /** The name of a lock. */
   readonly lock?: string;
   /** The object of an election, which is written when this lease wins. */
-  readonly candidate?: Put;
+  readonly candidate?: Pick<StoredObject, "kind" | "id" | "format" | "value">;
   /** Whether winning counts as a renewal, because automatic renewals end there. */
   readonly renewsOnWin?: boolean;
 }

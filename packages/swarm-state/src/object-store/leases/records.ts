@@ -1,15 +1,10 @@
 // Each lease is an object of an internal kind, whose value is its `LeaseSpec`.
 import { CursorIterable } from "../../core/cursor-iterable.ts";
-import { indexEntry } from "../../core/table.ts";
 import type { StoredObject } from "../kinds.ts";
 import type { Row } from "../row.ts";
 import type { Rows } from "../view.ts";
 import type { LeaseSpec } from "./commands.ts";
-
-export const LEASE = "$lease";
-
-/** The reserved index. No user's index has this name. */
-const INDEX = "";
+import { INDEX, LEASE, ownerKey, queueOf } from "./keys.ts";
 
 /** The id of a lease's object. Older leases sort first. */
 export function rowIdOf(lease: number): string {
@@ -24,23 +19,11 @@ export function specOf(row: Row): LeaseSpec {
   return row.stored.value as LeaseSpec;
 }
 
-/** The index entry of an object that belongs to a lease, or of a lease that is in a queue. */
-export function leaseEntryOf({ kind, value, lease }: StoredObject): string | undefined {
-  if (lease !== undefined) return indexEntry(INDEX, ownerKey(lease));
-  const queue = kind === LEASE ? queueOf(value as LeaseSpec) : undefined;
-  return queue && indexEntry(INDEX, queue);
-}
-
 /** The lease that holds the lock or leads the election of `spec`: the oldest one in its queue. */
 export function holderOf({ tables }: Rows, spec: LeaseSpec): number | undefined {
   const queue = queueOf(spec);
   const first = queue && tables.of(LEASE).keyed(INDEX, queue).after("");
   return first === undefined ? undefined : Number(first);
-}
-
-function queueOf({ lock, candidate }: LeaseSpec): string | undefined {
-  if (lock !== undefined) return `lock/${lock}`;
-  return candidate && `election/${candidate.kind}/${candidate.id}`;
 }
 
 /** If this is the object of an election, returns the lease of the winner. */
@@ -61,8 +44,4 @@ export function* objectsOf({ tables }: Rows, lease: number): Iterable<Row> {
 export function countObjects({ tables }: Rows, lease: number): number {
   const key = ownerKey(lease);
   return tables.kinds().reduce((sum, kind) => sum + tables.of(kind).countKeyed(INDEX, key), 0);
-}
-
-function ownerKey(lease: number): string {
-  return `lease/${lease}`;
 }

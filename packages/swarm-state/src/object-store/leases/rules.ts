@@ -6,7 +6,8 @@ import type { Entry } from "../formats.ts";
 import { LEASE_OBJECTS_MAX, LEASE_TTL_MS_MAX, LEASE_TTL_MS_MIN, LEASES_MAX } from "../limits.ts";
 import type { Rows } from "../view.ts";
 import type { Grant, LeaseSpec } from "./commands.ts";
-import { countObjects, holderOf, LEASE } from "./records.ts";
+import { LEASE } from "./keys.ts";
+import { countObjects, holderOf } from "./records.ts";
 
 export function leaseIdOf(lease: unknown): number {
   const id: unknown = typeof lease === "number" ? lease : Reflect.get(Object(lease), "id");

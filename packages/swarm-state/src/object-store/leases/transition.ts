@@ -3,7 +3,8 @@ import type { Change } from "../formats.ts";
 import type { Row, RowChange } from "../row.ts";
 import type { ObjectState } from "../state.ts";
 import type { Grant, LeaseCommand } from "./commands.ts";
-import { holderOf, LEASE, leaseRow, objectsOf, rowIdOf, specOf } from "./records.ts";
+import { LEASE } from "./keys.ts";
+import { holderOf, leaseRow, objectsOf, rowIdOf, specOf } from "./records.ts";
 import { findGrantRefusal } from "./rules.ts";
 
 /** Applies one log entry to the leases. It reads no clock and runs the same on all members. */
