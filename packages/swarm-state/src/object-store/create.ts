@@ -24,7 +24,7 @@ import type {
 import { HISTORY_EVENTS_DEFAULT } from "./limits.ts";
 import type { ApplyOutcome } from "./log-call.ts";
 import { Member } from "./member.ts";
-import type { ObjectStoreOptions, StoreClock } from "./options.ts";
+import type { ObjectStoreOptions, StoreClock, WaitOptions } from "./options.ts";
 import { PendingRows } from "./pending-rows.ts";
 import { Quota } from "./quota.ts";
 import { ReleaseCheck } from "./release-check.ts";
@@ -37,7 +37,6 @@ import type {
   ReaderOptions,
   StoreUsage,
   TransactionResult,
-  WaitOptions,
   WatchOptions,
 } from "./store.ts";
 import { printError, systemClock } from "./system.ts";

@@ -39,7 +39,7 @@ export type {
   PageCursor,
   RangeOptions,
 } from "./object-view.ts";
-export type { ObjectStoreOptions, StoreClock } from "./options.ts";
+export type { ObjectStoreOptions, StoreClock, WaitOptions } from "./options.ts";
 export type {
   WritePrecondition,
   /** @deprecated Use `WritePrecondition`. */
@@ -56,6 +56,5 @@ export type {
   TransactionResult,
   /** @deprecated Use `TransactionResult`. */
   TransactionResult as Updated,
-  WaitOptions,
   WatchOptions,
 } from "./store.ts";

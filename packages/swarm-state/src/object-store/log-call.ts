@@ -5,8 +5,8 @@ import { StoreError } from "../errors.ts";
 import { isPlain } from "../schema/schema.ts";
 import { checkMethods, checkOptions } from "./arguments.ts";
 import { LOG_GRACE_MS, TIMEOUT_MS_DEFAULT, TIMEOUT_MS_MAX } from "./limits.ts";
-import type { StoreClock } from "./options.ts";
-import type { Log, WaitOptions } from "./store.ts";
+import type { StoreClock, WaitOptions } from "./options.ts";
+import type { Log } from "./store.ts";
 
 /** The result of `apply` for an entry. */
 export type ApplyOutcome = "committed" | "conflict" | "ignored";

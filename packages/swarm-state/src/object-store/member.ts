@@ -1,8 +1,8 @@
 import { isStoreError, StoreError } from "../errors.ts";
 import { checkMethods } from "./arguments.ts";
 import { LogCall } from "./log-call.ts";
-import type { StoreClock } from "./options.ts";
-import type { Log, WaitOptions } from "./store.ts";
+import type { StoreClock, WaitOptions } from "./options.ts";
+import type { Log } from "./store.ts";
 
 /** The newest entry format that a member can apply; undefined if that is not known. */
 export interface MemberFormat {

@@ -35,3 +35,10 @@ export interface ObjectStoreOptions<K extends Kinds> {
   /** Default: the system's clock. */
   readonly clock?: StoreClock | undefined;
 }
+
+/** Options of a call that waits for other members. */
+export interface WaitOptions {
+  /** Default: 10 000. */
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal | undefined;
+}

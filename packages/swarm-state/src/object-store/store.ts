@@ -2,6 +2,7 @@ import type { StateHash } from "../core/state-hash.ts";
 import type { InputOf, Kinds, ObjectOf, StoredObject } from "./kinds.ts";
 import type { LeaseMethods, LeaseRef } from "./leases/types.ts";
 import type { ObjectView } from "./object-view.ts";
+import type { WaitOptions } from "./options.ts";
 
 /** The condition of a compare-and-set. */
 export interface WritePrecondition {
@@ -104,13 +105,6 @@ export interface WatchOptions<N extends string = string> extends ReaderOptions {
   /** Only objects whose id begins with this text. */
   readonly prefix?: string | undefined;
   /** Ends the iteration without an error. */
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** Options of a call that waits for other members. */
-export interface WaitOptions {
-  /** Default: 10 000. */
-  readonly timeoutMs?: number;
   readonly signal?: AbortSignal | undefined;
 }
 

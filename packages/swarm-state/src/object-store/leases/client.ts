@@ -10,7 +10,7 @@ import {
 } from "../limits.ts";
 import type { LogCall } from "../log-call.ts";
 import type { Row } from "../row.ts";
-import type { WaitOptions } from "../store.ts";
+import type { WaitOptions } from "../options.ts";
 import type { Grant } from "./commands.ts";
 import { isOutage, type LeaseContext, submitCommand } from "./context.ts";
 import { Deadline } from "./deadline.ts";

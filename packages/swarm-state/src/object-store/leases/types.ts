@@ -1,5 +1,5 @@
 import type { InputOf, Kinds } from "../kinds.ts";
-import type { WaitOptions } from "../store.ts";
+import type { WaitOptions } from "../options.ts";
 
 /** A lease or its id. */
 export type LeaseRef = number | { readonly id: number };
