@@ -131,8 +131,8 @@ export class Applier {
   }
 
   async #run(): Promise<void> {
-    await Promise.resolve();
-    this.#sliceStartMs = this.#deps.options.clock.now();
+    // Lets the messages about the commit leave first, so that all members apply it at the same time.
+    await this.#beginSlice();
     try {
       for (let job = this.#jobs.shift(); job !== undefined; job = this.#jobs.shift()) {
         if (job.type === "entries") await this.#applyEntries(job);
@@ -181,10 +181,7 @@ export class Applier {
 
   async #feed(entries: readonly Entry[]): Promise<readonly unknown[]> {
     const { options, stateMachine } = this.#deps;
-    if (options.clock.now() - this.#sliceStartMs >= APPLY_SLICE_MS) {
-      await new Promise<void>((resolve) => options.soon(resolve));
-      this.#sliceStartMs = options.clock.now();
-    }
+    if (options.clock.now() - this.#sliceStartMs >= APPLY_SLICE_MS) await this.#beginSlice();
     // Copies, because the log still sends these bytes to members that are behind.
     const batch = entries.map(({ index, data }) => ({ index, data: copyOf(data) }));
     const startedMs = options.clock.now();
@@ -192,6 +189,13 @@ export class Applier {
     const results = await stateMachine.apply(batch);
     options.recorder.applied(entries, startedMs);
     return results;
+  }
+
+  /** Yields to the event loop, and starts a new time slice. */
+  async #beginSlice(): Promise<void> {
+    const { options } = this.#deps;
+    await new Promise<void>((resolve) => options.soon(resolve));
+    this.#sliceStartMs = options.clock.now();
   }
 
   async #restore(metadata: SnapshotMetadata): Promise<void> {

@@ -31,19 +31,12 @@ class SlowRegister extends Register {
   }
 }
 
-it("measures how long the state machine takes for a batch, and not how long the batch waited", async () => {
-  const clock = new VirtualClock();
-  const registry = new Registry();
+function createApplier(clock: VirtualClock, registry: Registry, soon: (run: () => void) => void) {
   const batches: AppliedBatch[] = [];
+  const recorder = recorderOf(clock, registry);
   const applier = new Applier(
     {
-      options: {
-        clock,
-        soon: queueMicrotask,
-        applyTimeoutMs: Infinity,
-        logger: console,
-        recorder: recorderOf(clock, registry),
-      },
+      options: { clock, soon, applyTimeoutMs: Infinity, logger: console, recorder },
       stateMachine: new GuardedMachine(new SlowRegister(clock)),
       store: createMemoryStore(),
       onApplied: (batch) => batches.push(batch),
@@ -52,6 +45,12 @@ it("measures how long the state machine takes for a batch, and not how long the 
     },
     logIndex(1),
   );
+  return { applier, batches };
+}
+
+it("measures how long the state machine takes for a batch, and not how long the batch waited", async () => {
+  const registry = new Registry();
+  const { applier, batches } = createApplier(new VirtualClock(), registry, queueMicrotask);
   applier.apply([entry(2, "a"), entry(3, "b")], confState);
   applier.apply([entry(4, "c")], confState);
   // The first entry of a leader is empty, and no matter of the state machine.
@@ -59,4 +58,15 @@ it("measures how long the state machine takes for a batch, and not how long the 
   await new Promise((resolve) => setImmediate(resolve));
   expect(batches).toHaveLength(3);
   expect(registry.observed("raft_apply_seconds")).toEqual([0.02, 0.01]);
+});
+
+it("lets the messages of this turn of the event loop leave before it applies", async () => {
+  const { applier, batches } = createApplier(new VirtualClock(), new Registry(), setImmediate);
+  const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
+  const turnHasEnded = nextTurn();
+  applier.apply([entry(2, "a")], confState);
+  await turnHasEnded;
+  expect(batches).toHaveLength(0);
+  await nextTurn();
+  expect(batches).toHaveLength(1);
 });
