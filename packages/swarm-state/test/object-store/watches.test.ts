@@ -64,6 +64,15 @@ test("each watch gets the changes of its kind and prefix, also after others have
   expect(seen).toEqual(["a a/1 b/1 a/2", "a a/1 a/2", "a/1 a/2", "a/1", "b/1", "a/2"]);
 });
 
+test("watches that match a whole transaction share its event", async () => {
+  const store = localStore({ kinds });
+  const watches = ["", "a/", "a/1"].map((prefix) => store.watch({ prefix }));
+  await store.update((tx) => ["a/1", "a/2"].forEach((id) => tx.put("counter", id, 0)));
+  const [all, folder, one] = await Promise.all(watches.map((watch) => watch.next()));
+  expect(folder!.value).toBe(all!.value);
+  expect(one!.value).toMatchObject({ changes: [{ object: { id: "a/1" } }] });
+});
+
 test("the queue of a stalled watch and the history count deleted objects too", async () => {
   const store = localStore({ kinds: { file: { schema: z.string() } } });
   const ids = Array.from({ length: 26 }, (_, n) => String(n));

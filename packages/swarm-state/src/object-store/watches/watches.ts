@@ -19,6 +19,11 @@ interface Watch {
   readonly queue: EventQueue<ObjectEvent>;
 }
 
+interface Delivery {
+  readonly event: ObjectEvent;
+  readonly bytes: number;
+}
+
 /** The open watches of a member. An event costs time only for the watches that it matches. */
 export class Watches {
   readonly #member: Member;
@@ -59,7 +64,8 @@ export class Watches {
     const matches = ({ object }: RowChange): boolean =>
       object.kind === (kind ?? object.kind) && object.id.startsWith(prefix);
     for (const event of this.#history.after(after) ?? [{ index, changes: [], restored: true }]) {
-      deliver(watch, { ...event, changes: event.changes.filter(matches) });
+      const changes = event.changes.filter(matches);
+      if (changes.length > 0 || event.restored) deliver(watch, deliveryOf({ ...event, changes }));
     }
 
     this.#all.add(watch);
@@ -82,7 +88,7 @@ export class Watches {
   publish(event: RowEvent): void {
     this.#history.add(event);
     if (this.#all.size === 0) return;
-    if (event.restored) for (const watch of this.#all) deliver(watch, event);
+    if (event.restored) for (const watch of this.#all) deliver(watch, deliveryOf(event));
     const matched = new Map<Watch, RowChange[]>();
     for (const change of event.changes) {
       const collect = (watch: Watch): void => {
@@ -92,7 +98,12 @@ export class Watches {
       this.#byKind.of(kind).forEachMatch(id, collect);
       this.#byKind.of(ALL_KINDS).forEachMatch(id, collect);
     }
-    for (const [watch, changes] of matched) deliver(watch, { ...event, changes });
+    // The watches that match all changes share one event.
+    let whole: Delivery | undefined;
+    for (const [watch, changes] of matched) {
+      const isWhole = changes.length === event.changes.length;
+      deliver(watch, isWhole ? (whole ??= deliveryOf(event)) : deliveryOf({ ...event, changes }));
+    }
   }
 
   /** Ends the watch when the leader is lost. Returns a function that stops checking. */
@@ -114,7 +125,10 @@ export class Watches {
   }
 }
 
-function deliver({ after, queue }: Watch, event: RowEvent): void {
-  if (event.index <= after || (event.changes.length === 0 && !event.restored)) return;
-  queue.push(toObjectEvent(event), retainedBytes(event));
+function deliveryOf(event: RowEvent): Delivery {
+  return { event: toObjectEvent(event), bytes: retainedBytes(event) };
+}
+
+function deliver({ after, queue }: Watch, { event, bytes }: Delivery): void {
+  if (event.index > after) queue.push(event, bytes);
 }
