@@ -84,7 +84,12 @@ class LeaseRun {
       crash: () => victim.crash("power"),
       blackout: () => members.forEach((member) => member.crash("power")),
       transfer: () => void node.transferLeadership(victim.id).catch(this.#ignore),
-      snapshot: () => void node.snapshot().catch(this.#ignore),
+      snapshot: () =>
+        void node.snapshot().catch((error: unknown) => {
+          // After a crash, the simulated disk fails all calls of the old process.
+          const hasCrashed = !victim.isRunning || victim.node !== node;
+          if (!hasCrashed) this.#ignore(error);
+        }),
       revoke: () => {
         const [{ id } = { id: 0 }] = store.leases();
         this.#revoked.add(id);
