@@ -131,7 +131,7 @@ export class Applier {
   }
 
   async #run(): Promise<void> {
-    // Lets the messages about the commit leave first, so that all members apply it at the same time.
+    // Lets the commit notices leave first, so that all members apply the entries at the same time.
     await this.#beginSlice();
     try {
       for (let job = this.#jobs.shift(); job !== undefined; job = this.#jobs.shift()) {
