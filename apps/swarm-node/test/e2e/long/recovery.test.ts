@@ -80,6 +80,13 @@ async function untilCopiedTo({ host }: Machine): Promise<void> {
   });
 }
 
+/** A leader that has lost its only peer first doubts itself, so `down` takes about 40 s. */
+async function untilNodeIs({ host }: Machine, state: "ready" | "down"): Promise<void> {
+  const { nodes } = manager.node.client;
+  const current = async () => (await nodes.inspect(host.name)).Status.State;
+  await expect.poll(current, { timeout: 150_000 }).toBe(state);
+}
+
 beforeAll(async () => {
   swarm = await HostSwarm.create({ managers: 1, workers: 1 });
   [first, second] = swarm.machines as [Machine, Machine];
@@ -143,8 +150,14 @@ test("the machine of a volume is lost, after a prune on the machine of its copy"
   await first.host.docker(["volume", "prune", "--force"]);
   // Before Engine 23, that has pruned named volumes too, and this option did not exist.
   await first.host.docker(["volume", "prune", "--force", "--all"]).catch(() => undefined);
+  await swarm.crash(second);
+  // Until then, a last copy may still arrive, and the failover would be refused.
+  await untilNodeIs(second, "down");
   await type("The machine of a volume is lost");
   expect(await orders()).toBe("1|honey\n2|wax");
+
+  await swarm.restart(second);
+  await untilNodeIs(second, "ready");
   await type("The machine of a volume is lost", { host1: second.host.name }, 1);
   expect(await shell("tar -tf later.tar")).toContain("./PG_VERSION");
 });
