@@ -14,11 +14,12 @@ export interface TestReport {
 
 export interface Failure {
   readonly name: string;
-  /** The first line of the error. */
+  /** The first line of the error, and its last ones. */
   readonly error: string;
 }
 
-const ERROR_LENGTH_MAX = 300;
+const ERROR_LINE_LENGTH_MAX = 300;
+const ERROR_LAST_LINES = 3;
 
 /** Begins the line of the report. */
 const MARK = "test report: ";
@@ -58,9 +59,16 @@ function failuresOf(module: TestModule, root: string): Failure[] {
     if (error === undefined) return [];
     const place = relative(root, moduleId) + lineIn(moduleId, error.stack ?? "");
     const name = part.type === "module" ? place : `${place} > ${part.fullName}`;
-    const [line = ""] = stripVTControlCharacters(error.message).trim().split("\n");
-    return [{ name, error: line.slice(0, ERROR_LENGTH_MAX) }];
+    return [{ name, error: excerptOf(error.message) }];
   });
+}
+
+/** Keeps both ends of a message, because a failed command prints its reason last. */
+function excerptOf(message: string): string {
+  const [first = "", ...rest] = stripVTControlCharacters(message).trim().split("\n");
+  const gap = rest.length > ERROR_LAST_LINES ? ["…"] : [];
+  const lines = [first, ...gap, ...rest.slice(-ERROR_LAST_LINES)];
+  return lines.map((line) => line.slice(0, ERROR_LINE_LENGTH_MAX)).join("\n");
 }
 
 /**

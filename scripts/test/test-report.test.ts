@@ -17,6 +17,7 @@ const FILES = {
     test("adds", () => {});
     test("gossips", { tags: ["serf"] }, () => {});
     test("divides", () => fail("by zero\\nand more"));
+    test("deploys", () => fail("deploy failed:\\none\\ntwo\\nthree\\nno such image\\n"));
     describe("a swarm", () => {
       beforeAll(() => fail("no engine"));
       test("starts", () => {});
@@ -24,7 +25,7 @@ const FILES = {
   "b.test.mjs": `throw new Error("no swarm");`,
 };
 
-test("names failed tests, hooks and files, each with its place and the first line of its error", () => {
+test("names failed tests, hooks and files, each with its place and both ends of its error", () => {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), "waggle-report-")));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   expect(findTestReport("vitest ended early")).toBeUndefined();
@@ -35,8 +36,9 @@ test("names failed tests, hooks and files, each with its place and the first lin
   const { failures, ...counts } = findTestReport(stdout)!;
   expect(counts).toEqual({ passed: 1, skipped: 2, needsOfSkipped: ["serf"] });
   expect(failures.map(({ name, error }) => `${name}: ${error}`).sort()).toEqual([
-    "a.test.mjs:5 > divides: by zero",
-    "a.test.mjs:7 > a swarm: no engine",
+    "a.test.mjs:5 > divides: by zero\nand more",
+    "a.test.mjs:6 > deploys: deploy failed:\n…\ntwo\nthree\nno such image",
+    "a.test.mjs:8 > a swarm: no engine",
     "b.test.mjs:1: no swarm",
   ]);
 });
