@@ -1,7 +1,8 @@
 import { isIP } from "node:net";
 import { messageOf, RelayError } from "./errors.ts";
 import type { HostCertificate, Route, TrustedProxies } from "./http-types.ts";
-import { toSubnetList } from "./http/routing/origin.ts";
+import { isForwarded, isToken } from "./http/fields.ts";
+import { toSubnetList } from "./http/routing/subnets.ts";
 import { HOLD_MS_MAX, ID_LENGTH_MAX, PROXY_SUBNETS_MAX } from "./limits.ts";
 import type { Address, Listener, Peer, Target } from "./types.ts";
 
@@ -56,6 +57,32 @@ export function checkRoute(route: Route): void {
   checkInteger(`route ${id}: bodyBytesMax`, bodyBytesMax, [0, Number.MAX_SAFE_INTEGER]);
   checkInteger(`route ${id}: holdMs`, route.holdMs ?? 0, [0, HOLD_MS_MAX]);
   checkOneOf(`route ${id}: protocol`, route.protocol ?? "http", ["http", "h2c"]);
+  checkOneOf(`route ${id}: sticky`, route.sticky ?? "cookie", ["cookie", "address"]);
+  const { stripPrefix, allow, responseHeaders = {} } = route;
+  if (stripPrefix !== undefined && !isPrefix(stripPrefix, path)) {
+    throw invalid(`route ${id}: stripPrefix must be whole segments at the start of ${path}`);
+  }
+  if (allow !== undefined) checkSubnets(`route ${id}: allow`, allow);
+  for (const [name, value] of Object.entries(responseHeaders)) {
+    const isName = isToken(name) && isForwarded(name.toLowerCase());
+    if (!isName || typeof value !== "string" || !/^[\t -~]*$/.test(value)) {
+      throw invalid(
+        `route ${id}: responseHeaders cannot set ${JSON.stringify(name)} to this value`,
+      );
+    }
+  }
+}
+
+function isPrefix(prefix: string, path: string): boolean {
+  return /^(?:\/[!-.0-~]+)+$/.test(prefix) && `${path}/`.startsWith(`${prefix}/`);
+}
+
+function checkSubnets(name: string, subnets: readonly string[]): void {
+  try {
+    toSubnetList(subnets);
+  } catch (error) {
+    throw invalid(`${name} must be a list of addresses and subnets: ${messageOf(error)}`, error);
+  }
 }
 
 export function checkCertificate({ id }: HostCertificate, isUsable: boolean): void {
@@ -70,7 +97,7 @@ export function problemOfProxies(proxies: TrustedProxies): string | undefined {
   try {
     checkInteger("the number of subnets", proxies.subnets.length, [0, PROXY_SUBNETS_MAX]);
     checkOneOf("proxyProtocol", proxies.proxyProtocol ?? "optional", ["optional", "required"]);
-    toSubnetList(proxies);
+    toSubnetList(proxies.subnets);
     return undefined;
   } catch (error) {
     return `the trusted proxies are invalid: ${messageOf(error)}`;

@@ -14,7 +14,7 @@ export interface Route {
    * Default: `/`.
    */
   readonly path?: string | undefined;
-  /** Requests go to the ready TCP targets of this pool round-robin, with their whole path. */
+  /** Requests go to the ready TCP targets of this pool, round-robin unless it is `sticky`. */
   readonly pool?: string | undefined;
   /** Requests are redirected to this host name, with their path and query. */
   readonly redirect?: string | undefined;
@@ -42,6 +42,25 @@ export interface Route {
    * other request, not answered by the relay. Default: false.
    */
   readonly passesChallenges?: boolean | undefined;
+  /**
+   * Keeps a client on one target while that is ready and reachable, by a cookie or by the client's
+   * address. All relays with the same ids of pools and targets make the same choice.
+   */
+  readonly sticky?: "cookie" | "address" | undefined;
+  /**
+   * `path`, or its first segments. Targets get requests without this prefix, which is in
+   * `X-Forwarded-Prefix`. Default: they get the whole path.
+   */
+  readonly stripPrefix?: string | undefined;
+  /** Whether text responses are compressed with gzip. Default: false. */
+  readonly compress?: boolean | undefined;
+  /**
+   * Addresses or subnets, as in {@link TrustedProxies.subnets}. Other clients get status 403, so an
+   * empty list refuses all. Default: all are allowed.
+   */
+  readonly allow?: readonly string[] | undefined;
+  /** Headers of every response, by name. They replace the target's; an empty value removes it. */
+  readonly responseHeaders?: Readonly<Record<string, string>> | undefined;
 }
 
 /**

@@ -198,6 +198,24 @@ export const BACKLOG_BYTES: number = 448 * 1024;
  */
 export const HTTP_READ_BYTES: number = 31 * 1024;
 
+/** A response that is known to be shorter is not compressed. */
+export const COMPRESSED_BYTES_MIN = 1_024;
+
+/** Higher levels of gzip save a few percent of the bytes, and take up to twice the time. */
+export const GZIP_LEVEL = 2;
+
+/**
+ * Bytes that one turn of the event loop compresses itself, in about 10 ms. Further responses go to
+ * the thread pool.
+ */
+export const INLINE_GZIP_BYTES_MAX: number = 512 * 1024;
+
+/**
+ * A process compresses one response at a time for each such part of its memory; each takes about
+ * 400 KiB. Further responses are sent uncompressed.
+ */
+export const MEMORY_BYTES_PER_COMPRESSOR: number = 4 * 1024 * 1024;
+
 /**
  * Failed requests that get a log line in this time. One route with one cause gets half of what
  * others leave. Further ones are only counted.

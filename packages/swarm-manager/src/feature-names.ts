@@ -95,6 +95,7 @@ const SETTINGS: Readonly<Record<string, string>> = {
   privileged: "privileged mode",
   privileges: "security options",
   proxyProtocol: "PROXY protocol",
+  proxyOptions: "routes with sticky, strip_prefix, compress, allow or response_headers",
   registryAuth: "registry credentials",
   "replicated-job": "replicated-job mode",
   routeChecks: "route checks",

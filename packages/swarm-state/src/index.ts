@@ -78,7 +78,7 @@ export type { TrustedProxies } from "./objects/route.ts";
 export type { LabelledRoutes, RouteSpec } from "./objects/route-labels.ts";
 export { ROUTES_FEATURE, SERVE_ROUTES_LABEL } from "./objects/node.ts";
 export type { RoutePorts } from "./objects/node.ts";
-export type { Site, SiteRoute } from "./session/site.ts";
+export type { RouteLock, Site, SiteRoute } from "./session/site.ts";
 export { type TargetPort } from "./objects/target-ports.ts";
 export { HOST_ACCESS_FEATURE } from "./objects/host-access.ts";
 export { CLIENT_ADDRESS_LABEL } from "./objects/client-address.ts";

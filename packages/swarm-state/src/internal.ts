@@ -88,6 +88,13 @@ export { isRouteLabel, readRouteLabels, renameRouteSecrets } from "./objects/rou
 export { needsCertificate, routedPortsOf, ROUTES_SINCE, secretsOfRoute } from "./objects/route.ts";
 export { ROUTE_CHECKS_FEATURE, routeChecksOf } from "./objects/route-checks.ts";
 export type { RouteCheck } from "./objects/route-checks.ts";
+export { lockRoute, unlockRoute } from "./session/route-lock.ts";
+export {
+  hasProxyOptions,
+  isProtected,
+  PROXY_OPTIONS_FEATURE,
+  PROXY_OPTIONS_SINCE,
+} from "./objects/route.ts";
 export { isWildcard, ROUTE_CHECKS_SINCE, wildcardOf, WILDCARDS_SINCE } from "./objects/route.ts";
 export { SCHEDULES_SINCE } from "./objects/schedule.ts";
 export { isScaledToZero, openRunOf } from "./objects/service.ts";

@@ -159,6 +159,12 @@ export const TAR_HEADER_BYTES_MAX: number = 2 * 1024 * 1024;
  */
 export const ROUTE_HOLD_MS_MAX = 600_000;
 
+/** Addresses and subnets in the allow list of a route. More are refused. */
+export const ROUTE_ALLOW_MAX = 256;
+
+/** Characters of the fixed response headers of a route. More are refused. */
+export const ROUTE_HEADER_CHARS_MAX = 8_192;
+
 /**
  * Unresolved problems that were posted to the webhook. Further problems wait until one is resolved.
  */

@@ -80,6 +80,7 @@ function Target({ route }: { readonly route: RouteJson }) {
         {" "}
         port {route.Port}
         {route.HasPassword && ", with a password"}
+        {route.Allow && ", with an allow list"}
       </span>
     </>
   );

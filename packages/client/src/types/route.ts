@@ -30,6 +30,8 @@ export interface RouteJson {
   /** The host name to which clients are sent. */
   readonly Redirect?: string | undefined;
   readonly HasPassword: boolean;
+  /** The addresses and subnets of the clients that may use it. Absent if all may. */
+  readonly Allow?: readonly string[] | undefined;
   /** The service's tasks that get requests. */
   readonly ReadyTasks: number;
   /** Absent in a route without TLS. */

@@ -1,86 +1,8 @@
-import { domainToASCII } from "node:url";
 import { secretsInLabels } from "../model/route-secrets.ts";
 import type { Service } from "../model/service.ts";
-import { suggest } from "../shapes/suggest.ts";
-import { parseBytes, parseDuration } from "../units.ts";
 import type { ServiceContext } from "./context.ts";
 import type { Diagnostics } from "./diagnostics.ts";
-
-interface Key {
-  /** Returns the value of the label, or undefined if the text is wrong. */
-  readonly read: (text: string) => string | undefined;
-  readonly expected: string;
-}
-
-const HOST: Key = {
-  read: (text) => {
-    const name = /[\s/:*?#@\\]/.test(text) ? "" : domainToASCII(text).replace(/\.$/, "");
-    return /^[a-z\d-]+(?:\.[a-z\d-]+)*$/.exec(name)?.[0];
-  },
-  expected: "a host name such as shop.example.com, without scheme, port, path or `*`",
-};
-const HOST_OR_WILDCARD: Key = {
-  read: (text) => {
-    const star = text.startsWith("*.") ? "*." : "";
-    const name = HOST.read(text.slice(star.length));
-    return name && star + name;
-  },
-  expected: 'a host name such as shop.example.com or "*.example.com", without scheme, port or path',
-};
-const SECRET: Key = { read: (text) => text, expected: "the name of a secret" };
-
-const KEYS: Readonly<Record<string, Key>> = {
-  host: HOST_OR_WILDCARD,
-  port: {
-    read: (text) => (/^[1-9]\d*$/.test(text) && Number(text) <= 65_535 ? text : undefined),
-    expected: "the port on which the service listens, from 1 to 65535",
-  },
-  path: {
-    read: (text) =>
-      /^(?:\/[\w.~@:+,=-]+)*\/?$/.test(text) ? text.replace(/(?<=.)\/$/, "") : undefined,
-    expected: "a prefix such as /api, without patterns",
-  },
-  protocol: {
-    read: (text) => /^(?:http|h2c)$/.exec(text)?.[0],
-    expected: "`http`, or `h2c` for gRPC",
-  },
-  redirect: HOST,
-  tls: { read: (text) => /^(?:true|false)$/.exec(text)?.[0], expected: "`true` or `false`" },
-  max_body: {
-    read: (text) => ((parseBytes(text) ?? 0) > 0 ? String(parseBytes(text)) : undefined),
-    expected: "a size such as 10m",
-  },
-  hold: {
-    read: (text) => {
-      const seconds = Math.ceil((parseDuration(text) ?? -1e9) / 1e9);
-      return seconds >= 0 && seconds <= 600 ? `${seconds}s` : undefined;
-    },
-    expected: "a duration such as 45s, up to 10m",
-  },
-  check: {
-    read: (text) => /^\/(?!\/)[\w.~@:+,;=&?%/-]{0,254}$/.exec(text)?.[0],
-    expected: "a path such as /up",
-  },
-  password: SECRET,
-  certificate: SECRET,
-  key: SECRET,
-};
-
-/** What other tools call the keys. */
-const SYNONYMS: Readonly<Record<string, string>> = {
-  domain: "host",
-  hostname: "host",
-  target: "port",
-  prefix: "path",
-  ssl: "tls",
-  https: "tls",
-  cert: "certificate",
-  health: "check",
-  healthcheck: "check",
-  health_check: "check",
-  auth: "password",
-  max_body_size: "max_body",
-};
+import { KEYS, labelValueOf, SECRET, TASK_KEYS, unknownKey } from "./route-keys.ts";
 
 /**
  * Translates `x-routes` to the labels `waggle.route.NUMBER.KEY`. The managers check how routes fit
@@ -124,8 +46,7 @@ async function readRoute(
   for (const [name, given] of Object.entries(fields) as [string, unknown][]) {
     if (name.startsWith("x-")) continue;
     const key = Object.hasOwn(KEYS, name) ? KEYS[name] : undefined;
-    const text = ["string", "number", "boolean"].includes(typeof given) ? String(given) : "";
-    const value = text === "" ? undefined : key?.read(text);
+    const value = key && labelValueOf(key, given);
     if (key === undefined) at.at(name).refuse(unknownKey(name));
     else if (value === undefined) at.at(name).refuse(`write ${key.expected}`);
     else values.set(name, key === SECRET ? await secretName(context, value, at.at(name)) : value);
@@ -143,17 +64,15 @@ async function readRoute(
   if (values.get("host")?.startsWith("*") && !has("certificate") && values.get("tls") !== "false") {
     at.refuse("add `certificate` and `key`: a wildcard gets no automatic certificate");
   }
-  for (const name of ["port", "protocol", "max_body", "hold", "check", "password"]) {
+  for (const name of TASK_KEYS) {
     if (has("redirect") && has(name)) at.at(name).refuse("remove it: a redirect reaches no task");
+  }
+  const [prefix = "", path = "/"] = [values.get("strip_prefix"), values.get("path")];
+  if (prefix.length > 1 && prefix.startsWith("/") && !`${path}/`.startsWith(`${prefix}/`)) {
+    at.at("strip_prefix").refuse(`write \`true\`, or a start of the route's path ${path}`);
   }
   if (!has("redirect") && !has("port")) values.set("port", onlyPort(context.service, at));
   return values;
-}
-
-function unknownKey(name: string): string {
-  const meant = Object.hasOwn(SYNONYMS, name) ? SYNONYMS[name] : undefined;
-  const known = meant ?? /"(.+)"/.exec(suggest(name, Object.keys(KEYS)))?.[1];
-  return `a route has no such key. ${known ? `Write \`${known}\`` : `It has ${Object.keys(KEYS).join(", ")}`}`;
 }
 
 /**

@@ -90,6 +90,7 @@ function writeRoute({
     Port: route.port,
     Redirect: route.redirect,
     HasPassword: route.password !== undefined,
+    Allow: route.allow,
     ReadyTasks: readyTasks,
     Certificate: certificate && {
       Source: certificate.source,

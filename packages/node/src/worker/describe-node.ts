@@ -3,6 +3,7 @@ import type { NodeDescription, RoutePorts } from "@waggle/swarm-state";
 import {
   BALANCERS_FEATURE,
   ONE_OFF_FEATURE,
+  PROXY_OPTIONS_FEATURE,
   ROUTE_CHECKS_FEATURE,
 } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../base/context.ts";
@@ -54,6 +55,7 @@ export function describeNode(
         ROUTES_FEATURE,
         BALANCERS_FEATURE,
         ROUTE_CHECKS_FEATURE,
+        PROXY_OPTIONS_FEATURE,
         ...(networks.some((name) => name.startsWith("overlay")) ? [CLIENT_ADDRESS_LABEL] : []),
       ],
       ...(relayPort === undefined ? {} : { relay: { port: relayPort } }),

@@ -13,7 +13,7 @@ import type {
  * Increases when these messages change. `hello`, `resign` and `ping` must stay as they are: a new
  * controller needs them to replace a relay of an earlier release.
  */
-const MESSAGES_VERSION = 4;
+const MESSAGES_VERSION = 5;
 
 /** The relay's Unix socket in its directory. */
 export const SOCKET_NAME = "relay.sock";

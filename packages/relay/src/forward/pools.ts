@@ -88,6 +88,13 @@ export class Pools {
     return chosen?.target;
   }
 
+  /** The targets that get new connections of this pool, except those in `tried`. */
+  candidates(name: PoolName, tried: readonly string[]): Target[] {
+    return (this.#pools.get(keyOf(name))?.entries ?? [])
+      .map(({ target }) => target)
+      .filter((target) => !tried.includes(target.id) && this.#isReachable(target));
+  }
+
   markFailed(targetId: string, nowMs: number): void {
     const entry = this.#entries.get(targetId);
     if (entry !== undefined) entry.failedAtMs = nowMs;

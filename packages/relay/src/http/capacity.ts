@@ -7,6 +7,7 @@ import {
   HELD_MEMORY_SHARE,
   HTTP_CONNECTIONS_MAX,
   HTTP_REQUESTS_MAX,
+  MEMORY_BYTES_PER_COMPRESSOR,
   MEMORY_BYTES_PER_CONNECTION,
   MEMORY_BYTES_PER_REQUEST,
   OWN_MEMORY_SHARE,
@@ -43,6 +44,7 @@ export class Capacity {
    */
   readonly requests = (): number =>
     Math.min(HTTP_REQUESTS_MAX, this.#bytes / MEMORY_BYTES_PER_REQUEST, this.#files / 4);
+  readonly compressors = (): number => this.#bytes / MEMORY_BYTES_PER_COMPRESSOR;
   readonly heldBytes = (): number => Math.min(HELD_BYTES_MAX, this.#bytes * HELD_MEMORY_SHARE);
   /**
    * The memory budget for backlogs: what is left of the process's maximum share, but at least a

@@ -50,6 +50,25 @@ export function withoutNamed(fields: Fields, connection: string): Fields {
   return fields.filter(([name]) => !names.has(name.toLowerCase()));
 }
 
+/** The values of the fields with this name in lower case, joined by commas. */
+export function valueOf(fields: Fields, name: string): string {
+  let joined = "";
+  for (const [each, value] of fields) {
+    if (each.length === name.length && each.toLowerCase() === name)
+      joined += (joined && ", ") + value;
+  }
+  return joined;
+}
+
+/** Replaces the fields that have these names. An empty value only removes them. */
+export function withReplaced(fields: Fields, replacements: Fields): Fields {
+  const names = new Set(replacements.map(([name]) => name.toLowerCase()));
+  return [
+    ...fields.filter(([name]) => !names.has(name.toLowerCase())),
+    ...replacements.filter(([, value]) => value !== ""),
+  ];
+}
+
 /**
  * Whether an `upgrade` names a protocol that carries further requests. These would skip routes and
  * passwords.

@@ -22,6 +22,7 @@ export const REFUSALS = {
     text: "This address needs a user name and a password.\n",
     field: ["www-authenticate", 'Basic realm="Restricted", charset="UTF-8"'],
   },
+  notAllowed: { status: 403, text: "Your IP address is not on the allow list of this route.\n" },
   noRoute: { status: 404, text: "No route has this host name and path.\n" },
   slowBody: { status: 408, text: "The body of the request arrived too slowly.\n" },
   largeBody: { status: 413, text: "The body of the request is larger than this route allows.\n" },

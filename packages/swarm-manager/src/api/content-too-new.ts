@@ -1,8 +1,11 @@
 import { SCHEDULE_LABEL, STATE_VERSION } from "@waggle/swarm-state";
 import type { ObjectKind, ServiceSpec, View } from "@waggle/swarm-state";
 import {
+  hasProxyOptions,
   isRouteLabel,
   isWildcard,
+  PROXY_OPTIONS_SINCE,
+  readRouteLabels,
   ROUTE_CHECKS_SINCE,
   ROUTES_SINCE,
   SCHEDULES_SINCE,
@@ -49,6 +52,9 @@ export function contentTooNew(
   if (understood < ROUTE_CHECKS_SINCE && hasLabel(name, request, isCheckLabel)) {
     return { kind: "service", stateVersion: ROUTE_CHECKS_SINCE, path: "routeChecks" };
   }
+  if (understood < PROXY_OPTIONS_SINCE && specsOf(name, request).some(usesProxyOptions)) {
+    return { kind: "service", stateVersion: PROXY_OPTIONS_SINCE, path: "proxyOptions" };
+  }
   const stored = asStored(view, name, request);
   const content =
     since > understood ? { stateVersion: since, path: "" } : schema.newest?.(stored as never);
@@ -65,13 +71,21 @@ function hasLabel(
   request: unknown,
   isNew: (label: string, value: string) => boolean,
 ): boolean {
-  const specs =
-    name === "deployStack"
-      ? ((request as DeployRequest).spec?.services ?? []).map(({ spec }) => spec)
-      : name === "createService" || name === "updateService"
-        ? [(request as { spec: ServiceSpec }).spec]
-        : [];
-  return specs.some((spec) => Object.entries(spec.labels).some((label) => isNew(...label)));
+  return specsOf(name, request).some(({ labels }) =>
+    Object.entries(labels).some((label) => isNew(...label)),
+  );
+}
+
+function specsOf(name: ControlWrite, request: unknown): readonly ServiceSpec[] {
+  if (name === "deployStack") {
+    return ((request as DeployRequest).spec?.services ?? []).map(({ spec }) => spec);
+  }
+  const hasSpec = name === "createService" || name === "updateService";
+  return hasSpec ? [(request as { spec: ServiceSpec }).spec] : [];
+}
+
+function usesProxyOptions({ labels }: ServiceSpec): boolean {
+  return readRouteLabels(labels).routes.some(hasProxyOptions);
 }
 
 function isCheckLabel(label: string): boolean {

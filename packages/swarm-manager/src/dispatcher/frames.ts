@@ -87,7 +87,8 @@ function isSurelyTooLarge({ tasks, dependencies = [] }: Assignments): boolean {
 function charactersOf({ certificate, routes, proxies }: Site): number {
   const { chain = "", key = "" } = certificate ?? {};
   return routes.reduce(
-    (sum, { htpasswd = "" }) => sum + htpasswd.length,
+    (sum, { htpasswd = "", lock, responseHeaders = {} }) =>
+      sum + htpasswd.length + [lock?.allow, Object.entries(responseHeaders)].join().length,
     chain.length + key.length + (proxies?.subnets.join().length ?? 0),
   );
 }

@@ -1,6 +1,21 @@
-import { ROUTE_HOLD_MS_MAX } from "../limits.ts";
+import { ROUTE_ALLOW_MAX, ROUTE_HEADER_CHARS_MAX, ROUTE_HOLD_MS_MAX } from "../limits.ts";
 import type { Labels } from "./fields.ts";
-import { isWildcard, type Route, ROUTE_LABEL, ROUTE_SECRETS } from "./route.ts";
+import {
+  parseAllowList,
+  parseCheck,
+  parseFlag,
+  parseHeaders,
+  parseHoldMs,
+  parseHost,
+  parseHostOrWildcard,
+  parsePathPrefix,
+  parsePort,
+  parseSecretName,
+  parseSize,
+  parseSticky,
+  parseStripPrefix,
+} from "./route-values.ts";
+import { isProtected, isWildcard, type Route, ROUTE_LABEL, ROUTE_SECRETS } from "./route.ts";
 
 type SecretKey = (typeof ROUTE_SECRETS)[number];
 
@@ -16,23 +31,37 @@ export interface LabelledRoutes {
   readonly problem?: string | undefined;
 }
 
-const KEYS = [
-  "host",
+/** The keys that concern tasks, and so have no effect in a redirect. */
+const TASK_KEYS = [
   "port",
-  "path",
   "protocol",
-  "redirect",
-  "tls",
   "max-body",
   "hold",
   "check",
-  ...ROUTE_SECRETS,
+  "password",
+  "sticky",
+  "strip-prefix",
+  "compress",
+];
+const KEYS = [
+  "host",
+  "path",
+  ...TASK_KEYS,
+  "redirect",
+  "tls",
+  "allow",
+  "response-headers",
+  "certificate",
+  "key",
 ];
 const PREFIX = `${ROUTE_LABEL}.`;
-const HOST = /^(?=.{1,253}$)(?:(?!-)[a-z\d-]{1,63}(?<!-)(?:\.(?!$)|$))+$/;
-const PATH = /^(?=.{0,255}$)(?:\/(?!\.\.?(?:\/|$))[\w.~@:+,=-]+)*$/;
-const CHECK = /^\/(?!\/)[\w.~@:+,;=&?%/-]{0,254}$/;
-const SIZE = /^(\d+(?:\.\d+)?) ?(?:([kmg])(?:i?b)?|b)?$/i;
+
+/** Returns `undefined` if the route lacks the key. @throws if its value is not as `expected`. */
+type ValueReader = <T>(
+  key: string,
+  parse: (text: string) => T | undefined,
+  expected: string,
+) => T | undefined;
 
 class LabelError extends Error {}
 
@@ -82,6 +111,7 @@ function read(labels: Labels): LabelledRoutes {
   try {
     const starts = new Set(Object.keys(labels).filter(isRouteLabel).map(labelPrefix));
     const routes = Array.from(starts, (start) => readRoute(labels, start));
+    refuseOpenTwins(routes);
     return {
       routes: routes.sort((a, b) => (`${a.host} ${a.path}` < `${b.host} ${b.path}` ? -1 : 1)),
     };
@@ -105,7 +135,7 @@ function readRoute(labels: Labels, start: string): RouteSpec {
     throw new LabelError(`the label ${start}${key} ${problem}`);
   };
   const has = (key: string): boolean => labels[start + key] !== undefined;
-  const value = <T>(key: string, parse: (text: string) => T | undefined, expected: string) => {
+  const value: ValueReader = (key, parse, expected) => {
     const text = labels[start + key];
     if (text === undefined) return undefined;
     // Omit the value, which may be the password or key itself.
@@ -124,7 +154,7 @@ function readRoute(labels: Labels, start: string): RouteSpec {
     fail("port", "is missing: name the port of the tasks");
   }
   if (redirect === host) fail("redirect", "names the route's own host");
-  for (const key of ["port", "protocol", "max-body", "hold", "check", "password"]) {
+  for (const key of TASK_KEYS) {
     if (redirect !== undefined && has(key)) fail(key, "has no effect in a redirect: remove it");
   }
   if (has("certificate") !== has("key")) {
@@ -146,11 +176,12 @@ function readRoute(labels: Labels, start: string): RouteSpec {
       `is an IP address, which gets no certificate: use a name, or set ${start}tls=false`,
     );
   }
+  const path =
+    value("path", parsePathPrefix, "a prefix such as /api, of letters, digits and _.~@:+,=-") ??
+    "/";
   return {
     host,
-    path:
-      value("path", parsePathPrefix, "a prefix such as /api, of letters, digits and _.~@:+,=-") ??
-      "/",
+    path,
     port: value("port", parsePort, "a port from 1 to 65535"),
     protocol: protocol === "h2c" ? protocol : undefined,
     redirect,
@@ -161,49 +192,52 @@ function readRoute(labels: Labels, start: string): RouteSpec {
       parseHoldMs,
       `seconds or minutes, such as 45s or 2m, up to ${ROUTE_HOLD_MS_MAX / 60_000}m`,
     ),
-    check: value("check", (text) => CHECK.exec(text)?.[0], "a path such as /up"),
+    check: value("check", parseCheck, "a path such as /up"),
     password: value("password", parseSecretName, aSecret),
     certificate: value("certificate", parseSecretName, aSecret),
     key: value("key", parseSecretName, aSecret),
+    ...readProxyOptions(value, path),
   };
 }
 
-function parseHost(text: string): string | undefined {
-  return HOST.exec(text.toLowerCase().replace(/\.$/, ""))?.[0];
+/** Options that are off are absent, so that managers of earlier releases can store the route. */
+function readProxyOptions(value: ValueReader, path: string): Partial<RouteSpec> {
+  const sticky = value("sticky", parseSticky, "cookie, address or false");
+  const prefix = value(
+    "strip-prefix",
+    (text) => parseStripPrefix(text, path),
+    `true, false or a start of the path ${path}`,
+  );
+  const allow = value(
+    "allow",
+    parseAllowList,
+    `1 to ${ROUTE_ALLOW_MAX} addresses or subnets, such as 203.0.113.7,10.0.0.0/8`,
+  );
+  const responseHeaders = value(
+    "response-headers",
+    parseHeaders,
+    `lines \`NAME: VALUE\` of up to ${ROUTE_HEADER_CHARS_MAX} ASCII characters in all, with each name once, and none for the transfer such as Content-Length`,
+  );
+  return {
+    ...(typeof sticky === "string" && { sticky }),
+    ...(prefix !== undefined && prefix !== "/" && { stripPrefix: prefix }),
+    ...(value("compress", parseFlag, "true or false") === true && { compress: true }),
+    ...(allow && { allow }),
+    ...(responseHeaders && { responseHeaders }),
+  };
 }
 
-function parseHostOrWildcard(text: string): string | undefined {
-  if (!isWildcard(text)) return parseHost(text);
-  const rest = parseHost(text.slice("*.".length));
-  return rest && `*.${rest}`;
-}
-
-function parsePathPrefix(text: string): string | undefined {
-  const path = text.replace(/\/$/, "");
-  return PATH.test(path) ? path || "/" : undefined;
-}
-
-function parsePort(text: string): number | undefined {
-  return /^[1-9]\d{0,4}$/.test(text) && Number(text) <= 65_535 ? Number(text) : undefined;
-}
-
-function parseFlag(text: string): boolean | undefined {
-  return /^(?:true|false)$/i.test(text) ? text.toLowerCase() === "true" : undefined;
-}
-
-/** Units are powers of 1024, as in Docker. */
-function parseSize(text: string): number | undefined {
-  const [, amount, unit = " "] = SIZE.exec(text) ?? [];
-  const bytes = Math.floor(Number(amount) * 1024 ** " kmg".indexOf(unit.toLowerCase()));
-  return Number.isSafeInteger(bytes) && bytes > 0 ? bytes : undefined;
-}
-
-function parseHoldMs(text: string): number | undefined {
-  const [, amount, unit] = /^(\d+)([sm])$/.exec(text === "0" ? "0s" : text) ?? [];
-  const holdMs = Number(amount) * (unit === "m" ? 60_000 : 1_000);
-  return holdMs <= ROUTE_HOLD_MS_MAX ? holdMs : undefined;
-}
-
-function parseSecretName(text: string): string | undefined {
-  return /^[\w.-]+$/.test(text) ? text : undefined;
+/** Refuses an open route that leads to the very pages that another route protects. */
+function refuseOpenTwins(routes: readonly RouteSpec[]): void {
+  const pagesOf = ({ host, port, path, stripPrefix = "" }: RouteSpec): string =>
+    `${host} ${port} ${path.slice(stripPrefix.length) || "/"}`;
+  const toTasks = routes.filter(({ port }) => port !== undefined);
+  const guards = new Map(toTasks.filter(isProtected).map((route) => [pagesOf(route), route]));
+  for (const route of toTasks) {
+    const guard = isProtected(route) ? undefined : guards.get(pagesOf(route));
+    if (guard === undefined || guard.path === route.path) continue;
+    throw new LabelError(
+      `with prefixes stripped, the open route ${route.host}${route.path} leads to the pages that ${guard.host}${guard.path} protects: protect both, or strip less of the path`,
+    );
+  }
 }

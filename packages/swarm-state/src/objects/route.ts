@@ -2,7 +2,7 @@ import { LIST_ITEMS_MAX, ROUTE_HOLD_MS_MAX } from "../limits.ts";
 import { list, optional, record } from "../schema/composites.ts";
 import { flag, integer, oneOf } from "../schema/scalars.ts";
 import type { Fields, Schema } from "../schema/schema.ts";
-import { objectId, shortText } from "./fields.ts";
+import { labels, objectId, shortText } from "./fields.ts";
 
 /** A secret that a route uses. */
 export interface RouteSecret {
@@ -42,6 +42,16 @@ export interface Route {
    * of it with a status from 200 to 299.
    */
   readonly check?: string | undefined;
+  /** What keeps a client on one task. Absent: requests go to the tasks in turn. */
+  readonly sticky?: "cookie" | "address" | undefined;
+  /** The start of `path` that is removed before a request reaches a task. */
+  readonly stripPrefix?: string | undefined;
+  /** Whether nodes compress responses. */
+  readonly compress?: boolean | undefined;
+  /** The addresses and subnets of the clients that may use the route. Absent: all may. */
+  readonly allow?: readonly string[] | undefined;
+  /** Headers of every response, by name. They replace the task's; an empty value removes it. */
+  readonly responseHeaders?: Readonly<Record<string, string>> | undefined;
   /** The basic-auth secret: one `NAME:HASH` line per user, as written by `htpasswd -B`. */
   readonly password?: RouteSecret | undefined;
   /** The user's own certificate chain, as PEM. */
@@ -75,6 +85,26 @@ export const WILDCARDS_SINCE = 12;
 
 /** The state version that added the checks of routes. */
 export const ROUTE_CHECKS_SINCE = 16;
+
+/** The state version that added the options in {@link hasProxyOptions}. */
+export const PROXY_OPTIONS_SINCE = 18;
+
+/** Feature flag of a node that applies the options in {@link hasProxyOptions}. */
+export const PROXY_OPTIONS_FEATURE = "route-options";
+
+/** Whether the route has an option that nodes without {@link PROXY_OPTIONS_FEATURE} lack. */
+export function hasProxyOptions(route: Omit<Route, (typeof ROUTE_SECRETS)[number]>): boolean {
+  const { sticky, stripPrefix, compress, allow, responseHeaders } = route;
+  return (sticky ?? stripPrefix ?? compress ?? allow ?? responseHeaders) !== undefined;
+}
+
+/** Whether the route keeps some clients out. */
+export function isProtected({
+  password,
+  allow,
+}: Partial<Record<"password" | "allow", unknown>>): boolean {
+  return password !== undefined || allow !== undefined;
+}
 
 /** Whether the host name of a route stands for many names. */
 export function isWildcard(host: string): boolean {
@@ -112,8 +142,15 @@ export function secretsOfRoute({ password, certificate, key }: Route): readonly 
 
 const secret = optional(record<RouteSecret>({ id: objectId, name: shortText }));
 
-/** The schemas of the route fields that are sent to nodes unchanged. */
-export const routeFields: Fields<Omit<Route, "host" | "check" | (typeof ROUTE_SECRETS)[number]>> = {
+const proxyOption = { since: PROXY_OPTIONS_SINCE };
+
+/** The route fields that are sent to nodes unchanged. */
+export type SentRouteFields = Omit<
+  Route,
+  "host" | "check" | "allow" | (typeof ROUTE_SECRETS)[number]
+>;
+
+export const routeFields: Fields<SentRouteFields> = {
   path: shortText,
   port: optional(integer(1, 65_535)),
   protocol: optional(oneOf(["h2c"])),
@@ -121,6 +158,10 @@ export const routeFields: Fields<Omit<Route, "host" | "check" | (typeof ROUTE_SE
   tls: flag,
   bodyBytesMax: optional(integer(1)),
   holdMs: optional(integer(0, ROUTE_HOLD_MS_MAX), { since: 11 }),
+  sticky: optional(oneOf(["cookie", "address"]), proxyOption),
+  stripPrefix: optional(shortText, proxyOption),
+  compress: optional(flag, proxyOption),
+  responseHeaders: optional(labels, proxyOption),
 };
 
 export const routeSchema: Schema<Route> = record<Route>({
@@ -134,6 +175,7 @@ export const routeSchema: Schema<Route> = record<Route>({
     ...shortText,
     newest: () => ({ stateVersion: ROUTE_CHECKS_SINCE, path: "routeChecks" }),
   }),
+  allow: optional(list(shortText, LIST_ITEMS_MAX), proxyOption),
   password: secret,
   certificate: secret,
   key: secret,

@@ -4,17 +4,14 @@ import type { Schema } from "../schema/schema.ts";
 import { LIST_ITEMS_MAX } from "../limits.ts";
 import { longText, objectId, shortText } from "../objects/fields.ts";
 import {
-  type Route,
   routeFields,
+  type SentRouteFields,
   type TrustedProxies,
   trustedProxiesSchema,
 } from "../objects/route.ts";
 
 /** A route as nodes get it. */
-export interface SiteRoute extends Omit<
-  Route,
-  "host" | "check" | "password" | "certificate" | "key"
-> {
+export interface SiteRoute extends SentRouteFields {
   readonly serviceId: string;
   /**
    * The effective time to hold requests: 0 while the service should have no task. Managers on an
@@ -23,6 +20,15 @@ export interface SiteRoute extends Omit<
   readonly holdMs?: number | undefined;
   /** The content of the route's secret `password`. */
   readonly htpasswd?: string | undefined;
+  /** Present if the route has an allow list. Read such a route with `unlockRoute`. */
+  readonly lock?: RouteLock | undefined;
+}
+
+/** The allow list of a route, and the fields that `lockRoute` has replaced. */
+export interface RouteLock {
+  readonly allow: readonly string[];
+  readonly hasPassword: boolean;
+  readonly redirect?: string | undefined;
 }
 
 /**
@@ -55,11 +61,22 @@ export interface Site {
   readonly proxies?: TrustedProxies | undefined;
 }
 
+const lockSchema = record<RouteLock>({
+  allow: list(shortText, LIST_ITEMS_MAX),
+  hasPassword: flag,
+  redirect: optional(shortText),
+});
+
 export const siteSchema: Schema<Site> = record<Site>({
   kind: oneOf(["site"]),
   id: shortText,
   routes: list(
-    record<SiteRoute>({ ...routeFields, serviceId: objectId, htpasswd: optional(longText) }),
+    record<SiteRoute>({
+      ...routeFields,
+      serviceId: objectId,
+      htpasswd: optional(longText),
+      lock: optional(lockSchema),
+    }),
     LIST_ITEMS_MAX,
   ),
   certificate: optional(record({ chain: longText, key: longText })),

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Changes, HostCertificate, Listener, Route, TrustedProxies } from "@waggle/relay";
 import type { RoutePorts, Site, SiteRoute } from "@waggle/swarm-state";
+import { unlockRoute } from "@waggle/swarm-state/internal";
 import { ChangeTracker } from "./change-tracker.ts";
 import { idOf } from "./service-plan.ts";
 
@@ -101,7 +102,8 @@ export class Sites {
   }
 }
 
-function routeOf(host: string, { serviceId, port, ...route }: SiteRoute): Route {
+function routeOf(host: string, sent: SiteRoute): Route {
+  const { serviceId, port, ...route } = unlockRoute(sent);
   const pool = port === undefined ? undefined : idOf(serviceId, { protocol: "tcp", port });
   return { ...route, id: host + route.path, host, pool };
 }

@@ -26,6 +26,8 @@ export interface Origin {
   /** See {@link networkOf}. */
   readonly network: string;
   readonly scheme: "http" | "https";
+  /** Whether a proxy has not named the client, so that `address` is that of the proxy. */
+  readonly isUnknown: boolean;
   /** Whether a trusted proxy has reported it. */
   readonly isForwarded?: boolean;
 }

@@ -2,7 +2,7 @@ import type { Duplex, Readable } from "node:stream";
 import { LINGER_MS, READER_TIMEOUT_MS } from "../../limits.ts";
 import type { LocalResponse } from "../local-responses.ts";
 import type { FailureLog } from "../failure-log.ts";
-import { type Fields, toHttp1 } from "../fields.ts";
+import { type Fields, toHttp1, withReplaced } from "../fields.ts";
 import type { RouteCounters } from "../route-counters.ts";
 import { TICK_MS } from "../ticks.ts";
 import type { Client, Origin } from "./client.ts";
@@ -33,6 +33,8 @@ export abstract class Exchange {
   /** The client, or the one for which a trusted proxy has sent the request. */
   origin: Origin;
   observer: ExchangeObserver | undefined;
+  /** The fixed response headers of its route. */
+  fixedHeaders: Readonly<Record<string, string>> | undefined;
   state: "waiting" | "answering" | "answered" | "closed" = "waiting";
   /** How long the client has not read pending data. `undefined` if none is pending. */
   blockedMs: number | undefined;
@@ -76,6 +78,11 @@ export abstract class Exchange {
     counters.open++;
   }
 
+  withFixedHeaders(fields: Fields): Fields {
+    const fixed = this.fixedHeaders;
+    return fixed === undefined ? fields : withReplaced(fields, Object.entries(fixed));
+  }
+
   /** @throws if Node refuses a field. */
   start(head: ResponseHead): void {
     if (this.state !== "waiting") return;
@@ -115,8 +122,9 @@ export abstract class Exchange {
       return;
     }
     const body = Buffer.from(text);
-    const fields: Fields = [["content-type", "text/plain; charset=utf-8"]];
-    if (field !== undefined) fields.push([...field]);
+    const own: Fields = [["content-type", "text/plain; charset=utf-8"]];
+    if (field !== undefined) own.push([...field]);
+    const fields = withReplaced(this.withFixedHeaders([]), own);
     this.start({ status, fields, length: body.length, rest: "body" });
     this.write(body);
     this.end();

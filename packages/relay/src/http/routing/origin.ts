@@ -1,5 +1,5 @@
-import { BlockList, isIP, isIPv6 } from "node:net";
-import type { TrustedProxies } from "../../http-types.ts";
+import { isIP } from "node:net";
+import type { Route, TrustedProxies } from "../../http-types.ts";
 import {
   type Client,
   networkOf,
@@ -8,33 +8,14 @@ import {
   type Remote,
 } from "../clients/client.ts";
 import { itemsOf } from "../fields.ts";
+import { isInSubnets } from "./subnets.ts";
 
 /** An item of `X-Forwarded-For`. Some proxies add the client's port. */
 const HOP = /^(?:\[([\da-f:.]+)\]|([\d.]+))(?::\d+)?$|^([\da-f:.]+)$/;
 
-const lists = new WeakMap<TrustedProxies, BlockList>();
-
 /** Whether the other end of a connection is a trusted proxy. */
 export function isProxy({ address, isUnknown }: Remote, proxies: TrustedProxies): boolean {
-  return !isUnknown && isTrusted(proxies, address);
-}
-
-function isTrusted(proxies: TrustedProxies, address: string): boolean {
-  if (proxies.subnets.length === 0) return false;
-  let list = lists.get(proxies);
-  if (list === undefined) lists.set(proxies, (list = toSubnetList(proxies)));
-  return list.check(address, familyOf(address));
-}
-
-/** @throws if a subnet is invalid. */
-export function toSubnetList({ subnets }: TrustedProxies): BlockList {
-  const list = new BlockList();
-  for (const subnet of subnets) {
-    const [, address = "", bits = isIPv6(address) ? 128 : 32] =
-      /^([^/]+)(?:\/(\d+))?$/.exec(subnet) ?? [];
-    list.addSubnet(address, Number(bits), familyOf(address));
-  }
-  return list;
+  return !isUnknown && isInSubnets(proxies.subnets, address);
 }
 
 /**
@@ -48,25 +29,28 @@ export function originOf(
 ): Origin {
   if (!isProxy(client, proxies)) return client;
   let { address, scheme } = client;
+  let isUnknown = false;
   for (const item of itemsNamed(rawHeaders, "x-forwarded-for").reverse()) {
     const [, inBrackets, ipv4, ipv6] = HOP.exec(item) ?? [];
     const hop = inBrackets ?? ipv4 ?? ipv6 ?? "";
-    if (isIP(hop) === 0) break;
+    isUnknown = isIP(hop) === 0;
+    if (isUnknown) break;
     address = plainAddress(hop);
-    if (!isTrusted(proxies, address)) break;
+    if (!isInSubnets(proxies.subnets, address)) break;
   }
   const named = itemsNamed(rawHeaders, "x-forwarded-proto").at(-1);
   if (named === "https" || named === "wss") scheme = "https";
   else if (named === "http" || named === "ws") scheme = "http";
-  return { address, network: networkOf(address), scheme, isForwarded: true };
+  return { address, network: networkOf(address), scheme, isUnknown, isForwarded: true };
+}
+
+/** Whether the allow list of a route admits the client. An unknown client is on no list. */
+export function isAllowed({ address, isUnknown }: Origin, { allow }: Route): boolean {
+  return allow === undefined || (!isUnknown && isInSubnets(allow, address));
 }
 
 function itemsNamed(rawHeaders: readonly string[], name: string): string[] {
   return rawHeaders.flatMap((value, at) =>
     at % 2 === 1 && rawHeaders[at - 1]?.toLowerCase() === name ? itemsOf(value) : [],
   );
-}
-
-function familyOf(address: string): "ipv4" | "ipv6" {
-  return address.includes(":") ? "ipv6" : "ipv4";
 }

@@ -1,5 +1,5 @@
 /*
- * The relay forwards a path unchanged, and servers differ in how they read it. Some decode `%2F`,
+ * The relay does not normalize a path, and servers differ in how they read it. Some decode `%2F`,
  * ignore letter case, take `\` for `/`, or drop `;a=b` and empty segments. So a path has one strict
  * reading, which chooses the route, and loose ones.
  */
@@ -9,6 +9,18 @@ import { ENCODED_PATH_BYTES_MAX } from "../../limits.ts";
 export function strictSegments(path: string): string[] {
   const segments = path.slice(1).split("/");
   return path.includes("%") ? segments.map(decode) : segments;
+}
+
+/**
+ * Removes a prefix from a path that matches it, with or without a query. Segments are counted,
+ * because the client may have escaped their letters.
+ */
+export function withoutPrefix(target: string, prefix = ""): string {
+  let rest = target;
+  for (let segments = prefix.split("/").length - 1; segments > 0; segments--) {
+    rest = rest.replace(/^\/[^/?]*/, "");
+  }
+  return rest.startsWith("/") ? rest : `/${rest}`;
 }
 
 /**

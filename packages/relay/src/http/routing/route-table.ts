@@ -1,5 +1,11 @@
 import type { Route } from "../../http-types.ts";
-import { isUnsafe, canonicalSegments, possibleInterpretations, strictSegments } from "./paths.ts";
+import {
+  isUnsafe,
+  canonicalSegments,
+  possibleInterpretations,
+  strictSegments,
+  withoutPrefix,
+} from "./paths.ts";
 
 /** The routes with one prefix, and those below it by their next segment. */
 interface Branch {
@@ -9,8 +15,10 @@ interface Branch {
 
 interface Trees {
   readonly strict: Branch;
-  /** Only the routes with a password, by the lenient interpretation of their paths. */
+  /** The routes with a password or an allow list, by the lenient interpretation of their paths. */
   readonly guarded: Branch;
+  /** The same routes for each pool, by the paths that its targets see. */
+  readonly guardedInPool: Map<string | undefined, Branch>;
 }
 
 interface Site {
@@ -60,22 +68,19 @@ export class RouteTable {
 
   /**
    * The route with the longest prefix. `unclear` if a server could read the path as that of another
-   * route with a password.
+   * route with a password or an allow list.
    */
   find(host: string, path: string): Route | "unclear" | undefined {
     const site = this.#siteOf(host);
     if (site === undefined) return undefined;
     if (isUnsafe(path)) return "unclear";
-    const { strict, guarded } = (site.trees ??= treesOf(site.routes.values()));
-    if (strict.below.size === 0) return strict.routes[0];
-    const passed = branchesOn(strict, strictSegments(path));
+    const trees = (site.trees ??= treesOf(site.routes.values()));
+    if (trees.strict.below.size === 0) return trees.strict.routes[0];
+    const passed = branchesOn(trees.strict, strictSegments(path));
     const route = passed.findLast(({ routes }) => routes.length > 0)?.routes[0];
-    if (route === undefined || guarded.below.size === 0) return route;
+    if (route === undefined || trees.guarded.below.size === 0) return route;
     const isPassed = (other: Route): boolean => passed.some(({ routes }) => routes.includes(other));
-    const isClear = (segments: readonly string[]): boolean =>
-      !segments.includes("..") &&
-      branchesOn(guarded, segments).every(({ routes }) => routes.every(isPassed));
-    return possibleInterpretations(path)?.every(isClear) === true ? route : "unclear";
+    return reachableGuards(trees, route, path)?.every(isPassed) === true ? route : "unclear";
   }
 
   #siteOf(host: string): Site | undefined {
@@ -83,13 +88,46 @@ export class RouteTable {
   }
 }
 
+/**
+ * The guarded routes whose pages a target of `route` might serve for the path. `undefined` if that
+ * cannot be known.
+ */
+function reachableGuards(trees: Trees, route: Route, path: string): Route[] | undefined {
+  const { stripPrefix, pool } = route;
+  const whole = possibleInterpretations(path);
+  const seen = stripPrefix ? possibleInterpretations(withoutPrefix(path, stripPrefix)) : whole;
+  if (!whole || !seen || [...whole, ...seen].some((each) => each.includes(".."))) return undefined;
+  // A stripped path has further readings: `/api//x/admin` becomes `//x/admin`.
+  const restored = stripPrefix ? seen.map((rest) => [...segmentsOf(stripPrefix), ...rest]) : [];
+  // With stripped prefixes, two routes can lead to the same pages. The more specific one decides.
+  const inPool = trees.guardedInPool.get(pool) ?? newBranch();
+  const depth = segmentsSeenBy(route).length;
+  return [
+    ...[...whole, ...restored].flatMap((segments) => branchesOn(trees.guarded, segments)),
+    ...seen.flatMap((segments) => branchesOn(inPool, segments).slice(depth + 1)),
+  ].flatMap(({ routes }) => routes);
+}
+
+function segmentsOf(path: string): string[] {
+  return canonicalSegments(Buffer.from(path).toString("latin1"));
+}
+
+/** The path of a route, as its targets see it. */
+function segmentsSeenBy({ path = "/", stripPrefix }: Route): string[] {
+  return segmentsOf(withoutPrefix(path, stripPrefix));
+}
+
 function treesOf(routes: Iterable<Route>): Trees {
-  const trees = { strict: newBranch(), guarded: newBranch() };
+  const trees: Trees = { strict: newBranch(), guarded: newBranch(), guardedInPool: new Map() };
   for (const route of [...routes].sort((a, b) => (a.id < b.id ? -1 : 1))) {
     const path = Buffer.from(route.path ?? "/").toString("latin1");
     const segments = strictSegments(path).filter((segment) => segment !== "");
     insert(trees.strict, segments, route);
-    if (route.htpasswd !== undefined) insert(trees.guarded, canonicalSegments(path), route);
+    if (route.htpasswd === undefined && route.allow === undefined) continue;
+    insert(trees.guarded, canonicalSegments(path), route);
+    const inPool = trees.guardedInPool.get(route.pool) ?? newBranch();
+    trees.guardedInPool.set(route.pool, inPool);
+    insert(inPool, segmentsSeenBy(route), route);
   }
   return trees;
 }

@@ -11,10 +11,11 @@ import type { FailureLog } from "../failure-log.ts";
 import { RouteCounters } from "../route-counters.ts";
 import { Quota } from "../fair-share.ts";
 import { UpstreamRequest } from "../targets/upstream-request.ts";
+import { Compressors } from "../targets/compression.ts";
 import { ConnectionPool } from "../targets/connection-pool.ts";
 import { HeldRequests } from "../targets/held-requests.ts";
 import { Certificates } from "./certificates.ts";
-import { originOf } from "./origin.ts";
+import { isAllowed, originOf } from "./origin.ts";
 import { PasswordProcess } from "./password-process.ts";
 import { BasicAuthenticator } from "./passwords.ts";
 import { RouteTable } from "./route-table.ts";
@@ -50,6 +51,7 @@ export class Router {
   readonly #counters = new Map<string, RouteCounters>();
   readonly #passwords: BasicAuthenticator;
   readonly #requests: Quota;
+  readonly #compressors: Compressors;
 
   constructor(options: RouterOptions) {
     this.#options = options;
@@ -62,6 +64,7 @@ export class Router {
     );
     this.#passwords = new BasicAuthenticator(new PasswordProcess(options.command));
     this.#requests = new Quota(options.capacity.requests, 2);
+    this.#compressors = new Compressors(options.capacity.compressors);
   }
 
   get stats(): RouteStats[] {
@@ -140,8 +143,11 @@ export class Router {
   }
 
   #serve(exchange: Exchange, request: Request, route: Route, counters: RouteCounters): void {
-    const { network } = exchange.origin;
+    const { network, scheme } = exchange.origin;
+    // The redirect to HTTPS gets no fixed headers: RFC 6797 forbids HSTS over plain HTTP.
+    if (scheme === "https" || route.tls === false) exchange.fixedHeaders = route.responseHeaders;
     const verdict =
+      (isAllowed(exchange.origin, route) ? undefined : REFUSALS.notAllowed) ??
       this.#redirectOf(exchange, request, route) ??
       (route.htpasswd === undefined
         ? undefined
@@ -162,6 +168,7 @@ export class Router {
           connections,
           held: this.#held,
           backlogs: connections.balancer.backlogs,
+          compressors: this.#compressors,
           counters,
           tallies: this.#options.failures.tallies,
           onClose,

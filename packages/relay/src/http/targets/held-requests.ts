@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { Pools } from "../../forward/pools.ts";
 import type { HoldCounts, Route } from "../../http-types.ts";
 import {
@@ -179,11 +180,15 @@ export class HeldRequests {
 
   /**
    * The current route. `undefined` if it is gone, or if the request was admitted under another
-   * password or protocol.
+   * password, allow list or protocol.
    */
   #routeOf({ route }: HeldRequest): Route | undefined {
     const now = this.#routes.get(route.id);
-    return now?.htpasswd === route.htpasswd && now?.protocol === route.protocol ? now : undefined;
+    const isSame =
+      now?.htpasswd === route.htpasswd &&
+      now?.protocol === route.protocol &&
+      isDeepStrictEqual(now?.allow, route.allow);
+    return isSame ? now : undefined;
   }
 
   #end({ waiting }: RouteQueue, waiter: HeldRequest, end: keyof HoldCounts): void {

@@ -23,9 +23,13 @@ import type { Fields } from "../fields.ts";
 import type { RouteCounters } from "../route-counters.ts";
 import type { ResponseTallies } from "../response-tallies.ts";
 import { TICK_MS } from "../ticks.ts";
+import { withoutPrefix } from "../routing/paths.ts";
+import type { Compressors } from "./compression.ts";
 import type { Connection, ResponseReceiver, RequestSender } from "./connection.ts";
 import type { ConnectionPool, UpstreamProtocol } from "./connection-pool.ts";
+import { GzipBody } from "./gzip-body.ts";
 import type { HeldRequests, HeldRequest } from "./held-requests.ts";
+import { type Affinity, affinityOf } from "./sticky.ts";
 
 export interface UpstreamRequestOptions {
   readonly exchange: Exchange;
@@ -34,6 +38,7 @@ export interface UpstreamRequestOptions {
   readonly connections: ConnectionPool;
   readonly held: HeldRequests;
   readonly backlogs: Backlogs;
+  readonly compressors: Compressors;
   readonly counters: RouteCounters;
   readonly tallies: ResponseTallies;
   /** Called once, when the exchange has ended. */
@@ -54,6 +59,9 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
   readonly #isRepeatable: boolean;
   readonly #upload: Flow;
   readonly #download: Flow;
+  readonly #affinity: Affinity | undefined;
+  /** Present if the response is compressed. */
+  #gzip: GzipBody | undefined;
   #responseBytes: number | undefined;
   /** Why the last target failed. */
   #cause: string | undefined;
@@ -61,7 +69,7 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
   #tried: Target[] = [];
   /** The target, if the request went over a new connection. */
   #dialed: Target | undefined;
-  #targetId = "";
+  #target: Target | undefined;
   /** Time since the target left its pool. */
   #leftMs = 0;
   #sender: RequestSender | undefined;
@@ -88,12 +96,14 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     const drop = (): void => this.#drop();
     this.#upload = { client: network, drop };
     this.#download = { client: network, drop };
+    this.#affinity = affinityOf(route, request, exchange.origin);
     exchange.observer = this;
     request.fields.push(
       ["X-Forwarded-For", address],
       ["X-Forwarded-Proto", scheme],
       ["X-Forwarded-Host", request.authority],
     );
+    if (route.stripPrefix) request.fields.push(["X-Forwarded-Prefix", route.stripPrefix]);
   }
 
   /**
@@ -113,13 +123,17 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
   #tryNext(): void {
     const { connections } = this.#options;
     const tried = this.#tried.map(({ id }) => id);
-    const target = connections.balancer.pools.choose(this.#pool, tried, performance.now());
+    const { pools } = connections.balancer;
+    // A sticky client keeps its target even if that has just failed another client.
+    const target =
+      this.#affinity?.choose(pools.candidates(this.#pool, tried)) ??
+      pools.choose(this.#pool, tried, performance.now());
     if (target === undefined || tried.length >= ATTEMPTS_MAX) {
       if (target === undefined) this.#hold();
       else this.#refuse(REFUSALS.unreachable, this.#cause);
       return;
     }
-    this.#targetId = target.id;
+    this.#target = target;
     this.#leftMs = 0;
     const idleMsMax = this.#isRepeatable ? Infinity : RECENT_CONNECTION_MS;
     const kept =
@@ -138,7 +152,9 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     this.#leaveQueue();
     this.#responseBytes = head.length;
     try {
-      this.#exchange.start(head);
+      const fields = this.#fieldsForClient(head.fields);
+      const sent = fields === head.fields ? head : { ...head, fields };
+      this.#exchange.start(this.#options.route.compress === true ? this.#compress(sent) : sent);
       this.#tally(head.status);
     } catch (error) {
       this.#refuse(REFUSALS.badAnswer, `the target's answer is invalid: ${messageOf(error)}`);
@@ -146,9 +162,7 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
   }
 
   onBody(chunk: Buffer): boolean {
-    if (this.#exchange.write(chunk)) return true;
-    this.#addBacklog(this.#download, BACKLOG_BYTES, this.#responseBytes);
-    return false;
+    return this.#gzip === undefined ? this.#write(chunk) : this.#gzip.write(chunk);
   }
 
   onPause(): void {
@@ -157,14 +171,14 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
 
   onEnd(trailers?: Fields): void {
     this.#release();
-    this.#exchange.end(trailers);
+    (this.#gzip ?? this.#exchange).end(trailers);
   }
 
   onUpgrade(fields: Fields, target: Duplex): void {
     this.#leaveQueue();
     this.#release();
     this.#tally(101);
-    const client = this.#exchange.upgrade(fields);
+    const client = this.#exchange.upgrade(this.#fieldsForClient(fields));
     this.#pipe(client, target, this.#upload);
     this.#pipe(target, client, this.#download);
     client.on("close", () => (target.writableEnded ? target.resume() : target.destroy()));
@@ -196,11 +210,13 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
 
   onClientDrain(): void {
     this.#options.backlogs.remove(this.#download);
-    this.#sender?.resumeAnswer();
+    if (this.#gzip === undefined) this.#sender?.resumeAnswer();
+    else this.#gzip.resume();
   }
 
   onClientClose(): void {
     this.#release()?.cancel();
+    this.#gzip?.close();
     this.#leaveQueue();
     this.#options.backlogs.remove(this.#upload);
     this.#options.backlogs.remove(this.#download);
@@ -220,6 +236,33 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     if (isComplete || body.isPaused()) {
       if (this.#waitedMs > TARGET_TIMEOUT_MS) this.#refuse(REFUSALS.slowTarget);
     } else if (this.#waitedMs > BODY_TIMEOUT_MS) this.#refuse(REFUSALS.slowBody);
+  }
+
+  #fieldsForClient(ofTarget: Fields): Fields {
+    const fields = this.#exchange.withFixedHeaders(ofTarget);
+    const cookie = this.#target && this.#affinity?.fieldsFor(this.#target);
+    return cookie === undefined ? fields : [...fields, ...cookie];
+  }
+
+  /** Begins to compress the response if it qualifies. Returns its head for the client. */
+  #compress(original: ResponseHead): ResponseHead {
+    const { compressors, request } = this.#options;
+    const { head, isCompressed } = compressors.negotiate(request, original);
+    if (!isCompressed) return head;
+    this.#gzip = new GzipBody({
+      compressors,
+      write: (chunk) => this.#write(chunk),
+      end: (trailers) => this.#exchange.end(trailers),
+      onDrain: () => this.#sender?.resumeAnswer(),
+      onError: ({ message }) => this.#refuse(REFUSALS.noMemory, `compression failed: ${message}`),
+    });
+    return head;
+  }
+
+  #write(chunk: Buffer): boolean {
+    if (this.#exchange.write(chunk)) return true;
+    this.#addBacklog(this.#download, BACKLOG_BYTES, this.#responseBytes);
+    return false;
   }
 
   #leaveQueue(): void {
@@ -258,7 +301,7 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
    */
   #watchTarget(): void {
     const { pools } = this.#options.connections.balancer;
-    this.#leftMs = pools.has(this.#pool, this.#targetId) ? 0 : this.#leftMs + TICK_MS;
+    this.#leftMs = pools.has(this.#pool, this.#target?.id ?? "") ? 0 : this.#leftMs + TICK_MS;
     if (this.#leftMs <= LEFT_TARGET_TIMEOUT_MS || pools.sizeOf(this.#pool) === 0) return;
     this.#release()?.cancel();
     this.#cause = "the target has left its pool, and does not answer";
@@ -286,9 +329,12 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
   }
 
   #send(connection: Connection): void {
-    const { request } = this.#options;
+    const { request, route } = this.#options;
     const generation = this.#generation;
-    const sender = connection.send(request, this, this.#exchange.upgradeTo);
+    const sent = route.stripPrefix
+      ? { ...request, target: withoutPrefix(request.target, route.stripPrefix) }
+      : request;
+    const sender = connection.send(sent, this, this.#exchange.upgradeTo);
     // A new connection can fail, or respond, during that call.
     if (generation !== this.#generation) return;
     this.#sender = sender;
@@ -354,12 +400,16 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
 
   #drop(): void {
     this.#release()?.cancel();
-    this.#exchange.respond(REFUSALS.noMemory, undefined, this.#targetId);
+    this.#exchange.respond(REFUSALS.noMemory, undefined, this.#target?.id);
   }
 
   #tally(status: number): void {
     const { tallies, route, request, exchange } = this.#options;
-    const source = { route: route.id, target: this.#targetId, client: exchange.origin.network };
+    const source = {
+      route: route.id,
+      target: this.#target?.id ?? "",
+      client: exchange.origin.network,
+    };
     tallies.count(source, status, request.target);
   }
 
@@ -367,7 +417,7 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     if (this.#exchange.state === "waiting") this.#tally(response.status);
     this.#release()?.cancel();
     if (this.#exchange.state !== "answered") {
-      this.#exchange.respond(response, cause, this.#targetId || undefined);
+      this.#exchange.respond(response, cause, this.#target?.id);
     }
   }
 }

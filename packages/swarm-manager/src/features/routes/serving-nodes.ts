@@ -1,9 +1,11 @@
 import { clusterOf, portKey, SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
-import type { Node, RoutePorts, View } from "@waggle/swarm-state";
+import type { Node, Route, RoutePorts, View } from "@waggle/swarm-state";
 import {
   BALANCERS_FEATURE,
   conditionsOf,
+  hasProxyOptions,
   isWildcard,
+  PROXY_OPTIONS_FEATURE,
   routePortsOf,
 } from "@waggle/swarm-state/internal";
 import { hostOf } from "../../addressing/host-port.ts";
@@ -32,6 +34,8 @@ export interface ServingNodes {
   readonly ports: Partial<RoutePorts>;
   /** What keeps nodes from serving a route without TLS, or with it. */
   findings(tls: boolean): readonly Finding[];
+  /** Names the nodes that are too old for the options of this route. */
+  optionFindings(route: Route): readonly Finding[];
   /** Whether no node serves routes, or one of them cannot open this port for them. */
   isClosed(scheme: Scheme, port: number): boolean;
 }
@@ -42,6 +46,7 @@ export async function scanServingNodes({ view, pause }: ExplainContext): Promise
   const open = new Set<string>();
   const old: string[] = [];
   const limited: string[] = [];
+  const withoutOptions: string[] = [];
   let isServed = false;
   for (const node of [...view.list("node")]) {
     await pause();
@@ -52,9 +57,9 @@ export async function scanServingNodes({ view, pause }: ExplainContext): Promise
       continue;
     }
     isServed = true;
-    if (node.description.engine.features?.includes(BALANCERS_FEATURE) !== true) {
-      limited.push(node.id);
-    }
+    const { features = [] } = node.description.engine;
+    if (!features.includes(BALANCERS_FEATURE)) limited.push(node.id);
+    if (!features.includes(PROXY_OPTIONS_FEATURE)) withoutOptions.push(node.id);
     for (const scheme of SCHEMES) {
       if (ports[scheme] !== 0) addCount(counts[scheme], ports[scheme], 1);
       const reason = whyClosed(view, node, ports[scheme]);
@@ -81,6 +86,7 @@ export async function scanServingNodes({ view, pause }: ExplainContext): Promise
     ),
     isClosed: (scheme, port) => !isServed || closedFor(scheme).some((each) => each.port === port),
     findings: (tls) => (tls ? [...always, ...(https ?? [])] : always),
+    optionFindings: (route) => optionFindings(view, route, withoutOptions),
   };
 }
 
@@ -139,6 +145,18 @@ function limitedFindings(view: View, ids: readonly string[]): Finding[] {
   const text = `Trusted proxies and wildcards have no effect on ${pluralize(ids.length, "node")} of an earlier release (${nodeNames(view, ids)}).`;
   const related = ids.map((id) => namedNode(view, id));
   return [problem("route-not-served", text, { advice: ["Update these nodes."], related })];
+}
+
+function optionFindings(view: View, route: Route, ids: readonly string[]): Finding[] {
+  if (ids.length === 0 || !hasProxyOptions(route)) return [];
+  const effect =
+    route.allow === undefined
+      ? "is served without its options"
+      : "has an allow list, so it refuses all requests";
+  const text = `The route ${route.host}${route.path} ${effect} on ${pluralize(ids.length, "node")} of an earlier release (${nodeNames(view, ids)}).`;
+  const advice = ["Update these nodes. Until then, leave them out of the DNS records."];
+  const related = ids.map((id) => namedNode(view, id));
+  return [problem("route-not-served", text, { advice, related })];
 }
 
 function unservedFinding(): Finding {

@@ -9,7 +9,7 @@ import {
   type Service,
   type View,
 } from "@waggle/swarm-state";
-import { wildcardOf } from "@waggle/swarm-state/internal";
+import { isProtected, wildcardOf } from "@waggle/swarm-state/internal";
 import { type OwnedRoute, routesOfHost } from "../../rules/routes/sites.ts";
 import { deployedServices } from "../../rules/stack-members.ts";
 import { portTexts, routeName } from "./spec-diff.ts";
@@ -19,7 +19,13 @@ const LOOPBACK = new BlockList();
 LOOPBACK.addSubnet("127.0.0.0", 8);
 LOOPBACK.addAddress("::1", "ipv6");
 
-/** Names each address that loses its password, its TLS, or its bind to loopback. */
+const PROTECTIONS = [
+  { field: "password", article: "a", name: "password" },
+  { field: "allow", article: "an", name: "allow list" },
+] as const;
+type Protection = (typeof PROTECTIONS)[number];
+
+/** Names each address that loses its password, its allow list, its TLS, or its bind to loopback. */
 export function exposureWarnings(views: BeforeAndAfter, stack: string): string[] {
   const [old, next] = [deployedServices(views.before, stack), deployedServices(views.after, stack)];
   const [before, after] = [heldRoutes(old), heldRoutes(next)];
@@ -47,8 +53,9 @@ function routeAt(site: readonly Route[], wanted: string): Route | undefined {
   return site.find(({ path }) => path === "/" || `${wanted}/`.startsWith(`${path}/`));
 }
 
-function isOpen(route: Route): boolean {
-  return route.password === undefined && route.redirect === undefined;
+/** Whether `next` leads to tasks without a protection that `old` has. */
+function loses(old: Route | undefined, next: Route, { field }: Protection): boolean {
+  return old?.[field] !== undefined && next[field] === undefined && next.redirect === undefined;
 }
 
 function hostLosses({ before, after }: BeforeAndAfter, host: string): string[] {
@@ -57,15 +64,23 @@ function hostLosses({ before, after }: BeforeAndAfter, host: string): string[] {
   if (old.some(({ tls }) => tls) && next.some(({ tls }) => !tls)) {
     losses.push(`${host} loses TLS. Its requests will travel unencrypted.`);
   }
-  if (old.every(({ password }) => password === undefined)) return losses;
+  if (!old.some(isProtected)) return losses;
   for (const path of new Set([...old, ...next].map((route) => route.path))) {
     const route = routeAt(next, path);
-    if (routeAt(old, path)?.password === undefined || !route || !isOpen(route)) continue;
+    if (route === undefined) continue;
+    const lost = PROTECTIONS.filter((each) => loses(routeAt(old, path), route, each));
+    if (lost.length === 0) continue;
     const name = routeName({ host, path });
     const viaRoute = name === routeName(route) ? "" : `, through the route ${routeName(route)}`;
-    losses.push(`${name} loses its password. It will be open to everyone${viaRoute}.`);
+    const what = lost.map((protection) => protection.name).join(" and its ");
+    losses.push(`${name} loses its ${what}. It will be open to ${audienceOf(route)}${viaRoute}.`);
   }
   return losses;
+}
+
+function audienceOf({ password, allow }: Route): string {
+  if (password !== undefined) return "everyone who has the password";
+  return allow === undefined ? "everyone" : "everyone on its allow list";
 }
 
 /**
@@ -76,7 +91,7 @@ function movedRouteLosses(
   before: readonly OwnedRoute[],
   after: readonly OwnedRoute[],
 ): string[] {
-  const added = without(after, before).filter(({ route }) => isOpen(route) || !route.tls);
+  const added = without(after, before);
   return without(before, after).flatMap(({ route: old, service }) => {
     const successors = added
       .filter(
@@ -84,7 +99,6 @@ function movedRouteLosses(
       )
       .map(({ route }) => route)
       .filter(({ host, path }) => host === old.host || path === old.path);
-    const open = old.password === undefined ? undefined : successors.find(isOpen);
     const plain = successors.find(({ tls, host }) => old.tls && !tls && host !== old.host);
     const text = (next: Route | undefined, what: string): string[] =>
       next
@@ -92,7 +106,11 @@ function movedRouteLosses(
             `the removed route ${routeName(old)} has ${what}, but the new route ${routeName(next)} has none.`,
           ]
         : [];
-    return [...text(open, "a password"), ...text(plain, "TLS")];
+    const opened = PROTECTIONS.flatMap((each) => {
+      const open = successors.find((next) => loses(old, next, each));
+      return text(open, `${each.article} ${each.name}`);
+    });
+    return [...opened, ...text(plain, "TLS")];
   });
 }
 

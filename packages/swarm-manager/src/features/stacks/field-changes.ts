@@ -4,12 +4,14 @@ import { bytesText } from "../../rules/format.ts";
 
 /** Names for users where that of the field would be unclear. */
 const WORDS: Readonly<Record<string, string>> = {
+  allow: "allow list",
   appArmor: "AppArmor",
   args: "command",
   bodyBytesMax: "size limit",
   bundle: "content of its folder",
   capabilityAdd: "extra capabilities",
   capabilityDrop: "dropped capabilities",
+  compress: "compression",
   command: "entrypoint",
   dir: "working directory",
   engineNetwork: "network mode",
@@ -26,11 +28,17 @@ const WORDS: Readonly<Record<string, string>> = {
 /** The values of these fields can hold secrets, or are digests. */
 const HIDDEN: ReadonlySet<string> = new Set([
   ...["command", "args", "test", "registryAuth", "labels", "options", "driverOptions"],
-  ...["profile", "bundle", "content", "password", "certificate", "key"],
+  ...["profile", "bundle", "content", "password", "certificate", "key", "responseHeaders"],
 ]);
 
 /** Users choose the keys of these fields. */
-const MAPS: ReadonlySet<string> = new Set(["labels", "options", "driverOptions", "sysctls"]);
+const MAPS: ReadonlySet<string> = new Set([
+  "labels",
+  "options",
+  "driverOptions",
+  "sysctls",
+  "responseHeaders",
+]);
 
 type Fields = Readonly<Record<string, unknown>>;
 

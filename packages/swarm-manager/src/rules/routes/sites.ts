@@ -1,5 +1,6 @@
 import { certificateOf, clusterOf, issuersOf, routesOf } from "@waggle/swarm-state";
 import type { Change, Route, Service, Site, SiteRoute, View } from "@waggle/swarm-state";
+import { lockRoute } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { isCertificateNeeded, isPrivateName } from "./certificate-names.ts";
 import { expectsTask, holdMsOf, isWantedOrMoving } from "./hold.ts";
@@ -96,13 +97,15 @@ export function describeSite(view: View, host: string): Site | undefined {
       certificate: _certificate,
       key: _key,
       password,
+      allow,
       ...rest
     } = route;
     const htpasswd = password && textOf(view, password);
     const hold = route.port !== undefined && {
       holdMs: expectsTask(view, service) ? holdMsOf(route, service) : 0,
     };
-    return Object.freeze({ ...rest, ...hold, serviceId: service.id, htpasswd });
+    const sent = { ...rest, ...hold, serviceId: service.id, htpasswd };
+    return Object.freeze(allow === undefined ? sent : lockRoute(sent, allow));
   });
   const own = certifiedRoute(view, held);
   const pair =
