@@ -196,6 +196,7 @@ const relayHttp: Layers = [
     "fair-share.ts",
     "response-tallies.ts",
     "ticks.ts",
+    "without-prefix.ts",
   ],
   "failure-log.ts",
   "clients",

@@ -98,3 +98,32 @@ test("routes under a similar key get a notice", async () => {
   const { notices } = await translate(web("x-route: a, deploy: { x-routes: a }"));
   expect(notices.join()).toMatch(/write `x-routes`.*move it out of `deploy`/);
 });
+
+test("lists and mappings of the proxy's options become texts", async () => {
+  const headers = '{ X-Frame-Options: DENY, Server: "", Age: 0, Link: "<a>,\\n  <b>\\n" }';
+  const route = `{ host: a, port: 1, path: /api, sticky: cookie, strip_prefix: true, compress: true, allow: [10.0.0.0/8, "::1, 10.1.1.1"], response_headers: ${headers} }`;
+  expect((await labelsOf(`x-routes: ${route}`)).slice(3)).toEqual([
+    "1.sticky=cookie",
+    "1.strip-prefix=true",
+    "1.compress=true",
+    "1.allow=10.0.0.0/8,::1,10.1.1.1",
+    "1.response-headers=X-Frame-Options: DENY\nServer: \nAge: 0\nLink: <a>, <b>",
+  ]);
+});
+
+test.each([
+  ["allow: []", "allow: write a list of IP addresses"],
+  ['allow: "${UNSET:-}"', "allow: write a list of IP addresses"],
+  ["allow: [10.0.0.1, null]", "allow: write a list of IP addresses"],
+  ["allow: 10.0.0.0/40", "allow: write a list of IP addresses"],
+  ["whitelist: 10.0.0.1", "Write `allow`"],
+  ["response_headers: [a]", "response_headers: write a mapping"],
+  ['response_headers: { "A: b": c }', "response_headers: write a mapping"],
+  ["path: /api, strip_prefix: /ap", "a start of the route's path /api"],
+  ["sticky: ip", "sticky: write `cookie`, or `address`"],
+  ["redirect: b, compress: true", "compress: remove it"],
+])("a route with %s is refused", async (keys, message) => {
+  await expect(translate(web(`expose: [1], x-routes: { host: a, ${keys} }`))).rejects.toThrow(
+    message,
+  );
+});

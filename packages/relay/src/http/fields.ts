@@ -54,8 +54,7 @@ export function withoutNamed(fields: Fields, connection: string): Fields {
 export function valueOf(fields: Fields, name: string): string {
   let joined = "";
   for (const [each, value] of fields) {
-    if (each.length === name.length && each.toLowerCase() === name)
-      joined += (joined && ", ") + value;
+    if (each.toLowerCase() === name) joined += (joined && ", ") + value;
   }
   return joined;
 }

@@ -9,6 +9,7 @@ import {
 import * as http2 from "node:http2";
 import { type AddressInfo, connect, createServer as createTcpServer, type Socket } from "node:net";
 import { connect as connectTls, type TLSSocket } from "node:tls";
+import { gunzipSync } from "node:zlib";
 import { onTestFinished } from "vitest";
 import { Forwarder } from "../../src/server/forwarder.ts";
 import type { Address, HostCertificate, Listener, RelayChange, Route } from "../../src/index.ts";
@@ -141,6 +142,12 @@ export interface Reply {
 }
 
 export const VERSIONS = ["HTTP/1.1", "HTTP/2"] as const;
+
+/** The body of a reply, as a client shows it. */
+export function decoded({ headers, body }: Reply): string {
+  const bytes = Buffer.from(body, "latin1");
+  return String(headers["content-encoding"] === "gzip" ? gunzipSync(bytes) : bytes);
+}
 
 /** One request over a new connection. `plain` is HTTP/1.1 without TLS. */
 export async function ask(

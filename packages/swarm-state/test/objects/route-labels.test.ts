@@ -67,6 +67,37 @@ test.each<[Record<string, string>, string]>([
   [{ "max-body": "0" }, "max-body must be a size"],
   [{ redirect: "a.com" }, "names the route's own host"],
   [{ redirect: "b.com" }, "port has no effect in a redirect"],
+  [{ sticky: "yes" }, "sticky must be cookie, address or false"],
+  ...["/ap", "/api/v1", "api", ""].map((prefix): [Record<string, string>, string] => [
+    { path: "/api", "strip-prefix": prefix },
+    "strip-prefix must be true, false or a start of the path /api",
+  ]),
+  ...[
+    "",
+    ",",
+    "10.0.0.0/33",
+    "010.0.0.1",
+    "10.0.0.1/",
+    "::1/129",
+    "office.test",
+    "10.0.0.1 ".repeat(257),
+  ].map((allow): [Record<string, string>, string] => [
+    { allow },
+    "allow must be 1 to 256 addresses",
+  ]),
+  ...[
+    "",
+    "A",
+    "A b: c",
+    "A: ü",
+    "A: b\rc",
+    "A: b\na: c",
+    "Content-Length: 1",
+    `A: ${"b".repeat(8_192)}`,
+  ].map((lines): [Record<string, string>, string] => [
+    { "response-headers": lines },
+    "response-headers must be lines",
+  ]),
   [{ key: "k" }, "certificate is missing"],
   [{ key: "k", certificate: "c", tls: "false" }, "has no effect without TLS"],
 ])("%j is a mistake", (keys, problem) => {
@@ -92,4 +123,40 @@ test("a routed port does not replace the main one", () => {
     "9000/udp",
     "80/tcp",
   ]);
+});
+
+test("options of the proxy are in a route only while they are on", () => {
+  const routeOf = (keys: Record<string, string>) =>
+    readRouteLabels(labelsOf({ host: "a", port: "1", path: "/api/v1", ...keys })).routes[0];
+  const off = { sticky: "false", "strip-prefix": "false", compress: "false" };
+  expect(routeOf(off)).toStrictEqual(routeOf({}));
+  expect(routeOf({ "strip-prefix": "/api/" })?.stripPrefix).toBe("/api");
+  expect(
+    routeOf({
+      sticky: "true",
+      "strip-prefix": "true",
+      compress: "true",
+      allow: "10.0.0.0/8, 2001:db8::1",
+      "response-headers": "Link: <https://a>; rel=b\r\nServer:",
+    }),
+  ).toMatchObject({
+    sticky: "cookie",
+    stripPrefix: "/api/v1",
+    compress: true,
+    allow: ["10.0.0.0/8", "2001:db8::1"],
+    responseHeaders: { Link: "<https://a>; rel=b", Server: "" },
+  });
+});
+
+test("an open route must not lead to the very pages that another one protects", () => {
+  const problemOf = (keys: Record<string, string>) => {
+    const admin = { "b.host": "a", "b.port": "1", "b.path": "/x/admin", "b.password": "staff" };
+    return readRouteLabels(labelsOf({ host: "a", port: "1", ...admin, ...keys })).problem;
+  };
+  expect(problemOf({ "b.strip-prefix": "true" })).toContain(
+    "the open route a/ leads to the pages that a/x/admin protects",
+  );
+  expect(problemOf({ "b.strip-prefix": "/x" })).toBeUndefined();
+  expect(problemOf({ "b.strip-prefix": "true", "b.port": "2" })).toBeUndefined();
+  expect(problemOf({ "b.strip-prefix": "true", allow: "10.0.0.1" })).toBeUndefined();
 });

@@ -22,13 +22,14 @@ const HTPASSWD = "ann:$2b$04$SCrqykRFHtcPmHXhTT9IvOvMM.0JNiCym.ektCGXjtnn2y2JNpL
 
 /**
  * Answers with its version and replica, and echoes after an upgrade. The second version is slow to
- * start, and then fails for a while.
+ * start, and then fails for a while. Its headers show the path that it got.
  */
 const SERVER = `const { env } = process;
   let errors = env.VERSION === "two" ? 3 : 0;
   const server = require("node:http").createServer((request, response) =>
     request.resume().on("end", () => response
-      .writeHead(errors-- > 0 || request.url.startsWith("/broken") ? 500 : 200)
+      .writeHead(errors-- > 0 || request.url.startsWith("/broken") ? 500 : 200,
+        { "content-type": "text/plain", "x-url": request.url })
       .end(env.VERSION + "." + env.WAGGLE_TASK_SLOT)));
   setTimeout(() => server.listen(env.PORT), env.VERSION === "two" ? 4000 : 0);
   server.on("upgrade", (_, socket) => {
@@ -44,6 +45,9 @@ function project(version: string): object {
     { host: "web.test", path: "/staff", password: "staff", max_body: "1k" },
     { host: "www.web.test", redirect: "web.test" },
     { host: `${version}.test`, tls: false },
+    { host: "app.test", path: "/api", strip_prefix: true, sticky: "cookie", compress: true },
+    { host: "app.test", path: "/poll", sticky: "address", response_headers: { "X-Fixed": "a" } },
+    { host: "web.test", path: "/office", allow: ["127.0.0.9"] },
   ];
   return {
     name: "shop",
@@ -112,6 +116,16 @@ describe("routes on nodes without root", { tags: ["hosts", "curl", "setpriv"] },
       ...words,
     ]);
 
+  const office = (client: string): Promise<string> =>
+    curl(
+      "127.0.0.2",
+      "--interface",
+      client,
+      "-o/dev/null",
+      "-w%{http_code}",
+      "https://web.test:8443/office",
+    );
+
   async function deploy(version: string): Promise<string> {
     const file = join(folder, "compose.yaml");
     await writeFile(file, JSON.stringify(project(version)));
@@ -150,6 +164,22 @@ describe("routes on nodes without root", { tags: ["hosts", "curl", "setpriv"] },
     expect(await get(host, "http://127.0.0.2:9377/metrics")).toContain(
       'waggle_route_requests_total{host="web.test",path="/staff",status="4xx"} 2\n',
     );
+  });
+
+  test("each node applies the options of a route, and keeps a client on its task", async () => {
+    const jar = ["-c", join(folder, "jar"), "-b", join(folder, "jar")];
+    const shown = "-w %header{x-url} %header{content-encoding}%header{x-fixed}";
+    for (const [path, headers] of Object.entries({ "/api/a": "/a gzip", "/poll": "/poll a" })) {
+      const answers = new Set<string>();
+      for (const address of [...ADDRESSES, ...ADDRESSES]) {
+        const url = `https://app.test:8443${path}`;
+        answers.add(
+          await curl(address, ...jar, "--interface", "127.0.0.8", "--compressed", shown, url),
+        );
+      }
+      expect([...answers]).toEqual([expect.stringMatching(`^one.[12] ${headers}$`)]);
+    }
+    expect([await office("127.0.0.9"), await office("127.0.0.8")]).toEqual(["200", "403"]);
   });
 
   test("explain names a route whose requests mostly fail", async () => {
@@ -246,6 +276,7 @@ describe("routes on nodes without root", { tags: ["hosts", "curl", "setpriv"] },
     expect(await staff()).toBe("200");
     await restartWithout(await foldersInMemory(id));
     expect(await staff()).toBe("401");
+    expect([await office("127.0.0.9"), await office("127.0.0.8")]).toEqual(["200", "403"]);
     await manager.start();
     await expect.poll(staff).toBe("200");
   });

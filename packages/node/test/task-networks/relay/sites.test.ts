@@ -1,4 +1,5 @@
 import type { Site } from "@waggle/swarm-state";
+import { lockRoute } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { RelayState } from "../../../src/task-networks/relay/relay-state.ts";
 import { member, relayed, service } from "./samples.ts";
@@ -81,4 +82,12 @@ test("a published port belongs to its service, until that gives it up", () => {
     { port: 443 },
   ]);
   expect(apply({ removed: ["endpoint/proxy"] }).listeners.put).toMatchObject([{ port: 80 }]);
+});
+
+test("the relay gets a locked route with its allow list, and without the stand-in password", () => {
+  const { routes, ...rest } = site("a", false);
+  const sites = [{ ...rest, routes: routes.map((route) => lockRoute(route, ["10.0.0.0/8"])) }];
+  expect(open()({ sites }).sites.routes.put).toMatchObject([
+    { pool: "web/tcp/3000", allow: ["10.0.0.0/8"], htpasswd: undefined },
+  ]);
 });

@@ -1,11 +1,6 @@
 import type { Route } from "../../http-types.ts";
-import {
-  isUnsafe,
-  canonicalSegments,
-  possibleInterpretations,
-  strictSegments,
-  withoutPrefix,
-} from "./paths.ts";
+import { withoutPrefix } from "../without-prefix.ts";
+import { isUnsafe, canonicalSegments, possibleInterpretations, strictSegments } from "./paths.ts";
 
 /** The routes with one prefix, and those below it by their next segment. */
 interface Branch {
@@ -76,11 +71,11 @@ export class RouteTable {
     if (isUnsafe(path)) return "unclear";
     const trees = (site.trees ??= treesOf(site.routes.values()));
     if (trees.strict.below.size === 0) return trees.strict.routes[0];
-    const passed = branchesOn(trees.strict, strictSegments(path));
-    const route = passed.findLast(({ routes }) => routes.length > 0)?.routes[0];
+    const branches = branchesOn(trees.strict, strictSegments(path));
+    const route = branches.findLast(({ routes }) => routes.length > 0)?.routes[0];
     if (route === undefined || trees.guarded.below.size === 0) return route;
-    const isPassed = (other: Route): boolean => passed.some(({ routes }) => routes.includes(other));
-    return reachableGuards(trees, route, path)?.every(isPassed) === true ? route : "unclear";
+    const passed = branches.flatMap(({ routes }) => routes);
+    return mayBypassGuard(trees, passed, route, path) ? "unclear" : route;
   }
 
   #siteOf(host: string): Site | undefined {
@@ -89,23 +84,28 @@ export class RouteTable {
 }
 
 /**
- * The guarded routes whose pages a target of `route` might serve for the path. `undefined` if that
- * cannot be known.
+ * Whether a target of the route might read the path as that of a guarded route which the request
+ * has not `passed`.
  */
-function reachableGuards(trees: Trees, route: Route, path: string): Route[] | undefined {
+function mayBypassGuard(
+  trees: Trees,
+  passed: readonly Route[],
+  route: Route,
+  path: string,
+): boolean {
   const { stripPrefix, pool } = route;
   const whole = possibleInterpretations(path);
   const seen = stripPrefix ? possibleInterpretations(withoutPrefix(path, stripPrefix)) : whole;
-  if (!whole || !seen || [...whole, ...seen].some((each) => each.includes(".."))) return undefined;
+  if (!whole || !seen || [...whole, ...seen].some((each) => each.includes(".."))) return true;
   // A stripped path has further readings: `/api//x/admin` becomes `//x/admin`.
   const restored = stripPrefix ? seen.map((rest) => [...segmentsOf(stripPrefix), ...rest]) : [];
+  const guards = [...whole, ...restored].flatMap((each) => routesOn(trees.guarded, each));
+  if (guards.some((guard) => !passed.includes(guard))) return true;
   // With stripped prefixes, two routes can lead to the same pages. The more specific one decides.
-  const inPool = trees.guardedInPool.get(pool) ?? newBranch();
+  const inPool = trees.guardedInPool.get(pool);
+  if (inPool === undefined) return false;
   const depth = segmentsSeenBy(route).length;
-  return [
-    ...[...whole, ...restored].flatMap((segments) => branchesOn(trees.guarded, segments)),
-    ...seen.flatMap((segments) => branchesOn(inPool, segments).slice(depth + 1)),
-  ].flatMap(({ routes }) => routes);
+  return seen.some((each) => routesOn(inPool, each, depth + 1).length > 0);
 }
 
 function segmentsOf(path: string): string[] {
@@ -155,4 +155,11 @@ function branchesOn(root: Branch, segments: readonly string[]): Branch[] {
     branches.push(next);
   }
   return branches;
+}
+
+/** The routes of all prefixes of the path that have at least `depthMin` segments. */
+function routesOn(root: Branch, segments: readonly string[], depthMin = 0): Route[] {
+  return branchesOn(root, segments)
+    .slice(depthMin)
+    .flatMap(({ routes }) => routes);
 }

@@ -42,10 +42,10 @@ export class GzipBody {
     if (this.#stream === undefined && compressors.takeInline(rest.length)) {
       write(gzipSync(rest, optionsFor(rest.length)));
       end(trailers);
-    } else
-      this.#open()
-        .on("end", () => end(trailers))
-        .end(rest);
+    } else {
+      const stream = this.#open();
+      stream.on("end", () => end(trailers)).end(rest);
+    }
   }
 
   resume(): void {

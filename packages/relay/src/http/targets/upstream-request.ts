@@ -23,7 +23,7 @@ import type { Fields } from "../fields.ts";
 import type { RouteCounters } from "../route-counters.ts";
 import type { ResponseTallies } from "../response-tallies.ts";
 import { TICK_MS } from "../ticks.ts";
-import { withoutPrefix } from "../routing/paths.ts";
+import { withoutPrefix } from "../without-prefix.ts";
 import type { Compressors } from "./compression.ts";
 import type { Connection, ResponseReceiver, RequestSender } from "./connection.ts";
 import type { ConnectionPool, UpstreamProtocol } from "./connection-pool.ts";

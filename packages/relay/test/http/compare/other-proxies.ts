@@ -34,7 +34,7 @@ export function openNginx({ http, h2c }: Task): Promise<Ports> {
         location /h2c { grpc_pass ${h2c.host}:${h2c.port}; }
       }
     }`;
-  return open("nginx", ["-p", ".", "-c", "config"], configOf);
+  return open("nginx", () => ["-p", ".", "-c", "config"], configOf);
 }
 
 export function openCaddy({ http, h2c }: Task): Promise<Ports> {
@@ -51,12 +51,26 @@ export function openCaddy({ http, h2c }: Task): Promise<Ports> {
       reverse_proxy /h2c* h2c://${h2c.host}:${h2c.port}
       reverse_proxy ${http.host}:${http.port}
     }`;
-  return open("caddy", ["run", "--adapter", "caddyfile", "--config", "config"], configOf);
+  return open("caddy", () => ["run", "--adapter", "caddyfile", "--config", "config"], configOf);
+}
+
+/** Takes the `http` section of Traefik's dynamic configuration. It trusts the test as a proxy. */
+export function openTraefik(http: object): Promise<Ports> {
+  const tls = { certificates: [{ certFile: "chain.pem", keyFile: "key.pem" }] };
+  const argsOf = (port: number): string[] => [
+    `--entrypoints.web.address=${HOST}:${port}`,
+    "--entrypoints.web.forwardedheaders.trustedips=127.0.0.0/8",
+    "--entrypoints.web.http.tls=true",
+    "--providers.file.filename=config.yaml",
+    "--global.checknewversion=false",
+    "--global.sendanonymoususage=false",
+  ];
+  return open("traefik", argsOf, () => JSON.stringify({ http, tls }));
 }
 
 async function open(
   program: string,
-  args: readonly string[],
+  argsOf: (port: number) => readonly string[],
   configOf: (port: number) => string,
 ): Promise<Ports> {
   const cwd = temporaryDirectory();
@@ -66,9 +80,10 @@ async function open(
   for (const [name, text] of Object.entries({ "chain.pem": chain, "key.pem": key })) {
     writeFileSync(join(cwd, name), text);
   }
-  writeFileSync(join(cwd, "config"), configOf(port));
+  // Traefik takes the format from the name.
+  writeFileSync(join(cwd, program === "traefik" ? "config.yaml" : "config"), configOf(port));
   const env = { ...process.env, XDG_DATA_HOME: cwd, XDG_CONFIG_HOME: cwd };
-  const child = spawn(program, args, { cwd, env, stdio: "ignore" });
+  const child = spawn(program, argsOf(port), { cwd, env, stdio: "ignore" });
   const ended = once(child, "exit");
   onTestFinished(async () => {
     child.kill("SIGKILL");

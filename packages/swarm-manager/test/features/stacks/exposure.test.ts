@@ -27,6 +27,7 @@ const specOf = (services: Wanted[]) => stack(services, { secrets: [file("staff",
 
 const locked = { password: "staff" };
 const admin = { ...locked, path: "/admin" };
+const office = { allow: "10.0.0.0/8" };
 const plain = { tls: "false" };
 const wildcard = { ...plain, host: "*.test" };
 const local = { address: "127.0.0.1" };
@@ -49,6 +50,10 @@ test.each([
     [web(locked)],
     [routed("new", { host: "b.test" })],
   ],
+  ["loses its allow list. It will be open to everyone.", [web(office)], [web({})]],
+  ["loses its password and its allow list", [web({ ...locked, ...office })], [web({})]],
+  ["allow list. It will be open to everyone who has the password", [web(office)], [web(locked)]],
+  ["an allow list, but the new route b.test has none", [web(office)], [web({ host: "b.test" })]],
   ["a.test loses TLS", [web({})], [routed("new", plain)]],
   ["TLS, but the new route b.test has none", [web({})], [web({ ...plain, host: "b.test" })]],
   ["of db loses its bind to loopback", [db(local)], [db({ address: "0.0.0.0" })]],

@@ -1,0 +1,57 @@
+import { PROXY_OPTIONS_FEATURE, unlockRoute } from "@waggle/swarm-state/internal";
+import { expect, test } from "vitest";
+import { contentTooNew } from "../../../src/api/content-too-new.ts";
+import { describeSite } from "../../../src/rules/routes/sites.ts";
+import { createSecret, HTPASSWD, routed, serving, startServing } from "./support.ts";
+
+const OPTIONS: Record<string, string>[] = [
+  { sticky: "address" },
+  { path: "/api", "strip-prefix": "true" },
+  { compress: "true" },
+  { allow: "10.0.0.0/8" },
+  { "response-headers": "A: b" },
+];
+
+test.for(OPTIONS)("%j is refused while a manager has an earlier release", async (keys) => {
+  const swarm = await startServing({ stateVersion: 17 });
+  const request = { spec: routed("web", keys) };
+  await expect(swarm.api.createService(request)).rejects.toThrow("need a newer release");
+  expect(contentTooNew(swarm.store.view(), "createService", request)?.stateVersion).toBe(18);
+});
+
+test.for<[Record<string, string>, object]>([
+  [{}, { port: 3000, htpasswd: undefined }],
+  [{ password: "users" }, { port: 3000, htpasswd: HTPASSWD }],
+  [{ redirect: "b.test" }, { port: undefined, htpasswd: undefined, redirect: "b.test" }],
+])(
+  "an earlier release sees an allow list with %j as a password without users",
+  async ([keys, meant]) => {
+    const swarm = await startServing();
+    await createSecret(swarm, "users", HTPASSWD);
+    await swarm.deploy(routed("web", { ...keys, allow: "10.0.0.0/8" }));
+    const [sent] = describeSite(swarm.store.view(), "shop.example.com")!.routes;
+    expect(sent!.port).toBeDefined();
+    expect(sent!.htpasswd).toMatch(/^[^:]*$/);
+    expect(sent!.redirect).toBeUndefined();
+    expect(unlockRoute(sent!)).toMatchObject({ ...meant, allow: ["10.0.0.0/8"] });
+    // A node keeps hashes off its disk in this way.
+    expect(JSON.stringify({ ...sent, htpasswd: "" })).not.toContain("$2y$");
+    expect(unlockRoute({ ...sent!, htpasswd: "" }).htpasswd).toBe(keys["password"] && "");
+  },
+);
+
+test("a route names the nodes that are too old for its options", async () => {
+  const swarm = await startServing();
+  const engine = serving().engine!;
+  const features = [...engine.features!, PROXY_OPTIONS_FEATURE];
+  await swarm.connect("a", serving({ engine: { ...engine, features } }));
+  const routes = [{}, { path: "/a", allow: "10.0.0.1" }, { path: "/b", compress: "true" }];
+  await swarm.deploy(routed("web", ...(routes as Record<string, string>[])));
+  const onOld = "on 1 node of an earlier release (b).";
+  expect((await swarm.api.listRoutes()).map(({ problems }) => problems)).toEqual([
+    [],
+    [`The route shop.example.com/a has an allow list, so it refuses all requests ${onOld}`],
+    [`The route shop.example.com/b is served without its options ${onOld}`],
+  ]);
+  expect(await swarm.explain("service")).toContain(`refuses all requests ${onOld}`);
+});
