@@ -1,3 +1,5 @@
+import { copyFile } from "node:fs/promises";
+import { join } from "node:path";
 import { findProgram } from "@waggle/test-hosts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
 import { median, type PartOptions, type Report } from "./figures.ts";
@@ -34,6 +36,9 @@ const CLIENTS = 20;
  */
 const WARM_UP_LOADS = 5;
 
+/** An English text of 11 KB that does not change. */
+const TEXT = new URL("../../LICENSE", import.meta.url);
+
 type Setup = Omit<ProxyOptions, "opened">;
 
 export function missingForRoutes(): string | undefined {
@@ -51,6 +56,7 @@ export async function measureRoutes(options: PartOptions): Promise<Report> {
   await using opened = new AsyncDisposableStack();
   const directory = await temporaryFolder(opened);
   await writeSiteFiles(directory);
+  await copyFile(TEXT, join(directory, "text"));
   const routes = options.isQuick ? 10 : 1_000;
   await writeCertificates(directory, routes);
   const page = "x".repeat(1_024);
@@ -58,6 +64,7 @@ export async function measureRoutes(options: PartOptions): Promise<Report> {
   opened.defer(server.stop);
   const setup = { directory, serverPort: server.port, command: await installRelay(directory) };
   const rivals = await compareRivals({ ...setup, routes: 1 }, options);
+  const compressed = await compareRivals({ ...setup, routes: 1, compress: true }, options);
   const many: Report[] = [];
   for (const version of VERSIONS) {
     for (const start of [startRelay, startCaddy]) {
@@ -67,10 +74,14 @@ export async function measureRoutes(options: PartOptions): Promise<Report> {
   return {
     rows: [
       ...rivals.flatMap(({ rows }) => rows),
+      "with a text of 11 KB, compressed with gzip:",
+      ...compressed.flatMap(({ rows }) => rows),
       `with ${routes} routes and ${routes * CONNECTIONS_PER_ROUTE} idle connections:`,
       ...many.flatMap(({ rows }) => rows),
     ],
-    json: { routes: { rivals: jsonOf(rivals), many: jsonOf(many) } },
+    json: {
+      routes: { rivals: jsonOf(rivals), compressed: jsonOf(compressed), many: jsonOf(many) },
+    },
   };
 }
 
@@ -81,11 +92,12 @@ function jsonOf(reports: readonly Report[]): unknown {
 async function compareRivals(setup: Setup, options: PartOptions): Promise<Report[]> {
   await using opened = new AsyncDisposableStack();
   const proxies: Proxy[] = [];
-  for (const start of [startRelay, startCaddy, startTraefik]) {
+  const { compress = false } = setup;
+  for (const start of [startRelay, ...(compress ? [] : [startCaddy]), startTraefik]) {
     proxies.push(await start({ ...setup, opened }));
   }
   const reports: Report[] = [];
-  for (const version of VERSIONS) reports.push(await compare(proxies, version, options));
+  for (const version of VERSIONS) reports.push(await compare(proxies, version, options, compress));
   return reports;
 }
 
@@ -127,21 +139,23 @@ async function compare(
   proxies: readonly Proxy[],
   version: Version,
   { rounds, isQuick, say }: PartOptions,
+  isCompressed = false,
 ): Promise<Report> {
   const rows: string[] = [];
   const json: Record<string, unknown> = {};
   // With a duration below a second, h2load may never end.
   const size = isQuick ? "--requests=128" : "--duration=2";
-  const args = LOADS[version];
+  const args = [...LOADS[version], size, ...(isCompressed ? ["-Haccept-encoding: gzip"] : [])];
+  const path = isCompressed ? "/text" : "/";
   say(`measuring ${version}`);
   const runs = new Map(proxies.map((proxy) => [proxy, [] as Figures[]]));
   for (const proxy of proxies) {
     for (let load = 0; load < (isQuick ? 0 : WARM_UP_LOADS); load++) {
-      await runLoad(proxy, [...args, size]);
+      await runLoad(proxy, args, path);
     }
   }
   for (let round = 0; round < (isQuick ? 1 : rounds); round++) {
-    for (const [proxy, all] of runs) all.push(await runLoad(proxy, [...args, size]));
+    for (const [proxy, all] of runs) all.push(await runLoad(proxy, args, path));
   }
   for (const [{ name }, all] of runs) {
     const middle = (key: keyof Figures): number => median(all.map((figures) => figures[key]));
@@ -149,7 +163,8 @@ async function compare(
     const speed = `${whole("perSecond")}/s, p99 ${middle("p99Ms").toFixed(1)} ms`;
     const memory = `${whole("megabytes")} MB (program: ${whole("fileMegabytes")})`;
     const cost = `${whole("cpuMicroseconds")} µs of CPU each, ${memory}`;
-    rows.push(`${`${version}, ${name}:`.padEnd(44)} ${speed}, ${cost}`);
+    const body = isCompressed ? `, ${whole("bodyBytes")} bytes` : "";
+    rows.push(`${`${version}, ${name}:`.padEnd(44)} ${speed}, ${cost}${body}`);
     json[`${version}, ${name}`] = { runs: all, megabytes: whole("megabytes") };
   }
   return { rows, json };

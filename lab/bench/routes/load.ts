@@ -19,6 +19,8 @@ export interface Figures {
   readonly p99Ms: number;
   /** Of the proxy's processes, for one request. */
   readonly cpuMicroseconds: number;
+  /** Of one response, as it is sent. */
+  readonly bodyBytes: number;
   /** At the end of the load; see {@link usageOf}. */
   readonly megabytes: number;
   readonly fileMegabytes: number;
@@ -28,6 +30,7 @@ export interface Figures {
 export async function runLoad(
   { port, folder }: { readonly port: number; readonly folder: string },
   args: readonly string[],
+  path = "/",
 ): Promise<Figures> {
   const log = join(folder, "requests.tsv");
   const before = usageOf(folder).cpuMs;
@@ -39,7 +42,7 @@ export async function runLoad(
       "--groups=X25519",
       `--log-file=${log}`,
       `--connect-to=${HOST}:${port}`,
-      `https://localhost:${port}/`,
+      `https://localhost:${port}${path}`,
     ],
     { timeout: 60_000 },
   );
@@ -57,6 +60,7 @@ export async function runLoad(
     perSecond: Number(/([\d.]+) req\/s/.exec(stdout)?.[1]),
     p99Ms: p99(requests.map(([, , microseconds]) => Number(microseconds))) / 1_000,
     cpuMicroseconds: ((cpuMs - before) * 1_000) / requests.length,
+    bodyBytes: Number(/\((\d+)\) data/.exec(stdout)?.[1]) / requests.length,
     ...memory,
   };
 }

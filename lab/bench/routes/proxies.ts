@@ -24,6 +24,8 @@ export interface Proxy {
 
 export interface ProxyOptions extends PathOptions {
   readonly routes: number;
+  /** Whether the relay and Traefik compress responses. */
+  readonly compress?: boolean;
   /** Starts the relay's program. */
   readonly command: readonly [string, ...string[]];
 }
@@ -62,7 +64,7 @@ export async function installRelay(directory: string): Promise<ProxyOptions["com
 
 /** With the defaults that a node uses. */
 export async function startRelay(options: ProxyOptions): Promise<Proxy> {
-  const { directory, serverPort, opened, command } = options;
+  const { directory, serverPort, opened, command, compress } = options;
   const folder = await mkdtemp(join(directory, "relay-"));
   const relay = await createRelay({ directory: folder, command, endsWithController: true });
   opened.defer(() => relay.close({ keep: false }));
@@ -73,7 +75,7 @@ export async function startRelay(options: ProxyOptions): Promise<Proxy> {
     listeners: [{ id: "https", serves: "https", protocol: "tcp", host: HOST, port: 0, pool: "" }],
     targets: hosts.map((id) => ({ id, protocol: "tcp", pool: id, ready: true, address })),
     peers: [],
-    routes: hosts.map((id) => ({ id, host: id, pool: id })),
+    routes: hosts.map((id) => ({ id, host: id, pool: id, compress })),
     certificates: hosts.map((id) => ({ id, chain: read(`${id}.pem`), key: read(`${id}.key`) })),
   });
   return { name: "relay", port: relay.portOf("https")!, folder };
@@ -107,12 +109,14 @@ export async function startCaddy(options: ProxyOptions): Promise<Proxy> {
   return start(options, { name: "Caddy", port, file: "Caddyfile", config }, ["caddy", "run"]);
 }
 
-export async function startTraefik(options: PathOptions): Promise<Proxy> {
+export async function startTraefik(options: ProxyOptions): Promise<Proxy> {
   const port = await freePort();
   const servers = [{ url: `http://${HOST}:${options.serverPort}` }];
+  const middlewares = options.compress === true ? ["compress"] : undefined;
   const config = JSON.stringify({
     http: {
-      routers: { web: { rule: "Host(`localhost`)", service: "web", tls: {} } },
+      routers: { web: { rule: "Host(`localhost`)", service: "web", tls: {}, middlewares } },
+      middlewares: { compress: { compress: {} } },
       services: { web: { loadBalancer: { servers } } },
     },
     tls: { certificates: [{ certFile: "../localhost.pem", keyFile: "../localhost.key" }] },
