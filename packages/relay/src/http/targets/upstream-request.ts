@@ -123,11 +123,9 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
   #tryNext(): void {
     const { connections } = this.#options;
     const tried = this.#tried.map(({ id }) => id);
-    const { pools } = connections.balancer;
-    // A sticky client keeps its target even if that has just failed another client.
     const target =
-      this.#affinity?.choose(pools.candidates(this.#pool, tried)) ??
-      pools.choose(this.#pool, tried, performance.now());
+      this.#stickyTarget(tried) ??
+      connections.balancer.pools.choose(this.#pool, tried, performance.now());
     if (target === undefined || tried.length >= ATTEMPTS_MAX) {
       if (target === undefined) this.#hold();
       else this.#refuse(REFUSALS.unreachable, this.#cause);
@@ -236,6 +234,13 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     if (isComplete || body.isPaused()) {
       if (this.#waitedMs > TARGET_TIMEOUT_MS) this.#refuse(REFUSALS.slowTarget);
     } else if (this.#waitedMs > BODY_TIMEOUT_MS) this.#refuse(REFUSALS.slowBody);
+  }
+
+  /** A client leaves its target when that fails this request, not when it fails another client. */
+  #stickyTarget(tried: readonly string[]): Target | undefined {
+    const { pools } = this.#options.connections.balancer;
+    const failed = this.#dialed === undefined ? tried : [...tried, this.#dialed.id];
+    return this.#affinity?.choose(pools.candidates(this.#pool, failed));
   }
 
   #fieldsForClient(ofTarget: Fields): Fields {

@@ -6,6 +6,7 @@ import {
   openProxy,
   type Proxy,
   type Reply,
+  replying,
   saying,
   serveHttp,
   SHOP,
@@ -60,6 +61,14 @@ test.for(["is not ready", "is gone", "refuses"])(
     expect(again.body).toBe(moved.body);
   },
 );
+
+test("a client moves on when its target accepts connections, but closes them", async () => {
+  const [proxy] = await openRelays("cookie");
+  const cookie = cookieOf(await ask(proxy, "HTTP/1.1"));
+  proxy.apply({ targets: { remove: ["a"] } });
+  proxy.apply({ targets: { put: [target("a", await replying(""))] } });
+  expect((await ask(proxy, "HTTP/1.1", { headers: { cookie } })).body).toMatch(/^[bc]$/);
+});
 
 test("a failure of another request moves nobody", async () => {
   const [proxy] = await openRelays("cookie");
