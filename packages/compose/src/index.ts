@@ -40,6 +40,7 @@ export type {
   Project,
   Resource,
   VariableOverride,
+  VariableReference,
   Volume,
 } from "./model/project.ts";
 export type {

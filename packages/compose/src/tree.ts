@@ -1,6 +1,7 @@
 // The parsed tree of a YAML file. Nodes are immutable, so aliases and services that extend others
 // can share them.
 import type { SourceLocation } from "./errors.ts";
+import type { VariableReference } from "./model/project.ts";
 
 interface Located {
   /** For the value of a key, the line of the key. */
@@ -20,6 +21,8 @@ export interface Scalar extends Located {
   readonly wasRelative?: boolean;
   /** Whether the text began with the variable `PWD`. */
   readonly beganWithPwd?: boolean | undefined;
+  /** The references to variables that were replaced in the text. */
+  readonly references?: readonly VariableReference[] | undefined;
 }
 
 /** A list of YAML. */
@@ -140,6 +143,12 @@ export function wasRelative(root: Node, path: Path): boolean {
 export function beganWithPwd(root: Node, path: Path): boolean {
   const node = nearest(root, path);
   return isScalar(node) && node.beganWithPwd === true;
+}
+
+/** The references to variables in the text at `path`. */
+export function referencesAt(root: Node, path: Path): readonly VariableReference[] {
+  const node = nearest(root, path);
+  return (isScalar(node) ? node.references : undefined) ?? [];
 }
 
 function nearest(root: Node, path: Path): Node {

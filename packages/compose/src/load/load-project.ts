@@ -8,7 +8,7 @@ import type { Service } from "../model/service.ts";
 import type { LoadOptions } from "../options.ts";
 import { LoadContext } from "../load-context.ts";
 import { project as projectShape } from "../shapes/project.ts";
-import { beganWithPwd, childOf, locate, type Node, wasRelative } from "../tree.ts";
+import { beganWithPwd, childOf, locate, type Node, referencesAt, wasRelative } from "../tree.ts";
 import { substitute } from "../variables/substitute.ts";
 import { checkModel, SECTIONS, resourceReferencesOf } from "./check.ts";
 import { ProjectMerger } from "./combine.ts";
@@ -81,6 +81,7 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
     locate: (path) => locate(root, path),
     wasRelative: (path) => wasRelative(root, path),
     beganWithPwd: (path) => beganWithPwd(root, path),
+    referencesAt: (path) => referencesAt(root, path),
   };
 }
 

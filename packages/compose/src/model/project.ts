@@ -32,6 +32,18 @@ export interface Project {
   wasRelative(path: readonly (string | number)[]): boolean;
   /** Whether a path in the model was written with a leading `${PWD}`. */
   beganWithPwd?(path: readonly (string | number)[]): boolean;
+  /** The references to variables that were replaced in a text of the model, such as a label. */
+  referencesAt?(path: readonly (string | number)[]): readonly VariableReference[];
+}
+
+/** A reference to a variable, and the part of a text that has replaced it. */
+export interface VariableReference {
+  /** Such as `${DOMAIN:-localhost}`. */
+  readonly written: string;
+  /** Undefined if the variable is not set, and the reference has no default. */
+  readonly value: string | undefined;
+  /** Where the value starts. It is negative in the name of a `NAME=value` item. */
+  readonly start: number;
 }
 
 /** A local value that overrides a variable stored in the swarm. */

@@ -1,5 +1,5 @@
 import { ComposeError } from "../errors.ts";
-import { mappingOf, mapValues, type Node, scalarOf } from "../tree.ts";
+import { isScalar, mappingOf, mapValues, type Node, scalarOf } from "../tree.ts";
 import { SPECIAL_SPACE } from "../yaml/parse.ts";
 import { findRepeated, list } from "./lists.ts";
 import {
@@ -169,9 +169,12 @@ export function pairs<T>(
       }
       const text = string.read(item, at);
       const end = text.indexOf("=");
-      return end < 0
-        ? [text, scalarOf(bare(text, item, origin), item.place)]
-        : [text.slice(0, end), scalarOf(text.slice(end + 1), item.place)];
+      if (end < 0) return [text, scalarOf(bare(text, item, origin), item.place)];
+      const references = (isScalar(item) ? item.references : undefined)?.map((reference) => ({
+        ...reference,
+        start: reference.start - (end + 1),
+      }));
+      return [text.slice(0, end), { ...scalarOf(text.slice(end + 1), item.place), references }];
     });
     return mappingOf(entries, node.place);
   });

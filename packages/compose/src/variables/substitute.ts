@@ -1,5 +1,6 @@
 import { ComposeError, type SourceLocation } from "../errors.ts";
 import { checkDepth, type LoadContext } from "../load-context.ts";
+import type { VariableReference } from "../model/project.ts";
 import { mapItems, mapValues, type Node } from "../tree.ts";
 
 /** Where references get their values. */
@@ -16,18 +17,20 @@ export function interpolate(node: Node, variables: Variables): Node {
   // Also `${DATA:-$PWD/data}`, if DATA has no value.
   const [start, outer] = /^(?:\$\{(?!PWD\b)(\w+):?-)?\$\{?PWD\b/.exec(node.text) ?? [];
   const beganWithPwd = start !== undefined && (outer === undefined || !variables.lookup(outer));
-  return { ...node, text: substitute(node.text, node.place, variables), beganWithPwd };
+  const references: VariableReference[] = [];
+  const text = substitute(node.text, node.place, variables, { replaced: references });
+  return { ...node, text, beganWithPwd, references };
 }
 
 /**
  * Replaces `$A`, `${A}`, `${A:-default}`, `${A:+other}`, `${A:?message}`, these three without the
- * colon, and `$$`.
+ * colon, and `$$`. Adds the outermost references to `replaced`.
  */
 export function substitute(
   text: string,
   place: SourceLocation,
   variables: Variables,
-  depth = 0,
+  { depth = 0, replaced }: { depth?: number; replaced?: VariableReference[] } = {},
 ): string {
   checkDepth(depth, place);
   const { lookup, reading } = variables;
@@ -49,7 +52,7 @@ export function substitute(
       if (end === undefined) throw malformed(place);
       const isSet = value !== undefined && (value !== "" || !operator.startsWith(":"));
       if (isSet === operator.endsWith("+")) {
-        value = substitute(text.slice(done, end), place, variables, depth + 1);
+        value = substitute(text.slice(done, end), place, variables, { depth: depth + 1 });
       }
       if (!isSet && operator.endsWith("?")) {
         const reason =
@@ -63,6 +66,11 @@ export function substitute(
       reading.notice(`the variable ${name} is not set, so it is empty.`, place, name);
     }
     reading.countText(value ?? "", place);
+    replaced?.push({
+      written: text.slice(match.index, done),
+      value: operator === "}" ? value : (value ?? ""),
+      start: result.length,
+    });
     result += value ?? "";
   }
   return result + text.slice(done);
