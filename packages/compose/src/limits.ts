@@ -23,3 +23,6 @@ export const REPARSED_CHARACTERS_MAX: number = 2 * 2 ** 20;
 
 /** The maximum number of notices per project. Further ones are dropped. */
 export const NOTICES_MAX = 1000;
+
+/** How many middlewares one router of Traefik may have, with those of its chains. */
+export const MIDDLEWARES_MAX = 100;

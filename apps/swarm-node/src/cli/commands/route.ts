@@ -4,17 +4,19 @@ import type { CliIo } from "../../io/cli-io.ts";
 import { renderRouteProblems } from "../../io/describe.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
+import { addFromTraefikCommand } from "./route-from-traefik.ts";
 
 const SOURCES = { own: "own", acme: "ACME", swarm: "swarm's authority", none: "none yet" } as const;
 
 type Proxies = NonNullable<SwarmSpecJson["TrustedProxies"]>;
 
-/** `route ls | proxies` */
+/** `route ls | from-traefik | proxies` */
 export function addRouteCommands(program: CliCommand, io: CliIo): void {
   const route = program.subcommand("route", "list HTTP routes, and manage trusted proxies");
   route
     .listCommand("list routes with their services, certificates and problems")
     .printAction(renderRoutes, (client) => client.routes.list());
+  addFromTraefikCommand(route, io);
   const proxies = route.subcommand(
     "proxies",
     "manage the load balancers and proxies that are trusted to report client addresses",

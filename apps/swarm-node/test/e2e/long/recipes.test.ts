@@ -1,7 +1,7 @@
 import { cp, readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { createLaptop, type Laptop } from "@waggle/local-swarm/testing";
-import type { Host } from "@waggle/test-hosts";
+import { type Host, loadTestImage } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { loadNodeExporterImage, loadPostgresImages } from "./recipe-images.ts";
 
@@ -35,6 +35,7 @@ describe("docs/recipes", { tags: ["engines", "sshd", "nft", "conntrack", ...prog
     await Promise.all([
       laptop.run(["machine", "add", "root@h1"]),
       loadPostgresImages(h1),
+      loadTestImage(laptop.servers, { reference: "busybox:latest" }),
       loadNodeExporterImage(laptop.servers),
     ]);
   });
@@ -69,6 +70,13 @@ describe("docs/recipes", { tags: ["engines", "sshd", "nft", "conntrack", ...prog
     await follow("Delete the old version");
     expect(await query("SHOW server_version")).toMatch(/^18\./);
     expect(await h1.docker(["volume", "ls", "-q"])).not.toContain("data15");
+  });
+
+  test.concurrent("a project with Traefik runs with the generated routes", async ({ expect }) => {
+    const { shell, follow } = await open("TRAEFIK.md", "from-traefik");
+    await follow("Generate the routes");
+    expect(await follow("Deploy")).toMatch(/^front end\norders\n$/m);
+    expect(await shell("swarm-node service ls")).not.toContain("traefik");
   });
 
   test("node-exporter sees the processes, the network and the later disks of each host", async ({

@@ -1,0 +1,87 @@
+// Translates the middleware `headers`.
+import {
+  asWritten,
+  isTrue,
+  note,
+  type Remark,
+  type Setting,
+  type Settings,
+  todo,
+} from "./settings.ts";
+
+/** What the middleware does. */
+export interface HeaderEffects {
+  /** The response headers, as they are written in a Compose file. */
+  readonly headers: [name: string, value: string][];
+  readonly remarks: Remark[];
+  readonly closedBy: Remark[];
+}
+
+/** The options that set a header: to a fixed value if they are true, or else to their own. */
+const HEADERS = new Map<string, readonly [name: string, fixed?: string]>([
+  ["framedeny", ["X-Frame-Options", "DENY"]],
+  ["customframeoptionsvalue", ["X-Frame-Options"]],
+  ["contenttypenosniff", ["X-Content-Type-Options", "nosniff"]],
+  ["browserxssfilter", ["X-XSS-Protection", "1; mode=block"]],
+  ["custombrowserxssvalue", ["X-XSS-Protection"]],
+  ["contentsecuritypolicy", ["Content-Security-Policy"]],
+  ["contentsecuritypolicyreportonly", ["Content-Security-Policy-Report-Only"]],
+  ["referrerpolicy", ["Referrer-Policy"]],
+  ["featurepolicy", ["Feature-Policy"]],
+  ["permissionspolicy", ["Permissions-Policy"]],
+]);
+
+/** The options that are read with others, or that only concern the redirect to HTTPS. */
+const IMPLIED =
+  /^(?:sts\w+|forcestsheader|ssl(?:temporary)?redirect|(?:ssl|hosts)proxyheaders\b.*|)$/;
+const SET_BY_ROUTES =
+  /^customrequestheaders\.(?:x-forwarded-(?:proto|host|for)|connection|upgrade)$/;
+/** Any other request header may replace one with which a client could claim rights. */
+const HARMLESS =
+  /^(?:customrequestheaders\.(?:cache-control|pragma|x-forwarded-(?:port|ssl))|ssl(?:force)?host)$/;
+
+/** Reads the options of the middleware, for a route with or without TLS. */
+export function readHeaders(options: Settings, tls: boolean): HeaderEffects {
+  const effects: HeaderEffects = { headers: [], remarks: [], closedBy: [] };
+  const text = (option: Setting): string => asWritten(option).replace(/\n/g, " ").trim();
+  for (const [key, [name, fixed]] of HEADERS) {
+    const option = options.get(key);
+    if (option && (fixed ? isTrue(option) : option.value)) {
+      effects.headers.push([name, fixed ?? text(option)]);
+    }
+  }
+  const seconds = options.get("stsseconds");
+  if (seconds && Number(seconds.value) > 0 && (tls || isTrue(options.get("forcestsheader")))) {
+    const subdomains = isTrue(options.get("stsincludesubdomains")) ? "; includeSubDomains" : "";
+    const preload = isTrue(options.get("stspreload")) ? "; preload" : "";
+    effects.headers.push([
+      "Strict-Transport-Security",
+      `max-age=${text(seconds)}${subdomains}${preload}`,
+    ]);
+  }
+  const allowsOrigins = [...options.keys()].some((key) =>
+    key.startsWith("accesscontrolalloworigin"),
+  );
+  for (const [key, option] of options) {
+    if (HEADERS.has(key) || IMPLIED.test(key)) continue;
+    if (key.startsWith("customresponseheaders.")) {
+      effects.headers.push([
+        option.name.slice("customresponseheaders.".length - key.length),
+        text(option),
+      ]);
+    } else if (/^(?:accesscontrol|addvaryheader)/.test(key)) {
+      effects.remarks.push(
+        allowsOrigins
+          ? todo(option, "routes do not answer CORS requests. Let the application do it")
+          : note(option, "left out, as no origin is allowed"),
+      );
+    } else if (SET_BY_ROUTES.test(key)) {
+      effects.remarks.push(note(option, "routes set this header themselves"));
+    } else {
+      (HARMLESS.test(key) ? effects.remarks : effects.closedBy).push(
+        todo(option, "not translated"),
+      );
+    }
+  }
+  return effects;
+}

@@ -1,0 +1,152 @@
+// Joins each router with its entry points, middlewares and backend.
+import { type Backend, backendOf, servesProxy } from "./backend.ts";
+import { entrancesOf } from "./entry-points.ts";
+import type { LabelledService } from "./labels.ts";
+import { applyMiddlewares, type Effects } from "./middlewares.ts";
+import type { Proxy } from "./proxy.ts";
+import { parseRule, type Rule } from "./rule.ts";
+import {
+  below,
+  byName,
+  firstOf,
+  note,
+  type Remark,
+  type Setting,
+  type Settings,
+  todo,
+} from "./settings.ts";
+
+/** A router of Traefik at one entry point. */
+export interface Router {
+  /** The setting with the rule. */
+  readonly label: Setting;
+  readonly rule: Rule;
+  readonly priority: number;
+  readonly tls: boolean;
+  readonly effects: Effects;
+  /** A remark says why the router has no backend. */
+  readonly backend: Backend | Remark;
+  /** The key of the application with the router's labels. */
+  readonly owner: string | undefined;
+}
+
+const KNOWN =
+  /^(?:rule|rulesyntax|priority|entrypoints|middlewares|service|tls|tls\.(?:certresolver|options|domains.*)|observability\..*)$/;
+
+/** Reads the routers of labels and files, with the highest priority first. */
+export function readRouters(
+  services: readonly LabelledService[],
+  proxy: Proxy | undefined,
+  remarks: Remark[],
+): Router[] {
+  const sources = [
+    ...services.map((owner) => ({ owner, settings: owner.labels, provider: "docker" })),
+    ...(proxy ? [{ owner: undefined, settings: proxy.dynamic, provider: "file" }] : []),
+  ];
+  const middlewares = middlewaresOf(sources);
+  const routers: Router[] = [];
+  for (const { owner, settings: all, provider } of sources) {
+    const own = byName(below(all, "http.routers"));
+    if (
+      own.size === 0 &&
+      owner?.isProxy === false &&
+      below(all, "http.services").size > 0 &&
+      !isNamed(owner, sources)
+    ) {
+      remarks.push(
+        todo(firstOf(all), `${owner.key} has no rule with a host name. Add a route to it`),
+      );
+    }
+    for (const settings of own.values()) {
+      // What the dashboard needs is of no interest.
+      const found = servesProxy(settings, owner) ? [] : remarks;
+      const label = settings.get("rule");
+      if (label === undefined) {
+        found.push(
+          todo(firstOf(settings), "the router has no rule with a host name, so it gets no route"),
+        );
+        continue;
+      }
+      const unknown = [...settings].flatMap(([key, each]) =>
+        KNOWN.test(key) ? [] : [todo(each, "not translated")],
+      );
+      for (const { tls, middlewares: first, closedBy } of entrancesOf(settings, proxy, found)) {
+        const effects = applyMiddlewares(
+          [
+            [first, provider],
+            [settings.get("middlewares"), provider],
+          ],
+          middlewares,
+          tls,
+        );
+        effects.closedBy.push(...unknown, ...closedBy, ...(proxy?.closedBy ?? []));
+        // The application gets the paths of the dashboard.
+        if (
+          /^(?!noop).*@internal$/.test(settings.get("service")?.value ?? "") &&
+          effects.redirects.length === 0
+        ) {
+          remarks.push(note(label, "this part of Traefik goes away with it"));
+          continue;
+        }
+        routers.push({
+          label,
+          rule: parseRule(label),
+          priority: Number(settings.get("priority")?.value) || label.value.length,
+          tls,
+          effects,
+          backend: backendOf(settings, owner, services),
+          owner: owner?.isProxy === false ? owner.key : undefined,
+        });
+      }
+    }
+  }
+  const used = new Set(routers.flatMap(({ effects }) => effects.used));
+  for (const [name, settings] of middlewares) {
+    if (!used.has(name) && name.endsWith("@docker")) {
+      remarks.push(note(firstOf(settings), "no router of the project uses this middleware"));
+    }
+  }
+  // Traefik does not define the order of equal priorities.
+  return routers.sort(
+    (a, b) => b.priority - a.priority || Number(isGuarded(b)) - Number(isGuarded(a)),
+  );
+}
+
+/** Whether a router keeps some clients from the tasks. */
+export function isGuarded({ effects: { password, allow, closedBy }, backend }: Router): boolean {
+  return (password ?? allow) !== undefined || closedBy.length > 0 || !("service" in backend);
+}
+
+interface Source {
+  readonly settings: Settings;
+  readonly provider: string;
+}
+
+/** Like Traefik, leaves out a middleware that has different definitions. */
+function middlewaresOf(sources: readonly Source[]): Map<string, Settings> {
+  const contentOf = (settings: Settings): string =>
+    JSON.stringify([...settings].map(([key, { value }]) => `${key}=${value}`).sort());
+  const found = new Map<string, Settings>();
+  const conflicts: string[] = [];
+  for (const { settings: all, provider } of sources) {
+    for (const [name, settings] of byName(below(all, "http.middlewares"))) {
+      const key = `${name}@${provider}`;
+      if (contentOf(found.get(key) ?? settings) !== contentOf(settings)) conflicts.push(key);
+      found.set(key, settings);
+    }
+  }
+  for (const key of conflicts) found.delete(key);
+  return found;
+}
+
+/** Whether any router names a service that the labels of `owner` define. */
+function isNamed({ labels }: LabelledService, sources: readonly Source[]): boolean {
+  const names = byName(below(labels, "http.services"));
+  return sources.some(({ settings }) =>
+    [...settings].some(
+      ([key, { value }]) =>
+        /^http\.routers\.[^.]+\.service$/.test(key) &&
+        names.has(value.toLowerCase().replace(/@.*/, "")),
+    ),
+  );
+}

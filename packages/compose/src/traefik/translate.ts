@@ -1,0 +1,115 @@
+import { ComposeError, formatNotice } from "../errors.ts";
+import { namedOf } from "../load/complete-service.ts";
+import type { Project } from "../model/project.ts";
+import { isExposed, readLabels, remarksOnOtherLabels } from "./labels.ts";
+import type { Route } from "./outcome.ts";
+import { createDocument, printOverride, routeNode } from "./override.ts";
+import { type PasswordSecret, secretOf } from "./passwords.ts";
+import { isProxy, type Proxy, readProxy } from "./proxy.ts";
+import { ownNetworks, removalsOf, reset } from "./removal.ts";
+import { buildRoutes } from "./route-table.ts";
+import { readRouters } from "./routers.ts";
+import { note, type Remark, todo } from "./settings.ts";
+
+/** The result of {@link translateTraefik}. @sealed */
+export interface TraefikOverride {
+  /** A Compose file to merge over the project. It has the remarks as comments. */
+  readonly text: string;
+  /** Those that need an edit come first. */
+  readonly remarks: readonly Remark[];
+}
+
+/**
+ * Writes the override file that replaces Traefik by `x-routes`. It reads the configuration files
+ * that the project mounts in Traefik, and changes nothing.
+ * @throws ComposeError `unsupported` if there is nothing to translate, or no safe way to do it;
+ *   `variable` if a label needs a variable that is not set.
+ */
+export async function translateTraefik(project: Project): Promise<TraefikOverride> {
+  const all = Object.entries(project.model.services).map(([key, service]) =>
+    readLabels(project, key, service, isProxy(key, service)),
+  );
+  const labelled = all.filter((each) => each.isProxy || each.labels.size > 0);
+  const proxies = all.filter((each) => each.isProxy);
+  const [first, second] = proxies;
+  if (!labelled.some((each) => !each.isProxy)) {
+    throw new ComposeError(
+      "unsupported",
+      "no application in the project has labels of Traefik. Name the files that have them with -f, and their profiles with --profile.",
+    );
+  }
+  if (first && second) {
+    const message = `both ${first.key} and ${second.key} run Traefik. Leave one of them out, with its applications.`;
+    throw new ComposeError("unsupported", message, project.locate(["services", second.key]));
+  }
+  const proxy = first && (await readProxy(project, first.key, first.service));
+  const remarks = [...(proxy?.remarks ?? [])];
+  if (proxy === undefined) {
+    remarks.push(
+      note(
+        { name: "services", place: undefined },
+        "Traefik is not in the project, so a protection in its own configuration, such as a middleware of an entry point, is not carried over",
+      ),
+    );
+  }
+  const exposed = labelled.filter((each) => isExposed(each, proxy, remarks));
+  remarks.push(...exposed.flatMap(remarksOnOtherLabels));
+  const routes = buildRoutes(readRouters(exposed, proxy, remarks), remarks);
+  remarks.push(...routes.flatMap(remarksOn));
+  if (routes.length === 0) {
+    remarks.push(todo({ name: "services", place: undefined }, "no label became a route"));
+  }
+
+  const document = createDocument();
+  const secrets = secretsOf(routes, project, proxy);
+  // A redirect of the proxy's labels needs any service to hold it.
+  const holder =
+    routes.find(({ service }) => service !== "")?.service ??
+    labelled.find((each) => !each.isProxy)?.key;
+  const services = all.flatMap(({ key, service }): [string, unknown][] => {
+    if (key === first?.key) return [[key, reset()]];
+    const own = routes.filter((route) => (route.service || holder) === key);
+    if (own.length > 0 && service["x-routes"] !== undefined) {
+      const message = `${key} has both x-routes and labels of Traefik. Remove one of them.`;
+      throw new ComposeError("unsupported", message, project.locate(["services", key, "x-routes"]));
+    }
+    const nodes = own.map((route) => routeNode(document, route, secrets.get(route)?.key));
+    const keys = {
+      ...removalsOf(
+        service,
+        proxies.map((each) => each.key),
+      ),
+      "x-routes": nodes.length > 0 ? nodes : undefined,
+    };
+    return Object.values(keys).some((value) => value !== undefined) ? [[key, keys]] : [];
+  });
+  document.contents = document.createNode({
+    services: namedOf(services),
+    networks: namedOf(Object.entries(ownNetworks(project, labelled, remarks))),
+    secrets: namedOf([...secrets.values()].map(({ key, source }) => [key, source])),
+  });
+  remarks.push(...[...secrets.values()].map(({ remark }) => remark));
+  const distinct = [...new Map(remarks.map((remark) => [formatNotice(remark), remark])).values()];
+  distinct.sort((a, b) => Number(b.needsEdit) - Number(a.needsEdit));
+  return { text: printOverride(document, distinct, project.directory), remarks: distinct };
+}
+
+function remarksOn({ host, path, remarks, closedBy }: Route): Remark[] {
+  const suffix = ` The route ${host.text}${path.text} refuses all requests.`;
+  return [
+    ...remarks,
+    ...closedBy.map((reason) => ({ ...reason, message: reason.message + suffix })),
+  ];
+}
+
+function secretsOf(
+  routes: readonly Route[],
+  project: Project,
+  proxy: Proxy | undefined,
+): Map<Route, PasswordSecret> {
+  return new Map(
+    routes.flatMap((route) =>
+      route.password ? [[route, secretOf(route.password, project, proxy)]] : [],
+    ),
+  );
+}
