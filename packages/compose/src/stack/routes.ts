@@ -1,3 +1,4 @@
+import type { SourceLocation } from "../errors.ts";
 import { secretsInLabels } from "../model/route-secrets.ts";
 import type { Service } from "../model/service.ts";
 import type { ServiceContext } from "./context.ts";
@@ -23,13 +24,32 @@ export async function translateRoutes(context: ServiceContext): Promise<Record<s
   const written = service["x-routes"] ?? [];
   const items: readonly unknown[] = Array.isArray(written) ? written : [written];
   const labels: Record<string, string> = {};
+  const seen = new Map<string, SourceLocation | undefined>();
   for (const [index, item] of items.entries()) {
     const at = Array.isArray(written) ? report.at("x-routes", index) : report.at("x-routes");
-    for (const [key, value] of await readRoute(context, item, at)) {
+    const route = await readRoute(context, item, at);
+    const address = `${route.get("host")}${route.get("path") ?? "/"}`;
+    const earlier = seen.get(address);
+    if (earlier !== undefined && route.has("host")) {
+      at.refuse(repeated(address, earlier, project.locate(at.path)));
+    }
+    seen.set(address, project.locate(at.path));
+    for (const [key, value] of route) {
       labels[`waggle.route.${index + 1}.${key.replace("_", "-")}`] = value;
     }
   }
   return labels;
+}
+
+/** Advice on a route that a service has twice. Compose appends the list of a later file. */
+function repeated(
+  address: string,
+  first: SourceLocation,
+  second: SourceLocation | undefined,
+): string {
+  return first.file === second?.file
+    ? `the route ${address} is already in line ${first.line}. Remove one of them`
+    : `the route ${address} is already in ${first.file}:${first.line}, and this list is added to that one. To replace it, write \`x-routes: !override\` here, and list all routes of the service`;
 }
 
 async function readRoute(

@@ -18,6 +18,7 @@ import { translateService } from "./service.ts";
 import { SourcePlaceholders } from "./sources.ts";
 import { standbyLabelsOf } from "./standby.ts";
 import { serviceName, sortedEntries, validName } from "./text.ts";
+import { noticeTraefikLabels } from "./traefik-labels.ts";
 import type { DeployedResources, Translation } from "./translation.ts";
 import { withInheritedMounts } from "./volumes-from.ts";
 
@@ -72,6 +73,11 @@ export async function translateProject(
     services.push({ kind: "service", name, spec, report });
   }
   noticeSharedIngress(services, (name) => !folders.history.hasService(name));
+  noticeTraefikLabels(
+    model,
+    root,
+    (key) => !folders.history.hasService(serviceName(model.name, key)),
+  );
   const networks = networksOf(model, root);
   return {
     notices: root.finish(),

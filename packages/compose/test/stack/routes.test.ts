@@ -127,3 +127,25 @@ test.each([
     message,
   );
 });
+
+test("an override that repeats a route gets advice that works", async () => {
+  const base = web("x-routes: [{ host: a, port: 80 }]");
+  const override = (tag: string) => ({
+    "compose.override.yaml": `services: { web: { x-routes: ${tag} [{ host: A, port: 81 }] } }`,
+  });
+  await expect(translate(base, override(""))).rejects.toThrow(
+    /compose.override.yaml:1: .* a\/ is already in \S*2, .* write `x-routes: !override` here/,
+  );
+  const { service } = await translate(base, override("!override"));
+  expect(service("web").Labels).toMatchObject({ "waggle.route.1.port": "81" });
+  await expect(translate(web("expose: [80], x-routes: [a, a]"))).rejects.toThrow(
+    "already in line 2. Remove one of them",
+  );
+});
+
+test("labels of Traefik make no route, but a notice that names the command", async () => {
+  const labels = "labels: ['traefik.http.routers.a.rule=Host(`a`)']";
+  expect(await labelsOf(labels)).toEqual([]);
+  expect((await translate(web(labels))).notices.join()).toContain("swarm-node route from-traefik");
+  expect((await translate(web(`${labels}, x-routes: { host: a, port: 1 }`))).notices).toEqual([]);
+});
