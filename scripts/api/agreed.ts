@@ -3,6 +3,8 @@
  * The command also fails if an entry no longer applies.
  */
 export const exceptions: Readonly<Record<string, string>> = {
+  "@waggle/swarm-state: SiteRoute.allow was removed":
+    "No release had it. `Route` has gained the field, and `SiteRoute` has it in `lock`.",
   "@waggle/swarm-state: SiteRoute.check was removed":
     "No release had it. `Route` has gained the field, and `SiteRoute` omits it.",
 };
