@@ -56,5 +56,6 @@ export {
 export { managerCountWarning } from "./manager-count.ts";
 export { type OutageRetryPolicy, retryDuringOutage } from "./outage.ts";
 export { mapLimited } from "./map-limited.ts";
+export { type FirewalldZone, parseZones, sourceContains, zonesFor } from "./firewalld-zones.ts";
 export { isPublicAddress } from "./public-address.ts";
 export { waitFor, type WaitOptions } from "./wait-for.ts";

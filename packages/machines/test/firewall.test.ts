@@ -55,6 +55,25 @@ test("firewalld gets rules in the zones of its interfaces, but not in one of ban
   expect([...zones]).toEqual(["internal", "public", "trusted"]);
 });
 
+test.for([
+  ["10.0.0.0/24", "default", ["10.0.0.2", undefined]],
+  ["10.0.0.2", "DROP", ["10.0.0.2"]],
+  ["fd00::/8 ipset:nodes", "%%REJECT%%", ["10.0.0.2"]],
+  ["10.0.0.0/255.255.255.0", "DROP", ["10.0.0.2"]],
+  ["10.0.1.0/24 ::/0", "default", [undefined]],
+  ["10.0.0.0/24", "ACCEPT", []],
+] as const)(
+  "a zone with the sources %s and the target %s gets rules for %j",
+  ([sources, target, wanted]) => {
+    const zone = (list: string) => `${ZONES}work\n  target: ${target}\n  sources: ${list}\n`;
+    for (const shown of [`${zone(sources)}---\n${zone("")}`, `${zone("")}---\n${zone(sources)}`]) {
+      const entries = readFirewalld(`public\n---\n${shown}`).entriesFor(needs);
+      const inZone = entries.filter((entry) => entry.startsWith("work "));
+      expect(new Set(inZone.map(sourceOf))).toEqual(new Set(wanted));
+    }
+  },
+);
+
 test("a rule of firewalld that is not saved is added again, and can be removed", () => {
   const rule = 'rule priority="2377" port port="80" protocol="tcp" accept';
   const firewalld = readFirewalld(`public\n---\n${ZONES}\t${rule}\n---\n${ZONES}`);

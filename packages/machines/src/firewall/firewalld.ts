@@ -1,5 +1,5 @@
 import { isIPv6 } from "node:net";
-import { quote } from "@waggle/client/internal";
+import { type FirewalldZone, parseZones, quote, zonesFor } from "@waggle/client/internal";
 import { DEVICES, type Firewall, type Rule } from "./rules.ts";
 
 /** Prints the input of {@link readFirewalld}. */
@@ -18,55 +18,44 @@ const OWN_RULE = 'rule priority="2377"';
  */
 const TRUSTED = Object.values(DEVICES).map((device) => `trusted interface=${device}`);
 
-interface Zone {
-  readonly name: string;
-  /**
-   * Whether it filters the packets of an interface. Zones of only sources are often lists of banned
-   * addresses.
-   */
-  readonly filters: boolean;
-  /** The entries that Waggle added. */
-  readonly entries: readonly string[];
-}
-
 /**
  * Parses the state of firewalld. An entry is a zone, a space, and what follows `--add-` in an
  * option of `firewall-cmd`.
  */
 export function readFirewalld(shown: string): Firewall {
   const [defaultZone = "", ...listings] = shown.split(/^---$/m);
-  const [running = [], saved = []] = listings.map(readZones);
-  const entriesIn = (zones: readonly Zone[]) => new Set(zones.flatMap(({ entries }) => entries));
+  const [running = [], saved = []] = listings.map((each) => parseZones(each, defaultZone));
+  const entriesIn = (zones: readonly FirewalldZone[]) => new Set(zones.flatMap(ownEntriesOf));
   const [now, afterReboot] = [entriesIn(running), entriesIn(saved)];
-  const zones = running.filter(({ name, filters }) => filters || name === defaultZone.trim());
+  // Sources and interfaces that are only saved count after the next reload.
+  const zones = [
+    ...running,
+    ...saved.filter(({ name }) => running.some((zone) => zone.name === name)),
+  ];
   return {
     name: "firewalld",
     isOn: true,
     own: [...new Set([...now, ...afterReboot])],
     has: (entry) => now.has(entry) && afterReboot.has(entry),
     entriesFor: ({ rules }) => [
-      ...zones.flatMap(({ name }) => rules.flatMap(richRulesOf).map((rule) => entryOf(name, rule))),
+      ...rules.flatMap((rule) =>
+        zonesFor(zones, rule.source).flatMap((zone) =>
+          richRulesOf(rule).map((text) => entryOf(zone, text)),
+        ),
+      ),
       ...TRUSTED,
     ],
     commandsTo,
   };
 }
 
-function readZones(listing: string): Zone[] {
-  return listing.split(/^(?=\S)/m).map((text) => {
-    const name = /^\S*/.exec(text)?.[0] ?? "";
-    const devices = /^ +interfaces:(.*)/m.exec(text)?.[1]?.match(/\S+/g) ?? [];
-    const lines = text.split("\n").map((line) => line.trim());
-    const bindings = devices.map((device) => `${name} interface=${device}`);
-    return {
-      name,
-      filters: devices.length > 0 && !lines.includes("target: ACCEPT"),
-      entries: [
-        ...lines.filter((line) => line.startsWith(OWN_RULE)).map((rule) => entryOf(name, rule)),
-        ...bindings.filter((entry) => TRUSTED.includes(entry)),
-      ],
-    };
-  });
+/** The entries that Waggle has added to a zone. */
+function ownEntriesOf({ name, richRules, interfaces }: FirewalldZone): string[] {
+  const bindings = interfaces.map((device) => `${name} interface=${device}`);
+  return [
+    ...richRules.filter((rule) => rule.startsWith(OWN_RULE)).map((rule) => entryOf(name, rule)),
+    ...bindings.filter((entry) => TRUSTED.includes(entry)),
+  ];
 }
 
 function entryOf(zone: string, richRule: string): string {

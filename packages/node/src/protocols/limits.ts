@@ -139,13 +139,16 @@ export const DOCTOR_PROBE_TIMEOUT_MS = 3_000;
 /** Timeout for a program that a `doctor network` probe runs. */
 export const DOCTOR_PROGRAM_TIMEOUT_MS = 20_000;
 
+/** Time for firewalld to list its zones. It must be shorter than the call that waits for them. */
+export const DOCTOR_ZONES_TIMEOUT_MS = 12_000;
+
 /** Overlay networks of a node whose tunnels `doctor network` probes. */
 export const DOCTOR_NETWORKS_MAX = 16;
 
 /** Maximum datagrams that `doctor network` sends from one node to another at a time. */
 export const DOCTOR_PROBES_MAX = 64;
 
-/** Maximum firewall chains per node for which `doctor network` prints commands. */
+/** Maximum firewall chains or zones per node for which `doctor network` prints commands. */
 export const DOCTOR_CHAINS_MAX = 8;
 
 /**

@@ -129,6 +129,9 @@ async function checkUdp(direction: Direction): Promise<CheckResult[]> {
   else if (isBlockedInside) {
     outcomes.push({ ...blockedInside(direction), isHarmless: tunnels.length === 0 });
   }
+  if (encryptsAll && tunnels.length === 0 && !isBlockedInside) {
+    outcomes.push(untriedTunnel(direction));
+  }
   if (canEncrypt) {
     const isHarmless = !encryptsAll && !tunnels.some(({ spec }) => spec.encrypted === true);
     outcomes.push({ ...evaluatePort(direction, "wireguard-port", wireGuard, arrived), isHarmless });
@@ -188,6 +191,21 @@ function blockedInside({ to, vxlanPort }: Direction): CheckResult {
   return { check: "vxlan-port", what: `UDP ${vxlanPort}`, problem };
 }
 
+/** The result while the nodes share no network, so that only the rules can be judged. */
+function untriedTunnel({ to, vxlanPort }: Direction): CheckResult {
+  const lacksRule = to.firewall?.chains.some(
+    ({ family, hook, lacksTunnelRule }) => family !== "ip" && hook === "input" && lacksTunnelRule,
+  );
+  const message = `the firewall of ${to.name} drops IPv6 by default, and seems to have no rule for UDP port ${vxlanPort} on the devices wgle-*. Encrypted networks will need it`;
+  const fix = lacksRule === true ? tunnelFix(to, vxlanPort) : undefined;
+  return {
+    check: "tunnel",
+    what: "no shared network to try yet",
+    problem: fix === undefined ? undefined : { message, fix },
+    isHarmless: true,
+  };
+}
+
 function otherSource({ from }: Direction): CheckResult {
   const problem = {
     message: `packets of ${from.name} do not come from its advertised address ${from.address.host}, so networks without encryption drop them`,
@@ -230,8 +248,12 @@ function evaluateTunnel(
 ): CheckResult {
   // A rule for the addresses of nodes does not cover the inside of WireGuard.
   const opening = encrypted === true ? tunnelFix(to, vxlanPort) : undefined;
+  const cause =
+    encrypted === true
+      ? `Inside of WireGuard, they need UDP port ${vxlanPort} over IPv6 on the devices wgle-* of ${to.name}`
+      : `Other packets for UDP port ${vxlanPort} do`;
   const problem = {
-    message: `the port is open, but packets of the network ${network} do not arrive`,
+    message: `packets of the network ${network} do not arrive. ${cause}`,
     fix:
       opening ??
       `read the logs of both nodes. Some virtual network cards need this on ${from.name} and ${to.name}: ethtool -K ${from.facts.device ?? "DEVICE"} tx-checksum-ip-generic off`,

@@ -64,6 +64,7 @@ export async function reachNode(
   try {
     const facts = await calls.describe({
       networks: networks.map((own) => ({ networkId: own.network.id, address: own.address })),
+      peer: other.description && parseAddress(other.description.address).host,
     });
     const { firewall } = facts;
     return { name, node, address, facts, firewall, networks, calls, close: () => client.close() };

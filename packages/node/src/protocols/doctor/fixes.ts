@@ -16,6 +16,8 @@ interface FirewallRule {
   readonly family?: "ip" | "ip6" | undefined;
   readonly ufw: string;
   readonly firewalld: string;
+  /** Its zone of firewalld. Default: those that the other node's packets may pass. */
+  readonly zone?: string;
   readonly iptables: readonly string[];
   readonly nft: readonly string[];
 }
@@ -29,12 +31,12 @@ export const RESTART = "systemctl restart swarm-node";
 export const OPEN_FIREWALLS = "swarm-node machine add USER@HOST --open-ports";
 
 /** The bridges of all overlay networks are trusted. The table `waggle` still isolates them. */
-const TRUST_BRIDGES = "--zone=trusted --add-interface=wgl-+";
+const TRUST_BRIDGES = { zone: "trusted", firewalld: "--add-interface=wgl-+" };
 
 const FORWARDING: FirewallRule = {
   hook: "forward",
   ufw: "ufw route allow in on wgl-+ && ufw route allow out on wgl-+",
-  firewalld: TRUST_BRIDGES,
+  ...TRUST_BRIDGES,
   iptables: ["-i wgl-+", "-o wgl-+"],
   nft: ['iifname "wgl-*"', 'oifname "wgl-*"'],
 };
@@ -43,7 +45,7 @@ const FORWARDING: FirewallRule = {
 const DNS: FirewallRule = {
   hook: "input",
   ufw: "ufw allow in on wgl-+ to 127.0.0.1",
-  firewalld: TRUST_BRIDGES,
+  ...TRUST_BRIDGES,
   iptables: ["-i wgl-+ -m conntrack --ctstate DNAT"],
   nft: ['iifname "wgl-*" ct status dnat'],
 };
@@ -86,7 +88,8 @@ function tunnelRule(port: number): FirewallRule {
     hook: "input",
     family: "ip6",
     ufw: `ufw allow in on wgle-+ to any port ${port} proto udp`,
-    firewalld: "--zone=trusted --add-interface=wgle-+",
+    zone: "trusted",
+    firewalld: "--add-interface=wgle-+",
     iptables: [`-i wgle-+ -p udp --dport ${port}`],
     nft: [`iifname "wgle-*" udp dport ${port}`],
   };
@@ -100,7 +103,7 @@ export function tunnelFix(node: FixTarget, port: number): string | undefined {
   return firewallCommand(node, tunnelRule(port));
 }
 
-/** Like `tunnelFix`, for rules that the node cannot list, such as those of ip6tables-legacy. */
+/** Like `tunnelFix`, for rules that the node cannot list, for example without root. */
 export function iptablesTunnelFix(node: FixTarget, port: number): string {
   return onNode(node, iptablesCommand("ip6tables", "filter", "INPUT", tunnelRule(port)));
 }
@@ -111,6 +114,11 @@ export function pathFix(from: string, to: string, protocol: "tcp" | "udp", port:
 }
 
 export function forwardingFix(node: FixTarget): string {
+  const { zone, source } = node.firewall?.sourceOfTasks ?? {};
+  // firewalld chooses a zone by the source first, so it does not help to trust the bridges.
+  if (source !== undefined) {
+    return `the zone ${zone} of firewalld on ${node.name} has the source ${source}, which contains addresses of tasks. Replace that source with the subnets of your machines`;
+  }
   return firewallCommand(node, FORWARDING) ?? onNode(node, "sysctl -w net.ipv4.ip_forward=1");
 }
 
@@ -142,10 +150,10 @@ export function onNode({ name }: FixTarget, command: string): string {
  * The command that opens the firewall. `undefined` if none of this node's rules can be the cause.
  */
 function firewallCommand(node: FixTarget, rule: FirewallRule): string | undefined {
-  const { manager, chains = [] } = node.firewall ?? {};
+  const { manager, chains = [], zones } = node.firewall ?? {};
   if (manager === "ufw") return onNode(node, rule.ufw);
   if (manager === "firewalld") {
-    return onNode(node, `firewall-cmd --permanent ${rule.firewalld} && firewall-cmd --reload`);
+    return onNode(node, firewalldCommand(rule.zone === undefined ? zones : [rule.zone], rule));
   }
   const all = chains.filter(
     ({ hook, family }) =>
@@ -161,6 +169,14 @@ function firewallCommand(node: FixTarget, rule: FirewallRule): string | undefine
     return `nft '${rules.join("; ")}'`;
   });
   return commands.length === 0 ? undefined : onNode(node, commands.join(" && "));
+}
+
+/** Changes the running and the saved rules. A reload would drop those that are not saved. */
+function firewalldCommand(zones: readonly string[] | undefined, rule: FirewallRule): string {
+  const options = zones?.map((zone) => `--zone=${zone} ${rule.firewalld}`) ?? [rule.firewalld];
+  return options
+    .map((each) => `firewall-cmd ${each} && firewall-cmd --permanent ${each}`)
+    .join(" && ");
 }
 
 function iptablesCommand(

@@ -13,12 +13,19 @@ export const chainSchema = z.object({
   table: name,
   name,
   hook: z.enum(["input", "forward"]),
+  /** Whether it drops packets by default, and has no rule for the devices of WireGuard. */
+  lacksTunnelRule: z.boolean().optional(),
 });
 
-const firewallSchema = z.object({
+/** What a node knows of its firewall. */
+export const firewallSchema = z.object({
   /** The program that owns the rules, and would overwrite direct changes. */
   manager: z.enum(["ufw", "firewalld"]).optional(),
   chains: z.array(chainSchema).max(DOCTOR_CHAINS_MAX),
+  /** The zones of firewalld that the other node's packets may pass. */
+  zones: z.array(name).max(DOCTOR_CHAINS_MAX).optional(),
+  /** A source of a zone of firewalld that contains addresses of tasks. */
+  sourceOfTasks: z.object({ zone: name, source: z.cidrv4() }).optional().catch(undefined),
 });
 export type Firewall = z.output<typeof firewallSchema>;
 
@@ -85,7 +92,11 @@ const networkAddress = z.object({ networkId: text, address: z.ipv4() });
 /** The calls of a manager to a node that it checks. */
 export const DOCTOR_CALLS = {
   describe: {
-    request: z.object({ networks: z.array(networkAddress).max(DOCTOR_NETWORKS_MAX) }),
+    request: z.object({
+      networks: z.array(networkAddress).max(DOCTOR_NETWORKS_MAX),
+      /** The host of the other node. Earlier releases do not send it. */
+      peer: text.optional(),
+    }),
     answer: factsSchema,
   },
   /**

@@ -2,8 +2,13 @@ import { execFile } from "node:child_process";
 import { DOCTOR_PROGRAM_TIMEOUT_MS } from "../limits.ts";
 
 /** Resolves to the output of a program. @throws an error with the first line of its stderr. */
-export function runProgram(program: string, args: readonly string[], input = ""): Promise<string> {
-  const options = { timeout: DOCTOR_PROGRAM_TIMEOUT_MS, maxBuffer: 64 * 1024 * 1024 };
+export function runProgram(
+  program: string,
+  args: readonly string[],
+  input = "",
+  timeout: number = DOCTOR_PROGRAM_TIMEOUT_MS,
+): Promise<string> {
+  const options = { timeout, maxBuffer: 64 * 1024 * 1024 };
   return new Promise((resolve, reject) => {
     const child = execFile(program, args, options, (error, output, errors) => {
       const [reason] = (errors.trim() || (error?.message ?? "")).split("\n");

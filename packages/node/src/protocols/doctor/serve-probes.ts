@@ -1,57 +1,19 @@
-import { readFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import { createServer, type Handlers, type RequestOf } from "@waggle/swarm-state/calls";
 import type { Connection } from "@waggle/transport";
-import * as z from "zod";
 import { NodeError } from "../../base/errors.ts";
 import type { Platform } from "../../base/platform.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { serveRpc } from "../../peer/rpc/server.ts";
 import type { NodeNetworks } from "../../task-networks/overlay/node-networks.ts";
-import { DOCTOR_CHAINS_MAX, DOCTOR_PROBES_MAX } from "../limits.ts";
+import { DOCTOR_PROBES_MAX } from "../limits.ts";
 import { expectDatagrams, sendDatagrams } from "./datagram-probes.ts";
 import { probeAsMember } from "./member-probe.ts";
-import { chainSchema, DOCTOR_CALLS, type DoctorFacts, type Firewall } from "./messages.ts";
+import { DOCTOR_CALLS, type DoctorFacts } from "./messages.ts";
 import type { PacketCounters } from "./packet-counters.ts";
+import { readFirewall } from "./read-firewall.ts";
 import { runProgram } from "./run-program.ts";
 import { tryConnect } from "./try-connect.ts";
-
-const listingSchema = z.object({
-  nftables: z.array(
-    z.object({ chain: z.looseObject({ table: z.string(), name: z.string() }).optional() }),
-  ),
-});
-
-/**
- * Finds the chains of other programs that may drop packets. `undefined` without root or without
- * `nft`.
- */
-async function readFirewall(): Promise<Firewall | undefined> {
-  const listing = await runProgram("nft", ["-j", "list", "chains"]).catch(() => undefined);
-  if (listing === undefined) return undefined;
-  const all = listingSchema.parse(JSON.parse(listing)).nftables.flatMap(({ chain }) => chain ?? []);
-  if (all.some(({ table }) => table === "firewalld")) return { manager: "firewalld", chains: [] };
-  const chains = await readLegacyChains();
-  for (const chain of all.flatMap((each) => chainSchema.safeParse(each).data ?? [])) {
-    if (chain.table.startsWith("waggle") || chains.length === DOCTOR_CHAINS_MAX) continue;
-    const rules = await runProgram("nft", ["list", "chain", chain.family, chain.table, chain.name]);
-    if (rules.includes("jump ufw-")) return { manager: "ufw", chains: [] };
-    if (/\b(drop|reject|jump|goto)\b/i.test(rules)) chains.push(chain);
-  }
-  return { chains };
-}
-
-/** Lists the chains of iptables-legacy, which nftables does not show. */
-async function readLegacyChains(): Promise<Firewall["chains"]> {
-  const tables = await readFile("/proc/net/ip_tables_names", "utf8").catch(() => "");
-  if (!tables.includes("filter")) return [];
-  return (["input", "forward"] as const).map((hook) => ({
-    family: "ip",
-    table: "filter",
-    name: hook.toUpperCase(),
-    hook,
-  }));
-}
 
 /** The parts of a node that are checked. */
 export interface ProbedNode {
@@ -92,7 +54,7 @@ export async function serveProbes(connection: Connection, node: ProbedNode): Pro
 
 async function describe(
   { host, platform, containerNetworks }: ProbedNode,
-  { networks }: RequestOf<typeof DOCTOR_CALLS.describe>,
+  { networks, peer }: RequestOf<typeof DOCTOR_CALLS.describe>,
 ): Promise<DoctorFacts> {
   const { noOverlay, noEncryption, missingForEncryption, portProblems } =
     containerNetworks.diagnose();
@@ -115,6 +77,6 @@ async function describe(
     device,
     localAddress: host,
     mtus,
-    firewall: await readFirewall(),
+    firewall: await readFirewall({ peer, tasks: networks.map(({ address }) => address) }),
   };
 }

@@ -6,12 +6,17 @@ import {
   iptablesTunnelFix,
 } from "../../../src/protocols/doctor/fixes.ts";
 import { chainSchema, type Firewall } from "../../../src/protocols/doctor/messages.ts";
+import { summarizeChains } from "../../../src/protocols/doctor/read-firewall.ts";
 
 it.each<[Firewall, string]>([
   [{ manager: "ufw", chains: [] }, "on a: ufw allow 4789/udp"],
   [
     { manager: "firewalld", chains: [] },
-    "on a: firewall-cmd --permanent --add-port=4789/udp && firewall-cmd --reload",
+    "on a: firewall-cmd --add-port=4789/udp && firewall-cmd --permanent --add-port=4789/udp",
+  ],
+  [
+    { manager: "firewalld", chains: [], zones: ["internal"] },
+    "on a: firewall-cmd --zone=internal --add-port=4789/udp && firewall-cmd --permanent --zone=internal --add-port=4789/udp",
   ],
   [
     { chains: [] },
@@ -72,4 +77,23 @@ it("does not rely on iptables for a node that cannot be asked for its firewall",
   expect(portFix({ name: "a", firewall: undefined }, "tcp", 2377)).toMatch(
     /firewalld.*machine add USER@HOST --open-ports.*on a: iptables/,
   );
+});
+
+it.each([
+  ["-P INPUT ACCEPT\n-A INPUT -i lo -j ACCEPT", []],
+  ["-P INPUT ACCEPT\n-A INPUT -p tcp -j f2b-sshd", [false]],
+  ["-P INPUT DROP", [true]],
+  ["-P INPUT ACCEPT\n-A INPUT -j REJECT --reject-with icmp6-adm-prohibited", [true]],
+  ["-P INPUT DROP\n-A INPUT -i wgle-+ -p udp -m udp --dport 4789 -j ACCEPT", [false]],
+  ["policy accept;\n\t\tcounter packets 0 bytes 0 drop", [true]],
+  ['policy drop;\n\t\tiifname "wgl-*" accept', [true]],
+  ['policy drop;\n\t\tiifname "wgle-*" udp dport 4789 accept', [false]],
+])("knows whether the chain %j may drop packets, and lacks a rule for tunnels", (rules, lacks) => {
+  const { chains } = summarizeChains([{ ...INPUT_CHAINS[1]!, rules }]);
+  expect(chains.map(({ lacksTunnelRule }) => lacksTunnelRule)).toEqual(lacks);
+});
+
+it("recognizes ufw in the rules of iptables-legacy", () => {
+  const rules = "-P INPUT DROP\n-A INPUT -j ufw6-before-input";
+  expect(summarizeChains([{ ...INPUT_CHAINS[1]!, rules }]).manager).toBe("ufw");
 });
