@@ -63,6 +63,7 @@ export const notSimulated: readonly string[] = [
   // The doctor's probes.
   "protocols/doctor/check-direction.ts",
   "protocols/doctor/datagram-probes.ts",
+  "protocols/doctor/read-firewall.ts",
   "protocols/doctor/serve-probes.ts",
   "protocols/doctor/try-connect.ts",
   // Scrapes of metrics.

@@ -53,6 +53,8 @@ describe("machines whose firewalls allow only ssh", { tags, timeout: 600_000 }, 
     await on("h2", START_FIREWALLD);
     await on("h1", START_UFW);
     await on("h2", "until firewall-cmd --state; do sleep 0.2; done");
+    // Packets of h1 pass only this zone, and those of the laptop pass the default one.
+    await on("h2", "firewall-cmd --zone=internal --add-source=10.88.0.0/31");
     before = await rules();
   });
   afterAll(() => laptop.close());
@@ -83,6 +85,21 @@ describe("machines whose firewalls allow only ssh", { tags, timeout: 600_000 }, 
     expect(await run("deploy --yes")).toContain("shop_web answers at https://shop.test");
     expect(await run("doctor network")).not.toMatch(/WARNING|FAULT/);
     expect(await run("machine add root@h2")).not.toMatch(/ufw|firewall/);
+  });
+
+  test("get advice from `doctor` for a zone that takes the packets of nodes and tasks", async () => {
+    const home = "firewall-cmd --zone=home";
+    await on(
+      "h2",
+      `${home} --add-port=2377/tcp --add-port=2377/udp; ${home} --add-source=10.0.0.0/8`,
+    );
+    const found = await run("doctor network").catch(String);
+    await on(
+      "h2",
+      `${home} --remove-source=10.0.0.0/8; ${home} --remove-port=2377/tcp --remove-port=2377/udp`,
+    );
+    expect(found).toMatch(/h1 -> h2: UDP port 4788 .* Fix: on h2: firewall-cmd --zone=home /);
+    expect(found).toMatch(/WARNING +h2: the zone home .* contains addresses of tasks/);
   });
 
   test("let in a manager with a new address, although they have no quorum without it", async () => {

@@ -34,6 +34,7 @@ export async function checkNode(
   const problems = [
     ...checkSoftware(node, encryptsAll || networks.some(({ spec }) => spec.encrypted === true)),
     ...networks.flatMap((network) => checkOverlap(node, network, otherHost)),
+    ...checkZones(node),
     ...(member ?? []),
   ];
   if (problems.length > 0) return problems.map((problem) => ({ ...problem, subject }));
@@ -62,6 +63,18 @@ function* checkSoftware(node: CheckedNode, needsWireGuard: boolean): Generator<P
     const fix = onNode(node, "ss -lntup");
     yield { level: "fault", check: "published-port", message, fix };
   }
+}
+
+/**
+ * firewalld chooses a zone by the source first, so it does not help that the bridges are trusted.
+ * The probe of forwarding misses that, because its target is in the same zone.
+ */
+function checkZones({ name, firewall }: CheckedNode): Problem[] {
+  if (firewall?.sourceOfTasks === undefined) return [];
+  const { zone, source } = firewall.sourceOfTasks;
+  const message = `the zone ${zone} of firewalld has the source ${source}, which contains addresses of tasks. Unless a policy allows it, they cannot connect to addresses outside of that zone`;
+  const fix = `replace that source on ${name} with the subnets of your machines`;
+  return [{ level: "warning", check: "forwarding", message, fix }];
 }
 
 function checkOverlap(

@@ -114,11 +114,6 @@ export function pathFix(from: string, to: string, protocol: "tcp" | "udp", port:
 }
 
 export function forwardingFix(node: FixTarget): string {
-  const { zone, source } = node.firewall?.sourceOfTasks ?? {};
-  // firewalld chooses a zone by the source first, so it does not help to trust the bridges.
-  if (source !== undefined) {
-    return `the zone ${zone} of firewalld on ${node.name} has the source ${source}, which contains addresses of tasks. Replace that source with the subnets of your machines`;
-  }
   return firewallCommand(node, FORWARDING) ?? onNode(node, "sysctl -w net.ipv4.ip_forward=1");
 }
 
@@ -161,9 +156,10 @@ function firewallCommand(node: FixTarget, rule: FirewallRule): string | undefine
   );
   // The node opens the FORWARD chain of iptables itself.
   const others = all.filter(({ table, name }) => table !== "filter" || name !== "FORWARD");
-  const commands = (others.length > 0 ? others : all).map(({ family, table, name, hook }) => {
+  const commands = (others.length > 0 ? others : all).map((chain) => {
+    const { family, table, name, hook, isLegacy = false } = chain;
     if (family !== "inet" && name === hook.toUpperCase()) {
-      return iptablesCommand(`${family}tables`, table, name, rule);
+      return iptablesCommand(`${family}tables${isLegacy ? "-legacy" : ""}`, table, name, rule);
     }
     const rules = rule.nft.map((match) => `insert rule ${family} ${table} ${name} ${match} accept`);
     return `nft '${rules.join("; ")}'`;

@@ -13,6 +13,8 @@ export const chainSchema = z.object({
   table: name,
   name,
   hook: z.enum(["input", "forward"]),
+  /** Whether iptables-legacy has listed it. `iptables` may be the other variant. */
+  isLegacy: z.boolean().optional(),
   /** Whether it drops packets by default, and has no rule for the devices of WireGuard. */
   lacksTunnelRule: z.boolean().optional(),
 });

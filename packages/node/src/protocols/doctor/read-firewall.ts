@@ -30,7 +30,7 @@ export async function readFirewall(senders: Senders): Promise<Firewall | undefin
   const all = listingSchema.parse(JSON.parse(listing)).nftables.flatMap(({ chain }) => chain ?? []);
   if (all.some(({ table }) => table === "firewalld")) {
     // Without its zones, the advice names none, which means the default zone.
-    return readFirewalld(senders).catch(() => ({ manager: "firewalld", chains: [] }));
+    return readFirewalld(senders).catch((): Firewall => ({ manager: "firewalld", chains: [] }));
   }
   const listed = [...(await readLegacyChains("ip")), ...(await readLegacyChains("ip6"))];
   for (const chain of all.flatMap((each) => chainSchema.safeParse(each).data ?? [])) {
@@ -38,12 +38,14 @@ export async function readFirewall(senders: Senders): Promise<Firewall | undefin
     const rules = await runProgram("nft", ["list", "chain", chain.family, chain.table, chain.name]);
     listed.push({ ...chain, rules });
   }
-  return summarizeChains(listed);
+  // ufw leaves its jumps behind when it is turned off.
+  const settings = await readFile("/etc/ufw/ufw.conf", "utf8").catch(() => "");
+  return summarizeChains(listed, /^ENABLED=no/m.test(settings));
 }
 
 /** Keeps the chains that may drop packets, unless they belong to ufw. */
-export function summarizeChains(listed: readonly ListedChain[]): Firewall {
-  if (listed.some(({ rules }) => /(jump|-j) ufw6?-/.test(rules))) {
+export function summarizeChains(listed: readonly ListedChain[], isUfwOff = false): Firewall {
+  if (!isUfwOff && listed.some(({ rules }) => /(jump|-j) ufw6?-/.test(rules))) {
     return { manager: "ufw", chains: [] };
   }
   const chains = listed
@@ -65,13 +67,14 @@ async function readLegacyChains(family: "ip" | "ip6"): Promise<ListedChain[]> {
   const tables = await readFile(`/proc/net/${family}_tables_names`, "utf8").catch(() => "");
   if (!tables.includes("filter")) return [];
   return Promise.all(
-    (["input", "forward"] as const).map(async (hook) => {
+    (["input", "forward"] as const).map((hook) => {
       const name = hook.toUpperCase();
-      // Rules that cannot be listed may jump anywhere.
-      const rules = await runProgram(`${family}tables-legacy`, ["-w", "-S", name]).catch(
-        () => "jump",
+      const chain = { family, table: "filter", name, hook };
+      return runProgram(`${family}tables-legacy`, ["-w", "-S", name]).then(
+        (rules) => ({ ...chain, isLegacy: true, rules }),
+        // Rules that cannot be listed may jump anywhere.
+        () => ({ ...chain, rules: "jump" }),
       );
-      return { family, table: "filter", name, hook, rules };
     }),
   );
 }

@@ -93,7 +93,15 @@ it.each([
   expect(chains.map(({ lacksTunnelRule }) => lacksTunnelRule)).toEqual(lacks);
 });
 
-it("recognizes ufw in the rules of iptables-legacy", () => {
+it("recognizes ufw in the rules of iptables-legacy, unless it is off", () => {
   const rules = "-P INPUT DROP\n-A INPUT -j ufw6-before-input";
   expect(summarizeChains([{ ...INPUT_CHAINS[1]!, rules }]).manager).toBe("ufw");
+  expect(summarizeChains([{ ...INPUT_CHAINS[1]!, rules }], true).manager).toBeUndefined();
+});
+
+it("names the variant of iptables that has the rules", () => {
+  const chains = [{ ...INPUT_CHAINS[1]!, isLegacy: true }];
+  expect(tunnelFix({ name: "a", firewall: { chains } }, 4789)).toMatch(
+    /^on a: ip6tables-legacy -I/,
+  );
 });
