@@ -49,6 +49,7 @@ const FEATURES: Readonly<Record<string, string>> = {
   root: "root certificate rotations",
   schedule: "scheduled jobs",
   skipsPoint: "deployments without a recovery point (--no-point)",
+  stackPatterns: "patterns of stacks (--stack 'NAME-*')",
   standby: "standby copies",
   storeId: "failovers to a chosen copy",
   trustedProxies: "swarms with trusted proxies",

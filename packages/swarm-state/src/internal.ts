@@ -132,5 +132,6 @@ export {
 } from "./volume-copies.ts";
 export { chooseCopyMethod, type CopyMethod } from "./copy-methods.ts";
 export { LOG_SEARCH_TEXT_BYTES_MAX, logOriginOf, selectsLog } from "./log-search.ts";
+export { isStackPattern, matchesStack, STACK_PATTERNS_SINCE } from "./objects/stack-patterns.ts";
 export { ADDED_STACKS_SINCE } from "./objects/user.ts";
 export { FieldShapeError } from "./schema/schema.ts";

@@ -13,8 +13,8 @@ export function isAdmin(): boolean {
  * Whether the user may change the services of this stack, read their output, and run commands in
  * them.
  */
-export function mayDeploy(stack: string | undefined): boolean {
-  return (
-    isAdmin() || (caller.value?.role === "deploy" && caller.value.stacks.includes(stack ?? ""))
-  );
+export function mayDeploy(stack = ""): boolean {
+  const matches = (entry: string): boolean =>
+    entry.endsWith("*") ? stack.startsWith(entry.slice(0, -1)) : entry === stack;
+  return isAdmin() || (caller.value?.role === "deploy" && caller.value.stacks.some(matches));
 }

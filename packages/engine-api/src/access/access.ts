@@ -1,4 +1,5 @@
 import { type Annotations, type Caller, STACK_LABEL } from "@waggle/swarm-state";
+import { matchesStack } from "@waggle/swarm-state/internal";
 import { EngineApiError } from "../errors.ts";
 
 /**
@@ -47,7 +48,11 @@ export function isRestricted(caller: Caller | undefined): caller is Caller {
 /** Whether the caller may see everything of a stack. `undefined` stands for objects without one. */
 export function canAccessStack(caller: Caller | undefined, stack: string | undefined): boolean {
   if (!isRestricted(caller)) return true;
-  return caller.role === "deploy" && stack !== undefined && caller.stacks.includes(stack);
+  return (
+    caller.role === "deploy" &&
+    stack !== undefined &&
+    caller.stacks.some((each) => matchesStack(each, stack))
+  );
 }
 
 /**
@@ -87,7 +92,8 @@ export function requireOwnStack(caller: Caller | undefined, what: string, stack:
  * @throws EngineApiError 403
  */
 export function requireOwnVolume(caller: Caller | undefined, name: string): void {
-  if (!isRestricted(caller) || caller.stacks.some((stack) => name.startsWith(`${stack}_`))) return;
+  const stacks = Array.from(name.matchAll(/_/g), ({ index }) => name.slice(0, index));
+  if (!isRestricted(caller) || stacks.some((stack) => canAccessStack(caller, stack))) return;
   throw new EngineApiError(
     403,
     `user ${caller.name} may not import volume ${name}, which is outside of the user's stacks. Nothing changed. An administrator can do this`,

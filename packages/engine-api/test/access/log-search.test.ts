@@ -66,3 +66,8 @@ test("a search by name carries the user's stacks, and the time since which the u
   expect(searches.at(-1)?.rights).toEqual({ stacks: addedStacks, serviceIds: [serviceId] });
   expect((await users.call("other", "GET /swarm/logs?names=shop_web&grep=x")).status).toBe(403);
 });
+
+test("a search carries the stacks that match a pattern, also one that was removed", async () => {
+  await users.call("previews", "GET /swarm/logs?stack=shed");
+  expect(searches.at(-1)?.rights?.stacks.map(({ name }) => name)).toEqual(["shop", "shed"]);
+});

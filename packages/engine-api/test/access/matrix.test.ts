@@ -64,6 +64,8 @@ const ABOUT_SHOP: Readonly<Record<string, readonly [path: string, body?: object]
   "PUT /containers/:id/archive": ["/containers/shop_web.1/archive?path=/"],
   // It needs nodes with data. The simulation of restores tests the role for both volumes.
   "POST /swarm/volumes/:name/restore": null,
+  // The manager's tests of patterns show which volumes the role may delete.
+  "POST /swarm/volumes/:name/remove": null,
   "GET /containers/:id/json": null,
   "POST /exec/:id/start": null,
   "POST /exec/:id/resize": null,

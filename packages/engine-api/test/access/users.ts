@@ -9,6 +9,7 @@ export const CALLERS = {
   read: { name: "rita", role: "read", stacks: [] },
   deploy: { name: "ci", role: "deploy", stacks: ["shop"] },
   other: { name: "bloggers", role: "deploy", stacks: ["blog"] },
+  previews: { name: "previews", role: "deploy", stacks: ["sh*"] },
   admin: { name: "ada", role: "admin", stacks: [] },
 } as const satisfies Record<string, Caller>;
 

@@ -1,4 +1,5 @@
 import { type Annotations, type Caller, STACK_LABEL, type View } from "@waggle/swarm-state";
+import { matchesStack } from "@waggle/swarm-state/internal";
 import { ControlError } from "../errors.ts";
 import { hasMembers } from "./stack-members.ts";
 
@@ -32,7 +33,9 @@ export function permissionDenied({ name }: Caller, what: string, instead?: strin
 }
 
 export function ownsStack({ role, stacks }: Caller, stack: string | undefined): boolean {
-  return role === "deploy" && stack !== undefined && stacks.includes(stack);
+  return (
+    role === "deploy" && stack !== undefined && stacks.some((each) => matchesStack(each, stack))
+  );
 }
 
 export function owns(caller: Caller, { labels }: Annotations): boolean {
@@ -93,6 +96,8 @@ function isKnownStack(view: View, name: string): boolean {
     view.byName("stack", name) !== undefined ||
     hasMembers(view, name) ||
     hasMembers(view, lower) ||
-    [...view.list("user")].some(({ stacks }) => stacks.some((each) => each.toLowerCase() === lower))
+    [...view.list("user")].some(({ stacks }) =>
+      stacks.some((each) => matchesStack(each.toLowerCase(), lower)),
+    )
   );
 }

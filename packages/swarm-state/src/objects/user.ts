@@ -18,7 +18,10 @@ export type Role = (typeof ROLES)[number];
 export interface Caller {
   readonly name: string;
   readonly role: Role;
-  /** The stacks that the role `deploy` may change. Empty for other roles. */
+  /**
+   * The stacks that the role `deploy` may change, as names or patterns such as `shop-pr-*`. Empty
+   * for other roles.
+   */
   readonly stacks: readonly string[];
 }
 

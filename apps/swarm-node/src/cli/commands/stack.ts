@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError } from "commander";
 import type { Client, RevisionJson } from "@waggle/client";
-import { STACK_LABEL } from "@waggle/client/internal";
+import { isNotFound, STACK_LABEL } from "@waggle/client/internal";
 import type { RollbackFlags } from "../../deploy/run.ts";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
 import { ago, byName } from "../../io/output.ts";
@@ -111,9 +111,10 @@ function addRemoveCommand(stack: CliCommand, io: CliIo): void {
       "-v, --volumes",
       "also delete the volumes that the stack created, on all nodes (default: keep them)",
     )
+    .flag("--if-exists", "do not fail if a stack does not exist")
     .flag("-y, --yes", YES_OPTION_HELP);
   addProjectOptions(rm).clientAction(
-    async (client, given: string[], { volumes, yes }: RemoveOptions) => {
+    async (client, given: string[], { volumes, ifExists, yes }: RemoveOptions) => {
       const stacks = await Promise.all(given.map((name) => resolveStackName(rm, name, io)));
       const implied = given.length === 0 ? await requireStack(rm, io) : undefined;
       if (implied !== undefined) stacks.push(implied);
@@ -135,9 +136,13 @@ function addRemoveCommand(stack: CliCommand, io: CliIo): void {
       }
       await removeEach(stacks, io, async (name) => {
         const names = volumesByStack.get(name);
-        await (names
+        const removal = names
           ? removeStackWithVolumes(client, { stack: name, names }, io)
-          : removeStack(client, name, io));
+          : removeStack(client, name, io);
+        await removal.catch((error: unknown) => {
+          if (!ifExists || !isNotFound(error)) throw error;
+          io.err(`There is no stack ${name}, so nothing was removed.\n`);
+        });
         io.err(await describeKeptVariables(client, name));
       });
     },
@@ -146,6 +151,7 @@ function addRemoveCommand(stack: CliCommand, io: CliIo): void {
 
 interface RemoveOptions {
   readonly volumes: boolean;
+  readonly ifExists: boolean;
   readonly yes: boolean;
 }
 

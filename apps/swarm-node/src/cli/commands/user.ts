@@ -39,7 +39,10 @@ export function addUserCommands(program: CliCommand, io: CliIo): void {
     .subcommand("add", "create a user, and print an invitation for `context add`")
     .argument("<name>", NAME)
     .addOption(roleOption().makeOptionMandatory())
-    .listOption("--stack <name>", "stack that a user with the deploy role may change (repeatable)")
+    .listOption(
+      "--stack <name>",
+      "stack that a user with the deploy role may change, or a pattern such as 'shop-pr-*' (repeatable)",
+    )
     .addOption(expiresOption())
     .formatOption()
     .clientAction(async (client, Name: string, options: AddOptions) => {
@@ -103,6 +106,12 @@ async function mentionVariables(
   io: CliIo,
 ): Promise<void> {
   for (const stack of new Set(stacks)) {
+    if (stack.endsWith("*")) {
+      io.err(
+        `${user} can read the stored variables, and delete the volumes, of all stacks that match ${stack}.\n`,
+      );
+      continue;
+    }
     const subject = `${user} can read the stored variables of ${stack}`;
     const list = `\`swarm-node env ls -p ${stack}\``;
     try {

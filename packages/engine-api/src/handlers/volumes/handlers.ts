@@ -36,7 +36,7 @@ export function addVolumeHandlers(router: Router): void {
     const stack = query.get("stack") ?? undefined;
     return json(await writeVolumes(control, await control.listVolumes({ all, withSizes, stack })));
   });
-  router.serve(endpoints.removeVolume, "admin", async (exchange) => {
+  router.serve(endpoints.removeVolume, "deploy", async (exchange) => {
     const control = requireControl(exchange.ports);
     const node = exchange.query.get("node");
     // An empty variable in a script must not delete all copies.

@@ -5,6 +5,7 @@ import {
   understoodVersion,
   userWithKey,
   ADDED_STACKS_SINCE,
+  STACK_PATTERNS_SINCE,
 } from "@waggle/swarm-state/internal";
 import {
   flag,
@@ -28,6 +29,7 @@ type Request<Name extends keyof UserWrites> = Parameters<UserWrites[Name]>[0];
 
 const USERS = { kind: "user", path: "", stateVersion: 9 } as const;
 const USER_NAME = /^[a-z\d][\w.@-]{0,62}$/i;
+const STACK_PATTERN = /^[a-z\d][\w-]{0,61}\*$/i;
 
 const role = oneOf(ROLES);
 const stacks = list(anyText, Infinity);
@@ -57,7 +59,7 @@ export const userWrites: WriteMethods<UserWrites> = {
       await store.update((tx) => {
         const user = requireUser(tx, request.name);
         const { role = user.role, stacks = role === "deploy" ? user.stacks : [] } = request;
-        const rights = rightsOf({ role, stacks });
+        const rights = rightsOf(tx, { role, stacks });
         tx.update({ ...user, ...rights, addedStacks: addedStacksOf(tx, user, rights.stacks) });
       });
       return requireUser(store.view(), request.name);
@@ -123,7 +125,7 @@ function create(tx: Transaction, request: Request<"createUser">, context: Contro
     kind: "user",
     id: context.newId(),
     name,
-    ...rightsOf(request),
+    ...rightsOf(tx, request),
     keys: [],
     invitation: invitationOf(tx, request.invitation),
   });
@@ -175,7 +177,7 @@ function invitationOf(tx: Transaction, { secretHash, validityMs }: NewInvitation
   return { secretHash, expiresAtMs: tx.nowMs + validityMs };
 }
 
-function rightsOf({ role, stacks }: Omit<Caller, "name">): Omit<Caller, "name"> {
+function rightsOf(view: View, { role, stacks }: Omit<Caller, "name">): Omit<Caller, "name"> {
   if (role === "deploy" && stacks.length === 0) {
     throw invalid("the role deploy needs at least one stack: add --stack NAME");
   }
@@ -185,6 +187,24 @@ function rightsOf({ role, stacks }: Omit<Caller, "name">): Omit<Caller, "name"> 
   if (stacks.length > USER_STACKS_MAX) {
     throw invalid(`a user has at most ${USER_STACKS_MAX} stacks`);
   }
-  for (const stack of stacks) validateName(stack);
+  for (const stack of stacks) {
+    if (stack.includes("*")) validatePattern(view, stack);
+    else validateName(stack);
+  }
   return { role, stacks: [...new Set(stacks)].sort() };
+}
+
+function validatePattern(view: View, pattern: string): void {
+  if (!STACK_PATTERN.test(pattern)) {
+    throw invalid(
+      `a pattern of stacks is the start of a name and one "*", such as shop-pr-*; not ${JSON.stringify(pattern)}`,
+    );
+  }
+  if (understoodVersion(view) < STACK_PATTERNS_SINCE) {
+    throw managersTooOld(view, {
+      ...USERS,
+      path: "stackPatterns",
+      stateVersion: STACK_PATTERNS_SINCE,
+    });
+  }
 }

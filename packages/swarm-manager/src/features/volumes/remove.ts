@@ -10,6 +10,7 @@ import { isRestricted, permissionDenied } from "../../rules/ownership.ts";
 import { untrackedStoresOf } from "../../rules/copy-stores.ts";
 import { nodeStateText } from "../../rules/volume-advice.ts";
 import { namedNode, nodeNames } from "../../rules/format.ts";
+import { mayDeleteVolume } from "../users/access/volume-rules.ts";
 import { REMOVAL_MS_MAX } from "./limits.ts";
 import { removeStore } from "./remove-store.ts";
 import { NO_STANDBY, withStandby } from "./standby/fields.ts";
@@ -25,7 +26,12 @@ export async function removeVolume(
   { name, nodeId }: { readonly name: string; readonly nodeId?: string | undefined },
 ): Promise<void> {
   const { store, caller } = context;
-  if (isRestricted(caller)) throw permissionDenied(caller, "delete a volume");
+  if (isRestricted(caller) && !mayDeleteVolume({ view: store.view(), caller }, name)) {
+    throw permissionDenied(caller, "delete a volume");
+  }
+  if (isRestricted(caller) && nodeId !== undefined) {
+    throw permissionDenied(caller, "delete an old copy of a volume");
+  }
   const storeId = storeIdOf(name);
   if (storeId !== undefined) return removeStore(context, storeId);
   const nodes = await store.update((tx) =>

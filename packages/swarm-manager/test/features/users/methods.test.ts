@@ -121,3 +121,18 @@ test("keys stay in a rotation of the root, unless it was compromised", async () 
   expect(cluster().keys.userAuthority?.key).not.toBe(userAuthority?.key);
   expect(keys()).toEqual([]);
 });
+
+test.each(["*", "*-pr", "shop-*-eu", "shop-**"])("%s is no pattern of stacks", async (pattern) => {
+  await expect(api.updateUser({ name: "ci", stacks: [pattern] })).rejects.toThrow(
+    "a pattern of stacks is",
+  );
+});
+
+test("a pattern of stacks needs managers that understand it", async () => {
+  const grant = () => api.updateUser({ name: "ci", stacks: ["shop-pr-*"] });
+  expect((await grant()).stacks).toEqual(["shop-pr-*"]);
+  await store.update((tx) =>
+    tx.update({ ...tx.get("cluster", idOf("cluster"))!, stateVersion: 17 }),
+  );
+  await expect(grant()).rejects.toThrow("need a newer release on every manager");
+});

@@ -26,7 +26,7 @@ import {
   whyForeignName,
 } from "../../../rules/ownership.ts";
 import { networkRule, serviceRule, specRule } from "./service-rules.ts";
-import { isOwnPin } from "./volume-rules.ts";
+import { isOwnPin, mayDeleteVolume } from "./volume-rules.ts";
 
 /** A write of one object. At least one of the two is present. */
 interface Write<T> {
@@ -73,7 +73,10 @@ const CHECKS: { readonly [K in ObjectKind]: Check<ObjectOf<K>> } = {
   revision: any,
   artifact: any,
   volume: (scope, write) => {
-    const { before, after } = write;
+    const { before, after, object } = write;
+    // The object of a deleted volume can stay for a while, without a node and an owner.
+    const isDeleted = after === undefined || (after.nodeId === "" && !after.owner && !after.move);
+    if (isDeleted && mayDeleteVolume(scope, object.name)) return;
     if (after === undefined || !isOwnPin(scope, before, after)) forAdministrators(scope, write);
   },
 };

@@ -16,7 +16,7 @@ import {
 } from "@waggle/swarm-state";
 import { artifactsOf, isWildcard, secretsOfRoute, wildcardOf } from "@waggle/swarm-state/internal";
 import { routedHosts } from "../../../rules/routes/sites.ts";
-import { deploymentsOf, findStack } from "../../../rules/stack-members.ts";
+import { deploymentsOf } from "../../../rules/stack-members.ts";
 import { containerRule, ownObject } from "./container-rules.ts";
 import { any, each, fields, keys, never, oneOf, type Rule } from "./field-rules.ts";
 import { ownerText, owns, ownsStack, type AccessScope } from "../../../rules/ownership.ts";
@@ -147,8 +147,8 @@ export function mayUseArtifact({ view, caller }: AccessScope, digest: string): b
   const revisions = new Set(
     Array.from(view.listBy("revision", "artifact", digest), ({ id }) => id),
   );
-  return caller.stacks
-    .flatMap((name) => findStack(view, name) ?? [])
+  return [...view.list("stack")]
+    .filter(({ name }) => ownsStack(caller, name))
     .flatMap(deploymentsOf)
     .some(({ revisionId }) => revisions.has(revisionId));
 }

@@ -1,5 +1,5 @@
 import { type Volume, volumeNamed } from "@waggle/swarm-state";
-import { mountedKey, stagingVolumeName } from "@waggle/swarm-state/internal";
+import { isStackPattern, mountedKey, stagingVolumeName } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import { copiesOf } from "../../../planner/volumes/copies.ts";
 import { VolumePins } from "../../../planner/volumes/pins.ts";
@@ -108,4 +108,13 @@ function isFirstImport(scope: AccessScope, { name, move }: Volume): boolean {
 function isOwnRestore(scope: AccessScope, { name, move }: Volume): boolean {
   if (move?.restore === undefined || move.source === undefined) return false;
   return [name, move.source.name].every((each) => volumeName(each, scope) === undefined);
+}
+
+/**
+ * Whether the user may delete the volume. Stacks that match a pattern come and go, and take their
+ * data along. Those that the user has by name keep it.
+ */
+export function mayDeleteVolume({ view, caller }: AccessScope, name: string): boolean {
+  const scope = { view, caller: { ...caller, stacks: caller.stacks.filter(isStackPattern) } };
+  return volumeName(name, scope) === undefined && whyOwnedByOthers(scope, name) === undefined;
 }
