@@ -12,7 +12,7 @@ import {
   createNodes,
   createTasks,
   type Files,
-  type Networks,
+  type FullNetworks,
   type Nodes,
   type Tasks,
 } from "./objects.ts";
@@ -42,7 +42,7 @@ export interface Client {
   readonly tasks: Tasks;
   readonly secrets: Files;
   readonly configs: Files;
-  readonly networks: Networks;
+  readonly networks: FullNetworks;
   readonly users: Users;
   readonly volumes: FullVolumes;
   readonly artifacts: Artifacts;

@@ -9,7 +9,15 @@ export type { Clock } from "./clock.ts";
 export type { Exec } from "./exec.ts";
 export type { Output } from "./frames.ts";
 export type { JobRunOptions, Jobs, JobWaitOptions } from "./jobs.ts";
-export type { Collection, Files, Networks, Nodes, Tasks, UsageOptions } from "./objects.ts";
+export type {
+  Collection,
+  Files,
+  FullNetworks,
+  Networks,
+  Nodes,
+  Tasks,
+  UsageOptions,
+} from "./objects.ts";
 export type { OneOff, OneOffOptions } from "./one-off/one-off.ts";
 export type {
   CallOptions,

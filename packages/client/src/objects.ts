@@ -85,6 +85,17 @@ export interface Networks extends Collection<NetworkJson> {
   remove(name: string, options?: CallOptions): Promise<void>;
 }
 
+/** {@link Networks} with the methods that a wrapper need not have. */
+export interface FullNetworks extends Networks {
+  /**
+   * Replaces the ingress network with a larger one. Routes, published ports and tasks keep working.
+   * The default `subnet` is a free one of the address pool.
+   */
+  growIngress(
+    options?: CallOptions & { readonly subnet?: string | undefined },
+  ): Promise<{ readonly Id: string; readonly Subnet: string; readonly Warnings: string[] }>;
+}
+
 /** The calls that have the same form for all kinds. */
 export interface CommonCalls<T> extends Collection<T> {
   readonly list: (options?: ListOptions & RequestOptions) => Promise<T[]>;
@@ -147,7 +158,7 @@ export function createFiles(http: Connection, path: "/secrets" | "/configs"): Fi
   };
 }
 
-export function createNetworks(http: Connection): Networks {
+export function createNetworks(http: Connection): FullNetworks {
   const { list, inspect, remove } = commonCalls<NetworkJson>(http, "/networks");
   return {
     list,
@@ -157,6 +168,8 @@ export function createNetworks(http: Connection): Networks {
         ? Promise.reject(new ClientError("refused", "the name of a network cannot be empty"))
         : inspect(name, { ...options, query: { verbose: options?.verbose } }),
     remove,
+    growIngress: ({ subnet, ...options } = {}) =>
+      http.call(endpoints.growIngress, { ...options, query: { subnet } }),
     create: (spec, options) =>
       http.json("POST", "/networks/create", {
         ...options,

@@ -116,7 +116,10 @@ export interface PublishedPort {
   readonly protocol: "tcp" | "udp";
   readonly publishedPort: number;
   readonly targetPort: number;
-  /** The network through which the members are reached. It cannot be internal. */
+  /**
+   * The network through which the members are reached. It cannot be internal. If it is
+   * `routingOnly`, the port also reaches the service's members in other such networks.
+   */
   readonly networkId: string;
 }
 

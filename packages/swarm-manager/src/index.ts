@@ -208,6 +208,7 @@ export type {
   WaitingTask,
   VolumeWrites,
 } from "./features/volumes/api.ts";
+export type { IngressWrites } from "./features/ingress/api.ts";
 export type { StandbyStatus } from "./rules/standby.ts";
 export type { NewInvitation, UserReads, UserWrites } from "./features/users/api.ts";
 export type { OpenData, OpenVolumes } from "./ports/volumes.ts";

@@ -72,7 +72,13 @@ export {
 export { CREATE_SUBPATH_LABEL } from "./objects/mount.ts";
 export { conditionConcerns, limitConditions } from "./objects/node-condition.ts";
 export { isReportedVolume } from "./objects/node-volumes.ts";
-export { BALANCERS_FEATURE, conditionsOf, offersOverlay, routePortsOf } from "./objects/node.ts";
+export {
+  BALANCERS_FEATURE,
+  conditionsOf,
+  INGRESS_GROWTH_FEATURE,
+  offersOverlay,
+  routePortsOf,
+} from "./objects/node.ts";
 export {
   firstTerminalSize,
   isOneOff,

@@ -56,6 +56,14 @@ export const swarmEndpoints = {
     body: "stream",
     response: "json" as Json<RestoreJson>,
   },
+  growIngress: {
+    method: "POST",
+    path: "/swarm/grow-ingress",
+    summary: "Replaces the ingress network with a larger one, without restarting tasks.",
+    query: { subnet: "The new IPv4 subnet. Default: a free one of the address pool." },
+    strict: true,
+    response: "json" as Json<{ Id: string; Subnet: string; Warnings: string[] }>,
+  },
   getDashboardLink: {
     method: "GET",
     path: "/swarm/dashboard",

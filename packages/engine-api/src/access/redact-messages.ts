@@ -23,6 +23,7 @@ const PUBLIC_CAUSES: ReadonlySet<Finding["cause"]> = new Set([
   "replacement-held",
   "node-condition",
   "port-not-open",
+  "ingress-full",
   "volume-pinned",
   "volume-not-pinned",
   "waits-for-volume",

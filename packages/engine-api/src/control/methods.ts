@@ -144,6 +144,7 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
   getNetworkWarnings: { rule: "public", fallback: none },
   createNetwork: { rule: "write", fallback: unsupported("networks") },
   removeNetwork: { rule: "write", fallback: unsupported("networks") },
+  growIngress: { rule: "write", fallback: unsupported("larger ingress networks") },
   createAttachment: { rule: "write", fallback: unsupported("attachments") },
   updateAttachment: { rule: "write", fallback: unsupported("attachments") },
   removeAttachment: { rule: "write", fallback: unsupported("attachments") },

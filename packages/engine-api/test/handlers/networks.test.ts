@@ -258,7 +258,7 @@ test("endpoints and tasks show their addresses and ports", async () => {
       Spec: { Mode: "vip", Ports: [{ TargetPort: 80 }, { TargetPort: 53 }] },
       Ports: [port(80, 30_000), port(53, 30_000, "udp")],
       VirtualIPs: [
-        { NetworkID: ingress.id, Addr: expect.stringMatching(/^10\.0\.\d+\.\d+\/24$/) as string },
+        { NetworkID: ingress.id, Addr: expect.stringMatching(/^10\.255\.\d+\.\d+\/18$/) as string },
         { NetworkID: front, Addr: expect.stringMatching(/^10\.0\.\d+\.\d+\/24$/) as string },
       ],
     },

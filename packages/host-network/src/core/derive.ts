@@ -2,7 +2,7 @@ import type { Member, NetworkService, OverlayNetwork, PublishedPort } from "../t
 import { bridgeName, type HostConfig } from "./config.ts";
 import { ipv6MemberResources, ipv6NetworkResources, ipv6VipResources } from "./derive-ipv6.ts";
 import { pathResources, tunnelResources } from "./derive-tunnels.ts";
-import { macOf } from "./ipv4.ts";
+import { contains, macOf, parseIpv4, parseSubnet } from "./ipv4.ts";
 import { isIpv6, mappingOf } from "./ipv6.ts";
 import { mtuOf } from "./mtu.ts";
 import { balancerResources, element, type Resource, type ServiceContext } from "./resource.ts";
@@ -86,13 +86,13 @@ function portResources(port: PublishedPort, family: Family, context: ServiceCont
   const { networkId, protocol, publishedPort, targetPort } = port;
   const isSix = family === "ip6";
   const network = context.networks.get(networkId);
-  const mapping = isSix ? network && mappingOf(network) : undefined;
-  if (network === undefined || (isSix && mapping === undefined)) return [];
+  if (network === undefined || (isSix && network.ipv6Subnet === undefined)) return [];
   const taken = context.takenAt(port).filter((address) => isIpv6(address) === isSix);
   if (taken.includes(isSix ? "::" : "0.0.0.0")) return [];
   const six = isSix ? "6" : "";
   const key = `${protocol} . ${publishedPort}`;
-  const members = context.targets(networkId, `${protocol}-${publishedPort}`);
+  const ipv4 = context.targets(networkId, `${protocol}-${publishedPort}`);
+  const members = isSix ? toIpv6(ipv4, network, context) : ipv4;
   return [
     element(`published${six}`, key),
     ...taken.map((address) => element(`taken${six}`, `${address} . ${key}`)),
@@ -102,8 +102,23 @@ function portResources(port: PublishedPort, family: Family, context: ServiceCont
         element(
           `${protocol}_targets${six}`,
           `${publishedPort} . ${index}`,
-          `${mapping?.toIpv6(address) ?? address} . ${targetPort}`,
+          `${address} . ${targetPort}`,
         ),
     }),
   ];
+}
+
+/** The IPv6 addresses of a port's members, which are in its network or in a routing-only one. */
+function toIpv6(
+  addresses: readonly string[],
+  own: OverlayNetwork,
+  { networks }: ServiceContext,
+): string[] {
+  const ranges = [...networks.values()]
+    .filter((network) => network === own || network.routingOnly === true)
+    .map((network) => ({ subnet: parseSubnet(network.subnet), mapping: mappingOf(network) }));
+  return addresses.flatMap((address) => {
+    const range = ranges.find(({ subnet }) => subnet && contains(subnet, parseIpv4(address) ?? 0));
+    return range?.mapping?.toIpv6(address) ?? [];
+  });
 }

@@ -2,7 +2,7 @@ import type { Member } from "../types.ts";
 import type { HostConfig } from "./config.ts";
 import { siblingResources } from "./derive-siblings.ts";
 import { memberResources, networkResources, serviceResources } from "./derive.ts";
-import { addressesIn, servingMembers } from "./directory.ts";
+import { addressesIn, publishedAddresses, servingMembers } from "./directory.ts";
 import type { AffectedIds, NetworkModel } from "./model.ts";
 import { ResourceSet } from "./resource-set.ts";
 import type { Resource, ServiceContext } from "./resource.ts";
@@ -90,8 +90,11 @@ export class HostResources {
     const ready = serving.filter(directory.isReady);
     // Fallback members get no external traffic: none through a published port, or a virtual IP of a
     // routing-only network.
-    const isInner = (networkId: string, balancer: string): boolean =>
-      balancer.startsWith("vip-") && this.#model.networks.get(networkId)?.routingOnly !== true;
+    const addressesFor = (networkId: string, balancer: string): string[] => {
+      if (!balancer.startsWith("vip-")) return publishedAddresses(this.#model, networkId, ready);
+      const isInner = this.#model.networks.get(networkId)?.routingOnly !== true;
+      return addressesIn(networkId, isInner ? serving : ready);
+    };
     const wanted = serviceResources(service, {
       config: this.#config,
       networks: this.#model.networks,
@@ -99,7 +102,7 @@ export class HostResources {
       targets: (networkId, balancer) =>
         arrange(
           previous.get(balancer) ?? this.#adopted.get(balancer) ?? [],
-          new Set(addressesIn(networkId, isInner(networkId, balancer) ? serving : ready)),
+          new Set(addressesFor(networkId, balancer)),
         ),
     });
     this.resources.replace(`service ${id}`, [...wanted, ...siblingResources(service, directory)]);

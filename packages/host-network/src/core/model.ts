@@ -107,7 +107,12 @@ export class NetworkModel {
   #indexNetwork(network: OverlayNetwork, isThere: boolean, affected: AffectedIds): void {
     this.#claim(claimsOfNetwork(network), { kind: "network", id: network.id }, isThere);
     affected.networks.add(network.id);
-    for (const id of this.membersByNetwork.get(network.id)) affected.members.add(id);
+    for (const id of this.membersByNetwork.get(network.id)) {
+      affected.members.add(id);
+      // Its service may publish its ports through another routing-only network.
+      const serviceId = network.routingOnly === true ? this.members.get(id)?.serviceId : undefined;
+      if (serviceId !== undefined) affected.services.add(serviceId);
+    }
     for (const id of this.servicesByNetwork.get(network.id)) affected.services.add(id);
   }
 

@@ -45,3 +45,30 @@ test.for([
 ] as const)("wrong IPv6 networks are refused: %#", ([put, message]) => {
   expect(() => createCore().apply({ networks: { put } })).toThrow(message);
 });
+
+test("a published port reaches members in all routing-only networks, in both families", () => {
+  const { apply, wanted } = createCore();
+  const numbered = (at: number) => ({ ...network(at, `fd00:${at}::/64`), routingOnly: at < 3 });
+  const members = [1, 2, 3].map((at) => ({
+    ...{ id: `m${at}`, host: "192.0.2.2", serviceId: "web", names: [], ready: true },
+    addresses: [{ networkId: `n${at}`, address: `10.0.${at}.9` }],
+  }));
+  const ports = [{ protocol: "tcp", publishedPort: 80, targetPort: 8, networkId: "n1" }] as const;
+  const targets = () =>
+    [...wanted.resources.of("service web")].flatMap((each) =>
+      each.kind === "element" && each.set.startsWith("tcp_targets") ? each.value : [],
+    );
+  apply({
+    networks: { put: [numbered(1), numbered(3)] },
+    members: { put: members },
+    services: { put: [{ id: "web", addresses: [], ports }] },
+  });
+  expect(targets()).toEqual(["10.0.1.9 . 8", "fd00:1::9 . 8"]);
+  apply({ networks: { put: [numbered(2)] } });
+  expect(targets().sort()).toEqual([
+    "10.0.1.9 . 8",
+    "10.0.2.9 . 8",
+    "fd00:1::9 . 8",
+    "fd00:2::9 . 8",
+  ]);
+});

@@ -2,6 +2,7 @@ import { CLIENT_ADDRESS_LABEL, ROUTES_FEATURE, STORED_IMAGES_FEATURE } from "@wa
 import type { NodeDescription, RoutePorts } from "@waggle/swarm-state";
 import {
   BALANCERS_FEATURE,
+  INGRESS_GROWTH_FEATURE,
   ONE_OFF_FEATURE,
   PROXY_OPTIONS_FEATURE,
   ROUTE_CHECKS_FEATURE,
@@ -56,6 +57,7 @@ export function describeNode(
         BALANCERS_FEATURE,
         ROUTE_CHECKS_FEATURE,
         PROXY_OPTIONS_FEATURE,
+        INGRESS_GROWTH_FEATURE,
         ...(networks.some((name) => name.startsWith("overlay")) ? [CLIENT_ADDRESS_LABEL] : []),
       ],
       ...(relayPort === undefined ? {} : { relay: { port: relayPort } }),

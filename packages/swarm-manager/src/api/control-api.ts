@@ -8,6 +8,7 @@ import type {
 import type { AlertReads, AlertWrites } from "../features/alerts/api.ts";
 import type { BackupWrites } from "../features/backups/api.ts";
 import type { FeatureReads, FeatureWrites } from "../features/index.ts";
+import type { IngressWrites } from "../features/ingress/api.ts";
 import type { OneOffWrites } from "../features/one-offs/api.ts";
 import type { VariableReads, VariableWrites } from "../features/variables/api.ts";
 import type {
@@ -55,6 +56,7 @@ interface LaterWrites
   extends
     AlertWrites,
     BackupWrites,
+    IngressWrites,
     OneOffWrites,
     VariableWrites,
     VolumeFailovers,

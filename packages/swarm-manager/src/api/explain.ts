@@ -4,6 +4,7 @@ import { type ExplainContext, rankFindings } from "../explain/context.ts";
 import type { ChangePreview, Explanation, ProposedChange } from "../explain/explanation.ts";
 import { withFailingWork } from "../explain/failing-work.ts";
 import { withFork } from "../explain/fork.ts";
+import { explainIngress } from "../explain/ingress.ts";
 import { guardTransaction } from "../features/users/access/guard.ts";
 import { requireObject } from "../require.ts";
 import type { NamedObject } from "../rules/format.ts";
@@ -62,7 +63,8 @@ async function explainObject(
     const { explainRoutes } = await import("../features/routes/views.ts");
     const service = requireObject(view, kind, id);
     const own = await explainService(context, service);
-    const findings = rankFindings([...own.findings, ...(await explainRoutes(context, [service]))]);
+    const routes = await explainRoutes(context, [service]);
+    const findings = rankFindings([...own.findings, ...routes, ...explainIngress(view, [service])]);
     return { ...own, findings: [...findings, ...explainDeployment(view, service)] };
   }
   const { explainNode } = await import("../explain/explain-node.ts");

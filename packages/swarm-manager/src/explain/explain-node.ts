@@ -19,6 +19,7 @@ import {
 } from "../rules/format.ts";
 import { explainWaitingDemotion } from "./artifacts.ts";
 import { backupFindings } from "./backups.ts";
+import { ingressFindings } from "./ingress.ts";
 import { explainClustersOnNode } from "./clusters.ts";
 import { conditionFindings } from "./conditions.ts";
 import { type ExplainContext, info, problem, rankFindings } from "./context.ts";
@@ -72,8 +73,10 @@ export async function explainNode(
     ...explainClustersOnNode(view, node.id),
     ...findingsOfNode(context, node, liveStatus),
   ];
-  // Backups concern the whole swarm, so every manager reports them.
-  if (node.manager !== undefined) findings.push(...backupFindings(context));
+  // These concern the whole swarm, so every manager reports them.
+  if (node.manager !== undefined) {
+    findings.push(...backupFindings(context), ...ingressFindings(view));
+  }
   findings.push(...stateFindings(view, liveStatus.manager), ...explainNodePoints(view, node));
   const { availability } = node.spec;
   const advice = [`Make it active: \`swarm-node node update --availability active ${name}\`.`];

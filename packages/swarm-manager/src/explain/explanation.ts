@@ -40,6 +40,7 @@ export type FindingCause =
   | "node-suspected"
   | "node-condition"
   | "port-not-open"
+  | "ingress-full"
   | "route"
   | "route-not-served"
   | "route-failing"

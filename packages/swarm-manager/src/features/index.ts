@@ -13,6 +13,9 @@ import { backupWrites } from "./backups/methods.ts";
 import type { CertificateReads, CertificateWrites } from "./https/api.ts";
 import { certificateReads, certificateWrites } from "./https/methods.ts";
 import { createHttpsReconciler } from "./https/reconciler.ts";
+import type { IngressWrites } from "./ingress/api.ts";
+import { ingressWrites } from "./ingress/methods.ts";
+import { createIngressReconciler } from "./ingress/reconciler.ts";
 import type { OneOffWrites } from "./one-offs/api.ts";
 import { oneOffWrites } from "./one-offs/methods.ts";
 import { createOneOffReconciler } from "./one-offs/reconciler.ts";
@@ -71,6 +74,7 @@ export interface FeatureWrites
     ArtifactWrites,
     BackupWrites,
     CertificateWrites,
+    IngressWrites,
     JobWrites,
     OneOffWrites,
     StackWrites,
@@ -95,6 +99,7 @@ const FEATURES = [
   { writes: since(14, backupWrites) },
   { reads: volumeHistories, writes: since(14, volumeRestores) },
   { reads: routeReads },
+  { writes: since(18, ingressWrites), reconciler: createIngressReconciler },
   {
     reads: certificateReads,
     writes: since(9, certificateWrites),

@@ -41,9 +41,7 @@ export class PlannerQueue {
 
   /** Adds the changed objects of an event. */
   add(event: ChangeEvent): void {
-    if (event.restored || event.changes.some(({ object }) => object.kind === "cluster")) {
-      this.#all = true;
-    }
+    if (event.restored || event.changes.some(concernsAll)) this.#all = true;
     if (this.#all) return;
     for (const change of event.changes) this.#changed.addChange(change);
     this.#all = this.#changed.size > CHANGED_IDS_MAX;
@@ -147,6 +145,11 @@ export class PlannerQueue {
       this.#changed.nodes.add(id);
     }
   }
+}
+
+/** Whether it changes the swarm's settings, or the ingress networks that all nodes must be in. */
+function concernsAll({ object }: Change): boolean {
+  return object.kind === "cluster" || (object.kind === "network" && object.isRetired === true);
 }
 
 /** Ids of changed objects by kind. */

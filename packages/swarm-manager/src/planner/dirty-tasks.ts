@@ -4,7 +4,7 @@ import { deepEqual } from "../internal/deep-equal.ts";
 import { getOrInsert } from "../internal/maps.ts";
 import { meetsConstraints } from "./placement.ts";
 import { hostPortsOf } from "./task-predicates.ts";
-import { hasOverlay, isInNetwork, networksOf } from "./task-networks.ts";
+import { hasOverlay, namesNetwork, networksOf } from "./task-networks.ts";
 import { lacksPort } from "./task-relay.ts";
 
 /** Whether {@link isTaskDirty} must compare more than the version of the task. */
@@ -44,11 +44,14 @@ function hasNetworking(node: Node): boolean {
 
 /**
  * Whether the task lacks a network of its service. A container is connected to its networks when it
- * is created. Networks that it no longer needs do no harm.
+ * is created. Networks that it no longer needs do no harm, and a retired ingress network is as good
+ * as the current one.
  */
 function lacksNetwork(service: Service, task: Task): boolean {
+  const own = task.relayNetworkIds ?? task.addresses?.map(({ networkId }) => networkId) ?? [];
+  const isInIngress = own.some((id) => !namesNetwork(task.spec, id));
   return networksOf(service.spec.task, service).some(
-    (id) => !isInNetwork(task, id) && task.relayNetworkIds?.includes(id) !== true,
+    (id) => !own.includes(id) && (namesNetwork(service.spec.task, id) || !isInIngress),
   );
 }
 

@@ -1,5 +1,6 @@
 import type { Network, NetworkAddress, Node, View } from "@waggle/swarm-state";
 import { holdsAddresses } from "@waggle/swarm-state/internal";
+import { ingressNetworks } from "../rules/endpoints/ingress.ts";
 import { AddressAllocator } from "./address-allocator.ts";
 import { NODE_ADDRESS_RETRY_MS } from "./limits.ts";
 import { canJoin } from "./network-needs.ts";
@@ -9,8 +10,8 @@ import { hasOverlay, isInNetwork } from "./task-networks.ts";
 
 /**
  * Assigns addresses to nodes in the networks that they need: those of their tasks and attachments,
- * and the ingress network while a service publishes a port there. Frees addresses that are no
- * longer needed.
+ * and the ingress networks while a service has a route or a published port. Frees addresses that
+ * are no longer needed.
  *
  * The scheduler assigns the addresses of tasks, together with the first address of their node in a
  * network.
@@ -18,23 +19,27 @@ import { hasOverlay, isInNetwork } from "./task-networks.ts";
 export function createNodeAddressPlanner(): Planner {
   const name = "node-addresses";
   /**
-   * The ingress network at the last call. While it stays the same, only changed nodes can join or
-   * leave it.
+   * The used ingress networks at the last call. While they stay the same, only changed nodes can
+   * join or leave them.
    */
-  let last: Ingress | undefined;
+  let last: readonly Network[] = [];
+  const affectedNodes = (view: View, changed: ChangedIds, ingress: readonly Network[]): Node[] => {
+    const ids = changedNodeIds(view, changed);
+    // After a first batch, all nodes follow anyway.
+    if (changed.portion?.isFirst !== true) {
+      for (const { id } of nodesToReconnect(view, last, ingress)) ids.add(id);
+    }
+    return [...ids].flatMap((id) => view.get("node", id) ?? []);
+  };
   return {
     name,
     portionsOf: ["node"],
     plan(view, nowMs, changed) {
       const out = createPlanBuilder(name, nowMs);
       const allocator = new AddressAllocator(view, nowMs);
-      const ingress = findIngress(view);
-      const isSame = ingress?.id === last?.id && ingress?.isUsed === last?.isUsed;
+      const ingress = usedIngressNetworks(view);
+      const nodes = changed ? affectedNodes(view, changed, ingress) : view.list("node");
       last = ingress;
-      // After a first batch, all nodes follow anyway.
-      const changedIngress = isSame || changed?.portion?.isFirst === true ? undefined : ingress;
-      const nodes =
-        changed === undefined ? view.list("node") : affectedNodes(view, changed, changedIngress);
       for (const node of nodes) {
         const networkIds = networksNeededBy(view, node, ingress);
         updateAddresses(out, allocator, { node, networkIds });
@@ -44,58 +49,55 @@ export function createNodeAddressPlanner(): Planner {
   };
 }
 
-interface Ingress {
-  readonly id: string;
-  readonly network: Network;
-  /** Whether a service publishes a port through it. */
-  readonly isUsed: boolean;
+/** The ingress network and the retired ones, if a service uses any of them. */
+function usedIngressNetworks(view: View): readonly Network[] {
+  const networks = ingressNetworks(view);
+  return networks.some(({ id }) => view.countBy("service", "network", id) > 0) ? networks : [];
 }
 
-function findIngress(view: View): Ingress | undefined {
-  const [network] = view.listBy("network", "mode", "ingress");
-  if (network === undefined) return undefined;
-  const [service] = view.listBy("service", "network", network.id);
-  return { id: network.id, network, isUsed: service !== undefined };
-}
-
-/**
- * Nodes that changed, nodes where a task with addresses ended, and nodes that have to join or leave
- * the ingress network. Pass `ingress` only if it has changed.
- */
-function affectedNodes(
-  view: View,
-  changed: ChangedIds,
-  ingress: Ingress | undefined,
-): readonly Node[] {
+/** Ids of the nodes that changed, and of those where a task with addresses ended. */
+function changedNodeIds(view: View, changed: ChangedIds): Set<string> {
   const ids = new Set(changed.nodes);
   for (const id of changed.tasks) {
     const task = view.get("task", id);
     if (task?.addresses !== undefined && !holdsAddresses(task)) ids.add(task.nodeId);
   }
-  const nodes = [...ids].map((id) => view.get("node", id)).filter((node) => node !== undefined);
-  if (ingress === undefined) return nodes;
-  const others = ingress.isUsed ? view.list("node") : view.listBy("node", "network", ingress.id);
-  for (const node of others) {
-    if (!ids.has(node.id) && isInNetwork(node, ingress.id) !== belongsToIngress(node, ingress)) {
-      nodes.push(node);
-    }
+  return ids;
+}
+
+/** The nodes that have to join or leave an ingress network, because the used ones have changed. */
+function* nodesToReconnect(
+  view: View,
+  before: readonly Network[],
+  now: readonly Network[],
+): Generator<Node> {
+  for (const { id } of before) {
+    if (!now.some((each) => each.id === id)) yield* view.listBy("node", "network", id);
   }
-  return nodes;
+  for (const network of now) {
+    if (before.some(({ id }) => id === network.id)) continue;
+    for (const node of view.list("node")) if (mustJoinIngress(node, network)) yield node;
+  }
+}
+
+/** Whether the node lacks an address that it needs in this ingress network. */
+export function mustJoinIngress(node: Node, network: Network): boolean {
+  return !isInNetwork(node, network.id) && belongsToIngress(node, network);
 }
 
 /** Whether the node needs an ingress address. A node that is temporarily down keeps its address. */
-function belongsToIngress(node: Node, { id, network, isUsed }: Ingress): boolean {
-  if (!isUsed || !hasOverlay(node) || !canJoin(node.description, network)) return false;
-  return isInNetwork(node, id) || node.status.state === "ready";
+function belongsToIngress(node: Node, network: Network): boolean {
+  if (!hasOverlay(node) || !canJoin(node.description, network)) return false;
+  return isInNetwork(node, network.id) || node.status.state === "ready";
 }
 
 function networksNeededBy(
   view: View,
   node: Node,
-  ingress: Ingress | undefined,
+  ingress: readonly Network[],
 ): ReadonlySet<string> {
   const ids = new Set(node.attachments?.map(({ networkId }) => networkId));
-  if (ingress !== undefined && belongsToIngress(node, ingress)) ids.add(ingress.id);
+  for (const network of ingress) if (belongsToIngress(node, network)) ids.add(network.id);
   // Stop early if all current addresses are needed: a node is always in the networks of its tasks.
   if ((node.addresses ?? []).every(({ networkId }) => ids.has(networkId))) return ids;
   for (const task of view.tasksOfNode(node.id)) {

@@ -17,8 +17,13 @@ export function networksOf(spec: TaskSpec, service: Service | undefined): readon
  * although its spec does not name the network.
  */
 function ingressIdOf({ spec, endpoint }: Service): string | undefined {
-  const named = new Set(spec.task.networks?.map(({ networkId }) => networkId));
-  return endpoint?.virtualAddresses.find(({ networkId }) => !named.has(networkId))?.networkId;
+  return endpoint?.virtualAddresses.find(({ networkId }) => !namesNetwork(spec.task, networkId))
+    ?.networkId;
+}
+
+/** Whether the spec lists the network. No spec lists an ingress network. */
+export function namesNetwork({ networks = [] }: TaskSpec, id: string): boolean {
+  return networks.some(({ networkId }) => networkId === id);
 }
 
 /** Whether the node supports overlay networks. */

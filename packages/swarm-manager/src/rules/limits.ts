@@ -87,3 +87,6 @@ export const STANDBY_UNWANTED_MS: number = 7 * 86_400_000;
 
 /** How long recovery points that were deleted because of a full disk are reported as a problem. */
 export const POINTS_GIVEN_UP_MS = 86_400_000;
+
+/** The share of the ingress network's addresses from which users are told to enlarge it. */
+export const INGRESS_WARNING_SHARE = 0.8;

@@ -71,8 +71,8 @@ export class AddressSwarm {
    * be lost in the middle of a plan: only its first changes are written, and another leader
    * continues.
    */
-  async plan(crashChance = 0): Promise<void> {
-    for (let round = 0; round < 50; round++) {
+  async plan(crashChance = 0, rounds = 50): Promise<void> {
+    for (let round = 0; round < rounds; round++) {
       const queue = this.#queues.find((each) => each.dueAtMs() <= this.nowMs);
       if (queue === undefined) return;
       const view = this.store.view();

@@ -12,8 +12,8 @@ export interface NetworkSpec extends Annotations {
   /** Whether containers outside of services can join. */
   readonly attachable: boolean;
   /**
-   * Whether this is the ingress network, which carries traffic to published ports. There is at most
-   * one.
+   * Whether this is the ingress network, which carries traffic to published ports. At most one
+   * of them is not retired.
    */
   readonly ingress: boolean;
   /** Whether traffic between nodes goes through WireGuard. Absent: no. */
@@ -34,7 +34,10 @@ export interface NetworkSpec extends Annotations {
     | undefined;
 }
 
-/** An overlay network. After its creation, only `ClusterSpec.encryptNetworks` changes it. */
+/**
+ * An overlay network. After its creation, only `ClusterSpec.encryptNetworks` and its retirement
+ * change it.
+ */
 export interface Network extends ObjectMeta {
   readonly kind: "network";
   readonly spec: NetworkSpec;
@@ -52,6 +55,10 @@ export interface Network extends ObjectMeta {
   readonly ipv6Subnet?: string | undefined;
   /** Whether it connects nodes with IPv6 addresses. Absent: nodes with IPv4 addresses. */
   readonly overIpv6?: boolean | undefined;
+  /**
+   * Whether a larger ingress network has replaced this one. It stays until its last task has ended.
+   */
+  readonly isRetired?: boolean | undefined;
 }
 
 /** Schema of {@link NetworkSpec}. */
@@ -84,4 +91,5 @@ export const networkSchema: Schema<Network> = record<Network>({
   engineRange: shortText,
   ipv6Subnet: optional(shortText, { since: 5 }),
   overIpv6: optional(flag, { since: 5 }),
+  isRetired: optional(flag, { since: 18 }),
 });

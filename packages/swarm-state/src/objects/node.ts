@@ -243,6 +243,9 @@ export const ROUTES_FEATURE = "routes";
  */
 export const BALANCERS_FEATURE = "load-balancers";
 
+/** Feature flag of a node whose published ports also reach tasks in a retired ingress network. */
+export const INGRESS_GROWTH_FEATURE = "ingress-growth";
+
 /** Undefined if the node serves no routes. */
 export function routePortsOf({
   spec,

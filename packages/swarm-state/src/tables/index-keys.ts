@@ -31,7 +31,7 @@ import { textKeys } from "./text-index.ts";
  * | `subnet` | see `subnet-index.ts` | nodes with routes or addresses in a subnet; networks that overlap it |
  * | `port` | {@link portKey} | services that publish the port |
  * | `host` | a host name; `*` | services with a route for the name; with any route |
- * | `mode` | `global`, `replicated`, `global-job`, `replicated-job`, `ingress`; `overlay`, `overlay-over-ipv4`, `relay` | services of the mode; the ingress network; nodes with overlay networks, with those between IPv4 addresses, or with only a relay |
+ * | `mode` | `global`, `replicated`, `global-job`, `replicated-job`, `ingress`; `overlay`, `overlay-over-ipv4`, `relay` | services of the mode; the ingress networks, also retired ones; nodes with overlay networks, with those between IPv4 addresses, or with only a relay |
  * | `secret`, `config` | an id | services that use it, in tasks or routes |
  * | `artifact` | a digest | tasks, services and revisions that name the artifact, also in a previous spec |
  * | `blob` | a digest | artifacts with the blob |

@@ -2,7 +2,7 @@ import { BlockList, isIP } from "node:net";
 import type { Command } from "commander";
 import type { NetworkJson, NetworkSpecJson } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
-import { type CliIo, type FormatOptions, printCreated } from "../../io/cli-io.ts";
+import { type CliIo, type FormatOptions, printCreated, printWarnings } from "../../io/cli-io.ts";
 import { byName, shortId } from "../../io/output.ts";
 import { renderTable } from "../../io/table.ts";
 import { type CliCommand, withClient } from "../context.ts";
@@ -16,7 +16,7 @@ type CreateOptions = FormatOptions & { readonly driver: string } & Readonly<
 
 type OwnOptions = Readonly<Record<"trunc" | "verbose" | "force", boolean>>;
 
-/** `network create | ls | inspect | rm` */
+/** `network create | grow-ingress | ls | inspect | rm` */
 export function addNetworkCommands(program: CliCommand, io: CliIo): void {
   const byComma = (text: string): string[] => text.split(",");
   const group = program.subcommand("network", "manage networks");
@@ -52,6 +52,7 @@ export function addNetworkCommands(program: CliCommand, io: CliIo): void {
       );
       printCreated({ ID: Id, Warnings: Warning === "" ? [] : [Warning] }, options, io);
     });
+  addGrowIngress(group, io);
   const kind: ObjectCommandSpec<NetworkJson, OwnOptions> = {
     naming: OBJECT_NAME,
     filters: "id, name, label, driver, scope, type or dangling",
@@ -74,6 +75,21 @@ export function addNetworkCommands(program: CliCommand, io: CliIo): void {
   const { inspect, rm } = addObjectCommands(group, kind, io);
   inspect.flag("-v, --verbose", "also show the services and their tasks");
   rm.flag("-f, --force", "do not fail if a network does not exist");
+}
+
+function addGrowIngress(group: CliCommand, io: CliIo): void {
+  group
+    .subcommand("grow-ingress", "enlarge the network behind routes and published ports")
+    .option("--subnet <cidr>", "new IPv4 subnet, such as 10.61.0.0/18 (default: a free one)")
+    .action(async ({ subnet }: { readonly subnet?: string }, command: Command) => {
+      const { Subnet, Warnings } = await withClient(command, io, (client) =>
+        client.networks.growIngress({ subnet }),
+      );
+      printWarnings(Warnings, io);
+      io.out(
+        `The ingress network is now ${Subnet}. Running tasks stay in the retired one until they are replaced.\n`,
+      );
+    });
 }
 
 function networkSpec(name: string, options: CreateOptions): NetworkSpecJson {

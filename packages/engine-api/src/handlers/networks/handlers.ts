@@ -1,4 +1,5 @@
 import type { NetworkJson } from "@waggle/client";
+import { endpoints } from "@waggle/client/internal/endpoints";
 import type { Network, Task } from "@waggle/swarm-state";
 import { controlOf, requireControl } from "../../control/control.ts";
 import { forwardToEngine } from "../../engine/forward.ts";
@@ -30,6 +31,13 @@ export function addNetworkHandlers(router: Router): void {
   router.on("POST", "/networks/prune", "admin", pruneNetworks);
   router.on("GET", "/networks/*", "read", inspect);
   router.on("DELETE", "/networks/*", "deploy", remove);
+  router.serve(endpoints.growIngress, "admin", async ({ ports, query }) => {
+    const control = requireControl(ports);
+    const { id, subnet } = await control.growIngress({ subnet: query.get("subnet") ?? "" });
+    // The network exists, so this read must not fail the request.
+    const warnings = await control.getNetworkWarnings(id).catch(() => []);
+    return json({ Id: id, Subnet: subnet, Warnings: [...warnings] });
+  });
 }
 
 async function list({ ports, query, request }: Exchange): Promise<Reply> {

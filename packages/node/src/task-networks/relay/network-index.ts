@@ -10,6 +10,8 @@ export class NetworkIndex {
   readonly servicesOfNetwork = new Multimap<NetworkService>();
   /** By `portKey`. */
   readonly servicesOfPort = new Multimap<NetworkService>();
+  /** Ids of the ingress network and of the retired ones. */
+  readonly ingressIds = new Set<string>();
   /** Members without addresses, by network id, and by network id and service id. */
   readonly #relayed = new Multimap<NetworkMember>();
   /** By network id and name in lower case. */

@@ -2,7 +2,13 @@ import { isDeepStrictEqual } from "node:util";
 import type { Address, Changes, Listener, Peer, Target } from "@waggle/relay";
 import type { NetworkUpdate } from "@waggle/swarm-agent";
 import { portKey } from "@waggle/swarm-state";
-import type { NetworkMember, NetworkService, RoutePorts, TargetPort } from "@waggle/swarm-state";
+import type {
+  Network,
+  NetworkMember,
+  NetworkService,
+  RoutePorts,
+  TargetPort,
+} from "@waggle/swarm-state";
 import { LOOPBACK } from "../../base/addresses.ts";
 import { ChangeTracker } from "./change-tracker.ts";
 import type { ServiceLink } from "./local-ports.ts";
@@ -61,8 +67,8 @@ export class RelayState {
   readonly #staleNodes = new Set<string>();
   #areLinksStale = false;
   #servesIpv6 = false;
-  /** Id of the ingress network, if it has IPv6. */
-  #ipv6IngressId: string | undefined;
+  /** Ids of the ingress networks that have IPv6. */
+  readonly #ipv6IngressIds = new Set<string>();
   readonly #listeners = new ChangeTracker<Listener>();
   readonly #published = new ChangeTracker<Listener>();
   readonly #targets = new ChangeTracker<Target>();
@@ -80,16 +86,14 @@ export class RelayState {
       if (kind === "member") this.#setMember(id, undefined);
       else if (kind === "endpoint") this.#setService(id, undefined);
       else if (kind === "site") this.#sites.set(id, undefined);
+      else if (kind === "network") this.#setIngress(id, undefined);
     }
     for (const site of sites) this.#sites.set(site.id, site);
     if (this.#sites.isEmpty !== hadNoSites) this.#markServices();
     for (const item of changed) {
       if (item.kind === "member") this.#setMember(item.id, item);
       else if (item.kind === "endpoint") this.#setService(item.id, item);
-      else if (item.spec.ingress && item.ipv6Subnet !== undefined) {
-        this.#ipv6IngressId = item.id;
-        this.#markServices();
-      }
+      else if (item.spec.ingress) this.#setIngress(item.id, item);
     }
   }
 
@@ -129,10 +133,10 @@ export class RelayState {
   relayHostsOf(taskId: string): ReadonlySet<string> {
     const service = this.index.services.get(this.index.members.get(taskId)?.serviceId ?? "");
     if (service?.routedPorts === undefined) return new Set();
-    const ingressId = ingressIdOf(service);
+    const ingressIds = new Set([ingressIdOf(service), ...this.index.ingressIds]);
     const ofNodes = [...this.index.membersOfService.get("")].flatMap(({ addresses }) => addresses);
     return new Set(
-      ofNodes.flatMap(({ networkId, address }) => (networkId === ingressId ? address : [])),
+      ofNodes.flatMap(({ networkId, address }) => (ingressIds.has(networkId) ? address : [])),
     );
   }
 
@@ -186,6 +190,14 @@ export class RelayState {
     this.#areLinksStale = true;
   }
 
+  #setIngress(id: string, network: Network | undefined): void {
+    if (network === undefined && !this.index.ingressIds.delete(id)) return;
+    if (network !== undefined) this.index.ingressIds.add(id);
+    if (network?.ipv6Subnet === undefined) this.#ipv6IngressIds.delete(id);
+    else this.#ipv6IngressIds.add(id);
+    this.#markServices();
+  }
+
   #markServices(): void {
     for (const id of this.index.services.keys()) this.#staleServices.add(id);
   }
@@ -223,7 +235,7 @@ export class RelayState {
     const { index } = this;
     const { hasOverlay, host } = this.#options;
     const needsIpv6 = (ingressId: string): boolean =>
-      this.#servesIpv6 && ingressId !== this.#ipv6IngressId;
+      this.#servesIpv6 && !this.#ipv6IngressIds.has(ingressId);
     const servesRoutes = !this.#sites.isEmpty;
     const changed: (readonly [string, ServicePlan | undefined])[] = [];
     for (const id of this.#staleServices) {
@@ -284,7 +296,8 @@ export class RelayState {
       own.some(({ networkId }) => networkId === each.networkId),
     );
     // Published ports use the ingress network, which may be encrypted when the others are not.
-    const best = shared.find(({ networkId }) => networkId === ingressId) ?? shared[0];
+    const isIngress = (id: string): boolean => id === ingressId || this.index.ingressIds.has(id);
+    const best = shared.find(({ networkId }) => isIngress(networkId)) ?? shared[0];
     return best && { host: best.address, port };
   }
 

@@ -55,7 +55,8 @@ export function planService(service: NetworkService, options: PlanOptions): Serv
   const { index, hasOverlay, host, isLinked, servesRoutes, needsIpv6 } = options;
   const { id, networks, targetPorts = [], routedPorts = [] } = service;
   const ingressId = ingressIdOf(service);
-  const servesAll = !hasOverlay || index.hasRelayedTask(ingressId, id);
+  const servesAll =
+    !hasOverlay || [ingressId, ...index.ingressIds].some((each) => index.hasRelayedTask(each, id));
   const listeners: Listener[] = [];
   const used = [...(isLinked ? targetPorts : [])];
   const isInRelayedNetwork = networks.some(

@@ -1,5 +1,5 @@
 import { createRandom } from "@waggle/simkit";
-import type { NetworkMember, NetworkService } from "@waggle/swarm-state";
+import type { Network, NetworkMember, NetworkService } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import type { ServiceLink } from "../../../src/task-networks/relay/local-ports.ts";
 import {
@@ -56,6 +56,27 @@ test("it serves a port while a task has no address", () => {
   expect(targetsOf(changes)).toEqual(["address-t2:3000", "n3"]);
   relayState.update({ changed: [], removed: ["member/t3"] });
   expect(relayState.take().published.remove).toEqual(["tcp/8080"]);
+});
+
+test("it reaches the tasks of a retired ingress network there, or through their relay", () => {
+  const inBoth = (id: string) => ({
+    addresses: ["back", "retired"].map((networkId) => ({
+      networkId,
+      address: `${networkId}-${id}`,
+    })),
+  });
+  const retired = { kind: "network", id: "retired", spec: { ingress: true } } as Network;
+  const relayState = open(true, [
+    service("web", { routedPorts: [3000] }),
+    member("n1", "n1", inBoth("n1")),
+    member("t2", "n2", inBoth("t2")),
+    relayed("t3", "n3", { relayNetworkIds: ["retired"] }),
+  ]);
+  relayState.update({ changed: [retired], removed: [] });
+  const changes = relayState.take();
+  expect(changes.published.put).toMatchObject([{ port: 8080 }]);
+  expect(targetsOf(changes)).toEqual(["retired-t2:3000", "n3"]);
+  expect([...relayState.relayHostsOf("t2")]).toEqual(["retired-n1"]);
 });
 
 test("tasks of a lost node leave the balancing, and return with it", () => {

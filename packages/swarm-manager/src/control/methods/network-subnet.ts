@@ -1,5 +1,5 @@
 import { DEFAULT_ADDRESS_POOL, hostnameOf } from "@waggle/swarm-state";
-import type { Network, NetworkSpec, View } from "@waggle/swarm-state";
+import type { AddressPool, Network, NetworkSpec, View } from "@waggle/swarm-state";
 import {
   findFullBlock,
   findHostRoute,
@@ -10,6 +10,13 @@ import { chooseSubnet } from "../../addressing/choose-subnet.ts";
 import { formatSubnet, parseSubnet, type Subnet } from "../../addressing/ipv4.ts";
 import { requireCluster } from "./cluster.ts";
 import { invalid, precondition } from "../../errors.ts";
+import { INGRESS_ADDRESSES, INGRESS_POOL_SHARE } from "../limits.ts";
+
+/**
+ * The part of the default pool that the ingress network prefers. A large subnet at the start of the
+ * pool would hide the private networks of many providers.
+ */
+const INGRESS_RANGE = "10.255.0.0/16";
 
 type Overlap = NonNullable<ReturnType<typeof findHostRoute>>;
 
@@ -21,9 +28,21 @@ type Overlap = NonNullable<ReturnType<typeof findHostRoute>>;
  */
 export function subnetFor(view: View, spec: NetworkSpec, addresses = 0): Subnet {
   const wanted = spec.addressing && parseSubnet(spec.addressing.subnet);
-  if (wanted === undefined) return fromPool(view, addresses);
-  refuseOverlap(view, formatSubnet(wanted));
-  return wanted;
+  if (wanted !== undefined) {
+    refuseOverlap(view, formatSubnet(wanted));
+    return wanted;
+  }
+  const { addressPool } = requireCluster(view);
+  const pool = addressPool ?? DEFAULT_ADDRESS_POOL;
+  if (!spec.ingress) return fromPool(view, pool, addresses);
+  const subnets = addressPool?.subnets ?? [INGRESS_RANGE, ...pool.subnets];
+  return fromPool(view, { ...pool, subnets }, Math.max(addresses, ingressSizeIn(pool)));
+}
+
+/** The default number of addresses of the ingress network: a power of two. */
+function ingressSizeIn({ subnets }: AddressPool): number {
+  const total = subnets.reduce((sum, text) => sum + (parseSubnet(text)?.size ?? 0), 0);
+  return Math.min(INGRESS_ADDRESSES, 2 ** Math.floor(Math.log2(total * INGRESS_POOL_SHARE)));
 }
 
 /**
@@ -62,8 +81,7 @@ export function subnetWarnings(view: View, network: Network): readonly string[] 
  * Allocates a subnet from the pool. Prefers subnets outside the nodes' wider routes, but falls back
  * to one inside them: a route such as 10.0.0.0/8 to a VPN may cover the whole pool.
  */
-function fromPool(view: View, addresses: number): Subnet {
-  const pool = requireCluster(view).addressPool ?? DEFAULT_ADDRESS_POOL;
+function fromPool(view: View, pool: AddressPool, addresses: number): Subnet {
   let last: Overlap | undefined;
   const sizes = [pool.networkBits];
   for (let bits = pool.networkBits; 2 ** (32 - bits) < addresses && bits > 0; bits--) {

@@ -1,11 +1,19 @@
 import { hasEnded, textKeys } from "@waggle/swarm-state";
-import type { Network, NetworkSpec, Task, Transaction, View } from "@waggle/swarm-state";
+import type {
+  Network,
+  NetworkSpec,
+  ObjectDraft,
+  Task,
+  Transaction,
+  View,
+} from "@waggle/swarm-state";
 import { networkSchema, networkSpecSchema, record } from "@waggle/swarm-state/schema";
 import { formatSubnet } from "../../addressing/ipv4.ts";
 import { ControlError, precondition } from "../../errors.ts";
 import { isLive } from "../../planner/task-predicates.ts";
 import { readParameters, requestId } from "../../requests.ts";
 import { requireObject } from "../../require.ts";
+import { findIngress, ingressNetworks } from "../../rules/endpoints/ingress.ts";
 import type { CoreReads, CoreWrites } from "../api.ts";
 import { ENGINE_RANGE_BITS, VXLAN_ID_MAX, VXLAN_ID_MIN } from "../limits.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
@@ -116,25 +124,33 @@ export function requireIngress(tx: Transaction, newId: () => string): Network {
   return requireObject(tx, "network", id);
 }
 
-export function findIngress(view: View): Network | undefined {
-  const [network] = view.listBy("network", "mode", "ingress");
-  return network;
+function createNetwork(tx: Transaction, id: string, spec: NetworkSpec, addresses = 0): void {
+  tx.create<Network>(draftNetwork(tx, id, spec, addresses));
 }
 
-function createNetwork(tx: Transaction, id: string, spec: NetworkSpec, addresses = 0): void {
-  const subnet = subnetFor(tx, spec, addresses);
+/**
+ * A network with free subnets and a free VXLAN id. For `addresses`, see {@link subnetFor}.
+ * @throws ControlError `invalid-argument`, `failed-precondition`
+ */
+export function draftNetwork(
+  view: View,
+  id: string,
+  spec: NetworkSpec,
+  addresses: number,
+): ObjectDraft<Network> {
+  const subnet = subnetFor(view, spec, addresses);
   const { first, size } = subnet;
   const engineSize = 2 ** (32 - ENGINE_RANGE_BITS);
   const engineRange = { first: first + size - engineSize, prefixLength: ENGINE_RANGE_BITS };
-  tx.create<Network>({
+  return {
     kind: "network",
     id,
-    spec: withSwarmEncryption(tx, spec),
-    vxlanId: allocateVxlanId(tx, id),
+    spec: withSwarmEncryption(view, spec),
+    vxlanId: allocateVxlanId(view, id),
     subnet: formatSubnet(subnet),
     engineRange: formatSubnet({ ...engineRange, size: engineSize }),
-    ...ipv6Fields(tx, id, spec, subnet),
-  });
+    ...ipv6Fields(view, id, spec, subnet),
+  };
 }
 
 /**
@@ -155,8 +171,12 @@ function allocateVxlanId(view: View, networkId: string): number {
  * `docker stack rm` removes networks directly after their services.
  * @throws ControlError `failed-precondition` while the network is in use.
  */
-export function requireNetworkUnused(view: View, { id, spec }: Network): void {
-  for (const service of view.listBy("service", "network", id)) {
+export function requireNetworkUnused(view: View, network: Network): void {
+  const { id, spec, isRetired = false } = network;
+  // The services of a retired ingress network are about to move to the current one.
+  for (const used of spec.ingress && !isRetired ? ingressNetworks(view) : [network]) {
+    const [service] = view.listBy("service", "network", used.id);
+    if (service === undefined) continue;
     throw precondition(
       spec.ingress
         ? `ingress network cannot be removed because service ${service.id} depends on it`

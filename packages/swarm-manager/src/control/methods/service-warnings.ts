@@ -2,6 +2,8 @@ import { executorFor, type ProcessFeature, type ServiceSpec, type View } from "@
 import { followsCompose, readRouteLabels, targetPortsOf } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../planner/placement.ts";
 import { canUseRelay, fitsOverlayNode } from "../../planner/task-relay.ts";
+import { usesIngress } from "../../rules/endpoints/allocate.ts";
+import { GROW_INGRESS, ingressShortage } from "../../rules/endpoints/ingress.ts";
 import { templateWarnings } from "../validate/templates.ts";
 
 /** On Linux, only root may open lower ports by default. */
@@ -13,9 +15,15 @@ const HOSTNAME_FEATURE: ProcessFeature = "process-hostname";
 export function serviceWarnings(view: View, spec: ServiceSpec): readonly string[] {
   return [
     ...networkWarnings(view, spec),
+    ...ingressWarnings(view, spec),
     ...hostnameWarnings(view, spec),
     ...templateWarnings(spec),
   ];
+}
+
+function ingressWarnings(view: View, spec: ServiceSpec): readonly string[] {
+  const shortage = usesIngress(spec) ? ingressShortage(view) : undefined;
+  return shortage === undefined ? [] : [`${shortage} ${GROW_INGRESS}`];
 }
 
 /**

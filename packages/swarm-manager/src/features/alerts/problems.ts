@@ -10,6 +10,7 @@ import { findingsOfService } from "../../explain/explain-service.ts";
 import type { Finding, FindingCause } from "../../explain/explanation.ts";
 import { failingWorkFinding } from "../../explain/failing-work.ts";
 import { withFork } from "../../explain/fork.ts";
+import { ingressFindings } from "../../explain/ingress.ts";
 import { stateFindings } from "../../explain/state-check.ts";
 import type { FailingWork, LeaderContext } from "../../loop/reconcilers.ts";
 import { isLive } from "../../planner/task-predicates.ts";
@@ -133,6 +134,7 @@ export class ProblemScanner {
         ...this.#found.values(),
         work,
         backupProblems(context),
+        ingressProblems(context),
         stateDivergenceProblems(context, managers),
       ].flat();
     });
@@ -250,6 +252,11 @@ function problemsOfWork(view: View, work: FailingWork): Problem[] {
 function backupProblems(context: ExplainContext): Problem[] {
   const late = backupFindings(context).filter(isProblem);
   return late.map((finding) => ({ key: "swarm/backup/late", subject: "the swarm", finding }));
+}
+
+function ingressProblems({ view }: ExplainContext): Problem[] {
+  const key = "swarm/ingress/full";
+  return ingressFindings(view).map((finding) => ({ key, subject: "the swarm", finding }));
 }
 
 function stateDivergenceProblems(

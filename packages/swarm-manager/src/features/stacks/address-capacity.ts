@@ -10,9 +10,10 @@ import type {
 } from "@waggle/swarm-state";
 import { holdsAddresses } from "@waggle/swarm-state/internal";
 import { capacityOf } from "../../addressing/choose-address.ts";
-import { findIngress, writeNewNetwork } from "../../control/methods/network.ts";
+import { writeNewNetwork } from "../../control/methods/network.ts";
 import { precondition } from "../../errors.ts";
 import { usesIngress } from "../../rules/endpoints/allocate.ts";
+import { findIngress, GROW_INGRESS } from "../../rules/endpoints/ingress.ts";
 import { ADDRESS_HEADROOM_FACTOR } from "./limits.ts";
 
 /** What services need in one network, between two updates. */
@@ -74,9 +75,7 @@ export function requireFreeAddresses(view: View, network: Network, content: Revi
 }
 
 function adviceFor({ name, ingress, addressing }: NetworkSpec, { networks }: RevisionSpec): string {
-  if (ingress) {
-    return "Publish fewer services, or remove all ports and routes and replace the network: `swarm-node network rm ingress`, then `swarm-node network create --ingress --subnet SUBNET ingress`.";
-  }
+  if (ingress) return GROW_INGRESS;
   if (!networks.some((own) => own.name === name)) return "Use a network with a larger subnet.";
   return addressing === undefined
     ? "Give the network a new `name`: its services then move to a new network of the right size, if the swarm's address pool has enough free addresses."

@@ -7,7 +7,7 @@ import type {
   Transaction,
 } from "@waggle/swarm-state";
 import { KEPT_IMAGES_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
-import { DEFAULT_INGRESS, findIngress } from "../../control/methods/network.ts";
+import { DEFAULT_INGRESS } from "../../control/methods/network.ts";
 import { controlErrorOf, isControlError } from "../../errors.ts";
 import { requireObject } from "../../require.ts";
 import { contentOf, deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
@@ -26,6 +26,7 @@ import {
 import { nextSteps, type NextSteps, type DeploymentStep } from "./next-steps.ts";
 import { writeNetworkFor } from "./address-capacity.ts";
 import { usesIngress } from "../../rules/endpoints/allocate.ts";
+import { findIngress } from "../../rules/endpoints/ingress.ts";
 import { withErrorContext } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
 import { Rollout } from "./rollout.ts";

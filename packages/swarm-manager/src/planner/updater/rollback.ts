@@ -1,6 +1,7 @@
 import type { Service, ServiceEndpoint, ServiceSpec, View } from "@waggle/swarm-state";
 import { ControlError } from "../../errors.ts";
 import { allocateEndpoint } from "../../rules/endpoints/allocate.ts";
+import { findIngress } from "../../rules/endpoints/ingress.ts";
 import { resolveRoutes, validateRoutesFree } from "../../rules/endpoints/routes.ts";
 import { validatePortsFree } from "../../rules/endpoints/validate.ts";
 import { validateReferences } from "../../rules/references.ts";
@@ -19,7 +20,7 @@ export function prepareRollback(view: View, service: Service): Rollback | undefi
   const { id: serviceId, previousSpec: spec, endpoint: before } = service;
   if (spec === undefined || service.previousSpecVersion === service.specVersion) return undefined;
   const ingress = () => {
-    const [network] = view.listBy("network", "mode", "ingress");
+    const network = findIngress(view);
     if (network === undefined) throw new ControlError("not-found", "ingress network not found");
     return network;
   };

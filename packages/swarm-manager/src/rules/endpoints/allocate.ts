@@ -12,6 +12,7 @@ import { chooseAddress, isAddressTaken } from "../../addressing/choose-address.t
 import { invalid, precondition } from "../../errors.ts";
 import { requireObject } from "../../require.ts";
 import { CHOSEN_PORT_MAX, CHOSEN_PORT_MIN } from "../limits.ts";
+import { GROW_INGRESS } from "./ingress.ts";
 import { resolveRoutes } from "./routes.ts";
 
 export const PROXY_PROTOCOL_LABEL = "waggle.proxy-protocol";
@@ -43,7 +44,7 @@ export function allocateEndpoint(
   const proxyProtocol = proxyProtocolOf(view, spec);
   const routes = resolveRoutes(view, spec);
   if (networks.length + published.length + routes.length === 0) return undefined;
-  if (usesIngress(spec)) networks.unshift(ingress());
+  if (usesIngress(spec)) networks.unshift(retiredIngressOf(view, before) ?? ingress());
   const isVirtual = spec.endpoint?.mode !== "dnsrr";
   return {
     virtualAddresses: isVirtual
@@ -63,7 +64,21 @@ export function usesIngress({ labels, endpoint }: ServiceSpec): boolean {
   );
 }
 
-function virtualAddress(
+/**
+ * The retired ingress network that the service is still in. An update leaves it there, because
+ * some nodes may not have joined the new one yet.
+ */
+function retiredIngressOf(view: View, endpoint: ServiceEndpoint | undefined): Network | undefined {
+  return endpoint?.virtualAddresses
+    .map(({ networkId }) => view.get("network", networkId))
+    .find((network) => network?.isRetired === true);
+}
+
+/**
+ * The service's virtual IP in the network: the one that it has, or a free one.
+ * @throws ControlError `failed-precondition`
+ */
+export function virtualAddress(
   view: View,
   network: Network,
   { serviceId, before }: Pick<EndpointRequest, "serviceId" | "before">,
@@ -77,8 +92,9 @@ function virtualAddress(
     isRecent: () => false,
   });
   if (address !== undefined) return { networkId, address };
+  const advice = network.spec.ingress ? `. ${GROW_INGRESS}` : "";
   throw precondition(
-    `network ${network.spec.name} (${network.subnet}) has no free address for the service`,
+    `network ${network.spec.name} (${network.subnet}) has no free address for the service${advice}`,
   );
 }
 

@@ -30,7 +30,10 @@ test("the networks of a large stack have room for all services and their updates
     "1 deployed",
   ]);
   expect(run.running()).toHaveLength(130);
-  expect([subnetOf(run, "back"), subnetOf(run, "ingress")]).toEqual(["10.0.0.0/22", "10.0.4.0/22"]);
+  expect([subnetOf(run, "back"), subnetOf(run, "ingress")]).toEqual([
+    "10.0.0.0/22",
+    "10.255.0.0/18",
+  ]);
 });
 
 test("a network that is too small is refused in the plan, and a new name helps", async () => {
