@@ -85,6 +85,9 @@ export const MACHINE_RELEASES_KEPT = 3;
 export const CERTIFICATE_WAIT_MS = 30_000;
 export const CERTIFICATE_POLL_MS = 250;
 
+/** How long `deploy` waits for nodes to open a port for routes that a task has just given up. */
+export const ROUTE_PORT_WAIT_MS = 5_000;
+
 /**
  * The width that tables fit, unless the terminal is wider; and the width of an author in
  * `stack history`.

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { RouteJson } from "@waggle/client";
 import { repeatWhileDown } from "@waggle/deploy/internal";
 import { renderRouteProblems } from "../io/describe.ts";
-import { CERTIFICATE_POLL_MS, CERTIFICATE_WAIT_MS } from "../limits.ts";
+import { CERTIFICATE_POLL_MS, CERTIFICATE_WAIT_MS, ROUTE_PORT_WAIT_MS } from "../limits.ts";
 import { listRoutes } from "../reach/routes.ts";
 import {
   type Addresses,
@@ -15,8 +15,8 @@ import {
 import type { AddressProber } from "./address-prober.ts";
 
 /**
- * Prints the addresses of a stack's routes, and their problems. Waits a short time for first
- * certificates.
+ * Prints the addresses of a stack's routes, and their problems. Waits a short time for their
+ * ports and first certificates.
  */
 export async function printRoutes(
   io: StackIo,
@@ -28,12 +28,16 @@ export async function printRoutes(
     (await repeatWhileDown(io, () => listRoutes(io.client))).filter(({ Stack }) => Stack === stack);
   let routes = await read();
   if (routes.length === 0) return { addresses: [], silent: [] };
+  const waitWhile = async (isPending: (route: RouteJson) => boolean, ms: number): Promise<void> => {
+    const endMs = performance.now() + ms;
+    while (routes.some(isPending) && performance.now() < endMs && !io.signal.aborted) {
+      await sleep(CERTIFICATE_POLL_MS);
+      routes = await read();
+    }
+  };
+  await waitWhile(({ IsClosed }) => IsClosed === true, ROUTE_PORT_WAIT_MS);
   if (routes.some(isAwaited)) io.out("Waiting for certificates.\n");
-  const endMs = performance.now() + CERTIFICATE_WAIT_MS;
-  while (routes.some(isAwaited) && performance.now() < endMs && !io.signal.aborted) {
-    await sleep(CERTIFICATE_POLL_MS);
-    routes = await read();
-  }
+  await waitWhile(isAwaited, CERTIFICATE_WAIT_MS);
   const probeTargets = await prober.resolveTargets(nodes);
   const visits = await Promise.all(
     routes.map(async (route) => {

@@ -18,6 +18,9 @@ export const ACME_STEP_MS = 30_000;
 /** Time for the leader's own check of a name. */
 export const CHECK_MS = 10_000;
 
+/** How often a name whose order waits for the removal of a proxy is looked at again. */
+export const PORT_POLL_MS = 1_000;
+
 /** Addresses of a name that the leader checks. */
 export const CHECKED_ADDRESSES_MAX = 8;
 

@@ -1,11 +1,18 @@
-import { certificateOf, type Change, issuersOf, type View } from "@waggle/swarm-state";
+import { certificateOf, type Change, issuersOf, STACK_LABEL, type View } from "@waggle/swarm-state";
 import type { BackoffRange, QueuePosition } from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler, ExplainSubject } from "../../loop/reconcilers.ts";
 import type { IssuerPort } from "../../ports/issuer.ts";
 import { advanceOrder, pollRenewalWindow, beginOrder, type RetryDelay } from "./acme-steps.ts";
 import { forAccount } from "./order-rate-limits.ts";
-import { CERTIFICATE_STEPS_MAX, CHECK_BACKOFF, CERTIFICATE_RESYNC_MS } from "./limits.ts";
+import {
+  CERTIFICATE_STEPS_MAX,
+  CHECK_BACKOFF,
+  CERTIFICATE_RESYNC_MS,
+  PORT_POLL_MS,
+} from "./limits.ts";
 import { allHosts, certificateHostsOf } from "../../rules/routes/certificate-names.ts";
+import { releasedRoutePorts } from "../../rules/released-ports.ts";
+import { findStack } from "../../rules/stack-members.ts";
 import { type CertificateAction, nextStep, type Step } from "./next-step.ts";
 import { issueOwn } from "./writes.ts";
 
@@ -86,6 +93,7 @@ class HttpsReconciler implements LeaderReconciler {
     const dueMs = Math.max(step.atMs, atMs);
     if (dueMs > clock.now()) return dueMs;
     const { action } = step;
+    if (action === "begin" && awaitsPort(store.view(), host)) return clock.now() + PORT_POLL_MS;
     const retryDelay = await this.#runAction(host, action, count, signal);
     if (retryDelay === undefined) this.#repeated.delete(host);
     else this.#repeated.set(host, { action, count: count + 1, atMs: clock.now() + retryDelay });
@@ -119,4 +127,15 @@ class HttpsReconciler implements LeaderReconciler {
     const { clock, systemClock } = this.#context;
     return nextStep(view, host, { stateMs: clock.now(), systemMs: systemClock.now() });
   }
+}
+
+/**
+ * Whether the deployment that routes the host name still has to remove a proxy. That proxy would
+ * answer the check of the name, and the failure would delay the order.
+ */
+function awaitsPort(view: View, host: string): boolean {
+  return [...view.listBy("service", "host", host)].some(
+    ({ spec }) =>
+      releasedRoutePorts(view, findStack(view, spec.labels[STACK_LABEL] ?? "")).length > 0,
+  );
 }

@@ -13,6 +13,7 @@ import { type ExplainContext, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { addCount } from "../../internal/maps.ts";
 import { NAMED_NODES_MAX } from "../../rules/limits.ts";
+import { releasedRoutePorts } from "../../rules/released-ports.ts";
 import { routedHosts } from "../../rules/routes/sites.ts";
 import { pluralize, namedNode, nodeNames } from "../../rules/format.ts";
 
@@ -70,7 +71,11 @@ export async function scanServingNodes({ view, pause }: ExplainContext): Promise
   }
   // Nodes can share a machine, as in the demo. One of them then has the port.
   const closedFor = (scheme: Scheme) => closed[scheme].filter(({ address }) => !open.has(address));
-  const [http, https] = SCHEMES.map((scheme) => closedFindings(view, scheme, closedFor(scheme)));
+  const released = [...view.list("stack")].flatMap((stack) => releasedRoutePorts(view, stack));
+  const [http, https] = SCHEMES.map((scheme) => {
+    const conflicts = closedFor(scheme).filter(({ port }) => !released.includes(port));
+    return closedFindings(view, scheme, conflicts);
+  });
   const always = [
     ...(isServed ? [] : [unservedFinding()]),
     ...oldFindings(view, old),

@@ -30,6 +30,7 @@ import { findIngress } from "../../rules/endpoints/ingress.ts";
 import { withErrorContext } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
 import { Rollout } from "./rollout.ts";
+import { holdForRoutePorts } from "./route-ports.ts";
 import type { DeploymentTimes } from "./service-health.ts";
 import { updateStackService, writeService, type WriteContext } from "./write-service.ts";
 
@@ -64,7 +65,12 @@ export function advanceDeployment(
     return tx.nowMs;
   }
   const next = nextSteps(rollout, times, (name) => hasFallbackImage(rollout, stack, name));
-  const { steps, wakeAtMs } = holdForJobs(rollout, times, next);
+  const { steps, wakeAtMs } = holdForRoutePorts(
+    tx,
+    stack,
+    times,
+    holdForJobs(rollout, times, next),
+  );
   if (steps.length === 0) return wakeAtMs;
   let ending: EndStep | undefined;
   for (const step of nextStepBatch(steps)) ending ??= tryStep(context, step);
