@@ -13,6 +13,7 @@ import {
   createTasks,
   type Files,
   type FullNetworks,
+  type Networks,
   type Nodes,
   type Tasks,
 } from "./objects.ts";
@@ -42,7 +43,7 @@ export interface Client {
   readonly tasks: Tasks;
   readonly secrets: Files;
   readonly configs: Files;
-  readonly networks: FullNetworks;
+  readonly networks: Networks;
   readonly users: Users;
   readonly volumes: FullVolumes;
   readonly artifacts: Artifacts;
@@ -82,6 +83,7 @@ export interface Client {
  * @sealed
  */
 export interface FullClient extends Client {
+  readonly networks: FullNetworks;
   readonly volumes: FullVolumes & VolumeRestores;
   /** Returns the disks of all nodes, or of one node, and what uses their space. */
   disks(options?: CallOptions & { readonly node?: string | undefined }): Promise<NodeDisksJson[]>;

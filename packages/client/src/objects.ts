@@ -85,7 +85,7 @@ export interface Networks extends Collection<NetworkJson> {
   remove(name: string, options?: CallOptions): Promise<void>;
 }
 
-/** {@link Networks} with the methods that a wrapper need not have. */
+/** {@link Networks} with all its methods, as a client has them. @sealed */
 export interface FullNetworks extends Networks {
   /**
    * Replaces the ingress network with a larger one. Routes, published ports and tasks keep working.

@@ -49,10 +49,19 @@ export function createNodeAddressPlanner(): Planner {
   };
 }
 
-/** The ingress network and the retired ones, if a service uses any of them. */
+/** The ingress networks that nodes must be in. None if no service uses any of them. */
 function usedIngressNetworks(view: View): readonly Network[] {
   const networks = ingressNetworks(view);
-  return networks.some(({ id }) => view.countBy("service", "network", id) > 0) ? networks : [];
+  const hasService = ({ id }: Network): boolean => view.countBy("service", "network", id) > 0;
+  if (!networks.some(hasService)) return [];
+  return networks.filter(
+    (network) => network.isRetired !== true || hasService(network) || hasTask(view, network),
+  );
+}
+
+function hasTask(view: View, { id }: Network): boolean {
+  for (const task of view.listBy("task", "network", id)) if (holdsAddresses(task)) return true;
+  return false;
 }
 
 /** Ids of the nodes that changed, and of those where a task with addresses ended. */

@@ -47,6 +47,7 @@ afterAll(() => swarm.close());
 test("the ingress network grows and is left without a lost request", async () => {
   const { networks, services, tasks } = manager.node.client;
   await cli("network", "create", "--ingress", "--subnet", "10.9.0.0/27", "ingress");
+  await swarm.docker(["swarm", "update", "--task-history-limit", "1"]);
   await deploy("1");
   const urls = swarm.machines.flatMap(({ host }) =>
     [80, 8080].map((port) => `${host.address}:${port}`),

@@ -1,5 +1,4 @@
 import type { Transaction, View } from "@waggle/swarm-state";
-import { holdsAddresses } from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
 import { mustJoinIngress } from "../../planner/node-addresses.ts";
 import { virtualAddress } from "../../rules/endpoints/allocate.ts";
@@ -21,9 +20,10 @@ export function createIngressReconciler({
     keysOf: ({ object }) => (object.kind === "network" && object.isRetired ? [object.id] : []),
     async reconcile(id, signal) {
       if (store.view().get("network", id) === undefined) return undefined;
-      if (canLeave(store.view(), id, clock.now())) {
+      const services = [...store.view().listBy("service", "network", id)];
+      if (services.length > 0 && canLeave(store.view(), id, clock.now())) {
         // One transaction for each service, since two large ones would exceed its limit.
-        for (const service of [...store.view().listBy("service", "network", id)]) {
+        for (const service of services) {
           signal.throwIfAborted();
           await store.update((tx) => moveService(tx, service.id, id));
         }
@@ -63,8 +63,10 @@ function moveService(tx: Transaction, serviceId: string, retiredId: string): voi
   tx.update({ ...service, endpoint: { ...service.endpoint, virtualAddresses } });
 }
 
+/**
+ * Ended tasks count too: their containers keep the subnet in use on their nodes, so no other
+ * network may get it.
+ */
 function isEmpty(view: View, id: string): boolean {
-  if (view.countBy("service", "network", id) > 0) return false;
-  for (const task of view.listBy("task", "network", id)) if (holdsAddresses(task)) return false;
-  return true;
+  return view.countBy("service", "network", id) + view.countBy("task", "network", id) === 0;
 }

@@ -137,8 +137,12 @@ describe("growing", () => {
 
     await swarm.deploy({ ...web(3), task: { ...web(3).task, forceUpdate: 1 } });
     await swarm.pass(60_000, 60);
-    expect(subnetsOf(swarm)).toEqual(["10.255.0.0/18"]);
     expect(swarm.node("b").addresses).toMatchObject([{ networkId: id }]);
+    // The containers of ended tasks still have the subnet.
+    expect(subnetsOf(swarm)).toContain("10.9.0.0/27");
+    await swarm.api.removeService({ id: before[0]!.serviceId });
+    await swarm.pass(20_000);
+    expect(subnetsOf(swarm)).toEqual(["10.255.0.0/18"]);
   });
 
   test("starts the tasks that waited for an address, and reports a full retired network", async () => {
