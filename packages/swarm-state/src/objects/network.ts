@@ -56,7 +56,7 @@ export interface Network extends ObjectMeta {
   /** Whether it connects nodes with IPv6 addresses. Absent: nodes with IPv4 addresses. */
   readonly overIpv6?: boolean | undefined;
   /**
-   * Whether a larger ingress network has replaced this one. It stays until its last task is deleted.
+   * Whether a larger ingress network has replaced this one. It is removed with its last task.
    */
   readonly isRetired?: boolean | undefined;
 }

@@ -68,7 +68,7 @@ test("the ingress network grows and is left without a lost request", async () =>
     expect(await cli("network", "grow-ingress")).toContain("is now 10.255.0.0/18");
     const { Id } = await networks.inspect("ingress");
     await waitUntil("the move of the service", async () =>
-      (await services.inspect("shop_web")).Endpoint?.VirtualIPs?.find((at) => at.NetworkID === Id),
+      (await services.inspect("shop_web")).Endpoint.VirtualIPs?.find((at) => at.NetworkID === Id),
     );
     expect(await runningIds()).toEqual(before);
     await deploy("2");
