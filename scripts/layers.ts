@@ -111,7 +111,7 @@ const agent: Layers = [
   ["artifacts.ts", "clock.ts", "events.ts", "executor.ts", "limits.ts"],
   ["agent-interface.ts", "describe-node.ts", "errors.ts", "task-networks.ts"],
   ["base", "system"],
-  ["execution", "files"],
+  ["execution", "files", "ports"],
   ["bundles", "disks", "logs"],
   ["docker", "process", "isolation", "dependencies", "session"],
   ["options.ts", "space", "worker"],

@@ -4,7 +4,7 @@
  * @packageDocumentation
  */
 export { ensureProxySocket } from "./docker/socket/socket-proxy.ts";
-export { withPeriodicGc } from "./system/periodic-gc.ts";
+export { countForGc, withPeriodicGc } from "./system/periodic-gc.ts";
 export { readDiskSpace } from "./system/disk-space.ts";
 export { readTcpSockets, type TcpSocket } from "./system/tcp-sockets.ts";
 export { engineSeesPath } from "./docker/engine/path-visibility.ts";

@@ -435,3 +435,9 @@ export const COUNTS_AT_ONCE_MAX = 4;
 
 /** Volumes, paths and logs listed in one report. The largest are chosen. */
 export const DISK_USES_MAX = 200;
+
+/** Time for a task to accept a forwarded connection, including the start of a helper process. */
+export const TASK_CONNECT_TIMEOUT_MS = 10_000;
+
+/** Time without a new connection after which the helper in a task's network namespace ends. */
+export const DIALER_IDLE_MS = 15_000;

@@ -229,6 +229,8 @@ export {
   TaskAccessError,
   type TaskAccessErrorCode,
   type TaskAccessErrorReason,
+  type TaskConnection,
+  type TaskPort,
   type TerminalSize,
 } from "./task-access.ts";
 export type { TemplateNode, TemplateTask } from "./templates/context.ts";

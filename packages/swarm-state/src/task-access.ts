@@ -79,8 +79,27 @@ export interface ArchiveOptions {
   readonly keepTypes: boolean;
 }
 
+/** A TCP connection to a task. */
+export interface TaskConnection {
+  /** What the task sends, readable once. It fails if the connection is reset or lost. */
+  readonly output: AsyncIterable<Uint8Array>;
+  /**
+   * Sends all of `input`, and then closes this direction. Call it once. It resolves early if the
+   * task has closed the connection, and may wait until `output` has ended.
+   */
+  send(input: AsyncIterable<Uint8Array>): Promise<void>;
+}
+
+/** A TCP port of a task. Both methods throw `not-found` unless the task itself listens on it. */
+export interface TaskPort {
+  /** Checks that the task listens, without connecting. */
+  check(): Promise<void>;
+  connect(): Promise<TaskConnection>;
+}
+
 /**
- * Runs commands in a running task, and copies its files. All methods throw {@link TaskAccessError}.
+ * Runs commands in a running task, copies its files, and connects to its ports. All methods throw
+ * {@link TaskAccessError}.
  */
 export interface TaskAccess {
   /** Resolves when the command was started. `input` is read only if the command has `stdin`. */
@@ -111,13 +130,15 @@ export interface TaskAccess {
     archive: AsyncIterable<Uint8Array>,
     options: ArchiveOptions,
   ): Promise<void>;
+  /** A TCP port of the task, by the number that the task's spec uses. Optional. */
+  port?(port: number): TaskPort;
 }
 
 /**
  * Codes of {@link TaskAccessError}:
  *
  * - `not-running`: the task has not started, or has ended. Nothing changed.
- * - `not-found`: the path does not exist. Nothing changed.
+ * - `not-found`: the path does not exist, or the task does not listen on the port. Nothing changed.
  * - `invalid-argument`: the command, user, path or archive cannot be used. Do not retry.
  * - `unimplemented`: the task's node cannot do this. Nothing changed.
  * - `unavailable`: the node or its Docker Engine is busy or does not respond. A command may have

@@ -1,8 +1,9 @@
 import { type Task, type TaskAccess, TaskAccessError } from "@waggle/swarm-state";
 import { messageOf } from "../base/errors.ts";
 import { dialNode } from "../peer/network/dial.ts";
-import { PROTOCOLS } from "../peer/network/protocols.ts";
+import { type ProtocolName, PROTOCOLS } from "../peer/network/protocols.ts";
 import type { NodeState } from "../membership/node-state.ts";
+import { createRemotePort } from "../protocols/port-forward/client.ts";
 import { createRemoteAccess } from "../protocols/task-access/client.ts";
 
 /**
@@ -22,18 +23,25 @@ export function connectTask({ member }: NodeState, task: Task, signal: AbortSign
     const message = `node ${hostname} has a release without exec and cp for tasks: update it`;
     throw new TaskAccessError("unimplemented", message);
   }
-  return createRemoteAccess({
-    taskId: task.id,
-    signal,
-    dial: (request) =>
-      dialNode(
-        member.network,
-        node,
-        PROTOCOLS[request === "attach" ? "oneOff" : "taskAccess"].name,
-        { signal },
-      ).catch((cause: unknown) => {
-        const message = `cannot reach the task's node ${hostname}, so nothing changed: ${messageOf(cause)}`;
-        throw new TaskAccessError("unavailable", message, { cause });
-      }),
-  });
+  const dial = (protocol: ProtocolName) =>
+    dialNode(member.network, node, protocol, { signal }).catch((cause: unknown) => {
+      const message = `cannot reach the task's node ${hostname}, so nothing changed: ${messageOf(cause)}`;
+      throw new TaskAccessError("unavailable", message, { cause });
+    });
+  const taskId = task.id;
+  return {
+    ...createRemoteAccess({
+      taskId,
+      signal,
+      dial: (request) => dial(PROTOCOLS[request === "attach" ? "oneOff" : "taskAccess"].name),
+    }),
+    port: (port) => {
+      const { name } = PROTOCOLS.portForward;
+      if (engine.features?.includes(name) !== true) {
+        const message = `node ${hostname} has a release without port forwarding: update it`;
+        throw new TaskAccessError("unimplemented", message);
+      }
+      return createRemotePort({ taskId, port, signal, dial: () => dial(name) });
+    },
+  };
 }

@@ -130,6 +130,9 @@ export const FORMER_NETWORKS_MAX = 1_000;
  */
 export const ACCESS_REQUESTS_MAX = 256;
 
+/** Connections that a node forwards to its tasks at the same time. More are refused. */
+export const FORWARD_REQUESTS_MAX = 512;
+
 /** Time that `doctor` waits for the response of a node, a manager or a Docker Engine. */
 export const DOCTOR_ANSWER_MS = 5_000;
 

@@ -51,6 +51,7 @@ export function describeNode(
       wireGuardKey,
       features: [
         PROTOCOLS.taskAccess.name,
+        PROTOCOLS.portForward.name,
         ONE_OFF_FEATURE,
         STORED_IMAGES_FEATURE,
         ROUTES_FEATURE,

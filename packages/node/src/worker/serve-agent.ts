@@ -44,6 +44,13 @@ export function serveAgent(
       access.then((accept) => accept(connection, peer?.nodeId)).catch(() => connection.destroy());
     });
   }
+  let forward: Promise<AccessServer> | undefined;
+  network.serve(PROTOCOLS.portForward.name, (connection, peer) => {
+    forward ??= import("../protocols/port-forward/server.ts").then(({ createForwardServer }) =>
+      createForwardServer({ taskAccess, clock, logger }),
+    );
+    forward.then((accept) => accept(connection, peer?.nodeId)).catch(() => connection.destroy());
+  });
 
   const open = (signal: AbortSignal) => agent.volumeAccess({ signal });
   for (const protocol of ["volumes", "volumeFiles", "volumeCopies", "volumePoints"] as const) {

@@ -10,11 +10,13 @@ import {
   VOLUME_FILES_FEATURE,
   VOLUME_POINTS_FEATURE,
 } from "@waggle/swarm-state";
-import type { CommandStreams, Node, TaskAccess, VolumeAccess } from "@waggle/swarm-state";
+import type { CommandStreams, Node, TaskAccess, TaskPort, VolumeAccess } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import { expect, onTestFinished, test } from "vitest";
 import type { Clock } from "../../src/base/clock.ts";
 import { PROTOCOLS } from "../../src/peer/network/protocols.ts";
+import { createRemotePort } from "../../src/protocols/port-forward/client.ts";
+import { createForwardServer } from "../../src/protocols/port-forward/server.ts";
 import { createRemoteAccess } from "../../src/protocols/task-access/client.ts";
 import { createAccessServer } from "../../src/protocols/task-access/server.ts";
 import { connectVolumes } from "../../src/protocols/volumes/client.ts";
@@ -155,6 +157,18 @@ function remoteTask(recording: Recording, methods: Partial<TaskAccess>): TaskAcc
   return createRemoteAccess({ taskId: id, dial, signal: new AbortController().signal });
 }
 
+/** A port that has only these methods, as a manager reaches it. */
+function remotePort(recording: Recording, methods: Partial<TaskPort>): TaskPort {
+  const serve = createForwardServer({
+    taskAccess: () =>
+      Promise.resolve({ port: recording.download(methods) } as object as TaskAccess),
+    clock: systemClock,
+    logger: createSilentLogger(),
+  });
+  const dial = () => recording.connect((connection) => serve(connection, id));
+  return createRemotePort({ taskId: id, port: 80, dial, signal: new AbortController().signal });
+}
+
 /** A command that prints its input and a warning, and ends. */
 function echo(recording: Recording, input: AsyncIterable<Uint8Array>): CommandStreams {
   async function* output() {
@@ -283,6 +297,14 @@ const CALLS: Record<string, (r: Recording) => unknown> = {
       name: "db",
     }),
   "check a store": (r) => points(r, { check: r.method(undefined) }).check(id, r.progress),
+  "check a closed port": (r) => remotePort(r, { check: r.method<undefined>(gone) }).check(),
+  "connect to a port": async (r) => {
+    const connect = r.method({ output: bytes("hello"), send: r.method(undefined) });
+    const connection = await remotePort(r, { connect }).connect();
+    const greeting = await text(connection.output);
+    await connection.send(bytes("bye"));
+    return greeting;
+  },
 };
 
 async function outcomeOf(call: () => unknown): Promise<string> {

@@ -22,6 +22,7 @@ import type {
   UsageReading,
 } from "../executor.ts";
 import { GRACE_PERIOD_MS_MAX, KILL_TIMEOUT_MS } from "../limits.ts";
+import type { PortSource } from "../ports/task-port.ts";
 import { killExecs } from "./access/exec-records.ts";
 import type { ProcessBundles } from "./bundle.ts";
 import { readExit, requireSameBoot } from "./exit.ts";
@@ -84,6 +85,7 @@ class ProcessController implements Controller {
   #watch: FolderWatch | undefined;
   #output: OutputWatch | undefined;
   #status: ContainerStatus | undefined;
+  #ports: PortSource | undefined;
   #outputEnded = false;
   #released = false;
   #removed = false;
@@ -229,8 +231,10 @@ class ProcessController implements Controller {
 
   async access({ signal }: StepOptions): Promise<TaskAccess> {
     const { createProcessAccess } = await import("./access/process-access.ts");
+    const { createProcessPorts } = await import("./access/process-ports.ts");
     return createProcessAccess({
       ...this.#options,
+      ports: (this.#ports ??= createProcessPorts(this.#options)),
       signal,
       plan: (task) => this.#planInside(task),
       isRunning: async () => (await this.#observe()).kind === "running",

@@ -116,6 +116,15 @@ export async function readSessionUsage(sessionId: number): Promise<UsageReading 
   return total;
 }
 
+/** The pids of a session's processes. Rejects on a system without `/proc`. */
+export async function listSession(sessionId: number): Promise<readonly number[]> {
+  const pids = [];
+  for (const pid of await membersOf(sessionId)) {
+    if (Number(statFields(await read(pid, "stat"))[3]) === sessionId) pids.push(pid);
+  }
+  return pids;
+}
+
 /** Reads a process's file in `/proc`. Processes of other users may be hidden. */
 async function read(pid: number, name: "stat" | "status"): Promise<string> {
   await logSlicer.pause();

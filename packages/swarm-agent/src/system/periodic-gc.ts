@@ -19,13 +19,18 @@ export async function* withPeriodicGc(
 ): AsyncGenerator<Uint8Array> {
   for await (const part of parts) {
     yield part;
-    if ((bytesLeft -= part.length) > 0) continue;
-    if (collect === undefined) setFlagsFromString("--expose-gc");
-    collect ??= runInNewContext("gc") as NonNullable<typeof collect>;
-    if (isMainThread) collect({ type: "minor" });
-    else collect();
-    bytesLeft = isMainThread
-      ? GC_INTERVAL_BYTES
-      : THREAD_GC_INTERVAL_BYTES + getHeapStatistics().used_heap_size;
+    countForGc(part);
   }
+}
+
+/** Like {@link withPeriodicGc}, for one buffer of a stream with events. */
+export function countForGc(part: Uint8Array): void {
+  if ((bytesLeft -= part.length) > 0) return;
+  if (collect === undefined) setFlagsFromString("--expose-gc");
+  collect ??= runInNewContext("gc") as NonNullable<typeof collect>;
+  if (isMainThread) collect({ type: "minor" });
+  else collect();
+  bytesLeft = isMainThread
+    ? GC_INTERVAL_BYTES
+    : THREAD_GC_INTERVAL_BYTES + getHeapStatistics().used_heap_size;
 }

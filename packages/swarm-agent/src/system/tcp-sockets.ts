@@ -20,6 +20,8 @@ export interface TcpSocket {
 
 const ROW = /^ *\d+: (\w+):(\w{4}) (\w+):(\w{4}) (\w{2}) /gm;
 
+const LISTENING_ROW = /^ *\d+: (\w+):(\w{4}) \S+ 0A(?: +\S+){5} +(\d+)/gm;
+
 /** The kernel's numbers for ESTABLISHED, SYN_RECV, FIN_WAIT1 and LISTEN. */
 const STATES: Readonly<Record<string, TcpSocket["state"]>> = {
   "01": "open",
@@ -33,9 +35,21 @@ const STATES: Readonly<Record<string, TcpSocket["state"]>> = {
  * Never rejects.
  */
 export async function readTcpSockets(pid: number | "self"): Promise<readonly TcpSocket[]> {
+  return parseTcpSockets(await readTables(pid));
+}
+
+/** Like {@link readTcpSockets}, but only the listening ones, each with its inode. */
+export async function readTcpListeners(
+  pid: number,
+): Promise<readonly (SocketEnd & { readonly inode: string })[]> {
+  const rows = (await readTables(pid)).matchAll(LISTENING_ROW);
+  return Array.from(rows, ([, host, port, inode = ""]) => ({ ...endOf(host, port), inode }));
+}
+
+async function readTables(pid: number | "self"): Promise<string> {
   const read = (name: string): Promise<string> =>
     readFile(`/proc/${pid}/net/${name}`, "latin1").catch(() => "");
-  return parseTcpSockets((await read("tcp")) + (await read("tcp6")));
+  return (await read("tcp")) + (await read("tcp6"));
 }
 
 /** Parses the text of `/proc/net/tcp` or `/proc/net/tcp6`. */
@@ -49,7 +63,12 @@ export function parseTcpSockets(table: string): readonly TcpSocket[] {
 
 /** Whether the socket accepts connections from other hosts. */
 export function isPublicListener({ state, local: { host } }: TcpSocket): boolean {
-  return state === "listening" && !/^(?:127\.|0{31}1$)/.test(host);
+  return state === "listening" && !isLoopback(host);
+}
+
+/** Whether the address of a socket is one of the loopback device. */
+export function isLoopback(host: string): boolean {
+  return /^(?:127\.|0{31}1$)/.test(host);
 }
 
 /**

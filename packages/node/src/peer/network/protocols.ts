@@ -75,6 +75,8 @@ export const PROTOCOLS = {
   taskAccess: { name: "task-access/1", ...FROM_MANAGERS },
   /** The streams of one-off commands, in the format of `task-access/1`. */
   oneOff: { name: "one-off/1", ...FROM_MANAGERS },
+  /** TCP connections to tasks. */
+  portForward: { name: "port-forward/1", ...FROM_MANAGERS },
   /** Copies of volumes through the Docker Engine. */
   volumes: { name: "volumes/1", ...FROM_MANAGERS },
   /** Copies of the files of volumes, with all their attributes. */

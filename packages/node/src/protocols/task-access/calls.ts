@@ -3,7 +3,7 @@ import * as z from "zod";
 import type { ResponseFormat, RequestOf, StreamTable } from "../../peer/streams/table.ts";
 import { terminalSize } from "./terminal.ts";
 
-const taskId = z.string().regex(/^[0-9a-z]{25}$/);
+export const taskId: z.ZodString = z.string().regex(/^[0-9a-z]{25}$/);
 const path = z.string();
 const position = z.object({ inputBytes: z.number().int(), outputBytes: z.number().int() });
 

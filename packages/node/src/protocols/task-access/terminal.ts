@@ -15,7 +15,9 @@ export const terminalSize: z.ZodType<TerminalSize> = z.object({
   columns: z.number().int().min(0).max(0xffff),
 });
 
-const startedMessage = z.object({ type: z.literal("started") });
+export const startedMessage: z.ZodType<{ type: "started" }> = z.object({
+  type: z.literal("started"),
+});
 
 /**
  * The manager's side. Resolves when the command has started. Without `input`, the manager sends no

@@ -37,7 +37,7 @@ async function usable(
 }
 
 const ALL_BUT_JOIN =
-  "raft raft-snapshot manager session renew attach blobs gossip holder logs log-search task-access one-off volumes volume-files volume-copies volume-points data usage doctor";
+  "raft raft-snapshot manager session renew attach blobs gossip holder logs log-search task-access one-off port-forward volumes volume-files volume-copies volume-points data usage doctor";
 const expired = { nowMs: Date.now() - 365 * DAY_MS };
 const demoted = credentialsOf("manager");
 const trust = { ...TRUST, revoked: [{ ...readCertificate(demoted.chain), untilMs: 0 }] };
@@ -54,13 +54,13 @@ describe.each([
     "a worker",
     credentialsOf("worker"),
     "session renew attach blobs gossip holder",
-    "gossip holder logs log-search task-access one-off volumes volume-files volume-copies volume-points data usage doctor",
+    "gossip holder logs log-search task-access one-off port-forward volumes volume-files volume-copies volume-points data usage doctor",
   ],
   [
     "a demoted manager",
     demoted,
     "session renew attach blobs gossip holder",
-    "gossip holder logs log-search task-access one-off volumes volume-files volume-copies volume-points data usage doctor",
+    "gossip holder logs log-search task-access one-off port-forward volumes volume-files volume-copies volume-points data usage doctor",
   ],
   ["an expired manager", credentialsOf("manager", expired), "session renew", ""],
   ["a manager of a retired root", credentialsOf("manager", {}, RETIRED_ROOT), "session renew", ""],

@@ -3,6 +3,7 @@ import { TaskAccessError } from "@waggle/swarm-state";
 import type { PathStat, TaskAccess, TaskAccessErrorCode } from "@waggle/swarm-state";
 import { numberAt, textAt } from "../../base/json.ts";
 import { textOf } from "../../errors.ts";
+import { createTaskPort, type PortSource } from "../../ports/task-port.ts";
 import { toTruncationError, readBody } from "../engine/connection.ts";
 import { EngineError } from "../engine/errors.ts";
 import { type ContainerContext, execInContainer } from "./exec.ts";
@@ -16,10 +17,11 @@ const CODES: ReadonlyMap<number, TaskAccessErrorCode> = new Map([
 ]);
 
 /** Runs commands and copies files through the Docker Engine. */
-export function createContainerAccess(context: ContainerContext): TaskAccess {
+export function createContainerAccess(context: ContainerContext, ports: PortSource): TaskAccess {
   const { engine, name, signal } = context;
   const archivePath = `/containers/${name}/archive`;
   return {
+    port: (port) => createTaskPort(ports, port, signal),
     exec: (command, input) => execInContainer(context, command, input).catch(rethrow),
     stat: async (path) => {
       try {

@@ -36,6 +36,7 @@ import {
   isPruned,
   toStepError,
 } from "../engine/errors.ts";
+import type { PortSource } from "../../ports/task-port.ts";
 import { TASK_LABEL } from "../labels.ts";
 import { openLogFiles } from "../logs/log-files.ts";
 import { readContainerLog, readPrevious } from "../logs/read-log.ts";
@@ -72,6 +73,7 @@ export class ContainerController implements Controller {
   #connectedPid: number;
   /** The last creation or start; never rejects. The next step waits for it. */
   #change: Promise<void> = Promise.resolve();
+  #ports: PortSource | undefined;
   #removed = false;
   /**
    * Whether a stop was attempted. After a failed stop, the container keeps running and may have to
@@ -243,8 +245,10 @@ export class ContainerController implements Controller {
 
   async access({ signal }: StepOptions): Promise<TaskAccess> {
     const { createContainerAccess } = await import("../access/container-access.ts");
-    const { engine, clock, pauses } = this.#preparation.deps;
-    return createContainerAccess({ engine, clock, pauses, name: this.#name, signal });
+    const { createContainerPorts } = await import("../access/container-ports.ts");
+    const { engine, clock, pauses, processes } = this.#preparation.deps;
+    this.#ports ??= createContainerPorts(processes, () => this.#container);
+    return createContainerAccess({ engine, clock, pauses, name: this.#name, signal }, this.#ports);
   }
 
   usage(options: StepOptions): Promise<UsageReading | undefined> {

@@ -60,6 +60,8 @@ export interface Container {
   readonly memoryLimitBytes: number;
   readonly labels: ReadonlyMap<string, string>;
   readonly networks: readonly string[];
+  /** Its IPv4 address in the first of them. Empty if it has none. */
+  readonly address: string;
   /** What its creator asked to mount. */
   readonly mountSources: readonly string[];
   /** All of its volumes, also anonymous ones. */
@@ -104,6 +106,7 @@ export function readContainer(response: unknown): Container {
     memoryLimitBytes: numberAt(response, "HostConfig", "Memory"),
     labels: labelsOf(response, "Config", "Labels"),
     networks: entriesAt(response, "NetworkSettings", "Networks").map(([name]) => name),
+    address: textAt(entriesAt(response, "NetworkSettings", "Networks")[0]?.[1], "IPAddress"),
     mountSources: listAt(response, "HostConfig", "Mounts").map((mount) => textAt(mount, "Source")),
     volumes: listAt(response, "Mounts")
       .filter((mount) => textAt(mount, "Type") === "volume")

@@ -1,6 +1,7 @@
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { ContainerSpec, Task, TaskAccess } from "@waggle/swarm-state";
 import { NOT_STARTED, textOf } from "../../errors.ts";
+import { createTaskPort, type PortSource } from "../../ports/task-port.ts";
 import type { LaunchSpec } from "../launch.ts";
 import { EXEC_VARIABLE, ensureExecRecordFolder } from "./exec-records.ts";
 import { type ExecContext, execInProcess } from "./exec.ts";
@@ -10,6 +11,7 @@ export interface ProcessAccessOptions extends Omit<ExecContext, "plan" | "assert
   /** Resolves the command of a spec, with the prefix that enters the running task. */
   readonly plan: (task: Task) => Promise<LaunchSpec>;
   readonly isRunning: () => Promise<boolean>;
+  readonly ports: PortSource;
 }
 
 /**
@@ -45,6 +47,7 @@ export function createProcessAccess(options: ProcessAccessOptions): TaskAccess {
     throw new TaskAccessError("not-running", message, { cause });
   };
   return {
+    port: (port) => createTaskPort(options.ports, port, signal),
     exec: (command, input) => execInProcess({ ...options, plan, assertRunning }, command, input),
     stat: async (path) => (await import("./read-archive.ts")).statPath(await view(), path),
     async *readArchive(path) {
