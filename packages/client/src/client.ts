@@ -4,6 +4,7 @@ import { type Certificates, createCertificates } from "./certificates.ts";
 import { Connection } from "./connection.ts";
 import { endpoints } from "./endpoints/table.ts";
 import { type Exec, exec, execDetached, type PinConnection } from "./exec.ts";
+import { forwardPort, type PortForward } from "./forward/port-forward.ts";
 import { createJobs, type Jobs } from "./jobs.ts";
 import { createLogs, type Logs } from "./logs.ts";
 import {
@@ -89,6 +90,12 @@ export interface FullClient extends Client {
   disks(options?: CallOptions & { readonly node?: string | undefined }): Promise<NodeDisksJson[]>;
   readonly variables: Variables;
   readonly logs: Logs;
+  /**
+   * Reaches a TCP port of a task on any node, also one that is not published. `task` is an id, or a
+   * replica such as `db.1`. Fails with the status 404 if the task does not run, or does not listen
+   * there. Aborting `signal` closes all connections.
+   */
+  forwardPort(task: string, port: number, options?: CallOptions): Promise<PortForward>;
 }
 
 /** Creates a client. It connects with its first call. */
@@ -123,6 +130,7 @@ export function createClientFromConnection(http: Connection, sameNode: PinConnec
     events: (options) => readEvents(http, options),
     exec: (task, config, options) => exec({ http, sameNode }, task, config, options),
     execDetached: (task, config, options) => execDetached(http, task, config, options),
+    forwardPort: (task, port, options) => forwardPort(http, task, port, options),
     once: (config, options) => startOneOff(http, config, options),
     plan: (body, options) => http.call(endpoints.planChange, { ...options, body }),
     request: (method, path, options) => http.request(method, path, options),

@@ -7,6 +7,7 @@ export { ClientError, type ClientErrorCode, isClientError } from "./errors.ts";
 export type { Artifacts, BlobUpload } from "./artifacts.ts";
 export type { Clock } from "./clock.ts";
 export type { Exec } from "./exec.ts";
+export type { PortForward } from "./forward/port-forward.ts";
 export type { Output } from "./frames.ts";
 export type { JobRunOptions, Jobs, JobWaitOptions } from "./jobs.ts";
 export type {

@@ -1,5 +1,5 @@
 /**
- * For `@waggle/deploy`, `@waggle/machines` and `swarm-node` only. Any release may change it.
+ * For the other packages of Waggle only. Any release may change it.
  * @packageDocumentation
  */
 export {
@@ -42,6 +42,8 @@ export {
 export { writeFileAtomically } from "./contexts/atomic-write.ts";
 export { inferLegacyServiceStatusReason, inferLegacySwarmErrorReason } from "./earlier-releases.ts";
 export { hasReason, messageOf } from "./errors.ts";
+export type { ForwardedStream } from "./forward/forwarded-stream.ts";
+export { Multiplexer } from "./forward/multiplexer.ts";
 export {
   codeOf,
   type Environment,

@@ -219,3 +219,12 @@ export const EXPORT_CLEANUP_MS_MAX = 600_000;
 
 /** Images and bundles from which one upload can take unchanged pieces. */
 export const UPLOAD_BASES_MAX = 16;
+
+/** Connections that a manager forwards to tasks, for all clients. More get status 429. */
+export const FORWARDED_CONNECTIONS_MAX = 256;
+
+/** Frames of at most 64 KiB from a client that wait for the task, per forwarded connection. */
+export const FORWARD_WINDOW_FRAMES = 16;
+
+/** Interval at which a manager checks that the node of a forwarded port is not down. */
+export const FORWARD_CHECK_MS = 2_000;

@@ -127,4 +127,11 @@ export const stackEndpoints = {
     },
     response: "stream",
   },
+  forwardPort: {
+    method: "POST",
+    path: "/tasks/:id/port-forward",
+    summary: "Upgrades the connection to one that carries TCP connections to a port of a task.",
+    query: { port: "The TCP port on which the task listens." },
+    response: "stream",
+  },
 } as const;

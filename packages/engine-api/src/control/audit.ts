@@ -50,21 +50,22 @@ export function recordRequest(exchange: AuditContext): void {
 }
 
 /**
- * Authorizes exec or copy access to a task. The leader checks the user's rights and records an
- * audit event.
+ * Authorizes access to a task. The leader checks the user's rights and records an audit event.
  *
  * @throws ControlError
  */
 export async function authorizeTaskAccess(
   { ports, caller, request }: AuditContext,
-  name: "exec" | "copy",
+  name: "exec" | "copy" | "port-forward",
   task: Task,
+  more?: Record<string, string>,
 ): Promise<void> {
   if (caller === undefined) return;
   const attributes = {
     request: requestText(request),
     "task.name": taskName(task),
     "task.id": task.id,
+    ...more,
   };
   await requireControl(ports).recordAction({ action: { name, attributes }, taskId: task.id });
 }

@@ -3,7 +3,7 @@ import type { Exec, ExecOutput } from "@waggle/swarm-state";
 import { toApiError } from "../errors.ts";
 import { empty, type Exchange, type Reply } from "../http/exchange.ts";
 import { createStreamWriter, abortSignalOnClose } from "../http/stream-writer.ts";
-import { releaseConnection } from "../http/upgrade-response.ts";
+import { acceptUpgrade } from "../http/upgrade-response.ts";
 import { escapeControlsInLines } from "../json/escape-controls.ts";
 import { EXEC_CLIENT_CHECK_MS } from "../limits.ts";
 import { encodeFrame, streamType } from "../logs/encode-lines.ts";
@@ -95,10 +95,7 @@ export function openClientStreams(
     response.writeHead(200, { "Content-Type": contentType }).flushHeaders();
     return { input: Readable.from([]), output, signal, end: () => void response.end() };
   }
-  releaseConnection(response, upgrade);
-  upgrade.write(
-    `HTTP/1.1 101 UPGRADED\r\nContent-Type: ${contentType}\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n`,
-  );
+  acceptUpgrade(response, upgrade, contentType);
   const input = new PassThrough();
   upgrade.pipe(input);
   watchForDisconnect(upgrade, signal);

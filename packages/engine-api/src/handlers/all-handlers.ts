@@ -25,6 +25,7 @@ import { addAttachmentHandlers, startContainer } from "./networks/attachments.ts
 import { addNetworkHandlers } from "./networks/handlers.ts";
 import { addNodeHandlers } from "./nodes.ts";
 import { addOneOffHandlers } from "./one-offs.ts";
+import { addPortForwardHandlers } from "./port-forward.ts";
 import { addRebalanceHandlers } from "./rebalance.ts";
 import { addRouteHandlers } from "./routes.ts";
 import { addScheduleHandlers } from "./schedules.ts";
@@ -70,6 +71,7 @@ export function createSwarmRouter(): Router {
   addVariableHandlers(router);
   addScheduleHandlers(router);
   addOneOffHandlers(router);
+  addPortForwardHandlers(router);
   addTaskHandlers(router);
   addUsageHandlers(router);
   addDiskHandlers(router);

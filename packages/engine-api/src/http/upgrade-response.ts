@@ -19,6 +19,14 @@ export function releaseConnection(response: ServerResponse, client: Duplex): voi
   response.detachSocket(asSocket(client));
 }
 
+/** Answers an upgrade request. The connection then carries the bytes of `contentType`. */
+export function acceptUpgrade(response: ServerResponse, client: Duplex, contentType: string): void {
+  releaseConnection(response, client);
+  client.write(
+    `HTTP/1.1 101 UPGRADED\r\nContent-Type: ${contentType}\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n`,
+  );
+}
+
 /** Node's types require a socket, but its code works with any stream. */
 function asSocket(stream: Duplex): Socket {
   // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment

@@ -35,8 +35,17 @@ export function taskHandler(handler: (exchange: Exchange, task: Task) => Promise
   };
 }
 
+/** Finds a running task by the names that `exec` accepts. @throws EngineApiError 400, 404 */
+export async function requireRunningTask(control: FullControlApi, name: string): Promise<Task> {
+  const task = newestRunning(await tasksNamed(control, name), name);
+  if (task !== undefined) return task;
+  throw new EngineApiError(404, `no running task has the name ${name}`, {
+    reason: "no-such-container",
+  });
+}
+
 /**
- * Opens exec and file access to a task.
+ * Opens access to the commands, files and ports of a task.
  *
  * @throws EngineApiError 501 if the node does not support it; TaskAccessError.
  */
@@ -118,8 +127,15 @@ async function nodeWithHostname(
   return hostnameOf((await control.getNode(id)).node) === hostname ? id : undefined;
 }
 
-/** Picks the newer task, since a replica can have two during an update. */
 function chooseTask(tasks: readonly Task[], name: string): Task {
+  const task = newestRunning(tasks, name);
+  if (task !== undefined) return task;
+  // Use 404 instead of 409: only after a 404 does `docker inspect` continue and look for a task.
+  throw new EngineApiError(404, `No such container: ${name}: the task is not running`);
+}
+
+/** Picks the newer task, since a replica can have two during an update. */
+function newestRunning(tasks: readonly Task[], name: string): Task | undefined {
   if (tasks.length > 1 && !REPLICA.test(name)) {
     throw new EngineApiError(400, `task ${name} is ambiguous (${tasks.length} matches found)`);
   }
@@ -127,7 +143,5 @@ function chooseTask(tasks: readonly Task[], name: string): Task {
   const [newest] = tasks
     .filter(({ status }) => status.state === "running" || status.state === "starting")
     .sort((a, b) => b.createdAtMs - a.createdAtMs);
-  if (newest !== undefined) return newest;
-  // Use 404 instead of 409: only after a 404 does `docker inspect` continue and look for a task.
-  throw new EngineApiError(404, `No such container: ${name}: the task is not running`);
+  return newest;
 }

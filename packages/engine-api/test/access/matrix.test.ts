@@ -39,6 +39,7 @@ const ABOUT_SHOP: Readonly<Record<string, readonly [path: string, body?: object]
   "POST /one-offs/:id/renew": ["/one-offs/ONE_OFF/renew"],
   "DELETE /one-offs/:id": ["/one-offs/ONE_OFF"],
   "POST /tasks/:id/attach": [`/tasks/${TASK}/attach`],
+  "POST /tasks/:id/port-forward": [`/tasks/${TASK}/port-forward?port=80`],
   "POST /swarm/plan": ["/swarm/plan", { Action: "restart", Service: "shop_web" }],
   "POST /networks/create": [
     "/networks/create",

@@ -59,6 +59,7 @@ test("changes, commands and refusals are events and lines of the log, with their
     taskDraft("task", id, { service: { name: spec.name, labels: spec.labels }, spec: spec.task }),
   );
   await users.call("deploy", "POST /containers/shop_web.1/exec", { Cmd: ["echo", "private"] });
+  await users.call("deploy", "POST /tasks/shop_web.1/port-forward?port=80");
   await users.call("deploy", "POST /stacks/shop/deploy", {
     Spec: { Name: "shop", Services: [{ Spec: web("caddy") }] },
     Author: "ada",
@@ -70,6 +71,7 @@ test("changes, commands and refusals are events and lines of the log, with their
   expect(await history()).toEqual([
     "ci: service create shop_web",
     "ci: user exec POST /containers/shop_web.1/exec",
+    "ci: user port-forward POST /tasks/shop_web.1/port-forward",
     "ci: stack create shop",
     "bloggers: user refuse DELETE /services/shop_web",
     "ada: user request POST /build",
@@ -79,6 +81,7 @@ test("changes, commands and refusals are events and lines of the log, with their
   expect(users.log).toMatchObject([
     { user: "ci", request: "POST /services/create", status: 201, created: id },
     { user: "ci", request: "POST /containers/shop_web.1/exec", status: 201 },
+    { user: "ci", request: "POST /tasks/shop_web.1/port-forward" },
     { user: "ci", request: "POST /stacks/shop/deploy", status: 200 },
     {
       user: "bloggers",
