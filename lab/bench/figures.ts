@@ -57,8 +57,8 @@ export interface PartOptions {
    */
   readonly restSeconds?: number | undefined;
   /**
-   * The size of the database in `volumes` and `points`, and of the logs in `logs`. Default: 1,000,
-   * or 100 with `isQuick`.
+   * The size of the database in `volumes`, `points` and `forward`, and of the logs in `logs`.
+   * Default: 1,000, or 100 with `isQuick`.
    */
   readonly megabytes?: number | undefined;
   /**
