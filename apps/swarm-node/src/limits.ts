@@ -157,3 +157,9 @@ export const DF_ITEMS_MAX = 4;
 
 /** Size below which `df` folds an item into that shared row. */
 export const DF_ITEM_BYTES_MIN = 10_000_000;
+
+/** How long a connection to `port-forward` waits for a replaced task, or for another manager. */
+export const FORWARD_WAIT_MS = 30_000;
+
+/** Interval at which `port-forward` looks for the task during that time. */
+export const FORWARD_RETRY_MS = 1_000;

@@ -28,6 +28,7 @@ import { addNetworkCommands } from "./commands/network.ts";
 import { addNodeCommands } from "./commands/node.ts";
 import { addOnceCommand } from "./commands/once.ts";
 import { addPlanCommands } from "./commands/plan.ts";
+import { addPortForwardCommand } from "./commands/port-forward.ts";
 import { addPsCommand } from "./commands/ps.ts";
 import { addRestartCommand } from "./commands/restart.ts";
 import { addRouteCommands } from "./commands/route.ts";
@@ -120,6 +121,7 @@ function addApplicationCommands(program: CliCommand, io: CliIo): void {
   addOnceCommand(program, io);
   addRestartCommand(program, io);
   addCopyCommand(program, io);
+  addPortForwardCommand(program, io);
   addEnvCommands(program, io);
   addStackCommands(program, io);
   addServiceCommands(program, io);

@@ -1,5 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import {
   createDocker,
   createTestNode,
@@ -116,6 +117,14 @@ describe("processes in networks", { tags }, () => {
     await create("--name", "web", "--replicas", "2", "--publish", "8080:3000");
     await untilAnswered("/", ["web.1", "web.2"]);
     await untilAnswered("/back", ["back.1"]);
+  });
+
+  test("are reached by a forwarded port, in their own namespace", async () => {
+    const forward = await nodes[0]!.client.forwardPort("back.1", 3000);
+    const socket = await forward.connect();
+    forward.close();
+    socket.write("GET / HTTP/1.0\r\n\r\n");
+    expect(await text(socket)).toMatch(/\r\nback\.1$/);
   });
 
   test("have metrics of their ports and traffic", async () => {

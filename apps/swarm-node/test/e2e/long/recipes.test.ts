@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { cp, readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { createLaptop, type Laptop } from "@waggle/local-swarm/testing";
@@ -20,14 +21,15 @@ describe("docs/recipes", { tags: ["engines", "sshd", "nft", "conntrack", ...prog
     const sections = (await readFile(join(ROOT, "docs/recipes", page), "utf8")).split(/^## /m);
     const shell = (script: string) =>
       laptop.shell(script, { cwd, env: { MANAGER: h1.address }, timeoutMs: 200_000 });
-    const follow = (heading: string) => {
+    const commandsOf = (heading: string): string => {
       const text = sections.find((each) => each.startsWith(`${heading}\n`))!;
-      return shell(/^```sh\n([^`]+)```/m.exec(text)![1]!);
+      return /^```sh\n([^`]+)```/m.exec(text)![1]!;
     };
+    const follow = (heading: string) => shell(commandsOf(heading));
     /** Asks the database as the application does. */
     const query = (sql: string, password = "$(cat /run/secrets/password)") =>
       shell(`swarm-node exec app sh -c 'PGPASSWORD=${password} psql -Atc "${sql}"'`).catch(String);
-    return { shell, follow, query };
+    return { cwd, commandsOf, shell, follow, query };
   }
 
   beforeAll(async () => {
@@ -114,6 +116,53 @@ describe("docs/recipes", { tags: ["engines", "sshd", "nft", "conntrack", ...prog
       await expect.poll(production).toBe("one\n");
     },
   );
+
+  test("psql on the laptop reaches its stack's database, over SSH and as a user", async ({
+    expect,
+  }) => {
+    const { cwd, commandsOf, shell, follow } = await open("DATABASE-TOOL.md", "postgres-password");
+    // The test of the password has usually deployed this example.
+    if (!existsSync(join(cwd, ".env"))) await follow("Start the example");
+    const [, ...args] = commandsOf("Forward the port").trim().split(" ");
+    const env = { XDG_CONFIG_HOME: join(laptop.host.directory, "ada") };
+    const invitation = await follow("Give a colleague access");
+    await laptop.run(["context", "add", "ada", "-"], { env, input: invitation });
+    for (const options of [{ cwd }, { cwd, env }]) {
+      const forward = laptop.start(args, options);
+      await expect.poll(() => forward.output() + forward.errors()).toContain("Forwarding");
+      expect(await follow("Connect")).toContain("(1 row)");
+      expect(await readFile(join(cwd, "shop.sql"), "utf8")).toContain("dump complete");
+      // More than the sessions and the logins that sshd allows at the same time.
+      const query = "psql -h 127.0.0.1 -p 15432 -U shop -Atc 'SELECT 1 FROM pg_sleep(1)' &";
+      expect(await shell(`${query.repeat(25)} wait`)).toBe("1\n".repeat(25));
+      forward.process.kill("SIGINT");
+      expect((await forward.result).code).toBe(0);
+    }
+    const events = await laptop.run(["events", "--since=1h", "--until=0s", "--filter=type=user"]);
+    expect(events.match(/port-forward .*port=5432.*user=ada/g)).toHaveLength(1);
+
+    const create = (options: string, address: string) =>
+      shell(`swarm-node service create ${options} postgres:15 httpd -f -p ${address}`);
+    await create("--name blog_web --label com.docker.stack.namespace=blog", "127.0.0.1:80");
+    await create(
+      `--name orders_host --label com.docker.stack.namespace=orders --network host`,
+      "81",
+    );
+    const refusal = (...words: string[]) =>
+      laptop.run(["port-forward", ...words], { env }).catch(String);
+    expect(await refusal("blog_web", ":80")).toContain("belongs to stack blog");
+    expect(await refusal("orders_host", ":81")).toContain("because it has the network host");
+    await expect(laptop.run(["port-forward", "orders_host", ":22"])).rejects.toThrow(
+      "does not listen on TCP port 22. It listens on 81.",
+    );
+    for (const [name, port] of [["blog_web", 80] as const, ["orders_host", 81] as const]) {
+      const forward = laptop.start(["port-forward", name, `8080:${port}`]);
+      await expect.poll(() => forward.output() + forward.errors()).toContain("Forwarding");
+      expect(await shell("curl -sS http://127.0.0.1:8080/nothing")).toContain("404 Not Found");
+      forward.process.kill("SIGINT");
+      await forward.result;
+    }
+  });
 
   test("node-exporter sees the processes, the network and the later disks of each host", async ({
     expect,
