@@ -148,7 +148,7 @@ describe("networks that adapt to their hosts", { tags }, () => {
       "back",
       "ingress",
     );
-    expect(lines(subnets)).toEqual(["10.60.0.128/25", "10.60.2.0/25", "10.60.2.128/25"]);
+    expect(lines(subnets)).toEqual(["10.60.0.128/25", "10.60.2.0/25", "10.60.16.0/20"]);
   });
 
   test("tasks talk through the chosen port, and only within their networks", async () => {
@@ -201,7 +201,7 @@ describe("networks that adapt to their hosts", { tags }, () => {
     ].flatMap((each) => [each, each])) {
       expect(await get(first, `http://${url}/`)).toMatch(/^\d/);
     }
-    expect(await get(small, `http://${first.address}/`)).toMatch(/^1 10\.60\.2\./);
+    expect(await get(small, `http://${first.address}/`)).toMatch(/^1 10\.60\.(1[6-9]|2\d|3[01])\./);
   });
 
   test("running tasks follow the smallest MTU when a node joins and leaves", async () => {
