@@ -1,4 +1,5 @@
-# docs/recipes/POSTGRES-PASSWORD.md changes the password of this database.
+# docs/recipes/POSTGRES-PASSWORD.md changes the password of this database, and
+# docs/recipes/DATABASE-TOOL.md opens it from a laptop.
 name: orders
 
 services:
