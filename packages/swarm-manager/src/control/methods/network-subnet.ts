@@ -13,10 +13,10 @@ import { invalid, precondition } from "../../errors.ts";
 import { INGRESS_ADDRESSES, INGRESS_POOL_SHARE } from "../limits.ts";
 
 /**
- * The part of the default pool that the ingress network prefers. A large subnet at the start of the
- * pool would hide the private networks of many providers.
+ * The parts of the default pool that the ingress network prefers. A large subnet at the start of
+ * the pool would hide the private networks of many providers.
  */
-const INGRESS_RANGE = "10.255.0.0/16";
+const INGRESS_RANGES = ["10.255.0.0/16", "10.248.0.0/13"];
 
 type Overlap = NonNullable<ReturnType<typeof findHostRoute>>;
 
@@ -35,7 +35,7 @@ export function subnetFor(view: View, spec: NetworkSpec, addresses = 0): Subnet 
   const { addressPool } = requireCluster(view);
   const pool = addressPool ?? DEFAULT_ADDRESS_POOL;
   if (!spec.ingress) return fromPool(view, pool, addresses);
-  const subnets = addressPool?.subnets ?? [INGRESS_RANGE, ...pool.subnets];
+  const subnets = addressPool?.subnets ?? [...INGRESS_RANGES, ...pool.subnets];
   return fromPool(view, { ...pool, subnets }, Math.max(addresses, ingressSizeIn(pool)));
 }
 

@@ -83,6 +83,14 @@ describe("a new ingress network", () => {
     await swarm.deploy(web(0));
     expect(subnetsOf(swarm)).toEqual(["10.255.64.0/18"]);
   });
+
+  test("stays at the end of the default pool if the machines use 10.255.0.0/16", async () => {
+    const swarm = await StagedSwarm.start();
+    const hostRoutes = [{ subnet: "10.255.0.0/16", device: "eth0", isDirect: true }];
+    await swarm.connect("a", { hostRoutes });
+    await swarm.deploy(web(0));
+    expect(subnetsOf(swarm)).toEqual(["10.248.0.0/18"]);
+  });
 });
 
 describe("an ingress network that fills up", () => {
