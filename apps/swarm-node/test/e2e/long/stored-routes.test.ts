@@ -38,11 +38,15 @@ test("a stored swarm keeps the check of a route", async () => {
   });
 });
 
-test("a stored swarm keeps the allow list and the other options of a route", async () => {
+test("a stored swarm keeps the options of a route and a pattern of stacks, and ends a growth", async () => {
   const swarm = await openStoredSwarm("state-18", ["m1"], () => ["--no-overlay"]);
   onTestFinished(() => swarm.close());
-  const { routes } = swarm.nodes[0]!.client;
+  const { networks, routes, users } = swarm.nodes[0]!.client;
   await expect.poll(() => routes.list()).toMatchObject([{ Path: "/api", Allow: ["192.0.2.0/24"] }]);
   const curl = ["curl", "-si", "--noproxy", "*", "-HHost: shop.test", "http://127.0.0.1/api"];
   await expect.poll(() => swarm.run(curl)).toMatch(/^HTTP\/1.1 403 .*X-Frame-Options: DENY/s);
+  expect(await users.list()).toMatchObject([{ Name: "ci", Stacks: ["shop-pr-*"] }]);
+  await expect
+    .poll(() => networks.list())
+    .toMatchObject([{ Name: "ingress", IPAM: { Config: [{ Subnet: "10.0.0.0/16" }] } }]);
 });
