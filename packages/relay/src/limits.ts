@@ -201,8 +201,8 @@ export const HTTP_READ_BYTES: number = 31 * 1024;
 /** A response that is known to be shorter is not compressed. */
 export const COMPRESSED_BYTES_MIN = 1_024;
 
-/** Higher levels of gzip save a few percent of the bytes, and take up to twice the time. */
-export const GZIP_LEVEL = 2;
+/** Level 6 would save about a tenth of the bytes, and take twice the time. */
+export const GZIP_LEVEL = 1;
 
 /**
  * Bytes that one turn of the event loop compresses itself, in about 10 ms. Further responses go to

@@ -21,7 +21,7 @@ export interface GzipBodyOptions {
 export class GzipBody {
   readonly #options: GzipBodyOptions;
   /** The chunks of the current read. */
-  #pending: Buffer[] = [];
+  readonly #pending: Buffer[] = [];
   #stream: Gzip | undefined;
   #isClosed = false;
 
@@ -37,7 +37,7 @@ export class GzipBody {
 
   end(trailers: Fields | undefined): void {
     const { compressors, write, end } = this.#options;
-    const rest = Buffer.concat(this.#pending.splice(0));
+    const rest = this.#takePending();
     if (this.#isClosed) return;
     if (this.#stream === undefined && compressors.takeInline(rest.length)) {
       write(gzipSync(rest, optionsFor(rest.length)));
@@ -60,8 +60,12 @@ export class GzipBody {
   }
 
   #flush(): void {
+    if (this.#pending.length > 0 && !this.#isClosed) this.#open().write(this.#takePending());
+  }
+
+  #takePending(): Buffer {
     const chunks = this.#pending.splice(0);
-    if (chunks.length > 0 && !this.#isClosed) this.#open().write(Buffer.concat(chunks));
+    return (chunks.length === 1 ? chunks[0] : undefined) ?? Buffer.concat(chunks);
   }
 
   #open(): Gzip {
