@@ -6,7 +6,7 @@ import { RouteTable } from "../../../src/http/routing/route-table.ts";
 import type { Route } from "../../../src/index.ts";
 import { ask, mirror, openProxy, SHOP } from "../support.ts";
 
-test.for([
+test.for<[string, string, string]>([
   ["/api/v1", "/api/v1", "/"],
   ["/api/v1", "/api/v1?next=/a/b", "/?next=/a/b"],
   ["/api/v1", "/%61pi/v1/a%2Fb/", "/a%2Fb/"],
