@@ -59,8 +59,9 @@ const machines: Layers = [
   "session.ts",
   "install",
   "swarm",
-  "firewall",
+  ["firewall", "hold.ts"],
   ["add.ts", "list.ts", "remove.ts", "update.ts"],
+  "rollback.ts",
   "index.ts",
 ];
 

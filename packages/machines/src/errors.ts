@@ -15,6 +15,7 @@
  * | `locked` | the node waits for the unlock key | yes | after unlocking it |
  * | `not-ready` | a node or its tasks did not reach the wanted state | yes | yes |
  * | `volumes-lost` | volumes were on a former node of the machine | yes | no; choose for each volume |
+ * | `not-held` | no earlier release is held, so a rollback is not safe | no | no |
  * | `update-incomplete` | some machines were not updated; see `cause`, if there is one | the others were | yes |
  */
 export type MachineErrorCode =
@@ -30,6 +31,7 @@ export type MachineErrorCode =
   | "locked"
   | "not-ready"
   | "volumes-lost"
+  | "not-held"
   | "update-incomplete";
 
 /**

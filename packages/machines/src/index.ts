@@ -8,5 +8,14 @@ export { runAsOwner } from "./install/remote-shell.ts";
 export { listMachines, type MachineRow } from "./list.ts";
 export { removeMachine } from "./remove.ts";
 export type { Session } from "./session.ts";
-export { LINE_MARK, type SetupRequest, type SetupResult, wasRemoved } from "./setup-messages.ts";
+export {
+  HOLD_FILE,
+  type HoldChange,
+  parseHold,
+  LINE_MARK,
+  type SetupRequest,
+  type SetupResult,
+  wasRemoved,
+} from "./setup-messages.ts";
 export { updateMachines } from "./update.ts";
+export { rollBackMachines } from "./rollback.ts";

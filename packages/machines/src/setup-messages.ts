@@ -9,7 +9,49 @@ export interface WantedAddresses {
   readonly listenAddr?: string | undefined;
 }
 
+/** The name of the file with the {@link UpgradeHold}, in `PREFIX/lib/waggle`. */
+export const HOLD_FILE = "upgrade-hold.json";
+
+/** A machine's state before a held update. While it is stored, the node has `--hold-upgrade`. */
+export interface UpgradeHold {
+  /** The name of the release to roll back to. */
+  readonly release: string;
+  readonly nodeId: string;
+  readonly wasManager: boolean;
+  /** The swarm's state version. A rollback is safe until it rises. */
+  readonly stateVersion: number;
+}
+
+/** Parses {@link HOLD_FILE}. Undefined if it is damaged. */
+export function parseHold(text: string): UpgradeHold | undefined {
+  try {
+    const {
+      release = "",
+      nodeId,
+      wasManager,
+      stateVersion,
+    } = JSON.parse(text) as Partial<UpgradeHold>;
+    if (
+      !/^\w[\w.+-]*$/.test(release) ||
+      typeof nodeId !== "string" ||
+      typeof stateVersion !== "number"
+    ) {
+      return undefined;
+    }
+    return { release, nodeId, wasManager: wasManager === true, stateVersion };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Begins or ends the hold of a machine. */
+export type HoldChange =
+  | { readonly type: "hold" | "rollback"; readonly hold: UpgradeHold }
+  | { readonly type: "finalize" };
+
 export interface SetupRequest {
+  /** Absent: a held machine stays held. */
+  readonly holdChange?: HoldChange | undefined;
   /** The user of ssh, who must be able to open the socket. */
   readonly user: string;
   /** The ids of the nodes in the swarm that the machine is added to, if that is known. */

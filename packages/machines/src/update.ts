@@ -2,11 +2,13 @@ import type { Client, NodeJson } from "@waggle/client";
 import { messageOf, waitFor } from "@waggle/client/internal";
 import { Ssh, withMachines, withManagers } from "@waggle/client/internal/machines";
 import { MachineError } from "./errors.ts";
+import { fetchStateVersion, planHoldChanges, readInstalled } from "./hold.ts";
 import { Installer, type InstallOptions } from "./install/installer.ts";
 import { RemoteShell } from "./install/remote-shell.ts";
 import { gatherFacts } from "./install/machine-facts.ts";
 import { NODE_WAIT_MS } from "./limits.ts";
 import { type Session, withProgress } from "./session.ts";
+import type { HoldChange } from "./setup-messages.ts";
 import { findDegradedClusters } from "./swarm/clusters.ts";
 import {
   addressIn,
@@ -25,6 +27,10 @@ export interface UpdateOptions extends InstallOptions {
    * Updates a machine even if it runs a member of a cluster that is already missing another member.
    */
   readonly force?: boolean | undefined;
+  /** Holds the state version, and keeps the current release for a rollback. */
+  readonly hold?: boolean | undefined;
+  /** Ends the hold. */
+  readonly finalize?: boolean | undefined;
 }
 
 /**
@@ -83,18 +89,11 @@ export async function updateMachines(
     const skipped = names.length === 0 ? chosen.filter(isDownWorker) : [];
     const toUpdate = chosen.filter((node) => !skipped.includes(node));
     const logins = await logIn(toUpdate, names, session);
-    const installer = new Installer(session, options);
-    for (const [index, [node, login]] of logins.entries()) {
-      session.say(`${index + 1} of ${logins.length}: ${nameOf(node)}`);
-      await updateOne(node, login, { client, installer, session, options }).catch(
-        (cause: unknown) => {
-          const rest = logins.slice(index + 1).map(([other]) => nameOf(other));
-          const unchanged = rest.length === 0 ? "" : ` Not changed: ${rest.join(", ")}.`;
-          const message = `the update has stopped at ${nameOf(node)}: ${messageOf(cause)}\nFix that, and run this command again.${unchanged}`;
-          throw new MachineError("update-incomplete", message, { cause });
-        },
-      );
-    }
+    const machines = [];
+    for (const [node, login] of logins)
+      {machines.push({ node, login, ...(await readInstalled(login)) });}
+    const steps = planHoldChanges(machines, await fetchStateVersion(client), options);
+    await runSteps(steps, { client, installer: new Installer(session, options), session, options });
     if (skipped.length > 0) {
       throw new MachineError(
         "update-incomplete",
@@ -104,10 +103,43 @@ export async function updateMachines(
     session.say(
       `${names.length === 0 ? "All" : "These"} machines run swarm-node ${options.release.name}.`,
     );
+    if (steps.some(({ holdChange }) => holdChange?.type === "hold")) {
+      session.say(
+        "The update is held, so features that need a newer state version stay off. Keep it with `swarm-node machine update --finalize`, or undo it with `swarm-node machine update --rollback`.",
+      );
+    }
   });
 }
 
-function isDownWorker(node: NodeJson): boolean {
+/** The restart of one machine with another release, or another hold. */
+export interface UpdateStep {
+  readonly node: NodeJson;
+  readonly login: RemoteShell;
+  readonly holdChange: HoldChange | undefined;
+}
+
+/** Runs the steps one after the other, and stops at the first failure. */
+export async function runSteps(
+  steps: readonly UpdateStep[],
+  context: UpdateContext,
+): Promise<void> {
+  for (const [index, step] of steps.entries()) {
+    const { node, holdChange } = step;
+    context.session.say(`${index + 1} of ${steps.length}: ${nameOf(node)}`);
+    await updateOne(step, context).catch((cause: unknown) => {
+      const rest = steps.slice(index + 1).map((other) => nameOf(other.node));
+      const unchanged = rest.length === 0 ? "" : ` Not changed: ${rest.join(", ")}.`;
+      const undo =
+        holdChange?.type === "hold"
+          ? " To undo the update: `swarm-node machine update --rollback`."
+          : "";
+      const message = `the update has stopped at ${nameOf(node)}: ${messageOf(cause)}\nFix that, and run this command again.${unchanged}${undo}`;
+      throw new MachineError("update-incomplete", message, { cause });
+    });
+  }
+}
+
+export function isDownWorker(node: NodeJson): boolean {
   return !isManager(node) && node.Status.State === "down";
 }
 
@@ -170,8 +202,7 @@ interface UpdateContext {
 }
 
 async function updateOne(
-  node: NodeJson,
-  login: RemoteShell,
+  { node, login, holdChange }: UpdateStep,
   { client, installer, session, options }: UpdateContext,
 ): Promise<void> {
   const unavailable = await untilNone(session, async () =>
@@ -183,10 +214,12 @@ async function updateOne(
       `its restart would cost the quorum, because these managers are away: ${unavailable.map(nameOf).join(", ")}. It was not changed.`,
     );
   }
-  if (options.force !== true) await awaitHealthyClusters(client, node, session);
+  // A node that a bad release has stopped must not wait for the clusters that miss it.
+  const isRepair = holdChange?.type === "rollback" && !isReady(node);
+  if (options.force !== true && !isRepair) await awaitHealthyClusters(client, node, session);
   // With autolock, a manager needs this key after its restart.
   const key = isManager(node) ? await client.swarm.unlockKey() : "";
-  const { isForeign } = await installer.install(login, () => ({ members: [node.ID] }));
+  const { isForeign } = await installer.install(login, () => ({ members: [node.ID], holdChange }));
   if (isForeign) {
     throw new MachineError(
       "foreign-node",
@@ -197,6 +230,8 @@ async function updateOne(
     await withMachines([login.ssh], session.signal, ({ swarm }) => swarm.unlock(key));
   }
   await recordAddress(client, await awaitReady(login.ssh, client, session), login.ssh.address);
+  // A node that was down reported no conditions to compare with.
+  if (isRepair) return;
   const problems = await untilNone(session, async () =>
     newProblems(node, await client.nodes.inspect(node.ID)),
   );

@@ -23,6 +23,7 @@ import { optionsAfterLostAddress } from "./lost-address.ts";
 import { ensureNodeJs } from "./ensure-nodejs.ts";
 import { startService } from "./start-service.ts";
 import { addUserToSocketGroup, hasSystemd, NODE_WAIT } from "./system.ts";
+import { prepareHold, removeHold } from "./upgrade-hold.ts";
 
 /** `PREFIX/lib/waggle`, whose folder `releases` has this program. */
 export function installationFolder(): string {
@@ -33,8 +34,10 @@ export function installationFolder(): string {
 /** The part of `machine add` that runs on the machine, from `PREFIX/lib/waggle/releases/NAME`. */
 export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<SetupResult> {
   process.umask(0o022);
-  const release = packageFolder();
   const folder = installationFolder();
+  const { holdChange } = request;
+  const isRollback = holdChange?.type === "rollback";
+  const release = isRollback ? join(folder, "releases", holdChange.hold.release) : packageFolder();
   const isRunning = await checkNode(request, io);
   const node = await ensureNodeJs(folder, request.node);
   const program = [node, join(release, "bundle", "main.js")] as const;
@@ -44,8 +47,9 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
   const dataDirectory = defaultDataDirectory(io.env);
   const { mustRestart = false, wanted } = request;
   const options = request.options ?? (await optionsAfterLostAddress(dataDirectory, wanted));
+  const { isHeld, heldRelease } = await prepareHold(folder, holdChange);
   const startMessage = await startService(
-    { folder, program, options, isRunning, mustRestart: isUpdate || mustRestart },
+    { folder, program, options, isRunning, isHeld, mustRestart: isUpdate || mustRestart },
     io,
   );
   const notes = [
@@ -57,7 +61,8 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
   await mkdir(dirname(launcher), { recursive: true });
   await writeFileAtomically(launcher, (path) => writeFile(path, script, { mode: 0o755 }));
   await systemDisk.sync(dirname(launcher));
-  await removeOldReleases(release);
+  if (!isRollback) await removeOldReleases(release, heldRelease);
+  else if (startMessage !== undefined) await removeHold(folder);
   const shared = sharedSocketOf(SYSTEM_DATA_DIRECTORY);
   const gid = isRoot() ? (await stat(shared)).gid : undefined;
   const group =
@@ -133,11 +138,11 @@ async function checkNode({ members }: SetupRequest, { env }: CliIo): Promise<boo
   return false;
 }
 
-async function removeOldReleases(own: string): Promise<void> {
+async function removeOldReleases(own: string, held: string | undefined): Promise<void> {
   const paths = (await readdir(dirname(own))).map((name) => join(dirname(own), name));
   const others = await Promise.all(
     paths
-      .filter((path) => path !== own)
+      .filter((path) => path !== own && basename(path) !== held)
       .map(async (path) => ({ path, mtimeMs: (await stat(path)).mtimeMs })),
   );
   others.sort((a, b) => b.mtimeMs - a.mtimeMs);

@@ -4,9 +4,17 @@ import { isRoot } from "@waggle/node/internal";
 import { messageOf, refusal } from "../errors.ts";
 import { type CliIo, defaultDataDirectory } from "../io/cli-io.ts";
 import { findSystemd, installUnit, readUnit, UNIT } from "../systemd/install.ts";
-import { hasUsualSocket, renderUnit, withOption, withOptionsOf } from "../systemd/unit.ts";
+import {
+  hasUsualSocket,
+  renderUnit,
+  withFlag,
+  withOption,
+  withOptionsOf,
+} from "../systemd/unit.ts";
 import { DetachedNode } from "./detached-node.ts";
 import { hasSystemd, ensureSocketGroup, tryProgram } from "./system.ts";
+
+const HOLD_FLAG = "--hold-upgrade";
 
 /** What is installed on this machine. */
 export interface Installation {
@@ -21,6 +29,8 @@ export interface Installation {
    * Node.js update.
    */
   readonly mustRestart: boolean;
+  /** Whether the node gets `--hold-upgrade`. Absent: a unit keeps its setting. */
+  readonly isHeld?: boolean | undefined;
   /** Whether a node answers already. */
   readonly isRunning: boolean;
 }
@@ -33,7 +43,7 @@ export async function startService(
   installation: Installation,
   io: CliIo,
 ): Promise<string | undefined> {
-  const { folder, program, options, mustRestart, isRunning } = installation;
+  const { folder, program, options, mustRestart, isRunning, isHeld } = installation;
   const dataDirectory = defaultDataDirectory(io.env);
   const socket = join(dataDirectory, "docker.sock");
   const systemd = (await hasLastingSystemd()) ? findSystemd(io) : undefined;
@@ -52,15 +62,18 @@ export async function startService(
     if (systemd !== undefined) {
       await detached.stop();
       const target = isRoot() ? "multi-user.target" : "default.target";
-      const updated = withOptionsOf(unit, renderUnit({ command, target }));
+      const kept = withOptionsOf(unit, renderUnit({ command, target }));
+      const updated = isHeld === undefined ? kept : withFlag(kept, HOLD_FLAG, isHeld);
       await installUnit(systemd, more.reduce(withOption, updated), mustRestart);
       return;
     }
     const isCurrent =
-      running?.command.startsWith(program.join(" ")) === true && (await isServed(socket));
+      running?.command.startsWith(program.join(" ")) === true &&
+      running.command.includes(HOLD_FLAG) === (isHeld === true) &&
+      (await isServed(socket));
     if (isCurrent && !mustRestart && more.length === 0) return;
     await detached.stop();
-    await detached.start([...command, ...more], socket);
+    await detached.start([...command, ...more, ...(isHeld === true ? [HOLD_FLAG] : [])], socket);
   };
   await start(options).catch(async (cause: unknown) => {
     if (options.length === 0) throw cause;

@@ -75,6 +75,15 @@ export function withOption(unit: string, option: string): string {
   );
 }
 
+/** Adds or removes an option without a value, such as `--hold-upgrade`. */
+export function withFlag(unit: string, flag: string, isSet: boolean): string {
+  return unit.replace(/^ExecStart=.*$/m, (line) => {
+    const words = line.split(" ");
+    if (words.includes(flag) === isSet) return line;
+    return (isSet ? [...words, flag] : words.filter((word) => word !== flag)).join(" ");
+  });
+}
+
 /** Whether the node of a unit has its socket in this data directory. */
 export function hasUsualSocket(unit: string, dataDirectory: string): boolean {
   const option = quoteArgument(`--data-dir=${dataDirectory}`);

@@ -1,11 +1,28 @@
 import { describe, expect, it } from "vitest";
 import { createProgram } from "../../src/cli/program.ts";
-import { hasUsualSocket, renderUnit, withOption, withOptionsOf } from "../../src/systemd/unit.ts";
+import {
+  hasUsualSocket,
+  renderUnit,
+  withFlag,
+  withOption,
+  withOptionsOf,
+} from "../../src/systemd/unit.ts";
 
 const startLine = (unit: string): string | undefined =>
   /^ExecStart=\/usr\/bin\/env (.*)$/m.exec(unit)?.[1];
 
 describe("the unit of a node", () => {
+  it("gains and loses a flag, and keeps its other options", () => {
+    const unit = renderUnit({
+      command: ["/node", "run", "--data-dir=/a  b"],
+      target: "default.target",
+    });
+    const held = withFlag(unit, "--hold-upgrade", true);
+    expect(startLine(held)).toBe('/node run "--data-dir=/a  b" --hold-upgrade');
+    expect(withFlag(held, "--hold-upgrade", true)).toBe(held);
+    expect(withFlag(held, "--hold-upgrade", false)).toBe(unit);
+  });
+
   it("quotes arguments for systemd where necessary", () => {
     const command = [
       "/usr/bin/node",

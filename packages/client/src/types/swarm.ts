@@ -54,6 +54,11 @@ export interface ClusterJson extends MetaJson {
 
 /** The response of `GET /swarm`. */
 export interface SwarmJson extends ClusterJson {
+  /**
+   * The state version that all managers understand. Not part of Docker's API, and absent from
+   * earlier releases.
+   */
+  readonly StateVersion?: number | undefined;
   readonly JoinTokens: Readonly<{ Worker: string; Manager: string }>;
   /**
    * When the last backup was written whole, and the last one with volumes. Not part of Docker's

@@ -111,6 +111,7 @@ async function inspect({ ports }: Exchange): Promise<Reply> {
   const tokens = await ports.swarm.joinTokens();
   return json({
     ...writeCluster(cluster),
+    StateVersion: cluster.stateVersion,
     JoinTokens: { Worker: tokens.worker, Manager: tokens.manager },
     LastBackup: cluster.lastBackup && {
       Time: toTime(cluster.lastBackup.atMs),

@@ -25,6 +25,8 @@ export interface InstallOptions {
   readonly release: Release;
   /** A Node.js archive to use instead of the download. */
   readonly nodeArchive?: string | undefined;
+  /** Uses the machine's Node.js if it has one, instead of updating it. */
+  readonly keepsNodeJs?: boolean | undefined;
 }
 
 /**
@@ -56,15 +58,23 @@ export class Installer {
   readonly #release: Release;
   readonly #nodes: NodeJsProvisioner;
   readonly #wanted: WantedAddresses;
+  readonly #keepsNodeJs: boolean;
   /** The Node.js path of each machine that was set up. Its facts were gathered before that. */
   readonly #provided = new WeakMap<RemoteShell, string>();
 
   constructor(
     session: Session,
-    { release, nodeArchive, advertiseAddr, listenAddr }: InstallOptions & WantedAddresses,
+    {
+      release,
+      nodeArchive,
+      keepsNodeJs = false,
+      advertiseAddr,
+      listenAddr,
+    }: InstallOptions & WantedAddresses,
   ) {
     this.#session = session;
     this.#release = release;
+    this.#keepsNodeJs = keepsNodeJs;
     this.#wanted = { advertiseAddr, listenAddr };
     this.#nodes = new NodeJsProvisioner(session, nodeArchive);
   }
@@ -79,7 +89,9 @@ export class Installer {
     prepare: () => Request | Promise<Request>,
   ): Promise<SetupResult> {
     const { ssh, facts, prefix } = login;
-    const node = this.#provided.get(login) ?? (await this.#nodes.provide(login));
+    const own = facts.nodes.find(({ path }) => path === `${prefix}/lib/waggle/bin/node`);
+    const kept = this.#keepsNodeJs ? (own ?? newestNode(login))?.path : undefined;
+    const node = this.#provided.get(login) ?? kept ?? (await this.#nodes.provide(login));
     try {
       const request: SetupRequest = {
         ...(await prepare()),
@@ -87,8 +99,10 @@ export class Installer {
         node,
         wanted: this.#wanted,
       };
+      const { holdChange } = request;
+      const name = holdChange?.type === "rollback" ? holdChange.hold.release : this.#release.name;
       this.#session.say(
-        `Installing swarm-node ${this.#release.name} on ${ssh.address.destination}, in ${prefix}.`,
+        `Installing swarm-node ${name} on ${ssh.address.destination}, in ${prefix}.`,
       );
       const result = (await this.#call(login, node, "setup", request)) as SetupResult;
       this.#provided.set(login, result.node);

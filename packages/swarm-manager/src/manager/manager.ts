@@ -90,7 +90,14 @@ export function createManager(options: ManagerOptions): Manager {
       options.onEnded?.(reason);
     },
   });
-  const others = { store, peers, channels, clock, selfId: self.nodeId };
+  const others = {
+    store,
+    peers,
+    channels,
+    clock,
+    selfId: self.nodeId,
+    isHeld: options.holdStateVersion,
+  };
   const logWatch = new LogWatch({ raft, peers, gossip, dispatcher, clock, logger });
   return {
     control: createForwardingControlApi({

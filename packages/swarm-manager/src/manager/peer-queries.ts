@@ -15,6 +15,8 @@ export interface PeerQueryOptions {
   readonly clock: Clock;
   /** Node id of this manager. */
   readonly selfId: string;
+  /** Whether this manager holds the state version. */
+  readonly isHeld?: boolean | undefined;
 }
 
 /**
@@ -31,7 +33,7 @@ export function fetchStateVersions(
       id: string,
       { raftId, stateVersion = 1 }: ManagerMembership,
     ): Promise<[string, number]> => {
-      if (id === selfId) return [id, STATE_VERSION];
+      if (id === selfId) return [id, options.isHeld === true ? stateVersion : STATE_VERSION];
       try {
         return [id, await peerClient(channels, raftId).getStateVersion(null, { signal })];
       } catch (error) {

@@ -24,6 +24,9 @@ const MACHINE = "node host name, node ID, or USER@HOST";
 type Flags = Omit<Machines.AddOptions, "release"> & {
   readonly context?: string;
   readonly force?: boolean;
+  readonly hold?: boolean;
+  readonly finalize?: boolean;
+  readonly rollback?: boolean;
 };
 
 /** `machine add | ls | update | rm`, and the hidden commands that these run on a machine. */
@@ -49,10 +52,25 @@ export function addMachineCommands(program: CliCommand, io: CliIo): void {
     )
     .argument("[machine...]", `machines to update: ${MACHINE}`)
     .flag("-f, --force", "update even if an application cluster on the machine is missing a member")
+    .flag(
+      "--hold",
+      "hold the state version and keep the current release, so that --rollback can undo the update",
+    )
+    .addOption(
+      new Option("--rollback", "return to the release from before the held update").conflicts(
+        "hold",
+      ),
+    )
+    .addOption(
+      new Option(
+        "--finalize",
+        "end the hold and enable new features. This cannot be undone",
+      ).conflicts(["hold", "rollback"]),
+    )
     .addOption(nodeArchiveOption())
     .action((names: string[], _options: unknown, command: Command) =>
-      runMachineOperation(command, io, ({ updateMachines }, options, session) =>
-        updateMachines(names, options, session),
+      runMachineOperation(command, io, ({ rollBackMachines, updateMachines }, options, session) =>
+        (options.rollback === true ? rollBackMachines : updateMachines)(names, options, session),
       ),
     );
   group

@@ -81,6 +81,20 @@ describe("machines over a real ssh", { tags: ["hosts", "sshd", "sudo"] }, () => 
     await run("autolock off");
   });
 
+  test("roll back only an update that is held", async () => {
+    const shell = (script: string) => laptop.hosts.get("h3").run(["sh", "-c", script]);
+    const commandLine = () => shell("cat /proc/$(cat /var/lib/waggle/node.pid)/cmdline");
+    await expect(asGuest("machine update --rollback h3")).rejects.toThrow("no update is held");
+    await shell(
+      'cd /usr/local/lib/waggle/releases && own=$(ls) && cp -r "$own" earlier && sed -i "s/$own/earlier/" /usr/local/bin/swarm-node',
+    );
+    expect(await asGuest("machine update --hold h3")).toContain("The update is held");
+    expect(await commandLine()).toContain("--hold-upgrade");
+    expect(await asGuest("machine update --rollback h3")).toContain("Rolled back: h3.");
+    expect(await commandLine()).toContain("/releases/earlier/");
+    expect(await commandLine()).not.toContain("--hold-upgrade");
+  });
+
   test("follow a promotion, and return after they were reinstalled or removed", async () => {
     await run("node update --role manager h3");
     await expect
