@@ -59,6 +59,7 @@ export const notSimulated: readonly string[] = [
   // The dashboard.
   "manager/dashboard/in-batches.ts",
   "manager/dashboard/live-stream.ts",
+  "manager/dashboard/risks.ts",
   "manager/dashboard/stacks.ts",
   // The doctor's probes.
   "protocols/doctor/check-direction.ts",

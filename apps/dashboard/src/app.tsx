@@ -5,6 +5,7 @@ import { connection } from "./data/request.ts";
 import { isLoaded, leaderId } from "./data/swarm.ts";
 import { NodePage } from "./pages/node.tsx";
 import { isNodesTab, NodesPage } from "./pages/nodes.tsx";
+import { RisksPage } from "./pages/risks.tsx";
 import { ServicePage } from "./pages/service.tsx";
 import { ServicesPage } from "./pages/services.tsx";
 import { StackPage } from "./pages/stack.tsx";
@@ -48,6 +49,8 @@ function Page() {
       );
     case "tasks":
       return id === undefined ? <TasksPage /> : <TaskPage key={id} id={id} tab={tab} />;
+    case "risks":
+      return <RisksPage />;
     default:
       return <NotFound kind="page" />;
   }

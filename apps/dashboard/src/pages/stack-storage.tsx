@@ -110,7 +110,7 @@ function usersOf({ serviceIds }: UsedObject) {
   );
 }
 
-function Standby({ standby }: Storage["volumes"][number]) {
+export function Standby({ standby }: Pick<Storage["volumes"][number], "standby">) {
   if (standby === undefined) return <span class="muted">none</span>;
   const { state, copy, ageMs = 0, problem } = standby;
   return (

@@ -12,6 +12,7 @@ const PAGES = {
   services: "Services",
   tasks: "Tasks",
   nodes: "Nodes",
+  risks: "Risks",
 };
 
 /** `light` or `dark`. Empty: that of the system. */

@@ -54,6 +54,7 @@ export const layoutCases: Cases = (stage) => {
       ["tasks", "Tasks", ".tile"],
       ["services", "Services", "td"],
       ["nodes", "Nodes", "td"],
+      ["risks", "Risks", ".facts"],
       [`services/${web}`, "web", "td"],
       [`services/${web}/logs`, "web", ".source"],
       [`tasks/${task!.ID}`, "web.1", ".facts"],

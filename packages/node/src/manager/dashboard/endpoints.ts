@@ -4,7 +4,7 @@
  * @packageDocumentation
  */
 import type { Json } from "@waggle/client/internal/endpoints";
-import type { History, Proof, RevisionDetails, Storage } from "./protocol.ts";
+import type { History, Proof, RevisionDetails, Risks, Storage } from "./protocol.ts";
 
 /** Declared here instead of in the client's table, because their types depend on the manager's. */
 export const pageEndpoints = {
@@ -38,6 +38,12 @@ export const pageEndpoints = {
     path: "/storage/:id",
     summary: "Returns the volumes, secrets and configs of the stack that a service belongs to.",
     response: "json" as Json<Storage>,
+  },
+  getRisks: {
+    method: "GET",
+    path: "/risks",
+    summary: "Returns each node's data with its copies, the last backup, and the open alerts.",
+    response: "json" as Json<Risks>,
   },
   startTerminal: {
     method: "POST",

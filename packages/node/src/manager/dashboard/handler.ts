@@ -13,6 +13,7 @@ import { HISTORY_TASKS_MAX, HISTORY_VERSIONS_MAX, LIVE_STREAMS_MAX } from "./lim
 import { LiveStream } from "./live-stream.ts";
 import type { HandlerOptions } from "./options.ts";
 import type { History, TaskRow } from "./protocol.ts";
+import { readRisks } from "./risks.ts";
 import { taskRow } from "./rows.ts";
 import { readRevisions, readStorage } from "./stacks.ts";
 import { Terminals } from "./terminals.ts";
@@ -103,6 +104,8 @@ class Handler {
       this.#options.onAuthorized?.(request.socket);
       if (isGet && url.pathname === pageEndpoints.streamState.path) {
         await this.#streamLive(response, client);
+      } else if (isGet && url.pathname === pageEndpoints.getRisks.path) {
+        sendJson(response, 200, await readRisks(this.#options.manager.store, client.caller));
       } else await this.#route({ request, response, url }, client);
     }
   }

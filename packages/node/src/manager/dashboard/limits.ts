@@ -50,3 +50,6 @@ export const ROW_TEXT_LENGTH_MAX = 500;
  * time before its creation.
  */
 export const RESTART_WINDOW_MS = 300_000;
+
+/** The volumes and host paths on the page Risks. */
+export const RISK_ROWS_MAX = 2_000;

@@ -2,7 +2,14 @@
 // milliseconds.
 import type { GossipJson, LoadJson, ManagersJson } from "@waggle/engine-api";
 import type { RevisionChange, StandbyStatus } from "@waggle/swarm-manager";
-import type { Caller, Deployment, PortConfig, Volume } from "@waggle/swarm-state";
+import type {
+  Caller,
+  Deployment,
+  LastBackup,
+  OpenAlert,
+  PortConfig,
+  Volume,
+} from "@waggle/swarm-state";
 
 export interface NodeRow {
   readonly id: string;
@@ -173,6 +180,28 @@ export interface Storage {
   })[];
   readonly secrets: readonly UsedObject[];
   readonly configs: readonly UsedObject[];
+}
+
+/** A volume or a host path on one node. */
+export interface DataRow {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly kind: "volume" | "path" | "unpinned";
+  /** When it was first pinned. */
+  readonly createdAtMs?: number | undefined;
+  readonly standby?: StandbyStatus | undefined;
+}
+
+/** The response of `GET /risks`. */
+export interface Risks {
+  readonly data: readonly DataRow[];
+  /** Whether `data` was truncated. */
+  readonly isPartial: boolean;
+  readonly lastBackup?: LastBackup | undefined;
+  /** Only for administrators. */
+  readonly alerts?:
+    | { readonly isOn: boolean; readonly open: readonly OpenAlert[]; readonly undelivered: number }
+    | undefined;
 }
 
 /**

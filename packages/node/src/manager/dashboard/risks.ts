@@ -1,0 +1,71 @@
+// What the loss of a node would cost. It comes from this manager's state, so it needs no quorum.
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { standbyOf } from "@waggle/swarm-manager/internal";
+import {
+  type Caller,
+  clusterOf,
+  type Node,
+  type SwarmStore,
+  type View,
+  type Volume,
+  volumeNamed,
+} from "@waggle/swarm-state";
+import { ALERTS_ID, pathOfPin } from "@waggle/swarm-state/internal";
+import { inBatches } from "./in-batches.ts";
+import { RISK_ROWS_MAX } from "./limits.ts";
+import type { DataRow, Risks } from "./protocol.ts";
+
+/** Returns the data of all nodes with their copies, the last backup, and the open alerts. */
+export async function readRisks(
+  store: Pick<SwarmStore, "view">,
+  caller: Caller | undefined,
+): Promise<Risks> {
+  const data: DataRow[] = [];
+  for await (const rows of dataRows(store)) {
+    if (data.push(...rows) > RISK_ROWS_MAX) break;
+  }
+  const view = store.view();
+  return {
+    data: data.slice(0, RISK_ROWS_MAX),
+    isPartial: data.length > RISK_ROWS_MAX,
+    lastBackup: clusterOf(view)?.lastBackup,
+    // As in the Engine API, only administrators see alerts.
+    alerts: (caller?.role ?? "admin") === "admin" ? alertsOf(view) : undefined,
+  };
+}
+
+async function* dataRows(store: Pick<SwarmStore, "view">): AsyncGenerator<DataRow[]> {
+  for await (const volumes of inBatches((after) => store.view().list("volume", after))) {
+    yield volumes
+      .filter(({ nodeId }) => nodeId !== "")
+      .map((each) => pinnedRow(store.view(), each));
+  }
+  for await (const nodes of inBatches((after) => store.view().list("node", after))) {
+    for (const node of nodes) {
+      yield unpinnedRows(store.view(), node);
+      if (node.description?.engine.volumes?.items.length) await nextTurn();
+    }
+  }
+}
+
+function pinnedRow(view: View, volume: Volume): DataRow {
+  const { name, nodeId, createdAtMs } = volume;
+  const kind = pathOfPin(name) === undefined ? "volume" : "path";
+  return { name, nodeId, kind, createdAtMs, standby: standbyOf(view, volume, Date.now()) };
+}
+
+/** The local volumes that services use without a pin, such as those of global services. */
+function unpinnedRows(view: View, { id: nodeId, description }: Node): DataRow[] {
+  return (description?.engine.volumes?.items ?? [])
+    .filter(({ name, isMounted }) => isMounted !== true && !volumeNamed(view, name)?.nodeId)
+    .filter(
+      ({ name }) =>
+        view.countBy("service", "volume", name) + view.countBy("task", "volume", name) > 0,
+    )
+    .map(({ name }) => ({ name, nodeId, kind: "unpinned" }));
+}
+
+function alertsOf(view: View): Risks["alerts"] {
+  const { webhookUrl, open = [], waiting = [] } = view.get("alerts", ALERTS_ID) ?? {};
+  return { isOn: webhookUrl !== undefined, open, undelivered: waiting.length };
+}
