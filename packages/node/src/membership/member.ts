@@ -108,6 +108,7 @@ export class Member {
       remote: () => this.#otherManagers(),
       isCutOff: () => this.manager?.hasLeader() === false,
       platform,
+      conditions: context.conditions,
       ticks: context.ticks,
       logger,
       signal: this.#stopped.signal,

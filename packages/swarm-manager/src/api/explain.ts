@@ -61,16 +61,29 @@ async function explainObject(
     const { explainService } = await import("../explain/explain-service.ts");
     const { explainDeployment } = await import("../features/stacks/explain.ts");
     const { explainRoutes } = await import("../features/routes/views.ts");
+    const { explainNetworkCapacity } = await import("../explain/capacity.ts");
     const service = requireObject(view, kind, id);
     const own = await explainService(context, service);
     const routes = await explainRoutes(context, [service]);
-    const findings = rankFindings([...own.findings, ...routes, ...explainIngress(view, [service])]);
+    const findings = rankFindings([
+      ...own.findings,
+      ...routes,
+      ...explainIngress(view, [service]),
+      ...(await explainNetworkCapacity(context, [service])),
+    ]);
     return { ...own, findings: [...findings, ...explainDeployment(view, service)] };
   }
   const { explainNode } = await import("../explain/explain-node.ts");
   const isSilent = gossip?.stateOf(id) === "suspect" || gossip?.stateOf(id) === "dead";
-  return explainNode(context, requireObject(view, kind, id), {
+  const node = requireObject(view, kind, id);
+  const own = await explainNode(context, node, {
     suspicion: isSilent ? gossip.suspicionOf?.(id) : undefined,
     manager: managers().get(id),
   });
+  if (node.manager === undefined) return own;
+  const { explainSwarmLimits } = await import("../features/alerts/swarm-limits.ts");
+  return {
+    ...own,
+    findings: rankFindings([...own.findings, ...(await explainSwarmLimits(context))]),
+  };
 }

@@ -49,3 +49,11 @@ export interface LazyFinding {
   readonly key: string;
   readonly explain: () => Finding | Promise<Finding>;
 }
+
+/** A finding with a stable identity for its alert, because its text contains changing figures. */
+export interface TopicFinding {
+  readonly topic: string;
+  readonly finding: Finding;
+  /** The thresholds that were crossed. Each further one gets a follow-up alert. */
+  readonly causeCodes: readonly string[];
+}

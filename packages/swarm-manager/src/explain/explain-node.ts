@@ -20,6 +20,7 @@ import {
 import { explainWaitingDemotion } from "./artifacts.ts";
 import { backupFindings } from "./backups.ts";
 import { ingressFindings } from "./ingress.ts";
+import { nodeCapacityFindings } from "./capacity.ts";
 import { explainClustersOnNode } from "./clusters.ts";
 import { conditionFindings } from "./conditions.ts";
 import { type ExplainContext, info, problem, rankFindings } from "./context.ts";
@@ -72,6 +73,7 @@ export async function explainNode(
   const findings = [
     ...explainClustersOnNode(view, node.id),
     ...findingsOfNode(context, node, liveStatus),
+    ...nodeCapacityFindings(view, node).map(({ finding }) => finding),
   ];
   // These concern the whole swarm, so every manager reports them.
   if (node.manager !== undefined) {

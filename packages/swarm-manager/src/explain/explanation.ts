@@ -41,6 +41,8 @@ export type FindingCause =
   | "node-condition"
   | "port-not-open"
   | "ingress-full"
+  | "capacity-low"
+  | "root-expiring"
   | "route"
   | "route-not-served"
   | "route-failing"

@@ -19,6 +19,7 @@ import { shortText } from "./fields.ts";
  *   name.
  * - `manager`: the node cannot work as a manager.
  * - `store`: a manager cannot store or copy images and bundles.
+ * - `certificate`: the node's certificate expires soon, and its renewal fails.
  * - `users`: a manager cannot open a port for users.
  * - `identity`: another machine uses the node's identity.
  * - `address`: the node's address no longer leads to its machine.
@@ -32,6 +33,7 @@ export type NodeConditionKind =
   | "host"
   | "manager"
   | "store"
+  | "certificate"
   | "users"
   | "identity"
   | "address";

@@ -1,7 +1,8 @@
-import { createCertificateRequest } from "@waggle/swarm-identity";
+import { createCertificateRequest, renewalTime } from "@waggle/swarm-identity";
 import { Backoff, sleep } from "@waggle/swarm-state/internal";
 import { isTransportError } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
+import type { Conditions } from "../../base/conditions.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import type { Credentials } from "../../base/identity/identity.ts";
@@ -66,6 +67,7 @@ export interface CertificateRenewerOptions {
   readonly isCutOff: () => boolean;
   readonly platform: Pick<Platform, "clock" | "random">;
   readonly ticks: Ticks;
+  readonly conditions: Pick<Conditions, "set">;
   readonly logger: Logger;
   /** Ends `run`. */
   readonly signal: AbortSignal;
@@ -86,6 +88,7 @@ export class CertificateRenewer {
   #woken = new AbortController();
   #needsTrustRefresh = false;
   #isClockBehind = false;
+  #isOverdue = false;
   /**
    * For a wrong clock: the delays between renewals, and the time of the next one by `clock.awake`.
    */
@@ -128,6 +131,7 @@ export class CertificateRenewer {
       try {
         await this.#round();
         this.forgetProblem();
+        this.#clearOverdue();
         backoff.reset();
         await sleep(ticks, CERTIFICATE_CHECK_MS, this.#woken.signal);
         this.#needsTrustRefresh ||= !this.#woken.signal.aborted && isCutOff();
@@ -137,9 +141,29 @@ export class CertificateRenewer {
         else logger.debug("certificate not renewed yet", { error: messageOf(error) });
         this.problem = problem;
         this.wasRemoved = codeOf(error) === "not-found";
+        this.#reportIfOverdue(error);
         await sleep(this.#clock, backoff.next() * (0.5 + this.#random.next() / 2), signal);
       }
     }
+    this.#clearOverdue();
+  }
+
+  /** Reports a failed renewal as a condition, once the usual period for renewals has passed. */
+  #reportIfOverdue(error: unknown): void {
+    const { credentials } = this.#options.identity.current;
+    if (this.#isOverdue || credentials === undefined || credentials.isProvisional) return;
+    const certificate = parseOwnCertificate(credentials);
+    if (this.#clock.now() <= renewalTime(certificate, 1)) return;
+    this.#isOverdue = true;
+    const message =
+      `its certificate expires at ${new Date(certificate.notAfterMs).toISOString()}, and the renewal fails: ${messageOf(error)}.` +
+      " Run `swarm-node doctor` on that machine";
+    this.#options.conditions.set("certificate", [{ kind: "certificate", message }]);
+  }
+
+  #clearOverdue(): void {
+    if (this.#isOverdue) this.#options.conditions.set("certificate", []);
+    this.#isOverdue = false;
   }
 
   async #round(): Promise<void> {

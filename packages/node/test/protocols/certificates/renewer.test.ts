@@ -3,6 +3,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { clientOf } from "../../../src/peer/rpc/client.ts";
 import { RENEW_CALLS } from "../../../src/protocols/certificates/calls.ts";
 import { CertificateRenewer } from "../../../src/protocols/certificates/renewer.ts";
+import { createConditions } from "../../../src/base/conditions.ts";
 import { IdentityStore } from "../../../src/base/identity/identity-store.ts";
 import type { Identity } from "../../../src/base/identity/identity.ts";
 import { IDENTITY_RETRY_MS } from "../../../src/base/limits.ts";
@@ -32,7 +33,9 @@ function keep(onRequest: (identity: IdentityStore, keyHash: string) => number) {
   const logger = createSilentLogger();
   const identity = new IdentityStore(worker, () => Promise.resolve(), logger, systemClock);
   const stopped = new AbortController();
+  const conditions = createConditions(createSilentLogger());
   const renewer = new CertificateRenewer({
+    conditions,
     platform: systemPlatform,
     ticks: systemClock,
     identity,
@@ -63,6 +66,7 @@ function keep(onRequest: (identity: IdentityStore, keyHash: string) => number) {
   return {
     identity,
     keeper: renewer,
+    conditions,
     renewed: () => expect.poll(() => identity.stored.credentials, WAIT).not.toBe(due),
   };
 }
@@ -76,6 +80,17 @@ it("a renewal whose answer is lost is repeated with the same key, which was stor
   await renewed();
   expect(keys).toEqual([keys[0], keys[0], keys[0]]);
   expect(keys[0]).toContain(identity.stored.credentials!.key);
+});
+
+it("an overdue renewal that fails is a condition until it succeeds", async () => {
+  let isFailing = true;
+  const { conditions } = keep(() => {
+    if (isFailing) throw new Error("no leader");
+    return Date.now();
+  });
+  await expect.poll(() => conditions.all(), WAIT).toMatchObject([{ kind: "certificate" }]);
+  isFailing = false;
+  await expect.poll(() => conditions.all(), WAIT).toEqual([]);
 });
 
 it("a late answer does not undo what the session has brought meanwhile", async () => {

@@ -110,6 +110,21 @@ function fromPool(view: View, pool: AddressPool, addresses: number): Subnet {
   );
 }
 
+/** Counts the subnets that the pool can still give to networks. It stops at `enough`. */
+export function countFreeSubnets(view: View, pool: AddressPool, enough: number): number {
+  let free = 0;
+  chooseSubnet(pool, (candidate) => {
+    if (free >= enough) return undefined;
+    const taken = findTaken(view, candidate);
+    if (taken !== undefined) return taken;
+    const conflict = findConflict(view, formatSubnet(candidate));
+    if (conflict !== undefined) return parseSubnet(conflict.route.subnet) ?? candidate;
+    free++;
+    return candidate;
+  });
+  return free;
+}
+
 /** A range that overlaps the candidate and that networks use completely. */
 function findTaken(view: View, candidate: Subnet): Subnet | undefined {
   const subnet = formatSubnet(candidate);

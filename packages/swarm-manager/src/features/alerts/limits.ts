@@ -65,3 +65,6 @@ export const WEBHOOK_BACKOFF: BackoffRange = { minMs: 5_000, maxMs: 60_000 };
 
 /** Time between two requests to the heartbeat URL. */
 export const HEARTBEAT_INTERVAL_MS = 60_000;
+
+/** An address pool with this many free subnets gets no alert. It bounds the search for them. */
+export const AMPLE_FREE_SUBNETS = 256;

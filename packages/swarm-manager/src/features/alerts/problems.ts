@@ -4,7 +4,8 @@ import { isOneOff, isScaledToZero } from "@waggle/swarm-state/internal";
 import type { ManagerView } from "../../control/api.ts";
 import type { ControlContext } from "../../control/method.ts";
 import { backupFindings } from "../../explain/backups.ts";
-import type { ExplainContext } from "../../explain/context.ts";
+import { networkCapacityFindings, nodeCapacityFindings } from "../../explain/capacity.ts";
+import type { ExplainContext, TopicFinding } from "../../explain/context.ts";
 import { findingsOfNode } from "../../explain/explain-node.ts";
 import { findingsOfService } from "../../explain/explain-service.ts";
 import type { Finding, FindingCause } from "../../explain/explanation.ts";
@@ -21,6 +22,7 @@ import { explainFailures } from "../stacks/explain.ts";
 import { causeCodesOfNode, causeCodesOfService, isCrash } from "./causes.ts";
 import { ALERT_AFTER_MS, ALERT_LINE_MAX, ALERT_SWEEP_MS_PER_OBJECT } from "./limits.ts";
 import { isLost, isRetired, lostNodeOfFinding, lostNodeOfStack } from "./lost-nodes.ts";
+import { swarmLimitFindings } from "./swarm-limits.ts";
 
 /** The leader's context, extended with what alerts need. Every feature's reconciler receives it. */
 export interface AlertContext
@@ -52,6 +54,9 @@ export interface Problem {
   /** The time of the last crash, if the task runs again. */
   readonly lastMs?: number | undefined;
 }
+
+/** Stands for the swarm's roots and limits in the lists of objects to explain. */
+const SWARM_LIMITS = "swarm/limits";
 
 /** A crash loop goes through several of these causes, and is one problem. */
 const TASK_CAUSES: ReadonlySet<FindingCause> = new Set([
@@ -90,6 +95,7 @@ export class ProblemScanner {
     else if (["node", "service", "stack"].includes(object.kind)) {
       this.#changed.add(`${object.kind}/${object.id}`);
     }
+    if (["cluster", "issuers", "network"].includes(object.kind)) this.#changed.add(SWARM_LIMITS);
     if (object.kind !== "node" || change.type === "create") return;
     const before = change.type === "update" ? (change.previous as Node | undefined) : undefined;
     for (const { host } of [before ?? object, object].flatMap(failingRoutesOf)) {
@@ -101,7 +107,10 @@ export class ProblemScanner {
   }
 
   #noteTasks(tasks: Iterable<Task>): void {
-    for (const { serviceId } of tasks) this.#changed.add(`service/${serviceId}`);
+    for (const { serviceId, addresses = [] } of tasks) {
+      this.#changed.add(`service/${serviceId}`);
+      for (const { networkId } of addresses) this.#changed.add(`network/${networkId}`);
+    }
   }
 
   /**
@@ -149,7 +158,8 @@ export class ProblemScanner {
     const size = view.count("node") + view.count("task");
     this.#sweepAtMs = nowMs + Math.max(ALERT_AFTER_MS, size * ALERT_SWEEP_MS_PER_OBJECT);
     yield* this.#found.keys();
-    for (const kind of ["node", "service", "stack"] as const) {
+    yield SWARM_LIMITS;
+    for (const kind of ["node", "service", "stack", "network"] as const) {
       for (const { id } of view.list(kind)) yield `${kind}/${id}`;
     }
   }
@@ -161,11 +171,22 @@ async function problemsOf(
   managers: ReadonlyMap<string, ManagerView>,
 ): Promise<Problem[]> {
   const { view } = context;
-  const [kind, id] = name.split("/") as ["node" | "service" | "stack", string];
+  const about = (subject: string, found: readonly TopicFinding[]): Problem[] =>
+    found.map(({ topic, ...rest }) => ({ key: `${name}/${topic}`, subject, ...rest }));
+  if (name === SWARM_LIMITS) return about("the swarm", await swarmLimitFindings(context));
+  const [kind, id] = name.split("/") as ["node" | "service" | "stack" | "network", string];
   const object = view.get(kind, id);
   if (object === undefined) return [];
   if (object.kind === "service") return problemsOfService(context, object);
-  if (object.kind === "node") return problemsOfNode(context, object, managers.get(id));
+  if (object.kind === "network") {
+    return about(`network ${object.spec.name}`, await networkCapacityFindings(context, object));
+  }
+  if (object.kind === "node") {
+    return [
+      ...problemsOfNode(context, object, managers.get(id)),
+      ...about(`node ${namedNode(view, id).name}`, nodeCapacityFindings(view, object)),
+    ];
+  }
   const key = `${name}/deployment`;
   const subject = `stack ${object.name}`;
   const findings = explainFailures(view, object).filter(isProblem);

@@ -2,7 +2,7 @@ import { routesOf, type Service, type View } from "@waggle/swarm-state";
 import { readRouteLabels } from "@waggle/swarm-state/internal";
 import { type ExplainContext, info, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
-import { OWN_CERTIFICATE_WARNING_MS } from "../../explain/limits.ts";
+import { OVERDUE_CERTIFICATE_SHARE, OWN_CERTIFICATE_WARNING_MS } from "../../explain/limits.ts";
 import { type OwnCertificate, ownCertificateOf, routesOfHost } from "../../rules/routes/sites.ts";
 import { pluralize } from "../../rules/format.ts";
 import { describeCertificate, timeText } from "../https/describe.ts";
@@ -117,19 +117,27 @@ function readyTasksOf(view: View, { id }: Service): number {
 
 function describeAutomatic({ view, nowMs }: ExplainContext, host: string): RouteCertificate {
   const { state, issued, problem: cause, summary } = describeCertificate(view, host, nowMs);
+  // A renewal can also be late without an error, for example behind the rate limit of orders.
+  const isOverdue =
+    issued !== undefined &&
+    issued.notAfterMs - nowMs <
+      (issued.notAfterMs - issued.notBeforeMs) * OVERDUE_CERTIFICATE_SHARE;
+  const overdue = isOverdue
+    ? `${summary} Its renewal is overdue. Request it: \`swarm-node certificate renew ${host}\`.`
+    : undefined;
   return {
     source: issued === undefined ? "none" : issued.directoryUrl === undefined ? "swarm" : "acme",
     notAfterMs: issued?.notAfterMs,
     summary,
     isAwaited: cause === undefined && (state === "pending" || state === "temporary"),
-    problem: cause !== undefined || state === "expired" ? summary : undefined,
+    problem: cause !== undefined || state === "expired" ? summary : overdue,
   };
 }
 
 function describeOwn(
   { nowMs }: ExplainContext,
   host: string,
-  { secretName, notBeforeMs, notAfterMs }: OwnCertificate,
+  { secretName, notBeforeMs, notAfterMs, chainNotAfterMs = notAfterMs }: OwnCertificate,
 ): RouteCertificate {
   const has = `${host} has the certificate in secret ${secretName}`;
   const end = nowMs < notAfterMs ? "valid until" : "which expired at";
@@ -139,7 +147,9 @@ function describeOwn(
       : `${has}, ${end} ${timeText(notAfterMs)}.`;
   const renewMs = Math.min(OWN_CERTIFICATE_WARNING_MS, (notAfterMs - notBeforeMs) / 4);
   if (nowMs >= notBeforeMs && nowMs < notAfterMs - renewMs) {
-    return { source: "own", notAfterMs, summary };
+    if (nowMs < chainNotAfterMs - renewMs) return { source: "own", notAfterMs, summary };
+    const text = `${summary} A CA certificate in its chain is valid only until ${timeText(chainNotAfterMs)}: give the route a new chain.`;
+    return { source: "own", notAfterMs, summary: text, problem: text };
   }
   const text = `${summary} The swarm does not renew it: give the route a new one.`;
   return { source: "own", notAfterMs, summary: text, problem: text };

@@ -4,6 +4,7 @@ import { explainClusters } from "../../explain/clusters.ts";
 import { type ExplainContext, info, problem, rankFindings } from "../../explain/context.ts";
 import { explainService } from "../../explain/explain-service.ts";
 import type { Explanation, Finding } from "../../explain/explanation.ts";
+import { explainNetworkCapacity } from "../../explain/capacity.ts";
 import { explainIngress } from "../../explain/ingress.ts";
 import { FINDINGS_MAX, PROBLEMS_PER_SERVICE_MAX } from "../../explain/limits.ts";
 import { explainOneOffs } from "../../explain/one-offs.ts";
@@ -29,6 +30,7 @@ export async function explainStack(
   }
   findings.push(...(await explainRoutes(context, membersOf(view, "service", name))));
   findings.push(...explainIngress(view, membersOf(view, "service", name)));
+  findings.push(...(await explainNetworkCapacity(context, membersOf(view, "service", name))));
   const specs = membersOf(view, "service", name).map(({ spec }) => spec);
   findings.push(...explainClusters(view, specs));
   findings.push(...explainOneOffs(view, membersOf(view, "service", name)));

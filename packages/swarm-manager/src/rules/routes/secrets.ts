@@ -1,6 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { Route, RouteSecret, Secret, View } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
+import { expiryTimesOf } from "./certificate-expiry.ts";
 import { ROUTE_SECRET_BYTES_MAX } from "../limits.ts";
 
 const HTPASSWD_LINE = /^[^:\s][^:]*:\$2[aby]\$(?:0[4-9]|1[0-4])\$[./A-Za-z\d]{53}$/;
@@ -31,6 +32,18 @@ export function ownCertificate(view: View, reference: RouteSecret): X509Certific
     );
   }
   return certificates.get(secret);
+}
+
+const chainExpiries = new WeakMap<object, number>();
+
+/** When the first of the secret's certificates expires, including the intermediate ones. */
+export function chainExpiryOf(view: View, reference: RouteSecret): number | undefined {
+  const secret = view.get("secret", reference.id);
+  if (secret === undefined) return undefined;
+  if (!chainExpiries.has(secret)) {
+    chainExpiries.set(secret, Math.min(...expiryTimesOf(textOf(view, reference))));
+  }
+  return chainExpiries.get(secret);
 }
 
 /**

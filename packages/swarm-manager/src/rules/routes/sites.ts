@@ -4,7 +4,7 @@ import { lockRoute } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { isCertificateNeeded, isPrivateName } from "./certificate-names.ts";
 import { expectsTask, holdMsOf, isWantedOrMoving } from "./hold.ts";
-import { ownCertificate, textOf } from "./secrets.ts";
+import { chainExpiryOf, ownCertificate, textOf } from "./secrets.ts";
 
 /** A route with its service. */
 export interface OwnedRoute {
@@ -72,6 +72,8 @@ export interface OwnCertificate {
   readonly secretName: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
+  /** The earliest expiry in its chain. */
+  readonly chainNotAfterMs?: number | undefined;
 }
 
 /** The certificate from a secret that nodes present for a host name, if it has one. */
@@ -80,7 +82,12 @@ export function ownCertificateOf(view: View, host: string): OwnCertificate | und
   if (secret === undefined) return undefined;
   const { validFrom = "", validTo = "" } = ownCertificate(view, secret) ?? {};
   const [notBeforeMs, notAfterMs] = [Date.parse(validFrom) || 0, Date.parse(validTo) || 0];
-  return { secretName: secret.name, notBeforeMs, notAfterMs };
+  return {
+    secretName: secret.name,
+    notBeforeMs,
+    notAfterMs,
+    chainNotAfterMs: chainExpiryOf(view, secret),
+  };
 }
 
 /**

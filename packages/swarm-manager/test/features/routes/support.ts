@@ -46,9 +46,9 @@ export async function createSecret(
   return (await swarm.api.createSecret({ spec: { name, labels: {}, data } })).id;
 }
 
-/** Creates the secrets `NAME.crt` and `NAME.key`, valid for 90 days. Needs openssl. */
-export async function createPair(swarm: StagedSwarm, name: string, host: string) {
-  const options = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -keyout - -subj /CN=test -addext subjectAltName=DNS:${host}`;
+/** Creates the secrets `NAME.crt` and `NAME.key`. Needs openssl. */
+export async function createPair(swarm: StagedSwarm, name: string, host: string, days = 90) {
+  const options = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days ${days} -keyout - -subj /CN=test -addext subjectAltName=DNS:${host}`;
   const pem = execFileSync("openssl", options.split(" "), { encoding: "utf8", stdio: "pipe" });
   const [key = "", chain = ""] = pem.split(/(?=-----BEGIN CERTIFICATE)/);
   await createSecret(swarm, `${name}.crt`, chain);

@@ -3,7 +3,7 @@ import { BALANCERS_FEATURE } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { routeViews } from "../../../src/features/routes/views.ts";
 import { scanServingNodes } from "../../../src/features/routes/serving-nodes.ts";
-import { createPair, routed, serving, startServing, trust } from "./support.ts";
+import { createPair, createSecret, routed, serving, startServing, trust } from "./support.ts";
 
 test("the list has the nodes' ports, the ready tasks and why a name has no certificate", async () => {
   const swarm = await startServing();
@@ -70,3 +70,25 @@ test("an own certificate is a problem in its last 14 days", { tags: ["openssl"] 
   expect(await problemIn(77)).toMatch(/secret own.crt, valid until .* does not renew it/);
   expect(await problemIn(91)).toContain("which expired at");
 });
+
+test(
+  "a chain is a problem before its first certificate expires",
+  { tags: ["openssl"] },
+  async () => {
+    const swarm = await startServing();
+    const { keys, pem } = await createPair(swarm, "own", "shop.example.com");
+    await createSecret(
+      swarm,
+      "chain",
+      pem.chain + (await createPair(swarm, "ca", "ca", 9)).pem.chain,
+    );
+    await swarm.deploy(routed("web", { ...keys, certificate: "chain" }));
+    const context = { view: swarm.store.view(), nowMs: Date.now(), pause: () => undefined };
+    const [route] = await routeViews(
+      context,
+      [...context.view.list("service")],
+      await scanServingNodes(context),
+    );
+    expect(route?.certificate?.problem).toContain("A CA certificate in its chain");
+  },
+);
