@@ -50,7 +50,7 @@ function Backups({ lastBackup }: Risks) {
     <Panel title="Last backup">
       <PropertyList
         rows={{
-          "Of the swarm's state": ageOrNone(lastBackup?.atMs),
+          "Swarm state": ageOrNone(lastBackup?.atMs),
           "With volumes": ageOrNone(lastBackup?.withVolumesAtMs),
         }}
       />
@@ -98,12 +98,20 @@ function Machines({ risks }: { readonly risks: Risks }) {
   const machines = new Map(
     sortedNodes.value.map((node) => [
       node.id,
-      { node, rows: [] as DataRow[], warning: managerRiskOf(node, managers) },
+      {
+        node,
+        rows: [] as DataRow[],
+        copies: [] as string[],
+        warning: managerRiskOf(node, managers),
+      },
     ]),
   );
-  for (const row of risks.data) machines.get(row.nodeId)?.rows.push(row);
+  for (const row of risks.data) {
+    machines.get(row.nodeId)?.rows.push(row);
+    machines.get(row.standby?.copy?.nodeId ?? "")?.copies.push(row.name);
+  }
   const exposed = [...machines.values()].filter(
-    ({ rows, warning }) => rows.length > 0 || warning !== undefined,
+    ({ rows, copies, warning }) => rows.length + copies.length > 0 || warning !== undefined,
   );
   const others = machines.size - exposed.length;
   return (
@@ -129,12 +137,14 @@ function Machines({ risks }: { readonly risks: Risks }) {
 interface MachineProps {
   readonly node: NodeRow;
   readonly rows: readonly DataRow[];
+  /** The volumes whose standby copies it stores. */
+  readonly copies: readonly string[];
   readonly warning: string | undefined;
   readonly risks: Risks;
 }
 
 /** The data with the largest loss comes first. */
-function Machine({ node, rows, warning, risks }: MachineProps) {
+function Machine({ node, rows, copies, warning, risks }: MachineProps) {
   const savedAt = (row: DataRow): number => survivorOf(row, risks)?.atMs ?? 0;
   return (
     <section class="panel">
@@ -160,6 +170,11 @@ function Machine({ node, rows, warning, risks }: MachineProps) {
         }}
         noteOf={({ standby }) => standby?.problem}
       />
+      {copies.length > 0 && (
+        <p class="muted">
+          You also lose the standby copies and recovery points of {copies.join(", ")}.
+        </p>
+      )}
     </section>
   );
 }

@@ -55,7 +55,7 @@ function rootsOf(view: View): Root[] {
       name: "the ACME server",
       notAfterMs: lastExpiryOf(acme?.trustedRoots),
       effect: "the certificates of routes cannot be renewed",
-      advice: "Run `swarm-node certificate authority set` again, with the server's new root.",
+      advice: "Run `swarm-node certificate authority set URL` again, with the server's new root.",
     },
   ];
 }
