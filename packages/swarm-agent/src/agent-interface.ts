@@ -63,6 +63,13 @@ export interface Agent {
    * The node's tasks. Their status is the last observed one, which the managers may not have yet.
    */
   tasks(): readonly Task[];
+  /** The tasks without a final state. Unlike `tasks`, it has those that are being removed. */
+  unfinishedTasks(): readonly Task[];
+  /**
+   * Kills a task. It fails with this message, and is replaced as after a reboot. Repeat the call
+   * until the task has ended, because it has no effect between two steps.
+   */
+  interruptTask(taskId: string, message: string): void;
   /**
    * The time of the last contact with a manager that has a quorum, in Unix milliseconds, once there
    * has been none for ten seconds. Otherwise `undefined`.

@@ -185,6 +185,7 @@ class NodeAgent implements Agent {
       forget: (taskId) => this.#reporter.forget(taskId),
       tasksMax: this.#options.tasksMax ?? TASKS_MAX,
       whyNotReady: this.#options.whyNotReady,
+      admit: this.#options.admit,
     });
     this.#worker = worker;
     worker.restore(tasks, { isRebooted: this.#isolation.interruption === "reboot" });
@@ -296,6 +297,14 @@ class NodeAgent implements Agent {
 
   taskStatuses(): readonly { readonly taskId: string; readonly status: TaskStatus }[] {
     return this.#worker?.statuses() ?? [];
+  }
+
+  unfinishedTasks(): readonly Task[] {
+    return this.#worker?.unfinished() ?? [];
+  }
+
+  interruptTask(taskId: string, message: string): void {
+    this.#worker?.interrupt(taskId, message);
   }
 
   tasks(): readonly Task[] {

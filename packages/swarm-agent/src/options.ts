@@ -5,7 +5,7 @@ import type { NetworkUpdate } from "./dependencies/network-tracker.ts";
 import type { SecretsOnDisk } from "./dependencies/secrets-on-disk.ts";
 import { AgentError } from "./errors.ts";
 import type { AgentLogger } from "./events.ts";
-import type { Executor } from "./executor.ts";
+import type { Executor, StepOptions } from "./executor.ts";
 import { TASKS_MAX } from "./limits.ts";
 import type { DialManager } from "./session/session.ts";
 import type { RecordFiles } from "./system/record-files.ts";
@@ -90,6 +90,11 @@ export interface AgentOptions {
   readonly logger?: AgentLogger;
   /** Maximum number of tasks on the node. More are rejected. Default and upper limit: 10 000. */
   readonly tasksMax?: number;
+  /**
+   * Delays the start of a task until it resolves. It is called before the task becomes `starting`,
+   * and again before each attempt to start it. Default: no task waits.
+   */
+  readonly admit?: ((task: Task, options: StepOptions) => Promise<void>) | undefined;
   /**
    * A readiness probe, polled after a task starts. The task stays `starting` while this returns a
    * reason, which becomes its message. A `failure` means that the task responded incorrectly; after

@@ -10,7 +10,7 @@ import {
   withResolvers,
 } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
-import { isExecutorError, textOf, textOfExit } from "../errors.ts";
+import { type ExecutorError, isExecutorError, textOf, textOfExit } from "../errors.ts";
 import type { Controller, StepOptions, TaskExit } from "../executor.ts";
 import {
   ERROR_TEXT_CHARS_MAX,
@@ -41,6 +41,8 @@ export interface TaskRunnerOptions {
   readonly whyNotReady?: ((task: Task) => Promise<NotReady | undefined>) | undefined;
   /** As `Executor.missingDiskOf`. */
   readonly missingDiskOf?: MissingDiskOf | undefined;
+  /** As `AgentOptions.admit`. */
+  readonly admit?: ((task: Task, options: StepOptions) => Promise<void>) | undefined;
   /** The task stays `ready` until this resolves. */
   readonly beforeStart?: ((task: Task, options: StepOptions) => Promise<void>) | undefined;
 }
@@ -67,6 +69,8 @@ export class TaskRunner {
   #silent = false;
   readonly #backoff = new Backoff(STEP_RETRY_MS_MIN, STEP_RETRY_MS_MAX);
   #deadline: StepDeadline | undefined;
+  /** Fails the current attempt of a step. */
+  #failAttempt: ((error: unknown) => void) | undefined;
   #wake: () => void = () => undefined;
   /** Resolved when the task has a final state, or the runner was released. */
   readonly #ended = withResolvers<undefined>();
@@ -122,6 +126,11 @@ export class TaskRunner {
   async stop(): Promise<void> {
     this.#desire("shutdown");
     await this.#untilFinal();
+  }
+
+  /** Kills the task, which fails with this error. Has no effect between two steps. */
+  fail(error: ExecutorError): void {
+    this.#failAttempt?.(error);
   }
 
   /** Stops the task and deletes its data. Reports no more statuses. */
@@ -221,7 +230,8 @@ export class TaskRunner {
    */
   async #attempt(deadline: StepDeadline, signal: AbortSignal): Promise<TaskStatus> {
     const expired = new AbortController();
-    deadline.begin((error) => expired.abort(error));
+    this.#failAttempt = (error) => expired.abort(error);
+    deadline.begin(this.#failAttempt);
     try {
       const options = {
         signal,
@@ -254,10 +264,12 @@ export class TaskRunner {
       case "begin-start":
         await this.#options.beforeStart?.({ ...this.#task, status: this.#status }, options);
         await this.#untilDisksAreMounted(options);
+        await this.#options.admit?.(this.#task, options);
         return this.#reached("starting", "");
       case "start":
         // A task that an earlier agent began to start may have seen a reboot since.
         if (this.#options.status.state === "starting") await this.#untilDisksAreMounted(options);
+        await this.#options.admit?.(this.#task, options);
         return this.#start(await this.controller(), options);
       case "wait": {
         this.#recordDisks(signal);

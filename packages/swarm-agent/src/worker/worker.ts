@@ -4,7 +4,7 @@ import { isOneOff, isPaused } from "@waggle/swarm-state/internal";
 import { isTaskId } from "../base/task-id.ts";
 import type { TemplateNode } from "../base/templates.ts";
 import type { AgentClock } from "../clock.ts";
-import { textOf } from "../errors.ts";
+import { ExecutorError, textOf } from "../errors.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
 import type { Executor, FileContents, StepOptions, UsageReading } from "../executor.ts";
 import { TASKS_MAX } from "../limits.ts";
@@ -18,7 +18,7 @@ import { Restarter, type RestarterOptions } from "./restarter.ts";
 import { TaskRunner, type TaskRunnerOptions } from "./task-runner.ts";
 import type { StoredTask } from "./task-store.ts";
 
-export interface WorkerOptions extends Pick<TaskRunnerOptions, "whyNotReady"> {
+export interface WorkerOptions extends Pick<TaskRunnerOptions, "admit" | "whyNotReady"> {
   readonly executors: readonly Executor[];
   /** The contents of secrets and configs. */
   readonly files: FileContents;
@@ -136,6 +136,19 @@ export class Worker {
   /** The same tasks as those of `statuses`. */
   tasks(): readonly Task[] {
     return [...this.#runners.values()].map((each) => ({ ...each.task(), status: each.status() }));
+  }
+
+  /** The tasks without a final state, including those that are being removed. */
+  unfinished(): readonly Task[] {
+    return this.#allRunners()
+      .map((each) => ({ ...each.task(), status: each.status() }))
+      .filter((task) => !hasEnded(task));
+  }
+
+  /** As `Agent.interruptTask`. */
+  interrupt(taskId: string, message: string): void {
+    const runner = this.#runners.get(taskId) ?? this.#removing.get(taskId)?.runner;
+    runner?.fail(new ExecutorError("interrupted", message, { reason: "interrupted" }));
   }
 
   /** The tasks whose logs their executors still have. */
@@ -279,6 +292,7 @@ export class Worker {
       resolve: (current) => controllerFor(executors, current, { files }),
       conditions,
       whyNotReady: this.#options.whyNotReady,
+      admit: this.#options.admit,
       missingDiskOf: async (current, options) =>
         executors.find((each) => each.supports(current))?.missingDiskOf?.(current, options),
       beforeStart: async (current, options) => {
