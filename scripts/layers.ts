@@ -158,7 +158,7 @@ const state: Layers = [
   ["base", "tar"],
   "schema",
   ["calls.ts", "copy-barriers.ts", "objects"],
-  ["defaults.ts", "earlier-releases.ts", "errors.ts", "volume-copies.ts"],
+  ["defaults.ts", "earlier-releases.ts", "errors.ts", "volume-copies.ts", "volume-leases.ts"],
   ["serialized-error.ts", "task-reason.ts", "volume-points.ts"],
   ["session", "templates", "volume-access.ts"],
   ["copy-methods.ts", "mounts"],

@@ -1,4 +1,8 @@
 import {
+  runFailoverSeed,
+  traceFailoverSeed,
+} from "../../packages/node/test/simulation/failover/failover-simulation.ts";
+import {
   runHistorySeed,
   traceHistorySeed,
 } from "../../packages/node/test/simulation/history/history-simulation.ts";
@@ -50,7 +54,8 @@ export type SimulationName =
   | "gossip"
   | "swarm"
   | "shortage"
-  | "history";
+  | "history"
+  | "failover";
 
 /**
  * The simulations of the protocol cores, of whole Raft members and of whole swarms, by their names
@@ -69,6 +74,7 @@ export const simulations: Readonly<Record<SimulationName, Simulation>> = {
   swarm: { run: runSwarmSeed, trace: traceSwarmSeed },
   shortage: { run: runShortageSeed, trace: traceShortageSeed },
   history: { run: runHistorySeed, trace: traceHistorySeed },
+  failover: { run: runFailoverSeed, trace: traceFailoverSeed },
 };
 
 export const simulationNames: readonly SimulationName[] = [
@@ -81,4 +87,5 @@ export const simulationNames: readonly SimulationName[] = [
   "swarm",
   "shortage",
   "history",
+  "failover",
 ];

@@ -7,6 +7,7 @@ import type { Disk } from "./base/platform.ts";
 import { KNOWN_PEERS_FILE } from "./peer/gossip/known-peers.ts";
 import { ADDRESS_FILE } from "./peer/network/address-record.ts";
 import type { NodeNetwork } from "./peer/network/node-network.ts";
+import { LEASES_FILE } from "./protocols/leases/lease-file.ts";
 import { WIREGUARD_KEY_FILE } from "./task-networks/overlay/stored-key.ts";
 import { stopLeftoverRelay } from "./task-networks/relay/start-node-relay.ts";
 
@@ -34,6 +35,7 @@ const MEMBER_FILES = [
   "names.json",
   ADDRESS_FILE,
   KNOWN_PEERS_FILE,
+  LEASES_FILE,
   WIREGUARD_KEY_FILE,
   BLOB_FOLDER,
 ] as const;

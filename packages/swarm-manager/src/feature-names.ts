@@ -53,6 +53,7 @@ const FEATURES: Readonly<Record<string, string>> = {
   skipsPoint: "deployments without a recovery point (--no-point)",
   stackPatterns: "patterns of stacks (--stack 'NAME-*')",
   standby: "standby copies",
+  autoFailover: "automatic failovers (failover: auto)",
   storeId: "failovers to a chosen copy",
   trustedProxies: "swarms with trusted proxies",
   unlockKey: "unlock keys",

@@ -211,5 +211,5 @@ export type {
 export type { IngressWrites } from "./features/ingress/api.ts";
 export type { StandbyStatus } from "./rules/standby.ts";
 export type { NewInvitation, UserReads, UserWrites } from "./features/users/api.ts";
-export type { OpenData, OpenVolumes } from "./ports/volumes.ts";
+export type { LeasePort, OpenData, OpenVolumes } from "./ports/volumes.ts";
 export * from "./deprecated.ts";

@@ -302,6 +302,17 @@ export {
   type VolumeFiles,
   type VolumeStageOptions,
 } from "./volume-files.ts";
+export { STANDBY_FAILOVER_LABEL, STANDBY_MAX_AGE_LABEL } from "./objects/failover.ts";
+export type { AutomaticFailover, VolumeLease } from "./objects/failover.ts";
+export type {
+  HeldLeaseStatus,
+  LeaseAccess,
+  LeaseGrant,
+  LeaseRenewalOrder,
+  LeaseReport,
+  LeaseUpdate,
+  RenewedLeaseStatus,
+} from "./volume-leases.ts";
 export { VOLUMES_FEATURE } from "./volume-access.ts";
 export type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "./volume-access.ts";
 export { type TaskUsage, type UsagePoint } from "./task-usage.ts";

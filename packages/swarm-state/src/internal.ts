@@ -107,6 +107,13 @@ export { isScaledToZero, openRunOf } from "./objects/service.ts";
 export { targetPortsOf } from "./objects/target-ports.ts";
 export { annotationsOf, shownDesiredState } from "./objects/task.ts";
 export { BACKUP_RECORDS_SINCE } from "./objects/cluster.ts";
+export { AUTO_FAILOVER_SINCE } from "./objects/failover.ts";
+export {
+  LEASE_RENEWAL_MS,
+  VOLUME_LEASE_MS,
+  VOLUME_LEASES_FEATURE,
+  whyNoFence,
+} from "./volume-leases.ts";
 export { MOMENTS_SINCE, POINTS_SINCE, STANDBYS_SINCE } from "./objects/standby.ts";
 export {
   awaitedBackupOf,

@@ -51,8 +51,17 @@ test("a failover first shows the copy, its other volumes, and the loss", async (
   expect(await ask({ answer: true })).toBe(
     "The standby copy of rows is on node b. It is from 2026-05-04 03:02:01 UTC, 3 minutes ago.\n" +
       "These volumes are in the same copy, and come too: log.\n" +
-      "New tasks of db will start on b, without all that was written after that time.\n",
+      "New tasks of db will start on b, without all that was written after that time.\n" +
+      "Warning: if node a has only lost its network, it may still be writing, and answering the clients that reach it. Turn that machine off first.\n",
   );
+});
+
+test.each([
+  [true, "waits until the lease of node a has run out"],
+  [false, "may still be writing"],
+])("a failover of a volume with Armed: %s says that it %s", async (Armed, text) => {
+  const standby = { State: "late", Copy, AutoFailover: { MaxAgeMs: 300_000, Armed } };
+  expect(await ask({ yes: true, standby })).toContain(text);
 });
 
 test.each([

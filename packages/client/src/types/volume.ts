@@ -49,6 +49,11 @@ export interface VolumeStandbyJson {
   /** How old the copy may be. Absent in the state `kept`. */
   readonly EveryMs?: number | undefined;
   readonly MaxPauseMs?: number | undefined;
+  /**
+   * Present if the volume should fail over by itself. `Armed`: its node holds a lease, so that a
+   * failover can fence it.
+   */
+  readonly AutoFailover?: { readonly MaxAgeMs: number; readonly Armed: boolean } | undefined;
   /** The copy that a failover would use. */
   readonly Copy?: StandbyCopyJson | undefined;
   /** How long recovery points are kept. */

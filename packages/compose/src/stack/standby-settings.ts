@@ -10,6 +10,7 @@ const SETTINGS = {
   every: { usual: "5m", least: "2s", most: "7d" },
   max_pause: { usual: "5s", least: "100ms", most: "5m" },
   keep: { usual: undefined, least: "1m", most: "366d" },
+  max_age: { usual: undefined, least: "2s", most: "366d" },
 } as const;
 
 type Setting = keyof typeof SETTINGS;
@@ -21,21 +22,39 @@ export function readStandby(given: unknown, report: Diagnostics): StandbyLabels 
   if (isOff(given)) return undefined;
   const isMapping = typeof given === "object" && !Array.isArray(given);
   const every = given === true || given === "true" ? undefined : given;
-  const values: Record<string, unknown> = isMapping ? { ...given } : { every };
+  const { failover, ...values }: Record<string, unknown> = isMapping ? { ...given } : { every };
   for (const key of Object.keys(values).filter((each) => !Object.hasOwn(SETTINGS, each))) {
-    report.at(key).refuse("unknown key. Write `every`, `max_pause` or `keep`");
+    report
+      .at(key)
+      .refuse("unknown key. Write `every`, `max_pause`, `keep`, `failover` or `max_age`");
   }
   const labels: Record<string, string> = {};
   for (const setting of Object.keys(SETTINGS) as Setting[]) {
     const value = values[setting] ?? SETTINGS[setting].usual;
-    if (setting === "keep" && isOff(value)) continue;
+    if (SETTINGS[setting].usual === undefined && isOff(value)) continue;
     const at = isMapping ? report.at(setting) : report;
     labels[labelOf(setting)] = readDuration(setting, value, at);
   }
-  return labels;
+  return { ...labels, ...readFailover(failover, labels, report) };
 }
 
-/** The labels that satisfy both: the shorter `every` and `max_pause`, and the longer `keep`. */
+/** Reads `failover`, and checks `max_age` against the other settings. */
+function readFailover(value: unknown, labels: StandbyLabels, report: Diagnostics): StandbyLabels {
+  const isAuto = value === "auto";
+  if (!isAuto && value !== "manual" && !isOff(value)) {
+    report.at("failover").refuse("write `auto` or `manual`");
+  }
+  const { [labelOf("max_age")]: maxAge, [labelOf("every")]: every = "" } = labels;
+  if (maxAge !== undefined && msOf(maxAge) < msOf(every)) {
+    report.at("max_age").refuse(`must be at least \`every\`, which is ${every}`);
+  }
+  if (maxAge !== undefined && value === undefined) {
+    report.at("max_age").notice("has no effect without `failover: auto`");
+  }
+  return isAuto ? { [`${STANDBY_LABEL}failover`]: "auto" } : {};
+}
+
+/** The labels that satisfy both: the longer `keep`, and the shorter of all other durations. */
 export function stricterOf(one: StandbyLabels, other: StandbyLabels): StandbyLabels {
   const labels = { ...one };
   for (const [label, text] of Object.entries(other)) {

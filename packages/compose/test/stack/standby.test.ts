@@ -22,6 +22,16 @@ test.each([
   expect(translated.notices).toEqual([]);
 });
 
+test.each([
+  ["{ every: 30s, failover: auto }", "auto", undefined],
+  ["{ every: 30s, failover: auto, max_age: 2m }", "auto", "2m"],
+  ['{ failover: "${UNSET:-manual}", max_age: 1h }', undefined, "1h"],
+  ["30s", undefined, undefined],
+])("x-standby: %s gives the failover %s and the age %s", async (value, ...wanted) => {
+  const { Labels } = (await translate(withVolume(`x-standby: ${value}`))).service("web");
+  expect(["failover", "max-age"].map((name) => Labels?.[`waggle.standby.${name}`])).toEqual(wanted);
+});
+
 test("x-standby does not change the tasks", async () => {
   const before = await translate(withVolume(""));
   const after = await translate(withVolume("x-standby: 5m"));
@@ -67,7 +77,13 @@ test.each([
   ["x-standby: [5m]", "", "write a duration"],
   ["x-standby: { every: 1ms }", "", "x-standby.every: write a duration"],
   ["x-standby: { max_pause: 5 }", "", "x-standby.max_pause: write a duration"],
-  ["x-standby: { max-pause: 5s }", "", "unknown key. Write `every`, `max_pause` or `keep`"],
+  [
+    "x-standby: { max-pause: 5s }",
+    "",
+    "unknown key. Write `every`, `max_pause`, `keep`, `failover` or `max_age`",
+  ],
+  ["x-standby: { failover: true }", "", "write `auto` or `manual`"],
+  ["x-standby: { failover: auto, max_age: 1m }", "", "must be at least `every`, which is 5m"],
   [
     "x-standby: { keep: 59s }",
     "",

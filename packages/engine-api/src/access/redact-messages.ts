@@ -31,6 +31,8 @@ const PUBLIC_CAUSES: ReadonlySet<Finding["cause"]> = new Set([
   "cluster-member-missing",
   "cluster-shares-node",
   "standby",
+  "auto-failover",
+  "failed-over",
   "points-moving",
   "points-stay",
 ] as const);

@@ -134,6 +134,8 @@ export interface HostNetworkPort {
    */
   readonly pauseConnections?: RelayOptions["pauseConnections"];
   claimPorts(): PortClaims;
+  /** Default: the node holds no leases of volumes. */
+  readonly fences?: FencePort;
   /** Opens a TCP connection to a task of this node, and closes it. Default: all tasks listen. */
   readonly probeTask?: NetworkPort["probe"];
   /**
@@ -151,6 +153,28 @@ export interface HostNetworkPort {
   }>;
   /** The TCP sockets in the network namespace of a process. Default: none. */
   readonly tcpSockets?: (pid: number | "self") => Promise<readonly TcpSocket[]>;
+}
+
+/**
+ * Cuts tasks off the network when a timer of the kernel ends. Fences and timers outlive the node's
+ * process, but not a reboot.
+ */
+export interface FencePort {
+  /** Starts a timer. `id` has 32 bits, and must not be that of an earlier timer. */
+  startTimer(id: number, durationMs: number): Promise<void>;
+  /** Creates or replaces these fences, and removes those of the `removed` volumes, atomically. */
+  apply(fences: readonly Fence[], removed: readonly string[]): Promise<void>;
+  /** Removes all fences and timers. */
+  clear(): Promise<void>;
+}
+
+/** The fence around the tasks of one volume. */
+export interface Fence {
+  readonly volume: string;
+  /** The IPv4 addresses of the tasks in their overlay networks. */
+  readonly addresses: readonly string[];
+  /** The tasks can send while this timer runs. With `unchanged`, a new fence is closed. */
+  readonly timer: number | "closed" | "unchanged";
 }
 
 /** Local ports on which other processes will listen later. */

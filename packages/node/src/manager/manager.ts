@@ -58,6 +58,7 @@ import { serveManager } from "./serve-manager.ts";
 import { hadLog, logFolderOf, witnessFilePath } from "../member-files.ts";
 import { connectData } from "../protocols/data/calls.ts";
 import { connectVolumes } from "../protocols/volumes/client.ts";
+import { connectLeases } from "../protocols/leases/calls.ts";
 
 export type ManagerIdentity = Identity & {
   readonly manager: ManagerKeys;
@@ -232,6 +233,7 @@ function settingsOf(
     hasOtherHolder: (...claim) => hasOtherHolder(options, ...claim),
     openData: (node, signal) => connectData(options.network, node, signal),
     openVolumes: (node, signal) => connectVolumes(options.network, node, signal),
+    leases: { open: connectLeases(options.network), monotonic: clock.awake },
     callWebhook: platform.web && webhookCaller(platform.web),
     load: platform.load,
     nextTime,

@@ -34,6 +34,7 @@ import { leaveGossip } from "./leave-gossip.ts";
 import { SMALL_SWARM_NODES_MAX } from "./limits.ts";
 import { ManagerRole } from "./manager-role.ts";
 import { PeerAddresses } from "./peer-addresses.ts";
+import type { NodeLeases } from "../protocols/leases/node-leases.ts";
 
 export interface StartMemberOptions extends NewSwarm {
   /** The node's open network, which the member closes. */
@@ -63,6 +64,8 @@ export class Member {
   readonly network: NodeNetwork;
   /** `undefined` while the member starts. */
   attachments: NodeAttachments | undefined;
+  /** `undefined` while the member starts, and on a platform without fences. */
+  leases: NodeLeases | undefined;
   readonly #context: NodeContext;
   readonly #options: StartMemberOptions;
   readonly #identity: IdentityStore;
@@ -192,7 +195,7 @@ export class Member {
     await context.tenancy?.begin(nodeId, this.#stopped.signal);
     const { networks, relay } = await traffic.open(secretsOnDisk(context, this.identity) === "all");
     this.attachments = this.#createAttachments(networks);
-    this.#agent = await startAgent({
+    const { agent, leases } = await startAgent({
       ...context,
       attachments: this.attachments,
       identity: this.#identity,
@@ -215,6 +218,8 @@ export class Member {
         this.attachments?.useExecutor(executor);
       },
     });
+    this.#agent = agent;
+    this.leases = leases;
     this.#agentMetrics = agentMetrics(this.#agent);
     this.#followGossip(gossip, this.#agent);
     this.#followAgent(this.#agent);
@@ -256,6 +261,7 @@ export class Member {
     this.#stopped.abort();
     await this.attachments?.close();
     await this.#agent?.stop(options);
+    await this.leases?.close({ keepFences: options.tasks === "leave-running" });
     await this.#traffic?.close({ keep: options.tasks === "leave-running" });
     if (this.#gossip !== undefined) {
       await leaveGossip(this.#gossip, {

@@ -4,6 +4,7 @@ import { readTcpSockets } from "@waggle/swarm-agent/internal";
 import { type Logger, silentLogger } from "../base/logger.ts";
 import type { HostNetworkPort } from "../base/platform.ts";
 import { removeOverlayNetworks } from "../task-networks/overlay/node-networks.ts";
+import { createNftablesFences } from "./fences.ts";
 import { httpProbe } from "./http-probe.ts";
 import { readKernelRoutes, readIpv6KernelRoutes } from "./kernel-routes.ts";
 import { pauseConnections } from "./pause-connections.ts";
@@ -16,6 +17,7 @@ export const systemHostNetwork: HostNetworkPort = {
   startNameStandIn: startFallbackDns,
   openRelay: createRelay,
   pauseConnections,
+  fences: createNftablesFences(),
   claimPorts: () => new LockedPorts(),
   probeTask: (address) => systemNetwork.probe(address),
   askTask: httpProbe,

@@ -21,6 +21,7 @@ import { seededRandom } from "./random.ts";
 import { SimulatedTasks } from "./tasks.ts";
 import type { VirtualTime } from "./time.ts";
 import { simulatedWeb } from "./web.ts";
+import { SimulatedFences } from "./fences.ts";
 
 /** The Engine API of a simulated node. */
 interface MemoryApi {
@@ -92,6 +93,7 @@ export class SimulatedHost {
   readonly disk: SimulatedDisk;
   readonly tasks: SimulatedTasks;
   readonly tables = new NetworkTables();
+  readonly fences: SimulatedFences;
   /** Calls the node's Engine API. Pass its promises to `settle`. */
   readonly client: FullClient;
   /** How far the system clock is ahead of the others. */
@@ -116,6 +118,7 @@ export class SimulatedHost {
     this.#deps = deps;
     this.#random = random;
     this.disk = new SimulatedDisk(random.fork("disk"));
+    this.fences = new SimulatedFences(time);
     this.tasks = new SimulatedTasks({
       hostname: this.name,
       random: random.fork("tasks"),
@@ -231,6 +234,7 @@ export class SimulatedHost {
     this.disk.powerLoss();
     this.tasks.powerLoss();
     this.tables.clear();
+    this.fences.clear();
     this.tables.routes.clear();
   }
 
@@ -298,7 +302,7 @@ export class SimulatedHost {
           this.tasks.executors({ networks, artifacts, call: (work) => process.call(work) }),
         removeContainers: () => Promise.resolve(),
       },
-      hostNetwork: this.tables.portOf(process),
+      hostNetwork: { ...this.tables.portOf(process), fences: this.fences.portOf(process) },
       machine: {
         facts: () => FACTS,
         load: () => Promise.resolve(load),

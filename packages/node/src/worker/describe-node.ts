@@ -6,6 +6,7 @@ import {
   ONE_OFF_FEATURE,
   PROXY_OPTIONS_FEATURE,
   ROUTE_CHECKS_FEATURE,
+  VOLUME_LEASES_FEATURE,
 } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../base/context.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
@@ -35,6 +36,7 @@ export function describeNode(
   { address, networks, wireGuardKey, relayPort, routePorts }: NodeFacts,
 ): NodeDescription {
   const { osType, architecture, cpus, memoryBytes } = platform.machine.facts();
+  const hasOverlay = networks.some((name) => name.startsWith("overlay"));
   return {
     hostname,
     platform: { os: osType, architecture },
@@ -59,7 +61,8 @@ export function describeNode(
         ROUTE_CHECKS_FEATURE,
         PROXY_OPTIONS_FEATURE,
         INGRESS_GROWTH_FEATURE,
-        ...(networks.some((name) => name.startsWith("overlay")) ? [CLIENT_ADDRESS_LABEL] : []),
+        ...(hasOverlay ? [CLIENT_ADDRESS_LABEL] : []),
+        ...(hasOverlay && platform.hostNetwork.fences ? [VOLUME_LEASES_FEATURE] : []),
       ],
       ...(relayPort === undefined ? {} : { relay: { port: relayPort } }),
     },

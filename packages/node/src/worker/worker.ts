@@ -7,6 +7,7 @@ import {
   type SecretsOnDisk,
 } from "@waggle/swarm-agent";
 import type { ManagerPeer, NodeDescription } from "@waggle/swarm-state";
+import { withResolvers } from "@waggle/swarm-state/internal";
 import { parseAddress } from "@waggle/transport";
 import type { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
 import { describeTls } from "../protocols/certificates/own-certificate.ts";
@@ -29,6 +30,8 @@ import { agentClock } from "../base/ticks.ts";
 import type { ExecutorOptions } from "../base/platform.ts";
 import { resolveLocalAddress } from "../peer/network/member-addresses.ts";
 import { serveAgent } from "./serve-agent.ts";
+import { openLeases } from "./leases.ts";
+import type { NodeLeases } from "../protocols/leases/node-leases.ts";
 
 type NodeName = Pick<Identity, "nodeId" | "advertiseAddress">;
 
@@ -55,9 +58,14 @@ export interface StartAgentOptions extends NodeContext {
  * Starts the agent with its executors, and serves the output of its tasks. All nodes do this,
  * managers too.
  */
-export async function startAgent(options: StartAgentOptions): Promise<Agent> {
+export async function startAgent(
+  options: StartAgentOptions,
+): Promise<{ agent: Agent; leases: NodeLeases | undefined }> {
   const { identity, network, gossip, containerNetworks } = options;
   const local = localOptions(options, identity.current, containerNetworks, options);
+  // Leases need the tasks that the agent restores, and those must not start before their leases.
+  const leasesOpened = withResolvers<NodeLeases | undefined>();
+  let hasLeases = (): boolean => false;
   const agent = createAgent({
     ...local,
     dial: ({ nodeId, address }, { signal }) =>
@@ -77,6 +85,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
       // hold after a crash.
       tls: options.usesCertificates ? describeTls(identity.stored) : undefined,
       conditions: options.conditions.all(),
+      ...(hasLeases() && { hasLeases: true }),
       failingRoutes: options.relay.routing.failingRoutes,
     }),
     onTrust: (trust, { isFirst }) => {
@@ -98,6 +107,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
     resumeTasks: options.resumeTasks,
     isCutOff: () => hasOtherWorkers(identity.current) && gossip.summary().members.alive <= 1,
     secretsOnDisk: () => secretsOnDisk(options, identity.current),
+    admit: async (task, step) => (await leasesOpened.promise)?.admit(task, step),
     whyNotReady: (task) => options.relay.routing.whyNotReady(task),
   });
   options.relay.relay.subscribe(() => agent.refreshDescription());
@@ -122,7 +132,12 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
   await agent.start();
   void watchSpace(options, diskMeter, options.stopped);
   options.traffic.follow(agent);
-  return agent;
+  const ownsOverlay = containerNetworks.drivers.length > 0;
+  const leases = await openLeases({ ...options, ownsOverlay }, agent, local.executors);
+  leasesOpened.resolve(leases);
+  hasLeases = () => leases?.exist === true;
+  if (hasLeases()) agent.refreshDescription();
+  return { agent, leases };
 }
 
 /**

@@ -1,6 +1,7 @@
 import { SCHEDULE_LABEL, STATE_VERSION } from "@waggle/swarm-state";
 import type { ObjectKind, ServiceSpec, View } from "@waggle/swarm-state";
 import {
+  AUTO_FAILOVER_SINCE,
   hasProxyOptions,
   isRouteLabel,
   isWildcard,
@@ -18,6 +19,7 @@ import { type ControlWrite, WRITE_METHODS } from "./control-methods.ts";
 import type { NewContent } from "../control/managers-too-old.ts";
 import type { CallerCall } from "./caller.ts";
 import { withValidTemplates } from "../control/validate/templates.ts";
+import { asksForFailover } from "../rules/failover.ts";
 
 /**
  * The part of a write that a leader of an earlier release does not understand. Such a leader
@@ -54,6 +56,9 @@ export function contentTooNew(
   }
   if (understood < PROXY_OPTIONS_SINCE && specsOf(name, request).some(usesProxyOptions)) {
     return { kind: "service", stateVersion: PROXY_OPTIONS_SINCE, path: "proxyOptions" };
+  }
+  if (understood < AUTO_FAILOVER_SINCE && specsOf(name, request).some(asksForFailover)) {
+    return { kind: "service", stateVersion: AUTO_FAILOVER_SINCE, path: "autoFailover" };
   }
   const stored = asStored(view, name, request);
   const content =

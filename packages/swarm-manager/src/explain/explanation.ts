@@ -59,6 +59,8 @@ export type FindingCause =
   | "cluster-member-missing"
   | "cluster-shares-node"
   | "standby"
+  | "auto-failover"
+  | "failed-over"
   | "points-moving"
   | "points-stay"
   | "data-stay"

@@ -9,6 +9,7 @@ import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
 import { explainVolumePoints } from "./recovery-points.ts";
+import { explainFailover } from "./failover.ts";
 
 /** The standby copies of the volumes that these services mount. */
 export async function explainServiceStandbys(
@@ -37,6 +38,10 @@ export async function explainServiceStandbys(
     if (own.every(({ nodeId }) => nodeId === "")) {
       findings.push(problem("standby", text, { advice }));
     }
+  }
+  for (const volume of volumes) {
+    findings.push(...explainFailover(context, volume));
+    await pause();
   }
   return [...findings, ...standbyFindings(context, volumes), ...explainVolumePoints(view, volumes)];
 }

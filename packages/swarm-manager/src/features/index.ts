@@ -53,6 +53,7 @@ import { createStandbyCleaner } from "./volumes/standby/cleaner.ts";
 import { createStandbyImageLoader } from "./volumes/standby/images.ts";
 import { createStandbyReconciler } from "./volumes/standby/reconciler.ts";
 import { createCopyStoreMover } from "./volumes/standby/store-mover.ts";
+import { createFailoverReconcilers } from "./volumes/failover/reconciler.ts";
 
 /** The reads that the features add to the control API. */
 export interface FeatureReads
@@ -93,6 +94,7 @@ const FEATURES = [
   { writes: since(10, volumeRemovals) },
   { writes: since(13, volumeFailovers), reconciler: createStandbyReconciler },
   { reconciler: createStandbyCleaner },
+  { reconciler: createFailoverReconcilers },
   { reconciler: createCopyStoreMover },
   { reconciler: createStandbyImageLoader },
   { reconciler: createVolumeLocationVerifier },

@@ -3,7 +3,7 @@ import { type Reconciler, WorkQueue } from "@waggle/swarm-state/internal";
 import type { Clock } from "../clock.ts";
 import type { Logger } from "../logger.ts";
 import type { IssuerPort } from "../ports/issuer.ts";
-import type { OpenData, OpenVolumes } from "../ports/volumes.ts";
+import type { LeasePort, OpenData, OpenVolumes } from "../ports/volumes.ts";
 import type { CallWebhook } from "../ports/webhook.ts";
 import { SHOWN_ERROR_CHARS_MAX } from "../rules/limits.ts";
 import type { NextTime } from "../rules/schedules/occurrences.ts";
@@ -27,6 +27,7 @@ export interface LeaderContext {
   readonly callWebhook?: CallWebhook | undefined;
   readonly openVolumes?: OpenVolumes | undefined;
   readonly openData?: OpenData | undefined;
+  readonly leases?: LeasePort | undefined;
 }
 
 /** What a user asks about: one service and its stack, or a stack and all its services. */

@@ -10,7 +10,7 @@ import type { GossipPort } from "../ports/gossip.ts";
 import type { IssuerPort } from "../ports/issuer.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
 import type { RaftPort } from "../ports/raft.ts";
-import type { OpenData, OpenVolumes } from "../ports/volumes.ts";
+import type { LeasePort, OpenData, OpenVolumes } from "../ports/volumes.ts";
 import type { CallWebhook } from "../ports/webhook.ts";
 import type { NextTime } from "../rules/schedules/occurrences.ts";
 
@@ -85,6 +85,8 @@ export interface ManagerOptions {
   readonly openVolumes?: OpenVolumes | undefined;
   /** Connects to a node to measure and remove data. Default: no node can be queried. */
   readonly openData?: OpenData | undefined;
+  /** Default: no volume fails over by itself. */
+  readonly leases?: LeasePort | undefined;
   /** Sends HTTP requests to the alert URLs. Default: this manager sends no alerts. */
   readonly callWebhook?: CallWebhook | undefined;
   /**

@@ -23,7 +23,7 @@ export function lastWriteOf(view: View): number {
  * Running tasks continue.
  */
 export async function markPinsUnconfirmed(store: SwarmStore, stateAtMs: number): Promise<void> {
-  await forgetTransfers(store);
+  await forgetTransfersAndLeases(store);
   const view = store.view();
   const keepers = nodesThatKeepVolumes(view);
   const mayBeElsewhere = (name: string): boolean => {
@@ -53,13 +53,17 @@ export async function markPinsUnconfirmed(store: SwarmStore, stateAtMs: number):
 
 /**
  * Drops the recorded transfers of copy stores. One may have finished since, and its new store then
- * holds the only recovery points. An unrecorded store is discovered, and never deleted.
+ * holds the only recovery points. An unrecorded store is discovered, and never deleted. Also drops
+ * the leases, whose nodes may have returned them since, and have no fence then.
  */
-function forgetTransfers(store: SwarmStore): Promise<void> {
+function forgetTransfersAndLeases(store: SwarmStore): Promise<void> {
   return store.update((tx) => {
     for (const volume of [...tx.listBy("volume", "state", "standby")]) {
-      if (volume.standby?.transfers !== undefined) {
-        tx.update({ ...volume, standby: { ...volume.standby, transfers: undefined } });
+      if ((volume.standby?.transfers ?? volume.standby?.lease) !== undefined) {
+        tx.update({
+          ...volume,
+          standby: { ...volume.standby, transfers: undefined, lease: undefined },
+        });
       }
     }
   });

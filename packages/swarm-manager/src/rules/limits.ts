@@ -90,3 +90,12 @@ export const POINTS_GIVEN_UP_MS = 86_400_000;
 
 /** The share of the ingress network's addresses from which users are told to enlarge it. */
 export const INGRESS_WARNING_SHARE = 0.8;
+
+/** By default, an automatic failover accepts a copy that is this many intervals old. */
+export const FAILOVER_AGE_INTERVALS = 3;
+
+/** The lowest default for the age of the copy in an automatic failover. */
+export const FAILOVER_AGE_MS_MIN = 300_000;
+
+/** After an automatic failover, there is no other for this time, unless a user has seen to it. */
+export const FAILOVER_PAUSE_MS = 86_400_000;

@@ -2,6 +2,8 @@ import {
   PIN_VOLUMES_LABEL,
   STANDBY_EVERY_LABEL,
   STANDBY_KEEP_LABEL,
+  STANDBY_FAILOVER_LABEL,
+  STANDBY_MAX_AGE_LABEL,
   VOLUME_POINTS_FEATURE,
   STANDBY_MAX_PAUSE_LABEL,
 } from "@waggle/swarm-state";
@@ -30,6 +32,7 @@ import {
 } from "./limits.ts";
 import { exactTimeText } from "./exact-time.ts";
 import { durationText, namedNode } from "./format.ts";
+import { failoverSettingsOf, validateFailoverLabels } from "./failover.ts";
 
 /** The standby of a volume, for users. */
 export interface StandbyStatus {
@@ -50,6 +53,8 @@ export interface StandbyStatus {
   readonly ageMs?: number | undefined;
   /** The recovery points, and the node that stores them. */
   readonly points?: (StandbyPoints & { readonly nodeId: string }) | undefined;
+  /** Whether the volume's node holds a lease, so that a failover would fence it. */
+  readonly hasFence?: boolean | undefined;
   /** A description of the problem, with advice. Always set in the states `late` and `missing`. */
   readonly problem?: string | undefined;
 }
@@ -58,34 +63,47 @@ export interface StandbyStatus {
  * What the labels of a service ask for. `undefined` also if they are invalid: earlier releases did
  * not check them.
  */
-export function standbySettingsOf({ labels }: Annotations): StandbySettings | undefined {
+export function standbySettingsOf(spec: Annotations): StandbySettings | undefined {
+  const { labels } = spec;
   const pause = labels[STANDBY_MAX_PAUSE_LABEL];
   const everyMs = parseDurationMs(labels[STANDBY_EVERY_LABEL] ?? "");
   const maxPauseMs = pause === undefined ? STANDBY_PAUSE_MS : parseDurationMs(pause);
   if (!(everyMs >= STANDBY_EVERY_MS_MIN && everyMs <= STANDBY_EVERY_MS_MAX)) return undefined;
   const isValid = maxPauseMs >= STANDBY_PAUSE_MS_MIN && maxPauseMs <= STANDBY_PAUSE_MS_MAX;
   if (!isValid) return undefined;
+  const failover = failoverSettingsOf(spec, everyMs);
+  const settings = { everyMs, maxPauseMs, ...(failover && { failover }) };
   const keep = labels[STANDBY_KEEP_LABEL];
-  if (keep === undefined) return { everyMs, maxPauseMs };
+  if (keep === undefined) return settings;
   const keepMs = parseDurationMs(keep);
   const canKeep = keepMs >= STANDBY_KEEP_MS_MIN && keepMs <= STANDBY_KEEP_MS_MAX;
-  return canKeep ? { everyMs, maxPauseMs, keepMs } : undefined;
+  return canKeep ? { ...settings, keepMs } : undefined;
 }
 
 /** Validates a service's standby labels. @throws ControlError `invalid-argument` */
 export function validateStandby(spec: ServiceSpec): void {
   const names = Object.keys(spec.labels).filter((name) => name.startsWith("waggle.standby"));
-  const known = [STANDBY_EVERY_LABEL, STANDBY_MAX_PAUSE_LABEL, STANDBY_KEEP_LABEL];
+  const known = [
+    STANDBY_EVERY_LABEL,
+    STANDBY_MAX_PAUSE_LABEL,
+    STANDBY_KEEP_LABEL,
+    STANDBY_FAILOVER_LABEL,
+    STANDBY_MAX_AGE_LABEL,
+  ];
   if (names.length === 0) return;
   if (spec.mode.type.startsWith("global") || spec.labels[PIN_VOLUMES_LABEL] === "false") {
     throw invalid(
       `only pinned volumes can have a standby copy. A global service has none, nor has one with ${PIN_VOLUMES_LABEL}=false`,
     );
   }
-  if (names.every((name) => known.includes(name)) && standbySettingsOf(spec) !== undefined) return;
+  const settings = standbySettingsOf(spec);
+  if (names.every((name) => known.includes(name)) && settings !== undefined) {
+    return validateFailoverLabels(spec, settings);
+  }
   throw invalid(
     `a standby needs the label ${STANDBY_EVERY_LABEL}, with a duration from 2s to 7d, such as 5m.` +
-      ` Its other labels are ${STANDBY_MAX_PAUSE_LABEL}, from 100ms to 5m, and ${STANDBY_KEEP_LABEL}, from 1m to 366d`,
+      ` Its other labels are ${STANDBY_MAX_PAUSE_LABEL}, from 100ms to 5m, and ${STANDBY_KEEP_LABEL}, from 1m to 366d.` +
+      ` Automatic failover has ${STANDBY_FAILOVER_LABEL} and ${STANDBY_MAX_AGE_LABEL}`,
   );
 }
 
@@ -109,9 +127,11 @@ export function isReleasable(view: View, volume: Volume): boolean {
  * none. To list the volumes with a standby, use the key `standby` of the index `state`.
  */
 export function standbyOf(view: View, volume: Volume, nowMs: number): StandbyStatus | undefined {
-  const status = statusOfCopy(view, volume, nowMs);
+  const ofCopy = statusOfCopy(view, volume, nowMs);
   const { nodeId = "", points, isLost } = volume.standby?.copy ?? {};
-  if (status === undefined) return undefined;
+  if (ofCopy === undefined) return undefined;
+  const lease = volume.standby?.lease;
+  const status = { ...ofCopy, ...(lease && { hasFence: lease.state !== "offered" }) };
   const problem = status.problem ?? problemOfStore(view, volume, nowMs);
   if (points === undefined || isLost === true) return { ...status, problem };
   const withPoints = { ...status, problem, points: { ...points, nodeId } };

@@ -159,6 +159,8 @@ export interface NodeDescription {
   readonly tls?: NodeTls | undefined;
   /** The node is about to stop, and its tasks continue. */
   readonly isRestarting?: boolean | undefined;
+  /** The node holds or renews leases of volumes, and needs the leader to end them. */
+  readonly hasLeases?: boolean | undefined;
   /** The problems that the node has now. Absent: none. */
   readonly conditions?: readonly NodeCondition[] | undefined;
 }
@@ -314,6 +316,7 @@ export const nodeDescriptionSchema: Schema<NodeDescription> = record<NodeDescrip
   ),
   tls: optional(record<NodeTls>({ trustRoot: longText, issuer: optional(issuerSchema) })),
   isRestarting: optional(flag),
+  hasLeases: optional(flag),
   conditions: optional(nodeConditionsSchema),
 });
 

@@ -3,6 +3,8 @@ import { list, optional, record } from "../schema/composites.ts";
 import { flag, number } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import type { TaskAccessErrorReason } from "../task-access.ts";
+import { AUTO_FAILOVER_SINCE, automaticFailoverSchema, volumeLeaseSchema } from "./failover.ts";
+import type { AutomaticFailover, VolumeLease } from "./failover.ts";
 import { count, longText, objectId, shortText } from "./fields.ts";
 
 /**
@@ -119,6 +121,8 @@ export interface StandbySettings {
   readonly everyMs: number;
   readonly maxPauseMs: number;
   readonly keepMs?: number | undefined;
+  /** Present if the volume should fail over by itself, to a copy of at most this age. */
+  readonly failover?: { readonly maxAgeMs: number } | undefined;
 }
 
 /** Why no standby copy is made. */
@@ -168,6 +172,10 @@ export interface VolumeStandby {
   readonly target?: (VolumeStore & { readonly pins: string }) | undefined;
   readonly copy?: StandbyCopy | undefined;
   readonly problem?: StandbyProblem | undefined;
+  /** Present while an automatic failover is possible. */
+  readonly lease?: VolumeLease | undefined;
+  /** Present if an automatic failover has written the current pin. */
+  readonly lastFailover?: AutomaticFailover | undefined;
   /** Retired copy stores, oldest first. */
   readonly earlier?: readonly RetiredCopyStore[] | undefined;
   readonly transfers?: readonly StoreTransfer[] | undefined;
@@ -190,6 +198,7 @@ export const standbySettingsSchema: Schema<StandbySettings> = record<StandbySett
   everyMs: count,
   maxPauseMs: count,
   keepMs: optional(count, since),
+  failover: optional(record({ maxAgeMs: count }), { since: AUTO_FAILOVER_SINCE }),
 });
 
 const retiredCopyStoreSchema = record<RetiredCopyStore>({
@@ -245,6 +254,8 @@ export const standbySchema: Schema<VolumeStandby> = record<VolumeStandby>({
       nodeId: optional(objectId),
     }),
   ),
+  lease: optional(volumeLeaseSchema, { since: AUTO_FAILOVER_SINCE }),
+  lastFailover: optional(automaticFailoverSchema, { since: AUTO_FAILOVER_SINCE }),
   earlier: optional(list(retiredCopyStoreSchema, LIST_ITEMS_MAX), since),
   transfers: optional(list(transferSchema, LIST_ITEMS_MAX), { since: MOMENTS_SINCE }),
   obsolete: optional(list(record(storeFields), LIST_ITEMS_MAX)),

@@ -4,6 +4,7 @@ import { flag, number, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import { dataOriginSchema, setAsideDataSchema } from "./data-origin.ts";
 import type { DataOrigin, SetAsideData } from "./data-origin.ts";
+import { AUTO_FAILOVER_SINCE } from "./failover.ts";
 import { count, longText, objectId, requiredName, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 import {
@@ -73,6 +74,8 @@ export interface VolumeMove {
         readonly allowsDamage?: boolean | undefined;
         /** Whether the copy store is not that of the standby, and has recovery points. */
         readonly hasPoints?: boolean | undefined;
+        /** Only for an automatic failover: by this time, the volume's node was fenced. */
+        readonly fencedAtMs?: number | undefined;
       }
     | undefined;
   readonly restore?: VolumeRestore | undefined;
@@ -191,6 +194,7 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
           atMs: number(),
           allowsDamage: optional(flag, { since: POINTS_SINCE }),
           hasPoints: optional(flag, { since: POINTS_SINCE }),
+          fencedAtMs: optional(number(), { since: AUTO_FAILOVER_SINCE }),
         }),
         { since: STANDBYS_SINCE },
       ),

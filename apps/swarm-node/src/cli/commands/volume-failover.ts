@@ -6,6 +6,7 @@ import { formatAge, renderLines } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 import { ALONE_OPTION_HELP } from "./volume-cluster.ts";
 import { DETACH_OPTION_HELP, followVolumeMove } from "./volume-follow.ts";
+import { nodeText } from "./volume-table.ts";
 
 interface FailoverOptions {
   readonly allowDamage: boolean;
@@ -68,13 +69,15 @@ export async function confirmFailover(
   const services = [...new Set(group.flatMap(({ Services }) => Services))].join(", ");
   const [to, time] = [copy.Node.Hostname, Time.replace("T", " ").slice(0, 19)];
   const isElsewhere = node !== undefined && node.ID !== copy.Node.ID;
+  const hasFence = standby?.AutoFailover?.Armed === true && copy.Store === undefined;
   const lines = [
     `The standby copy of ${name} is on node ${to}. It is from ${time} UTC, ${formatAge(AgeMs)} ago.`,
     others.length > 0 && `These volumes are in the same copy, and come too: ${others.join(", ")}.`,
     `${services ? `New tasks of ${services}` : "The next task"} will start on ${to}, without all that was written after that time.`,
     isElsewhere &&
-      !["down", "removed"].includes(node.State) &&
-      `Warning: node ${node.Hostname} is not down. If it has the data, this loses no write: \`swarm-node volume move ${name} ${to}\`.`,
+      (["down", "removed"].includes(node.State)
+        ? lostNodeText(nodeText(node), hasFence)
+        : `Warning: node ${node.Hostname} is not down. If it has the data, this loses no write: \`swarm-node volume move ${name} ${to}\`.`),
     ...(copy.Store === undefined ? [] : (history?.Warnings ?? [])),
   ];
   io.err(renderLines(lines.filter((line) => line !== false)));
@@ -87,6 +90,12 @@ export async function confirmFailover(
     throw new Error("the failover was not started. Nothing changed.");
   }
   return copy.Store;
+}
+
+function lostNodeText(node: string, hasFence: boolean): string {
+  return hasFence
+    ? `The failover waits until the lease of node ${node} has run out, so that its tasks cannot answer any more.`
+    : `Warning: if node ${node} has only lost its network, it may still be writing, and answering the clients that reach it. Turn that machine off first.`;
 }
 
 /**

@@ -128,7 +128,9 @@ function standbyText({ Standby: standby, OtherStores: [other] = [] }: PinnedVolu
     return `${nodeText(other.Node)}, ${other.Until === undefined ? "found" : `kept until ${other.Until.slice(0, 10)}`}`;
   }
   if (standby?.Copy === undefined) return standby?.State ?? "";
-  return `${nodeText(standby.Copy.Node)}, ${formatAge(standby.Copy.AgeMs)} old`;
+  const copy = `${nodeText(standby.Copy.Node)}, ${formatAge(standby.Copy.AgeMs)} old`;
+  if (standby.AutoFailover === undefined) return copy;
+  return `${copy}, failover ${standby.AutoFailover.Armed ? "armed" : "not armed"}`;
 }
 
 function unpinnedText({ Name, OtherStores }: PinnedVolumeJson): string {

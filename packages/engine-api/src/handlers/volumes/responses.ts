@@ -119,13 +119,14 @@ function writeCopy(copy: VolumeCopyView, nodeOf: (id: string) => VolumeNodeJson)
 }
 
 function writeStandby(
-  { state, settings, copy, ageMs = 0, points, problem }: StandbyStatus,
+  { state, settings, copy, ageMs = 0, points, problem, hasFence = false }: StandbyStatus,
   nodeOf: (id: string) => VolumeNodeJson,
 ): VolumeStandbyJson {
   return {
     State: state,
     EveryMs: settings?.everyMs,
     MaxPauseMs: settings?.maxPauseMs,
+    AutoFailover: settings?.failover && { MaxAgeMs: settings.failover.maxAgeMs, Armed: hasFence },
     Copy: copy && {
       ID: copy.storeId,
       Node: nodeOf(copy.nodeId),

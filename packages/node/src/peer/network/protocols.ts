@@ -85,6 +85,15 @@ export const PROTOCOLS = {
   volumeCopies: { name: "volume-copies/1", ...FROM_MANAGERS },
   /** Recovery points of volume copies. */
   volumePoints: { name: "volume-points/1", ...FROM_MANAGERS },
+  /** The leader grants and revokes the leases of volumes. */
+  volumeLeases: { name: "volume-leases/1", ...FROM_MANAGERS },
+  /** The node of a standby copy renews a lease, only for the node that holds it. */
+  leaseRenewal: {
+    name: "lease-renewal/1",
+    dialers: MEMBERS,
+    listeners: MEMBERS,
+    sharedKeys: MEMBER_KEYS,
+  },
   /** Sizes of volumes and paths, and the removal of volumes. */
   data: { name: "data/1", ...FROM_MANAGERS },
   /** CPU and memory of tasks, and requests of routes. */

@@ -31,6 +31,7 @@ import { isScheduled } from "../../rules/schedules/labels.ts";
 import { validateTimes } from "../../rules/schedules/occurrences.ts";
 import type { CoreReads, CoreWrites } from "../api.ts";
 import { requireStandbys } from "../managers-too-old.ts";
+import { validateFailover } from "../validate/failover.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
 import { serviceView, serviceViews } from "../service-view.ts";
 import { validateService } from "../validate/service.ts";
@@ -138,6 +139,7 @@ export function writeNewService(
   }
   validateStopping(spec.task.container, undefined);
   requireStandbys(tx, spec);
+  validateFailover(tx, { id, spec, stack });
   validateReferences(tx, spec.task);
   validateProtocols(spec.endpoint, undefined);
   validatePortsFree(tx, spec.endpoint, undefined);
@@ -199,6 +201,7 @@ export function writeServiceUpdate(
   }
   validateStopping(spec.task.container, service.spec.task.container);
   requireStandbys(tx, spec);
+  validateFailover(tx, { id, spec, stack: request.stack });
   validateReferences(tx, spec.task);
   validateProtocols(spec.endpoint, stored.endpoint);
   validatePortsFree(tx, spec.endpoint, id);

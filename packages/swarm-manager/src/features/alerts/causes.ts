@@ -30,6 +30,7 @@ export function causeCodesOfService(view: View, service: Service, finding: Findi
   }
   if (cause === "update-paused") return [`spec-${service.specVersion}`];
   if (cause === "rolled-back") return [`at-${service.updateStatus?.startedAtMs}`];
+  if (cause === "failed-over") return [`at-${finding.atMs}`];
   if (cause !== "standby") return [];
   const { problem } = failingStandbyOf(view, finding) ?? {};
   return [

@@ -66,7 +66,7 @@ async function explainOpenService(
   const causes = (own?.findings ?? []).filter(
     ({ cause }) =>
       !["node-votes", "standby", "cluster-member-missing", "cluster-shares-node"].includes(cause) &&
-      !["points-moving", "points-stay"].includes(cause) &&
+      !["points-moving", "points-stay", "auto-failover", "failed-over"].includes(cause) &&
       !(hasFailed && cause === "update-paused"),
   );
   const problems = causes.filter(({ severity }) => severity === "problem");

@@ -38,6 +38,7 @@ import { withReadPaths } from "./data/readers.ts";
 import { createFileFinder, type StackFile } from "./files.ts";
 import { STACK_SERVICES_MAX } from "./limits.ts";
 import { servicesInOrder, withStackLabel } from "./normalise.ts";
+import { refuseFailoverOfMembers } from "./data/failover.ts";
 
 /** The revision that a request asks for. */
 export interface Proposal {
@@ -72,6 +73,7 @@ export async function buildProposal(context: ForkWork, request: DeployRequest): 
     throw invalid("a request has a spec or a revision to return to, not both");
   }
   const proposal = await fromSpec(context, name, spec);
+  refuseFailoverOfMembers(fork.view(), proposal.content);
   await pause();
   // The store refuses a revision that is too large, or too new for a manager.
   fork.update((tx) => tx.create({ kind: "revision", id: newId(), spec: proposal.content }));

@@ -25,6 +25,13 @@ interface ChosenCopy extends VolumeStore {
   readonly hasPoints?: true | undefined;
 }
 
+interface FailoverContext {
+  readonly history: VolumeHistory;
+  readonly newId: () => string;
+  /** Only for an automatic failover. */
+  readonly fencedAtMs?: number;
+}
+
 /**
  * Stores a move of the volume's group whose source is a standby copy.
  * @throws ControlError `failed-precondition`, `not-found`
@@ -32,7 +39,7 @@ interface ChosenCopy extends VolumeStore {
 export function beginFailover(
   tx: Transaction,
   request: VolumeFailoverRequest,
-  { history, newId }: { readonly history: VolumeHistory; readonly newId: () => string },
+  { history, newId, fencedAtMs }: FailoverContext,
 ): void {
   const named = volumeNamed(tx, request.name);
   const hasLostSource = ({ nodeId, move }: Volume): boolean =>
@@ -75,6 +82,7 @@ export function beginFailover(
         atMs,
         hasPoints,
         allowsDamage: request.allowDamage === true || undefined,
+        fencedAtMs,
       },
       origin: storableOrigin(tx, point?.origin),
       replaces: false,

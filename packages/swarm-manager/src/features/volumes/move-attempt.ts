@@ -19,6 +19,7 @@ import { Transfer, type TransferContext } from "./transfer.ts";
 import { validateStop } from "./validate.ts";
 import { labelsOf, servicesOf } from "./views.ts";
 import { isInPlace, setNode, stopConsumers } from "./writes.ts";
+import { awaitsFence } from "./failover/lease-state.ts";
 
 /** The dependencies of a volume move. */
 export interface MoveContext {
@@ -248,9 +249,15 @@ export class MoveAttempt {
     return tasks.filter((task) => mayStillRun(view, task));
   }
 
+  #awaitsFence(): boolean {
+    const view = this.#context.store.view();
+    const volumes = this.#volumes.flatMap(({ id }) => view.get("volume", id) ?? []);
+    return volumes.some((volume) => awaitsFence(view, volume));
+  }
+
   /**
-   * Stops the tasks that use the volumes. Does not wait for a node that is down. The grace period
-   * counts as progress.
+   * Stops the tasks that use the volumes. For a node that is down, it waits only until its leases
+   * have run out. The grace period counts as progress.
    */
   async #stopTasks(): Promise<void> {
     const { clock } = this.#context;
@@ -260,7 +267,7 @@ export class MoveAttempt {
     for (;;) {
       signal.throwIfAborted();
       const running = this.#consumers();
-      if (running.length === 0) return;
+      if (running.length === 0 && !this.#awaitsFence()) return;
       const isInGracePeriod = ({ spec }: Task): boolean =>
         clock.now() < sinceMs + spec.container.stopGracePeriodMs;
       if (running.some(isInGracePeriod)) this.#noteProgress();

@@ -1,4 +1,5 @@
 import {
+  type AutomaticFailover,
   hasEnded,
   type Transaction,
   type Volume,
@@ -10,6 +11,7 @@ import { causeToLeave, isLive, wasAssigned } from "../../planner/task-predicates
 import { offersVolumes } from "../../planner/volumes/filters.ts";
 import { consumersOf } from "../../planner/volumes/pins.ts";
 import { FORMER_NODES_MAX } from "./limits.ts";
+import { withStandby } from "./standby/fields.ts";
 
 /**
  * Stops the tasks that use the volume, also those that could stay when their node returns. The
@@ -49,7 +51,7 @@ export function setNode(
   }
   former.delete(home.nodeId);
   tx.update({
-    ...volume,
+    ...withStandby(volume, { lease: undefined, lastFailover: failoverTo(volume, home.nodeId) }),
     ...home,
     sinceMs: tx.nowMs,
     formerNodeIds: [...former].slice(-FORMER_NODES_MAX),
@@ -59,6 +61,12 @@ export function setNode(
     survey: undefined,
     failure: undefined,
   });
+}
+
+/** The automatic failover that brings the volume to this node, if one does. */
+function failoverTo({ nodeId, move }: Volume, toNodeId: string): AutomaticFailover | undefined {
+  if (move?.toNodeId !== toNodeId || move.failover?.fencedAtMs === undefined) return undefined;
+  return { fromNodeId: nodeId, copyAtMs: move.failover.atMs, fencedAtMs: move.failover.fencedAtMs };
 }
 
 /**

@@ -18,6 +18,7 @@ import { newerCopyWarnings } from "./newer-copies.ts";
 import { type DataLocation, dataLocationsOf } from "./data-locations.ts";
 import { spreadReaderWarnings } from "./readers.ts";
 import { endingStandbyWarnings, plannedStandbys } from "./standbys.ts";
+import { failoverWarnings } from "./failover.ts";
 
 /** The section of a plan on data. */
 export interface DataSection {
@@ -54,7 +55,7 @@ export async function describeData(
   );
   const byName = new Map(answers.map(({ name, answer }) => [name, answer]));
   const standbys = plannedStandbys(after, content, places);
-  const warnings = [...standbys.warnings];
+  const warnings = [...standbys.warnings, ...failoverWarnings(after, content)];
   const data = places.map((place): StackData => {
     const { name, kind, path, users, nodeId } = place;
     const answer = byName.get(name) ?? "unknown";

@@ -9,6 +9,7 @@ import { offersCopies, offersPoints } from "../nodes.ts";
 import { canKeepCopies, checkNode } from "./check.ts";
 import { pinDigestOf, type StandbyTarget } from "./fields.ts";
 import { callNode, CopyBlockedError, type StandbyRun } from "./run.ts";
+import { offersLeases } from "../../../rules/failover.ts";
 
 /**
  * The recorded target, if it was chosen for the current pins of the group, and its node still suits
@@ -59,7 +60,7 @@ export async function chooseTarget(
   const lacksPoints =
     run.group.settings?.keepMs !== undefined && offersCopies(node) && !offersPoints(node);
   const hasFailed = lacksPoints || isUnfit(volume, node) || (await isGone(run, volume, node));
-  if (!hasFailed) return current;
+  if (!hasFailed) return (await findWorkerTarget(run, volume, node, failedNodeIds)) ?? current;
   // Moves the node to the end of the set.
   failedNodeIds.delete(node.id);
   failedNodeIds.add(node.id);
@@ -68,6 +69,28 @@ export async function chooseTarget(
   );
   // On the same node, the current store is better than a new one, because it has most of the data.
   return found === undefined || found.nodeId === current.nodeId ? (local ?? current) : found;
+}
+
+/**
+ * A copy store on a worker, in place of one on a manager. With automatic failover, the standby's
+ * node must renew the lease when the managers are lost.
+ */
+async function findWorkerTarget(
+  run: StandbyRun,
+  volume: Volume,
+  current: Node,
+  failedNodeIds: ReadonlySet<string>,
+): Promise<StandbyTarget | undefined> {
+  if (run.group.settings?.failover === undefined || current.spec.role === "worker")
+    return undefined;
+  const workers = candidatesOf(run, []).filter(
+    (node) => node.spec.role === "worker" && offersLeases(node) && !failedNodeIds.has(node.id),
+  );
+  if (workers.length === 0) return undefined;
+  return findTarget(run, volume, workers).catch((error: unknown) => {
+    if (error instanceof CopyBlockedError) return undefined;
+    throw error;
+  });
 }
 
 /**
@@ -162,12 +185,15 @@ async function findTarget(
 /**
  * Lists the candidate nodes for a standby copy, best first. Prefers nodes that have not failed,
  * then those that support recovery points, those without another member of the same cluster,
- * managers, and finally nodes with few standby copies.
+ * managers (workers, with automatic failover), and finally nodes with few standby copies.
  */
 function candidatesOf({ store, group }: StandbyRun, failedNodeIds: readonly string[]): Node[] {
   const view = store.view();
   const failureRank = ({ id }: Node): number => failedNodeIds.indexOf(id);
-  const roleRank = ({ spec }: Node): number => (spec.role === "manager" ? 0 : 1);
+  const failsOver = group.settings?.failover !== undefined;
+  const leaseRank = (node: Node): number => Number(failsOver && !offersLeases(node));
+  const roleRank = ({ spec }: Node): number =>
+    Number(spec.role !== (failsOver ? "worker" : "manager"));
   // A failover should not bring two members of a cluster together.
   const homes = otherMembersOf(
     view,
@@ -180,6 +206,7 @@ function candidatesOf({ store, group }: StandbyRun, failedNodeIds: readonly stri
       (a, b) =>
         failureRank(a) - failureRank(b) ||
         Number(offersPoints(b)) - Number(offersPoints(a)) ||
+        leaseRank(a) - leaseRank(b) ||
         Number(homes.includes(a.id)) - Number(homes.includes(b.id)) ||
         roleRank(a) - roleRank(b) ||
         standbysOn(a) - standbysOn(b),

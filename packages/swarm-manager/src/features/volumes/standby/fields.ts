@@ -31,6 +31,8 @@ export const NO_STANDBY: VolumeStandby = {
   target: undefined,
   copy: undefined,
   problem: undefined,
+  lease: undefined,
+  lastFailover: undefined,
 };
 
 /**

@@ -1,5 +1,10 @@
 import type { StandbySettings, View, Volume, VolumeUser } from "@waggle/swarm-state";
-import { pathOfPin, POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
+import {
+  AUTO_FAILOVER_SINCE,
+  pathOfPin,
+  POINTS_SINCE,
+  understoodVersion,
+} from "@waggle/swarm-state/internal";
 import { blockedReasonOf } from "../../../planner/volumes/filters.ts";
 import { allConsumersOf, volumesOf } from "../../../planner/volumes/consumers.ts";
 import { wantedPointsFor } from "../../../rules/deployment-points.ts";
@@ -34,10 +39,13 @@ export function readGroup(view: View, volumes: readonly Volume[]): ConsistencyGr
   const all = ofDeployment === undefined ? requests : [...requests, ofDeployment];
   if (all.length === 0) return { volumes, created, users, settings: undefined, askedBy };
   const keepMs = Math.max(...all.map((each) => each.keepMs ?? 0));
+  const maxAgeMs = Math.min(...requests.map(({ failover }) => failover?.maxAgeMs ?? Infinity));
+  const failsOver = maxAgeMs < Infinity && understoodVersion(view) >= AUTO_FAILOVER_SINCE;
   const settings = {
     everyMs: Math.min(...all.map(({ everyMs }) => everyMs)),
     maxPauseMs: Math.min(...all.map(({ maxPauseMs }) => maxPauseMs)),
     ...(keepMs > 0 && understoodVersion(view) >= POINTS_SINCE && { keepMs }),
+    ...(failsOver && { failover: { maxAgeMs } }),
   };
   return { volumes, created, users, settings, askedBy: askedBy ?? users[0]?.service.name };
 }

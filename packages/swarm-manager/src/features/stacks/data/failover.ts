@@ -1,0 +1,34 @@
+import type { RevisionSpec, View } from "@waggle/swarm-state";
+import { VOLUME_LEASE_MS } from "@waggle/swarm-state/internal";
+import { invalid } from "../../../errors.ts";
+import { clustersIn } from "../../../planner/clusters/lookup.ts";
+import { asksForFailover, IN_CLUSTER } from "../../../rules/failover.ts";
+import { durationText } from "../../../rules/format.ts";
+import { standbySettingsOf } from "../../../rules/standby.ts";
+
+/** @throws ControlError `invalid-argument` if a member of a cluster asks for automatic failover. */
+export function refuseFailoverOfMembers(view: View, content: RevisionSpec): void {
+  const asking = content.services.filter(({ spec }) => asksForFailover(spec));
+  if (asking.length === 0) return;
+  const members = clustersIn(view, content).flatMap(({ services }) => services);
+  const member = asking.find(({ spec }) => members.includes(spec.name));
+  if (member !== undefined) throw invalid(`${member.spec.name} ${IN_CLUSTER} Nothing changed.`);
+}
+
+/** States the price of automatic failover, and whether the swarm is large enough for it. */
+export function failoverWarnings(view: View, { services }: RevisionSpec): string[] {
+  const warnings = services.flatMap(({ spec }) => {
+    const { everyMs = 0, failover } = standbySettingsOf(spec) ?? {};
+    if (failover === undefined) return [];
+    return (
+      `${spec.name} fails over by itself. The writes since the last copy are then set aside: that copy is normally up to ${durationText(everyMs)} old, and at most ${durationText(failover.maxAgeMs)}.` +
+      ` A machine that is cut off from both the managers and the standby stops ${spec.name} within ${durationText(VOLUME_LEASE_MS)}.`
+    );
+  });
+  if (warnings.length > 0 && view.countBy("node", "role", "manager") < 3) {
+    warnings.push(
+      "With fewer than three managers, automatic failover works only while a volume and its copy are both on workers. `swarm-node explain` shows whether it does.",
+    );
+  }
+  return warnings;
+}

@@ -1,0 +1,81 @@
+import type { Node, View, Volume } from "@waggle/swarm-state";
+import { LEASE_RENEWAL_MS } from "@waggle/swarm-state/internal";
+import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
+import { volumesOf } from "../../../planner/volumes/consumers.ts";
+import type { LeasePort } from "../../../ports/volumes.ts";
+import { offersLeases } from "../../../rules/failover.ts";
+import { namedNode } from "../../../rules/format.ts";
+import type { LeaseContacts } from "./contacts.ts";
+import { concernsLeases, recordReport, renewalsOf, updateFor, writeLease } from "./lease-state.ts";
+
+export interface LeaseContext extends LeaderContext {
+  /** Resolves when a quorum has confirmed the leader. */
+  readonly barrier: () => Promise<void>;
+}
+
+/** Grants and renews leases, and tells the standbys which to renew. A key is the id of a node. */
+export function createLeaseReconciler(
+  { store, clock, barrier, newId }: LeaseContext,
+  port: LeasePort,
+  contacts: LeaseContacts,
+): LeaderReconciler {
+  async function exchange(node: Node): Promise<void> {
+    const access = port.open(node);
+    const isHolder = volumesOn(store.view(), node.id).some(({ standby }) => standby?.lease);
+    const report = await access.report({ isHolder });
+    contacts.note(node.id, report);
+    await store.update((tx) => recordReport(tx, node.id, report, newId));
+    await barrier();
+    await access.update(updateFor(store.view(), node.id, report));
+  }
+
+  async function reconcile(nodeId: string): Promise<number | undefined> {
+    const view = store.view();
+    const node = view.get("node", nodeId);
+    if (node === undefined) return undefined;
+    const hasLeases = node.description?.hasLeases === true;
+    if (!offersLeases(node) && !hasLeases) {
+      // The node may have gone back to a release whose tasks start without a fence.
+      await store.update((tx) => {
+        for (const volume of volumesOn(tx, nodeId)) writeLease(tx, volume, undefined);
+      });
+      return undefined;
+    }
+    const hasLeftovers = node.status.state !== "down" && (hasLeases || contacts.hadLeases(nodeId));
+    if (!hasLeftovers && !isInvolved(view, nodeId)) return undefined;
+    await exchange(node).catch((error: unknown) => {
+      if (store.view().get("node", nodeId)?.status.state === "ready") throw error;
+    });
+    return clock.now() + LEASE_RENEWAL_MS;
+  }
+
+  return {
+    name: "volume-leases",
+    retry: { minMs: LEASE_RENEWAL_MS / 2, maxMs: LEASE_RENEWAL_MS },
+    describe: (nodeId, view) =>
+      `renew the leases of volumes on node ${namedNode(view, nodeId).name}`,
+    concerns: (nodeId, { services }, view) =>
+      volumesOn(view, nodeId).some(({ name }) =>
+        services.some((each) => volumesOf(view, each).includes(name)),
+      ),
+    allKeys: (view) => [...view.list("node")].flatMap((node) => keysOfNode(view, node)),
+    keysOf: ({ object }, view) => {
+      if (object.kind === "node") return keysOfNode(view, object);
+      if (object.kind !== "volume" || !concernsLeases(object)) return [];
+      return [object.nodeId, object.standby?.lease?.standbyId ?? []].flat();
+    },
+    reconcile,
+  };
+}
+
+function keysOfNode(view: View, { id, description }: Node): string[] {
+  return description?.hasLeases === true || isInvolved(view, id) ? [id] : [];
+}
+
+function isInvolved(view: View, nodeId: string): boolean {
+  return volumesOn(view, nodeId).length + renewalsOf(view, nodeId).length > 0;
+}
+
+function volumesOn(view: View, nodeId: string): Volume[] {
+  return [...view.listBy("volume", "node", nodeId)].filter(concernsLeases);
+}

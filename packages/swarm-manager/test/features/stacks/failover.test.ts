@@ -1,0 +1,75 @@
+import { type ContainerSpec, HOST_ACCESS_FEATURE, VOLUMES_FEATURE } from "@waggle/swarm-state";
+import { VOLUME_LEASES_FEATURE } from "@waggle/swarm-state/internal";
+import { expect, test } from "vitest";
+import { named, StagedData } from "./staged-data.ts";
+import { service, stack } from "./staged-stack.ts";
+
+const AUTO = { "waggle.standby.every": "30s", "waggle.standby.failover": "auto" };
+const driver = { name: "overlay", options: {} } as const;
+const BACK = {
+  name: "back",
+  labels: {},
+  driver,
+  internal: false,
+  attachable: false,
+  ingress: false,
+};
+
+interface Case {
+  readonly labels?: Record<string, string>;
+  readonly container?: Partial<ContainerSpec>;
+  readonly names?: readonly string[];
+  /** The nodes that run this release. */
+  readonly updated?: readonly string[];
+  readonly stateVersion?: number;
+}
+
+async function plan({
+  labels,
+  container,
+  names = ["db"],
+  updated = ["a", "b", "c"],
+  stateVersion,
+}: Case) {
+  const data = await StagedData.start(stateVersion === undefined ? undefined : { stateVersion });
+  const features = [HOST_ACCESS_FEATURE, VOLUMES_FEATURE, VOLUME_LEASES_FEATURE];
+  const engine = {
+    version: "28",
+    labels: {},
+    executors: ["docker"],
+    networks: ["overlay"],
+    features,
+  };
+  for (const node of updated) await data.staged.swarm.connect(node, { engine });
+  const services = names.map((name) =>
+    service(name, "1", {
+      labels: { ...AUTO, ...labels },
+      container: { image: "postgres", mounts: [named(`${name}-rows`)], ...container },
+      networks: container?.engineNetwork ? [] : [{ name: "back", aliases: [] }],
+    }),
+  );
+  return data.plan({ ...stack(services), networks: [BACK] });
+}
+
+test("a plan states the price of automatic failover", async () => {
+  expect((await plan({})).warnings.join("\n")).toMatch(
+    /writes since the last copy are then set aside.* 30 s old, and at most 5 min.* cut off .* stops db within 25 s/,
+  );
+});
+
+test.each<[Case, string]>([
+  [{ container: { engineNetwork: "host" } }, "db uses the network of its host"],
+  [{ container: { engineNetwork: "none" } }, "db is in no overlay network"],
+  [{ container: { privileged: true } }, "db is privileged"],
+  [{ container: { capabilityAdd: ["CAP_NET_ADMIN"] } }, "db has the capability CAP_NET_ADMIN"],
+  [
+    { names: ["kv1", "kv2", "kv3"], labels: { "waggle.cluster": "kv" } },
+    "kv1 is a member of a cluster",
+  ],
+  [{ updated: ["a", "b"] }, "node c cannot fence tasks"],
+  [{ stateVersion: 18 }, "need a newer release on every manager"],
+  [{ labels: { "waggle.standby.failover": "yes" } }, "must be auto or manual"],
+  [{ labels: { "waggle.standby.max-age": "10s" } }, "at least the interval"],
+])("automatic failover is refused with %j", async (given, message) => {
+  await expect(plan(given)).rejects.toThrow(message);
+});
