@@ -2,8 +2,8 @@
 // docs/BENCHMARKS.md.
 //   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,
 //     deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,points,pauses,logs,locks,
-//     forward,objects,leases,small,idle,workers,thousand,memory] [--rounds 5] [--agents COUNT]
-//     [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--quick] [--json]
+//     forward,objects,leases,small,idle,workers,thousand,memory,failover] [--rounds 5]
+//     [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -11,6 +11,7 @@ import { measureDeploy, missingForDeploy } from "./bench/deploy.ts";
 import { measureDials } from "./bench/dials.ts";
 import type { PartOptions, Report } from "./bench/figures.ts";
 import { measureFleet, missingForFleet } from "./bench/fleet.ts";
+import { measureFailover, missingForFailover } from "./bench/failover.ts";
 import { measureForward, missingForForward } from "./bench/forward.ts";
 import { measureIdle, missingForIdle } from "./bench/idle.ts";
 import { measureLocks, missingForLocks } from "./bench/locks.ts";
@@ -71,6 +72,7 @@ const parts = new Map<string, Part>([
   ["volumes", { measure: measureVolumes, missing: missingForVolumes }],
   ["points", { measure: measurePointsAlone, missing: missingForPoints, isLong: true }],
   ["pauses", { measure: measurePauses, missing: missingForPoints, isLong: true }],
+  ["failover", { measure: measureFailover, missing: missingForFailover, isLong: true }],
   ["logs", { measure: measureLogs, missing: missingForLogs }],
   ["forward", { measure: measureForward, missing: missingForForward }],
   ["locks", { measure: measureLocks, missing: missingForLocks }],

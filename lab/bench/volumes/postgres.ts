@@ -8,7 +8,7 @@ import { type Site, WAIT } from "./site.ts";
 export const TRANSACTIONS_PER_SECOND = 100;
 
 /** The size of pgbench's tables for each step of its scale. */
-const SCALE_MB = 15;
+export const SCALE_MB = 15;
 
 /** Wakes each 10 ms, and prints each gap of more than 20 ms. It starts no process for that. */
 const TICKER = `mkfifo /tmp/never; exec 3<>/tmp/never
