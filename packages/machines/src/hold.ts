@@ -67,8 +67,9 @@ export function planHoldChanges<T extends Machine>(
 ): Planned<T>[] {
   if (finalize) {
     const others = machines.filter(({ current }) => current !== release.name);
-    if (others.length === 0)
-      {return machines.map((each) => ({ ...each, holdChange: { type: "finalize" } }));}
+    if (others.length === 0) {
+      return machines.map((each) => ({ ...each, holdChange: { type: "finalize" } }));
+    }
     throw new MachineError(
       "invalid-argument",
       `these machines do not run your release, ${release.name}: ${namesOf(others)}. Nothing was changed. Run \`swarm-node machine update --hold\` first.`,

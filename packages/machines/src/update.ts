@@ -90,8 +90,9 @@ export async function updateMachines(
     const toUpdate = chosen.filter((node) => !skipped.includes(node));
     const logins = await logIn(toUpdate, names, session);
     const machines = [];
-    for (const [node, login] of logins)
-      {machines.push({ node, login, ...(await readInstalled(login)) });}
+    for (const [node, login] of logins) {
+      machines.push({ node, login, ...(await readInstalled(login)) });
+    }
     const steps = planHoldChanges(machines, await fetchStateVersion(client), options);
     await runSteps(steps, { client, installer: new Installer(session, options), session, options });
     if (skipped.length > 0) {

@@ -4,6 +4,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { ALERT_URLS, AlertReceiver } from "../simulation/alert-receiver.ts";
 import { Site, type SiteOptions } from "../simulation/failover/site.ts";
 import { serviceOf, volume } from "../simulation/shop.ts";
+import { DATA_DIRECTORY } from "../../src/testing/host.ts";
 
 async function armed(options: SiteOptions = {}): Promise<Site> {
   const site = await Site.start({ managers: 1, workers: 2, ...options });
@@ -51,7 +52,7 @@ describe("a volume fails over", () => {
   });
 
   test("once, names the lost interval, and keeps the old data", async () => {
-    const { onWebhook, messages } = new AlertReceiver(expect.fail);
+    const { onWebhook, messages } = new AlertReceiver((text) => expect.fail(text));
     const site = await armed({ onWebhook });
     const { swarm, home, standby } = site;
     await swarm.settle(swarm.host(1).client.alerts.set({ Webhook: ALERT_URLS.webhook }));
@@ -241,4 +242,31 @@ test("a task that cannot be fenced starts only when automatic failover is off", 
   expect(await explained(site)).toContain(
     "dump mounts volume data and uses the network of its host",
   );
+});
+
+test("a paused standby node disarms the failover, and that is a problem", async () => {
+  const site = await armed();
+  const { id, version, spec } = site.view!.get("node", site.standby.nodeId!)!;
+  await site.swarm.settle(
+    site.control.updateNode({ id, version, spec: { ...spec, availability: "pause" } }),
+  );
+  await site.until("the lease to end", () => site.volume?.standby?.lease === undefined);
+  expect(await explained(site)).toMatch(/problem: .* takes no new tasks/);
+});
+
+test("a node that cannot read its leases starts no task with a volume without the leader", async () => {
+  const site = await armed();
+  const { swarm, home } = site;
+  home.resumeTasks = "all";
+  const disk = home.disk.open(home.member!.network.clock, (work) => Promise.resolve(work()));
+  await swarm.settle(disk.replace(`${DATA_DIRECTORY}/leases.json`, "{"));
+  home.crash("power");
+  await untilFailedOver(site);
+  swarm.cutOff(home);
+  await swarm.settle(home.start());
+  await swarm.advance(40_000);
+  expect(home.tasks.running()).toEqual([]);
+  swarm.network.heal();
+  await swarm.advance(40_000);
+  expect(site.starts.map(({ number }) => number)).toEqual([3, 2]);
 });

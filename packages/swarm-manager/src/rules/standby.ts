@@ -98,7 +98,8 @@ export function validateStandby(spec: ServiceSpec): void {
   }
   const settings = standbySettingsOf(spec);
   if (names.every((name) => known.includes(name)) && settings !== undefined) {
-    return validateFailoverLabels(spec, settings);
+    validateFailoverLabels(spec, settings);
+    return;
   }
   throw invalid(
     `a standby needs the label ${STANDBY_EVERY_LABEL}, with a duration from 2s to 7d, such as 5m.` +

@@ -85,8 +85,9 @@ export function createSenders(network: Network, protocol: ProtocolName): (to: Ta
       const client = take(nodeId) ?? new RpcClient(dial, timers);
       try {
         const answer = await orTimeout(timers, LEASE_CALL_TIMEOUT_MS, client.call(method, params));
-        if (answer === "timeout")
+        if (answer === "timeout") {
           throw new NodeError("timeout", "the node has not responded in time");
+        }
         const closeIdle = (): void => take(nodeId)?.close();
         // A concurrent call may have left its own connection.
         closeIdle();

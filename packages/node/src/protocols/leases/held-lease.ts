@@ -42,7 +42,9 @@ export class HeldLease {
   }
 
   covers(task: Task): boolean {
-    return localVolumesOf(task).includes(this.grant.volume);
+    // The first task of a replica names the volumes of its image before the managers do.
+    const reported = task.status.volumes?.map(({ name }) => name) ?? [];
+    return [...localVolumesOf(task), ...reported].includes(this.grant.volume);
   }
 
   fence(nowMs: number): Fence {

@@ -84,7 +84,7 @@ export class LeaseHolder {
     }));
   }
 
-  /** Puts a task behind the fences of its volumes. Resolves to a reason if it must not start yet. */
+  /** Puts a task behind the fences of its volumes. Resolves to a reason if it must wait. */
   async admit(task: Task): Promise<string | undefined> {
     const leases = this.#all.filter((lease) => lease.covers(task));
     if (leases.length === 0) return undefined;

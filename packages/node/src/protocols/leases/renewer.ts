@@ -3,12 +3,12 @@ import type { Clock } from "../../base/clock.ts";
 
 interface Renewal {
   readonly order: LeaseRenewalOrder;
-  /** The last renewal. An earlier process may have renewed the lease until this one learnt of it. */
+  /** The last renewal, or when this process got the order: an earlier one may have renewed it. */
   atMs: number;
   mayBeRebooting: boolean;
 }
 
-/** The standby's side of leases: it renews those that the leader has named, until it revokes them. */
+/** The standby's side of leases: it renews those that the leader has named and not revoked. */
 export class LeaseRenewer {
   readonly #clock: Pick<Clock, "awake">;
   #renewals = new Map<string, Renewal>();

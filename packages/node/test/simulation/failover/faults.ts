@@ -2,7 +2,7 @@ import type { Random } from "@waggle/simkit";
 import type { SimulatedHost } from "../../../src/testing/index.ts";
 import type { Site } from "./site.ts";
 
-/** Begins a fault of a host. Those of the network last until `heal`; the others end by themselves. */
+/** Begins a fault. Those of the network last until `heal`; the others end by themselves. */
 type Fault = (site: Site, host: SimulatedHost, random: Random) => void;
 
 /** Shorter than a lease, about as long as a failover takes, or longer. */

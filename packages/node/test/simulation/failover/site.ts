@@ -22,8 +22,8 @@ export interface SiteOptions extends SimulatedSwarmOptions {
 }
 
 /**
- * A database with automatic failover, and a client beside each of its tasks. A task confirms a write
- * if its response passes the fence of its host.
+ * A database with automatic failover, and a client beside each of its tasks. A task confirms a
+ * write if its response passes the fence of its host.
  */
 export class Site {
   swarm!: SimulatedSwarm;

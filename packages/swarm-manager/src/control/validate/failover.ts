@@ -40,8 +40,9 @@ export function validateFailover(view: View, { id, spec, stack }: ServiceWrite):
   // What changes later shows in `explain`, and must not block other updates.
   const before = view.get("service", id)?.spec;
   if (before !== undefined && asksForFailover(before)) return;
-  if (stack === undefined && clusterOfService(view, spec))
+  if (stack === undefined && clusterOfService(view, spec)) {
     throw invalid(`${spec.name} ${IN_CLUSTER}`);
+  }
   const unable = possibleHomesOf(view, { id, spec }).find((node) => !offersLeases(node));
   if (unable !== undefined) {
     throw precondition(

@@ -25,6 +25,9 @@ export function failoverObstacleOf(
   if (isNeededForQuorum(view, standbyId)) {
     return `Node ${nameOf(standbyId)} has the copy, and the managers need it for their quorum, so its loss would stop the volume's tasks. Use three managers, or add a worker for the copy.`;
   }
+  if (view.get("node", standbyId)?.spec.availability !== "active") {
+    return `Node ${nameOf(standbyId)} has the copy, but takes no new tasks. Make it active.`;
+  }
   return group.map((volume) => obstacleOfConsumers(view, volume)).find(Boolean);
 }
 

@@ -77,8 +77,9 @@ function nextStep(
   nowMs: number,
 ): Step | undefined {
   const volume = volumeNamed(view, name);
-  if (volume === undefined || !hasFence(volume) || !isNodeLost(view, volume.nodeId))
+  if (volume === undefined || !hasFence(volume) || !isNodeLost(view, volume.nodeId)) {
     return undefined;
+  }
   // A user's command has decided already, and only waits for the fence.
   const isManual = isBeingReplaced(volume);
   const group = isManual
@@ -89,8 +90,9 @@ function nextStep(
   const silences = group.flatMap(
     ({ nodeId, standby }) => (standby?.lease && contacts.silenceOf(nodeId, standby.lease)) ?? [],
   );
-  if (silences.length < group.length)
+  if (silences.length < group.length) {
     return wait("The leader does not reach the node of its copy.");
+  }
 
   const heardAtMs = nowMs - Math.min(...silences.map(({ ms }) => ms));
   const refusal = isManual ? undefined : whyNoFailover(view, group, heardAtMs);

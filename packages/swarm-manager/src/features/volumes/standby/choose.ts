@@ -81,8 +81,9 @@ async function findWorkerTarget(
   current: Node,
   failedNodeIds: ReadonlySet<string>,
 ): Promise<StandbyTarget | undefined> {
-  if (run.group.settings?.failover === undefined || current.spec.role === "worker")
+  if (run.group.settings?.failover === undefined || current.spec.role === "worker") {
     return undefined;
+  }
   const workers = candidatesOf(run, []).filter(
     (node) => node.spec.role === "worker" && offersLeases(node) && !failedNodeIds.has(node.id),
   );
