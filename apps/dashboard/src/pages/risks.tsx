@@ -161,6 +161,7 @@ function Machine({ node, rows, copies, warning, risks }: MachineProps) {
           Data: ({ name }) => <code class="long">{name}</code>,
           "You lose": (row) => lossOf(row, risks),
           "Standby copy": Standby,
+          Failover: failoverOf,
           Backup: (row) =>
             row.kind === "volume" ? (
               ageOrNone(backupTimeOf(row, risks))
@@ -187,4 +188,13 @@ function lossOf(row: DataRow, risks: Risks) {
   return (
     <span class={isFresh ? "badge good" : "badge warn"}>{formatDuration(ageMs)} of writes</span>
   );
+}
+
+function failoverOf({ standby }: DataRow) {
+  if (standby === undefined) return undefined;
+  const { settings, hasFence, copy, ageMs = Infinity } = standby;
+  if (settings?.failover === undefined) return copy && "manual";
+  const isReady =
+    hasFence === true && copy?.isDamaged !== true && ageMs <= settings.failover.maxAgeMs;
+  return isReady ? "automatic" : <span class="badge warn">automatic, not ready</span>;
 }
