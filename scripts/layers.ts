@@ -82,7 +82,7 @@ const manager: Layers = [
   ["features/schedules", "features/https", "features/volumes"],
   ["features/artifacts", "features/backups", "features/routes", "features/variables"],
   "features/stacks",
-  ["features/one-offs", "features/alerts", "features/ingress"],
+  ["features/one-offs", "features/alerts", "features/ingress", "features/offsite"],
   "features/index.ts",
   ["api", "recovery"],
   "manager",

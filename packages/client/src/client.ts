@@ -18,6 +18,7 @@ import {
   type Nodes,
   type Tasks,
 } from "./objects.ts";
+import { createOffsiteBackups, type OffsiteBackups } from "./offsite.ts";
 import { type OneOff, type OneOffOptions, startOneOff } from "./one-off/one-off.ts";
 import type { CallOptions, ClientOptions, Method, RequestOptions } from "./options.ts";
 import { createRoutes, type Routes } from "./routes.ts";
@@ -90,6 +91,7 @@ export interface FullClient extends Client {
   disks(options?: CallOptions & { readonly node?: string | undefined }): Promise<NodeDisksJson[]>;
   readonly variables: Variables;
   readonly logs: Logs;
+  readonly offsite: OffsiteBackups;
   /**
    * Reaches a TCP port of a task on any node, also one that is not published. `task` is an id, or a
    * replica such as `db.1`. Fails with the status 404 if the task does not run, or does not listen
@@ -123,6 +125,7 @@ export function createClientFromConnection(http: Connection, sameNode: PinConnec
     routes: createRoutes(http),
     certificates: createCertificates(http),
     alerts: createAlerts(http),
+    offsite: createOffsiteBackups(http),
     disks: ({ node, ...options } = {}) =>
       http.call(endpoints.listDisks, { ...options, query: { node } }),
     info: (options) => http.json("GET", "/info", options),

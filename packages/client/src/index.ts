@@ -37,6 +37,8 @@ export type { EventMessage, EventOptions, LogLine, LogOptions, Time } from "./st
 export type { BackupOptions, RestoreOptions, RotateOptions, Swarm } from "./swarm.ts";
 export type { Alerts } from "./alerts.ts";
 export type * from "./types/alert.ts";
+export type { OffsiteBackups } from "./offsite.ts";
+export type * from "./types/offsite.ts";
 export type { Variables } from "./variables.ts";
 export type * from "./types/variable.ts";
 export type { Certificates } from "./certificates.ts";

@@ -18,6 +18,7 @@ const KINDS: Readonly<Record<string, string>> = {
   issuers: "certificates",
   job: "scheduled jobs",
   network: "networks",
+  offsite: "off-site backups",
   oneoff: "one-off commands",
   revision: "stacks",
   secret: "secrets",

@@ -52,6 +52,13 @@ export {
 export type { CallerCall } from "./api/caller.ts";
 export type { ArtifactWrites } from "./features/artifacts/api.ts";
 export type { BackupWrites } from "./features/backups/api.ts";
+export type {
+  OffsiteDetails,
+  OffsiteReads,
+  OffsiteView,
+  OffsiteWrites,
+} from "./features/offsite/api.ts";
+export type { OffsiteAttempt, OffsitePort } from "./ports/offsite.ts";
 export { type CertificateView } from "./features/https/describe.ts";
 export type {
   AcmeRequest,

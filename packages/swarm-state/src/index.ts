@@ -29,6 +29,13 @@ export {
 } from "./objects/certificate.ts";
 export { certificateOf, clusterOf, findArtifact, issuersOf, volumeNamed } from "./lookups.ts";
 export type { Alerts, OpenAlert } from "./objects/alerts.ts";
+export type {
+  BackupUpload,
+  BucketAccess,
+  CheckedBackup,
+  Offsite,
+  OffsiteSettings,
+} from "./objects/offsite.ts";
 export type { Variable, Variables } from "./objects/variables.ts";
 export { type AcmeAccount, type Issuers } from "./objects/issuers.ts";
 export { type AddressPool, type Cluster, type ClusterSpec } from "./objects/cluster.ts";

@@ -25,6 +25,8 @@ export {
 export { deploymentSourceSchema, KEPT_IMAGES_SINCE, SOURCES_SINCE } from "./objects/stack.ts";
 export { holdersOf, invitedUser, understoodVersion, userWithKey } from "./lookups.ts";
 export { ALERTS_ID, CAUSE_CODES_SINCE } from "./objects/alerts.ts";
+export { OFFSITE_ID, offsiteSettingsSchema } from "./objects/offsite.ts";
+export { OFFSITE_RECORDS_MAX } from "./limits.ts";
 export { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
 export {
   artifactIdOf,

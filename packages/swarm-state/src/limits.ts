@@ -175,3 +175,6 @@ export const OPEN_ALERTS_MAX = 1_000;
  * message.
  */
 export const WAITING_MESSAGES_MAX = 20;
+
+/** Retained off-site backups, and also those that wait for their deletion. */
+export const OFFSITE_RECORDS_MAX = 1_000;

@@ -1,3 +1,4 @@
+import type { OffsiteJson, OffsiteRequestJson } from "../types/offsite.ts";
 import type { RecoveryJson, RecoveryRequestJson, RestoreJson } from "../types/swarm.ts";
 import type {
   InvitationJson,
@@ -38,6 +39,33 @@ export const swarmEndpoints = {
     path: "/swarm/backup/record",
     summary: "Records that a backup was written completely.",
     query: { withVolumes: "The backup includes volumes." },
+    strict: true,
+  },
+  inspectOffsite: {
+    method: "GET",
+    path: "/swarm/offsite",
+    summary: "Returns the status of off-site backups, and the checked backups.",
+    response: "json" as Json<OffsiteJson>,
+  },
+  setOffsite: {
+    method: "POST",
+    path: "/swarm/offsite",
+    summary: "Tries a bucket, and schedules off-site backups to it.",
+    strict: true,
+    body: "json" as Json<OffsiteRequestJson>,
+    response: "json" as Json<{ KeyChanged: boolean }>,
+  },
+  runOffsite: {
+    method: "POST",
+    path: "/swarm/offsite/run",
+    summary: "Requests an off-site backup.",
+    query: { resume: "Resume the backups of a restored swarm." },
+    strict: true,
+  },
+  removeOffsite: {
+    method: "DELETE",
+    path: "/swarm/offsite",
+    summary: "Stops off-site backups. Those in the bucket stay.",
     strict: true,
   },
   restoreSwarm: {

@@ -60,9 +60,13 @@ export function redactExplanation<T extends Pick<Explanation, "findings">>(expla
 
 /** Redacts a node's explanation, which for a manager lists failing work from all stacks. */
 export function redactNodeExplanation(explanation: Explanation): Explanation {
-  const findings = explanation.findings.map((finding) =>
-    finding.cause === "work-failing" ? { ...finding, text: redactCause(finding.text) } : finding,
-  );
+  const findings = explanation.findings.map((finding) => {
+    // These details name the bucket, and volumes of all stacks.
+    if (finding.cause === "offsite-backup") return { ...finding, details: [] };
+    return finding.cause === "work-failing"
+      ? { ...finding, text: redactCause(finding.text) }
+      : finding;
+  });
   return { ...explanation, findings };
 }
 

@@ -245,6 +245,15 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
   writeAs: { rule: "admin", fallback: unsupported("users") },
   recordAction: { rule: "write", fallback: unsupported("users") },
 
+  // Off-site backups
+  getOffsite: {
+    rule: (view) => view && { ...view, details: undefined },
+    fallback: () => Promise.resolve(undefined),
+  },
+  setOffsite: { rule: "write", fallback: unsupported("off-site backups") },
+  runOffsite: { rule: "write", fallback: unsupported("off-site backups") },
+  removeOffsite: { rule: "write", fallback: unsupported("off-site backups") },
+
   // Alerts
   getAlerts: { rule: "admin", fallback: unsupported("alerts") },
   setAlerts: { rule: "write", fallback: unsupported("alerts") },

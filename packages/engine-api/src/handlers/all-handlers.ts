@@ -11,6 +11,7 @@ import { addAlertHandlers } from "./alerts.ts";
 import { addArchiveHandlers } from "./archive.ts";
 import { addArtifactHandlers } from "./artifacts.ts";
 import { addBackupHandlers } from "./backup.ts";
+import { addOffsiteHandlers } from "./offsite.ts";
 import { addDistributionHandlers } from "./distribution.ts";
 import { addDiskHandlers } from "./disks.ts";
 import { addEventHandlers } from "./events.ts";
@@ -57,6 +58,7 @@ export function createSwarmRouter(): Router {
   addSystemHandlers(router);
   addSwarmHandlers(router);
   addBackupHandlers(router);
+  addOffsiteHandlers(router);
   addArtifactHandlers(router);
   addUserHandlers(router);
   addVolumeHandlers(router);

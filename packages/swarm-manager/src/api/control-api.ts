@@ -9,6 +9,7 @@ import type { AlertReads, AlertWrites } from "../features/alerts/api.ts";
 import type { BackupWrites } from "../features/backups/api.ts";
 import type { FeatureReads, FeatureWrites } from "../features/index.ts";
 import type { IngressWrites } from "../features/ingress/api.ts";
+import type { OffsiteReads, OffsiteWrites } from "../features/offsite/api.ts";
 import type { OneOffWrites } from "../features/one-offs/api.ts";
 import type { VariableReads, VariableWrites } from "../features/variables/api.ts";
 import type {
@@ -50,13 +51,14 @@ export interface FullControlApi
     Omit<ControlWrites, keyof LaterWrites>,
     Partial<LaterReads & LaterWrites> {}
 
-interface LaterReads extends AlertReads, VariableReads, VolumeHistories {}
+interface LaterReads extends AlertReads, OffsiteReads, VariableReads, VolumeHistories {}
 
 interface LaterWrites
   extends
     AlertWrites,
     BackupWrites,
     IngressWrites,
+    OffsiteWrites,
     OneOffWrites,
     VariableWrites,
     VolumeFailovers,

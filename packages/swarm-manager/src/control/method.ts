@@ -7,6 +7,7 @@ import type { CryptoPort } from "../ports/crypto.ts";
 import type { GossipPort } from "../ports/gossip.ts";
 import type { IssuerPort } from "../ports/issuer.ts";
 import type { MembershipPort } from "../ports/membership.ts";
+import type { OffsitePort } from "../ports/offsite.ts";
 import type { OpenData, OpenVolumes } from "../ports/volumes.ts";
 import type { CallWebhook } from "../ports/webhook.ts";
 import type { NextTime } from "../rules/schedules/occurrences.ts";
@@ -44,6 +45,8 @@ export interface ControlContext {
   readonly openVolumes?: OpenVolumes | undefined;
   /** Sends test alerts. Without it, the test is refused. */
   readonly callWebhook?: CallWebhook | undefined;
+  /** Reaches the bucket of off-site backups. Default: this manager makes none. */
+  readonly offsite?: OffsitePort | undefined;
   /**
    * Gossip state for explanations. Without it, they name only the suspicions in the replicated
    * state.

@@ -19,6 +19,7 @@ import {
 } from "../rules/format.ts";
 import { explainWaitingDemotion } from "./artifacts.ts";
 import { backupFindings } from "./backups.ts";
+import { offsiteFindings } from "./offsite.ts";
 import { ingressFindings } from "./ingress.ts";
 import { nodeCapacityFindings } from "./capacity.ts";
 import { explainClustersOnNode } from "./clusters.ts";
@@ -77,7 +78,11 @@ export async function explainNode(
   ];
   // These concern the whole swarm, so every manager reports them.
   if (node.manager !== undefined) {
-    findings.push(...backupFindings(context), ...ingressFindings(view));
+    findings.push(
+      ...backupFindings(context),
+      ...offsiteFindings(context),
+      ...ingressFindings(view),
+    );
   }
   findings.push(...stateFindings(view, liveStatus.manager), ...explainNodePoints(view, node));
   const { availability } = node.spec;

@@ -65,6 +65,7 @@ export type FindingCause =
   | "points-stay"
   | "data-stay"
   | "backup"
+  | "offsite-backup"
   | "work-failing"
   | "state-differs"
   | "manager-unreachable";

@@ -16,6 +16,9 @@ import { createHttpsReconciler } from "./https/reconciler.ts";
 import type { IngressWrites } from "./ingress/api.ts";
 import { ingressWrites } from "./ingress/methods.ts";
 import { createIngressReconciler } from "./ingress/reconciler.ts";
+import type { OffsiteReads, OffsiteWrites } from "./offsite/api.ts";
+import { offsiteReads, offsiteWrites } from "./offsite/methods.ts";
+import { createOffsiteReconciler } from "./offsite/reconciler.ts";
 import type { OneOffWrites } from "./one-offs/api.ts";
 import { oneOffWrites } from "./one-offs/methods.ts";
 import { createOneOffReconciler } from "./one-offs/reconciler.ts";
@@ -61,6 +64,7 @@ export interface FeatureReads
     AlertReads,
     CertificateReads,
     JobReads,
+    OffsiteReads,
     RouteReads,
     StackReads,
     UserReads,
@@ -77,6 +81,7 @@ export interface FeatureWrites
     CertificateWrites,
     IngressWrites,
     JobWrites,
+    OffsiteWrites,
     OneOffWrites,
     StackWrites,
     UserWrites,
@@ -99,6 +104,7 @@ const FEATURES = [
   { reconciler: createStandbyImageLoader },
   { reconciler: createVolumeLocationVerifier },
   { writes: since(14, backupWrites) },
+  { reads: offsiteReads, writes: since(19, offsiteWrites), reconciler: createOffsiteReconciler },
   { reads: volumeHistories, writes: since(14, volumeRestores) },
   { reads: routeReads },
   { writes: since(18, ingressWrites), reconciler: createIngressReconciler },

@@ -3,6 +3,7 @@ import { type Reconciler, WorkQueue } from "@waggle/swarm-state/internal";
 import type { Clock } from "../clock.ts";
 import type { Logger } from "../logger.ts";
 import type { IssuerPort } from "../ports/issuer.ts";
+import type { OffsitePort } from "../ports/offsite.ts";
 import type { LeasePort, OpenData, OpenVolumes } from "../ports/volumes.ts";
 import type { CallWebhook } from "../ports/webhook.ts";
 import { SHOWN_ERROR_CHARS_MAX } from "../rules/limits.ts";
@@ -25,6 +26,8 @@ export interface LeaderContext {
   readonly issuer?: IssuerPort | undefined;
   readonly nextTime?: NextTime | undefined;
   readonly callWebhook?: CallWebhook | undefined;
+  /** Reaches the bucket of off-site backups. Default: this manager makes none. */
+  readonly offsite?: OffsitePort | undefined;
   readonly openVolumes?: OpenVolumes | undefined;
   readonly openData?: OpenData | undefined;
   readonly leases?: LeasePort | undefined;

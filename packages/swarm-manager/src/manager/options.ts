@@ -8,6 +8,7 @@ import type { KnownManager, PeerDirectory } from "../membership/peer-directory.t
 import type { CryptoPort } from "../ports/crypto.ts";
 import type { GossipPort } from "../ports/gossip.ts";
 import type { IssuerPort } from "../ports/issuer.ts";
+import type { OffsitePort } from "../ports/offsite.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
 import type { RaftPort } from "../ports/raft.ts";
 import type { LeasePort, OpenData, OpenVolumes } from "../ports/volumes.ts";
@@ -89,6 +90,8 @@ export interface ManagerOptions {
   readonly leases?: LeasePort | undefined;
   /** Sends HTTP requests to the alert URLs. Default: this manager sends no alerts. */
   readonly callWebhook?: CallWebhook | undefined;
+  /** Reaches the bucket of off-site backups. Default: this manager makes none. */
+  readonly offsite?: OffsitePort | undefined;
   /**
    * Waits for an `import()` of background work. A simulation stops its clock meanwhile. Default: it
    * only waits.

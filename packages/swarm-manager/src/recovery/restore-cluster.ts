@@ -14,6 +14,7 @@ import { ifStorable } from "../planner/causes.ts";
 import { isLive, wasAssigned } from "../planner/task-predicates.ts";
 import { requireObject } from "../require.ts";
 import { withBackup } from "../rules/backups.ts";
+import { NO_OFFSITE_RECORDS } from "../rules/offsite.ts";
 import { markPinsUnconfirmed, lastWriteOf } from "./unconfirmed-pins.ts";
 import { becomeOnlyManager } from "./recover-cluster.ts";
 
@@ -67,6 +68,10 @@ export async function restoreCluster(
     // The original swarm may still run. The alert heartbeats of a copy would hide its failure.
     await writeEach([...store.view().list("alerts")], (tx, { id }) => tx.delete("alerts", id));
   }
+  // The original swarm may still run, and the objects in the bucket are its own.
+  await writeEach([...store.view().list("offsite")], (tx, offsite) =>
+    tx.update({ ...offsite, ...NO_OFFSITE_RECORDS, isPaused: true, isRequested: false }),
+  );
   await writeEach([...store.view().list("volume")], (tx, volume) => {
     restoreVolume(tx, volume, self.nodeId, volumesOfMs);
   });

@@ -7,6 +7,7 @@ import { type Config, configSchema, type Secret, secretSchema } from "./file-con
 import { type Issuers, issuersSchema } from "./issuers.ts";
 import { type Network, networkSchema } from "./network.ts";
 import { type Node, nodeSchema } from "./node.ts";
+import { type Offsite, offsiteSchema } from "./offsite.ts";
 import { type Revision, revisionSchema } from "./revision.ts";
 import { type Service, serviceSchema } from "./service.ts";
 import { type Stack, stackSchema } from "./stack.ts";
@@ -32,6 +33,7 @@ export type SwarmObject =
   | User
   | Volume
   | Alerts
+  | Offsite
   | Variables;
 /** The kinds of objects. */
 export type ObjectKind = SwarmObject["kind"];
@@ -69,6 +71,7 @@ export const KINDS: { readonly [K in ObjectKind]: KindDefinition<K> } = {
   user: { schema: userSchema, since: 9, uniqueName: true },
   alerts: { schema: alertsSchema, since: 13, uniqueName: false },
   variables: { schema: variablesSchema, since: 15, uniqueName: true },
+  offsite: { schema: offsiteSchema, since: 19, uniqueName: false },
 };
 
 export const OBJECT_KINDS: readonly ObjectKind[] = Object.keys(KINDS) as ObjectKind[];

@@ -32,6 +32,7 @@ export function nameOf(object: SwarmObject): string | undefined {
     case "artifact":
     case "issuers":
     case "alerts":
+    case "offsite":
       return undefined;
     default:
       return unreachable(object);

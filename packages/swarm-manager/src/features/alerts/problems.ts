@@ -4,6 +4,8 @@ import { isOneOff, isScaledToZero } from "@waggle/swarm-state/internal";
 import type { ManagerView } from "../../control/api.ts";
 import type { ControlContext } from "../../control/method.ts";
 import { backupFindings } from "../../explain/backups.ts";
+import { offsiteFindings } from "../../explain/offsite.ts";
+import { offsiteOf, offsiteProblem } from "../../rules/offsite.ts";
 import { networkCapacityFindings, nodeCapacityFindings } from "../../explain/capacity.ts";
 import type { ExplainContext, TopicFinding } from "../../explain/context.ts";
 import { findingsOfNode } from "../../explain/explain-node.ts";
@@ -143,6 +145,7 @@ export class ProblemScanner {
         ...this.#found.values(),
         work,
         backupProblems(context),
+        offsiteProblems(context),
         ingressProblems(context),
         stateDivergenceProblems(context, managers),
       ].flat();
@@ -273,6 +276,14 @@ function problemsOfWork(view: View, work: FailingWork): Problem[] {
 function backupProblems(context: ExplainContext): Problem[] {
   const late = backupFindings(context).filter(isProblem);
   return late.map((finding) => ({ key: "swarm/backup/late", subject: "the swarm", finding }));
+}
+
+function offsiteProblems(context: ExplainContext): Problem[] {
+  const offsite = offsiteOf(context.view);
+  const code = offsite && offsiteProblem(offsite, context.nowMs);
+  if (code === undefined) return [];
+  const alert = { key: "swarm/backup/offsite", subject: "the swarm", causeCodes: [code] };
+  return offsiteFindings(context).map((finding) => ({ ...alert, finding }));
 }
 
 function ingressProblems({ view }: ExplainContext): Problem[] {

@@ -51,6 +51,7 @@ const CHECKS: { readonly [K in ObjectKind]: Check<ObjectOf<K>> } = {
   certificate: forAdministrators,
   issuers: forAdministrators,
   alerts: forAdministrators,
+  offsite: forAdministrators,
   service: checkService,
   network: (scope, write) => {
     // The first published port creates the ingress network.

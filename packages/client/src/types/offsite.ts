@@ -1,0 +1,58 @@
+/** The settings of off-site backups that are not secret. */
+export interface OffsiteSettingsJson {
+  /** `s3://BUCKET` or `s3://BUCKET/PREFIX`. */
+  readonly URL: string;
+  /** The URL of the S3-compatible service. */
+  readonly Endpoint: string;
+  /** Default: `us-east-1`. */
+  readonly Region?: string | undefined;
+  /** A cron expression. */
+  readonly Schedule: string;
+  /** Default: `UTC`. */
+  readonly TimeZone?: string | undefined;
+  /** The number of complete backups to keep. */
+  readonly Keep: number;
+  /** The volumes to leave out. */
+  readonly Exclude?: readonly string[] | undefined;
+  /** The volumes that may be read while containers write to them. */
+  readonly AsIs?: readonly string[] | undefined;
+  /** How long containers may be paused. Default: as for an export. */
+  readonly MaxPauseMs?: number | undefined;
+}
+
+/** The request of `POST /swarm/offsite`. No response contains its secrets. */
+export interface OffsiteRequestJson extends OffsiteSettingsJson {
+  readonly AccessKeyID: string;
+  readonly SecretAccessKey: string;
+  /** Encrypts the backups: `SWMKEY-1-` and 32 bytes in base64. A restore needs it. */
+  readonly Key: string;
+}
+
+/** A backup that the leader has uploaded, read back and checked. @sealed */
+export interface CheckedBackupJson {
+  readonly Name: string;
+  /** When it began. */
+  readonly Time: string;
+  readonly Bytes: number;
+  /** Whether it lacks a volume that could not be read. */
+  readonly Partial: boolean;
+}
+
+/** The response of `GET /swarm/offsite`. @sealed */
+export interface OffsiteJson {
+  /** Whether a bucket is set. */
+  readonly Configured: boolean;
+  /** The retained backups, newest first. */
+  readonly Backups: readonly CheckedBackupJson[];
+  readonly NextTime?: string | undefined;
+  /** `paused`: the swarm was restored. `failed` and `partial` are about the last attempt. */
+  readonly Problem?: "paused" | "failed" | "late" | "partial" | undefined;
+  /** This member and the following ones are only for administrators. */
+  readonly Settings?: OffsiteSettingsJson | undefined;
+  /** Present from the request for a backup until its end. */
+  readonly Progress?: string | undefined;
+  /** Why the last attempt has failed. */
+  readonly Failure?: string | undefined;
+  /** What the last backup lacks. */
+  readonly Omissions?: readonly string[] | undefined;
+}

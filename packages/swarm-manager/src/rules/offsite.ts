@@ -1,0 +1,31 @@
+import type { Offsite, View } from "@waggle/swarm-state";
+import { OFFSITE_ID } from "@waggle/swarm-state/internal";
+
+/** The settings and records of off-site backups, if a bucket is set. */
+export function offsiteOf(view: Pick<View, "get">): Offsite | undefined {
+  return view.get("offsite", OFFSITE_ID);
+}
+
+/** The most serious problem of off-site backups. `nowMs` is by the clock of the state. */
+export function offsiteProblem(
+  { isPaused, failure, lateAtMs, backups }: Offsite,
+  nowMs: number,
+): "paused" | "failed" | "late" | "partial" | undefined {
+  if (isPaused) return "paused";
+  if (failure !== undefined) return "failed";
+  if (nowMs > lateAtMs) return "late";
+  return backups.at(-1)?.isPartial === true ? "partial" : undefined;
+}
+
+/** The records of a swarm that owns nothing in its bucket. */
+export const NO_OFFSITE_RECORDS: Pick<
+  Offsite,
+  "attempts" | "running" | "backups" | "discarded" | "omissions" | "failure"
+> = {
+  attempts: 0,
+  running: undefined,
+  backups: [],
+  discarded: [],
+  omissions: [],
+  failure: undefined,
+};
