@@ -1,5 +1,5 @@
 // Reads the configuration files that a project mounts in its Traefik service.
-import { readdir } from "node:fs/promises";
+import { readdir, stat } from "node:fs/promises";
 import { join, posix } from "node:path";
 import { isComposeError } from "../errors.ts";
 import { nodeFileSystem } from "../file-system.ts";
@@ -60,7 +60,8 @@ export function sourceOf(
 
 /**
  * The paths of the configuration files in a folder of a container, and in those below it. Undefined
- * if the project does not have the folder.
+ * if the project does not have the folder. An inner mount that cannot be listed is included itself,
+ * so that it counts as a missing file.
  */
 export async function listFolder(
   mounts: ReadonlyMap<string, MountedFile>,
@@ -74,9 +75,16 @@ export async function listFolder(
   const paths = new Set(names?.map((name) => posix.join(folder, name)).filter(isConfiguration));
   for (const each of inner) {
     const found = isConfiguration(each) ? [each] : await listFolder(mounts, each);
+    if (found === undefined && !(await isFile(mounts.get(each)))) paths.add(each);
     for (const file of found ?? []) paths.add(file);
   }
   return [...paths].sort();
+}
+
+async function isFile({ file = "", content }: Partial<MountedFile> = {}): Promise<boolean> {
+  return (
+    content !== undefined || (await stat(file).catch(() => undefined))?.isDirectory() === false
+  );
 }
 
 function isConfiguration(path: string): boolean {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { translateProject } from "../../src/stack/index.ts";
-import { app, convert, proxy } from "./support.ts";
+import { app, convert, NOBODY, proxy } from "./support.ts";
 
 const HOST = "routers.a.rule=Host(`a.test`)";
 const A = { service: "web", host: "a.test", port: 80 };
@@ -191,4 +191,17 @@ test.each([
   [{ web: app(HOST), one: proxy(), two: proxy() }, "both one and two run Traefik"],
 ])("refuses %j", async (services, message) => {
   await expect(convert({ services })).rejects.toThrow(message);
+});
+
+test.each([
+  ["a missing folder", "./absent", true],
+  ["a folder", "./conf", false],
+  ["a file that is no configuration", "./users", false],
+])("routes with %s mounted inside the configuration folder", async (_, source, isClosed) => {
+  const files = { "conf/a.yml": "http: {}", users: "" };
+  const volumes = ["./conf:/dynamic", `${source}:/dynamic/inner`];
+  const traefik = proxy(["--providers.file.directory=/dynamic"], { volumes });
+  const { routes, todos } = await convert({ services: { traefik, web: app(HOST) } }, { files });
+  expect(routes.map(({ allow }) => allow)).toEqual([isClosed ? NOBODY : undefined]);
+  expect(todos.join().includes("/dynamic/inner")).toBe(isClosed);
 });
