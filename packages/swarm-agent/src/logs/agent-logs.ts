@@ -106,7 +106,7 @@ export class AgentLogs implements NodeLogs {
       }
     }
     if (store === undefined) return sources;
-    const kept = await store.list().catch((error: unknown) => {
+    const kept = await store.list({ refresh: true }).catch((error: unknown) => {
       problems.add(`retained logs: ${textOf(error)}`);
       return [];
     });

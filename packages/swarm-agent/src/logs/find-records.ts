@@ -11,8 +11,11 @@ const BASE64_FIELD = Buffer.from('b":"');
 const AMBIGUOUS = /[\p{Cc}<>&\u2028\u2029\ufffd]/u;
 /** Node.js finds up to 7 bytes with `memchr`. Fewer than 4 would match too often. */
 const ANCHOR_BYTES = { min: 4, max: 7 };
-/** A byte is rare if it occurs at most `rareCount` times in this many bytes. */
-const SAMPLE = { bytes: 4_096, rareCount: 100 };
+/**
+ * A byte is rare if it occurs at most `rareCount` times in this many bytes. Less data than
+ * `dataBytesMin` is searched faster than it is sampled.
+ */
+const SAMPLE = { bytes: 4_096, rareCount: 100, dataBytesMin: 32_768 };
 
 /**
  * The byte sequence that every record containing this text includes, unless the record is split or
@@ -61,6 +64,7 @@ function findPiece(data: Buffer, from: number): number {
  * times faster.
  */
 function skipByRareByte(data: Buffer, needle: Buffer): number {
+  if (data.length <= SAMPLE.dataBytesMin) return 0;
   const counts = new Uint16Array(256);
   for (const byte of data.subarray(0, SAMPLE.bytes)) counts[byte] = (counts[byte] ?? 0) + 1;
   const found = Array.from(needle.subarray(0, 1 - ANCHOR_BYTES.min), (byte) => counts[byte] ?? 0);

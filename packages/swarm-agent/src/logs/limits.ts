@@ -34,6 +34,12 @@ export const KEPT_CHECK_INTERVAL_MS = 60_000;
 export const KEPT_HEADER_BYTES_MAX = 4_096;
 
 /**
+ * Bytes of records up to which a retained log is cached with its header. Opening its file would
+ * cost far more than searching it. With `KEPT_LOGS_MAX` logs, the cache has at most 10 MB.
+ */
+export const KEPT_CACHED_BYTES_MAX = 1_024;
+
+/**
  * Time for which the files of an ended task wait for the copy of its log. After half of it, the
  * copy skips to the end.
  */

@@ -4,7 +4,7 @@ import { open } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogOrigin } from "@waggle/swarm-state";
 import { flag, number, optional, record, text } from "@waggle/swarm-state/schema";
-import { KEPT_HEADER_BYTES_MAX } from "./limits.ts";
+import { KEPT_CACHED_BYTES_MAX, KEPT_HEADER_BYTES_MAX } from "./limits.ts";
 import { NEWLINE } from "./records.ts";
 
 export interface RetainedLogHeader {
@@ -22,6 +22,8 @@ export interface RetainedLog extends RetainedLogHeader {
   readonly name: string;
   readonly headerBytes: number;
   readonly bytes: number;
+  /** All records of a very small log, as Latin-1: a string needs less memory than a buffer. */
+  readonly cachedRecords?: string | undefined;
 }
 
 const anyText = text(KEPT_HEADER_BYTES_MAX);
@@ -46,10 +48,13 @@ export async function readRetainedLog(
 ): Promise<RetainedLog | undefined> {
   const file = await open(join(folder, name));
   try {
-    const { buffer } = await file.read({ buffer: Buffer.alloc(KEPT_HEADER_BYTES_MAX) });
+    const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(KEPT_HEADER_BYTES_MAX) });
     const headerBytes = buffer.indexOf(NEWLINE) + 1;
     const header = parseHeader(buffer.toString("utf8", 0, headerBytes));
-    return header && { ...header, name, headerBytes, bytes: (await file.stat()).size };
+    const { size: bytes } = await file.stat();
+    const isCached = bytesRead === bytes && bytes - headerBytes <= KEPT_CACHED_BYTES_MAX;
+    const cachedRecords = isCached ? buffer.toString("latin1", headerBytes, bytes) : undefined;
+    return header && { ...header, name, headerBytes, bytes, cachedRecords };
   } finally {
     await file.close();
   }

@@ -1,3 +1,4 @@
+import { close, open, read } from "node:fs";
 import type { FileHandle } from "node:fs/promises";
 import type { LogSearch } from "@waggle/swarm-state";
 import { createConcurrencyLimiter } from "../base/waits.ts";
@@ -36,6 +37,44 @@ export async function* scanFiles(
   } finally {
     await Promise.all(files.map((file) => file.close()));
   }
+}
+
+/**
+ * Resolves to the matching lines of a log with at most `SCAN_DECODED_BYTES` between `start` and
+ * `end`. It takes one read, and keeps no file open.
+ */
+export async function scanSmallFile(
+  path: string,
+  filter: LineFilter,
+  start: number,
+  end: number,
+): Promise<readonly LogLine[]> {
+  return scanRecords(await limitReads(() => readRange(path, start, end)), filter);
+}
+
+/** Resolves to the matching lines of a whole log of at most `SCAN_DECODED_BYTES`. */
+export async function scanRecords(data: Buffer, filter: LineFilter): Promise<readonly LogLine[]> {
+  await logSlicer.pause();
+  const scanner = new Scanner(filter);
+  return [...scanner.scan(data).lines, ...scanner.rest()];
+}
+
+/** Uses callbacks, because a `FileHandle` costs more than the read of a small file. */
+function readRange(path: string, start: number, end: number): Promise<Buffer> {
+  const buffer = Buffer.allocUnsafe(end - start);
+  return new Promise((resolve, reject) => {
+    open(path, (openError, fd) => {
+      if (openError) {
+        reject(openError);
+        return;
+      }
+      read(fd, buffer, 0, buffer.length, start, (error, bytes) => {
+        close(fd, () => undefined);
+        if (error) reject(error);
+        else resolve(buffer.subarray(0, bytes));
+      });
+    });
+  });
 }
 
 async function* scanFile(file: FileHandle, scanner: Scanner, start: number) {
@@ -90,8 +129,8 @@ class Scanner {
   }
 
   /** Returns the matches in the first records, and the bytes of those records. */
-  scan(read: Buffer): { readonly lines: readonly LogLine[]; readonly bytes: number } {
-    const data = read.subarray(0, read.lastIndexOf(NEWLINE) + 1);
+  scan(chunk: Buffer): { readonly lines: readonly LogLine[]; readonly bytes: number } {
+    const data = chunk.subarray(0, chunk.lastIndexOf(NEWLINE) + 1);
     if (this.#isTooOld(data)) return { lines: [], bytes: data.length };
     const findRecord = createRecordFinder(data, this.#needle);
     const lines: LogLine[] = [];

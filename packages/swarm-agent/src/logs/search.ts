@@ -46,31 +46,51 @@ const timeOf = (cursor?: Cursor): number => cursor?.lines[0]?.timestampMs ?? Inf
  */
 async function* merge(sources: readonly LogSource[], filter: LineFilter) {
   const waiting = sources.toSorted((a, b) => b.fromMs - a.fromMs);
-  let open: Cursor[] = [];
+  const open = new Set<Cursor>();
+  /** The cursors with lines. The earliest is the last. */
+  const queue: Cursor[] = [];
+  const enqueue = (cursor: Cursor, ties: "first" | "last"): void => {
+    if (cursor.lines.length === 0) open.delete(cursor);
+    else queue.splice(positionIn(queue, timeOf(cursor), ties), 0, cursor);
+  };
   try {
     for (;;) {
-      open = open.filter(({ lines }) => lines.length > 0).sort((a, b) => timeOf(a) - timeOf(b));
-      const [first, second] = open;
+      const first = queue.at(-1);
       const nextMs = waiting.at(-1)?.fromMs ?? Infinity;
       if (first !== undefined && timeOf(first) < nextMs) {
-        const untilMs = Math.min(timeOf(second), nextMs);
+        queue.pop();
+        const untilMs = Math.min(timeOf(queue.at(-1)), nextMs);
         const later = first.lines.findIndex(({ timestampMs }) => timestampMs > untilMs);
         const count = later < 0 ? first.lines.length : later;
         yield { origin: first.origin, lines: first.lines.slice(0, count) };
         first.lines = first.lines.slice(count);
         await logSlicer.pause();
         await fill(first);
+        enqueue(first, "first");
       } else if (waiting.length > 0) {
-        const due = waiting.splice(waiting.findLastIndex(({ fromMs }) => fromMs > nextMs) + 1);
-        for (const each of due) {
-          open.push({ origin: each.origin, batches: each.read(filter), lines: [] });
-        }
-        await Promise.all(open.map(fill));
+        const due = waiting
+          .splice(waiting.findLastIndex(({ fromMs }) => fromMs > nextMs) + 1)
+          .map((each): Cursor => ({ origin: each.origin, batches: each.read(filter), lines: [] }));
+        for (const cursor of due) open.add(cursor);
+        await Promise.all(due.map(fill));
+        for (const cursor of due) enqueue(cursor, "last");
       } else return;
     }
   } finally {
-    await Promise.all(open.map(({ batches }) => batches.return(undefined)));
+    await Promise.all(Array.from(open, ({ batches }) => batches.return(undefined)));
   }
+}
+
+/** Binary search for the position of a cursor. `ties`: its turn among those with the same time. */
+function positionIn(queue: readonly Cursor[], timeMs: number, ties: "first" | "last"): number {
+  let [low, high] = [0, queue.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const otherMs = timeOf(queue[middle]);
+    if (otherMs > timeMs || (otherMs === timeMs && ties === "first")) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /** Refills a cursor. If it is still empty afterwards, its log is exhausted. */

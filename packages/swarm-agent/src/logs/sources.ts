@@ -4,10 +4,11 @@ import { logOriginOf, orTimeout } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import { ExecutorError, isExecutorError, textOf } from "../errors.ts";
 import type { Controller, LogLine } from "../executor.ts";
+import { ignoreMissing } from "../system/files.ts";
 import { type ReadableLog, WHOLE_LOG } from "./copy.ts";
 import type { RetainedLog } from "./retained-log.ts";
 import { SCAN_DECODED_BYTES, SEARCH_CLOCK_SKEW_MS, SEARCH_STEP_MS_MAX } from "./limits.ts";
-import { createMatcher, type LineFilter, scanFiles } from "./scan.ts";
+import { createMatcher, type LineFilter, scanFiles, scanRecords, scanSmallFile } from "./scan.ts";
 import type { LogSource } from "./search.ts";
 import type { RetainedLogStore } from "./store.ts";
 
@@ -30,8 +31,16 @@ export function retainedSource(store: RetainedLogStore, log: RetainedLog): LogSo
     toMs: log.keptAtMs + SEARCH_CLOCK_SKEW_MS,
     bytes: log.bytes - log.headerBytes,
     async *read(filter, start = 0) {
+      const offset = log.headerBytes + start;
+      if (log.bytes - offset <= SCAN_DECODED_BYTES) {
+        const lines = await (log.cachedRecords === undefined
+          ? scanSmallFile(store.pathOf(log), filter, offset, log.bytes).catch(ignoreMissing)
+          : scanRecords(Buffer.from(log.cachedRecords.slice(start), "latin1"), filter));
+        if (lines !== undefined && lines.length > 0) yield lines;
+        return;
+      }
       const file = await store.open(log);
-      if (file !== undefined) yield* scanFiles([file], filter, log.headerBytes + start);
+      if (file !== undefined) yield* scanFiles([file], filter, offset);
     },
   };
 }
@@ -41,7 +50,8 @@ export async function findRetainedSource(
   taskId: string,
 ): Promise<LogSource | undefined> {
   const log = (await store?.list())?.find(({ name }) => name === taskId);
-  return store && log && retainedSource(store, log);
+  // Bypass the cache, because a user may have deleted the file.
+  return store && log && retainedSource(store, { ...log, cachedRecords: undefined });
 }
 
 export function heldSource(

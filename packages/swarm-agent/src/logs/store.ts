@@ -46,9 +46,11 @@ export class RetainedLogStore {
     this.#readSpace = readSpace;
   }
 
-  async list(): Promise<RetainedLog[]> {
-    if (!this.#isLoaded) {
-      const loaded = this.#exclusively(async () => this.#isLoaded || this.#load());
+  /** `refresh: true` lists the folder again, so that no deleted log is served from the cache. */
+  async list({ refresh = false }: { readonly refresh?: boolean } = {}): Promise<RetainedLog[]> {
+    const isCurrent = (): boolean => this.#isLoaded && !refresh;
+    if (!isCurrent()) {
+      const loaded = this.#exclusively(async () => isCurrent() || this.#load());
       if ((await orTimeout(this.#clock, SEARCH_STEP_MS_MAX, loaded)) === "timeout") {
         throw new AgentError("directory-unusable", "the disk is too slow");
       }
@@ -56,9 +58,13 @@ export class RetainedLogStore {
     return [...this.#logs.values()];
   }
 
+  pathOf({ name }: RetainedLog): string {
+    return join(this.#folder, name);
+  }
+
   /** `undefined` if the log was deleted meanwhile. */
-  open({ name }: RetainedLog): Promise<FileHandle | undefined> {
-    return open(join(this.#folder, name)).catch(ignoreMissing);
+  open(log: RetainedLog): Promise<FileHandle | undefined> {
+    return open(this.pathOf(log)).catch(ignoreMissing);
   }
 
   /** Stores a log durably, unless it is empty or is there already. */

@@ -218,3 +218,19 @@ test("random searches find what a filter of all lines finds, in the order of tim
     if (tail !== undefined) expect(found[0]).toEqual({ backlog: expected.length });
   }
 });
+
+test.each([1, 2_000])(
+  "logs of %i characters keep no file open, and may be deleted",
+  async (size) => {
+    const lineNumber = (number: number) => lineOf(`${number}`.padEnd(size + 1, "é"), number);
+    const { keeper, store, folder, search, find } = await setup();
+    for (const number of [3, 1, 2]) {
+      await keeper.beforeRemoval(failed("job", number, logOf([lineNumber(number)])));
+    }
+    await rm(join(folder, id("job2x")));
+    const opened = vi.spyOn(store, "open");
+    expect(await find({ text: "é" })).toEqual([1, 3].map(lineNumber).map(textOf));
+    expect(await search({ text: "absent" })).toEqual([]);
+    expect(opened).not.toHaveBeenCalled();
+  },
+);
