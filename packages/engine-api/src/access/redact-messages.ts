@@ -22,6 +22,7 @@ const PUBLIC_CAUSES: ReadonlySet<Finding["cause"]> = new Set([
   "node-votes",
   "replacement-held",
   "node-condition",
+  "path-blocked",
   "port-not-open",
   "ingress-full",
   "volume-pinned",

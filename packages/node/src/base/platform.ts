@@ -136,6 +136,11 @@ export interface HostNetworkPort {
   claimPorts(): PortClaims;
   /** Default: the node holds no leases of volumes. */
   readonly fences?: FencePort;
+  /**
+   * Whether another node answers a packet of this size at its address in an overlay network.
+   * Rejects if the packet cannot be sent. Default: paths are not checked.
+   */
+  readonly pingGateway?: (address: string, packetBytes: number) => Promise<boolean>;
   /** Opens a TCP connection to a task of this node, and closes it. Default: all tasks listen. */
   readonly probeTask?: NetworkPort["probe"];
   /**

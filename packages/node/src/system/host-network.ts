@@ -8,6 +8,7 @@ import { createNftablesFences } from "./fences.ts";
 import { httpProbe } from "./http-probe.ts";
 import { readKernelRoutes, readIpv6KernelRoutes } from "./kernel-routes.ts";
 import { pauseConnections } from "./pause-connections.ts";
+import { pingGateway } from "./ping-gateway.ts";
 import { LockedPorts } from "./port-claims.ts";
 import { systemNetwork } from "./network.ts";
 
@@ -19,6 +20,7 @@ export const systemHostNetwork: HostNetworkPort = {
   pauseConnections,
   fences: createNftablesFences(),
   claimPorts: () => new LockedPorts(),
+  pingGateway,
   probeTask: (address) => systemNetwork.probe(address),
   askTask: httpProbe,
   tcpSockets: readTcpSockets,

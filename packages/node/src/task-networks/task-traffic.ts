@@ -9,6 +9,7 @@ import type { Identity } from "../base/identity/identity.ts";
 import { resolveLocalAddress } from "../peer/network/member-addresses.ts";
 import { BALANCER_NOTICE_MS, IPV6_ADDRESS_CHECK_MS, METRICS_COLLECT_TIMEOUT_MS } from "./limits.ts";
 import { type NodeNetworks, openNodeNetworks } from "./overlay/node-networks.ts";
+import { UsedPaths } from "./overlay/used-paths.ts";
 import { PublishedPorts } from "./published-ports.ts";
 import { Readiness, type ReadinessOptions } from "./readiness/readiness.ts";
 import { type RunningRelay, startNodeRelay } from "./relay/start-node-relay.ts";
@@ -23,6 +24,7 @@ export class TaskTraffic {
   networks: NodeNetworks | undefined;
   /** `undefined` before `open`. */
   relay: RunningRelay | undefined;
+  readonly paths: UsedPaths;
   readonly #context: NodeContext;
   readonly #identity: IdentityStore;
   readonly #readiness: Readiness;
@@ -38,6 +40,7 @@ export class TaskTraffic {
   ) {
     this.#context = context;
     this.#identity = identity;
+    this.paths = new UsedPaths(identity.current.nodeId);
     this.#readiness = new Readiness({
       ...options,
       nodeId: identity.current.nodeId,
@@ -83,6 +86,7 @@ export class TaskTraffic {
   /** Takes an update from the managers. */
   update(update: NetworkUpdate): void {
     this.#readiness.update(update);
+    if (this.networks?.drivers.length !== 0) this.paths.update(update);
   }
 
   /** Call it with each event of the agent, also during its start. */

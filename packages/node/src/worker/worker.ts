@@ -11,6 +11,7 @@ import { withResolvers } from "@waggle/swarm-state/internal";
 import { parseAddress } from "@waggle/transport";
 import type { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
 import { describeTls } from "../protocols/certificates/own-certificate.ts";
+import { watchPaths } from "../protocols/paths/watch-paths.ts";
 import { type NodeNetworks, openNodeNetworks } from "../task-networks/overlay/node-networks.ts";
 import { deleteStoredKey } from "../task-networks/overlay/stored-key.ts";
 import type { TaskTraffic } from "../task-networks/task-traffic.ts";
@@ -131,6 +132,8 @@ export async function startAgent(
   });
   await agent.start();
   void watchSpace(options, diskMeter, options.stopped);
+  const dataPathPort = identity.current.trust?.dataPathPort;
+  void watchPaths({ ...options, paths: options.traffic.paths, dataPathPort }, options.stopped);
   options.traffic.follow(agent);
   const ownsOverlay = containerNetworks.drivers.length > 0;
   const leases = await openLeases({ ...options, ownsOverlay }, agent, local.executors);

@@ -41,7 +41,9 @@ export function componentName(view: View, { kind, subject = "" }: NodeCondition)
 }
 
 export function conditionFindings(view: View, node: Node): readonly Finding[] {
-  return conditionsOf(node).map((condition) => {
+  // A path concerns two nodes; see `blocked-paths.ts`.
+  const own = conditionsOf(node).filter(({ kind }) => kind !== "path");
+  return own.map((condition) => {
     const effect = effectOf(condition);
     const details = effect === undefined ? [condition.message] : [condition.message, effect];
     return problem("node-condition", `It has a problem with ${componentName(view, condition)}.`, {

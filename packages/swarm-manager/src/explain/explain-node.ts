@@ -22,6 +22,7 @@ import { backupFindings } from "./backups.ts";
 import { offsiteFindings } from "./offsite.ts";
 import { ingressFindings } from "./ingress.ts";
 import { nodeCapacityFindings } from "./capacity.ts";
+import { explainNodePaths } from "./blocked-paths.ts";
 import { explainClustersOnNode } from "./clusters.ts";
 import { conditionFindings } from "./conditions.ts";
 import { type ExplainContext, info, problem, rankFindings } from "./context.ts";
@@ -75,6 +76,7 @@ export async function explainNode(
     ...explainClustersOnNode(view, node.id),
     ...findingsOfNode(context, node, liveStatus),
     ...nodeCapacityFindings(view, node).map(({ finding }) => finding),
+    ...explainNodePaths(view, node.id),
   ];
   // These concern the whole swarm, so every manager reports them.
   if (node.manager !== undefined) {

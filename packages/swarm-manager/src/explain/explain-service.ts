@@ -8,6 +8,7 @@ import { isBetweenRuns, isScheduledJob } from "../rules/schedules/runs.ts";
 import { pluralize, namedTask } from "../rules/format.ts";
 import { howToScaleUp } from "./advice.ts";
 import { explainLostArtifacts, explainNodeKeyAccess } from "./artifacts.ts";
+import { explainServicePaths } from "./blocked-paths.ts";
 import { explainClosedPorts } from "./conditions.ts";
 import { explainClusters } from "./clusters.ts";
 import { type ExplainContext, info, problem, rankFindings, type LazyFinding } from "./context.ts";
@@ -39,6 +40,7 @@ export async function explainService(
   service: Service,
 ): Promise<Explanation> {
   const findings = rankFindings([
+    ...(await explainServicePaths(context, [service])),
     ...(await findingsOfService(context, service)),
     ...explainClusters(context.view, [service.spec]),
   ]);

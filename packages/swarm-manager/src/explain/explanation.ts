@@ -39,6 +39,7 @@ export type FindingCause =
   | "replacement-held"
   | "node-suspected"
   | "node-condition"
+  | "path-blocked"
   | "port-not-open"
   | "ingress-full"
   | "capacity-low"

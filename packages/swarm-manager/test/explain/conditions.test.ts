@@ -114,3 +114,29 @@ describe("a node with a condition", () => {
     `);
   });
 });
+
+describe("a blocked path", () => {
+  const pathTo = (name: string, tunnel: string): NodeCondition => ({
+    kind: "path",
+    subject: `${idOf(name)}/${tunnel}`,
+    message: "It is blocked.",
+  });
+  const FINDING = "problem path-blocked: Overlay traffic is lost from a to b.";
+
+  it("is explained for both nodes, and for the services that can use it", async () => {
+    const swarm = await start();
+    await report(swarm, "a", pathTo("b", "plain"));
+    await swarm.deploy(spec(2, IN_BACK));
+    expect(running(swarm)).toEqual(["a1", "b1"]);
+    expect(await swarm.explain("service")).toContain(FINDING);
+    await report(swarm, "a", pathTo("b", "encrypted"));
+    expect(await swarm.explain("service")).not.toContain(FINDING);
+    for (const name of ["a", "b"]) expect(await swarm.explain("node", name)).toContain(FINDING);
+  });
+
+  it("is no problem if the other node is gone", async () => {
+    const swarm = await start();
+    await report(swarm, "a", pathTo("gone", "plain"));
+    expect(await swarm.explain("node", "a")).not.toContain("problem");
+  });
+});

@@ -14,6 +14,8 @@ import { shortText } from "./fields.ts";
  *   The subject is e.g. `low:/srv`.
  * - `network`: an overlay network cannot be set up. The subject is its id; without one, all
  *   networks.
+ * - `path`: overlay packets do not reach another node. The node still gets tasks. The subject is
+ *   `NODE_ID/plain` or `NODE_ID/encrypted`.
  * - `port`: a published port cannot be opened. The subject is e.g. `8080/tcp`.
  * - `host`: the machine lacks a program or a setting, so some traffic fails. The subject is its
  *   name.
@@ -29,6 +31,7 @@ export type NodeConditionKind =
   | "disk"
   | "space"
   | "network"
+  | "path"
   | "port"
   | "host"
   | "manager"

@@ -164,6 +164,17 @@ describe("doctor network", { tags }, () => {
     await hosts.get("h2").run("ip route del 10.50.0.128/25".split(" "));
   });
 
+  test("is advised by `explain` when the nodes find a blocked path themselves", async () => {
+    await setFirewall("h2", `ip saddr ${hosts.get("h3").address} udp dport 4789 drop;`);
+    await expect
+      .poll(async () => (await tryInProcess(nodes[0]!, ["explain", "service", "web"])).stdout, {
+        interval: 1_000,
+        timeout: 120_000,
+      })
+      .toMatch(/from h3 to h2: packets of the overlay network ingress .*doctor network/s);
+    await setFirewall("h2", "");
+  });
+
   test("names a missing program and a missing kernel module", async () => {
     const host = hosts.get("h3");
     const bin = join(host.directory, "bin");

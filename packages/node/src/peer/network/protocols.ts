@@ -100,6 +100,8 @@ export const PROTOCOLS = {
   usage: { name: "usage/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
   /** The probes of `doctor network`. */
   doctor: { name: "doctor/1", ...FROM_MANAGERS },
+  /** Counts probes of an overlay path. The dialer must share the network with the listener. */
+  paths: { name: "paths/1", dialers: MEMBERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
   /** Both sides must prove the join token. */
   join: {
     name: "join/1",

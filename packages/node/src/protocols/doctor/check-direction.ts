@@ -5,6 +5,7 @@ import { WIREGUARD_PORT_DEFAULT } from "@waggle/host-network";
 import type { NetworkSpec } from "@waggle/swarm-state";
 import type { Finding } from "../../base/finding.ts";
 import type { CheckedNode } from "./checked-node.ts";
+import { DISCARD_PORT } from "./datagram-probes.ts";
 import { onNode, pathFix, portFix, tunnelFix, iptablesTunnelFix, RESTART } from "./fixes.ts";
 import type { Datagram } from "./messages.ts";
 
@@ -36,7 +37,6 @@ const UDP_PURPOSES = {
 /** The usual MTUs of jumbo frames, Ethernet, PPPoE, clouds and VPNs. */
 const COMMON_MTUS = [9000, 8896, 1500, 1492, 1460, 1450, 1420, 1400, 1380, 1350, 1280, 1000, 700];
 const ENCRYPTION_BYTES = 80;
-const DISCARD_PORT = 9;
 /** Datagrams are sent once before each of these waits. */
 const ROUND_WAITS_MS = [25, 100, 400, 1_500];
 

@@ -13,6 +13,9 @@ const INDEX_AT = 12;
 const PAYLOAD_BYTES_MIN = 14;
 const UDP_HEADER_BYTES = 8;
 
+/** The port for probes inside of an overlay network. */
+export const DISCARD_PORT = 9;
+
 function payloadOf(token: number, index: number, bytes = 0): Buffer {
   const payload = Buffer.alloc(Math.max(bytes, PAYLOAD_BYTES_MIN));
   payload.writeUInt32BE(token, TOKEN_AT);

@@ -37,7 +37,7 @@ async function usable(
 }
 
 const ALL_BUT_JOIN =
-  "raft raft-snapshot manager session renew attach blobs gossip holder logs log-search task-access one-off port-forward volumes volume-files volume-copies volume-points data usage doctor";
+  "raft raft-snapshot manager session renew attach blobs gossip holder logs log-search task-access one-off port-forward volumes volume-files volume-copies volume-points data usage doctor paths";
 const expired = { nowMs: Date.now() - 365 * DAY_MS };
 const demoted = credentialsOf("manager");
 const trust = { ...TRUST, revoked: [{ ...readCertificate(demoted.chain), untilMs: 0 }] };
@@ -53,14 +53,14 @@ describe.each([
   [
     "a worker",
     credentialsOf("worker"),
-    "session renew attach blobs gossip holder",
-    "gossip holder logs log-search task-access one-off port-forward volumes volume-files volume-copies volume-points data usage doctor",
+    "session renew attach blobs gossip holder paths",
+    "gossip holder logs log-search task-access one-off port-forward volumes volume-files volume-copies volume-points data usage doctor paths",
   ],
   [
     "a demoted manager",
     demoted,
-    "session renew attach blobs gossip holder",
-    "gossip holder logs log-search task-access one-off port-forward volumes volume-files volume-copies volume-points data usage doctor",
+    "session renew attach blobs gossip holder paths",
+    "gossip holder logs log-search task-access one-off port-forward volumes volume-files volume-copies volume-points data usage doctor paths",
   ],
   ["an expired manager", credentialsOf("manager", expired), "session renew", ""],
   ["a manager of a retired root", credentialsOf("manager", {}, RETIRED_ROOT), "session renew", ""],
@@ -97,7 +97,7 @@ describe("shared keys of earlier releases", () => {
 
   it.each<[UpgradeStage | undefined, keyof typeof secrets, string]>([
     ["issuing", "manager", ALL_BUT_JOIN],
-    ["issuing", "node", "session renew attach gossip holder logs usage"],
+    ["issuing", "node", "session renew attach gossip holder logs usage paths"],
     ["issuing", "join-worker", "join"],
     ["switching", "manager", ALL_BUT_JOIN],
     ["late-nodes", "manager", "renew"],

@@ -2,9 +2,11 @@
 // open alert.
 import { type Node, type Service, type View, type Volume, volumeNamed } from "@waggle/swarm-state";
 import { conditionsOf, startsUnhealthy, taskReasonOf } from "@waggle/swarm-state/internal";
+import type { BlockedPath } from "../../explain/blocked-paths.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { endedByItself } from "../../planner/restart-policy.ts";
 import { volumesOf } from "../../planner/volumes/consumers.ts";
+import { NAMED_NODES_MAX } from "../../rules/limits.ts";
 
 /**
  * The cause code of a program that failed without an exit code of its own, such as through its
@@ -63,6 +65,19 @@ export function causeCodesOfNode(node: Node, { cause, details }: Finding): strin
   return conditionsOf(node)
     .filter(({ message }) => details.includes(message))
     .map(({ kind, subject = "" }) => `${kind}-${subject}`);
+}
+
+/**
+ * Cause codes for blocked paths: the end of each path that has more of them, or else the receiver.
+ * So more reports about the same node bring no new alert.
+ */
+export function causeCodesOfPaths(paths: readonly BlockedPath[]): string[] {
+  const pairs = paths.map(({ fromId, toId }) => [fromId, toId] as const);
+  const counts = new Map<string, number>();
+  const countOf = (id: string): number => counts.get(id) ?? 0;
+  for (const id of pairs.flat()) counts.set(id, countOf(id) + 1);
+  const nodeIds = pairs.map(([fromId, toId]) => (countOf(fromId) > countOf(toId) ? fromId : toId));
+  return [...new Set(nodeIds)].sort().slice(0, NAMED_NODES_MAX);
 }
 
 /**

@@ -8,6 +8,7 @@ import { offsiteFindings } from "../../explain/offsite.ts";
 import { offsiteOf, offsiteProblem } from "../../rules/offsite.ts";
 import { networkCapacityFindings, nodeCapacityFindings } from "../../explain/capacity.ts";
 import type { ExplainContext, TopicFinding } from "../../explain/context.ts";
+import { blockedPathFindings, blockedPathsOf } from "../../explain/blocked-paths.ts";
 import { findingsOfNode } from "../../explain/explain-node.ts";
 import { findingsOfService } from "../../explain/explain-service.ts";
 import type { Finding, FindingCause } from "../../explain/explanation.ts";
@@ -21,7 +22,7 @@ import { namedNode } from "../../rules/format.ts";
 import { explainFailingRoutes, failingRoutesOf } from "../routes/failing.ts";
 import { explainCertificates } from "../routes/views.ts";
 import { explainFailures } from "../stacks/explain.ts";
-import { causeCodesOfNode, causeCodesOfService, isCrash } from "./causes.ts";
+import { causeCodesOfNode, causeCodesOfPaths, causeCodesOfService, isCrash } from "./causes.ts";
 import { ALERT_AFTER_MS, ALERT_LINE_MAX, ALERT_SWEEP_MS_PER_OBJECT } from "./limits.ts";
 import { isLost, isRetired, lostNodeOfFinding, lostNodeOfStack } from "./lost-nodes.ts";
 import { swarmLimitFindings } from "./swarm-limits.ts";
@@ -147,6 +148,7 @@ export class ProblemScanner {
         backupProblems(context),
         offsiteProblems(context),
         ingressProblems(context),
+        pathProblems(context),
         stateDivergenceProblems(context, managers),
       ].flat();
     });
@@ -289,6 +291,15 @@ function offsiteProblems(context: ExplainContext): Problem[] {
 function ingressProblems({ view }: ExplainContext): Problem[] {
   const key = "swarm/ingress/full";
   return ingressFindings(view).map((finding) => ({ key, subject: "the swarm", finding }));
+}
+
+/** One firewall rule can block the paths of all nodes, so they share one alert. */
+function pathProblems({ view }: ExplainContext): Problem[] {
+  const paths = blockedPathsOf(view);
+  return blockedPathFindings(view, paths).map((finding) => {
+    const causeCodes = causeCodesOfPaths(paths);
+    return { key: "swarm/overlay/blocked", subject: "the swarm", finding, causeCodes };
+  });
 }
 
 function stateDivergenceProblems(

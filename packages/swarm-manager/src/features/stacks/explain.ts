@@ -1,5 +1,6 @@
 import { STACK_LABEL } from "@waggle/swarm-state";
 import type { Deployment, Service, Stack, View } from "@waggle/swarm-state";
+import { explainServicePaths } from "../../explain/blocked-paths.ts";
 import { explainClusters } from "../../explain/clusters.ts";
 import { type ExplainContext, info, problem, rankFindings } from "../../explain/context.ts";
 import { explainService } from "../../explain/explain-service.ts";
@@ -24,6 +25,7 @@ export async function explainStack(
   const { view } = context;
   const { id, name, deployment, services, isRemoving } = stackView(view, stack);
   const findings = [...explainFailures(view, stack), ...explainKeptImages(stack)];
+  findings.push(...(await explainServicePaths(context, membersOf(view, "service", name))));
   const open = services.filter(({ state }) => state !== "ready");
   for (const status of open.slice(0, FINDINGS_MAX)) {
     findings.push(...(await explainOpenService(context, deployment, status)));
@@ -67,6 +69,7 @@ async function explainOpenService(
     ({ cause }) =>
       !["node-votes", "standby", "cluster-member-missing", "cluster-shares-node"].includes(cause) &&
       !["points-moving", "points-stay", "auto-failover", "failed-over"].includes(cause) &&
+      cause !== "path-blocked" &&
       !(hasFailed && cause === "update-paused"),
   );
   const problems = causes.filter(({ severity }) => severity === "problem");

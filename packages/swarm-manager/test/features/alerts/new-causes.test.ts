@@ -134,3 +134,15 @@ test("a late standby copy hides no attempts that fail", async () => {
   await wait(80);
   expect(messages.at(-1)?.text).toContain(problem.message);
 });
+
+test("the blocked paths to one node share an alert, which ends with the last one", async () => {
+  const { swarm, wait, posted } = await startAlertedSwarm();
+  const blocked = { kind: "path", subject: `${idOf("c")}/plain`, message: "blocked" } as const;
+  for (const conditions of [[blocked], []]) {
+    for (const name of ["a", "b"]) {
+      await swarm.connect(name, { conditions });
+      await wait(100);
+    }
+  }
+  expect(posted()).toEqual(["+the swarm", "-the swarm"]);
+});

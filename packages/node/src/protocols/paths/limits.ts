@@ -1,0 +1,26 @@
+/** Time between two rounds of checks of overlay paths. */
+export const PATH_ROUND_MS = 10_000;
+
+/** Nodes whose paths are checked in one round, besides the suspected ones. */
+export const PATH_NODES_PER_ROUND = 4;
+
+/** Nodes that one round looks up to find those with a path in use. */
+export const PATH_LOOKUPS_MAX = 256;
+
+/** Paths that a node suspects or reports at the same time. Each is checked in every round. */
+export const PATH_SUSPECTS_MAX = 8;
+
+/** Rounds that must confirm a fault, without a success between them, before it is reported. */
+export const PATH_CONFIRMATIONS = 3;
+
+/** Rounds between two diagnoses of a reported fault. */
+export const PATH_REDIAGNOSIS_ROUNDS = 6;
+
+/** The probes of an overlay path are sent once before each of these waits. */
+export const PATH_PROBE_WAITS_MS: readonly number[] = [200, 400, 900];
+
+/** Timeout for the diagnosis of an overlay path. After it, the state of the path is unknown. */
+export const PATH_DIAGNOSIS_MS = 15_000;
+
+/** Diagnoses of other nodes that a node serves at the same time. */
+export const PATH_DIAGNOSES_SERVED_MAX = 4;
