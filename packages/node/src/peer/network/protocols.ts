@@ -92,7 +92,7 @@ export const PROTOCOLS = {
     name: "lease-renewal/1",
     dialers: MEMBERS,
     listeners: MEMBERS,
-    sharedKeys: MEMBER_KEYS,
+    sharedKeys: MANAGERS,
   },
   /** Sizes of volumes and paths, and the removal of volumes. */
   data: { name: "data/1", ...FROM_MANAGERS },
