@@ -27,7 +27,7 @@ export function failoverWarnings(view: View, { services }: RevisionSpec): string
   });
   if (warnings.length > 0 && view.countBy("node", "role", "manager") < 3) {
     warnings.push(
-      "With fewer than three managers, automatic failover works only while a volume and its copy are both on workers. `swarm-node explain` shows whether it does.",
+      "With fewer than three managers, automatic failover works only while a volume and its copy are both on workers. `swarm-node volume ls` shows whether it does.",
     );
   }
   return warnings;
