@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
-import { addAbortSignal, type Readable } from "node:stream";
+import { addAbortSignal } from "node:stream";
 import type { Client, NodeSpecJson } from "@waggle/client";
 import { writeFileAtomically } from "@waggle/client/internal";
 import { systemDisk } from "@waggle/node/internal";
@@ -19,6 +19,7 @@ import {
   writePrivate,
 } from "@waggle/node/internal/backups";
 import { formatUnlockKey, parseUnlockKey } from "@waggle/node/maintenance";
+import { type BucketOptions, downloadBackup } from "./bucket.ts";
 import { messageOf, refusal, unavailable } from "./errors.ts";
 import { openArchive, saveArchive } from "./io/archives.ts";
 import { type CliIo, explainInterrupt, type Format, print, progressLines } from "./io/cli-io.ts";
@@ -101,6 +102,12 @@ async function readKeyFile(path: string, io: CliIo): Promise<string> {
   }
 }
 
+/** Returns the key of a key file. A new key is on disk before anything is encrypted with it. */
+export async function ensureKeyFile(path: string, io: CliIo): Promise<string> {
+  if (path !== "-" && !existsSync(path)) await writeKeyFile(path, createKey(), io);
+  return readKeyFile(path, io);
+}
+
 async function writeKeyFile(path: string, key: string, io: CliIo): Promise<void> {
   await writePrivate(path, `${key}\n`);
   await systemDisk.sync(dirname(path));
@@ -111,7 +118,7 @@ async function writeKeyFile(path: string, key: string, io: CliIo): Promise<void>
 const RESTORE_TIMEOUT_MS = 3_600_000;
 
 /** The options of `swarm-node restore`. */
-export interface RestoreOptions {
+export interface RestoreOptions extends BucketOptions {
   readonly keyFile?: string;
   readonly listenAddr?: string;
   readonly advertiseAddr?: string;
@@ -129,8 +136,7 @@ export async function restoreFromBackupFile(
   options: RestoreOptions & { readonly file: string },
   io: CliIo,
 ): Promise<SwarmRestoreResult> {
-  const { file, keyFile } = options;
-  const { content, key } = await openBackupFile(file, keyFile, io);
+  const { content, key } = await openBackupFile(options.file, options, io);
   const how = { key, signal: io.signal, timeoutMs: RESTORE_TIMEOUT_MS, say: progressLines(io) };
   const restored = await restoreSwarm(client, content, {
     ...options,
@@ -146,20 +152,27 @@ export async function restoreFromBackupFile(
   return restored;
 }
 
-/** Opens a backup file, and reads its key from the key file or a prompt. */
+/** Opens a backup in a file or a bucket, and reads its key from the key file or a prompt. */
 export async function openBackupFile(
   file: string,
-  keyFile: string | undefined,
+  { keyFile, ...bucket }: BucketOptions & { readonly keyFile?: string | undefined },
   io: CliIo,
-): Promise<{ readonly content: Readable; readonly key: string }> {
+): Promise<{ readonly content: AsyncIterable<Uint8Array>; readonly key: string }> {
+  const isInBucket = file.startsWith("s3://");
+  if (isInBucket && bucket.credentialsFile === "-" && (keyFile ?? "-") === "-") {
+    throw refusal(
+      "with the credentials on standard input, --key-file must name a file. Nothing changed.",
+    );
+  }
   if (file === "-" && (keyFile ?? "-") === "-") {
     throw refusal(
       "with the backup on standard input, --key-file must name a file. Nothing changed.",
     );
   }
-  const usesUnlockKey = file !== "-" && (await checkFile(file)).usesUnlockKey;
+  const usesUnlockKey = !isInBucket && file !== "-" && (await checkFile(file)).usesUnlockKey;
   const key =
     keyFile === undefined ? await askForKey(io, usesUnlockKey) : await readKeyFile(keyFile, io);
+  if (isInBucket) return { key, content: await downloadBackup(file, bucket, io) };
   return { key, content: addAbortSignal(io.signal, await openArchive(file)) };
 }
 

@@ -3,6 +3,8 @@
  * promises nothing: any release may change it.
  * @packageDocumentation
  */
+export { Bucket } from "./backups/bucket/bucket.ts";
+export { chooseBackup, listBackups, type ListedBackup } from "./backups/bucket/catalog.ts";
 export { describeRestore } from "./backups/describe.ts";
 export { exportVolume } from "./backups/export.ts";
 export { checkFile, createKey, writePrivate } from "./backups/files.ts";
@@ -11,3 +13,4 @@ export { readVolumeOfBackup, type VolumeOfBackup } from "./backups/read-volume.t
 export { recordBackup } from "./backups/record.ts";
 export { type SwarmRestoreResult, restoreSwarm } from "./backups/restore.ts";
 export { backUpAll, type BackUpAllOptions } from "./backups/save.ts";
+export { systemClock } from "./system/clock.ts";

@@ -1,5 +1,7 @@
 import { hostname } from "node:os";
 import { join, resolve } from "node:path";
+import { withResolvers } from "@waggle/swarm-state/internal";
+import { lazyOffsitePort } from "./backups/bucket/lazy-offsite.ts";
 import { silentLogger } from "./base/logger.ts";
 import { launchNode, type LaunchOptions } from "./launch.ts";
 import { openDataDirectory } from "./system/data-directory/open.ts";
@@ -52,7 +54,10 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       program,
       logger,
     };
-    const node = await launchNode(settings, (deps) => serveApi(deps, sockets));
+    const served = withResolvers<string>();
+    const offsite = lazyOffsitePort(settings.platform.clock, served.promise);
+    const node = await launchNode({ ...settings, offsite }, (deps) => serveApi(deps, sockets));
+    served.resolve(socketPath);
     const nodeId = (node.state.member?.identity ?? node.state.locked)?.nodeId;
     logger.info("node started", { socketPath: node.api.socketPath, nodeId });
     let stopped: Promise<void> | undefined;

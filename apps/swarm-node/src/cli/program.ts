@@ -6,6 +6,7 @@ import { refuseEmptyArguments } from "./arguments.ts";
 import { addAlertCommands } from "./commands/alert.ts";
 import { addAutolockCommands } from "./commands/autolock.ts";
 import { addBackupCommands } from "./commands/backup.ts";
+import { addOffsiteCommands } from "./commands/offsite.ts";
 import { addCaCommands } from "./commands/ca.ts";
 import { addCertificateCommands } from "./commands/certificate.ts";
 import { addCompletionCommands } from "./commands/completion.ts";
@@ -77,6 +78,7 @@ export function createProgram(io: CliIo): Command {
   addAutolockCommands(program, io);
   program.commandsGroup(GROUPS.swarm);
   addBackupCommands(program, io);
+  addOffsiteCommands(program, io);
   program.commandsGroup(GROUPS.machines);
   addNodeCommands(program, io);
   addApplicationCommands(program, io);

@@ -22,6 +22,27 @@ export interface BackUpAllOptions {
   readonly signal?: AbortSignal | undefined;
   /** Gets one line about the progress, or about what the backup lacks. */
   readonly say: (line: string) => void;
+  /** Gets the lines about what the backup lacks, in place of `say`. */
+  readonly onOmission?: ((line: string) => void) | undefined;
+  /**
+   * Allows a partial backup. The volumes in this map are left out, and each volume that fails
+   * before its archive begins is added, with the reason.
+   */
+  readonly unreadable?: Map<string, string> | undefined;
+}
+
+/** Volumes could not be read. */
+export class VolumeBackupError extends NodeError {
+  readonly volumes: readonly string[];
+  readonly problem: string;
+
+  constructor(volumes: readonly string[], reason: string, cause?: unknown) {
+    const problem = reason.replace(/\.$/, "");
+    const message = `cannot back up volume ${volumes.join(", ")}: ${problem}. The backup has failed. --exclude leaves a volume out.`;
+    super("unavailable", message, { cause });
+    this.volumes = volumes;
+    this.problem = problem;
+  }
 }
 
 /**
@@ -33,6 +54,7 @@ export async function* backUpAll(
   options: BackUpAllOptions,
 ): AsyncGenerator<Uint8Array> {
   const { signal, encryptData = true, say } = options;
+  const { onOmission = (line: string) => say(`Not in the backup: ${line}`) } = options;
   // Fail early if a volume is unreadable, before gigabytes have been written.
   groupsToSave(await client.volumes.list({ signal }), options);
   const { ID: swarmId } = await client.swarm.inspect({ signal });
@@ -60,9 +82,7 @@ export async function* backUpAll(
         yield EMPTY;
       }
     }
-    for (const line of await findOmissions(client, volumes, options)) {
-      say(`Not in the backup: ${line}`);
-    }
+    for (const line of await findOmissions(client, volumes, options)) onOmission(line);
     yield EMPTY;
   }
   yield* sealBackup({ ...header, swarmId }, key, parts());
@@ -76,21 +96,34 @@ function isPinned({ Name, Node }: PinnedVolumeJson): boolean {
  * Returns the names of the volumes to back up, in groups that are exported together.
  * @throws NodeError if a volume cannot be read.
  */
-function groupsToSave(
-  volumes: readonly PinnedVolumeJson[],
-  { exclude = [], asIs = [] }: BackUpAllOptions,
-): string[][] {
+function groupsToSave(volumes: readonly PinnedVolumeJson[], options: BackUpAllOptions): string[][] {
+  const { exclude = [], asIs = [], unreadable } = options;
   const saved = volumes.filter((volume) => isPinned(volume) && !exclude.includes(volume.Name));
-  for (const volume of saved) requireReadable(volume);
-  return groupsOf(saved, asIs);
+  for (const volume of saved) {
+    try {
+      requireReadable(volume);
+    } catch (error) {
+      skipOrThrow(error, options);
+    }
+  }
+  return groupsOf(
+    saved.filter(({ Name }) => unreadable?.has(Name) !== true),
+    asIs,
+  );
+}
+
+function skipOrThrow(error: unknown, { unreadable, signal }: BackUpAllOptions): void {
+  if (unreadable === undefined || !(error instanceof VolumeBackupError)) throw error;
+  signal?.throwIfAborted();
+  for (const name of error.volumes) unreadable.set(name, error.problem);
 }
 
 function requireReadable({ Name: name, Node: node, Blocked: isBlocked }: PinnedVolumeJson): void {
   if (isBlocked === true) {
-    throw volumeBackupError([name], "it is blocked; see `swarm-node volume ls`");
+    throw new VolumeBackupError([name], "it is blocked; see `swarm-node volume ls`");
   }
   if (node?.State === "down" || node?.State === "removed") {
-    throw volumeBackupError([name], `its node ${node.Hostname || node.ID} is ${node.State}`);
+    throw new VolumeBackupError([name], `its node ${node.Hostname || node.ID} is ${node.State}`);
   }
 }
 
@@ -98,8 +131,9 @@ function requireReadable({ Name: name, Node: node, Blocked: isBlocked }: PinnedV
 async function* exportArchives(
   { volumes }: Client,
   names: readonly string[],
-  { maxPauseMs, signal, say, asIs: accepted = [] }: BackUpAllOptions,
+  options: BackUpAllOptions,
 ): AsyncGenerator<{ name: string; archive: AsyncIterable<Uint8Array> }> {
+  const { maxPauseMs, signal, say, asIs: accepted = [] } = options;
   const asIs = names.every((name) => accepted.includes(name));
   const stream = volumes
     .exportTogether(names, { maxPauseMs, asIs, signal })
@@ -111,7 +145,7 @@ async function* exportArchives(
         const reason = isUnknownRoute(cause)
           ? "this manager has an earlier release"
           : messageOf(cause);
-        throw volumeBackupError(names, reason, cause);
+        throw new VolumeBackupError(names, reason, cause);
       });
       if (next.done === true) return;
       if (next.value instanceof Uint8Array) yield next.value;
@@ -119,20 +153,25 @@ async function* exportArchives(
       else say(`${names.join(", ")}: ${next.value.Progress}`);
     }
   }
+  let hasBegun = false;
   try {
     await untilNextVolume().next();
     while (note?.Name !== undefined) {
       const { Name: name, Consistent: isConsistent, Warning: warning } = note;
       if (warning !== undefined) say(`Warning: ${warning}`);
       if (isConsistent !== true && !asIs) {
-        throw volumeBackupError(
+        throw new VolumeBackupError(
           names,
           `containers use it, and its node cannot make a consistent copy. --as-is ${name} takes the files as they are`,
         );
       }
       say(`${name}: saving${isConsistent === true ? "" : " the files as they are"}`);
+      hasBegun = true;
       yield { name, archive: untilNextVolume() };
     }
+  } catch (error) {
+    if (hasBegun) throw error;
+    skipOrThrow(error, options);
   } finally {
     await stream.return?.();
   }
@@ -154,9 +193,4 @@ async function findOmissions(
     "volumes without a pin": named(({ Node, Services }) => !Node && Services.length > 0),
     "images of registries": [...new Set(images.map((image) => image.replace(/@.*/, "")))],
   }).flatMap(([kind, names]) => (names.length === 0 ? [] : [`${kind}: ${names.join(", ")}`]));
-}
-
-function volumeBackupError(names: readonly string[], reason: string, cause?: unknown): NodeError {
-  const message = `cannot back up volume ${names.join(", ")}: ${reason.replace(/\.$/, "")}. The backup has failed. --exclude leaves a volume out.`;
-  return new NodeError("unavailable", message, { cause });
 }

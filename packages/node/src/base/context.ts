@@ -1,3 +1,4 @@
+import type { OffsitePort } from "@waggle/swarm-manager";
 import type { Availability } from "@waggle/swarm-state";
 import type { Platform } from "./platform.ts";
 import type { NodeSetup } from "./setup.ts";
@@ -7,6 +8,8 @@ import type { Ticks } from "./ticks.ts";
 export interface NodeContext extends NodeSetup {
   readonly platform: Platform;
   readonly ticks: Ticks;
+  /** Default: this node makes no off-site backups. */
+  readonly offsite?: OffsitePort | undefined;
 }
 
 /** A user's options for a new member. */

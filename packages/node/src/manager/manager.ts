@@ -86,6 +86,7 @@ type Context = Pick<
   | "electionTimeoutMs"
   | "routePorts"
   | "onStore"
+  | "offsite"
 >;
 
 export interface StartManagerOptions extends Context, NewSwarm {
@@ -235,6 +236,7 @@ function settingsOf(
     openVolumes: (node, signal) => connectVolumes(options.network, node, signal),
     leases: { open: connectLeases(options.network), monotonic: clock.awake },
     callWebhook: platform.web && webhookCaller(platform.web),
+    offsite: options.offsite,
     load: platform.load,
     nextTime,
     holdStateVersion: options.holdsUpgrade,

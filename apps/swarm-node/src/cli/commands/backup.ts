@@ -3,6 +3,7 @@ import type { RestoreOptions, SaveOptions } from "../../backup.ts";
 import { type CliIo, explainInterrupt } from "../../io/cli-io.ts";
 import { collect } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
+import { addBucketOptions, PAUSED } from "./offsite.ts";
 import { untilRestoredServicesRun } from "./restore-tasks.ts";
 import { advertiseOption, availabilityOption, listenOption } from "./swarm.ts";
 import { maxPauseOption } from "./volume-export.ts";
@@ -43,14 +44,17 @@ export function addBackupCommands(program: CliCommand, io: CliIo): void {
       const { saveBackup } = await import("../../backup.ts");
       await saveBackup(client, { ...options, file }, io);
     });
-  program
+  const restore = program
     .subcommand(
       "restore",
       "restore a swarm from a backup. This node becomes the only manager, and the volumes of" +
         " lost nodes are restored. The node must be in no swarm, or in an empty one. Run the" +
         " command again to resume",
     )
-    .argument("<file>", "file created by `swarm-node backup`, or - for standard input")
+    .argument(
+      "<file>",
+      "file created by `swarm-node backup`, s3://BUCKET/PREFIX[/NAME], or - for standard input",
+    )
     .option("--key-file <path>", "backup key file (default: read the key from standard input)")
     .addOption(listenOption())
     .addOption(advertiseOption())
@@ -69,12 +73,16 @@ export function addBackupCommands(program: CliCommand, io: CliIo): void {
       "name or ID of the node that receives the volumes (default: this node)",
     )
     .flag("--force", "restore the volumes of lost nodes even if newer data may exist")
-    .flag("--dry-run", "only check the file and the key, and print what would be restored")
+    .flag("--dry-run", "only check the file and the key, and print what would be restored");
+  addBucketOptions(restore)
     .formatOption()
     .clientAction(async (client, file: string, options: RestoreOptions) => {
       const { restoreFromBackupFile } = await import("../../backup.ts");
       const restored = await restoreFromBackupFile(client, { ...options, file }, io);
       if (options.dryRun) return;
+      // Only a hint: an earlier release lacks the endpoint, and `explain` shows the pause too.
+      const offsite = await client.offsite.inspect().catch(() => undefined);
+      if (offsite?.Problem === "paused") io.err(`${PAUSED}\n`);
       await untilRestoredServicesRun(client, restored, options, io).catch(
         explainInterrupt(
           io,

@@ -1,10 +1,12 @@
 import { InvalidArgumentError, Option } from "commander";
 import type { FullClient, PinnedVolumeJson } from "@waggle/client";
+import type { BucketOptions } from "../../bucket.ts";
 import type { CliIo } from "../../io/cli-io.ts";
 import { ago, renderLines } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 import { NODE_NAME, resolveSelf } from "../objects.ts";
 import { expandNames } from "../short-names.ts";
+import { addBucketOptions } from "./offsite.ts";
 import {
   ALONE_OPTION_HELP,
   type MemberPoint,
@@ -20,7 +22,7 @@ import {
   renderVolumeHistory,
 } from "./volume-history.ts";
 
-interface RestoreOptions {
+interface RestoreOptions extends BucketOptions {
   readonly into?: string | undefined;
   readonly backup?: string;
   readonly keyFile?: string;
@@ -69,7 +71,7 @@ export function addRestoreCommands(volume: CliCommand, nameHelp: string, io: Cli
     )
     .option(
       "--backup <file>",
-      "restore from a file created by `backup --all`, or - for standard input",
+      "restore from a file created by `backup --all`, s3://BUCKET/PREFIX[/NAME], or - for standard input",
     )
     .option("--key-file <path>", "backup key file (default: read the key from standard input)")
     .option(
@@ -87,17 +89,17 @@ export function addRestoreCommands(volume: CliCommand, nameHelp: string, io: Cli
       ]),
     )
     .flag("-y, --yes", "do not prompt for confirmation; required without a terminal")
-    .flag("-d, --detach", DETACH_OPTION_HELP)
-    .clientAction(
-      async (client, name: string, point: string | undefined, options: RestoreOptions) => {
-        if (options.into === "") {
-          throw new InvalidArgumentError("the name after --into is empty. Nothing changed.");
-        }
-        const given = options.into === undefined ? [] : [options.into];
-        const [into] = await expandNames(command, "volume", given, { client, io });
-        await restore(client, { name, point }, { ...options, into }, io);
-      },
-    );
+    .flag("-d, --detach", DETACH_OPTION_HELP);
+  addBucketOptions(command).clientAction(
+    async (client, name: string, point: string | undefined, options: RestoreOptions) => {
+      if (options.into === "") {
+        throw new InvalidArgumentError("the name after --into is empty. Nothing changed.");
+      }
+      const given = options.into === undefined ? [] : [options.into];
+      const [into] = await expandNames(command, "volume", given, { client, io });
+      await restore(client, { name, point }, { ...options, into }, io);
+    },
+  );
 }
 
 async function restore(
@@ -186,12 +188,12 @@ async function pointSource(
 async function backupSource(
   { volumes }: FullClient,
   name: string,
-  { backup, keyFile, alone, into = name }: RestoreOptions & { readonly backup: string },
+  { backup, alone, into = name, ...options }: RestoreOptions & { readonly backup: string },
   io: CliIo,
 ): Promise<Source> {
   const { openBackupFile } = await import("../../backup.ts");
   const { readVolumeOfBackup } = await import("@waggle/node/internal/backups");
-  const { content, key } = await openBackupFile(backup, keyFile, io);
+  const { content, key } = await openBackupFile(backup, options, io);
   const { atMs, archive } = await readVolumeOfBackup(content, key, name);
   const time = new Date(atMs).toISOString().replace(/\.\d+/, "");
   return {

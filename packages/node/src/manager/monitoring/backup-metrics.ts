@@ -1,5 +1,5 @@
-import { isBackupLate } from "@waggle/swarm-manager/internal";
-import { type Cluster, clusterOf, type SwarmStore } from "@waggle/swarm-state";
+import { isBackupLate, offsiteOf, offsiteProblem } from "@waggle/swarm-manager/internal";
+import { type Cluster, clusterOf, type Offsite, type SwarmStore } from "@waggle/swarm-state";
 import {
   type MetricFamily,
   gauge,
@@ -15,6 +15,12 @@ export function backupMetrics(store: Pick<SwarmStore, "view">, now: () => number
       const value = cluster && read(cluster);
       if (value !== undefined) yield { labels: {}, value };
     };
+  const ofOffsite = (read: (offsite: Offsite) => number | undefined) =>
+    ofCluster(() => {
+      const offsite = offsiteOf(store.view());
+      return offsite && read(offsite);
+    });
+  const lastComplete = ({ backups }: Offsite) => backups.findLast(({ isPartial }) => !isPartial);
   return [
     gauge(
       "backup_timestamp_seconds",
@@ -30,6 +36,21 @@ export function backupMetrics(store: Pick<SwarmStore, "view">, now: () => number
       "backup_late",
       "1 if the expected backup is late; absent if none is expected",
       ofCluster((cluster) => cluster.spec.expectBackupMs && Number(isBackupLate(cluster, now()))),
+    ),
+    gauge(
+      "offsite_backup_timestamp_seconds",
+      "When the last complete off-site backup began",
+      ofOffsite((offsite) => seconds(lastComplete(offsite)?.atMs)),
+    ),
+    gauge(
+      "offsite_backup_bytes",
+      "Size of the last complete off-site backup",
+      ofOffsite((offsite) => lastComplete(offsite)?.bytes),
+    ),
+    gauge(
+      "offsite_backup_problem",
+      "1 if off-site backups are failing, late, partial or paused; absent without a bucket",
+      ofOffsite((offsite) => Number(offsiteProblem(offsite, now()) !== undefined)),
     ),
   ];
 }

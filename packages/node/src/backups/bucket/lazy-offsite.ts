@@ -1,0 +1,20 @@
+import type { OffsitePort } from "@waggle/swarm-manager";
+import type { Clock } from "../../base/clock.ts";
+
+/**
+ * Loads the code of off-site backups at its first use, which most nodes never reach.
+ * @param socketPath - Resolves when the node serves its API there.
+ */
+export function lazyOffsitePort(clock: Clock, socketPath: Promise<string>): OffsitePort {
+  const load = async (): Promise<OffsitePort> => {
+    const { createClient } = await import("@waggle/client");
+    const { createOffsitePort } = await import("./offsite.ts");
+    const options = { socketPath: await socketPath };
+    return createOffsitePort(clock, () => createClient(options));
+  };
+  return {
+    probe: async (...args) => (await load()).probe(...args),
+    backUp: async (...args) => (await load()).backUp(...args),
+    remove: async (...args) => (await load()).remove(...args),
+  };
+}
