@@ -80,11 +80,14 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   zsh: "zsh",
 };
 
-/**
- * Programs that Debian does not have, or has in too old a release. conda-forge has each under its
- * name.
- */
-const CONDA_PROGRAMS: readonly string[] = ["docker-compose", "rclone", "traefik"];
+/** Programs from conda-forge, which Debian does not have, or has in too old a release. */
+const CONDA_PROGRAMS: readonly string[] = ["docker-compose", "rclone", "traefik", "weed"];
+
+/** The packages of conda-forge that have another name than the need. */
+const CONDA_PACKAGES: Readonly<Record<string, string>> = {
+  "docker-27": "docker-cli",
+  weed: "seaweedfs",
+};
 
 /** Where those are that the PATH does not have. */
 const FILES: Readonly<Record<string, string | undefined>> = {
@@ -137,7 +140,7 @@ export function findMissing(needs: readonly string[]): Missing[] {
 export function missingPackages(source: "debian" | "conda-forge"): string[] {
   if (source === "conda-forge") {
     const missing = findMissing([...CONDA_PROGRAMS, "docker-27"]);
-    return missing.map(({ name }) => (name === "docker-27" ? "docker-cli" : name));
+    return missing.map(({ name }) => CONDA_PACKAGES[name] ?? name);
   }
   return [...new Set(findMissing(Object.keys(PROGRAMS)).map(({ name }) => PROGRAMS[name]!))];
 }
@@ -181,7 +184,7 @@ function findRemedy(name: string): string | undefined {
   if (name === "postgres-18") return locate(name) === undefined ? "run .ci/install" : undefined;
   if (CONDA_PROGRAMS.includes(name)) {
     return findProgram(name) === undefined
-      ? `micromamba install -c conda-forge ${name}`
+      ? `micromamba install -c conda-forge ${CONDA_PACKAGES[name] ?? name}`
       : undefined;
   }
   const debianPackage = PROGRAMS[name];

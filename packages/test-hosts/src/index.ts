@@ -13,3 +13,4 @@ export { type Capture, startCapture } from "./capture.ts";
 export { findProgram } from "./find-program.ts";
 export { filesWith } from "./files-with.ts";
 export { setUpSsh, type SshAccess } from "./sshd.ts";
+export { type S3Server, startS3 } from "./s3.ts";

@@ -37,3 +37,6 @@ export const REMOVAL_TIMEOUT_MS = 15_000;
 
 /** Time for an Engine to load a test image, which may contain Node. Then the loading fails. */
 export const LOAD_TIMEOUT_MS = 120_000;
+
+/** Time for an S3 server to accept a first object after its start. */
+export const S3_START_TIMEOUT_MS = 90_000;

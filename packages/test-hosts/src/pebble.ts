@@ -1,10 +1,9 @@
-import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runCommand } from "./command.ts";
 import { Daemon } from "./daemon.ts";
+import { freePorts } from "./free-ports.ts";
 import type { Host } from "./host.ts";
 import { PEBBLE_START_TIMEOUT_MS } from "./limits.ts";
 
@@ -125,12 +124,4 @@ function createServerCertificate(address: string, file: string, keyFile: string)
     "-keyout",
     keyFile,
   ]);
-}
-
-async function freePorts(address: string, count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, address));
-  await Promise.all(servers.map((server) => once(server, "listening")));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), "close")));
-  return ports;
 }

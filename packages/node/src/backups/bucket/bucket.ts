@@ -60,9 +60,11 @@ export class Bucket {
     for (let failures = 0; ; failures++) {
       try {
         const headers = offset === 0 ? {} : { range: `bytes=${offset}-` };
-        const { status, chunks } = await sendRequest(this.#context, { ...request, headers });
-        const isRangeIgnored = offset > 0 && status !== 206;
-        for await (const chunk of chunks) {
+        const response = await sendRequest(this.#context, { ...request, headers });
+        // The status says nothing, because rclone sends a range with 200.
+        const range = response.headers["content-range"] ?? "bytes 0-";
+        const isRangeIgnored = !range.startsWith(`bytes ${offset}-`);
+        for await (const chunk of response.chunks) {
           if (isRangeIgnored) throw new BucketError(request.action, "the download cannot resume");
           offset += chunk.length;
           failures = 0;
@@ -154,7 +156,7 @@ export class Bucket {
     for (let failures = 0; ; failures++) {
       try {
         const response = await sendRequest(this.#context, request);
-        return { etag: response.etag, xml: await readXml(request.action, response) };
+        return { etag: response.headers.etag ?? "", xml: await readXml(request.action, response) };
       } catch (error) {
         await this.#waitToRetry(error, failures);
       }

@@ -34,7 +34,7 @@ export interface BucketRequest {
 
 interface BucketResponse {
   readonly status: number;
-  readonly etag: string;
+  readonly headers: IncomingMessage["headers"];
   /** The caller must read it, at least in part. */
   readonly chunks: AsyncIterable<Buffer>;
 }
@@ -94,7 +94,7 @@ export async function sendRequest(
   }
   const response = {
     status: message.statusCode ?? 0,
-    etag: message.headers.etag ?? "",
+    headers: message.headers,
     chunks: chunks(),
   };
   if (response.status >= 300) await readXml(action, response);
