@@ -2,6 +2,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { buffer } from "node:stream/consumers";
 import type { Client } from "@waggle/client";
+import { withPeriodicGc } from "@waggle/swarm-agent/internal";
 import type { OffsiteAttempt, OffsitePort } from "@waggle/swarm-manager";
 import type { BackupUpload } from "@waggle/swarm-state";
 import { NodeError } from "../../base/errors.ts";
@@ -139,7 +140,7 @@ class StreamDigest {
   }
 
   async *pass(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    for await (const chunk of chunks) {
+    for await (const chunk of withPeriodicGc(chunks)) {
       this.#hash.update(chunk);
       this.bytes += chunk.length;
       this.#onProgress(this.size);
