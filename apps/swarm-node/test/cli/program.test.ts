@@ -73,7 +73,7 @@ it("every command and option has a description", async () => {
     expect.arrayContaining(["run", "init", "join", "leave", "join-token", "info", "node"]),
   );
   expect(seen.filter((name) => name === "ls" || name === "inspect" || name === "rm")).toHaveLength(
-    32,
+    34,
   );
   expect(await failureOf(["node", "ls", "--help"])).toMatchObject({ exitCode: 0 });
   expect(printed.out).toContain("list nodes");

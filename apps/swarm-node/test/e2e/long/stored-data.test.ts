@@ -58,3 +58,24 @@ test("a stored swarm keeps its variables, `pid: host` and the first failure of a
     "the first failure of 8 in a row was task aon9t62a53s3d93h0kl4o3zhk",
   );
 });
+
+test("a stored swarm keeps its off-site backups and the labels of automatic failover", async () => {
+  const swarm = await openStoredSwarm("state-19", ["m1"], () => ["--no-overlay"]);
+  onTestFinished(() => swarm.close());
+  const { offsite, services } = swarm.nodes[0]!.client;
+  await expect
+    .poll(() => offsite.inspect())
+    .toMatchObject({
+      Settings: {
+        URL: "s3://bucket/prod",
+        TimeZone: "Europe/Berlin",
+        Keep: 14,
+        Exclude: ["cache"],
+      },
+      Backups: [{ Partial: false }],
+    });
+  expect((await services.inspect("db")).Spec.Labels).toMatchObject({
+    "waggle.standby.failover": "auto",
+    "waggle.standby.max-age": "10m",
+  });
+});

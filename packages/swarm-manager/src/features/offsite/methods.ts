@@ -107,7 +107,9 @@ function storeSettings(tx: Transaction, settings: OffsiteSettings, context: Cont
 function requestBackup(tx: Transaction, resume: boolean, context: ControlContext): void {
   const offsite = offsiteOf(tx);
   if (offsite === undefined) {
-    throw precondition("no bucket is set. Nothing changed. Set one with `swarm-node offsite set`.");
+    throw precondition(
+      "no bucket is set. Nothing changed. Set one with `swarm-node offsite set s3://BUCKET/PREFIX`.",
+    );
   }
   if (offsite.isPaused && !resume) {
     throw precondition(
