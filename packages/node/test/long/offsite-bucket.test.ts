@@ -234,7 +234,7 @@ for (const program of ["rclone", "weed"] as const) {
         const asked = {
           service: "s3",
           region: "us-east-1",
-          host: incoming.headers.host,
+          host: incoming.headers.host!,
           path: incoming.url,
         };
         incoming.headers = aws4.sign(asked, server).headers as IncomingMessage["headers"];
