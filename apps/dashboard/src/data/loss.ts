@@ -19,9 +19,10 @@ export function survivorOf(row: DataRow, risks: Risks): Survivor | undefined {
 /** The last backup that can contain the data. Backups have only pinned volumes. */
 export function backupTimeOf(
   { kind, createdAtMs = Infinity }: DataRow,
-  { lastBackup }: Risks,
+  { lastBackup, offsite }: Risks,
 ): number | undefined {
-  const atMs = lastBackup?.withVolumesAtMs;
+  // A newer backup file may be on the lost machine, so a checked off-site backup counts first.
+  const atMs = offsite?.checkedAtMs ?? lastBackup?.withVolumesAtMs;
   return kind === "volume" && atMs !== undefined && atMs >= createdAtMs ? atMs : undefined;
 }
 

@@ -18,6 +18,14 @@ import {
 import { Table } from "../parts/table.tsx";
 import { Standby } from "./stack-storage.tsx";
 
+const WITHOUT_BACKUP = { path: "host path", unpinned: "not pinned", excluded: "excluded" };
+const OFFSITE_PROBLEMS = {
+  paused: "paused",
+  failed: "last attempt failed",
+  late: "late",
+  partial: "latest is partial",
+};
+
 /** Answers "what do I lose if this machine dies now?" for each node. */
 export function RisksPage() {
   const { data: risks, error } = useJson(pageUrl(pageEndpoints.getRisks, {}), nowMs.value);
@@ -45,17 +53,28 @@ function ageOrNone(ms: number | undefined) {
   return ms === undefined ? <span class="muted">none</span> : <Age ms={ms} />;
 }
 
-function Backups({ lastBackup }: Risks) {
+function Backups({ lastBackup, offsite }: Risks) {
   return (
     <Panel title="Last backup">
       <PropertyList
         rows={{
-          "Swarm state": ageOrNone(lastBackup?.atMs),
+          "Off-site, checked":
+            offsite === undefined ? (
+              <span class="badge warn">not set up</span>
+            ) : (
+              <span class="words">
+                {ageOrNone(offsite.checkedAtMs)}
+                {offsite.problem && (
+                  <span class="badge bad">{OFFSITE_PROBLEMS[offsite.problem]}</span>
+                )}
+              </span>
+            ),
+          "Any backup": ageOrNone(lastBackup?.atMs),
           "With volumes": ageOrNone(lastBackup?.withVolumesAtMs),
         }}
       />
       <p class="muted">
-        The swarm does not know where you keep backup files, or which volumes you excluded.
+        The swarm does not know where you keep your own backup files, or which volumes they exclude.
       </p>
     </Panel>
   );
@@ -166,7 +185,7 @@ function Machine({ node, rows, copies, warning, risks }: MachineProps) {
             row.kind === "volume" ? (
               ageOrNone(backupTimeOf(row, risks))
             ) : (
-              <span class="muted">never: {row.kind === "path" ? "host path" : "not pinned"}</span>
+              <span class="muted">never: {WITHOUT_BACKUP[row.kind]}</span>
             ),
         }}
         noteOf={({ standby }) => standby?.problem}

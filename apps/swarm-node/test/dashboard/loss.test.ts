@@ -17,6 +17,13 @@ test.each<[string, Partial<DataRow>, number | undefined]>([
   expect(survivorOf(row, risks)?.atMs).toBe(atMs);
 });
 
+test("a checked off-site backup counts before a newer file, unless it excludes the volume", () => {
+  const row: DataRow = { name: "data", nodeId: "a", kind: "volume", createdAtMs: 10 };
+  const withOffsite = { ...risks, offsite: { checkedAtMs: 40 } };
+  expect(survivorOf(row, withOffsite)?.atMs).toBe(40);
+  expect(survivorOf({ ...row, kind: "excluded" }, withOffsite)).toBeUndefined();
+});
+
 test("a manager is a risk if the others have no quorum", () => {
   const riskOfFirst = (...states: string[]) => {
     const managers = states.map(

@@ -186,7 +186,8 @@ export interface Storage {
 export interface DataRow {
   readonly name: string;
   readonly nodeId: string;
-  readonly kind: "volume" | "path" | "unpinned";
+  /** `excluded` is a pinned volume that off-site backups leave out. */
+  readonly kind: "volume" | "path" | "unpinned" | "excluded";
   /** When it was first pinned. */
   readonly createdAtMs?: number | undefined;
   readonly standby?: StandbyStatus | undefined;
@@ -198,6 +199,14 @@ export interface Risks {
   /** Whether `data` was truncated. */
   readonly isPartial: boolean;
   readonly lastBackup?: LastBackup | undefined;
+  /** Absent if no bucket is set. */
+  readonly offsite?:
+    | {
+        /** When the last complete backup began. It was read back and checked. */
+        readonly checkedAtMs?: number | undefined;
+        readonly problem?: "paused" | "failed" | "late" | "partial" | undefined;
+      }
+    | undefined;
   /** Only for administrators. */
   readonly alerts?:
     | { readonly isOn: boolean; readonly open: readonly OpenAlert[]; readonly undelivered: number }

@@ -1,6 +1,6 @@
 // What the loss of a node would cost. It comes from this manager's state, so it needs no quorum.
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { standbyOf } from "@waggle/swarm-manager/internal";
+import { offsiteOf, offsiteProblem, standbyOf } from "@waggle/swarm-manager/internal";
 import {
   type Caller,
   clusterOf,
@@ -25,10 +25,15 @@ export async function readRisks(
     if (data.push(...rows) > RISK_ROWS_MAX) break;
   }
   const view = store.view();
+  const offsite = offsiteOf(view);
   return {
     data: data.slice(0, RISK_ROWS_MAX),
     isPartial: data.length > RISK_ROWS_MAX,
     lastBackup: clusterOf(view)?.lastBackup,
+    offsite: offsite && {
+      checkedAtMs: offsite.backups.findLast(({ isPartial }) => !isPartial)?.atMs,
+      problem: offsiteProblem(offsite, Date.now()),
+    },
     // As in the Engine API, only administrators see alerts.
     alerts: (caller?.role ?? "admin") === "admin" ? alertsOf(view) : undefined,
   };
@@ -50,7 +55,8 @@ async function* dataRows(store: Pick<SwarmStore, "view">): AsyncGenerator<DataRo
 
 function pinnedRow(view: View, volume: Volume): DataRow {
   const { name, nodeId, createdAtMs } = volume;
-  const kind = pathOfPin(name) === undefined ? "volume" : "path";
+  const volumeKind = offsiteOf(view)?.settings.exclude.includes(name) ? "excluded" : "volume";
+  const kind = pathOfPin(name) === undefined ? volumeKind : "path";
   return { name, nodeId, kind, createdAtMs, standby: standbyOf(view, volume, Date.now()) };
 }
 
