@@ -225,8 +225,9 @@ for (const program of ["rclone", "weed"] as const) {
     test("a list follows the server's pages, and ignores other objects", async () => {
       const { bucket, faults } = await connect(server);
       const names = [5, 4, 3, 2, 1].map((number) => NAME.replace("-1.", `-${number}.`));
-      for (const name of [...names, "notes.txt", `other/${NAME}`])
+      for (const name of [...names, "notes.txt", `other/${NAME}`]) {
         await bucket.put(name, Buffer.from("x"));
+      }
       let pages = 0;
       faults.push((incoming) => {
         pages++;

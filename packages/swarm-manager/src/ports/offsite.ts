@@ -11,7 +11,7 @@ export interface OffsiteAttempt {
   /** The name of the object, without the prefix. */
   readonly name: string;
   readonly signal: AbortSignal;
-  /** Records a multipart upload, so that any leader can abort it. Await it before the first part. */
+  /** Records an upload, so that any leader can abort it. Await it before the first part. */
   readonly onUpload: (uploadId: string) => Promise<void>;
   readonly onProgress: (text: string) => void;
 }

@@ -141,8 +141,7 @@ async function signHeaders(
     "X-Amz-Content-Sha256": hash.digest("hex"),
   };
   const request = { service: "s3", region, method, host, path: pathname + search, headers: all };
-  const signed = aws4.sign(request, { accessKeyId, secretAccessKey })
-    .headers as OutgoingHttpHeaders;
+  const signed = aws4.sign(request, { accessKeyId, secretAccessKey }).headers;
   return { ...signed, "Content-Length": body?.length ?? 0 };
 }
 

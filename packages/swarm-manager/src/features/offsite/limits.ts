@@ -15,7 +15,7 @@ export const OFFSITE_BACKOFF: BackoffRange = { minMs: 60_000, maxMs: 3_600_000 }
 /** Delays after failed deletions from the bucket. */
 export const OFFSITE_CLEANUP_BACKOFF: BackoffRange = { minMs: 5_000, maxMs: 600_000 };
 
-/** An off-site backup is late this long after it was due, plus twice the duration of the last one. */
+/** An off-site backup is late this long after it was due, plus twice the last duration. */
 export const OFFSITE_GRACE_MS = 3_600_000;
 
 /** A new leader starts no scheduled backup for this time, in which the nodes connect to it. */
