@@ -1,4 +1,5 @@
 // Off-site backups in real S3 servers, behind a proxy that injects faults.
+import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
@@ -246,3 +247,20 @@ for (const program of ["rclone", "weed"] as const) {
     });
   });
 }
+
+test("an abandoned download does not keep a command running", async () => {
+  const server = createServer((_, response) => void response.write("x")).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  onTestFinished(() => server.close().closeAllConnections());
+  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const access = { url: "s3://b", endpoint, region: "r", accessKeyId: "i", secretAccessKey: "s" };
+  const program = `import { Bucket, systemClock as clock } from "@waggle/node/internal/backups";
+    await new Bucket({ access: ${JSON.stringify(access)}, clock }).read("name").next();`;
+  const conditions = "typescript" in process.features ? ["--conditions=@waggle/source"] : [];
+  const child = spawn(process.execPath, [...conditions, "--input-type=module", "-e", program], {
+    cwd: new URL(".", import.meta.url),
+    stdio: "inherit",
+  });
+  onTestFinished(() => void child.kill());
+  expect(await once(child, "exit")).toEqual([0, null]);
+});

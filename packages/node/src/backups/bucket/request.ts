@@ -76,6 +76,8 @@ export async function sendRequest(
     request.on("response", resolve).on("error", reject);
     Readable.from(slices(body)).on("data", restartTimer).pipe(request);
   }).catch(fail);
+  // The timer keeps the process alive while it waits for data. An abandoned download must not.
+  request.socket?.unref();
   async function* chunks(): AsyncGenerator<Buffer> {
     try {
       for await (const chunk of message as AsyncIterable<Buffer>) {
