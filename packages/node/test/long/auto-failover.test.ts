@@ -258,7 +258,7 @@ test("a node that cannot read its leases starts no task with a volume without th
   const site = await armed();
   const { swarm, home } = site;
   home.resumeTasks = "all";
-  const disk = home.disk.open(home.member!.network.clock, (work) => Promise.resolve(work()));
+  const disk = home.disk.open(home.member!.network.clock, (work) => Promise.resolve().then(work));
   await swarm.settle(disk.replace(`${DATA_DIRECTORY}/leases.json`, "{"));
   home.crash("power");
   await untilFailedOver(site);

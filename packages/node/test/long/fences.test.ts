@@ -27,7 +27,7 @@ describe("fences in the kernel", { tags: ["hosts", "nft"] }, () => {
 
   // The host h2 stands in for a container on a bridge of h1.
   beforeAll(async () => {
-    hosts = await createHosts({ count: 2 });
+    hosts = await createHosts({ count: 2, engines: false });
     const pid = await shell("h2", "sleep 3600 >/dev/null 2>&1 & echo $!");
     await shell(
       "h1",

@@ -27,7 +27,7 @@ export function managersTooOld(
   const pending =
     names.length === 0
       ? "The last one was updated just now. Nothing was changed. Try again in a few seconds."
-      : `Not updated yet: ${names.join(", ")}. Nothing was changed. Update them and try again.`;
+      : `Not updated yet: ${names.join(", ")}. Nothing was changed. Update them and try again. If an update is held, end that with \`swarm-node machine update --finalize\`.`;
   return precondition(
     `${featureName(content.kind, content.path)} need a newer release on every manager. ${pending}`,
   );

@@ -306,7 +306,7 @@ describe("a manager among managers of an earlier release", () => {
       code: "failed-precondition",
       message:
         "secrets need a newer release on every manager. Not updated yet: manager-2." +
-        " Nothing was changed. Update them and try again.",
+        " Nothing was changed. Update them and try again. If an update is held, end that with `swarm-node machine update --finalize`.",
     });
     await expect(manager.control.createService({ spec })).rejects.toThrow(
       "services with global mode need a newer release on every manager",
