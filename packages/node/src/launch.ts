@@ -95,7 +95,7 @@ export async function launchNode<Api extends { close(): Promise<void> }>(
       stop: async ({ stopTasks }) => {
         logger.info("stopping the node", { stopTasks });
         const tasksSurvive = !stopTasks && !(await platform.machine.isStopping());
-        await state.member?.leases?.announceStop(tasksSurvive ? "restart" : "shutdown");
+        await state.member?.announceStop(tasksSurvive ? "restart" : "shutdown");
         // Transfer leadership first, so that the swarm has a leader during the slow remainder of
         // the shutdown.
         await state.member?.manager?.transferLeadership();

@@ -64,8 +64,6 @@ export class Member {
   readonly network: NodeNetwork;
   /** `undefined` while the member starts. */
   attachments: NodeAttachments | undefined;
-  /** `undefined` while the member starts, and on a platform without fences. */
-  leases: NodeLeases | undefined;
   readonly #context: NodeContext;
   readonly #options: StartMemberOptions;
   readonly #identity: IdentityStore;
@@ -76,6 +74,7 @@ export class Member {
   #watching: Promise<void> | undefined;
   #role: ManagerRole | undefined;
   #agent: Agent | undefined;
+  #leases: NodeLeases | undefined;
   #docker: DockerExecutor | undefined;
   #gossip: GossipNetwork | undefined;
   #knownPeers: KnownPeers | undefined;
@@ -219,7 +218,7 @@ export class Member {
       },
     });
     this.#agent = agent;
-    this.leases = leases;
+    this.#leases = leases;
     this.#agentMetrics = agentMetrics(this.#agent);
     this.#followGossip(gossip, this.#agent);
     this.#followAgent(this.#agent);
@@ -245,6 +244,11 @@ export class Member {
     return this.#role?.isDemoted() === true;
   }
 
+  /** Keeps a planned stop from causing a failover. Tasks continue only during a `restart`. */
+  async announceStop(kind: "restart" | "shutdown"): Promise<void> {
+    await this.#leases?.announceStop(kind);
+  }
+
   /**
    * Withdraws from external load balancers. Call it before a stop that ends the routes of this
    * node. Resolves when load balancers have had time to notice.
@@ -261,7 +265,7 @@ export class Member {
     this.#stopped.abort();
     await this.attachments?.close();
     await this.#agent?.stop(options);
-    await this.leases?.close({ keepFences: options.tasks === "leave-running" });
+    await this.#leases?.close({ keepFences: options.tasks === "leave-running" });
     await this.#traffic?.close({ keep: options.tasks === "leave-running" });
     if (this.#gossip !== undefined) {
       await leaveGossip(this.#gossip, {
