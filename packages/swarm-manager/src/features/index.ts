@@ -28,6 +28,7 @@ import type { JobReads, JobWrites } from "./schedules/api.ts";
 import { jobReads, jobWrites } from "./schedules/methods.ts";
 import { createScheduleReconciler } from "./schedules/reconciler.ts";
 import type { StackReads, StackWrites } from "./stacks/api.ts";
+import { createDependentRestarter } from "./stacks/data/restart-dependents.ts";
 import { stackReads, stackWrites } from "./stacks/methods.ts";
 import { createStackReconciler } from "./stacks/reconciler.ts";
 import type { UserReads, UserWrites } from "./users/api.ts";
@@ -100,6 +101,7 @@ const FEATURES = [
   { writes: since(13, volumeFailovers), reconciler: createStandbyReconciler },
   { reconciler: createStandbyCleaner },
   { reconciler: createFailoverReconcilers },
+  { reconciler: createDependentRestarter },
   { reconciler: createCopyStoreMover },
   { reconciler: createStandbyImageLoader },
   { reconciler: createVolumeLocationVerifier },

@@ -99,7 +99,7 @@ const STOP_CAUSES: Readonly<Record<StopCause, (node: string) => string>> = {
   duplicate: () => "an update left two tasks in its replica",
   "job-restarted": () => "the job was started again",
   "job-completed": () => "another task of its replica completed",
-  volume: () => "its volume was moved, replaced or released",
+  volume: () => "a volume that it needs was moved, replaced or released",
 };
 
 /** The end of the sentence `It was stopped because …`. */

@@ -125,3 +125,12 @@ export const OPTIONAL_POINT_PROBLEM_MS_MAX = 15_000;
  * counted.
  */
 export const NAMED_VALUES_MAX = 20;
+
+/** After an automatic failover, a dependent task has this time to pass its first health check. */
+export const DEPENDENTS_GRACE_MS = 5_000;
+
+/** How long the leader watches such tasks. It includes the recovery of a large database. */
+export const DEPENDENTS_WATCH_MS = 3_600_000;
+
+/** The interval at which it looks at them. */
+export const DEPENDENTS_CHECK_MS = 1_000;

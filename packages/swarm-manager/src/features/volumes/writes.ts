@@ -1,6 +1,7 @@
 import {
   type AutomaticFailover,
   hasEnded,
+  type Task,
   type Transaction,
   type Volume,
   type VolumeMove,
@@ -20,13 +21,22 @@ import { withStandby } from "./standby/fields.ts";
 export function stopConsumers(tx: Transaction, name: string): void {
   for (const task of consumersOf(tx, name)) {
     if (task.mayStay === true) tx.update({ ...task, mayStay: undefined });
-    if (!isLive(task) || !wasAssigned(task) || hasEnded(task)) continue;
-    // Agents of earlier releases refuse a cause that they do not know.
-    const stopCause = offersVolumes(tx.get("node", task.nodeId))
-      ? "volume"
-      : (causeToLeave(tx, task) ?? "node-unsuitable");
-    tx.update({ ...task, desiredState: "shutdown", startAfterMs: undefined, stopCause });
+    if (isStoppable(task)) stopForVolume(tx, task);
   }
+}
+
+/** Whether a node has the task, and it is neither stopped nor ended. */
+export function isStoppable(task: Task): boolean {
+  return isLive(task) && wasAssigned(task) && !hasEnded(task);
+}
+
+/** Stops a task because of a volume that it needs. */
+export function stopForVolume(tx: Transaction, task: Task): void {
+  // Agents of earlier releases refuse a cause that they do not know.
+  const stopCause = offersVolumes(tx.get("node", task.nodeId))
+    ? "volume"
+    : (causeToLeave(tx, task) ?? "node-unsuitable");
+  tx.update({ ...task, desiredState: "shutdown", startAfterMs: undefined, stopCause });
 }
 
 /** Begins a move. A volume without an object gets one. */
