@@ -85,7 +85,7 @@ function Alerts({ alerts }: Risks) {
   if (!alerts.isOn) {
     return (
       <p class="notice warn">
-        Alerts are off, so nobody is told of a failure. Turn them on with{" "}
+        Alerts are off, so a failure sends no message. Turn them on with{" "}
         <code>swarm-node alert set</code>.
       </p>
     );

@@ -23,7 +23,10 @@ const listingSchema = z.object({
   ),
 });
 
-/** Reads this host's firewall. `undefined` without root or without `nft`. */
+/**
+ * Reads this host's firewall. It only refines the advice of a check, so a part that cannot be read
+ * fails nothing. `undefined` if `nft` lists no chains, as without root.
+ */
 export async function readFirewall(senders: Senders): Promise<Firewall | undefined> {
   const listing = await runProgram("nft", ["-j", "list", "chains"]).catch(() => undefined);
   if (listing === undefined) return undefined;
