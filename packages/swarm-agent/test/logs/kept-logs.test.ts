@@ -12,7 +12,7 @@ import { KEEP_MS_MAX, KEPT_LOG_MS, SEARCH_STEP_MS_MAX } from "../../src/logs/lim
 import { encodeRecord } from "../../src/logs/records.ts";
 import type { HeldTask } from "../../src/logs/sources.ts";
 import { RetainedLogStore } from "../../src/logs/store.ts";
-import { createManualClock, settle } from "../support/clock.ts";
+import { createManualClock } from "../support/clock.ts";
 import { collectAll, testFolder } from "../support/folder.ts";
 import { never } from "../support/processes.ts";
 import { assignedStatus, id, testTask } from "../support/tasks.ts";
@@ -115,10 +115,13 @@ test("a full disk gets no new log, and keeps the small old ones", async () => {
 test("a log that hangs holds up neither its removal nor a search", async () => {
   const { clock, keeper, held, search, keep } = await setup();
   await keep("web", 1);
-  held.push(failed("web", 2, { ...logOf([]), logFiles: () => new Promise(() => undefined) }));
-  await Promise.all([keeper.beforeRemoval(held[0]!), clock.advance(KEEP_MS_MAX)]);
+  const hanging = (onRead?: () => void) =>
+    failed("web", 2, { ...logOf([]), logFiles: () => new Promise(() => onRead?.()) });
+  await Promise.all([keeper.beforeRemoval(hanging()), clock.advance(KEEP_MS_MAX)]);
+  // The search first lists the folder, which takes real time.
+  const isReading = new Promise<void>((resolve) => held.push(hanging(resolve)));
   const found = search({ names: [id("web2x")] });
-  await settle();
+  await isReading;
   await clock.advance(SEARCH_STEP_MS_MAX);
   expect(await found).toEqual([
     { problem: `task ${id("web2x")}: its disk or the Docker Engine does not answer` },
