@@ -14,7 +14,7 @@ import * as samples from "../compare/samples.ts";
 
 /** Docker Swarm has no such requests. */
 const NOT_OF_SWARM =
-  /^(Exec|Recovery|Backup|Plan|Rebalance|Stack|Deploy|Acme|User|Invite|OneOff|Alert|Variable)/;
+  /^(Exec|Recovery|Backup|Plan|Rebalance|Stack|Deploy|Acme|User|Invite|OneOff|Alert|Variable|Offsite)/;
 
 /** Docker Swarm has no such fields. */
 const OWN_FIELDS =
