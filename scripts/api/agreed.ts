@@ -2,12 +2,7 @@
  * Intended losses compared with `api/promised`: the line that `npm run api` prints, and the reason.
  * The command also fails if an entry no longer applies.
  */
-export const exceptions: Readonly<Record<string, string>> = {
-  "@waggle/swarm-state: SiteRoute.allow was removed":
-    "No release had it. `Route` has gained the field, and `SiteRoute` has it in `lock`.",
-  "@waggle/swarm-state: SiteRoute.check was removed":
-    "No release had it. `Route` has gained the field, and `SiteRoute` omits it.",
-};
+export const exceptions: Readonly<Record<string, string>> = {};
 
 /**
  * Types that occur in arguments only as a `Pick` of some members. So they count as only returned,
