@@ -29,6 +29,8 @@ export interface SavedConflicts {
 export class ConflictDetector {
   /** Log index of the last write, by slot. */
   readonly #changedAt: Map<number, number>;
+  /** The same for the writes of leases. Local to this member, and not in snapshots. */
+  readonly #changedByLeaseAt = new Map<number, number>();
   /** All writers since `#layoutSince` had this layout. */
   #layout: number;
   #layoutSince: number;
@@ -50,14 +52,23 @@ export class ConflictDetector {
     return reads.every(isUnchanged) && searched.every(isSearchValid);
   }
 
-  /** Records a write to slots. */
-  touch(index: number, slots: readonly number[]): void {
-    for (const slot of slots) this.#changedAt.set(slot, index);
+  /** Whether a lease has changed what the transaction has read. Members may answer differently. */
+  conflictsWithLease({ base, reads, searched }: ReadWriteSet): boolean {
+    const isChanged = (slot: number): boolean => (this.#changedByLeaseAt.get(slot) ?? 0) > base;
+    return reads.some(isChanged) || searched.some((slot) => isChanged(SLOTS + slot));
+  }
+
+  /** Records the writes of a lease that begins, wins or ends. */
+  noteLease(index: number, slots: readonly number[]): void {
+    for (const slot of slots) {
+      this.#changedAt.set(slot, index);
+      this.#changedByLeaseAt.set(slot, index);
+    }
   }
 
   /** Records a committed transaction. */
   note(index: number, { layout, writes }: ReadWriteSet): void {
-    this.touch(index, writes);
+    for (const slot of writes) this.#changedAt.set(slot, index);
     if (layout === this.#layout) return;
     this.#layout = layout;
     this.#layoutSince = index;

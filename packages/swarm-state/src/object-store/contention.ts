@@ -2,6 +2,7 @@ import { orTimeout, withResolvers } from "../base/promises.ts";
 import type { Entry } from "./formats.ts";
 import { STARVATION_ATTEMPTS, STARVATION_BACKOFF_MS } from "./limits.ts";
 import type { StoreClock } from "./options.ts";
+import type { ObjectState } from "./state.ts";
 
 // Reduces retries under contention. This is only an optimization: `ConflictDetector` alone decides
 // which transactions commit.
@@ -34,6 +35,7 @@ interface FavouredTransaction {
   /** Its last attempt that failed. */
   readonly attempt: number;
   readonly reads: ReadonlySet<number>;
+  readonly conflictsWithLease: boolean;
   readonly sinceMs: number;
   readonly ended: Promise<void>;
   readonly end: () => void;
@@ -46,14 +48,17 @@ interface FavouredTransaction {
  */
 export class StarvationGuard {
   readonly #clock: StoreClock;
+  readonly #state: ObjectState;
   #favoured: FavouredTransaction | undefined;
 
-  constructor(clock: StoreClock) {
+  constructor(clock: StoreClock, state: ObjectState) {
     this.#clock = clock;
+    this.#state = state;
   }
 
   /** Records whether an attempt committed. Call it for each log entry. */
-  observe({ attempt, reads, searched }: Entry, tookEffect: boolean): void {
+  observe(entry: Entry, tookEffect: boolean): void {
+    const { attempt, reads, searched } = entry;
     if (attempt < STARVATION_ATTEMPTS || attempt <= (this.#current()?.attempt ?? 0)) return;
     this.#favoured?.end();
     this.#favoured = undefined;
@@ -62,6 +67,7 @@ export class StarvationGuard {
     this.#favoured = {
       attempt,
       reads: new Set([...reads, ...searched]),
+      conflictsWithLease: this.#state.conflicts.conflictsWithLease(entry),
       sinceMs: this.#clock.now(),
       ended: promise,
       end: () => resolve(undefined),
@@ -74,6 +80,14 @@ export class StarvationGuard {
     if (favoured === undefined || attempt > favoured.attempt) return undefined;
     if (!writes.some((slot) => favoured.reads.has(slot))) return undefined;
     return orTimeout(this.#clock, STARVATION_BACKOFF_MS, favoured.ended);
+  }
+
+  /**
+   * Whether a lease has made the favoured transaction fail. All commands that begin or end leases
+   * then back off, because their writes are known only when they are applied.
+   */
+  get isStarvedByLeases(): boolean {
+    return this.#current()?.conflictsWithLease === true;
   }
 
   /**

@@ -87,7 +87,7 @@ class RowStore {
     this.#catalog = new Catalog(options.kinds, report);
     this.#state = new ObjectState(this.#catalog);
     this.#quota = new Quota(this.#state, options.quotaBytes);
-    this.#starvationGuard = new StarvationGuard(clock);
+    this.#starvationGuard = new StarvationGuard(clock, this.#state);
     this.#pendingRows = new PendingRows(this.#catalog, this.#state, clock);
     this.#updates = new TransactionRunner({
       catalog: this.#catalog,
@@ -100,7 +100,14 @@ class RowStore {
     });
     this.#listeners = new Watchers({ eventsMax: watchEventsMax, onListenerError: onError });
     this.#watches = new Watches(this.#member, clock, watchEventsMax);
-    const context = { state: this.#state, member: this.#member, clock, report };
+    const context = {
+      state: this.#state,
+      member: this.#member,
+      clock,
+      starvationGuard: this.#starvationGuard,
+      isWatched: () => !this.#watches.isEmpty || !this.#listeners.isEmpty,
+      report,
+    };
     this.#leases = new LeaseClient(context);
     this.#locks = new Locks(context, this.#leases, this.#catalog);
     this.#timekeeper = new Timekeeper(context);
@@ -142,10 +149,12 @@ class RowStore {
   watch(options: WatchOptions = {}): AsyncIterableIterator<ObjectEvent> {
     checkOptions(options, ["after", "kind", "prefix", "signal", "requireLeader"]);
     if (options.kind !== undefined) this.#catalog.rulesOf(options.kind);
+    this.#leases.exitGuard.update();
     return this.#watches.open(options, this.#state.index);
   }
 
   subscribe(listener: (event: ObjectEvent) => void): () => void {
+    this.#leases.exitGuard.update();
     return this.#listeners.subscribe(listener);
   }
 
@@ -238,6 +247,7 @@ class RowStore {
   }
 
   #publish(event: RowEvent): void {
+    this.#leases.exitGuard.update();
     this.#pendingRows.whenReady(() => {
       this.#watches.publish(event);
       if (!this.#listeners.isEmpty) this.#listeners.publish(toObjectEvent(event));

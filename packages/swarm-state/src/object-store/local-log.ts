@@ -1,11 +1,14 @@
 import type { Log, StoreMachine } from "./store.ts";
 
+const localLogs = new WeakSet<Log>();
+
 /**
  * Creates a log for one store, without persistence, for tests:
- * `store.connect(createLocalLog(store))`.
+ * `store.connect(createLocalLog(store))`. Its leases keep the process running only while something
+ * waits for their expiry.
  */
 export function createLocalLog(store: StoreMachine & { view(): { readonly index: number } }): Log {
-  return {
+  const log: Log = {
     async submit(data) {
       await Promise.resolve();
       const index = store.view().index + 1;
@@ -13,4 +16,10 @@ export function createLocalLog(store: StoreMachine & { view(): { readonly index:
     },
     read: () => Promise.resolve(),
   };
+  localLogs.add(log);
+  return log;
+}
+
+export function isLocalLog(log: Log): boolean {
+  return localLogs.has(log);
 }

@@ -16,10 +16,10 @@ export type ApplyOutcome = "committed" | "conflict" | "ignored";
  * state may have changed.
  */
 export class LogCall {
+  readonly timeoutMs: number;
   readonly #log: Log;
   readonly #clock: StoreClock;
   readonly #signal: AbortSignal | undefined;
-  readonly #timeoutMs: number;
   readonly #startMs: number;
 
   constructor(log: Log, clock: StoreClock, options: WaitOptions = {}) {
@@ -30,7 +30,7 @@ export class LogCall {
     this.#log = log;
     this.#clock = clock;
     this.#signal = signal;
-    this.#timeoutMs = timeoutMs;
+    this.timeoutMs = timeoutMs;
     this.#startMs = checkedTime(clock.now());
   }
 
@@ -83,7 +83,7 @@ export class LogCall {
     if (this.#signal?.aborted === true) {
       throw unavailable("the caller aborted", this.#signal.reason);
     }
-    throw unavailable(`the schema did not answer within ${this.#timeoutMs} ms`);
+    throw unavailable(`the schema did not answer within ${this.timeoutMs} ms`);
   }
 
   async #answer(method: string, answer: unknown, timeoutMs: number): Promise<unknown> {
@@ -101,11 +101,9 @@ export class LogCall {
   #remaining(): Required<WaitOptions> {
     const signal = this.#signal;
     if (signal?.aborted === true) throw unavailable("the caller aborted", signal.reason);
-    const timeoutMs = Math.ceil(this.#timeoutMs - Math.max(0, this.#clock.now() - this.#startMs));
+    const timeoutMs = Math.ceil(this.timeoutMs - Math.max(0, this.#clock.now() - this.#startMs));
     if (timeoutMs > 0) return { timeoutMs, signal };
-    throw unavailable(
-      `other transactions on the same objects came first for ${this.#timeoutMs} ms`,
-    );
+    throw unavailable(`other transactions on the same objects came first for ${this.timeoutMs} ms`);
   }
 }
 

@@ -1,8 +1,10 @@
 import { isStoreError, StoreError } from "../errors.ts";
 import { checkMethods } from "./arguments.ts";
+import { isLocalLog } from "./local-log.ts";
 import { LogCall } from "./log-call.ts";
 import type { StoreClock, WaitOptions } from "./options.ts";
 import type { Log } from "./store.ts";
+import { backgroundClock, systemClock } from "./system.ts";
 
 /** The newest entry format that a member can apply; undefined if that is not known. */
 export interface MemberFormat {
@@ -28,6 +30,8 @@ interface RaftLog extends Log {
  * leader.
  */
 export class Member {
+  /** The clock for work that no caller awaits, such as renewals. */
+  backgroundClock: StoreClock;
   readonly #clock: StoreClock;
   readonly #stop = new AbortController();
   #log: Log | undefined;
@@ -35,6 +39,7 @@ export class Member {
   #fate: "removed" | "failed" | undefined;
 
   constructor(clock: StoreClock) {
+    this.backgroundClock = clock;
     // Timeouts must not follow the jumps of the wall clock.
     this.#clock = {
       now: () => clock.monotonicNow?.() ?? clock.now(),
@@ -70,6 +75,9 @@ export class Member {
       );
     }
     this.#log = log;
+    if (isLocalLog(log) && this.backgroundClock === systemClock) {
+      this.backgroundClock = backgroundClock;
+    }
     if (!isRaftLog(log)) return;
     this.#raft = log;
     const noteFate = (word: string): void => {

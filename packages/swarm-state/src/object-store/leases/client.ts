@@ -14,6 +14,7 @@ import type { WaitOptions } from "../options.ts";
 import type { Grant } from "./commands.ts";
 import { isOutage, type LeaseContext, submitCommand } from "./context.ts";
 import { Deadline } from "./deadline.ts";
+import { ExitGuard } from "./exit-guard.ts";
 import { HeldLease, startValidity } from "./held-lease.ts";
 import { KeepAlive } from "./keep-alive.ts";
 import { LEASE } from "./keys.ts";
@@ -26,6 +27,7 @@ import { checkMembers } from "./upgrade-check.ts";
 /** Grants, renews and revokes leases, and tracks those that this process holds. */
 export class LeaseClient {
   readonly keepAlive: KeepAlive;
+  readonly exitGuard: ExitGuard;
   readonly #context: LeaseContext;
   readonly #batcher: RenewalBatcher;
   readonly #held = new Map<number, HeldLease>();
@@ -33,7 +35,8 @@ export class LeaseClient {
   constructor(context: LeaseContext) {
     this.#context = context;
     this.#batcher = new RenewalBatcher(context);
-    this.keepAlive = new KeepAlive(context.clock, this.#batcher);
+    this.keepAlive = new KeepAlive(context.member, this.#batcher);
+    this.exitGuard = new ExitGuard(context, this.#held, this.keepAlive);
     onAbort(context.member.stopped, () => this.refresh());
   }
 
@@ -61,7 +64,8 @@ export class LeaseClient {
   }
 
   async grant(grant: Grant, call: LogCall): Promise<HeldLease> {
-    const { state, clock } = this.#context;
+    const { state, member } = this.#context;
+    const clock = member.backgroundClock;
     const { spec } = grant;
     if (!state.schedule.isInUse) await checkMembers(this.#context, call);
     const renewalDue = new Deadline(clock, spec.ttlMs / RENEWALS_PER_TTL);
@@ -75,11 +79,16 @@ export class LeaseClient {
         (isRenewed ? validity : renewed).cancel();
         if (isRenewed) validity = renewed;
       }
-      const held = new HeldLease(id, spec, validity, () => {
-        this.#held.delete(id);
-        this.keepAlive.delete(held);
+      const held = new HeldLease(id, spec, validity, {
+        onEnd: () => {
+          this.#held.delete(id);
+          this.keepAlive.delete(held);
+          this.exitGuard.update();
+        },
+        onListener: () => this.exitGuard.update(),
       });
       this.#held.set(id, held);
+      this.exitGuard.update();
       if (held.checkValid()) this.refresh([id]);
       return held;
     } catch (error) {
@@ -92,7 +101,8 @@ export class LeaseClient {
 
   async renew(id: number, options: RenewOptions = {}): Promise<void> {
     checkOptions(options, ["ttlMs", "timeoutMs", "signal"]);
-    const { state, member, clock } = this.#context;
+    const { state, member } = this.#context;
+    const clock = member.backgroundClock;
     const { ttlMs, ...waitOptions } = options;
     if (ttlMs !== undefined) checkTtl(ttlMs);
     const call = member.call(waitOptions);

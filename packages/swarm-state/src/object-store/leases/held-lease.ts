@@ -12,11 +12,19 @@ export function startValidity(clock: StoreClock, ttlMs: number): Deadline {
   return new Deadline(clock, Math.floor(ttlMs * TRUSTED_SHARE));
 }
 
+interface HeldLeaseHooks {
+  readonly onEnd: () => void;
+  /** Called when a listener is added to the signal. */
+  readonly onListener: () => void;
+}
+
 /** What this process knows about a lease that it was granted. */
 export class HeldLease {
   readonly id: number;
   readonly spec: LeaseSpec;
-  readonly #onEnd: () => void;
+  /** Whether the signal has ever had a listener. */
+  hasListener = false;
+  readonly #hooks: HeldLeaseHooks;
   readonly #decided = withResolvers<undefined>();
   #ttlMs: number;
   #validity: Deadline;
@@ -27,11 +35,11 @@ export class HeldLease {
   /** Created on demand, since signals and their reasons are costly. */
   #controller: AbortController | undefined;
 
-  constructor(id: number, spec: LeaseSpec, validity: Deadline, onEnd: () => void) {
+  constructor(id: number, spec: LeaseSpec, validity: Deadline, hooks: HeldLeaseHooks) {
     this.id = id;
     this.spec = spec;
     this.#ttlMs = spec.ttlMs;
-    this.#onEnd = onEnd;
+    this.#hooks = hooks;
     this.#validity = validity;
     validity.onPassed = () => this.checkValid();
   }
@@ -44,7 +52,12 @@ export class HeldLease {
   get signal(): AbortSignal {
     if (this.#controller === undefined) {
       this.#controller = new AbortController();
-      checkOnAccess(this.#controller.signal, () => this.checkValid());
+      const { signal } = this.#controller;
+      checkOnAccess(signal, () => this.checkValid());
+      onListenerAdded(signal, () => {
+        this.hasListener = true;
+        this.#hooks.onListener();
+      });
       if (this.#ending !== undefined) this.#controller.abort(leaseEnded(this.id, this.#ending));
     }
     return this.#controller.signal;
@@ -85,10 +98,22 @@ export class HeldLease {
     if (this.#ending !== undefined) return;
     this.#ending = how;
     this.#validity.cancel();
-    this.#onEnd();
+    this.#hooks.onEnd();
     this.#decided.resolve(undefined);
     this.#controller?.abort(leaseEnded(this.id, how));
   }
+}
+
+function onListenerAdded(signal: AbortSignal, call: () => void): void {
+  const add = signal.addEventListener.bind(signal);
+  Object.defineProperty(signal, "addEventListener", {
+    configurable: true,
+    writable: true,
+    value: (...args: Parameters<typeof add>) => {
+      call();
+      add(...args);
+    },
+  });
 }
 
 /**

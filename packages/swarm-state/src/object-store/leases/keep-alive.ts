@@ -1,6 +1,6 @@
 import { sleep } from "../../base/abort.ts";
 import { LEASE_BATCH_MAX, LEASE_POLL_MS, RENEWALS_PER_TTL, TIMEOUT_MS_DEFAULT } from "../limits.ts";
-import type { StoreClock } from "../options.ts";
+import type { Member } from "../member.ts";
 import type { HeldLease } from "./held-lease.ts";
 import type { RenewalBatcher } from "./renewal-batcher.ts";
 
@@ -16,12 +16,12 @@ interface Group {
  * entries.
  */
 export class KeepAlive {
-  readonly #clock: StoreClock;
+  readonly #member: Member;
   readonly #batcher: RenewalBatcher;
   readonly #byPeriod = new Map<number, Group>();
 
-  constructor(clock: StoreClock, batcher: RenewalBatcher) {
-    this.#clock = clock;
+  constructor(member: Member, batcher: RenewalBatcher) {
+    this.#member = member;
     this.#batcher = batcher;
   }
 
@@ -37,10 +37,14 @@ export class KeepAlive {
     if (group?.leases.delete(lease) === true && group.leases.size === 0) group.cancel?.();
   }
 
+  has(lease: HeldLease): boolean {
+    return this.#byPeriod.get(periodOf(lease))?.leases.has(lease) === true;
+  }
+
   #schedule(group: Group, delayMs: number): void {
     group.cancel?.();
     group.isRetryScheduled = delayMs <= LEASE_POLL_MS;
-    group.cancel = this.#clock.setTimer(delayMs, () => {
+    group.cancel = this.#member.backgroundClock.setTimer(delayMs, () => {
       this.#schedule(group, group.periodMs);
       void this.#renewAll(group);
     });
@@ -51,7 +55,7 @@ export class KeepAlive {
     let count = 0;
     for (const lease of leases) {
       if (!lease.checkValid()) continue;
-      const settle = lease.beginRenewal(this.#clock);
+      const settle = lease.beginRenewal(this.#member.backgroundClock);
       // A renewal that arrives after its holder has given up would only delay the expiry.
       const timeoutMs = Math.min(Math.ceil(lease.spec.ttlMs / 2), TIMEOUT_MS_DEFAULT);
       void this.#batcher.add(lease.id, timeoutMs).then((isConfirmed) => {
@@ -59,7 +63,7 @@ export class KeepAlive {
         const mustRetry = !isConfirmed && leases.has(lease) && group.isRetryScheduled !== true;
         if (mustRetry) this.#schedule(group, LEASE_POLL_MS);
       });
-      if (++count % LEASE_BATCH_MAX === 0) await sleep(this.#clock, 0);
+      if (++count % LEASE_BATCH_MAX === 0) await sleep(this.#member.backgroundClock, 0);
     }
   }
 }

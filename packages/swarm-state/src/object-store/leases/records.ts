@@ -26,6 +26,12 @@ export function holderOf({ tables }: Rows, spec: LeaseSpec): number | undefined 
   return first === undefined ? undefined : Number(first);
 }
 
+/** The number of leases that hold or wait for the lock or the election of `spec`. */
+export function queueLength({ tables }: Rows, spec: LeaseSpec): number {
+  const queue = queueOf(spec);
+  return queue === undefined ? 0 : tables.of(LEASE).countKeyed(INDEX, queue);
+}
+
 /** If this is the object of an election, returns the lease of the winner. */
 export function winnerOf(rows: Rows, { kind, id, lease }: StoredObject): number | undefined {
   const row = lease === undefined ? undefined : leaseRow(rows, lease);

@@ -62,6 +62,10 @@ export class LeaseSchedule {
     return this.#renewals.size > 0;
   }
 
+  ids(): Iterable<number> {
+    return this.#timers.keys();
+  }
+
   /** The time to live of a lease; undefined if it does not exist. */
   ttlOf(id: number): number | undefined {
     return this.#timers.get(id)?.ttlMs;

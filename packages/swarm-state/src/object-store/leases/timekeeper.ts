@@ -36,7 +36,7 @@ export class Timekeeper {
   }
 
   #pollAfter(delayMs: number): void {
-    const { clock } = this.#context;
+    const clock = this.#context.member.backgroundClock;
     this.#cancelPoll?.();
     this.#cancelPoll = clock.setTimer(delayMs, () => {
       this.#measuredMs = clock.monotonicNow?.() ?? this.#measuredMs + delayMs;

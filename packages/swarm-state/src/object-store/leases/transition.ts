@@ -86,7 +86,7 @@ export class LeaseTransition {
     for (const kind of new Set(changes.map((change) => change.kind))) {
       slots.push(slotOfKind(kind), slotOfUnknownKeys(kind));
     }
-    this.#state.conflicts.touch(this.#index, slots);
+    this.#state.conflicts.noteLease(this.#index, slots);
     const written = this.#state.write(this.#index, changes, this.#nowMs);
     for (const change of written) this.changes.push(change);
   }

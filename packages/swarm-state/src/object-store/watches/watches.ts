@@ -49,6 +49,10 @@ export class Watches {
     });
   }
 
+  get isEmpty(): boolean {
+    return this.#all.size === 0;
+  }
+
   /** Opens a watch on a store whose state is at `index`. */
   open(options: WatchOptions, index: number): AsyncIterableIterator<ObjectEvent> {
     const { after = index, kind, prefix = "", signal, requireLeader = false } = options;

@@ -1,0 +1,53 @@
+import { LEASE_POLL_MS } from "../limits.ts";
+import type { LeaseContext } from "./context.ts";
+import type { HeldLease } from "./held-lease.ts";
+import type { KeepAlive } from "./keep-alive.ts";
+import { countObjects, leaseRow, queueLength, specOf } from "./records.ts";
+
+/**
+ * Keeps the process running while it may be waiting for a lease to expire. On a local log, the
+ * other timers of leases do not, so that a test ends without releasing them.
+ */
+export class ExitGuard {
+  readonly #context: LeaseContext;
+  readonly #held: ReadonlyMap<number, HeldLease>;
+  readonly #keepAlive: KeepAlive;
+  #isScheduled = false;
+
+  constructor(context: LeaseContext, held: ReadonlyMap<number, HeldLease>, keepAlive: KeepAlive) {
+    this.#context = context;
+    this.#held = held;
+    this.#keepAlive = keepAlive;
+  }
+
+  /** Call it whenever a wait for an expiry may have begun. */
+  update(): void {
+    const { state, member, clock } = this.#context;
+    if (member.backgroundClock !== clock && state.schedule.size > 0) this.#checkAfter(0);
+  }
+
+  #checkAfter(delayMs: number): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#context.clock.setTimer(delayMs, () => {
+      this.#isScheduled = false;
+      for (const id of this.#context.state.schedule.ids()) {
+        if (!this.#isExpiryAwaited(id)) continue;
+        this.#checkAfter(LEASE_POLL_MS);
+        return;
+      }
+    });
+  }
+
+  #isExpiryAwaited(id: number): boolean {
+    const { state, isWatched } = this.#context;
+    const held = this.#held.get(id);
+    if (held !== undefined && this.#keepAlive.has(held)) return false;
+    const row = leaseRow(state, id);
+    return (
+      held?.hasListener === true ||
+      (row !== undefined && queueLength(state, specOf(row)) > 1) ||
+      (isWatched() && countObjects(state, id) > 0)
+    );
+  }
+}
