@@ -44,6 +44,7 @@ import type { RowTransaction } from "./transaction.ts";
 import { TransactionRunner } from "./updates.ts";
 import { RowView } from "./view.ts";
 import { type RowEvent, toObjectEvent } from "./watches/events.ts";
+import { ViewReads } from "./watches/view-reads.ts";
 import { Watches } from "./watches/watches.ts";
 
 /**
@@ -65,6 +66,7 @@ class RowStore {
   readonly #pendingRows: PendingRows;
   readonly #updates: TransactionRunner;
   readonly #listeners: Watchers<ObjectEvent>;
+  readonly #viewReads: ViewReads;
   readonly #watches: Watches;
   readonly #quota: Quota;
   readonly #leases: LeaseClient;
@@ -99,7 +101,8 @@ class RowStore {
       releaseCheck: new ReleaseCheck(this.#catalog, this.#state, report),
     });
     this.#listeners = new Watchers({ eventsMax: watchEventsMax, onListenerError: onError });
-    this.#watches = new Watches(this.#member, clock, watchEventsMax);
+    this.#viewReads = new ViewReads(this.#state);
+    this.#watches = new Watches(this.#member, clock, watchEventsMax, this.#viewReads);
     const context = {
       state: this.#state,
       member: this.#member,
@@ -122,7 +125,7 @@ class RowStore {
     this.#updates.assertOutside("view");
     checkOptions(options, ["requireLeader"]);
     this.#checkLeader(options);
-    return new RowView(this.#catalog, this.#state);
+    return new RowView(this.#catalog, this.#state, this.#viewReads.createRecorder());
   }
 
   usage(): StoreUsage {
@@ -154,8 +157,13 @@ class RowStore {
   }
 
   subscribe(listener: (event: ObjectEvent) => void): () => void {
+    if (typeof listener !== "function") throw wrongArgument("a listener", "a function", listener);
     this.#leases.exitGuard.update();
-    return this.#listeners.subscribe(listener);
+    // Earlier events may still be waiting for an asynchronous schema.
+    const after = this.#pendingRows.ended === undefined ? -1 : this.#state.index;
+    return this.#listeners.subscribe((event) =>
+      event.index > after ? listener(event) : undefined,
+    );
   }
 
   async grantLease(options?: LeaseOptions): Promise<Lease> {

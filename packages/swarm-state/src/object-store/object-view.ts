@@ -52,7 +52,11 @@ export interface Page<T> {
  * @sealed
  */
 export interface ObjectView<K extends Kinds> {
-  /** Log index of the state. Pass it as `after` to `watch`, to get all later changes. */
+  /**
+   * Log index of the state, which advances with it. `watch({ after: view.index })` on this member
+   * misses no change since the view's reads, even after an `await`. To use the index later or
+   * elsewhere, copy it before the first `await`.
+   */
   readonly index: number;
   get<N extends keyof K & string>(kind: N, id: string): ObjectOf<K, N> | undefined;
   /** Lists the objects of a kind, sorted by id. Each object is read when you iterate to it. */

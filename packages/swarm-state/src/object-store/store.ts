@@ -180,8 +180,8 @@ export interface ObjectStore<K extends Kinds> extends StoreMachine, LeaseMethods
     options?: WatchOptions<N>,
   ): AsyncIterableIterator<ObjectEvent<ObjectOf<K, N>>>;
   /**
-   * Calls `listener` right after each transaction, and after a restore. Returns a function that
-   * unsubscribes.
+   * Calls `listener` right after each later transaction, and after a restore. Returns a function
+   * that unsubscribes.
    */
   subscribe(listener: (event: ObjectEvent<ObjectOf<K, keyof K & string>>) => void): () => void;
 }

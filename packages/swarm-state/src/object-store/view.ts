@@ -24,9 +24,11 @@ export interface ReadRecorder {
   object(kind: string, id: string): void;
   kind(kind: string): void;
   key(kind: string, index: string, key: string): void;
-  row(row: Row): void;
+  row?(row: Row): void;
   /** Records that an index scan continues after this ID. */
-  search(kind: string, after: string): void;
+  search?(kind: string, after: string): void;
+  /** Records that the index of the view was read. */
+  index?(): void;
 }
 
 /** Implements `ObjectView`. */
@@ -42,6 +44,7 @@ export class RowView {
   }
 
   get index(): number {
+    this.#recorder?.index?.();
     return this.#rows.index;
   }
 
@@ -74,7 +77,7 @@ export class RowView {
       const cursor = table.keyed(index, String(key), reverse);
       return {
         after: (last) => {
-          this.#recorder?.search(kind, reverse ? "" : last);
+          this.#recorder?.search?.(kind, reverse ? "" : last);
           return cursor.after(last);
         },
       };
@@ -91,7 +94,7 @@ export class RowView {
     checkKeyRange(range);
     // Conflict slots are hashes, which cannot express a range.
     this.#recorder?.kind(kind);
-    this.#recorder?.search(kind, "");
+    this.#recorder?.search?.(kind, "");
     const table = this.#fullyIndexed(kind);
     const objects: StoredObject[] = [];
     let last: PageCursor | undefined;
@@ -105,7 +108,7 @@ export class RowView {
   }
 
   #show(row: Row | undefined): StoredObject | undefined {
-    if (row !== undefined) this.#recorder?.row(row);
+    if (row !== undefined) this.#recorder?.row?.(row);
     return row?.shown;
   }
 

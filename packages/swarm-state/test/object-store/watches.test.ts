@@ -132,3 +132,55 @@ test.each(["leader", "follower", "learner"])(
     expect(store.view(options).count("counter")).toBe(1);
   },
 );
+
+/** A store with the counter `b`, a function that writes more, and one that drains a watch. */
+async function storeToWatch() {
+  const store = localStore({ kinds });
+  const put = (id: string) => store.update((tx) => tx.put("counter", id, tx.index));
+  await put("b");
+  const drain = async (watch: ReturnType<typeof store.watch>) => {
+    await put("end");
+    const seen = [];
+    for await (const { changes, restored } of watch) {
+      if (restored) return [...seen, "restored"];
+      if (changes[0]!.object.id === "end") break;
+      seen.push(changes[0]!.object.id);
+    }
+    return seen;
+  };
+  return { store, put, drain };
+}
+
+test("a watch from a view's index gets the writes since the view was read", async () => {
+  const { store, put, drain } = await storeToWatch();
+  for (const view of [await store.read(), store.view()]) {
+    for (const { id } of view.list("counter", { prefix: "b" })) await put(`a${id}`);
+    const watches = [store.watch({ after: view.index }), store.watch({ after: view.index })];
+    for (const watch of watches) expect(await drain(watch)).toEqual(["ab"]);
+  }
+});
+
+test("a view that was read both before and after a write starts its watch with restored, once", async () => {
+  const { store, put, drain } = await storeToWatch();
+  const view = store.view();
+  view.count("counter");
+  await put("a");
+  for (const expected of [["restored"], []]) {
+    view.get("counter", "b");
+    expect(await drain(store.watch({ after: view.index }))).toEqual(expected);
+  }
+  expect(await drain(store.watch({ after: view.index }))).toEqual([]);
+});
+
+test("the index of a kept view advances, and its reads affect no other watch", async () => {
+  const { store, put, drain } = await storeToWatch();
+  const view = store.view();
+  view.count("counter");
+  const { index } = await put("a");
+  expect(view.index).toBe(index);
+  const watches = [store.watch(), store.watch({ after: store.view().index })];
+  expect(view.index).toBe(index);
+  await Promise.resolve();
+  watches.push(store.watch({ after: index }));
+  for (const watch of watches) expect(await drain(watch)).toEqual([]);
+});

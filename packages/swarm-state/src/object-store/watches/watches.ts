@@ -11,6 +11,7 @@ import type { ObjectEvent, WatchOptions } from "../store.ts";
 import { retainedBytes, type RowEvent, toObjectEvent } from "./events.ts";
 import { EventHistory } from "./history.ts";
 import { PrefixMap } from "./prefix-map.ts";
+import type { ViewReads } from "./view-reads.ts";
 
 const ALL_KINDS = "";
 
@@ -29,16 +30,18 @@ export class Watches {
   readonly #member: Member;
   readonly #clock: StoreClock;
   readonly #eventsMax: number;
+  readonly #viewReads: ViewReads;
   readonly #history: EventHistory;
   readonly #all = new Set<Watch>();
   readonly #byKind = new PerKind(() => new PrefixMap<Watch>());
   readonly #requiringLeader = new Set<Watch>();
   #cancelLeaderCheck: (() => void) | undefined;
 
-  constructor(member: Member, clock: StoreClock, eventsMax: number) {
+  constructor(member: Member, clock: StoreClock, eventsMax: number, viewReads: ViewReads) {
     this.#member = member;
     this.#clock = clock;
     this.#eventsMax = eventsMax;
+    this.#viewReads = viewReads;
     this.#history = new EventHistory(eventsMax);
     onAbort(member.stopped, () => {
       const error = member.stopError();
@@ -64,13 +67,21 @@ export class Watches {
     const limits = { eventsMax: this.#eventsMax, bytesMax: HISTORY_BYTES_MAX };
     const cleanups: (() => unknown)[] = [];
     const queue = new EventQueue<ObjectEvent>(limits, () => cleanups.forEach((each) => each()));
-    const watch = { after, queue };
+    const reads = options.after === undefined ? undefined : this.#viewReads.take(after, kind);
+    const watch = { after: reads?.first ?? after, queue };
     const matches = ({ object }: RowChange): boolean =>
       object.kind === (kind ?? object.kind) && object.id.startsWith(prefix);
-    for (const event of this.#history.after(after) ?? [{ index, changes: [], restored: true }]) {
-      const changes = event.changes.filter(matches);
-      if (changes.length > 0 || event.restored) deliver(watch, deliveryOf({ ...event, changes }));
-    }
+    const missed = this.#history
+      .after(watch.after)
+      ?.map((event) => ({ ...event, changes: event.changes.filter(matches) }))
+      .filter(({ changes }) => changes.length > 0);
+    // A view that was read again may have shown some of these changes, and not others.
+    const isAmbiguous = (missed?.[0]?.index ?? Infinity) <= (reads?.last ?? 0);
+    if (missed === undefined || isAmbiguous) {
+      deliver(watch, deliveryOf({ index, changes: [], restored: true }));
+      // Events up to that index may still be waiting for an asynchronous schema.
+      watch.after = Math.max(after, index);
+    } else for (const event of missed) deliver(watch, deliveryOf(event));
 
     this.#all.add(watch);
     cleanups.push(() => this.#all.delete(watch));
