@@ -23,7 +23,7 @@ import type { NewContent } from "./schema/schema.ts";
  * | `superseded` | another entry, which the transaction had not seen, was committed first | no | yes |
  * | `unknown-outcome` | leadership was lost while the entry was in flight | maybe | after reading the state |
  * | `unavailable` | no leader or majority was reached in time, the member has stopped, or the caller aborted | no | yes |
- * | `unreadable` | a migration or an index failed on a stored object, or its format, a field or a unique index is newer than the program | no | with a corrected program |
+ * | `unreadable` | a migration or an index failed on a stored object, or the program cannot read or write its newer format | no | with a corrected program |
  * | `damaged` | a log entry or snapshot cannot be decoded or does not fit the state | no | no |
  */
 export type StoreErrorCode =

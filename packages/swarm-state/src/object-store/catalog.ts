@@ -2,17 +2,22 @@ import { describeValue, messageOf } from "../base/values.ts";
 import { indexEntry } from "../core/table.ts";
 import { StoreError } from "../errors.ts";
 import { isPlain } from "../schema/schema.ts";
+import { BREAKING } from "./breaking-formats.ts";
 import { hashOf } from "./conflicts.ts";
 import { KindRules, NO_ENTRIES } from "./kind-rules.ts";
 import type { Kinds, StoredObject } from "./kinds.ts";
 import { Row } from "./row.ts";
 import { runSteps, type Steps } from "./steps.ts";
+import { type WarningPolicy, Warnings } from "./warnings.ts";
 
 const NAME = /^[a-z][\w.-]{0,63}$/i;
-const FIELDS = ["schema", "indexes", "unique", "migrations", "retired"];
+const FIELDS = ["schema", "indexes", "unique", "migrations", "retired", "toInput"];
 
 /** The index and key of the objects whose real keys are unknown. No user's index has this name. */
 export const UNINDEXED = ["", "unindexed"] as const;
+
+/** Likewise for the objects of a newer format that this program cannot read. Indexes omit them. */
+export const TOO_NEW = ["", "too-new"] as const;
 
 /** The reserved index and key of the objects that this program has migrated. */
 export const MIGRATED = ["", "migrated"] as const;
@@ -31,15 +36,17 @@ export class Catalog {
   /** Placeholder rows whose asynchronous validation is still running. `PendingRows` takes them. */
   readonly pending: { readonly row: Row; readonly ready: Promise<Row> }[] = [];
   readonly #rules = new Map<string, KindRules>();
+  readonly #isStrict: boolean;
 
-  constructor(kinds: Kinds, report: (error: unknown) => void) {
+  constructor(kinds: Kinds, policy: WarningPolicy) {
+    this.#isStrict = policy.isStrict;
     if (!isPlain(kinds)) {
       throw new StoreError("misuse", `kinds must be an object, not ${describeValue(kinds)}`);
     }
     for (const [name, kind] of Object.entries(kinds)) {
       const problem = findKindError(name, kind);
       if (problem !== undefined) throw new StoreError("misuse", `kind ${name}: ${problem}`);
-      this.#rules.set(name, new KindRules(kind, report));
+      this.#rules.set(name, new KindRules(kind, new Warnings(policy)));
     }
     this.kinds = [...this.#rules];
     const lines = Array.from(this.#rules, ([name, rules]) =>
@@ -72,14 +79,20 @@ export class Catalog {
    * the log.
    */
   rowOf(stored: StoredObject): Row {
+    if (stored.kind === BREAKING) {
+      const known = this.#rules.get(stored.id)?.breakingFormats;
+      for (const format of stored.value as readonly number[]) known?.add(format);
+    }
     const rules = this.#rules.get(stored.kind);
     if (rules === undefined) return new Row(stored, stored, NO_ENTRIES);
     if (stored.format === rules.format) return indexedRow(rules, stored, stored);
-    const migrated = runSteps(this.#migratedRow(rules, stored));
+    const migrated = runSteps(
+      stored.format < rules.format ? migratedRow(rules, stored) : this.#newerRow(rules, stored),
+    );
     if (migrated instanceof Row) return migrated;
     let current = unreadableRow(
       stored,
-      `${stored.kind} ${stored.id}: the schema is still checking its migration; read() waits for that`,
+      `${stored.kind} ${stored.id}: the schema is still checking its format; read() waits for that`,
     );
     // Events keep this object, so it must show the later value.
     const shown = {
@@ -93,17 +106,40 @@ export class Catalog {
     return row;
   }
 
-  *#migratedRow(rules: KindRules, stored: StoredObject): Steps<Row> {
+  /** Whether watches omit a row: it has a newer format, which this program cannot read. */
+  isOmitted({ stored, shown, failure }: Row): boolean {
+    if (failure === undefined || this.#isStrict) return false;
+    if (stored.format <= this.rulesOf(stored.kind).format) return false;
     try {
-      const value = yield* rules.migrate(
-        `${stored.kind} ${stored.id}`,
-        stored.format,
-        stored.value,
-      );
-      return indexedRow(rules, stored, { ...stored, value });
-    } catch (cause) {
-      return unreadableRow(stored, cause);
+      // The value of a placeholder row may have become readable.
+      return shown.value === undefined;
+    } catch {
+      return true;
     }
+  }
+
+  /** Shows an object of a newer format as it is stored, including the fields that are new. */
+  *#newerRow(rules: KindRules, stored: StoredObject): Steps<Row> {
+    const subject = `${stored.kind} ${stored.id}`;
+    try {
+      yield* rules.checkNewer(subject, stored.format, stored.value);
+      return new Row(stored, stored, rules.entriesOf(subject, stored.value));
+    } catch (cause) {
+      const row = unreadableRow(stored, cause);
+      if (this.#isStrict) return row;
+      const message = `${messageOf(cause)}. Until then, indexes and watches of this member omit such objects`;
+      rules.warnings.report(`format ${stored.format}`, "unreadable", message);
+      return new Row(stored, row.shown, [indexEntry(...TOO_NEW)], row.failure);
+    }
+  }
+}
+
+function* migratedRow(rules: KindRules, stored: StoredObject): Steps<Row> {
+  try {
+    const value = yield* rules.migrate(`${stored.kind} ${stored.id}`, stored.format, stored.value);
+    return indexedRow(rules, stored, { ...stored, value });
+  } catch (cause) {
+    return unreadableRow(stored, cause);
   }
 }
 
@@ -136,7 +172,7 @@ function findKindError(name: string, kind: unknown): string | undefined {
   if (!isPlain(kind) || !isValidator(kind["schema"])) {
     return "expected { schema }, with a validator that follows Standard Schema";
   }
-  const { indexes = {}, unique = [], migrations = [], retired = [] } = kind;
+  const { indexes = {}, unique = [], migrations = [], retired = [], toInput } = kind;
   const unknown = Object.keys(kind).find((field) => !FIELDS.includes(field));
   if (unknown !== undefined) return `${unknown} is not one of ${FIELDS.join(", ")}`;
   if (!isPlain(indexes) || !Object.values(indexes).every(isFunction)) {
@@ -151,6 +187,7 @@ function findKindError(name: string, kind: unknown): string | undefined {
   if (!Array.isArray(migrations) || !migrations.every(isFunction)) {
     return "migrations must be a list of functions";
   }
+  if (toInput !== undefined && !isFunction(toInput)) return "toInput must be a function";
   const areNames = Array.isArray(retired) && retired.every((each) => typeof each === "string");
   return areNames ? undefined : "retired must be a list of names of fields and indexes";
 }

@@ -27,6 +27,7 @@ import { Member } from "./member.ts";
 import type { ObjectStoreOptions, StoreClock, WaitOptions } from "./options.ts";
 import { PendingRows } from "./pending-rows.ts";
 import { Quota } from "./quota.ts";
+import { ReadableChanges } from "./readable-changes.ts";
 import { ReleaseCheck } from "./release-check.ts";
 import { slicedChunks } from "./sliced-chunks.ts";
 import { ObjectState } from "./state.ts";
@@ -66,6 +67,7 @@ class RowStore {
   readonly #pendingRows: PendingRows;
   readonly #updates: TransactionRunner;
   readonly #listeners: Watchers<ObjectEvent>;
+  readonly #readableChanges: ReadableChanges;
   readonly #viewReads: ViewReads;
   readonly #watches: Watches;
   readonly #quota: Quota;
@@ -74,19 +76,29 @@ class RowStore {
   readonly #timekeeper: Timekeeper;
 
   constructor(options: ObjectStoreOptions<Kinds>) {
-    checkOptions(options, ["kinds", "watchEventsMax", "quotaBytes", "onError", "clock"]);
+    checkOptions(options, [
+      "kinds",
+      "watchEventsMax",
+      "quotaBytes",
+      "strictSchemas",
+      "onError",
+      "clock",
+    ]);
     const {
       watchEventsMax = HISTORY_EVENTS_DEFAULT,
+      strictSchemas = false,
       onError = printError,
       clock = systemClock,
     } = options;
     checkLimit("watchEventsMax", watchEventsMax);
+    checkFlag("strictSchemas", strictSchemas);
     checkMethods("clock", clock, ["now", "setTimer"]);
     if (typeof onError !== "function") throw wrongArgument("onError", "a function", onError);
     this.#member = new Member(clock);
     const report = (error: unknown): void => this.#listeners.report(error);
     this.#clock = clock;
-    this.#catalog = new Catalog(options.kinds, report);
+    this.#catalog = new Catalog(options.kinds, { report, isStrict: strictSchemas });
+    this.#readableChanges = new ReadableChanges(this.#catalog);
     this.#state = new ObjectState(this.#catalog);
     this.#quota = new Quota(this.#state, options.quotaBytes);
     this.#starvationGuard = new StarvationGuard(clock, this.#state);
@@ -98,7 +110,7 @@ class RowStore {
       starvationGuard: this.#starvationGuard,
       pendingRows: this.#pendingRows,
       quota: this.#quota,
-      releaseCheck: new ReleaseCheck(this.#catalog, this.#state, report),
+      releaseCheck: new ReleaseCheck(this.#catalog, this.#state),
     });
     this.#listeners = new Watchers({ eventsMax: watchEventsMax, onListenerError: onError });
     this.#viewReads = new ViewReads(this.#state);
@@ -254,9 +266,11 @@ class RowStore {
     this.#timekeeper.update();
   }
 
-  #publish(event: RowEvent): void {
+  #publish({ index, changes, restored }: RowEvent): void {
     this.#leases.exitGuard.update();
     this.#pendingRows.whenReady(() => {
+      const event = { index, changes: this.#readableChanges.filter(changes), restored };
+      if (event.changes.length === 0 && !restored) return;
       this.#watches.publish(event);
       if (!this.#listeners.isEmpty) this.#listeners.publish(toObjectEvent(event));
     });

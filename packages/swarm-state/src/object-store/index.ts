@@ -15,6 +15,7 @@ export type {
   Kind,
   Kinds,
   ObjectOf,
+  PatchOf,
   StoredObject,
   Validation,
   Validator,

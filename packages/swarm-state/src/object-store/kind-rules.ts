@@ -5,10 +5,20 @@ import { StoreError } from "../errors.ts";
 import { OBJECT_BYTES_MAX, PLAIN_VALUES_MAX } from "../limits.ts";
 import { assertPlain, freezePlain } from "../schema/plain.ts";
 import { isPlain } from "../schema/schema.ts";
-import { deepCopy, isSame } from "./fields.ts";
-import type { IndexKey, Kinds, Validation } from "./kinds.ts";
+import type { IndexKey, Kinds, Validation, Validator } from "./kinds.ts";
 import { SHOWN_ISSUES_MAX } from "./limits.ts";
 import type { Steps } from "./steps.ts";
+import { fieldSchemasOf } from "./values/field-schemas.ts";
+import {
+  changedPaths,
+  deepCopy,
+  isSame,
+  partAt,
+  partsAt,
+  type Path,
+  withParts,
+} from "./values/fields.ts";
+import type { Suspicion, Warnings } from "./warnings.ts";
 
 type Issue = NonNullable<Validation<unknown>["issues"]>[number];
 
@@ -23,21 +33,31 @@ export class KindRules {
   readonly unique: readonly string[];
   readonly retired: readonly string[];
   readonly migrationSource: string;
+  readonly hasToInput: boolean;
+  readonly warnings: Warnings;
+  /** The formats whose migration is known to change or remove a stored field. */
+  readonly breakingFormats: Set<number> = new Set<number>();
   /** Whether the schema has ever returned a promise. */
   isAsync = false;
-  /** Set when the migrations have proved to differ between members. */
+  /** Set if `strictSchemas` refuses the migrations, because they differ between members. */
   migrationFailure: StoreError | undefined;
   readonly #kind: Kinds[string];
-  #report: ((error: unknown) => void) | undefined;
+  #fieldSchemas: ReadonlyMap<string, Validator> | undefined;
 
-  constructor(kind: Kinds[string], report: (error: unknown) => void) {
+  constructor(kind: Kinds[string], warnings: Warnings) {
     this.#kind = kind;
-    this.#report = report;
+    this.warnings = warnings;
     this.retired = kind.retired ?? [];
     this.migrationSource = (kind.migrations ?? []).join();
+    this.hasToInput = kind.toInput !== undefined;
     this.format = 1 + (kind.migrations?.length ?? 0);
     this.indexNames = Object.keys(kind.indexes ?? {}).sort();
     this.unique = [...new Set(kind.unique)];
+  }
+
+  /** Computed on first use, because a recursive schema may be incomplete before. */
+  get fieldSchemas(): ReadonlyMap<string, Validator> {
+    return (this.#fieldSchemas ??= fieldSchemasOf(this.#kind.schema));
   }
 
   /**
@@ -45,49 +65,43 @@ export class KindRules {
    * the log.
    */
   *parse(subject: string, input: unknown): Steps<unknown> {
-    const validation = yield* this.#validate(subject, input);
-    if (validation.issues === undefined) return frozenCopy(subject, validation.value);
-    const reasons = Array.from(validation.issues)
-      .slice(0, SHOWN_ISSUES_MAX)
-      .map((issue) => {
-        const keys = keysOf(issue);
-        return keys.length === 0 ? issue.message : `${keys.join(".")}: ${issue.message}`;
-      });
-    throw new StoreError("invalid-object", `${subject} is invalid: ${reasons.join("; ")}`, {
-      cause: validation.issues,
-    });
+    return outputOf(subject, yield* this.#validate(subject, input, this.#kind.schema));
+  }
+
+  /** Validates a copy of the input, without the stored fields that a strict schema rejects. */
+  *validateKnown(
+    subject: string,
+    input: unknown,
+    stored: unknown,
+    schema: Validator = this.#kind.schema,
+  ): Steps<Validation<unknown>> {
+    const validation = yield* this.#validate(subject, deepCopy(input), schema);
+    const unknown = Array.from(validation.issues ?? [])
+      .flatMap(unrecognizedPathsOf)
+      .filter((path) => path.length > 0)
+      .filter((path) => partAt(input, path) !== undefined && partsAt(stored, path).length > 0);
+    if (unknown.length === 0) return validation;
+    return yield* this.validateKnown(subject, withParts(input, unknown), stored, schema);
   }
 
   /**
    * Validates a value that did not come from the application. The schema may throw on such a value,
    * which counts as invalid.
    */
-  *tryValidate(subject: string, value: unknown): Steps<Validation<unknown>> {
+  *probe(subject: string, value: unknown): Steps<{ value?: unknown; issues?: readonly Issue[] }> {
     try {
-      return yield* this.#validate(subject, deepCopy(value));
+      const validation = yield* this.validateKnown(subject, value, value);
+      if (validation.issues === undefined) return { value: validation.value };
+      return { issues: validation.issues };
     } catch {
       return { issues: [] };
     }
   }
 
-  /** Like {@link tryValidate}, and returns the output, if there is one. */
-  *probe(subject: string, value: unknown): Steps<unknown> {
-    const validation = yield* this.tryValidate(subject, value);
-    return validation.issues === undefined ? validation.value : undefined;
-  }
-
-  /** Reports the first likely mistake in this kind to `onError`. */
-  warnOnce(message: string): void {
-    this.#report?.(new StoreError("misuse", message));
-    this.#report = undefined;
-  }
-
-  checkFormat(subject: string, format: number): void {
-    if (format <= this.format) return;
-    throw new StoreError(
-      "unreadable",
-      `${subject} has format ${format}, but this program knows only formats up to ${this.format}: update it`,
-    );
+  /** Converts a stored value back to an input of the schema. */
+  inputOf(subject: string, stored: unknown): unknown {
+    if (!this.hasToInput) return stored;
+    return call(subject, "toInput", () => this.#kind.toInput?.(stored as never));
   }
 
   /**
@@ -95,19 +109,42 @@ export class KindRules {
    * nondeterministic results such as random IDs.
    */
   *migrate(subject: string, format: number, stored: unknown): Steps<unknown> {
-    this.checkFormat(subject, format);
-    const value = yield* this.#migrateOnce(subject, format, stored);
-    if (!isSame(value, yield* this.#migrateOnce(subject, format, stored))) {
-      throw nondeterminismError(subject, "another value in each run");
+    const migrated = `${subject}, migrated from format ${format},`;
+    const { input, changes } = this.#runMigrations(subject, format, stored);
+    const value = yield* this.parse(migrated, input);
+    // A migration may convert a field to an input, which the schema then converts back.
+    for (const change of changes) {
+      if (!isSame(change.before, partAt(value, change.path))) {
+        this.breakingFormats.add(change.format);
+      }
+    }
+    const again = yield* this.parse(migrated, this.#runMigrations(subject, format, stored).input);
+    if (!isSame(value, again)) {
+      this.warnings.suspect(varyingMigration(subject, "another value in each run"));
     }
     if (this.migrationFailure !== undefined) throw this.migrationFailure;
     return value;
   }
 
-  *#validate(subject: string, input: unknown): Steps<Validation<unknown>> {
+  /** Throws unless this program can take a value of a newer format for one of its own. */
+  *checkNewer(subject: string, format: number, stored: unknown): Steps<void> {
+    const isBreaking = [...this.breakingFormats].some((at) => at > this.format && at <= format);
+    // A value without fields cannot have gained one, so its meaning has changed.
+    if (!isBreaking && typeof stored === "object") {
+      const { issues } = yield* this.probe(subject, this.inputOf(subject, stored));
+      if (issues === undefined) return;
+    }
+    const reason = isBreaking ? "a migration has changed its fields" : "the value does not fit";
+    throw new StoreError(
+      "unreadable",
+      `${subject} has format ${format}, but this program knows only formats up to ${this.format}, and ${reason}: update it`,
+    );
+  }
+
+  *#validate(subject: string, input: unknown, schema: Validator): Steps<Validation<unknown>> {
     let validation: unknown;
     try {
-      validation = this.#kind.schema["~standard"].validate(input);
+      validation = schema["~standard"].validate(input);
       if (isPromise(validation)) {
         this.isAsync = true;
         validation = yield validation;
@@ -124,17 +161,23 @@ export class KindRules {
     );
   }
 
-  #migrateOnce(subject: string, format: number, stored: unknown): Steps<unknown> {
+  /** Returns the result of the last migration, and the parts that each has changed or removed. */
+  #runMigrations(subject: string, format: number, stored: unknown) {
+    const changes: { format: number; path: Path; before: unknown }[] = [];
     // A copy, so that a migration may change its argument.
-    let value: unknown = JSON.parse(JSON.stringify(stored));
+    let input: unknown = JSON.parse(JSON.stringify(stored));
     for (const [step, migration] of (this.#kind.migrations ?? []).slice(format - 1).entries()) {
       const name = `the migration from format ${format + step}`;
-      value = call(subject, name, () => migration(value as never));
-      if (value === undefined) {
+      const before = step === 0 ? stored : deepCopy(input);
+      input = call(subject, name, () => migration(input as never));
+      if (input === undefined) {
         throw new StoreError("misuse", `${subject}: ${name} returned nothing`);
       }
+      for (const path of changedPaths(before, input)) {
+        changes.push({ format: format + step + 1, path, before: partAt(before, path) });
+      }
     }
-    return this.parse(`${subject}, migrated from format ${format},`, value);
+    return { input, changes };
   }
 
   /** The entries of a value in all indexes. */
@@ -167,17 +210,52 @@ export function isIndexKey(key: unknown): key is IndexKey {
   return typeof key === "string" || typeof key === "number" || typeof key === "boolean";
 }
 
-/** The error for a migration whose result varies. */
-export function nondeterminismError(subject: string, result: string): StoreError {
-  return new StoreError(
-    "unreadable",
-    `${subject}: its migration gives ${result}. Set each new field in the migration itself, from nothing but the stored value. Write random values and times in a transaction`,
-  );
+/** Describes a migration whose result varies. A time stamp in the schema does that on purpose. */
+export function varyingMigration(subject: string, result: string): Suspicion {
+  return {
+    code: "unreadable",
+    topic: "migration",
+    problem: `${subject}: its migration gives ${result}`,
+    advice:
+      "Set each new field in the migration itself, from nothing but the stored value. Write random values and times in a transaction",
+  };
 }
 
-/** The path of an issue. */
-export function keysOf({ path = [] }: Issue): string[] {
-  return Array.from(path, (part) => String(typeof part === "object" ? part.key : part));
+/** Returns the output as a frozen copy. Throws StoreError `invalid-object`, `too-large`. */
+export function outputOf(subject: string, validation: Validation<unknown>): unknown {
+  if (validation.issues !== undefined) throw invalidObject(subject, validation.issues);
+  return frozenCopy(subject, validation.value);
+}
+
+/** The error for the issues of the part at `parent`. */
+export function invalidObject(
+  subject: string,
+  issues: readonly Issue[],
+  parent: Path = [],
+): StoreError {
+  const reasons = Array.from(issues)
+    .slice(0, SHOWN_ISSUES_MAX)
+    .map((issue) => {
+      const path = [...parent, ...pathOf(issue)];
+      return path.length === 0 ? issue.message : `${path.join(".")}: ${issue.message}`;
+    });
+  return new StoreError("invalid-object", `${subject} is invalid: ${reasons.join("; ")}`, {
+    cause: issues,
+  });
+}
+
+export function pathOf({ path = [] }: Issue): Path {
+  return Array.from(path, (part) => {
+    const key = typeof part === "object" ? part.key : part;
+    return typeof key === "number" ? key : String(key);
+  });
+}
+
+/** The fields that an issue rejects as unknown. Zod lists them, and Valibot expects `never`. */
+function unrecognizedPathsOf(issue: Issue): Path[] {
+  if ("expected" in issue && issue.expected === "never") return [pathOf(issue)];
+  const keys = "keys" in issue && Array.isArray(issue.keys) ? issue.keys : [];
+  return keys.map((key) => [...pathOf(issue), String(key)]);
 }
 
 function call(subject: string, name: string, usersFunction: () => unknown): unknown {

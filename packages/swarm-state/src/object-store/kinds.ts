@@ -48,9 +48,14 @@ export interface Kind<Input, Value, Name extends string> {
    */
   readonly migrations?: readonly ((earlier: never) => unknown)[] | undefined;
   /**
-   * Fields, as in `steps.note`, and unique indexes that were removed without a migration. Unless
-   * they are listed here, the store assumes that a newer release added them, and protects them.
-   * Default: none.
+   * Converts a stored value back to an input of the schema. `patch` needs it if the schema does not
+   * accept its own output, unless it is a plain object schema of Zod or Valibot. Older members need
+   * it then to read a newer format. Default: the value itself.
+   */
+  readonly toInput?: ((value: NoInfer<Value>) => NoInfer<Input>) | undefined;
+  /**
+   * Fields, as in `steps.note`, and unique indexes that were removed without a migration. The store
+   * does not warn about them. Default: none.
    */
   readonly retired?: readonly string[] | undefined;
 }
@@ -66,7 +71,8 @@ export function defineKind<Input, Value, Name extends string = never>(
 export type Kinds = Readonly<
   Record<
     string,
-    Omit<Kind<unknown, unknown, string>, "indexes"> & {
+    Omit<Kind<unknown, unknown, string>, "indexes" | "toInput"> & {
+      readonly toInput?: ((value: never) => unknown) | undefined;
       readonly indexes?: Readonly<Record<string, Index<never>>> | undefined;
     }
   >
@@ -81,6 +87,18 @@ export type InputOf<K extends Kinds, N extends keyof K> = NonNullable<
 export type ValueOf<K extends Kinds, N extends keyof K> = NonNullable<
   K[N]["schema"]["~standard"]["types"]
 >["output"];
+
+/**
+ * The fields that `patch` takes for a kind: inputs of its schema. A field that only the output has
+ * can be cleared with `undefined`.
+ */
+export type PatchOf<K extends Kinds, N extends keyof K> =
+  unknown extends InputOf<K, N>
+    ? Readonly<Record<string, unknown>>
+    : InputOf<K, N> extends readonly unknown[] | string | number | boolean
+      ? never
+      : Partial<NonNullable<InputOf<K, N>>> &
+          Partial<Record<Exclude<keyof ValueOf<K, N>, keyof InputOf<K, N>>, undefined>>;
 
 /** The names of the indexes of a kind. */
 export type IndexOf<K extends Kinds, N extends keyof K> = keyof NonNullable<K[N]["indexes"]> &
@@ -99,15 +117,15 @@ export interface StoredObject<Value = unknown, Name extends string = string> {
   /** Like `createdAtMs`. It never decreases. */
   readonly updatedAtMs: number;
   /**
-   * The format in which the value is stored. `value` has the newest one; see
+   * The format in which the value is stored. `value` is migrated from an earlier one; see
    * {@link Kind.migrations}.
    */
   readonly format: number;
   /** The id of the lease that the object belongs to. */
   readonly lease?: number;
   /**
-   * @throws StoreError `unreadable` if a migration fails, or if the format is newer than this
-   *   program.
+   * @throws StoreError `unreadable` if a migration fails, or if this program cannot read a newer
+   *   format.
    */
   readonly value: Value;
 }

@@ -54,6 +54,9 @@ export const SHOWN_ISSUES_MAX = 5;
  */
 export const OBJECTS_MAX = 4_000_000;
 
+/** Different warnings that a member reports for one kind. */
+export const WARNINGS_MAX = 100;
+
 /** Reruns of a transaction that make no progress with the results of asynchronous validation. */
 export const RUNS_WITHOUT_PROGRESS_MAX = 2;
 

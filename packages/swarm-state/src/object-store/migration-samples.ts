@@ -4,10 +4,10 @@ import { CursorIterable } from "../core/cursor-iterable.ts";
 import type { TableReader } from "../core/table.ts";
 import { MIGRATED } from "./catalog.ts";
 import { hashOf } from "./conflicts.ts";
-import { isArrayOrPlainObject, pathsOf } from "./fields.ts";
 import type { KindRules } from "./kind-rules.ts";
 import { MIGRATION_SAMPLES, MIGRATION_SAMPLES_KEPT } from "./limits.ts";
 import type { Put, Row } from "./row.ts";
+import { isArrayOrPlainObject } from "./values/fields.ts";
 import type { Rows } from "./view.ts";
 
 /**
@@ -50,13 +50,19 @@ function sampleOf(row: Row, rules: KindRules): Sample {
   const known = samples.get(row);
   if (known !== undefined) return known;
   const { value } = row.shown;
-  const names = [...new Set(pathsOf(value).map((path) => String(path.at(-1))))].sort();
+  const names = [...new Set(fieldNamesOf(value))].sort();
   // The key includes the migration's source code and the field names, so that a fixed migration or
   // an extended schema is not compared with old samples.
   const key = hashOf(JSON.stringify([row.id, row.version, rules.migrationSource, names]));
   const sample = [key, hashOf(JSON.stringify(value, withSortedKeys))] as const;
   samples.set(row, sample);
   return sample;
+}
+
+function fieldNamesOf(value: unknown): string[] {
+  if (!isArrayOrPlainObject(value)) return [];
+  const own = Array.isArray(value) ? [] : Object.keys(value);
+  return [...own, ...Object.values(value).flatMap(fieldNamesOf)];
 }
 
 function withSortedKeys(_key: string, part: unknown): unknown {

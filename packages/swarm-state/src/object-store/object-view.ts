@@ -63,8 +63,9 @@ export interface ObjectView<K extends Kinds> {
   list<N extends keyof K & string>(kind: N, range?: IdRange): Iterable<ObjectOf<K, N>>;
   count(kind: keyof K & string): number;
   /**
-   * The objects with `key` in an index, sorted by id.
-   * @throws StoreError `unreadable` while the keys of any object of the kind are unknown.
+   * The objects with `key` in an index, sorted by id. Objects of a newer format that this program
+   * cannot read are omitted, and reported to `onError`.
+   * @throws StoreError `unreadable` while a migration or an index fails on an object of the kind.
    */
   listBy<N extends keyof K & string>(
     kind: N,
@@ -77,7 +78,7 @@ export interface ObjectView<K extends Kinds> {
   /**
    * Reads a range of an index, sorted by key and then by id. An object appears once for each of its
    * keys in the range. In a transaction, the result depends on every object of the kind.
-   * @throws StoreError `unreadable` while the keys of any object of the kind are unknown.
+   * @throws StoreError `unreadable` while a migration or an index fails on an object of the kind.
    */
   pageBy<N extends keyof K & string>(
     kind: N,

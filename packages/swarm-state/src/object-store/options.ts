@@ -32,6 +32,11 @@ export interface ObjectStoreOptions<K extends Kinds> {
    * wrote, and likely mistakes in a kind. The store continues. Default: `console.error`.
    */
   readonly onError?: ((error: unknown) => void) | undefined;
+  /**
+   * Refuses a write or a read where the store would otherwise warn of a likely mistake in a kind.
+   * That can refuse a correct program. Default: false.
+   */
+  readonly strictSchemas?: boolean | undefined;
   /** Default: the system's clock. */
   readonly clock?: StoreClock | undefined;
 }

@@ -9,11 +9,8 @@ export class ReadSet implements ReadRecorder {
   readonly slots: Set<number> = new Set<number>();
   /** See `ReadWriteSet.searched`. */
   readonly searched: Set<number> = new Set<number>();
-  /** The objects that the function has read. */
-  readonly rows: Set<Row> = new Set<Row>();
   /** Whether it has tried to read a write whose schema is still running. */
   isInterrupted = false;
-  #last: Map<string, Row> | undefined;
   /** The IDs of the written objects whose validation is still running, by kind. */
   #pending: Map<string, Set<string>> | undefined;
 
@@ -33,16 +30,10 @@ export class ReadSet implements ReadRecorder {
 
   row(row: Row): void {
     if (this.isPending(row)) this.#interrupt();
-    this.rows.add(row);
-    (this.#last ??= new Map()).set(row.kind, row);
   }
 
   search(kind: string, after: string): void {
     for (const id of this.#pending?.get(kind) ?? []) if (id > after) this.#interrupt();
-  }
-
-  lastOf(kind: string): Row | undefined {
-    return this.#last?.get(kind);
   }
 
   isPending({ kind, id }: Row): boolean {

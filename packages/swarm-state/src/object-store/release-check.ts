@@ -1,8 +1,7 @@
-import { isStoreError, StoreError } from "../errors.ts";
 import { type Catalog, UNINDEXED, unreadableRow } from "./catalog.ts";
 import { slotOfObject } from "./conflicts.ts";
 import { encodeEntry } from "./formats.ts";
-import { type KindRules, nondeterminismError } from "./kind-rules.ts";
+import { type KindRules, varyingMigration } from "./kind-rules.ts";
 import type { LogCall } from "./log-call.ts";
 import { compareSamples, migratedRows } from "./migration-samples.ts";
 import type { Put } from "./row.ts";
@@ -13,15 +12,13 @@ import { publishUnique, unpublishedIndexes } from "./unique-indexes.ts";
 export class ReleaseCheck {
   readonly #catalog: Catalog;
   readonly #state: ObjectState;
-  readonly #report: (error: unknown) => void;
   /** `ObjectState.migrationChanges` when all samples were last found published. */
   #checkedAt = 0;
   #publishing: Promise<unknown> | undefined;
 
-  constructor(catalog: Catalog, state: ObjectState, report: (error: unknown) => void) {
+  constructor(catalog: Catalog, state: ObjectState) {
     this.#catalog = catalog;
     this.#state = state;
-    this.#report = report;
   }
 
   /** Compares, and returns whether {@link run} has something to publish. */
@@ -30,8 +27,8 @@ export class ReleaseCheck {
   }
 
   /**
-   * Publishes this program's missing migration samples and unique indexes. Throws StoreError
-   * `unavailable`.
+   * Publishes this program's missing migration samples and unique indexes. They only serve
+   * warnings, so a failure is left to the next call.
    */
   async run(call: LogCall): Promise<void> {
     for (;;) {
@@ -42,7 +39,7 @@ export class ReleaseCheck {
       const changes = [...this.#sampleChanges(), ...this.#uniqueChanges()];
       if (changes.length === 0) return;
       const published = this.#publish(changes, call).finally(() => (this.#publishing = undefined));
-      this.#publishing = published.catch(() => undefined);
+      this.#publishing = published;
       if (await published) return;
     }
   }
@@ -70,18 +67,19 @@ export class ReleaseCheck {
   #compare(kind: string, rules: KindRules): Put[] {
     const { differing, change } = compareSamples(this.#state, kind, rules);
     if (differing === undefined) return change === undefined ? [] : [change];
-    const failure = nondeterminismError(
-      `${kind} ${differing.id}`,
-      "another value than on another member, or at an earlier start",
+    const result = "another value than on another member, or at an earlier start";
+    const failure = rules.warnings.warnOrRefuse(
+      varyingMigration(`${kind} ${differing.id}`, result),
     );
+    if (failure === undefined) return [];
     rules.migrationFailure = failure;
     for (const row of migratedRows(this.#state.tables.of(kind))) {
       this.#state.replace(row, unreadableRow(row.stored, failure));
     }
-    this.#report(failure);
     return [];
   }
 
+  /** Resolves to false after a conflict. */
   async #publish(changes: readonly Put[], call: LogCall): Promise<boolean> {
     const slots = changes.map(({ kind, id }) => slotOfObject(kind, id));
     const readWriteSet = {
@@ -96,13 +94,8 @@ export class ReleaseCheck {
         (await call.submit(encodeEntry({ ...readWriteSet, attempt: 1, nowMs: 0, changes }))) !==
         undefined
       );
-    } catch (cause) {
-      if (!isStoreError(cause) || cause.code !== "unknown-outcome") throw cause;
-      throw new StoreError(
-        "unavailable",
-        "this member could not compare its kinds with those of the others. No object has changed; a retry is safe, here or on another member",
-        { cause },
-      );
+    } catch {
+      return true;
     }
   }
 }

@@ -1,5 +1,6 @@
 import { WriteSet } from "../core/write-set.ts";
 import { StoreError } from "../errors.ts";
+import { publishBreaking } from "./breaking-formats.ts";
 import type { Catalog } from "./catalog.ts";
 import { slotOfEntry, slotOfKind, slotOfObject } from "./conflicts.ts";
 import type { Change, Entry } from "./formats.ts";
@@ -8,7 +9,7 @@ import { ReadSet } from "./read-set.ts";
 import type { Row } from "./row.ts";
 import { type Journal, RowTransaction } from "./transaction.ts";
 import { publishUnique, UNIQUE } from "./unique-indexes.ts";
-import { Validations } from "./validations.ts";
+import { Validations } from "./values/validations.ts";
 import type { Rows } from "./view.ts";
 
 /** The function of a transaction. */
@@ -118,9 +119,11 @@ function entryOf(written: WriteSet<Row>["changes"], reads: ReadSet, setup: RunSe
     return lease === before?.stored.lease ? put : { ...put, lease: lease ?? null };
   });
   for (const kind of kinds) {
+    const rules = catalog.rulesOf(kind);
+    changes.unshift(...publishBreaking(committed, kind, rules));
     const slot = slotOfObject(UNIQUE, kind);
     reads.searched.add(slot);
-    for (const change of publishUnique(committed, kind, catalog.rulesOf(kind))) {
+    for (const change of publishUnique(committed, kind, rules)) {
       changes.push(change);
       slots.add(slot);
     }

@@ -1,5 +1,5 @@
 import type { StateHash } from "../core/state-hash.ts";
-import type { InputOf, Kinds, ObjectOf, StoredObject } from "./kinds.ts";
+import type { InputOf, Kinds, ObjectOf, PatchOf, StoredObject } from "./kinds.ts";
 import type { LeaseMethods, LeaseRef } from "./leases/types.ts";
 import type { ObjectView } from "./object-view.ts";
 import type { WaitOptions } from "./options.ts";
@@ -32,14 +32,25 @@ export interface ObjectTransaction<K extends Kinds> extends ObjectView<K> {
     options?: LeaseAttachment,
   ): void;
   /**
-   * Adds or replaces an object.
+   * Adds or replaces an object. The whole value goes through the schema; see {@link patch}.
    * @throws StoreError `out-of-sequence` if it has another version; `unreadable` if only a newer
-   * release can write it; `misuse` if the schema would transform a field again; and like `create`.
+   * release can write it; and like `create`.
    */
   put<N extends keyof K & string>(
     kind: N,
     id: string,
     value: InputOf<K, N>,
+    expected?: WritePrecondition & LeaseAttachment,
+  ): void;
+  /**
+   * Changes top-level fields of an object. They go through the schema, and `undefined` clears one.
+   * The other fields stay as they are stored, unless the schema derives them from these.
+   * @throws StoreError `not-found`; `misuse` if the value has no fields; and like `put`.
+   */
+  patch<N extends keyof K & string>(
+    kind: N,
+    id: string,
+    fields: PatchOf<K, N>,
     expected?: WritePrecondition & LeaseAttachment,
   ): void;
   /**

@@ -3,18 +3,19 @@ import type { WriteSet } from "../core/write-set.ts";
 import { isStoreError, StoreError } from "../errors.ts";
 import { isPlain } from "../schema/schema.ts";
 import { checkId, checkOptions, wrongArgument } from "./arguments.ts";
-import type { Catalog } from "./catalog.ts";
+import { type Catalog, TOO_NEW } from "./catalog.ts";
 import { NO_ENTRIES } from "./kind-rules.ts";
 import { LEASE } from "./leases/keys.ts";
 import { leaseRow, rowIdOf, winnerOf } from "./leases/records.ts";
 import { leaseEnded, leaseIdOf } from "./leases/rules.ts";
 import type { LeaseRef } from "./leases/types.ts";
 import type { ReadSet } from "./read-set.ts";
-import type { RewriteSource } from "./rewrite.ts";
 import { type Put, Row, objectAfterPut } from "./row.ts";
 import type { LeaseAttachment, WritePrecondition } from "./store.ts";
 import { UNIQUE, uniqueRefusal } from "./unique-indexes.ts";
-import type { ValidationOutcome, Validations } from "./validations.ts";
+import { isArrayOrPlainObject } from "./values/fields.ts";
+import type { ValidationOutcome, Validations } from "./values/validations.ts";
+import type { Write } from "./values/write.ts";
 import { type Rows, RowView } from "./view.ts";
 
 /** The version of an object whose entry has no log index yet. */
@@ -26,7 +27,7 @@ export interface Journal {
   readonly validations: Validations;
   /** Its writes, which can be replayed once their validation has finished. */
   readonly calls: ((tx: RowTransaction) => unknown)[];
-  /** Number of `put` calls whose validation result was available immediately. */
+  /** Number of writes whose validation result was available immediately. */
   answered: number;
 }
 
@@ -68,23 +69,30 @@ export class RowTransaction extends RowView {
     expected?: WritePrecondition & LeaseAttachment,
   ): void {
     const before = this.#target(kind, id, versionOf(expected, ["version", "lease"]));
-    const target = { kind, id, lease: this.#leaseAfterPut(kind, id, expected?.lease) };
-    const rules = this.#catalog.rulesOf(kind);
-    const subject = `${kind} ${id}`;
-    const refusal = uniqueRefusal(this.#committed, kind, rules);
-    if (refusal !== undefined) {
-      this.#reads.object(UNIQUE, kind);
-      throw refusal;
+    // A value that this transaction is still validating cannot be the source of the input.
+    const isPending = before !== undefined && this.#reads.isPending(before);
+    const source = isPending ? this.#committed.tables.of(kind).get(id) : before;
+    const isUnreadable = source?.failure !== undefined && source.shown !== source.stored;
+    const stored = isUnreadable ? undefined : source?.shown.value;
+    this.#write(kind, id, expected?.lease, { input, stored, patched: undefined });
+  }
+
+  patch(
+    kind: string,
+    id: string,
+    fields: unknown,
+    expected?: WritePrecondition & LeaseAttachment,
+  ): void {
+    this.#target(kind, id, versionOf(expected, ["version", "lease"]));
+    if (!isPlain(fields) || !isArrayOrPlainObject(fields)) {
+      throw wrongArgument("the fields", "a plain object", fields);
     }
-    const source = this.#sourceOf(kind, before, expected);
-    this.#dependOnFailure(kind, id, () => {
-      if (before !== undefined) rules.checkFormat(subject, before.stored.format);
-      const answer = this.#journal.validations.validate({ rules, subject, input, source });
-      this.#store(target, answer);
-      this.#journal.calls.push((tx) =>
-        tx.#dependOnFailure(kind, id, () => tx.#store(target, answer)),
-      );
-    });
+    const stored = this.get(kind, id)?.value;
+    if (stored === undefined) throw new StoreError("not-found", `${kind} ${id} does not exist`);
+    if (!isPlain(stored)) {
+      throw new StoreError("misuse", `${kind} ${id} has no fields to patch: use put`);
+    }
+    this.#write(kind, id, expected?.lease, { input: fields, stored, patched: Object.keys(fields) });
   }
 
   delete(kind: string, id: string, expected?: WritePrecondition): boolean {
@@ -99,6 +107,35 @@ export class RowTransaction extends RowView {
     const id = leaseIdOf(lease);
     this.#reads.object(LEASE, rowIdOf(id));
     if (leaseRow(this.#committed, id) === undefined) throw leaseEnded(id);
+  }
+
+  #write(
+    kind: string,
+    id: string,
+    leaseOption: LeaseAttachment["lease"],
+    call: Pick<Write, "input" | "stored" | "patched">,
+  ): void {
+    const rules = this.#catalog.rulesOf(kind);
+    const before = this.#writes.tables.of(kind).get(id);
+    // An object keeps a newer format, because updated members must not migrate it again.
+    const format = Math.max(rules.format, before?.stored.format ?? 0);
+    const isNewer = format > rules.format;
+    if (isNewer) this.#reads.object(kind, id);
+    if (isNewer && before?.failure !== undefined) throw before.failure;
+    const target = { kind, id, format, lease: this.#leaseAfterPut(kind, id, leaseOption) };
+    const refusal = uniqueRefusal(this.#committed, kind, rules);
+    if (refusal !== undefined) {
+      this.#reads.object(UNIQUE, kind);
+      throw refusal;
+    }
+    this.#dependOnFailure(kind, id, () => {
+      const write = { ...call, rules, subject: `${kind} ${id}`, isNewer };
+      const answer = this.#journal.validations.validate(write);
+      this.#store(target, answer);
+      this.#journal.calls.push((tx) =>
+        tx.#dependOnFailure(kind, id, () => tx.#store(target, answer)),
+      );
+    });
   }
 
   /** Checks the `lease` option of a write, and returns it as `Put.lease`. */
@@ -118,49 +155,27 @@ export class RowTransaction extends RowView {
   }
 
   /**
-   * Runs a write, and records a read of the object if it fails. A refusal to drop newer data
-   * depends on the stored object, which may be stale on this member.
+   * Runs a write, and records a read of the object if it fails. A refusal may depend on the stored
+   * object, which may be stale on this member.
    */
   #dependOnFailure(kind: string, id: string, write: () => void): void {
     try {
       write();
     } catch (error) {
-      if (isStoreError(error) && error.code === "unreadable") this.#reads.object(kind, id);
+      const code = isStoreError(error) ? error.code : undefined;
+      if (code === "unreadable" || code === "misuse") this.#reads.object(kind, id);
       throw error;
     }
   }
 
-  #sourceOf(
-    kind: string,
-    before: Row | undefined,
-    expected: WritePrecondition | undefined,
-  ): RewriteSource | undefined {
-    let row = before ?? this.#reads.lastOf(kind);
-    if (row !== undefined && this.#reads.isPending(row)) {
-      row = this.#committed.tables.of(kind).get(row.id);
-    }
-    if (row === undefined || (row.failure !== undefined && row.shown !== row.stored)) {
-      return undefined;
-    }
-    const wasRead = this.#reads.rows.has(row) || expected?.version !== undefined;
-    return { value: row.shown.value, isReplaced: before !== undefined, wasRead };
-  }
-
-  #store(
-    { kind, id, lease }: Pick<Put, "kind" | "id" | "lease">,
-    { take }: ValidationOutcome,
-  ): void {
+  #store(target: Omit<Put, "value">, { take }: ValidationOutcome): void {
+    const { kind, id } = target;
     const rules = this.#catalog.rulesOf(kind);
     const before = this.#writes.tables.of(kind).get(id);
     if (take === undefined) this.#reads.addPending(kind, id);
     else this.#journal.answered += 1;
     const value = take?.();
-    const object = objectAfterPut(
-      { kind, id, format: rules.format, value, lease },
-      before,
-      UNCOMMITTED,
-      this.nowMs,
-    );
+    const object = objectAfterPut({ ...target, value }, before, UNCOMMITTED, this.nowMs);
     const entries = take === undefined ? NO_ENTRIES : rules.entriesOf(`${kind} ${id}`, value);
     const row = new Row(object, object, entries);
     // The log entry lists the index keys that the object loses, so the write depends on the
@@ -200,7 +215,11 @@ export class RowTransaction extends RowView {
       // pass.
       if (before?.failure === undefined) this.countBy(kind, index, key);
       else this.#reads.key(kind, index, key);
-      const other = this.#writes.tables.of(kind).keyed(index, key).after("");
+      const table = this.#writes.tables.of(kind);
+      // An object that this program cannot read may have the key.
+      const failure = table.get(table.keyed(...TOO_NEW).after("") ?? "")?.failure;
+      if (failure !== undefined) throw failure;
+      const other = table.keyed(index, key).after("");
       if (other !== undefined) {
         throw new StoreError("exists", `${kind} ${other} already has the ${index} ${key}`);
       }

@@ -1,5 +1,5 @@
-// Members publish their unique indexes, so that a release which lacks one can refuse to write.
-import { StoreError } from "../errors.ts";
+// Members publish their unique indexes, so that a release which lacks one can warn.
+import type { StoreError } from "../errors.ts";
 import type { KindRules } from "./kind-rules.ts";
 import type { Put } from "./row.ts";
 import type { Rows } from "./view.ts";
@@ -39,18 +39,24 @@ function isRetired([index, format]: PublishedIndex, rules: KindRules): boolean {
   return format < rules.format || (rules.retired.includes(index) && !rules.unique.includes(index));
 }
 
-/** The error for a `put`, if this program cannot check a unique index of the kind. */
+/**
+ * Warns if this program does not check a published unique index. Only `strictSchemas` makes that a
+ * refusal, because the release that had the index may be newer, or long gone.
+ */
 export function uniqueRefusal(rows: Rows, kind: string, rules: KindRules): StoreError | undefined {
   if (isAgreed(rows, kind, rules)) return undefined;
-  const [index] =
-    publishedOf(rows, kind).find(
-      (each) => !rules.unique.includes(each[0]) && !isRetired(each, rules),
-    ) ?? [];
-  if (index === undefined) return undefined;
-  return new StoreError(
-    "unreadable",
-    `${kind} has the unique index ${index}, which this program does not check. Nothing was written. Write on an updated member; or, if the rule no longer applies, add retired: ["${index}"] to the kind`,
-  );
+  for (const published of publishedOf(rows, kind)) {
+    const [index] = published;
+    if (rules.unique.includes(index) || isRetired(published, rules)) continue;
+    const refusal = rules.warnings.warnOrRefuse({
+      code: "unreadable",
+      topic: `unique ${index}`,
+      problem: `${kind} has the unique index ${index} in another release, and this program does not check it`,
+      advice: `Update this member; or, if the rule no longer applies, add retired: ["${index}"] to the kind`,
+    });
+    if (refusal !== undefined) return refusal;
+  }
+  return undefined;
 }
 
 /** The unique indexes of this program that are not published yet. */

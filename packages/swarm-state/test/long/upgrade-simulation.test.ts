@@ -1,4 +1,5 @@
-// An operator upgrades the program and rolls it back, one member at a time, under load.
+// An operator upgrades the program and rolls it back, one member at a time, under load. Its
+// clients use `put` carelessly, so only `strictSchemas` keeps the rules.
 import { createTestCluster, type TestCluster } from "@waggle/raft/testing";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
@@ -117,6 +118,7 @@ describe.each(Object.entries(upgrades))("a release with %s", (_name, upgrade) =>
             now: () => cluster.nowMs,
             setTimer: (ms, call) => cluster.clock.setTimer(ms, call),
           },
+          strictSchemas: true,
           onError: refusal,
         }),
     });

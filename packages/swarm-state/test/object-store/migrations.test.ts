@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { z } from "zod";
+import { createObjectStore } from "../../src/object-store/index.ts";
 import { LazyLog, localStore } from "./stores.ts";
 
 const release = (
@@ -18,34 +19,49 @@ async function oldLog() {
   return log;
 }
 
-test("a generated default makes a migrated object unreadable, unless the migration sets the field", async () => {
+test("a generated default warns, or makes the object unreadable on request", async () => {
   const log = await oldLog();
   let count = 0;
-  const view = await log.member(release(() => ++count)).read();
+  const random = release(() => ++count);
+  expect((await log.member(random).read()).get("user", "a")?.value.name).toBe("Ann");
+  expect(log.errors).toEqual([expect.stringContaining("another value in each run")]);
+
+  const view = await log.member(random, { strictSchemas: true }).read();
   expect(() => view.get("user", "a")?.value).toThrow("another value in each run");
-  const mended = await log
-    .member(
-      release(
-        () => ++count,
-        (name) => ({ name, key: 0 }),
-      ),
-    )
-    .read();
-  expect(mended.get("user", "a")?.value.key).toBe(0);
+  const constant = release(
+    () => ++count,
+    (name) => ({ name, key: 0 }),
+  );
+  const corrected = await log.member(constant, { strictSchemas: true }).read();
+  expect(corrected.get("user", "a")?.value.key).toBe(0);
 });
 
-test("a value from the time or the machine is found by the next member, and after a restore", async () => {
+test("a value from the time or the machine is reported by the next member, and after a restore", async () => {
   const log = await oldLog();
   const first = log.member(release(() => 1));
   await first.read();
-  const restored = localStore({ kinds: release(() => 2), onError: () => undefined });
+  const onError = (error: unknown) => void log.errors.push(String(error));
+  const restored = localStore({ kinds: release(() => 2), onError });
   await restored.restore(first.view().index, first.snapshot());
   for (const store of [log.member(release(() => 2)), restored]) {
-    await expect(store.update((tx) => tx.get("user", "a")?.value)).rejects.toThrow(
-      "than on another member",
-    );
+    expect((await store.read()).get("user", "a")?.value.key).toBe(2);
   }
-  expect(log.errors).toHaveLength(1);
+  const warning: unknown = expect.stringContaining("than on another member");
+  expect(log.errors).toEqual([warning, warning]);
+  const view = await log
+    .member(
+      release(() => 2),
+      { strictSchemas: true },
+    )
+    .read();
+  expect(() => view.get("user", "a")?.value).toThrow("than on another member");
+});
+
+test("a read succeeds although the samples cannot be published", async () => {
+  const store = createObjectStore({ kinds: release(() => 1) });
+  store.apply((await oldLog()).entries);
+  store.connect({ submit: () => Promise.reject(new Error("full")), read: () => Promise.resolve() });
+  expect((await store.read()).get("user", "a")?.value.name).toBe("Ann");
 });
 
 test("members that agree publish once, and a migration can still be corrected", async () => {

@@ -32,6 +32,7 @@ test.each<[string, unknown]>([
   ["the schema threw: oops", { schema: validator(fail) }],
   ["the schema threw: oops", { schema: validator(reject) }],
   ["retired must be a list", { schema, retired: "name" }],
+  ["toInput must be a function", { schema, toInput: {} }],
   ["must return a value or issues", { schema: validator(() => true) }],
   ["is not JSON data", { schema: schema.transform(() => new Date()) }],
   ["has no value", { schema: schema.transform(() => undefined) }],
@@ -56,6 +57,9 @@ test.each<[string, (tx: Tx) => unknown]>([
   ["a condition must be", (tx) => tx.put("counter", "n", 1, 5 as never)],
   ["ifVersion is not an option", (tx) => tx.put("counter", "n", 1, { ifVersion: 5 } as never)],
   ["version must be an integer", (tx) => tx.delete("counter", "n", { version: NaN })],
+  ["user a does not exist", (tx) => tx.patch("user", "a", {})],
+  ["the fields must be a plain object", (tx) => tx.patch("user", "a", [] as never)],
+  ["has no fields to patch", (tx) => tx.patch("counter", "before", {} as never)],
   ["is larger than", (tx) => tx.put("user", "a", { email: "a".repeat(OBJECT_BYTES_MAX) })],
 ])("a wrong transaction changes nothing: %s", async (text, write) => {
   const store = localStore({ kinds });

@@ -1,3 +1,4 @@
+// Members whose schemas or unique indexes differ, without a migration.
 import * as v from "valibot";
 import { expect, test } from "vitest";
 import * as yup from "yup";
@@ -9,8 +10,8 @@ const refused = { code: "unreadable" };
 
 function members(...releases: [Kinds[string], Kinds[string]]) {
   const log = new LazyLog();
-  const start = (kind: Kinds[string]) => {
-    const store = log.member({ a: kind });
+  const start = (kind: Kinds[string], strictSchemas = false) => {
+    const store = log.member({ a: kind }, { strictSchemas });
     const put = (value: unknown, id = "1") => store.update((tx) => tx.put("a", id, value));
     const change = (edit: (value: object) => object) =>
       store.update((tx) => tx.put("a", "1", edit(tx.get("a", "1")!.value as object)));
@@ -23,21 +24,26 @@ const any = { schema: z.unknown() };
 const schema = z.object({ n: z.number(), steps: z.array(z.object({ run: z.string() })) });
 const steps = [{ run: "a", note: "x" }, { run: "b" }];
 
-test("unknown fields that a write passes on are kept, also in items that have moved", async () => {
-  const { old, updated } = members({ schema }, any);
+test("a put stores the output of the schema, and warns of each unknown field", async () => {
+  const { old, updated, log } = members({ schema }, any);
   await updated.put({ n: 1, owner: { id: 7 }, steps });
   await old.change((job) => ({ ...job, n: 2, typo: 1, steps: steps.toReversed() }));
-  expect(await updated.read()).toEqual({ n: 2, owner: { id: 7 }, steps: steps.toReversed() });
+  expect(await updated.read()).toEqual({ n: 2, steps: [{ run: "b" }, { run: "a" }] });
+  expect(log.errors).toEqual([
+    expect.stringContaining("drops the field owner"),
+    expect.stringContaining("drops the field steps.note"),
+  ]);
 });
 
-test("a nested field goes only with its parent, or when it is retired", async () => {
-  const { old, updated, start } = members({ schema }, any);
+test("a nested field may go with its parent, or when it is retired", async () => {
+  const { updated, start } = members(any, any);
+  const strict = start({ schema }, true);
   const rebuild = () => ({ n: 1, steps: [{ run: "a" }, { run: "b" }] });
   await updated.put({ n: 1, steps });
-  await expect(old.change(rebuild)).rejects.toThrow("would lose the field steps.note");
-  await start({ schema, retired: ["steps.note"] }).change(rebuild);
+  await expect(strict.change(rebuild)).rejects.toThrow("drops the field steps.note");
+  await start({ schema, retired: ["steps.note"] }, true).change(rebuild);
   await updated.put({ n: 1, steps });
-  await old.change(() => ({ n: 1, steps: [{ run: "b" }] }));
+  await strict.change(() => ({ n: 1, steps: [{ run: "b" }] }));
 });
 
 test.each<[string, Validator, unknown]>([
@@ -47,11 +53,18 @@ test.each<[string, Validator, unknown]>([
   ["strict Valibot", v.strictObject({ n: v.number() }), 2],
   ["Yup", yup.object({ n: yup.number() }).noUnknown(), 2],
   ["a transform of the type", z.object({ n: z.string().transform(Number) }), "2"],
-])("a write that leaves out an unknown field is refused: %s", async (_name, older, n) => {
-  const { old, updated } = members({ schema: older }, any);
-  await updated.put({ n: 1, note: "x" });
-  await expect(old.change(() => ({ n }))).rejects.toMatchObject(refused);
-});
+])(
+  "a write that leaves out an unknown field warns, or is refused on request: %s",
+  async (_name, older, n) => {
+    const { old, updated, start, log } = members({ schema: older }, any);
+    await updated.put({ n: 1, note: "x" });
+    await expect(start({ schema: older }, true).change(() => ({ n }))).rejects.toMatchObject(
+      refused,
+    );
+    await old.change(() => ({ n }));
+    expect(log.errors).toEqual([expect.stringContaining("drops the field note")]);
+  },
+);
 
 const text = z.string().transform(Number);
 const union = z.discriminatedUnion("is", [
@@ -64,10 +77,11 @@ test.each<[string, Validator, object, object]>([
   ["a transformed field", z.object({ n: text.optional() }), { n: "1" }, {}],
   ["a key of a record", z.record(z.string(), z.number()), { a: 1 }, { b: 1 }],
   ["a field of another variant", union, { is: "a", by: "w", n: "1" }, { is: "b", by: "w", n: "1" }],
-])("a member can remove %s", async (_name, own, first, second) => {
-  const { old } = members({ schema: own }, any);
+])("a member can remove %s without a warning", async (_name, own, first, second) => {
+  const { old, log } = members({ schema: own }, any);
   await old.put(first);
-  await expect(old.change(() => second)).resolves.toBeDefined();
+  await old.change(() => second);
+  expect(log.errors).toEqual([]);
 });
 
 test("a member that is behind does not replace a newer format", async () => {
@@ -84,23 +98,27 @@ test("writes of one release that read nothing do not conflict", async () => {
 });
 
 test.each([any, { ...kinds.user, unique: [] }])(
-  "a member that lacks a unique index only deletes",
+  "a member that lacks a unique index warns, or on request only deletes",
   async (older) => {
-    const { old, updated } = members(older, kinds.user);
+    const { old, updated, start, log } = members(older, kinds.user);
     await old.put({ email: "a" });
     await updated.read();
-    await expect(old.put({ email: "a" }, "2")).rejects.toThrow("has the unique index email");
-    await old.store.update((tx) => tx.delete("a", "1"));
+    const strict = start(older, true);
+    await expect(strict.put({ email: "a" }, "2")).rejects.toThrow("has the unique index email");
+    await strict.store.update((tx) => tx.delete("a", "1"));
+    await old.put({ email: "a" }, "2");
+    expect(log.errors).toEqual([expect.stringContaining("has the unique index email")]);
   },
 );
 
 test.each([{ retired: ["email"] }, { migrations: [(user: never) => user] }])(
   "a unique index ends with %o",
   async (ending) => {
-    const { old, updated, start } = members(any, kinds.user);
+    const { updated, start } = members(any, kinds.user);
+    const strict = start(any, true);
     await updated.put({ email: "a" });
-    await expect(old.put({ email: "a" }, "2")).rejects.toMatchObject(refused);
-    await start({ ...any, ...ending }).put({ email: "a" }, "2");
-    await old.put({ email: "a" }, "3");
+    await expect(strict.put({ email: "a" }, "2")).rejects.toMatchObject(refused);
+    await start({ ...any, ...ending }, true).put({ email: "a" }, "2");
+    await strict.put({ email: "a" }, "3");
   },
 );

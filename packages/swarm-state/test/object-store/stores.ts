@@ -26,9 +26,10 @@ export class LazyLog {
   /** What the members passed to `onError`. */
   readonly errors: string[] = [];
 
-  member<K extends Kinds>(memberKinds: K) {
+  member<K extends Kinds>(memberKinds: K, { strictSchemas = false } = {}) {
     const store = createObjectStore({
       kinds: memberKinds,
+      strictSchemas,
       onError: (error) => this.errors.push(String(error)),
     });
     const catchUp = () => store.apply(this.entries.slice(store.view().index));

@@ -9,12 +9,12 @@ const counting = () => {
   return () => ++count;
 };
 
-async function storeOf(schema: Validator<unknown, object>, first: object) {
+async function storeOf(schema: Validator<unknown, object>, first: object, strictSchemas = false) {
   const log = new LazyLog();
-  const store = log.member({ job: { schema } });
+  const store = log.member({ job: { schema } }, { strictSchemas });
   await store.update((tx) => tx.create("job", "a", first));
-  const change = (fields: object, id = "a") =>
-    store.update((tx) => tx.put("job", id, { ...tx.get("job", "a")!.value, ...fields }));
+  const change = (fields: object) =>
+    store.update((tx) => tx.put("job", "a", { ...tx.get("job", "a")!.value, ...fields }));
   return { store, change, errors: log.errors, value: () => store.view().get("job", "a")!.value };
 }
 
@@ -28,17 +28,22 @@ test.each<[string, z.ZodType, unknown]>([
   ["an order", z.array(z.number()).transform((list) => list.toReversed()), [1, 2]],
   ["a salted hash", z.string().transform((text) => `${salt()}:${text}`), "secret"],
   ["an asynchronous one", z.number().transform((n) => Promise.resolve(n * 2)), 1],
-])("a transform is not applied again, also not to a copy: %s", async (_name, field, first) => {
-  const { change } = await storeOf(z.looseObject({ field }), { field: first });
-  for (const id of ["a", "copy"]) {
-    await expect(change({ worker: "w" }, id)).rejects.toThrow("the schema changes field");
-  }
+])("a repeated transform warns once, or is refused on request: %s", async (_name, field, first) => {
+  const schema = z.looseObject({ field });
+  const { change, errors } = await storeOf(schema, { field: first });
+  await change({ worker: "w" });
   await change({ worker: "w", field: first });
+  await change({ worker: "x" });
+  expect(errors).toEqual([expect.stringContaining("the schema changes field")]);
+
+  const strict = await storeOf(schema, { field: first }, true);
+  await expect(strict.change({ worker: "w" })).rejects.toThrow("the schema changes field");
+  await strict.change({ worker: "w", field: first });
 });
 
 test("a schema that changes its argument is found too", async () => {
   const schema = z.custom<{ n: number }>().transform((job) => Object.assign(job, { n: job.n * 2 }));
-  await expect((await storeOf(schema, { n: 1 })).change({})).rejects.toMatchObject({
+  await expect((await storeOf(schema, { n: 1 }, true)).change({})).rejects.toMatchObject({
     code: "misuse",
   });
 });
@@ -63,11 +68,8 @@ test("a stamp that the schema sets at each write passes, with one warning", asyn
   expect(errors).toHaveLength(1);
 });
 
-test("a write that has not read the object may mean the stored number as a new input", async () => {
-  const { store, value, errors } = await storeOf(z.object({ wait: toMs }), { wait: 1 });
-  const put = (expected = {}) =>
-    store.update((tx) => tx.put("job", "a", { wait: 1_000 }, expected));
-  await expect(put({ version: 1 })).rejects.toMatchObject({ code: "misuse" });
-  await put();
-  expect([value(), errors.length]).toEqual([{ wait: 1_000_000 }, 1]);
+test("an input that happens to equal the stored output is written", async () => {
+  const { store, value } = await storeOf(z.object({ wait: toMs }), { wait: 1 });
+  await store.update((tx) => tx.put("job", "a", { wait: 1_000 }, { version: 1 }));
+  expect(value()).toEqual({ wait: 1_000_000 });
 });

@@ -1,6 +1,6 @@
 // Compares and copies values field by field. The values may be unvalidated input, which need not be
 // JSON data.
-import { PLAIN_DEPTH_MAX } from "../limits.ts";
+import { PLAIN_DEPTH_MAX } from "../../limits.ts";
 
 /** The path to a nested value. Numbers are array indexes. */
 export type Path = readonly (string | number)[];
@@ -123,25 +123,4 @@ export function withParts(value: unknown, paths: readonly Path[], other?: unknow
     else Reflect.defineProperty(parent, key, { value: part, enumerable: true });
   }
   return copy;
-}
-
-/** The paths of all fields of JSON data. */
-export function pathsOf(value: unknown, path: Path = []): Path[] {
-  if (Array.isArray(value)) return value.flatMap((item, at) => pathsOf(item, [...path, at]));
-  if (!isArrayOrPlainObject(value)) return [];
-  return Object.keys(value).flatMap((key) => [
-    [...path, key],
-    ...pathsOf(value[key], [...path, key]),
-  ]);
-}
-
-/**
- * Returns a predicate that tests whether its argument equals a value at `path`. An array index in
- * `path` matches every index.
- */
-export function createValueMatcher(value: unknown, path: Path): (part: unknown) => boolean {
-  const parts = partsAt(value, path);
-  const exact = new Set(parts);
-  return (part) =>
-    exact.has(part) || (isArrayOrPlainObject(part) && parts.some((each) => isSame(each, part)));
 }

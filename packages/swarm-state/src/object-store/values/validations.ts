@@ -1,8 +1,9 @@
+import { runSteps } from "../steps.ts";
+import { computeValue } from "./compute-value.ts";
 import { deepCopy, isSame, shallowCopy } from "./fields.ts";
-import { type PutCall, computeStoredValue } from "./put-value.ts";
-import { runSteps } from "./steps.ts";
+import type { Write } from "./write.ts";
 
-/** The validation result of a `put`. */
+/** The validation result of a write. */
 export interface ValidationOutcome {
   /** Returns the value to store, or throws why there is none. Unset while the schema is running. */
   take?: () => unknown;
@@ -16,26 +17,28 @@ export class Validations {
   /** One for each schema that is still running. They never reject. */
   readonly running: Promise<unknown>[] = [];
   #bySubject:
-    | Map<string, { readonly call: PutCall; readonly answer: ValidationOutcome }[]>
+    | Map<string, { readonly call: Write; readonly answer: ValidationOutcome }[]>
     | undefined;
 
-  validate(given: PutCall): ValidationOutcome {
+  validate(given: Write): ValidationOutcome {
     if (!given.rules.isAsync) {
       const input = shallowCopy(given.input);
-      const value = runSteps(computeStoredValue(given));
+      const value = runSteps(computeValue(given));
       if (!(value instanceof Promise)) return { take: () => value };
       // Now `isAsync` is set. Start again, on a copy.
       value.catch(() => undefined);
       return this.validate({ ...given, input });
     }
     const earlier = this.#bySubject?.get(given.subject) ?? [];
-    const known = earlier.find(
-      ({ call }) => isSame(call.input, given.input) && isSame(call.source, given.source),
+    const known = earlier.find(({ call }) =>
+      (["input", "stored", "isNewer", "patched"] as const).every((part) =>
+        isSame(call[part], given[part]),
+      ),
     );
     if (known !== undefined) return known.answer;
     // Both the caller and the schema may change the input in the meantime.
     const call = { ...given, input: deepCopy(given.input) };
-    const value = runSteps(computeStoredValue({ ...given, input: deepCopy(given.input) }));
+    const value = runSteps(computeValue({ ...given, input: deepCopy(given.input) }));
     if (!(value instanceof Promise)) return { take: () => value };
     const answer: ValidationOutcome = {};
     this.running.push(
