@@ -96,6 +96,8 @@ export type {
   RaftNodeStatus,
   ReadOptions,
   StaleRead,
+  StopContext,
+  StopTask,
   StorageStatus,
   LeadershipTerm,
   /** @deprecated Use `LeadershipTerm`. */

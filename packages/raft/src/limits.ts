@@ -170,7 +170,12 @@ export const REMOVAL_GRACE_ELECTION_TIMEOUTS = 4;
  */
 export const FORMER_MEMBERS_MAX = 1_024;
 
-/** How long `stop` waits for another member to take over leadership, in milliseconds. */
+/** How long `stop` waits for the tasks of `beforeStop`, in milliseconds. */
+export const STOP_TASKS_MS = 500;
+
+/**
+ * How long after the call `stop` waits for another member to take over leadership, in milliseconds.
+ */
 export const STOP_TRANSFER_MS = 1_000;
 
 /** How long `stop` waits for the state machine to finish its current batch, in milliseconds. */

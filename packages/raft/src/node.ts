@@ -118,6 +118,15 @@ export interface LeadershipTerm {
 /** Work that only the leader may do. */
 export type LeaderWork = (tenure: LeadershipTerm) => unknown;
 
+/** What a task of {@link RaftNode.beforeStop} can still do. @sealed */
+export interface StopContext {
+  /** Like {@link RaftNode.submit}, which already rejects with `stopped`. */
+  readonly submit: (data: Uint8Array) => Promise<ProposalResult>;
+}
+
+/** The last work of a member. It returns undefined if there is nothing to wait for. */
+export type StopTask = (context: StopContext) => unknown;
+
 /**
  * A running member of a Raft group. `R` is the result of its state machine. All methods reject with
  * RaftNodeError.
@@ -282,10 +291,16 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
   /** Subscribes to all events. Returns an unsubscribe function. */
   subscribe(listener: RaftNodeListener): () => void;
   /**
-   * Stops the node. A leader first transfers leadership if another voter is alive (1 s at most).
-   * Then it finishes the batch that is being applied, and closes connections and store. Never
-   * rejects. Takes 13 s at most, even if state machine, peers or disk hang. The store of a stalled
-   * disk stays locked until the disk answers. Idempotent.
+   * Adds a task that `stop` runs first, for last writes such as the release of a lock. `stop` waits
+   * for it for 500 ms at most, and only while it reaches a leader or a majority. Errors are logged.
+   * A node that fails or is removed runs no task. Returns a function that removes the task.
+   */
+  beforeStop(task: StopTask): () => void;
+  /**
+   * Stops the node. It runs the tasks of `beforeStop`, and a leader transfers leadership if another
+   * voter is alive (together 1 s at most). Then it finishes the batch that is being applied, and
+   * closes connections and store. Never rejects. Takes 13 s at most, even if state machine, peers
+   * or disk hang. The store of a stalled disk stays locked until the disk answers. Idempotent.
    *
    * A removed node stops by itself, and this call waits for it: up to 5 s or four election timeouts
    * longer.

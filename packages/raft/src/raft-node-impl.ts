@@ -8,6 +8,7 @@ import type {
   RaftNodeStatus,
   ReadOptions,
   StaleRead,
+  StopTask,
 } from "./node.ts";
 import type { ConfState, NodeId } from "@waggle/raft-core";
 import { type ProposalPlace, RaftNodeError } from "./errors.ts";
@@ -40,6 +41,7 @@ import { propose } from "./replica/propose.ts";
 import { removedError, stoppedError } from "./replica/call-errors.ts";
 import { checkCall } from "./replica/call.ts";
 import { openFreshSnapshot } from "./replica/snapshot-now.ts";
+import { StopTasks } from "./replica/stop-tasks.ts";
 import { hasSuccessor, transferLeadership } from "./replica/transfer.ts";
 
 const NO_CONTEXT: Uint8Array = new Uint8Array(0);
@@ -51,6 +53,7 @@ export class RaftNodeImpl implements RaftNode {
   readonly #transport: RaftTransport;
   readonly #leaderWatch: LeaderWatch;
   readonly #forwarder: MemberForwarder;
+  readonly #stopTasks: StopTasks;
   #stopping: Promise<void> | undefined;
 
   /** The node closes `store` and `transport` when it stops. */
@@ -60,6 +63,7 @@ export class RaftNodeImpl implements RaftNode {
     this.#transport = transport;
     this.#leaderWatch = new LeaderWatch(replica);
     this.#forwarder = new MemberForwarder(replica);
+    this.#stopTasks = new StopTasks(replica);
     replica.inbound.serveMembers(createMemberService(replica));
     replica.events.subscribe((event) => {
       if (event.type === "failed") this.#stopping ??= this.#close("failed");
@@ -92,11 +96,7 @@ export class RaftNodeImpl implements RaftNode {
   async submit(data: Uint8Array, options: ReadOptions = {}): Promise<ProposalResult> {
     this.#checkRunning();
     checkCallOptions(options);
-    const { signal, timeoutMs = LEADER_TIMEOUT_MS_DEFAULT } = options;
-    const deadlineMs = this.#replica.options.clock.now() + timeoutMs;
-    const applied = this.#replica.submissions.add(copyProposal(data), { deadlineMs, signal });
-    this.#replica.schedule();
-    return applied;
+    return this.#submit(data, options);
   }
 
   async waitForLeader(options: ReadOptions = {}): Promise<NodeId> {
@@ -259,6 +259,11 @@ export class RaftNodeImpl implements RaftNode {
     return this.#replica.events.subscribe(listener);
   }
 
+  beforeStop(task: StopTask): () => void {
+    checkType("task", task, "function");
+    return this.#stopTasks.add(task);
+  }
+
   stop(): Promise<void> {
     this.#stopping ??= this.#stop();
     return this.#stopping;
@@ -266,6 +271,15 @@ export class RaftNodeImpl implements RaftNode {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
+  }
+
+  #submit(data: Uint8Array, options: ReadOptions = {}): Promise<ProposalResult> {
+    if (this.#replica.state !== "running") throw stoppedError(this.#replica.failure);
+    const { signal, timeoutMs = LEADER_TIMEOUT_MS_DEFAULT } = options;
+    const deadlineMs = this.#replica.options.clock.now() + timeoutMs;
+    const applied = this.#replica.submissions.add(copyProposal(data), { deadlineMs, signal });
+    this.#replica.schedule();
+    return applied;
   }
 
   async #change(call: MemberCall, options: CallOptions = {}): Promise<ConfState> {
@@ -277,14 +291,20 @@ export class RaftNodeImpl implements RaftNode {
   async #stop(): Promise<void> {
     // Before the transfer, so that the work is told to end before the next leader starts its own.
     this.#leaderWatch.end(stoppedError());
+    const { clock } = this.#replica.options;
+    const deadlineMs = clock.now() + STOP_TRANSFER_MS;
+    const tasks = this.#stopTasks.run({ submit: async (data) => this.#submit(data) });
+    if (tasks !== undefined) await tasks;
     const { leader } = this.#replica.leadership;
     if (leader === this.id && hasSuccessor(this.#replica)) {
       // The node stops whatever the result is.
-      await transferLeadership(this.#replica, undefined, STOP_TRANSFER_MS).catch(
-        (error: unknown) => {
-          this.#replica.options.logger.debug("could not transfer leadership", { error });
-        },
-      );
+      await transferLeadership(
+        this.#replica,
+        undefined,
+        Math.max(0, deadlineMs - clock.now()),
+      ).catch((error: unknown) => {
+        this.#replica.options.logger.debug("could not transfer leadership", { error });
+      });
     }
     await this.#close("stopped");
   }
