@@ -12,6 +12,13 @@ export interface MemberFormat {
   readonly supported: number | undefined;
 }
 
+/** The log of a member that is being stopped. */
+export interface StoppingLog {
+  submit(data: Uint8Array): Promise<unknown>;
+}
+
+type StopTask = (log: StoppingLog) => Promise<void> | undefined;
+
 /** What the store uses of a `RaftNode`, beyond the methods of every log. */
 interface RaftLog extends Log {
   status(): {
@@ -23,6 +30,8 @@ interface RaftLog extends Log {
   subscribe(listener: (event: { readonly type: string }) => void): unknown;
   /** Resolves when the node begins to stop. */
   whileLeader(work: () => void): Promise<void>;
+  /** Missing in earlier releases. */
+  beforeStop?(task: StopTask): unknown;
 }
 
 /**
@@ -32,6 +41,8 @@ interface RaftLog extends Log {
 export class Member {
   /** The clock for work that no caller awaits, such as renewals. */
   backgroundClock: StoreClock;
+  /** Runs when a Raft node is stopped in good order. */
+  beforeStop: StopTask | undefined;
   readonly #clock: StoreClock;
   readonly #stop = new AbortController();
   #log: Log | undefined;
@@ -84,6 +95,7 @@ export class Member {
       if (word === "removed" || word === "failed") this.#fate ??= word;
     };
     log.subscribe(({ type }) => noteFate(type));
+    log.beforeStop?.((stopping) => this.beforeStop?.(stopping));
     void log
       .whileLeader(() => undefined)
       .then(() => {

@@ -3,6 +3,7 @@ import type { StoreClock } from "./options.ts";
 
 declare const Date: { now(): number };
 declare const performance: { now(): number };
+declare const crypto: { getRandomValues(words: Uint32Array): Uint32Array };
 declare const console: { error(error: unknown): void };
 declare function setTimeout(call: () => void, delayMs: number): { unref?(): void };
 declare function clearTimeout(timer: unknown): void;
@@ -25,6 +26,12 @@ export const backgroundClock: StoreClock = {
     return () => clearTimeout(timer);
   },
 };
+
+/** Returns 96 random bits as 24 hexadecimal digits. */
+export function randomId(): string {
+  const words = crypto.getRandomValues(new Uint32Array(3));
+  return Array.from(words, (word) => word.toString(16).padStart(8, "0")).join("");
+}
 
 export function printError(error: unknown): void {
   console.error(error);

@@ -15,11 +15,13 @@ import type { Grant } from "./commands.ts";
 import { isOutage, type LeaseContext, submitCommand } from "./context.ts";
 import { Deadline } from "./deadline.ts";
 import { ExitGuard } from "./exit-guard.ts";
+import { handOver } from "./handover.ts";
 import { HeldLease, startValidity } from "./held-lease.ts";
 import { KeepAlive } from "./keep-alive.ts";
 import { LEASE } from "./keys.ts";
 import { holderOf, specOf } from "./records.ts";
 import { RenewalBatcher } from "./renewal-batcher.ts";
+import { QueueRequests } from "./requests.ts";
 import { checkTtl, findGrantRefusal, leaseEnded } from "./rules.ts";
 import type { Lease, LeaseInfo, LeaseOptions, RenewOptions } from "./types.ts";
 import { checkMembers } from "./upgrade-check.ts";
@@ -28,20 +30,37 @@ import { checkMembers } from "./upgrade-check.ts";
 export class LeaseClient {
   readonly keepAlive: KeepAlive;
   readonly exitGuard: ExitGuard;
+  readonly requests: QueueRequests;
   readonly #context: LeaseContext;
   readonly #batcher: RenewalBatcher;
   readonly #held = new Map<number, HeldLease>();
+  /** The leases whose release is not confirmed yet. */
+  readonly #releasing = new Set<number>();
+  readonly #grantsInFlight = new Set<Promise<unknown>>();
 
   constructor(context: LeaseContext) {
     this.#context = context;
     this.#batcher = new RenewalBatcher(context);
     this.keepAlive = new KeepAlive(context.member, this.#batcher);
     this.exitGuard = new ExitGuard(context, this.#held, this.keepAlive);
-    onAbort(context.member.stopped, () => this.refresh());
+    this.requests = new QueueRequests(context, (id) => {
+      if (!this.#releasing.has(id)) this.release(id).catch(context.report);
+    });
+    const holdings = {
+      leases: () => [...new Set([...this.requests.ownLeases(), ...this.#releasing])],
+      grantsInFlight: this.#grantsInFlight,
+    };
+    context.member.beforeStop = (log) => handOver(context, holdings, log);
+    onAbort(context.member.stopped, () => this.#notifyHolders(this.#held.keys()));
   }
 
-  /** Notifies the holders of leases that have ended or won. By default, it checks all. */
-  refresh(ids: Iterable<number> = this.#held.keys()): void {
+  /** Call it with the leases that have begun, won or ended. By default, it checks all. */
+  refresh(ids?: readonly number[]): void {
+    this.requests.refresh(ids);
+    this.#notifyHolders(ids ?? this.#held.keys());
+  }
+
+  #notifyHolders(ids: Iterable<number>): void {
     const { state, member } = this.#context;
     for (const id of ids) {
       const held = this.#held.get(id);
@@ -89,7 +108,7 @@ export class LeaseClient {
       });
       this.#held.set(id, held);
       this.exitGuard.update();
-      if (held.checkValid()) this.refresh([id]);
+      if (held.checkValid()) this.#notifyHolders([id]);
       return held;
     } catch (error) {
       validity.cancel();
@@ -122,23 +141,24 @@ export class LeaseClient {
   }
 
   async revoke(id: number, options?: WaitOptions): Promise<boolean> {
-    const call = this.#context.member.call(options);
-    this.#held.get(id)?.end("was released");
-    if ((await this.#findTtl(id, call)) === undefined) return false;
-    return (await submitCommand(this.#context, { type: "revoke", id }, call)) !== undefined;
+    return await this.#revoke(id, this.#context.member.call(options));
   }
 
   /** Like `revoke`, but during an outage it resolves to false, and keeps trying. */
   async release(id: number, options?: WaitOptions): Promise<boolean> {
     const { member, clock } = this.#context;
+    // Throws if an option is invalid.
+    const call = member.call(options);
+    this.#releasing.add(id);
     try {
-      await this.revoke(id, options);
-      return true;
+      await this.#revoke(id, call);
     } catch (error) {
       if (!isOutage(error)) throw error;
       if (member.isRunning) clock.setTimer(LEASE_POLL_MS, () => void this.release(id));
       return false;
     }
+    this.#releasing.delete(id);
+    return true;
   }
 
   *list(): Iterable<LeaseInfo> {
@@ -165,17 +185,34 @@ export class LeaseClient {
         held.assertValid();
       },
       release: (options) => this.release(held.id, options),
+      [Symbol.asyncDispose]: async () => {
+        await this.release(held.id);
+      },
     };
   }
 
   async #submitGrant(grant: Grant, call: LogCall): Promise<number> {
     for (;;) {
-      const id = await submitCommand(this.#context, grant, call);
+      const submitted = submitCommand(this.#context, grant, call);
+      if (grant.spec.request !== undefined) this.#grantsInFlight.add(submitted);
+      const id = await submitted.finally(() => this.#grantsInFlight.delete(submitted));
       if (id !== undefined) return id;
+      // A lease that this process has given up is no reason to refuse its next call.
+      const holder = holderOf(this.#context.state, grant.spec);
+      if (holder !== undefined && this.#releasing.has(holder)) {
+        await this.#revoke(holder, call);
+        continue;
+      }
       // A later entry may already have removed the cause.
       const refusal = findGrantRefusal(this.#context.state, grant);
       if (refusal !== undefined) throw refusal;
     }
+  }
+
+  async #revoke(id: number, call: LogCall): Promise<boolean> {
+    this.#held.get(id)?.end("was released");
+    if ((await this.#findTtl(id, call)) === undefined) return false;
+    return (await submitCommand(this.#context, { type: "revoke", id }, call)) !== undefined;
   }
 
   /** Retries until the deadline, since a repeated renewal does no harm. */

@@ -13,6 +13,8 @@ export interface LeaseSpec {
   readonly candidate?: Pick<StoredObject, "kind" | "id" | "format" | "value">;
   /** Whether winning counts as a renewal, because automatic renewals end there. */
   readonly renewsOnWin?: boolean;
+  /** Lets the requester recognize its lease; see `requests.ts`. Other members only store it. */
+  readonly request?: string;
 }
 
 /** Creates a lease, whose id is the index of the entry. */

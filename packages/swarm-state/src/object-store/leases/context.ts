@@ -24,17 +24,21 @@ export interface LeaseContext {
   readonly report: (error: unknown) => void;
 }
 
+export function encodeCommand({ clock }: LeaseContext, command: LeaseCommand): Uint8Array {
+  return encodeLeaseEntry({ ...command, nowMs: checkedTime(clock.now()) });
+}
+
 /** Resolves to the index of the command, or to undefined if it had no effect. */
 export async function submitCommand(
   context: LeaseContext,
   command: LeaseCommand,
   call: LogCall,
 ): Promise<number | undefined> {
-  const { clock, member, starvationGuard } = context;
+  const { member, starvationGuard } = context;
   const mayWrite = command.type === "tick" ? command.ids.length > 0 : command.type !== "renew";
   if (mayWrite && starvationGuard.isStarvedByLeases) await backOff(context, call);
   try {
-    return await call.submit(encodeLeaseEntry({ ...command, nowMs: checkedTime(clock.now()) }));
+    return await call.submit(encodeCommand(context, command));
   } catch (error) {
     member.noteFailure(error);
     throw error;

@@ -2,6 +2,7 @@ import { LEASE_POLL_MS } from "../limits.ts";
 import type { LeaseContext } from "./context.ts";
 import type { HeldLease } from "./held-lease.ts";
 import type { KeepAlive } from "./keep-alive.ts";
+import { SIGNAL_WAIT_MS } from "./limits.ts";
 import { countObjects, leaseRow, queueLength, specOf } from "./records.ts";
 
 /**
@@ -22,8 +23,17 @@ export class ExitGuard {
 
   /** Call it whenever a wait for an expiry may have begun. */
   update(): void {
-    const { state, member, clock } = this.#context;
-    if (member.backgroundClock !== clock && state.schedule.size > 0) this.#checkAfter(0);
+    if (this.#isNeeded && this.#context.state.schedule.size > 0) this.#checkAfter(0);
+  }
+
+  /** Keeps the process running until a signal has had time to abort. Returns a cancel function. */
+  awaitSignal(): (() => void) | undefined {
+    if (!this.#isNeeded) return undefined;
+    return this.#context.clock.setTimer(SIGNAL_WAIT_MS, () => undefined);
+  }
+
+  get #isNeeded(): boolean {
+    return this.#context.member.backgroundClock !== this.#context.clock;
   }
 
   #checkAfter(delayMs: number): void {

@@ -1,2 +1,8 @@
 /** How long a grant, a release or an expiry waits at most for a starving transaction. */
 export const LEASE_BACKOFF_MS_MAX = 1_000;
+
+/**
+ * How long a waiter with a signal keeps a process with a local log running. The timer of
+ * `AbortSignal.timeout` does not, and other signals may never abort.
+ */
+export const SIGNAL_WAIT_MS = 3_000;

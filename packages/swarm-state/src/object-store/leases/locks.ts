@@ -19,6 +19,7 @@ import type { Grant, LeaseSpec } from "./commands.ts";
 import { isOutage, type LeaseContext } from "./context.ts";
 import type { HeldLease } from "./held-lease.ts";
 import { holderOf } from "./records.ts";
+import type { QueueRequest } from "./requests.ts";
 import { checkTtl, describeQueue } from "./rules.ts";
 import type { Lock, LockOptions } from "./types.ts";
 
@@ -27,8 +28,8 @@ interface Waiter {
   /** The timeout of each attempt to join the queue. */
   readonly timeoutMs: number;
   isCancelled: boolean;
-  /** Its current place in the queue. */
-  lease?: HeldLease;
+  /** Its current attempt to join the queue. */
+  request?: QueueRequest;
 }
 
 /**
@@ -86,7 +87,6 @@ export class Locks {
       wait,
     };
     const held = await this.#waitWithin(grant, limits);
-    if (!keepAlive) this.#leases.keepAlive.delete(held);
     return Object.assign(this.#leases.handleOf(held), { token: held.id });
   }
 
@@ -100,10 +100,13 @@ export class Locks {
     const cancelled = withResolvers<undefined>();
     const cancel = (): void => {
       waiter.isCancelled = true;
-      if (waiter.lease !== undefined) void this.#leases.release(waiter.lease.id);
+      if (waiter.request !== undefined) this.#leases.requests.abandon(waiter.request);
       cancelled.resolve(undefined);
     };
-    const cancelTimer = timeoutMs === undefined ? undefined : clock.setTimer(timeoutMs, cancel);
+    const cancelTimer =
+      timeoutMs === undefined
+        ? signal && this.#leases.exitGuard.awaitSignal()
+        : clock.setTimer(timeoutMs, cancel);
     const removeListener = onAbort(signal, cancel);
     try {
       const held = await Promise.race([this.#wait(grant, waiter), cancelled.promise]);
@@ -122,13 +125,22 @@ export class Locks {
   /** Joins the queue, and joins it again whenever the lease is lost. */
   async #wait(grant: Grant, waiter: Waiter): Promise<HeldLease | undefined> {
     const { member, clock } = this.#context;
+    const { requests, keepAlive } = this.#leases;
     while (!waiter.isCancelled) {
       if (member.stopped.aborted) throw member.stopError();
+      const call = member.call({ timeoutMs: waiter.timeoutMs });
+      const request = (waiter.request = requests.create());
+      const spec = { ...grant.spec, request: request.id };
       try {
-        // A grant is never aborted in flight: its unknown lease would block the queue.
-        const lease = await this.#leases.grant(grant, member.call({ timeoutMs: waiter.timeoutMs }));
-        if (await this.#waitForTurn(lease, waiter)) return lease;
-        await this.#leases.release(lease.id);
+        const lease = await this.#leases.grant({ ...grant, spec }, call);
+        if (await this.#waitForTurn(lease, waiter)) {
+          if (spec.renewsOnWin === true) {
+            keepAlive.delete(lease);
+            request.isDelegated = true;
+          }
+          return lease;
+        }
+        requests.abandon(request);
         if (!grant.wait) {
           throw new StoreError(
             "unknown-outcome",
@@ -136,6 +148,7 @@ export class Locks {
           );
         }
       } catch (error) {
+        requests.abandon(request);
         if (!grant.wait || !isOutage(error)) throw error;
         await sleep(clock, LEASE_POLL_MS);
       }
@@ -145,8 +158,8 @@ export class Locks {
 
   /** Resolves to whether the lease holds the lock. */
   async #waitForTurn(lease: HeldLease, waiter: Waiter): Promise<boolean> {
-    if (waiter.isCancelled || !lease.checkValid()) return false;
-    waiter.lease = lease;
+    if (waiter.isCancelled) lease.end("was released");
+    if (!lease.checkValid()) return false;
     this.#leases.keepAlive.add(lease);
     await lease.decided;
     return lease.checkValid();

@@ -10,7 +10,7 @@ import { findGrantRefusal } from "./rules.ts";
 /** Applies one log entry to the leases. It reads no clock and runs the same on all members. */
 export class LeaseTransition {
   readonly changes: RowChange[] = [];
-  /** The leases that have ended, or have reached the head of their queue. */
+  /** The leases that have begun, have ended, or have reached the head of their queue. */
   readonly affected: number[] = [];
   readonly #state: ObjectState;
   readonly #index: number;
@@ -60,6 +60,7 @@ export class LeaseTransition {
     this.#write([{ kind: LEASE, id: rowIdOf(this.#index), format: 1, value: grant.spec }]);
     this.#state.schedule.add(this.#index, grant.spec.ttlMs);
     if (holderOf(this.#state, grant.spec) === this.#index) this.#promote([this.#index]);
+    else this.affected.push(this.#index);
     return true;
   }
 

@@ -1,3 +1,4 @@
+/// <reference lib="esnext.disposable" preserve="true" />
 import type { InputOf, Kinds } from "../kinds.ts";
 import type { WaitOptions } from "../options.ts";
 
@@ -23,6 +24,8 @@ export interface Lease {
    * store then keeps trying, until the lease has ended.
    */
   release(options?: WaitOptions): Promise<boolean>;
+  /** Calls `release`, at the end of the block of `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
 }
 
 /** A lease that holds a lock, or has won an election. @sealed */
@@ -38,7 +41,10 @@ export interface Lock extends Lease {
 export interface LeaseOptions extends WaitOptions {
   /** The time to live after the last renewal, from 100 ms to 7 days. Default: 10 000. */
   readonly ttlMs?: number | undefined;
-  /** Whether this process renews the lease until its signal aborts. Default: true. */
+  /**
+   * Whether this process renews the lease until its signal aborts. If so, `raft.stop()` releases a
+   * lock or an election. Default: true.
+   */
   readonly keepAlive?: boolean | undefined;
 }
 
