@@ -1,7 +1,8 @@
-// Each member competes for a lock and an election, and abandons registrations, during faults.
+// Each member competes for a lock and an election, takes a lock of its own, abandons registrations
+// and runs transactions, during faults.
 import { isRaftNodeError } from "@waggle/raft";
 import type { TestMember } from "@waggle/raft/testing";
-import { isStoreError, type Lock } from "../../src/object-store/index.ts";
+import { isStoreError, type LeaseInfo, type Lock } from "../../src/object-store/index.ts";
 import { FencedResource } from "./fenced-resource.ts";
 import { connect, type Group, startGroup, type Store } from "../object-store/group.ts";
 
@@ -9,7 +10,14 @@ type Member = TestMember<Store>;
 
 const FAULTS_PER_RUN = 5;
 const TTLS_MS = [500, 1_500, 3_000];
+/** Outlasts the run, so only a release ends such a lease. */
+const ENDLESS_TTL_MS = 3_600_000;
 const EXPECTED_CODES = ["unavailable", "unknown-outcome", "lease-ended"];
+
+/** A transaction that conflicts with each election and each expiry. */
+async function tally(store: Store) {
+  await store.update((tx) => tx.put("user", "tally", { email: String(tx.count("counter")) }));
+}
 
 class LeaseRun {
   readonly violations: string[] = [];
@@ -27,6 +35,8 @@ class LeaseRun {
   /** By lease: until when it was promised, and when a member first saw its end. */
   readonly #promisedMs = new Map<number, number>();
   readonly #endedMs = new Map<number, number>();
+  /** For each process, the name of the lock that no other one takes. */
+  readonly #ownLocks = new Map<Store, string>();
 
   constructor(group: Group, skewMs: Map<number, number>) {
     this.#group = group;
@@ -45,9 +55,13 @@ class LeaseRun {
     const haveNewHolders = () =>
       this.#queues.every(({ holders }, at) => holders.length > before[at]!);
     await group.until(haveNewHolders, { what: "new holders", timeoutMs: 20_000 });
+    await group.settle(Promise.all(this.#running().map(({ stateMachine }) => tally(stateMachine))));
     this.#stop.abort();
+    const running = this.#running().map(({ stateMachine }) => this.#ownLocks.get(stateMachine));
+    const mustEnd = ({ ttlMs, lock }: LeaseInfo) =>
+      ttlMs < ENDLESS_TTL_MS || running.includes(lock);
     const isEmpty = ({ stateMachine: store }: Member) =>
-      [...store.leases(), ...store.view().list("counter")].length === 0;
+      ![...store.leases()].some(mustEnd) && store.view().count("counter") === 0;
     await group.until(() => this.#running().every(isEmpty), { what: "expiry", timeoutMs: 12_000 });
     await group.advance(1_000);
     for (const [id, endedMs] of this.#endedMs) {
@@ -74,6 +88,7 @@ class LeaseRun {
     const members = this.#running();
     const victim = (random.chance(0.5) ? group.leader : undefined) ?? random.pick(members);
     const { node, stateMachine: store } = victim;
+    const stops: Promise<void>[] = [];
     const faults: Record<string, () => unknown> = {
       freeze: () => victim.freeze(),
       "freeze all": () => members.forEach((member) => member.freeze()),
@@ -81,6 +96,8 @@ class LeaseRun {
       "one-way partition": () => members.forEach(({ id }) => group.network.cut(id, victim.id)),
       "slow links": () => members.forEach(({ id }) => group.network.slow(victim.id, id, [50, 400])),
       "stalled disk": () => victim.stall(),
+      stop: () => stops.push(victim.stop()),
+      "stop all": () => stops.push(...members.map((member) => member.stop())),
       crash: () => victim.crash("power"),
       blackout: () => members.forEach((member) => member.crash("power")),
       transfer: () => void node.transferLeadership(victim.id).catch(this.#ignore),
@@ -101,17 +118,39 @@ class LeaseRun {
       await this.#replace(victim);
       return;
     }
+    if (random.chance(0.15)) {
+      await this.#restartInGoodOrder(victim);
+      return;
+    }
     for (const name of random.shuffle(Object.keys(faults)).slice(0, random.pick([1, 2]))) {
+      if (stops.length > 0) break;
       this.#count(name);
       faults[name]!();
     }
-    await group.advance(random.range(100, 5_000));
+    // The longer outage outlasts the timeout of a grant.
+    await group.advance(random.range(100, random.chance(0.15) ? 15_000 : 5_000));
     group.network.heal();
     for (const member of members) {
       member.thaw();
       member.release();
-      if (!member.isRunning) await this.#start(member.id);
     }
+    await group.settle(Promise.all(stops));
+    for (const member of members) if (!member.isRunning) await this.#start(member.id);
+  }
+
+  /** Stops a member of a healthy group, which must leave none of its locks behind. */
+  async #restartInGoodOrder({ id, stateMachine }: Member) {
+    const group = this.#group;
+    this.#count("orderly restart");
+    await group.advance(3_000);
+    await group.stop(id);
+    const { stateMachine: store } = await group.elected();
+    await group.settle(store.read());
+    const name = this.#ownLocks.get(stateMachine);
+    if ([...store.leases()].some(({ lock }) => lock === name)) {
+      this.violations.push(`member ${id} has stopped, and still has its lock`);
+    }
+    await this.#start(id);
   }
 
   async #replace(old: Member) {
@@ -155,6 +194,23 @@ class LeaseRun {
     });
     for (const at of this.#queues.keys()) void repeat(() => this.#compete(store, at, pause));
     void repeat(() => this.#register(store, pause));
+    void repeat(() => tally(store));
+    this.#ownLocks.set(store, `own ${this.#ownLocks.size}`);
+    void repeat(() => this.#lockAlone(store, pause));
+  }
+
+  /** Takes a lock that nobody else wants, so `exists` or a lease that stays is a violation. */
+  async #lockAlone(store: Store, pause: (msMax: number) => Promise<void>) {
+    const { random } = this.#group;
+    const lock = await store.lock(this.#ownLocks.get(store)!, {
+      ttlMs: ENDLESS_TTL_MS,
+      wait: random.chance(0.5),
+      timeoutMs: random.pick([2, 300, 60_000]),
+      signal: this.#stop.signal,
+    });
+    this.#count("own lock won");
+    await pause(600);
+    await lock.release({ timeoutMs: random.pick([1, 10_000]) });
   }
 
   async #compete(store: Store, queue: number, pause: (msMax: number) => Promise<void>) {
