@@ -59,7 +59,7 @@ export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode
       forwardProposals: false,
       ...(resolved.trace === undefined ? {} : { trace: resolved.trace }),
     });
-    const replica = new Replica({ options: resolved, store, core, snapshot, identity });
+    const replica = new Replica({ options: resolved, store, core, initial, identity });
     const node = new RaftNodeImpl(replica, store, transport);
     if (options.metrics !== undefined) registerGauges(options.metrics, node);
     replica.start();

@@ -3,7 +3,7 @@
 // no entry in the log, which the snapshots of earlier releases would drop.
 import { randomUUID } from "node:crypto";
 import type { NodeId, RaftStatus } from "@waggle/raft-core";
-import { hasQuorum } from "../replica/members.ts";
+import { hasQuorum, membersOf } from "../replica/members.ts";
 import type { GroupRecord } from "./record.ts";
 
 /** Adopts the id of a peer, or else its proposal if that is newer. */
@@ -17,17 +17,24 @@ export function adoptGroupId(own: GroupRecord, { groupId, proposal }: GroupRecor
 export class GroupIdProposer {
   /** For each member, the last term in which it accepted the proposal of that term. */
   readonly #accepted = new Map<NodeId, number>();
+  /** Members that are known to have no id. */
+  readonly #withoutId = new Set<NodeId>();
 
   /**
    * Records the proposal that a member has persisted, and the term that the member was in
    * afterwards.
    */
-  saved(member: NodeId, { proposal }: GroupRecord, term: number): void {
+  saved(member: NodeId, { groupId, proposal }: GroupRecord, term: number): void {
+    if (groupId === undefined) this.#withoutId.add(member);
     if (proposal?.term === term) this.#accepted.set(member, term);
   }
 
   advance(record: GroupRecord, { role, term, confState }: RaftStatus): GroupRecord {
     if (record.groupId !== undefined || role !== "leader") return record;
+    // Without founders, the log is older than its metadata. It may be a copy, and a member that is
+    // down may still have the id.
+    const isCertain = [...membersOf(confState)].every((id) => this.#withoutId.has(id));
+    if (record.founders === undefined && !isCertain) return record;
     const { proposal = { id: randomUUID(), term: 0 } } = record;
     if (proposal.term < term) return { ...record, proposal: { id: proposal.id, term } };
     const isChosen =

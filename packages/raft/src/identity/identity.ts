@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { logIndex, type NodeId, type RaftCore } from "@waggle/raft-core";
-import type { RaftStore } from "@waggle/raft-storage";
+import { type Entry, logIndex, type NodeId, type RaftCore } from "@waggle/raft-core";
+import type { RaftStore, StoredState } from "@waggle/raft-storage";
 import { RaftNodeError } from "../errors.ts";
 import type { PeerReport } from "../network/report.ts";
 import { EMPTY_STATE_INDEX } from "../replica/applier.ts";
@@ -8,20 +8,39 @@ import { HOW_TO_REPLACE, logLost } from "../replica/lost-log.ts";
 import { membersOf } from "../replica/members.ts";
 import type { ReplicaState } from "../replica/state.ts";
 import { hardStateWrite, type StorageWriter } from "../replica/storage-writer.ts";
+import { checksumOf } from "./entry-checksum.ts";
 import { ForeignPeers, type ForeignPeersDependencies } from "./foreign-peers.ts";
 import { adoptGroupId, GroupIdProposer } from "./group-id.ts";
 import { IdentityWriter, isUrgentChange } from "./identity-writer.ts";
-import { describeMismatch, type GroupRecord, type HighWaterMark, mergeMembers } from "./record.ts";
+import {
+  describeMismatch,
+  describeShortfall,
+  type GroupRecord,
+  type HighWaterMark,
+  mergeMembers,
+} from "./record.ts";
 import { hasMetadata, type StoredIdentity } from "./stored-identity.ts";
+import { UnidentifiedLog } from "./unidentified-log.ts";
 
 /** Dependencies of {@link Identity}. */
 export interface IdentityDependencies extends ForeignPeersDependencies {
   readonly core: Pick<RaftCore, "id" | "status">;
-  readonly commits: { readonly queuedIndex: number; readonly durableTerm: number };
+  readonly commits: {
+    readonly queuedIndex: number;
+    readonly durableTerm: number;
+    readonly lastProposal: Entry | undefined;
+  };
   readonly state: ReplicaState;
   readonly writer: Pick<StorageWriter, "write">;
   readonly reports: { push(): void };
   fail(error: unknown): void;
+}
+
+/** A store, and its content at the start. */
+export interface LoadedStore {
+  readonly store: RaftStore;
+  readonly initial: StoredState;
+  readonly identity: StoredIdentity;
 }
 
 /**
@@ -40,12 +59,17 @@ export class Identity {
   readonly #proposer = new GroupIdProposer();
   readonly #hasStartedEmpty: boolean;
   #current: StoredIdentity;
+  /** Set until a member that has started with a log has a group id. */
+  #unidentified: UnidentifiedLog | undefined;
 
-  constructor(deps: IdentityDependencies, store: RaftStore, stored: StoredIdentity) {
+  constructor(deps: IdentityDependencies, { store, initial, identity: stored }: LoadedStore) {
     this.#deps = deps;
     this.#current = stored;
     this.#hasStartedEmpty = deps.core.status().lastIndex <= EMPTY_STATE_INDEX;
     this.isPersistent = hasMetadata(store);
+    if (this.isPersistent && !this.#hasStartedEmpty && stored.record.groupId === undefined) {
+      this.#unidentified = new UnidentifiedLog(deps.options, initial);
+    }
     this.foreignPeers = new ForeignPeers(deps);
     const onSaved = (): void => deps.reports.push();
     const onFailed = (error: unknown): void => deps.fail(error);
@@ -63,7 +87,8 @@ export class Identity {
     let { owner, record } = this.#current;
     if (commits.queuedIndex > EMPTY_STATE_INDEX && membersOf(confState).has(core.id)) {
       const hasGroupId = saved.groupId !== undefined;
-      const mark = { term: commits.durableTerm, index: commits.queuedIndex, hasGroupId };
+      const entry = commits.lastProposal && checksumOf(commits.lastProposal);
+      const mark = { term: commits.durableTerm, index: commits.queuedIndex, hasGroupId, entry };
       record = mergeMembers(record, { marks: { [core.id]: mark } });
       owner = core.id;
     }
@@ -90,21 +115,25 @@ export class Identity {
   receive(peer: NodeId, report: PeerReport): boolean {
     if (!this.admits(peer, report)) return false;
     const { record: theirs, isPersistent, term } = report;
-    // A peer that once stored the group id and now lacks it has lost its store. It stops when it
-    // receives this member's report.
+    // A peer that once stored the group id and now lacks it has another store. When it receives
+    // this member's report, it either stops or adopts the id.
     const lacksId = isPersistent && theirs.groupId === undefined;
     if (lacksId && this.record.marks[peer]?.hasGroupId === true) return false;
-    this.foreignPeers.delete(peer);
-    if (!this.trusts(peer, report)) return true;
     const ownMark = theirs.marks[this.#deps.core.id];
+    const log = ownMark?.hasGroupId === true ? this.#unidentified : undefined;
+    if (log !== undefined && !this.#isLogOfGroup(log, peer, report)) return false;
+    this.foreignPeers.delete(peer);
+    this.#proposer.saved(peer, theirs, term);
+    // The sole voter of a group can get its id back only from a learner.
+    const restoresId = log !== undefined && membersOf(this.#deps.confState).has(peer);
+    if (!restoresId && !this.trusts(peer, report)) return true;
     if (ownMark !== undefined) this.#checkOwnMark(peer, ownMark);
     if (this.#deps.state !== "running") return false;
     let record = mergeMembers(this.record, theirs);
     if (this.isPersistent) record = adoptGroupId(record, theirs);
-    if (this.#deps.confState.voters.length === 0) {
+    if (restoresId || this.#deps.confState.voters.length === 0) {
       record = { founders: theirs.founders, ...record };
     }
-    this.#proposer.saved(peer, theirs, term);
     this.#update({ record });
     if (record.proposal !== undefined) this.#deps.reports.push();
     return true;
@@ -135,26 +164,47 @@ export class Identity {
       this.#current = after;
       if (isUrgentChange(before, after)) this.#deps.reports.push();
     }
+    if (after.record.groupId !== undefined) this.#unidentified = undefined;
     this.#writer.saveIfDue(this.#current);
+  }
+
+  /**
+   * Whether this member's log fits a peer that knows it with a group id. May stop this member, but
+   * leaves the store unchanged, because it may be that of another group.
+   */
+  #isLogOfGroup(log: UnidentifiedLog, peer: NodeId, report: PeerReport): boolean {
+    const { core, leadership, options } = this.#deps;
+    const { id } = core;
+    const verdict = log.compare(peer, report, core.status());
+    if (verdict.type === "different") {
+      const { evidence } = verdict;
+      // One peer with a wrong directory must not stop a working group.
+      if (leadership.leader !== undefined || !this.trusts(peer, report))
+        this.foreignPeers.add(peer, evidence);
+      else this.#deps.fail(wrongStore(id, `its store has no group id, and ${evidence}`));
+      return false;
+    }
+    if (verdict.type === "plausible") {
+      const message =
+        "the store has lost its group id, and no entry could be compared with a peer's. It is" +
+        " treated as a copy of this member's log. Copy the metadata together with a log";
+      options.logger.warn(message, { id, peer });
+    }
+    return verdict.type !== "undecided";
   }
 
   /** Stops this member if its store is below the mark that a peer has for it. */
   #checkOwnMark(peer: NodeId, mark: HighWaterMark): void {
     const { id, term, vote, lastIndex } = this.#deps.core.status();
-    const known = `member ${peer} knows that it had`;
-    const isEmpty = lastIndex <= EMPTY_STATE_INDEX;
-    if (!isEmpty && mark.hasGroupId && this.isPersistent && this.record.groupId === undefined) {
-      this.#deps.fail(wrongStore(id, `its store has no group id, but ${known} one`));
-    } else if (mark.index > lastIndex) {
+    const loss = describeShortfall(peer, mark, { term, lastIndex });
+    if (loss === undefined) return;
+    if (mark.index > lastIndex) {
       // Persist a commit index beyond the log, so that the next start fails with `log-lost` even if
       // the store cannot save metadata.
       const commit = logIndex(mark.index);
       this.#deps.writer.write(hardStateWrite(id, { term, vote, commit }), true);
-      const found = isEmpty ? "is empty" : `ends at entry ${lastIndex}`;
-      this.#stopPermanently(`its log ${found}, but ${known} entry ${mark.index}`);
-    } else if (mark.term > term) {
-      this.#stopPermanently(`its log is at term ${term}, but ${known} reached term ${mark.term}`);
     }
+    this.#stopPermanently(loss);
   }
 
   #stopMisplaced(peer: NodeId, { record }: PeerReport, mismatch: string): void {

@@ -1,5 +1,7 @@
 import type { NodeId } from "@waggle/raft-core";
 import { FORMER_MEMBERS_MAX } from "../limits.ts";
+import { EMPTY_STATE_INDEX } from "../replica/applier.ts";
+import type { EntryChecksum } from "./entry-checksum.ts";
 
 /** The highest position that a member has made durable. An intact store never falls below it. */
 export interface HighWaterMark {
@@ -10,6 +12,8 @@ export interface HighWaterMark {
    */
   readonly index: number;
   readonly hasGroupId: boolean;
+  /** A recent committed entry of the member. Releases before 1.7 neither set nor keep it. */
+  readonly entry?: EntryChecksum | undefined;
 }
 
 /** A group id that the leader of a term has proposed. */
@@ -45,10 +49,12 @@ export function mergeMembers(
   const marks = new Map(Object.entries(record.marks));
   for (const [id, mark] of Object.entries(other.marks ?? {})) {
     const known = marks.get(id) ?? mark;
+    const entry = (mark.entry?.index ?? 0) > (known.entry?.index ?? 0) ? mark.entry : known.entry;
     marks.set(id, {
       term: Math.max(known.term, mark.term),
       index: Math.max(known.index, mark.index),
       hasGroupId: known.hasGroupId || mark.hasGroupId,
+      ...(entry !== undefined && { entry }),
     });
   }
   const removed = Object.entries({ ...other.removed, ...record.removed });
@@ -71,6 +77,21 @@ export function describeMismatch(own: GroupRecord, other: GroupRecord): string |
   return `its group id is ${other.groupId}, not ${own.groupId}`;
 }
 
+/** Describes how a log falls below the mark that a peer has for it, if it does. */
+export function describeShortfall(
+  peer: NodeId,
+  mark: HighWaterMark,
+  { term, lastIndex }: { readonly term: number; readonly lastIndex: number },
+): string | undefined {
+  const known = `member ${peer} knows that it had`;
+  if (mark.index > lastIndex) {
+    const found = lastIndex <= EMPTY_STATE_INDEX ? "is empty" : `ends at entry ${lastIndex}`;
+    return `its log ${found}, but ${known} entry ${mark.index}`;
+  }
+  if (mark.term <= term) return undefined;
+  return `its log is at term ${term}, but ${known} reached term ${mark.term}`;
+}
+
 /** Checks parsed JSON. Unknown fields pass, because later releases may add some. */
 export function isGroupRecord(value: unknown): value is GroupRecord {
   if (!isObject(value)) return false;
@@ -81,10 +102,15 @@ export function isGroupRecord(value: unknown): value is GroupRecord {
     typeof proposal["id"] === "string" &&
     Array.isArray(founders) &&
     isObject(marks) &&
-    Object.values(marks).every((mark) => hasCounters(mark, "term", "index")) &&
+    Object.values(marks).every(isMark) &&
     isObject(removed) &&
     hasCounters(removed, ...Object.keys(removed))
   );
+}
+
+function isMark(value: unknown): boolean {
+  if (!hasCounters(value, "term", "index")) return false;
+  return value["entry"] === undefined || hasCounters(value["entry"], "index", "crc");
 }
 
 /** Whether parsed JSON is an object in which these fields are integers from 0. */

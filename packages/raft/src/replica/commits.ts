@@ -1,6 +1,7 @@
 import {
   type ConfChange,
   type ConfState,
+  type Entry,
   isRaftError,
   type LogIndex,
   type NodeId,
@@ -9,6 +10,7 @@ import {
   type StorageAppend,
 } from "@waggle/raft-core";
 import type { EventHub } from "../events.ts";
+import { isProposal } from "../identity/entry-checksum.ts";
 import type { Identity } from "../identity/identity.ts";
 import type { LogPosition } from "../recovery.ts";
 import type { NonMemberNotice } from "../network/frames.ts";
@@ -46,6 +48,7 @@ export class CommitHandler {
   #confState: ConfState;
   #membersAt: LogPosition;
   #queuedIndex: LogIndex;
+  #lastProposal: Entry | undefined;
   #durableTerm: number;
 
   constructor(replica: CommitHandlerDependencies) {
@@ -80,6 +83,11 @@ export class CommitHandler {
   /** Index of the last entry that was passed to the applier. Its proposals will be settled. */
   get queuedIndex(): LogIndex {
     return this.#queuedIndex;
+  }
+
+  /** The last proposal that was passed to the applier. */
+  get lastProposal(): Entry | undefined {
+    return this.#lastProposal;
   }
 
   /** The position of the entry or snapshot that defined the current membership. */
@@ -119,6 +127,7 @@ export class CommitHandler {
     // later loss of its log.
     if (this.#queuedIndex <= EMPTY_STATE_INDEX) this.#replica.reports.push();
     this.#queuedIndex = last.index;
+    this.#lastProposal = committedEntries.findLast(isProposal) ?? this.#lastProposal;
     if (committedEntries.some(({ kind }) => kind !== "normal")) this.#durableMembers.changed();
     applier.apply(committedEntries, this.#confState);
     // For Raft, queued entries count as applied: membership changes are applied immediately, and

@@ -9,11 +9,9 @@ import {
   type SnapshotMetadata,
   type StorageAppend,
 } from "@waggle/raft-core";
-import type { RaftStore } from "@waggle/raft-storage";
 import type { ResolvedOptions } from "../options.ts";
 import { EventHub } from "../events.ts";
-import { Identity } from "../identity/identity.ts";
-import type { StoredIdentity } from "../identity/stored-identity.ts";
+import { Identity, type LoadedStore } from "../identity/identity.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { Inbound } from "../network/inbound.ts";
 import { PeerLinks } from "../network/links.ts";
@@ -39,13 +37,9 @@ import { StorageWriter } from "./storage-writer.ts";
 import { Submissions } from "./submissions.ts";
 
 /** Everything that a replica needs to start; the state is already loaded. */
-export interface ReplicaDependencies {
+export interface ReplicaDependencies extends LoadedStore {
   readonly options: ResolvedOptions;
-  readonly store: RaftStore;
   readonly core: RaftCore;
-  /** The newest snapshot. The state machine is restored from it. */
-  readonly snapshot: SnapshotMetadata | undefined;
-  readonly identity: StoredIdentity;
 }
 
 /**
@@ -88,7 +82,7 @@ export class Replica {
   #failure: unknown;
   #cancelTick: () => void = () => undefined;
 
-  constructor({ options, core, store, snapshot, identity }: ReplicaDependencies) {
+  constructor({ options, core, store, initial, identity }: ReplicaDependencies) {
     const { reports } = this;
     const onFailed = (error: unknown): void => this.fail(error);
     const schedule = (): void => this.schedule();
@@ -97,7 +91,7 @@ export class Replica {
     this.core = core;
     this.events.subscribe((event) => options.recorder.event(event));
     this.formats = new MemberFormats(this);
-    this.identity = new Identity(this, store, identity);
+    this.identity = new Identity(this, { store, initial, identity });
     this.leadership = new Leadership(this);
     this.proposals = new Proposals(options.limits, options.recorder);
     this.reads = new Reads({ random: options.random, retryTicks: options.electionTicks });
@@ -118,7 +112,7 @@ export class Replica {
       this.sender.isSending(peer) || this.inbox.isAlive(peer);
     this.snapshotter = new Snapshotter(
       { options, store, core, applier, onFailed, isAlive },
-      snapshot?.index ?? 0,
+      initial.snapshot?.index ?? 0,
     );
     this.links = new PeerLinks({
       options,

@@ -1,3 +1,5 @@
+import { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
 import { nodeId } from "../../src/index.ts";
 import { createTestCluster } from "../../src/testing/index.ts";
 import { Register } from "../register.ts";
@@ -35,6 +37,22 @@ export const write = ({ process }: Machine, value: string) =>
 
 export const read = ({ process }: Machine) =>
   process!.serve({ key: "key", operation: { kind: "read" } });
+
+/** Stops a machine, and copies its log into a new store, without the metadata. */
+export async function copyLog(machine: Machine): Promise<void> {
+  machine.crash();
+  const from = await machine.openStore();
+  const { snapshot, entries, hardState } = from.initial();
+  const reader = (await from.openSnapshot())!;
+  const data = await buffer(reader.chunks());
+  for (const each of [reader, from]) await each.close();
+  machine.replaceDisk();
+  const to = await machine.openStore();
+  await to.saveSnapshot(snapshot!, Readable.from([data]), { truncateLog: true });
+  const tail = entries.filter(({ index }) => index > snapshot!.index);
+  await to.append({ entries: tail, hardState, sync: true });
+  await to.close();
+}
 
 /** Starts a machine, and returns the error with which it stops. */
 export async function startToFail(site: Site, machine: Machine): Promise<unknown> {
