@@ -4,6 +4,7 @@ import type { RaftStore, StoredState } from "@waggle/raft-storage";
 import { RaftNodeError } from "../errors.ts";
 import type { PeerReport } from "../network/report.ts";
 import { EMPTY_STATE_INDEX } from "../replica/applier.ts";
+import type { StoredFormats } from "../replica/format-report.ts";
 import { HOW_TO_REPLACE, logLost } from "../replica/lost-log.ts";
 import { membersOf } from "../replica/members.ts";
 import type { ReplicaState } from "../replica/state.ts";
@@ -152,6 +153,11 @@ export class Identity {
 
   noteRemoval(member: NodeId, index: number): void {
     this.#update({ record: mergeMembers(this.record, { removed: { [member]: index } }) });
+  }
+
+  /** Stores what this member knows of the members' formats. */
+  noteFormats(formats: StoredFormats): void {
+    this.#update({ formats });
   }
 
   stop(): void {

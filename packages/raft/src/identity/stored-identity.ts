@@ -14,6 +14,8 @@ export interface StoredIdentity {
   /** The evidence, if the member was found to have lost its log. */
   readonly loss?: string | undefined;
   readonly record: GroupRecord;
+  /** The formats that members support. `readStoredFormats` validates it. */
+  readonly formats?: unknown;
 }
 
 const VERSION = 1;
@@ -50,7 +52,7 @@ export async function loadIdentity(
   { snapshot }: StoredState,
   id: NodeId,
 ): Promise<StoredIdentity> {
-  const { owner, loss, record } = await readIdentity(store);
+  const { owner, loss, record, formats } = await readIdentity(store);
   if (loss !== undefined) throw logLost(owner ?? id, loss);
   // Every member gets its first state as a snapshot.
   if (snapshot === undefined) {
@@ -64,7 +66,9 @@ export async function loadIdentity(
   // acknowledged no entries that the copy could lack.
   const isNew =
     mark === undefined && !(id in record.removed) && !snapshot.confState.voters.includes(id);
-  if (owner === undefined || owner === id || isNew) return { owner, record: { ...record, marks } };
+  if (owner === undefined || owner === id || isNew) {
+    return { owner, record: { ...record, marks }, formats };
+  }
   throw new RaftNodeError(
     "wrong-store",
     `member ${id} was started with the store of member ${owner}, which is unchanged.` +

@@ -5,9 +5,9 @@ import { hasCounters } from "../identity/record.ts";
 export interface FormatObservation {
   readonly id: NodeId;
   readonly supported: number;
-  /** The term of the observation. A presumption has term 1 and revision 0. */
+  /** The term of the observation. A presumption about a founder has term 1. */
   readonly term: number;
-  /** Orders the observations of one term. */
+  /** Orders the observations of one term. A presumption has 0. */
   readonly revision: number;
 }
 
@@ -21,6 +21,21 @@ export interface FormatReport {
    */
   readonly unsharedTerm: number;
   readonly observations: readonly FormatObservation[];
+}
+
+/** A member's own report, as it keeps it in the metadata of its store. */
+export interface StoredFormats extends FormatReport {
+  /** The member's term when it wrote the report. */
+  readonly term: number;
+}
+
+/**
+ * Reads a stored report. Returns undefined if the log has reached a later term: then a release that
+ * stores no formats may have used it, and missed a rollback.
+ */
+export function readStoredFormats(json: unknown, term: number): FormatReport | undefined {
+  const isCurrent = hasCounters(json, "term") && Number(json["term"]) >= term;
+  return isCurrent ? readFormatReport(json) : undefined;
 }
 
 /** Reads the report of a peer. Returns undefined if its release sends none. */

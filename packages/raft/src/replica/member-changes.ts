@@ -29,6 +29,7 @@ export function planLearner(replica: Replica, { id, context }: NewMember): Membe
     const message = `member ${id} was removed, and an id cannot be used again. Nothing has changed. Start the member with a new id and an empty store`;
     throw new RaftNodeError("unsupported-change", message);
   }
+  replica.formats.awaitLearner(id);
   return { changes: [{ type: "add-learner", node: id }], context };
 }
 

@@ -11,24 +11,25 @@ import {
   type FormatObservation,
   type FormatReport,
   readFormatReport,
+  readStoredFormats,
   supersedes,
 } from "./format-report.ts";
 import { membersOf } from "./members.ts";
 
 /** Dependencies of {@link MemberFormats}. */
 export interface MemberFormatsDependencies {
-  readonly options: Pick<ResolvedOptions, "stateMachine">;
+  readonly options: Pick<ResolvedOptions, "stateMachine" | "electionTicks">;
   readonly core: Pick<RaftCore, "id" | "status">;
   readonly confState: ConfState;
   readonly events: Pick<EventHub, "subscribe">;
-  readonly identity: Pick<Identity, "trusts">;
+  readonly identity: Pick<Identity, "trusts" | "noteFormats">;
   readonly inbox: { isAlive(peer: NodeId): boolean };
   readonly reports: { push(): void };
 }
 
 /**
  * The formats that the members' state machines support. Members pass on their observations in
- * reports, and the latest one wins. Nothing is stored: a member may be rolled back at any time.
+ * reports, and the latest one wins. They store them, so that a restart does not need all members.
  */
 export class MemberFormats {
   readonly #deps: MemberFormatsDependencies;
@@ -37,11 +38,17 @@ export class MemberFormats {
   readonly #observations = new Map<NodeId, FormatObservation>();
   /** Peers whose release told no formats when they last connected. */
   readonly #earlierPeers = new Set<NodeId>();
-  #unsharedTerm = 0;
+  /** New learners that have never connected, with the ticks left until a presumption. */
+  readonly #awaited = new Map<NodeId, number>();
+  #unsharedTerm: number;
+  #hasReplayed = false;
 
-  constructor(deps: MemberFormatsDependencies) {
+  constructor(deps: MemberFormatsDependencies, stored: unknown) {
     this.#deps = deps;
     this.#supported = deps.options.stateMachine.formats().supported;
+    const report = readStoredFormats(stored, deps.core.status().term);
+    this.#unsharedTerm = report?.unsharedTerm ?? 0;
+    for (const each of report?.observations ?? []) this.#observations.set(each.id, each);
     let hasCampaignedEmpty = false;
     deps.events.subscribe((event) => {
       if (event.type !== "role") return;
@@ -61,6 +68,21 @@ export class MemberFormats {
     return { supported: this.#supported, unsharedTerm: this.#unsharedTerm, observations };
   }
 
+  /** Stores the observations if they or the term have changed. */
+  save(): void {
+    const { core, confState, identity } = this.#deps;
+    const { applied, commit, term } = core.status();
+    // While the log is replayed, the latest members are not known yet.
+    if (applied < commit && !this.#hasReplayed) return;
+    this.#hasReplayed = true;
+    if (confState.voters.length > 0) identity.noteFormats({ ...this.report(), term });
+  }
+
+  /** Presumes that a new learner has this member's format, unless it connects soon. */
+  awaitLearner(id: NodeId): void {
+    this.#awaited.set(id, this.#deps.options.electionTicks);
+  }
+
   /** Learns from a peer's new report, or from its lack of one. */
   receive(peer: NodeId, report: PeerReport | undefined): void {
     const { core, identity } = this.#deps;
@@ -76,15 +98,9 @@ export class MemberFormats {
     this.#observe(peer, formats?.supported ?? FIRST_FORMAT, term);
   }
 
-  /** Renews the observations of earlier releases, which may send no reports at all. */
   tick(): void {
-    if (this.#earlierPeers.size === 0) return;
-    const { id, leader, term } = this.#deps.core.status();
-    if (this.#earlierPeers.has(leader)) this.#unsharedTerm = Math.max(this.#unsharedTerm, term);
-    for (const peer of this.#earlierPeers) {
-      const isInContact = (leader === id || leader === peer) && this.#deps.inbox.isAlive(peer);
-      if (isInContact) this.#observe(peer, FIRST_FORMAT, term);
-    }
+    this.#renewEarlierPeers();
+    this.#presumeLearners();
   }
 
   /** @throws RaftNodeError `unsupported-change` if a learner is too old for the state. */
@@ -103,6 +119,31 @@ export class MemberFormats {
     if (id === this.#deps.core.id) return this.#supported;
     const { supported, term = 0 } = this.#observations.get(id) ?? {};
     return term > this.#unsharedTerm || supported === FIRST_FORMAT ? supported : undefined;
+  }
+
+  /** Renews the observations of earlier releases, which may send no reports at all. */
+  #renewEarlierPeers(): void {
+    if (this.#earlierPeers.size === 0) return;
+    const { id, leader, term } = this.#deps.core.status();
+    if (this.#earlierPeers.has(leader)) this.#unsharedTerm = Math.max(this.#unsharedTerm, term);
+    for (const peer of this.#earlierPeers) {
+      const isInContact = (leader === id || leader === peer) && this.#deps.inbox.isAlive(peer);
+      if (isInContact) this.#observe(peer, FIRST_FORMAT, term);
+    }
+  }
+
+  // A wrong presumption costs no vote: a learner is promoted only after it was observed.
+  #presumeLearners(): void {
+    for (const [id, ticks] of this.#awaited) {
+      if (ticks > 0) {
+        this.#awaited.set(id, ticks - 1);
+        continue;
+      }
+      this.#awaited.delete(id);
+      if (this.#observations.has(id)) continue;
+      const { term } = this.#deps.core.status();
+      this.#merge({ id, supported: this.#supported, term, revision: 0 });
+    }
   }
 
   // Lets a new group work before all its founders have started. Any observation takes precedence.

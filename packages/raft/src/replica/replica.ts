@@ -90,7 +90,7 @@ export class Replica {
     this.options = options;
     this.core = core;
     this.events.subscribe((event) => options.recorder.event(event));
-    this.formats = new MemberFormats(this);
+    this.formats = new MemberFormats(this, identity.formats);
     this.identity = new Identity(this, { store, initial, identity });
     this.leadership = new Leadership(this);
     this.proposals = new Proposals(options.limits, options.recorder);
@@ -205,6 +205,7 @@ export class Replica {
     this.#proposalDelay.reset();
     this.#readDelay.reset();
     this.writer.stop();
+    this.formats.save();
     this.identity.stop();
     this.inbound.destroy();
     this.#received.destroy();

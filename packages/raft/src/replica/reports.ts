@@ -119,6 +119,7 @@ export class Reports implements ReportExchange {
   #build(): void {
     const { core, formats, identity, commits, options, stateCheck } = this.#replica;
     const status = core.status();
+    formats.save();
     const report: PeerReport = {
       term: status.term,
       isLeader: status.role === "leader",
