@@ -419,7 +419,9 @@ class NodeAgent implements Agent {
       this.#worker?.endRestarts();
       this.#reporter.resume();
     }
-    if (event.type === "task:removed") this.#dependencies.taskRemoved();
+    if (event.type === "task:removed" || (event.type === "task:status" && hasEnded(event))) {
+      this.#dependencies.taskEnded();
+    }
     for (const listener of this.#listeners) {
       try {
         listener(event);

@@ -81,6 +81,30 @@ test("a network outlives the removal of the task that uses it", async () => {
   await expect.poll(() => removals, { interval: 1 }).toEqual([`network/${id("front")}`]);
 });
 
+test.each(["before", "after"])("a task that ends %s its network keeps no network", async (when) => {
+  const removals: string[] = [];
+  const executor: Executor = {
+    name: "process",
+    supports: () => true,
+    controller: () => Promise.resolve(createScriptedController({})),
+  };
+  const { agent, session } = await setup({
+    executors: [executor],
+    onNetworks: ({ removed }) => removals.push(...removed),
+  });
+  const first = await session(0);
+  const task = testTask({ addresses: [{ networkId: id("front"), address: "10.20.0.11" }] });
+  first.accept([task], [], [network("front")]);
+  await untilState(agent, task.id, "running");
+  const change = { type: "assignments", mode: "incremental", removedTaskIds: [] } as const;
+  const removedDependencies = [`network/${id("front")}`];
+  if (when === "after") first.send({ ...change, tasks: [], removedDependencies });
+  first.send({ ...change, tasks: [{ ...task, desiredState: "shutdown" }] });
+  await untilState(agent, task.id, "shutdown");
+  if (when === "before") first.send({ ...change, tasks: [], removedDependencies });
+  await expect.poll(() => removals, { interval: 1 }).toEqual(removedDependencies);
+});
+
 test("the features of executors are reported, and again at once when they change", async () => {
   const engine: { state?: ExecutorDescription } = {};
   let change: () => void = () => undefined;

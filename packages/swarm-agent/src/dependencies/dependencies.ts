@@ -70,9 +70,9 @@ export class Dependencies {
     this.#store.checkSecretsOnDisk();
   }
 
-  /** Call it after a task was removed from the node. */
-  taskRemoved(): void {
-    this.#networks.taskRemoved();
+  /** Call it after a task has ended or was removed from the node. */
+  taskEnded(): void {
+    this.#networks.taskEnded();
   }
 
   close(options: { readonly keepsMemory: boolean }): Promise<void> {

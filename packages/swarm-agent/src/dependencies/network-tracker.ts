@@ -20,12 +20,12 @@ export interface NetworkTrackerOptions {
 
 /**
  * Forwards network changes from the managers. Removing a network is delayed until no task on the
- * node uses it, because managers drop a task before its node has removed it.
+ * node uses it, because managers drop a task before its node has stopped it.
  */
 export interface NetworkTracker {
   apply(update: NetworkUpdate): void;
-  /** Call it after a task was removed from the node. */
-  taskRemoved(): void;
+  /** Call it after a task has ended or was removed from the node. */
+  taskEnded(): void;
 }
 
 export function createNetworkTracker({ isInUse, onUpdate }: NetworkTrackerOptions): NetworkTracker {
@@ -66,7 +66,7 @@ export function createNetworkTracker({ isInUse, onUpdate }: NetworkTrackerOption
       const { changed, sites = [] } = update;
       if (changed.length + sites.length + removed.length > 0) onUpdate({ ...update, removed });
     },
-    taskRemoved: () => {
+    taskEnded: () => {
       const removed = [...leaving].filter(remove);
       if (removed.length > 0) onUpdate({ complete: false, changed: [], removed });
     },

@@ -114,12 +114,14 @@ export class Worker {
     if (this.#isComplete) void this.discardUnknown();
   }
 
-  /** Whether a task of the node, including one that is being removed, uses the network. */
+  /**
+   * Whether a task of the node, including one that is being removed, uses the network. An ended
+   * task does not: it may stay in the history for long, while the subnet is assigned again.
+   */
   usesNetwork(networkId: string): boolean {
-    return this.#allRunners().some((runner) => {
-      const { addresses = [], spec } = runner.task();
-      return [...addresses, ...(spec.networks ?? [])].some((each) => each.networkId === networkId);
-    });
+    return this.unfinished().some(({ addresses = [], spec }) =>
+      [...addresses, ...(spec.networks ?? [])].some((each) => each.networkId === networkId),
+    );
   }
 
   /** Whether the node has the task, in a final state. */

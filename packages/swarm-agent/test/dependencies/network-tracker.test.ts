@@ -37,12 +37,12 @@ test("a network stays until its last task is gone from the node", () => {
   const { tracker, used, updates } = setup();
   used.add(id("front"));
   tracker.apply({ complete: false, changed: [], removed: [front, `member/${id("a")}`] });
-  tracker.taskRemoved();
+  tracker.taskEnded();
   tracker.apply({ complete: true, changed: [], removed: [] });
   expect(updates.slice(1)).toEqual([` -member/${id("a")}`, "all: +network"]);
   used.clear();
-  tracker.taskRemoved();
-  tracker.taskRemoved();
+  tracker.taskEnded();
+  tracker.taskEnded();
   expect(updates.slice(3)).toEqual([` -${front}`]);
 });
 
@@ -52,6 +52,6 @@ test("a network that is assigned again is not removed with its last task", () =>
   tracker.apply({ complete: false, changed: [], removed: [front] });
   tracker.apply({ complete: false, changed: [network("front")], removed: [] });
   used.clear();
-  tracker.taskRemoved();
+  tracker.taskEnded();
   expect(updates.slice(1)).toEqual([" +network"]);
 });

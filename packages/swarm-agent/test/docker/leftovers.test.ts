@@ -45,7 +45,7 @@ test("a task's networks are removed with it, also if its container was removed b
 });
 
 test("networks without containers are removed, but not those of another node", async () => {
-  const back = { ...front, networkId: id("back") };
+  const back = { ...front, networkId: id("back"), subnet: "10.21.0.0/24" };
   const { controller, engine, executor } = await setupDocker({
     networks: {
       ...networksOf(),
@@ -73,4 +73,29 @@ test("the Engine runs every image except process", async () => {
   const { executor } = await setupDocker();
   const supports = (image: string): boolean => executor.supports(testTask({}, { image }));
   expect(["process", "process:latest", "nginx"].map(supports)).toEqual([false, false, true]);
+});
+
+const withIpv6 = (subnet: string) => ({ subnet, gateway: "", engineRange: "", address: "" });
+
+test.each([
+  ["10.20.0.0/24", "fd00:2::/64", false],
+  ["10.20.0.128/25", "fd00:2::/64", false],
+  ["10.0.0.0/8", "fd00:2::/64", false],
+  ["10.20.1.0/24", "fd00:1::/80", false],
+  ["10.20.1.0/24", "fd00:2::/64", true],
+])("a network with %s and %s keeps that of an ended task: %s", async (subnet, ipv6, isKept) => {
+  const old = { ...front, ipv6: withIpv6("fd00:1::/64") };
+  const next = { ...front, networkId: id("next"), subnet, ipv6: withIpv6(ipv6) };
+  const { controller, engine } = await setupDocker({
+    networks: { ...networksOf(), join: (task) => Promise.resolve([task.slot === 1 ? old : next]) },
+  });
+  const addresses = [{ networkId: front.networkId, address: front.address }];
+  const ended = await controller({}, { addresses, slot: 1 });
+  await ended.start(step);
+  await ended.shutdown(step);
+  await (await controller({}, { addresses, slot: 2, id: id("b") })).start(step);
+  expect(engine.containers.networks.has(`waggle-${id("front")}`)).toBe(isKept);
+  expect(engine.containers.all).toHaveLength(2);
+  await ended.remove();
+  expect([...engine.containers.networks.keys()]).toEqual([`waggle-${id("next")}`]);
 });

@@ -1,3 +1,4 @@
+import { BlockList, isIPv6 } from "node:net";
 import type { NodeCondition } from "@waggle/swarm-state";
 import { oneAtATime } from "@waggle/swarm-state/internal";
 import { at, entriesAt, listAt, textAt } from "../../base/json.ts";
@@ -67,10 +68,10 @@ export class EngineNetworks {
    * @throws EngineError.
    */
   removeUnused(): Promise<void> {
-    const filters = { label: [`${NODE_LABEL}=${this.#nodeId}`] };
     return this.#serialize(async () => {
-      const answer = await this.#engine.call("GET", "/networks", { query: { filters } });
-      for (const network of listAt(answer)) await this.#removeIfUnused(textAt(network, "Name"));
+      for (const network of await listOwn(this.#engine, this.#nodeId)) {
+        await this.#removeIfUnused(textAt(network, "Name"));
+      }
     });
   }
 
@@ -93,6 +94,7 @@ export class EngineNetworks {
       if (isSame && entriesAt(found, "Containers").length > 0) return;
       await this.#engine.call("DELETE", `/networks/${name}`);
     }
+    await this.#removeOverlapping(network);
     try {
       const body = networkCreateBody(name, network, this.#nodeId, mustBeOpen);
       await this.#engine.call("POST", "/networks/create", { body });
@@ -111,16 +113,53 @@ export class EngineNetworks {
     }
   }
 
+  /**
+   * Removes this node's networks that overlap a new one. The host has the bridge of the new one, so
+   * they are gone from the swarm, and only the containers of ended tasks keep them.
+   */
+  async #removeOverlapping({ subnet, ipv6 }: TaskNetwork): Promise<void> {
+    const wanted = ipv6 === undefined ? [subnet] : [subnet, ipv6.subnet];
+    for (const other of await listOwn(this.#engine, this.#nodeId)) {
+      const subnets = listAt(other, "IPAM", "Config").map((each) => textAt(each, "Subnet"));
+      if (!subnets.some((used) => wanted.some((each) => overlap(used, each)))) continue;
+      await this.#tryRemove(textAt(other, "Name"));
+    }
+  }
+
   async #removeIfUnused(name: string): Promise<void> {
     if (!name.startsWith(engineNetworkName("")) || this.#holders.has(name)) return;
     // Check this first: the Engine would refuse only if a running container uses the network.
     if ((await listContainers(this.#engine, { network: [name] })).length > 0) return;
+    await this.#tryRemove(name);
+  }
+
+  /** Removes a network, unless it is gone or a running container uses it. */
+  async #tryRemove(name: string): Promise<void> {
     try {
       await this.#engine.call("DELETE", `/networks/${name}`);
     } catch (error) {
       if (!(error instanceof EngineError) || error.status === 0) throw error;
     }
   }
+}
+
+async function listOwn(engine: EngineClient, nodeId: string): Promise<readonly unknown[]> {
+  const filters = { label: [`${NODE_LABEL}=${nodeId}`] };
+  return listAt(await engine.call("GET", "/networks", { query: { filters } }));
+}
+
+/** Whether two subnets in CIDR notation have a common address. */
+function overlap(left: string, right: string): boolean {
+  return containsStart(left, right) || containsStart(right, left);
+}
+
+function containsStart(outer: string, inner: string): boolean {
+  const [first = "", prefixLength] = outer.split("/");
+  const [address = ""] = inner.split("/");
+  const family = isIPv6(first) ? "ipv6" : "ipv4";
+  const range = new BlockList();
+  range.addSubnet(first, Number(prefixLength), family);
+  return range.check(address, family);
 }
 
 function networkCreateBody(
@@ -183,9 +222,7 @@ export async function findClosedNetworks(
   engine: EngineClient,
   nodeId: string,
 ): Promise<NodeCondition | undefined> {
-  const filters = { label: [`${NODE_LABEL}=${nodeId}`] };
-  const answer = await engine.call("GET", "/networks", { query: { filters } });
-  for (const network of listAt(answer).filter(isClosed)) {
+  for (const network of (await listOwn(engine, nodeId)).filter(isClosed)) {
     // The list omits containers. Stopped ones keep a network, but the next task replaces it.
     const found = await engine.call("GET", `/networks/${textAt(network, "Name")}`);
     if (entriesAt(found, "Containers").length === 0) continue;
