@@ -62,6 +62,7 @@ export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode
     const replica = new Replica({ options: resolved, store, core, initial, identity });
     const node = new RaftNodeImpl(replica, store, transport);
     if (options.metrics !== undefined) registerGauges(options.metrics, node);
+    replica.identity.watchGroupId((groupId) => transport.setGroupId?.(groupId));
     replica.start();
     await watchdog.watch("the transport's listen", node.listen());
     return node;

@@ -23,6 +23,11 @@ export interface RaftTransport {
    */
   listen?(onConnection: (connection: PeerConnection) => void): Promise<void>;
   /**
+   * Called before `listen` with the id of the node's group, or undefined while it has none, and
+   * again when it gets one. Not called if the store has no methods for metadata. Must not throw.
+   */
+  setGroupId?(groupId: string | undefined): void;
+  /**
    * Stops accepting connections. Called once when the node stops. The node closes its existing
    * connections itself.
    */

@@ -62,6 +62,7 @@ export class Identity {
   #current: StoredIdentity;
   /** Set until a member that has started with a log has a group id. */
   #unidentified: UnidentifiedLog | undefined;
+  #onGroupId: ((groupId: string | undefined) => void) | undefined;
 
   constructor(deps: IdentityDependencies, { store, initial, identity: stored }: LoadedStore) {
     this.#deps = deps;
@@ -79,6 +80,13 @@ export class Identity {
 
   get record(): GroupRecord {
     return this.#current.record;
+  }
+
+  /** Reports the group id now and when it is set, if this member can have one. */
+  watchGroupId(listener: (groupId: string | undefined) => void): void {
+    if (!this.isPersistent) return;
+    this.#onGroupId = listener;
+    listener(this.record.groupId);
   }
 
   /** Brings the record up to date with this member's own state, and returns it for a report. */
@@ -170,7 +178,10 @@ export class Identity {
       this.#current = after;
       if (isUrgentChange(before, after)) this.#deps.reports.push();
     }
-    if (after.record.groupId !== undefined) this.#unidentified = undefined;
+    if (after.record.groupId !== before.record.groupId) {
+      this.#unidentified = undefined;
+      this.#onGroupId?.(after.record.groupId);
+    }
     this.#writer.saveIfDue(this.#current);
   }
 

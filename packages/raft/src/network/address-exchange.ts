@@ -1,11 +1,14 @@
-import type { NodeId } from "@waggle/raft-core";
+import { type NodeId, nodeId } from "@waggle/raft-core";
 import type { Address, DialOptions } from "@waggle/transport";
+import { checkAddress, checkId } from "../arguments.ts";
 import type { Clock } from "../clock.ts";
-import { type AddressBook, createAddressBook } from "./address-book.ts";
+import type { AddressBook } from "./address-book.ts";
 import type { PeerConnection } from "./connection.ts";
+import { decodeJson, encodeJson } from "../internal/json.ts";
 import { orAborted } from "../internal/or-aborted.ts";
 import { ADDRESSES_MAX, DIAL_TIMEOUT_MS } from "../limits.ts";
 import { malformed } from "./frames.ts";
+import type { GroupClaim, PeerAddresses } from "./peer-addresses.ts";
 
 /**
  * The dialer sends one frame, and the listener answers with one: JSON of
@@ -16,6 +19,8 @@ export const ADDRESS_PROTOCOL = "raft-addresses/1";
 interface AddressBookMessage {
   readonly from: NodeId;
   readonly to: number;
+  /** Absent in releases before 1.7, and if the sender cannot have a group id. */
+  readonly group?: GroupClaim | undefined;
   readonly addresses: readonly (readonly [id: number, address: Address])[];
 }
 
@@ -23,78 +28,69 @@ interface AddressBookMessage {
 export interface ExchangeDependencies {
   readonly dial: (peer: NodeId, address: Address, options: DialOptions) => Promise<PeerConnection>;
   readonly clock: Clock;
-  /** Called when the book may have changed. */
-  readonly onReceived: () => void;
 }
 
 /**
- * Exchanges address books with other members. A member's own address replaces its entry. Addresses
- * that it reports for others may be stale, so they only fill gaps and serve as fallbacks.
+ * Exchanges address books with other members. Addresses that a member reports for others may be
+ * stale or wrong, so each is confirmed by an exchange of its own.
  */
 export class AddressExchange {
   readonly #book: AddressBook;
-  /** Reported addresses that differ from those in the book. */
-  readonly #unverified: AddressBook;
+  readonly #addresses: PeerAddresses;
   readonly #deps: ExchangeDependencies;
   /** Abort controllers of the running exchanges. */
   readonly #running = new Set<AbortController>();
   readonly #dialled = new Set<string>();
   #isClosed = false;
 
-  constructor(book: AddressBook, deps: ExchangeDependencies) {
+  constructor(book: AddressBook, addresses: PeerAddresses, deps: ExchangeDependencies) {
     this.#book = book;
-    this.#unverified = createAddressBook(book.id);
+    this.#addresses = addresses;
     this.#deps = deps;
   }
 
-  /** Starts an exchange with every member in the book, or just with `only`. */
-  start(only?: NodeId): void {
-    for (const [peer, address] of this.#book.entries()) {
-      if (peer !== this.#book.id && peer === (only ?? peer)) this.#dial(peer, address);
+  /** Starts an exchange at an address, unless one with the same group id is running. */
+  start(peer: NodeId, address: Address): void {
+    const key = `${peer} ${address.host} ${address.port} ${this.#addresses.group?.id}`;
+    if (this.#dialled.has(key)) return;
+    this.#dialled.add(key);
+    const dial = (signal: AbortSignal): Promise<PeerConnection> =>
+      this.#deps.dial(peer, address, { protocol: ADDRESS_PROTOCOL, signal });
+    void this.#run(dial, async (connection) => {
+      // An earlier release would believe the addresses, whatever its group.
+      const wasForeign = this.#addresses.wasForeign(peer, address);
+      await this.#send(connection, peer, wasForeign ? [] : this.#addresses.toShare());
+      const { group } = await this.#receive(connection);
+      if (this.#addresses.isForeign(group?.id)) this.#addresses.answer(peer, address, group?.id);
+    }).then(() => this.#dialled.delete(key));
+  }
+
+  /** Starts an exchange at every known address. */
+  startAll(): void {
+    for (const [peer, address] of [...this.#book.entries(), ...this.#addresses.candidates()]) {
+      if (peer !== this.#book.id) this.start(nodeId(peer), address);
     }
   }
 
-  /** Records a second-hand address, which may be stale. */
-  suggest(id: number, address: Address): void {
-    if (id === this.#book.id) return;
-    const known = this.#book.get(id);
-    if (known === undefined) this.#book.set(id, address);
-    else if (known.host !== address.host || known.port !== address.port) {
-      this.#unverified.set(id, address);
-    }
-  }
-
-  /**
-   * Tries a member's fallback address, if one was reported. If the member is there, its response
-   * corrects the book.
-   */
+  /** Tries the candidates of a member. If it is at one of them, its response corrects the book. */
   search(peer: NodeId): void {
-    const address = this.#unverified.get(peer);
-    if (address !== undefined) this.#dial(peer, address);
+    for (const [, address] of this.#addresses.candidates(peer)) this.start(peer, address);
   }
 
   accept(connection: PeerConnection): void {
     void this.#run(
       () => Promise.resolve(connection),
-      async () => this.#send(connection, await this.#receive(connection)),
+      async () => {
+        const { from, group } = await this.#receive(connection);
+        const isForeign = this.#addresses.isForeign(group?.id);
+        await this.#send(connection, from, isForeign ? [] : this.#addresses.toShare());
+      },
     );
   }
 
   close(): void {
     this.#isClosed = true;
     for (const controller of this.#running) controller.abort();
-  }
-
-  #dial(peer: NodeId, address: Address): void {
-    const key = `${peer} ${address.host} ${address.port}`;
-    if (this.#dialled.has(key)) return;
-    this.#dialled.add(key);
-    const dial = (signal: AbortSignal): Promise<PeerConnection> =>
-      this.#deps.dial(peer, address, { protocol: ADDRESS_PROTOCOL, signal });
-    void this.#run(dial, async (connection) => {
-      await this.#send(connection, peer);
-      await this.#receive(connection);
-    }).then(() => this.#dialled.delete(key));
   }
 
   async #run(
@@ -119,38 +115,46 @@ export class AddressExchange {
     this.#running.delete(controller);
   }
 
-  #send(connection: PeerConnection, to: number): Promise<void> {
-    const message: AddressBookMessage = {
-      from: this.#book.id,
-      to,
-      addresses: this.#book.entries(),
-    };
-    return connection.send(new TextEncoder().encode(JSON.stringify(message)));
+  #send(
+    connection: PeerConnection,
+    to: number,
+    addresses: AddressBookMessage["addresses"],
+  ): Promise<void> {
+    const { group } = this.#addresses;
+    const message: AddressBookMessage = { from: this.#book.id, to, group, addresses };
+    return connection.send(encodeJson(message));
   }
 
-  /** Receives a peer's address book, and resolves to the sender's ID. */
-  async #receive(connection: PeerConnection): Promise<number> {
-    const book = this.#book;
+  /** Receives a peer's address book, and learns from it. */
+  async #receive(connection: PeerConnection): Promise<AddressBookMessage> {
     for await (const frame of connection.frames) {
-      const { from, to, addresses } = JSON.parse(
-        new TextDecoder().decode(frame),
-      ) as AddressBookMessage;
-      if (to !== book.id || addresses.length > ADDRESSES_MAX || !addresses.every(isEntry)) break;
+      const message = decodeJson(frame) as AddressBookMessage;
+      const { from, to, group, addresses } = message;
+      if (to !== this.#book.id || addresses.length > ADDRESSES_MAX) break;
+      if (typeof (group?.id ?? "") !== "string") break;
+      for (const [id, address] of addresses) checkEntry(id, address);
       connection.checkMember?.(from);
-      for (const [id, address] of addresses) {
-        if (id === from && id !== book.id) book.set(id, address);
-        else this.suggest(id, address);
-      }
-      this.#deps.onReceived();
-      return from;
+      this.#learn(message);
+      return message;
     }
     throw malformed("expected addresses for this member");
   }
+
+  #learn({ from, group, addresses }: AddressBookMessage): void {
+    const known = this.#addresses;
+    // A member without a group id waits for one, so that it does not spread through another group.
+    const mayConfirm = group?.id === undefined || known.group?.id !== undefined;
+    for (const [id, address] of addresses) {
+      if (id === this.#book.id) continue;
+      if (id === from) known.announce(id, address, group);
+      else if (!known.isForeign(group?.id) && known.suggest(id, address, group)) {
+        if (mayConfirm && this.#book.get(id) === undefined) this.start(nodeId(id), address);
+      }
+    }
+  }
 }
 
-function isEntry([id, { host, port }]: readonly [
-  unknown,
-  Record<keyof Address, unknown>,
-]): boolean {
-  return Number.isSafeInteger(id) && typeof host === "string" && Number.isInteger(port);
+function checkEntry(id: number, address: Address): void {
+  checkId("the id of an address", id);
+  checkAddress("an address", address);
 }

@@ -21,6 +21,11 @@ export interface PeerConnection {
    * with the id that it names. Must not be async. Default: the claimed ID is trusted.
    */
   checkMember?(id: NodeId): undefined;
+  /**
+   * Called on a dialled connection when the peer has answered, with the id of its group if it has
+   * one. Must not throw.
+   */
+  onPeerGroup?(groupId: string | undefined): void;
 }
 
 /**

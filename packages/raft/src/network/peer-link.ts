@@ -193,8 +193,17 @@ export class PeerLink {
     try {
       for await (const frame of connection.frames) {
         const report = decodeReport(frame);
-        if (report === undefined) onNonMemberNotice(this.peer, decodeNonMemberNotice(frame));
-        else if (reports?.receive(this.peer, report) === false) {
+        if (report === undefined) {
+          onNonMemberNotice(this.peer, decodeNonMemberNotice(frame));
+          continue;
+        }
+        const isAdmitted = reports?.receive(this.peer, report) ?? true;
+        // A refusal proves nothing about the address, unless both sides have a group id.
+        const { groupId } = report.record;
+        if (isAdmitted || (groupId !== undefined && reports?.groupId !== undefined)) {
+          connection.onPeerGroup?.(groupId);
+        }
+        if (!isAdmitted) {
           // Another process has the peer's address. The next dial may find a corrected one.
           this.#redialAt = this.#now() + REFUSED_REDIAL_MS;
           connection.destroy();

@@ -2,13 +2,15 @@ import type { Address, Connection, DialOptions, Listener, Transport } from "@wag
 import type { NodeId } from "@waggle/raft-core";
 import type { RaftTransport } from "../transport.ts";
 import type { AddressBook } from "./address-book.ts";
-import type { PeerConnection } from "./connection.ts";
+import { type PeerConnection, RAFT_PROTOCOL } from "./connection.ts";
 import { checkAddress, checkMethods, checkType } from "../arguments.ts";
 import { type Clock, systemClock } from "../clock.ts";
 import { invalidArgument, RaftNodeError } from "../errors.ts";
 import { ADDRESS_PROTOCOL, AddressExchange } from "./address-exchange.ts";
 import { AddressFile } from "./address-file.ts";
 import { withCertificateCheck } from "./certificate-check.ts";
+import { DialledConnections } from "./dialled-connections.ts";
+import { isSame, PeerAddresses } from "./peer-addresses.ts";
 
 /** Options of {@link createPeerTransport}. */
 export interface PeerTransportOptions {
@@ -65,9 +67,7 @@ export function createPeerTransport(
     },
     async dial(peer, protocol, { signal }) {
       const address = await options.resolve(peer);
-      if (address === undefined) {
-        throw new RaftNodeError("unreachable", `no address is known for node ${peer}`);
-      }
+      if (address === undefined) throw noAddress(peer);
       return dialMember(options, peer, address, { protocol, signal });
     },
     async listen(onConnection) {
@@ -82,6 +82,10 @@ export function createPeerTransport(
       await open?.close();
     },
   };
+}
+
+function noAddress(peer: NodeId): RaftNodeError {
+  return new RaftNodeError("unreachable", `no address is known for node ${peer}`);
 }
 
 type ConnectionOptions = Pick<PeerTransportOptions, "transport" | "certificateName">;
@@ -113,7 +117,7 @@ async function dialMember(
 
 /**
  * Exchanges books with all known members at the start and when an address is missing, and with each
- * member that is dialled. A member that has moved hears no leader, so it dials the others.
+ * member that answers a dial. A member that has moved hears no leader, so it dials the others.
  */
 function createBookTransport(options: BookTransportOptions): PeerTransport {
   const { listen, addresses: book, addressFile, clock = systemClock } = options;
@@ -121,14 +125,16 @@ function createBookTransport(options: BookTransportOptions): PeerTransport {
   checkMethods("clock", clock, ["setTimer"]);
   checkType("addressFile", addressFile ?? "", "string");
   const file = addressFile === undefined ? undefined : new AddressFile(addressFile, book);
-  const exchange = new AddressExchange(book, {
+  const dialled = new DialledConnections(clock);
+  const addresses = new PeerAddresses(book, (peer) => {
+    dialled.closeOutdated((dial) => dial.peer === peer && !isSame(dial.address, book.get(peer)));
+    file?.save().catch((error: unknown) => {
+      process.emitWarning(`could not store the addresses of Raft members: ${String(error)}`);
+    });
+  });
+  const exchange = new AddressExchange(book, addresses, {
     dial: (...call) => dialMember(options, ...call),
     clock,
-    onReceived: () => {
-      file?.save().catch((error: unknown) => {
-        process.emitWarning(`could not store the addresses of Raft members: ${String(error)}`);
-      });
-    },
   });
   const inner = createPeerTransport({ ...options, resolve: book.get });
   /**
@@ -140,21 +146,34 @@ function createBookTransport(options: BookTransportOptions): PeerTransport {
     get address() {
       return inner.address;
     },
-    async dial(peer, ...rest) {
-      if (book.get(peer) === undefined) exchange.start();
-      const connection = await inner.dial(peer, ...rest).catch((error: unknown) => {
+    async dial(peer, protocol, { signal }) {
+      if (book.get(peer) === undefined) exchange.startAll();
+      const address = addresses.choose(peer);
+      if (address === undefined) throw noAddress(peer);
+      const onFailure = (): void => {
+        addresses.fail(peer, address);
         exchange.search(peer);
-        throw error;
-      });
-      exchange.start(peer);
-      return connection;
+      };
+      const dialing = dialMember(options, peer, address, { protocol, signal });
+      dialing.catch(onFailure);
+      const connection = await dialing;
+      if (protocol !== RAFT_PROTOCOL) return connection;
+      const onAnswer = (groupId: string | undefined): void => {
+        addresses.answer(peer, address, groupId);
+        if (!addresses.isForeign(groupId)) exchange.start(peer, address);
+      };
+      return dialled.watch(connection, { peer, address, onAnswer, onFailure });
+    },
+    setGroupId(id) {
+      addresses.group = { id };
+      if (inner.address !== undefined) exchange.startAll();
     },
     async listen(onConnection) {
       if (book.get(book.id) === undefined && ["0.0.0.0", "::"].includes(listen.host)) {
         const message = `nobody can dial ${listen.host}; add the address of member ${book.id} to its own book`;
         throw invalidArgument(message);
       }
-      await file?.load((id, address) => exchange.suggest(id, address));
+      await file?.load((id, address) => addresses.restore(id, address));
       await file?.save();
       await inner.listen?.((connection) => {
         if (connection.protocol === ADDRESS_PROTOCOL) exchange.accept(connection);
@@ -164,7 +183,7 @@ function createBookTransport(options: BookTransportOptions): PeerTransport {
         book.set(book.id, inner.address ?? listen);
         listened = book.get(book.id);
       }
-      exchange.start();
+      exchange.startAll();
     },
     async close() {
       exchange.close();
