@@ -25,13 +25,16 @@ export const packages: readonly string[] = readdirSync(join(root, "packages")).f
   isWanted(`packages/${name}`),
 );
 
-const SETUP_FILES = [join(root, "scripts/seed-tests.ts"), join(root, "scripts/test-host.ts")];
+const SETUP_FILES = ["seed-tests.ts", "test-host.ts", "test-path.ts"].map((name) =>
+  join(root, "scripts", name),
+);
 
 /** Also for the tests of the built packages. */
 export const common: TestUserConfig = {
   isolate: false,
   // The nodes of tests must not report the disk of this machine.
   env: { WAGGLE_DISK_WARNING: "0" },
+  globalSetup: [join(root, "scripts/test-path-setup.ts")],
   setupFiles: SETUP_FILES,
   tags: NEEDS.map((name) => (findMissing([name]).length > 0 ? { name, skip: true } : { name })),
   reporters: ["default", needsReporter, ...(isTaskOfTurbo ? [createReporter(root)] : [])],

@@ -1,5 +1,5 @@
 // What tests and stages need of the machine. A test names its needs as tags:
-// `test("…", { tags: ["serf"] }, …)`.
+// `test("…", { tags: ["serf"] }, …)`. It finds no other programs: see test-path.ts.
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { findProgram } from "../packages/test-hosts/src/find-program.ts";
@@ -34,7 +34,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   etcdctl: "etcd-client",
   firewalld: "firewalld",
   fish: "fish",
-  git: "git",
+  flock: "util-linux",
   h2load: "nghttp2-client",
   haproxy: "haproxy",
   hostname: "hostname",
@@ -99,10 +99,24 @@ const FILES: Readonly<Record<string, string | undefined>> = {
   systemd: "/usr/lib/systemd/systemd",
 };
 
-/** Needs that consist of others. They match `missingForHosts` of `@waggle/test-hosts`. */
+/** The programs with which a node of root sets up its networks. */
+const NETWORK_PROGRAMS = ["conntrack", "iptables", "nft", "ss", "wg", "wireguard-go"];
+
+/** Needs that consist of others. They include `missingForHosts` of `@waggle/test-hosts`. */
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
-  hosts: ["root", "ip", "nsenter", "unshare", "hostname", "namespaces"],
-  engines: ["hosts", "dockerd", "docker", "containerd", "runc", "iptables", "busybox"],
+  hosts: [
+    "root",
+    "ip",
+    "nsenter",
+    "unshare",
+    "hostname",
+    "namespaces",
+    "busybox",
+    "curl",
+    "ps",
+    ...NETWORK_PROGRAMS,
+  ],
+  engines: ["hosts", "dockerd", "docker", "containerd", "runc"],
   pebble: ["pebble-challtestsrv", "openssl", "curl"],
   registry: ["engines", "docker-registry", "htpasswd"],
 };
@@ -157,7 +171,8 @@ function locate(name: string): string | undefined {
   return existsSync(file) ? file : undefined;
 }
 
-function partsOf(need: string): readonly string[] {
+/** Resolves a group to the needs that it consists of. */
+export function partsOf(need: string): readonly string[] {
   return GROUPS[need]?.flatMap(partsOf) ?? [need];
 }
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 
-describe.runIf(process.platform === "linux")(".ci/in-snapshot", () => {
+describe.runIf(process.platform === "linux")(".ci/in-snapshot", { tags: ["flock"] }, () => {
   let parent: string;
   let script: string;
   let env: NodeJS.ProcessEnv;

@@ -121,7 +121,9 @@ async function runClient(
   }
 }
 
-describe("the example for locks and configuration", { tags: ["hosts"], timeout: 300_000 }, () => {
+const tags = ["hosts", "mkfs.ext4"];
+
+describe("the example for locks and configuration", { tags, timeout: 300_000 }, () => {
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), "locks-"));
     hosts = await createHosts({ count: 3, engines: false });

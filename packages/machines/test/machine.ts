@@ -40,7 +40,7 @@ export async function createMachine(
   const home = await folderWith({ "bin/ssh": SSH, "bin/sudo": "#!/bin/sh\nexit 1\n", ...files });
   const env = {
     HOME: home,
-    PATH: `${home}/bin:/usr/bin:/bin`,
+    PATH: `${home}/bin:${process.env["PATH"]}`,
     SHELL: "/bin/false",
     NODEJS_ORG_MIRROR: "http://127.0.0.1:1",
     ...more,

@@ -1,4 +1,5 @@
 // @module-tag chromium
+// @module-tag script
 // All cases share one swarm and one page, and run in this order.
 import { afterAll, afterEach, beforeAll, describe, expect } from "vitest";
 import { accessCases } from "./dashboard/access.ts";

@@ -1,6 +1,6 @@
 #!/bin/sh
-# boot-systemd.sh FOLDER SHARED: runs systemd as the first process of its own namespaces, on a copy-on-write copy of this
-# machine's files. It sees none of the machine's processes and services. FOLDER is empty; SHARED is the same inside.
+# boot-systemd.sh FOLDER SHARED…: runs systemd as the first process of its own namespaces, on a copy-on-write copy of this
+# machine's files. It sees none of the machine's processes and services. FOLDER is empty; each SHARED is the same inside.
 # To be called in a control group of its own, through: unshare --mount --pid --net --uts --ipc --cgroup --fork
 set -e
 mount -t tmpfs tmpfs "$1"
@@ -14,8 +14,12 @@ rm -rf etc/systemd/system/*.wants etc/systemd/system/*.requires
 # systemd empties these at boot, which takes minutes on a machine with many files there.
 mount -t tmpfs tmpfs tmp
 mount -t tmpfs tmpfs var/tmp
-mkdir -p "./$2" old
-mount --rbind "$2" "./$2"
+shift
+for shared; do
+  mkdir -p "./$shared"
+  mount --rbind "$shared" "./$shared"
+done
+mkdir -p old
 mount -t proc proc proc
 mount -t sysfs sysfs sys
 mount -t cgroup2 cgroup2 sys/fs/cgroup

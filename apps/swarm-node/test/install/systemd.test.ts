@@ -32,7 +32,9 @@ describe("the node under systemd", { tags: ["hosts", "systemd"] }, () => {
     await mkdir(folder);
     await mkdir(GROUP);
     const enter = ["-c", 'echo $$ >"$0/cgroup.procs" && exec unshare "$@"', GROUP];
-    const options = [...NAMESPACES, "--fork", "--kill-child", BOOT, folder, directory];
+    // The PATH of tests leads to the second folder.
+    const shared = [directory, process.env["TEST_LINKS"]!];
+    const options = [...NAMESPACES, "--fork", "--kill-child", BOOT, folder, ...shared];
     machine = spawn("/bin/sh", [...enter, ...options], { stdio: "ignore" });
     systemd = await waitUntil("systemd", async () => {
       const children = `/proc/${machine.pid}/task/${machine.pid}/children`;

@@ -118,7 +118,7 @@ describe("ssh", () => {
     ["a title without a line end", String.raw`\033]0;server\007`],
     ["lines like those of JSON", String.raw`[\nWelcome\n]\n`],
   ])("carries the findings of `doctor` between %s", async (_what, noise) => {
-    const shell = `printf '${noise}'; PATH="$PATH:/usr/bin:/bin" /bin/sh -c "$last"; printf '${noise}'`;
+    const shell = `printf '${noise}'; PATH="$PATH:${process.env["PATH"]}" /bin/sh -c "$last"; printf '${noise}'`;
     await standIn(`for last; do :; done; ${shell}`);
     const findings = [{ check: "node", subject: "node", level: "ok", message: "runs" }];
     const doctor = `#!/bin/sh\necho '${JSON.stringify(findings, undefined, 2)}'\n`;

@@ -15,7 +15,7 @@ import { createHosts, type Host, type Hosts } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { promtool } from "../monitoring.ts";
 
-const tags = ["hosts", "curl", "docker", "nft"];
+const tags = ["hosts", "curl", "docker", "nft", "promtool"];
 
 /** Answers with its name, or at `/back` with the answer of the service `back`. */
 const SERVER = `
