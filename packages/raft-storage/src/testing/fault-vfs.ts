@@ -69,7 +69,7 @@ export function createFaultVfs(options: FaultVfsOptions): FaultVfs {
 class FaultInjector implements FaultVfs {
   readonly #disk: Disk;
   readonly #options: FaultVfsOptions;
-  #locked = false;
+  readonly #locked = new Set<string>();
   #dead = false;
   operationCount = 0;
 
@@ -113,12 +113,12 @@ class FaultInjector implements FaultVfs {
 
   async lock(directory: string): Promise<() => Promise<void>> {
     await Promise.resolve();
-    if (this.#locked) {
+    if (this.#locked.has(directory)) {
       throw new RaftStoreError("locked", `${directory} is held`, { file: directory });
     }
-    this.#locked = true;
+    this.#locked.add(directory);
     return () => {
-      this.#locked = false;
+      this.#locked.delete(directory);
       return Promise.resolve();
     };
   }
