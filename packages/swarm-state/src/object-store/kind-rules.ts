@@ -101,7 +101,7 @@ export class KindRules {
   /** Converts a stored value back to an input of the schema. */
   inputOf(subject: string, stored: unknown): unknown {
     if (!this.hasToInput) return stored;
-    return call(subject, "toInput", () => this.#kind.toInput?.(stored as never));
+    return call(subject, "toInput", () => this.#kind.toInput?.(stored));
   }
 
   /**

@@ -52,7 +52,7 @@ export interface Kind<Input, Value, Name extends string> {
    * accept its own output, unless it is a plain object schema of Zod or Valibot. Older members need
    * it then to read a newer format. Default: the value itself.
    */
-  readonly toInput?: ((value: NoInfer<Value>) => NoInfer<Input>) | undefined;
+  toInput?(value: NoInfer<Value>): NoInfer<Input>;
   /**
    * Fields, as in `steps.note`, and unique indexes that were removed without a migration. The store
    * does not warn about them. Default: none.
@@ -71,8 +71,7 @@ export function defineKind<Input, Value, Name extends string = never>(
 export type Kinds = Readonly<
   Record<
     string,
-    Omit<Kind<unknown, unknown, string>, "indexes" | "toInput"> & {
-      readonly toInput?: ((value: never) => unknown) | undefined;
+    Omit<Kind<unknown, unknown, string>, "indexes"> & {
       readonly indexes?: Readonly<Record<string, Index<never>>> | undefined;
     }
   >
