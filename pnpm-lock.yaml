@@ -100,18 +100,9 @@ importers:
 
   examples/locks:
     dependencies:
-      '@waggle/gossip-swim':
+      '@waggle/store':
         specifier: workspace:^
-        version: link:../../packages/gossip-swim
-      '@waggle/raft':
-        specifier: workspace:^
-        version: link:../../packages/raft
-      '@waggle/raft-storage':
-        specifier: workspace:^
-        version: link:../../packages/raft-storage
-      '@waggle/swarm-state':
-        specifier: workspace:^
-        version: link:../../packages/swarm-state
+        version: link:../../packages/store
       '@waggle/transport':
         specifier: workspace:^
         version: link:../../packages/transport
@@ -151,6 +142,9 @@ importers:
       '@waggle/simkit':
         specifier: workspace:^
         version: link:../packages/simkit
+      '@waggle/store':
+        specifier: workspace:^
+        version: link:../packages/store
       '@waggle/swarm-agent':
         specifier: workspace:^
         version: link:../packages/swarm-agent
@@ -383,6 +377,31 @@ importers:
         version: link:../test-hosts
 
   packages/simkit: {}
+
+  packages/store:
+    dependencies:
+      '@waggle/raft':
+        specifier: workspace:^
+        version: link:../raft
+      '@waggle/raft-storage':
+        specifier: workspace:^
+        version: link:../raft-storage
+      '@waggle/swarm-state':
+        specifier: workspace:^
+        version: link:../swarm-state
+      '@waggle/transport':
+        specifier: workspace:^
+        version: link:../transport
+    devDependencies:
+      '@waggle/gossip-swim':
+        specifier: workspace:^
+        version: link:../gossip-swim
+      '@waggle/raft-core':
+        specifier: workspace:^
+        version: link:../raft-core
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
 
   packages/swarm-agent:
     dependencies:

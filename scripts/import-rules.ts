@@ -12,6 +12,7 @@ export const allowedImports: Readonly<Record<string, AllowedImports>> = {
   "gossip-swim": { values: [], types: [] },
   transport: { values: [], types: [] },
   "swarm-state": { values: [], types: [] },
+  store: { values: ["raft", "raft-storage", "swarm-state", "transport"], types: [] },
   "swarm-manager": { values: ["swarm-state"], types: [] },
   "swarm-agent": { values: ["swarm-state"], types: [] },
   "swarm-identity": { values: [], types: [] },

@@ -19,9 +19,15 @@ export interface ReadmeProgram {
    * the app runs it.
    */
   readonly needsContext: boolean;
+  /**
+   * The program calls `startStore`, so it has fixed ports, and its members may log whom they
+   * wait for on a slow machine.
+   */
+  readonly startsStore: boolean;
 }
 
 const root = resolve(import.meta.dirname, "..");
+const LOOPBACK = "127.0.0.1";
 const CODE_BLOCK = /^```(?:ts|typescript|js|javascript|mjs)\n(?<code>[^]*?)^```/gmu;
 /** The first line of a code block that continues the previous one. */
 const CONTINUATION = "// Continues the program above";
@@ -46,7 +52,9 @@ export function extractPrograms(page: string): ReadmeProgram[] {
     const source = before + "\n".repeat(line - before.split("\n").length) + code;
     previous = source;
     const file = join(folder, `line-${line}.ts`);
-    writeFileSync(file, source);
+    const startsStore = source.includes("startStore(");
+    const host = (startsStore ? process.env["TEST_HOST"] : undefined) ?? LOOPBACK;
+    writeFileSync(file, source.replaceAll(LOOPBACK, host));
     return {
       place: `${relative(root, page)}:${line}`,
       file,
@@ -54,6 +62,7 @@ export function extractPrograms(page: string): ReadmeProgram[] {
       needsSignal: source.includes("Ctrl-C"),
       needsNamespace: source.includes("unshare --net"),
       needsContext: source.includes("@waggle/client/contexts"),
+      startsStore,
     };
   });
 }
@@ -65,8 +74,7 @@ export function findPrints(source: string): string[] {
 
 function packageOf(page: string): string {
   const folder = dirname(page);
-  // The main README uses all protocol packages, and the node depends on them.
-  if (folder === root) return join(root, "packages/node");
+  if (folder === root) return join(root, "packages/store");
   // Its program embeds a node, on which the client must not depend. The app has both packages.
   if (basename(folder) === "client") return resolve(folder, "../../apps/swarm-node");
   return basename(folder) === "docs" ? dirname(folder) : folder;

@@ -1,7 +1,6 @@
 // Reads requests, and turns results and errors into JSON.
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import { isRaftNodeError } from "@waggle/raft";
-import { isStoreError, StoreError, type StoreErrorCode } from "@waggle/swarm-state/store";
+import { isStoreError, StoreError, type StoreErrorCode } from "@waggle/store";
 import { z } from "zod";
 
 const BODY_BYTES_MAX = 65_536;
@@ -89,7 +88,5 @@ function readBody(request: IncomingMessage): Promise<Buffer> {
 
 /** Only after 504 may the request have had an effect. */
 function statusOf(error: unknown): number {
-  if (isRaftNodeError(error) && error.code === "unsupported-change") return 409;
-  if (isRaftNodeError(error)) return error.outcome === "unknown" ? 504 : 503;
   return (isStoreError(error) ? STATUSES[error.code] : undefined) ?? 400;
 }

@@ -1,17 +1,22 @@
 // The HTTP API. Each member answers all of it.
 import { once } from "node:events";
-import { nodeId, type RaftNode } from "@waggle/raft";
-import { type StoredObject, StoreError } from "@waggle/swarm-state/store";
+import { type StoredObject, StoreError } from "@waggle/store";
 import type { Request, Routes } from "./http.ts";
-import { acquire, ownLock, type Store } from "./store.ts";
+import { acquire, type LockStore, ownLock } from "./store.ts";
 
 const PAGE_LENGTH = 1_000;
 
-export function createRoutes(store: Store, raft: RaftNode): Routes {
+export function createRoutes(store: LockStore): Routes {
   const get = async (kind: "config" | "lock", name: string) => {
     const object = (await store.read()).get(kind, name);
     if (object === undefined) throw new StoreError("not-found", `there is no ${kind} ${name}`);
     return shown(object);
+  };
+  const setMember = async (name: string, isWanted: boolean) => {
+    await store.read();
+    const others = store.members().filter((each) => ![each.name, `${each.id}`].includes(name));
+    await store.setMembers([...others.map((each) => each.name), ...(isWanted ? [name] : [])]);
+    return { members: store.members() };
   };
   return {
     "GET /config/NAME": ({ name }) => get("config", name),
@@ -47,17 +52,17 @@ export function createRoutes(store: Store, raft: RaftNode): Routes {
     "GET /watch": (request) => watch(store, request),
 
     "GET /members": async () => {
-      await raft.read();
-      const { id, groupId, leader, core } = raft.status();
-      return { id, groupId, leader, voters: core.confState.voters };
+      await store.read();
+      const { id, groupId, leader, core } = store.raft.status();
+      return { id, groupId, leader, voters: core.confState.voters, members: store.members() };
     },
-    "PUT /members/NAME": ({ name }) => raft.addMember(nodeId(Number(name))),
-    "DELETE /members/NAME": ({ name }) => raft.removeMember(nodeId(Number(name))),
+    "PUT /members/NAME": ({ name }) => setMember(name, true),
+    "DELETE /members/NAME": ({ name }) => setMember(name, false),
   };
 }
 
 /** Sends one line of JSON for each transaction, until the client hangs up. */
-async function watch(store: Store, request: Request): Promise<undefined> {
+async function watch(store: LockStore, request: Request): Promise<undefined> {
   const { query, response } = request;
   const signal = hangUp(request);
   const events = store.watch({ after: query.index, prefix: query.prefix, signal });

@@ -5,11 +5,11 @@ import { randomUUID } from "node:crypto";
 const firstPort = Number(process.argv[2] ?? 8001);
 const address = (offset: number) => `127.0.0.1:${firstPort + offset}`;
 const env = { LOCKS_SECRET: randomUUID(), ...process.env };
-const seeds = [10, 11, 12].map(address);
+const peers = [10, 11, 12].map(address);
 
-const members = seeds.map((gossip, at) => {
-  const own = [`--id=${at + 1}`, `--http=${address(at)}`, `--gossip=${gossip}`];
-  const args = [...own, "--founders=1,2,3", `--join=${seeds.join()}`];
+const members = peers.map((name, at) => {
+  const own = [`--name=${name}`, `--http=${address(at)}`, `--data=data/member-${at + 1}`];
+  const args = [...own, `--peers=${peers.join()}`];
   return fork(new URL("member.ts", import.meta.url), args, { env }).on("exit", (code) => {
     if (code !== 0) process.exitCode = 1;
   });

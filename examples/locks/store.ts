@@ -1,6 +1,5 @@
 // The objects of the service. Each lock is an election, whose object names the owner.
-import { defineKind, isStoreError, StoreError } from "@waggle/swarm-state/store";
-import type { ObjectStore, ObjectView } from "@waggle/swarm-state/store";
+import { defineKind, isStoreError, type ObjectView, type Store, StoreError } from "@waggle/store";
 import { z } from "zod";
 import type { Request } from "./http.ts";
 
@@ -12,10 +11,10 @@ export const kinds = {
   }),
 };
 
-export type Store = ObjectStore<typeof kinds>;
+export type LockStore = Store<typeof kinds>;
 
 /** Takes or renews a lock, and returns its fencing token. */
-export async function acquire(store: Store, { name, query }: Request, signal: AbortSignal) {
+export async function acquire(store: LockStore, { name, query }: Request, signal: AbortSignal) {
   const { owner = "", ttl = 10, wait = 0 } = query;
   const options = { ttlMs: ttl * 1_000, keepAlive: false };
   const waiting = wait > 0 ? { timeoutMs: wait * 1_000, signal } : { wait: false };

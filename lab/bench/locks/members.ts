@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { cp } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { MemberInfo } from "@waggle/store";
 import type { BenchCluster } from "../../../packages/raft/benchmarks/clusters/cluster.ts";
 import { freePorts, startEtcd, stopAll } from "../../../packages/raft/benchmarks/clusters/etcd.ts";
 import { sendRequest } from "../../support/send-request.ts";
@@ -24,17 +25,11 @@ export function startMembers(
 
 async function startLocks(folder: string, data: string): Promise<BenchCluster> {
   const ports = await freePorts(6);
-  const [httpPorts, seeds] = [ports.slice(0, 3), ports.slice(3).map((port) => `127.0.0.1:${port}`)];
+  const [httpPorts, peers] = [ports.slice(0, 3), ports.slice(3).map((port) => `127.0.0.1:${port}`)];
   const env = { ...process.env, LOCKS_SECRET: randomUUID() };
   const members = httpPorts.map((port, at) => {
-    const own = [`--id=${at + 1}`, `--http=127.0.0.1:${port}`, `--gossip=${seeds[at]!}`];
-    const args = [
-      "member.ts",
-      ...own,
-      "--founders=1,2,3",
-      `--join=${seeds.join()}`,
-      `--data=${data}`,
-    ];
+    const own = [`--name=${peers[at]!}`, `--http=127.0.0.1:${port}`, `--data=${data}/${at}`];
+    const args = ["member.ts", ...own, `--peers=${peers.join()}`];
     return spawn(process.execPath, args, {
       cwd: folder,
       env,
@@ -47,12 +42,11 @@ async function startLocks(folder: string, data: string): Promise<BenchCluster> {
     const asked = httpPorts.map((port) => sendRequest({ host: "127.0.0.1", port }, "GET /members"));
     const [answer] = await Promise.all(asked).catch(() => []);
     if (answer?.status !== 200) continue;
-    const { leader } = JSON.parse(answer.body) as { leader: number };
-    return {
-      name: "waggle",
-      clientPorts: [...httpPorts.splice(leader - 1, 1), ...httpPorts],
-      stop,
-    };
+    const group = JSON.parse(answer.body) as { members: MemberInfo[] };
+    const leader = group.members.find(({ isLeader }) => isLeader);
+    if (leader === undefined) continue;
+    const leaderPort = httpPorts.splice(peers.indexOf(leader.name), 1);
+    return { name: "waggle", clientPorts: [...leaderPort, ...httpPorts], stop };
   }
   await stop();
   throw new Error("the members of examples/locks elected no leader");

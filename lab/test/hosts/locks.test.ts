@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { checkLinearizable, createRandom, type Operation } from "@waggle/simkit";
+import type { MemberInfo } from "@waggle/store";
 import { createHosts, type Disk, type Host, type Hosts, mountDisk } from "@waggle/test-hosts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { installLocks } from "../../support/install-locks.ts";
@@ -29,24 +30,18 @@ let hosts: Hosts;
 let folder: string;
 
 async function start(member: Member) {
-  const { id, host, socketPath } = member;
+  const { host, socketPath } = member;
   await rm(socketPath, { force: true });
-  const seeds = hosts.all.map(({ address }) => `${address}:7946`);
-  const own = [
-    `--id=${id}`,
-    `--http=${socketPath}`,
-    `--gossip=${host.address}:7946`,
-    `--data=${host.directory}/data`,
-  ];
   const [file, ...args] = host.command([
     process.execPath,
     join(folder, "member.ts"),
-    ...own,
-    "--founders=1,2,3",
-    `--join=${seeds.join()}`,
+    `--name=${host.address}`,
+    `--peers=${hosts.all.map(({ address }) => `${address}:7100`).join()}`,
+    `--http=${socketPath}`,
+    `--data=${host.directory}/data`,
   ]);
   member.process = spawn(file, args, {
-    env: { ...process.env, LOCKS_SECRET: "test" },
+    env: { ...process.env, LOCKS_SECRET: "the secret of this test" },
     stdio: ["ignore", "ignore", "inherit"],
   });
 }
@@ -64,18 +59,18 @@ async function cutPower(member: Member) {
 
 async function ask({ socketPath }: Member, line: string, content?: string) {
   const { status, body } = await sendRequest({ socketPath, agent: false }, line, content);
-  return { status, ...(JSON.parse(body) as object) } as Output & { leader?: number };
+  return { status, ...(JSON.parse(body) as object) } as Output & { members?: MemberInfo[] };
 }
 
 /** Waits until all members are up to date. */
 async function findLeader() {
-  let leader: number | undefined;
+  let leader: MemberInfo | undefined;
   for (const member of members) {
-    await expect
-      .poll(async () => (leader = (await ask(member, "GET /members")).leader), PATIENT)
-      .toBeDefined();
+    const askForLeader = async () =>
+      (leader = (await ask(member, "GET /members")).members?.find(({ isLeader }) => isLeader));
+    await expect.poll(askForLeader, PATIENT).toBeDefined();
   }
-  return members[leader! - 1]!;
+  return members.find(({ host }) => host.address === leader!.name)!;
 }
 
 /**
@@ -140,10 +135,10 @@ describe("the example for locks and configuration", { tags, timeout: 300_000 }, 
     await rm(folder, { recursive: true, force: true });
   });
 
-  test("has fewer than 400 lines", async () => {
+  test("has fewer than 300 lines", async () => {
     const files = (await readdir(folder)).filter((file) => file.endsWith(".ts"));
     const texts = await Promise.all(files.map((file) => readFile(join(folder, file), "utf8")));
-    expect(texts.join("").split("\n").length).toBeLessThan(400);
+    expect(texts.join("").split("\n").length).toBeLessThan(300);
   });
 
   test("is linearizable under kills, partitions and power cuts", async () => {

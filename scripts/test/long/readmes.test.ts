@@ -12,6 +12,7 @@ const pages = findFiles(root, /^packages\/[^/]+\/(README|docs\/[^/]+)\.md$/).fil
   (page) => !page.startsWith("packages/test-hosts/"),
 );
 const NAMESPACE = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
+const STORE_PROGRESS = /^[\d.:]+ (waits for|is ready|leads an incomplete|works normally).*\n/gmu;
 const programs = ["README.md", ...pages].flatMap((page) => extractPrograms(join(root, page)));
 
 // All programs run in one folder, as they do when a reader tries several of them.
@@ -33,7 +34,8 @@ describe("the programs in READMEs and docs", () => {
     const tags = program.needsNamespace ? ["hosts"] : [];
     test(`${program.place} runs and prints the expected output`, { tags }, async () => {
       const { code, stdout, stderr } = await run(program);
-      expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
+      const errors = program.startsStore ? stderr.replaceAll(STORE_PROGRESS, "") : stderr;
+      expect({ code, errors }).toEqual({ code: 0, errors: "" });
       if (program.prints.length > 0) expect(stdout.trim().split("\n")).toEqual(program.prints);
     });
   }
@@ -49,7 +51,8 @@ async function run(program: ReadmeProgram): Promise<Result> {
   const { file, prints, needsSignal, needsNamespace } = program;
   const node = [process.execPath, "--conditions=@waggle/source", file];
   const [command, ...args] = needsNamespace ? [...NAMESPACE, ...node] : node;
-  const child = spawn(command!, args, { cwd: folder, timeout: 30_000 });
+  const env = { ...process.env, STORE_SECRET: "the secret of this test" };
+  const child = spawn(command!, args, { cwd: folder, env, timeout: 30_000 });
   let stdout = "";
   let stderr = "";
   child.stderr.on("data", (chunk: Buffer) => (stderr += chunk.toString()));
