@@ -31,6 +31,8 @@ import {
   traceOperatorSeed,
 } from "../../packages/raft/test/simulation/operator/operator-simulation.ts";
 import { runLeaseSeed } from "../../packages/swarm-state/test/simulation/lease-simulation.ts";
+import { runWatchSeed } from "../../packages/swarm-state/test/simulation/watch-simulation.ts";
+import { runStartStoreSeed } from "../../packages/store/test/simulation/operator-simulation.ts";
 import type { SeedOutcome } from "@waggle/simkit";
 import { runStoreOperatorSeed } from "./store-application.ts";
 
@@ -42,7 +44,7 @@ type Outcome = SeedOutcome & {
 interface Simulation {
   readonly run: (seed: number) => Outcome | Promise<Outcome>;
   /** Returns the events of the run as lines of text. */
-  readonly trace: (seed: number) => string[] | Promise<string[]>;
+  readonly trace: (seed: number) => readonly string[] | Promise<readonly string[]>;
 }
 
 export type SimulationName =
@@ -50,7 +52,9 @@ export type SimulationName =
   | "replica"
   | "operator"
   | "store-operator"
+  | "start-store"
   | "leases"
+  | "watches"
   | "gossip"
   | "swarm"
   | "shortage"
@@ -69,7 +73,12 @@ export const simulations: Readonly<Record<SimulationName, Simulation>> = {
     run: runStoreOperatorSeed,
     trace: async (seed) => [...(await runStoreOperatorSeed(seed)).facts.trace],
   },
+  "start-store": {
+    run: runStartStoreSeed,
+    trace: async (seed) => (await runStartStoreSeed(seed)).facts.trace,
+  },
   leases: { run: runLeaseSeed, trace: async (seed) => (await runLeaseSeed(seed)).facts.trace },
+  watches: { run: runWatchSeed, trace: async (seed) => (await runWatchSeed(seed)).facts.trace },
   gossip: { run: runSwimSeed, trace: traceSwimSeed },
   swarm: { run: runSwarmSeed, trace: traceSwarmSeed },
   shortage: { run: runShortageSeed, trace: traceShortageSeed },
@@ -82,7 +91,9 @@ export const simulationNames: readonly SimulationName[] = [
   "replica",
   "operator",
   "store-operator",
+  "start-store",
   "leases",
+  "watches",
   "gossip",
   "swarm",
   "shortage",

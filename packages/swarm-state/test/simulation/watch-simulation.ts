@@ -204,5 +204,9 @@ export async function runWatchSeed(seed: number) {
   });
   run.group = group;
   await run.run();
-  return { violations: run.violations, coverage: run.coverage };
+  const facts = { coverage: run.coverage, trace: [...group.trace()] };
+  const [violation] = run.violations;
+  return violation === undefined
+    ? ({ ok: true, events: facts.trace.length, facts } as const)
+    : ({ ok: false, violation, facts } as const);
 }
