@@ -1,3 +1,5 @@
+import { dropPromise } from "../base/values.ts";
+
 /** Work that calls a schema. It yields a promise to await it. */
 export type Steps<T> = Generator<PromiseLike<unknown>, T, unknown>;
 
@@ -11,4 +13,20 @@ export function runSteps<T>(
     (answer) => runSteps(steps, steps.next(answer)),
     (error: unknown) => runSteps(steps, steps.throw(error)),
   );
+}
+
+/** Runs the work, and also returns whether it had to wait. */
+export function* noteWaiting<T>(steps: Steps<T>): Steps<{ value: T; hasWaited: boolean }> {
+  const first = steps.next();
+  if (first.done === true) return { value: first.value, hasWaited: false };
+  return { value: (yield Promise.resolve(runSteps(steps, first))) as T, hasWaited: true };
+}
+
+/** Runs the work synchronously. Each promise that it yields counts as rejected. */
+export function runWithoutWaiting(steps: Steps<void>): void {
+  let step = steps.next();
+  while (step.done !== true) {
+    dropPromise(step.value);
+    step = steps.throw(new Error("it is asynchronous"));
+  }
 }

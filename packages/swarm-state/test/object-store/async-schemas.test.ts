@@ -112,3 +112,17 @@ test("a schema that never answers blocks neither a write nor a start for ever", 
   expect(await outcome).toContain("the schema did not answer");
   expect(() => store.view().get("a", "1")?.value).toThrow("still checking");
 });
+
+test("a Zod transform that throws on a stored value does not make a put asynchronous", async () => {
+  const tags = z.preprocess((text: string) => text.split(","), z.array(z.string()));
+  const store = localStore({
+    kinds: { post: { schema: z.object({ tags, note: z.string().optional() }) } },
+  });
+  await store.update((tx) => tx.put("post", "1", { tags: "a", note: "x" }));
+  let runs = 0;
+  const { result } = await store.update((tx) => {
+    tx.put("post", "1", { tags: `a,${++runs}` });
+    return tx.get("post", "1")?.value;
+  });
+  expect(result).toEqual({ tags: ["a", "1"] });
+});
