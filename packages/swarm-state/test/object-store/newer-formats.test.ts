@@ -68,6 +68,17 @@ describe.each<[string, Validator]>([
   });
 });
 
+test("a patch to another variant removes its own fields, and keeps the new ones", async () => {
+  const schema = z.discriminatedUnion("state", [
+    z.object({ state: z.literal("running"), worker: z.string() }),
+    z.object({ state: z.literal("waiting") }),
+  ]);
+  const { log, store, write, read } = await members({ schema }, addPriority, waitingJob);
+  await write("new", { state: "running", worker: "w", priority: 5 });
+  await store.update((tx) => tx.patch("job", "new", waitingJob));
+  expect([(await read("new"))?.value, log.errors]).toEqual([{ ...waitingJob, priority: 5 }, []]);
+});
+
 test("a stored value is not transformed again", async () => {
   const schema = z.object({ state, wait: z.number().transform((seconds) => seconds * 1_000) });
   const toInput = (job: Job) => ({ ...job, priority: 0 });

@@ -78,6 +78,7 @@ test.each<[string, Validator]>([
   const newer = { n: 1, note: "x", owner: { id: 7 } };
   const { patch, errors } = await objectOf({ schema }, newer, { schema: z.unknown() });
   expect([await patch({ n: 2 }), errors]).toEqual([{ ...newer, n: 2 }, []]);
+  expect([await patch({ ...newer, n: 3 }), errors]).toEqual([{ ...newer, n: 3 }, []]);
 });
 
 test("a strict schema refuses a misspelt field", async () => {
@@ -129,6 +130,26 @@ describe("a schema with logic across fields", () => {
     await patch({ avatar_url: undefined });
     expect(errors).toEqual([expect.stringContaining("clear it by its stored name")]);
     expect(await patch({ avatarUrl: undefined })).toEqual({ worker: "w" });
+  });
+
+  const due = z.date().transform((date) => date.getTime());
+  const retried = z
+    .object({ due: due.optional(), max_tries: z.int().default(3) })
+    .transform(({ max_tries: maxTries, ...rest }) => ({ ...rest, maxTries }));
+
+  test("refuses to lose a patch that sets a renamed field to its default", async () => {
+    const { patch } = await objectOf({ schema: retried }, { max_tries: 5 });
+    expect(await patch({ max_tries: 4 })).toEqual({ maxTries: 4 });
+    await expect(patch({ max_tries: 3 })).rejects.toThrow("max_tries is stored as maxTries");
+  });
+
+  test("warns if a renamed field may get its default", async () => {
+    const { patch, errors } = await objectOf(
+      { schema: retried },
+      { due: new Date(1), max_tries: 5 },
+    );
+    await patch({ due: new Date(2) });
+    expect(errors).toEqual([expect.stringContaining("the patch also changes maxTries")]);
   });
 
   test("keeps transformed fields and stamps, and warns that its rules see other values", async () => {

@@ -98,6 +98,11 @@ export function isSame(a: unknown, b: unknown): boolean {
   return a === b || changedPaths(a, b).length + changedPaths(b, a).length === 0;
 }
 
+/** Whether two values have the same top-level field. */
+export function agree(a: unknown, b: unknown, name: string): boolean {
+  return isSame(partAt(a, [name]), partAt(b, [name]));
+}
+
 export function shallowCopy(value: unknown): unknown {
   if (Array.isArray(value)) return value.slice();
   return isArrayOrPlainObject(value) ? { ...value } : value;

@@ -1,13 +1,19 @@
-import { StoreError } from "../../errors.ts";
+import { isStoreError, StoreError } from "../../errors.ts";
 import { frozenCopy, invalidObject, outputOf, pathOf } from "../kind-rules.ts";
 import type { Steps } from "../steps.ts";
-import { changedPaths, isSame, partAt, withParts } from "./fields.ts";
+import { agree, changedPaths, partAt, withParts } from "./fields.ts";
+import {
+  checkCleared,
+  checkDerived,
+  checkIneffective,
+  checkRetransformed,
+  isComputed,
+  TO_INPUT_ADVICE,
+} from "./inexact-patches.ts";
 import type { Write } from "./write.ts";
 
 /** New values of top-level fields. Undefined removes a field. */
 type Updates = Map<string, unknown>;
-
-const TO_INPUT_ADVICE = "Name that field in the patch, or add toInput to the kind";
 
 /** Returns the stored value with the patched fields, and with those that derive from them. */
 export function* patchValue(write: Write, patched: readonly string[]): Steps<unknown> {
@@ -43,14 +49,12 @@ function* parseWhole(write: Write, patched: readonly string[]): Steps<Updates> {
   const base = rules.inputOf(subject, stored);
   const paths = patched.map((name) => [name]);
   const input = withParts(base, paths, fields);
-  const validation = yield* rules.validateKnown(subject, input, stored);
-  if (validation.issues?.some((issue) => !patched.includes(String(pathOf(issue)[0]))) === true) {
-    const { message, cause } = invalidObject(subject, validation.issues);
-    const hint = `If the schema does not accept a field as it is stored: ${TO_INPUT_ADVICE}`;
-    throw new StoreError("invalid-object", `${message}. ${hint}`, { cause });
-  }
-  const output = outputOf(subject, validation);
-  const updates: Updates = new Map(patched.map((name) => [name, partAt(output, [name])]));
+  const output = yield* parseMerged(write, patched, input);
+  // A patch that spreads the stored value also names fields that the schema does not know.
+  const named = patched.filter(
+    (name) => partAt(output, [name]) !== undefined || !agree(fields, stored, name),
+  );
+  const updates: Updates = new Map(named.map((name) => [name, partAt(output, [name])]));
   const others = [...new Set([stored, output].flatMap((value) => Object.keys(value as object)))];
   const differing = others.filter((name) => !updates.has(name) && !agree(stored, output, name));
   if (differing.length === 0) return updates;
@@ -69,57 +73,34 @@ function* parseWhole(write: Write, patched: readonly string[]): Steps<Updates> {
       retransformed.push(name);
     }
   }
-  if (!rules.hasToInput) checkRetransformed(write, retransformed, miscomputed);
-  checkCleared(
-    write,
-    patched,
-    differing.filter((name) => !updates.has(name)),
-  );
+  if (rules.hasToInput) return updates;
+  const kept = differing.filter((name) => !updates.has(name));
+  const derived = differing.filter((name) => updates.has(name));
+  if (unpatched === undefined) checkDerived(write, derived);
+  yield* checkIneffective({ ...write, patched: named }, { input, output }, retransformed);
+  checkRetransformed(write, retransformed, miscomputed);
+  checkCleared(write, patched, kept);
   return updates;
 }
 
-/** Whether an output field is independent of the input field of its name. */
-function* isComputed(write: Write, input: unknown, output: unknown, name: string): Steps<boolean> {
-  const { value } = yield* write.rules.probe(write.subject, withParts(input, [[name]]));
-  return value !== undefined && agree(output, value, name);
-}
-
-/** The stored fields are kept, but the schema's rules and derived fields saw other values. */
-function checkRetransformed({ rules, subject }: Write, names: string[], derived: string[]): void {
-  for (const name of names) {
-    const problem = `${subject}: the schema changes the stored ${name}`;
-    if (derived.length > 0) {
-      throw new StoreError(
-        "misuse",
-        `${problem}, so the patch cannot compute ${derived.join(", ")}. Nothing was written. ${TO_INPUT_ADVICE}`,
-      );
-    }
-    rules.warnings.suspect({
-      code: "misuse",
-      topic: `patch beside ${name}`,
-      problem: `${problem}. The patch keeps it, but a rule across fields would check the wrong value`,
-      advice: TO_INPUT_ADVICE,
-    });
+/** Parses the stored fields with the patch. An error has advice if a stored field may cause it. */
+function* parseMerged(write: Write, patched: readonly string[], input: unknown): Steps<unknown> {
+  const { rules, subject, stored } = write;
+  let validation;
+  try {
+    validation = yield* rules.validateKnown(subject, input, stored);
+  } catch (error) {
+    throw isStoreError(error) ? withAdvice(error) : error;
   }
+  if (validation.issues?.some((issue) => !patched.includes(String(pathOf(issue)[0]))) === true) {
+    throw withAdvice(invalidObject(subject, validation.issues));
+  }
+  return outputOf(subject, validation);
 }
 
-/** Warns of a patch that clears a field which the schema may have stored under another name. */
-function checkCleared(write: Write, patched: readonly string[], kept: readonly string[]): void {
-  const { rules, subject, input, stored } = write;
-  const isAbsent = (value: unknown, name: string): boolean => partAt(value, [name]) === undefined;
-  const name = patched.find((each) => isAbsent(input, each) && isAbsent(stored, each));
-  const other = kept.find((each) => !isAbsent(stored, each));
-  if (name === undefined || other === undefined || write.isNewer || rules.hasToInput) return;
-  rules.warnings.suspect({
-    code: "misuse",
-    topic: `clearing of ${name}`,
-    problem: `${subject}: the patch clears ${name}, which is not stored, and keeps ${other}`,
-    advice: "If the schema renames the field, clear it by its stored name",
-  });
-}
-
-function agree(a: unknown, b: unknown, name: string): boolean {
-  return isSame(partAt(a, [name]), partAt(b, [name]));
+function withAdvice({ code, message, cause }: StoreError): StoreError {
+  const hint = `If the schema does not accept a field as it is stored: ${TO_INPUT_ADVICE}`;
+  return new StoreError(code, `${message}. ${hint}`, { cause });
 }
 
 /** Whether a part has another value in `to`, as opposed to being added or removed. */

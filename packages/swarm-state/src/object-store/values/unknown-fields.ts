@@ -56,6 +56,8 @@ export function* keepNewerFields(write: Write, output: unknown): Steps<unknown> 
     if (unknown.has(name)) {
       throw new StoreError("unreadable", `${problem}. Nothing was written. ${advice}`);
     }
+    // A patch loses a top-level field only if the schema removes it, as in a change of variant.
+    if (write.patched !== undefined && !name.includes(".")) continue;
     rules.warnings.suspect({ code: "unreadable", topic: `loss of ${name}`, problem, advice });
   }
   return frozenCopy(subject, value);
