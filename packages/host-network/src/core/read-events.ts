@@ -12,6 +12,8 @@ export interface EventContext {
   readonly table: string;
   /** Chains of the table whose rules do not depend on the state. */
   readonly staticChains: readonly string[];
+  /** The start of the names of this package's bridges. */
+  readonly bridgePrefix: string;
   /** Whether the resource with this identity is wanted. */
   readonly isWanted: (identity: string) => boolean;
 }
@@ -37,16 +39,20 @@ export function classifyRuleEvent(line: string, context: EventContext): RepairSc
 /** Classifies a line of `ip -oneline monitor link address netconf`. */
 export function classifyLinkEvent(
   line: string,
-  { isWanted }: EventContext,
+  { bridgePrefix, isWanted }: EventContext,
 ): RepairScope | undefined {
   if (/^(inet6?|ipv[46]) all forwarding off/.test(line)) return "host";
   const [, device, address] = /^Deleted \d+: (\S+) +inet (\S+)/.exec(line) ?? [];
   if (address !== undefined) return isWanted(`address ${device} ${address}`) ? "all" : undefined;
-  const [, deleted, name, flags = "", queue] =
+  const [, deleted, name = "", flags = "", queue] =
     /^(Deleted )?\d+: ([^:@]+)\S* <(\S*)>(?: mtu \d+ qdisc (\S+))?/.exec(line) ?? [];
+  const isUp = flags.split(",").includes("UP");
   // A new device is down too, but its qdisc is still `noop`.
-  const isDown = queue !== undefined && queue !== "noop" && !flags.split(",").includes("UP");
+  const isDown = queue !== undefined && queue !== "noop" && !isUp;
   if (deleted === undefined && !isDown) {
+    // When the Docker Engine starts, it restores the bridges of removed networks that stopped
+    // containers keep. Their routes would take the traffic of a new network with the same subnet.
+    if (isUp && name.startsWith(bridgePrefix) && !isWanted(`bridge ${name}`)) return "all";
     // A bridge port gets an alias when this package sets it up. A restarted container has a new
     // port without one.
     const [, bridge] = / master (\S+)/.exec(line) ?? [];

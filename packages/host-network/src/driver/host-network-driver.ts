@@ -94,6 +94,7 @@ export class HostNetworkDriver implements HostNetwork {
       ...deps,
       table: config.table,
       staticChains: Object.keys(ipv4Table({ ...config, dnsPort: DNS_PORT_PREFERRED }).chains),
+      bridgePrefix: `${config.devicePrefix}-`,
       isWanted: (identity) => resources.has(identity),
       repair: (scope) => this.#repair(scope),
     });

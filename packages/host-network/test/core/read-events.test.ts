@@ -5,6 +5,7 @@ const wanted = ["bridge wgl-1", "tunnel wglx-1", "address wgl-1 10.0.0.5/32"];
 const context = {
   table: "waggle",
   staticChains: ["input"],
+  bridgePrefix: "wgl-",
   isWanted: (identity: string) => wanted.includes(identity),
 };
 
@@ -37,6 +38,10 @@ test.for([
   ["Deleted 2: wgl-1    inet 10.0.0.5/32 scope global wgl-1", "all"],
   ["inet all forwarding off ", "host"],
   ["7: veth1@if2: <UP,LOWER_UP> mtu 1450 qdisc noqueue master wgl-1 state UP", "members"],
+  // The Docker Engine restores the bridge of a removed network.
+  ["4: wgl-2: <BROADCAST,MULTICAST> mtu 1500 qdisc noop state DOWN", undefined],
+  ["4: wgl-2: <NO-CARRIER,BROADCAST,MULTICAST,UP> mtu 1500 qdisc noqueue state DOWN", "all"],
+  ["5: docker0: <NO-CARRIER,BROADCAST,MULTICAST,UP> mtu 1500 qdisc noqueue state DOWN", undefined],
   // Ports that are set up, or belong to others.
   ["7: veth1@if2: <UP,LOWER_UP> mtu 1450 qdisc noqueue master wgl-1 \\    alias wgl-1", undefined],
   ["7: veth1@if2: <UP,LOWER_UP> mtu 1500 qdisc noqueue master docker0 state UP", undefined],

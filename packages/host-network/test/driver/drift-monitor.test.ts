@@ -14,6 +14,7 @@ test("a monitor is replaced after it has reported much, so that its memory stays
     clock: { setTimer: () => () => undefined },
     table: "t",
     staticChains: [],
+    bridgePrefix: "t-",
     isWanted: () => false,
     repair: () => Promise.resolve(),
   });

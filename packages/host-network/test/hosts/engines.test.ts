@@ -91,6 +91,16 @@ describe("hosts with a Docker Engine, whose firewall is closed", { tags: ["engin
     expect(await rules()).toBe(before);
   });
 
+  test("a bridge that the Engine creates for a removed network loses its route", async () => {
+    const host = lab.hosts[0]!;
+    const { bridge } = (await lab.agents[1]!.call("bridgeOf", "1")) as NetworkBridge;
+    const option = `com.docker.network.bridge.name=${bridge}9`;
+    await host.docker(["network", "create", "--subnet", "10.20.9.0/24", "--opt", option, "old"]);
+    const routes = () => lab.agents[1]!.call("runTimers").then(() => host.run(["ip", "route"]));
+    await expect.poll(routes).not.toContain("10.20.9.0/24");
+    await host.docker(["network", "rm", "old"]);
+  });
+
   test("after a restart of the Engine the network goes on", async () => {
     await lab.hosts[0]!.stopEngine();
     await lab.hosts[0]!.startEngine();
