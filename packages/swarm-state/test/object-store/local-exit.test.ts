@@ -52,6 +52,12 @@ test.each(
       void store.campaign("counter", "a", 2, { keepAlive: false });
       void store.campaign("counter", "a", 3, { signal: new AbortController().signal });
     },
+    "keeps a long lease that it has observed": async (store) => {
+      const lease = await store.grantLease({ ttlMs: 60_000, keepAlive: false });
+      lease.signal.addEventListener("abort", String);
+      store.subscribe(String);
+      await store.update((tx) => tx.put("counter", "a", 1, { lease }));
+    },
     "awaits a lock whose holder expires": async (store) => {
       await store.lock("a", SHORT);
       await pause();

@@ -2,7 +2,7 @@ import { LEASE_POLL_MS } from "../limits.ts";
 import type { LeaseContext } from "./context.ts";
 import type { HeldLease } from "./held-lease.ts";
 import type { KeepAlive } from "./keep-alive.ts";
-import { SIGNAL_WAIT_MS } from "./limits.ts";
+import { OBSERVED_TTL_MS_MAX, SIGNAL_WAIT_MS } from "./limits.ts";
 import { countObjects, leaseRow, queueLength, specOf } from "./records.ts";
 
 /**
@@ -54,10 +54,8 @@ export class ExitGuard {
     const held = this.#held.get(id);
     if (held !== undefined && this.#keepAlive.has(held)) return false;
     const row = leaseRow(state, id);
-    return (
-      held?.hasListener === true ||
-      (row !== undefined && queueLength(state, specOf(row)) > 1) ||
-      (isWatched() && countObjects(state, id) > 0)
-    );
+    if (row !== undefined && queueLength(state, specOf(row)) > 1) return true;
+    const isObserved = held?.hasListener === true || (isWatched() && countObjects(state, id) > 0);
+    return isObserved && (state.schedule.ttlOf(id) ?? 0) <= OBSERVED_TTL_MS_MAX;
   }
 }
