@@ -6,7 +6,13 @@ import { id, testTask } from "../../support/tasks.ts";
 
 const test = anywhere.skipIf(process.platform !== "linux");
 
-const ingress = { ...front, networkId: id("ingress"), bridge: "wgl-4096", address: "10.0.0.5" };
+const ingress = {
+  ...front,
+  networkId: id("ingress"),
+  bridge: "wgl-4096",
+  subnet: "10.0.0.0/24",
+  address: "10.0.0.5",
+};
 
 /** A task in `front` that publishes a port. */
 async function setup(container: Partial<ContainerSpec> = {}, labels = {}) {
