@@ -99,3 +99,21 @@ test.each([
   await ended.remove();
   expect([...engine.containers.networks.keys()]).toEqual([`waggle-${id("next")}`]);
 });
+
+test("a task waits while a container still runs in the removed network with its subnet", async () => {
+  const next = { ...front, networkId: id("next") };
+  const { controller, engine } = await setupDocker({
+    networks: {
+      ...networksOf(),
+      join: (task) => Promise.resolve([task.slot === 1 ? front : next]),
+    },
+  });
+  const addresses = [{ networkId: front.networkId, address: front.address }];
+  const stopping = await controller({}, { addresses, slot: 1 });
+  await stopping.start(step);
+  const waiting = await controller({}, { addresses, slot: 2, id: id("b") });
+  await expect(waiting.prepare(step)).rejects.toMatchObject({ code: "temporary" });
+  await stopping.shutdown(step);
+  await waiting.prepare(step);
+  expect([...engine.containers.networks.keys()]).toEqual([`waggle-${id("next")}`]);
+});

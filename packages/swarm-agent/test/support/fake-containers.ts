@@ -204,6 +204,12 @@ class Containers implements FakeContainers {
       reply(response, 201, { Id: body.Name });
     } else if (!this.networks.has(name)) refuse(response, 404, `network ${name} not found`);
     else if (call.name.startsWith("DELETE")) {
+      if (
+        this.all.some(({ status, networks }) => status === "running" && networks.includes(name))
+      ) {
+        refuse(response, 403, `network ${name} has active endpoints`);
+        return;
+      }
       this.networks.delete(name);
       reply(response, 204);
     } else if (call.name.endsWith("/connect")) {

@@ -115,14 +115,20 @@ export class EngineNetworks {
 
   /**
    * Removes this node's networks that overlap a new one. The host has the bridge of the new one, so
-   * they are gone from the swarm, and only the containers of ended tasks keep them.
+   * they are gone from the swarm, and only containers keep them.
+   * @throws ExecutorError `temporary` while one of those runs, as after a restart of the agent.
    */
   async #removeOverlapping({ subnet, ipv6 }: TaskNetwork): Promise<void> {
     const wanted = ipv6 === undefined ? [subnet] : [subnet, ipv6.subnet];
     for (const other of await listOwn(this.#engine, this.#nodeId)) {
       const subnets = listAt(other, "IPAM", "Config").map((each) => textAt(each, "Subnet"));
       if (!subnets.some((used) => wanted.some((each) => overlap(used, each)))) continue;
-      await this.#tryRemove(textAt(other, "Name"));
+      const name = textAt(other, "Name");
+      if (await this.#tryRemove(name)) continue;
+      throw new ExecutorError(
+        "temporary",
+        `waiting for the containers of the removed network ${name} to stop: it has ${subnets.join(" and ")}`,
+      );
     }
   }
 
@@ -133,12 +139,14 @@ export class EngineNetworks {
     await this.#tryRemove(name);
   }
 
-  /** Removes a network, unless it is gone or a running container uses it. */
-  async #tryRemove(name: string): Promise<void> {
+  /** Removes a network, unless a running container uses it. Resolves to whether it is gone. */
+  async #tryRemove(name: string): Promise<boolean> {
     try {
       await this.#engine.call("DELETE", `/networks/${name}`);
+      return true;
     } catch (error) {
       if (!(error instanceof EngineError) || error.status === 0) throw error;
+      return error.status === 404;
     }
   }
 }
