@@ -1,7 +1,7 @@
 // Says whom a member waits for, and what the operator can do. Each text follows the member's name.
 import type { NodeId, RaftNode } from "@waggle/raft";
 import type { LocalMember } from "./local-member.ts";
-import { voterIdsOf } from "./member-ids.ts";
+import { isIdOf, voterIdsOf } from "./member-ids.ts";
 import { isSameGroup } from "./record.ts";
 
 const HOW_TO_RECOVER =
@@ -62,7 +62,10 @@ export function describeMissingVoters(
   member: LocalMember,
   ids: readonly NodeId[],
 ): string | undefined {
-  const absent = ids.flatMap((id) => describeAbsence(member, id) ?? []);
+  // A member that answers with a new id replaces its old one, and says itself what it waits for.
+  const isBack = (id: NodeId): boolean =>
+    member.peers.greetings.some(({ name }) => isIdOf(name, id));
+  const absent = ids.filter((id) => !isBack(id)).flatMap((id) => describeAbsence(member, id) ?? []);
   if (absent.length === 0) return undefined;
   return `leads an incomplete group${listed(absent)}. Start these members, or remove them with setMembers`;
 }

@@ -145,6 +145,20 @@ test("a restarted member has all writes when its start resolves", async () => {
   expect(c.store!.view().count("register")).toBe(2);
 });
 
+test("the leader asks for a missing member only until that is back, also with an empty disk", async () => {
+  const { site, world, machines, complete } = await setUp(3);
+  const isLeader = ({ store }: Machine) => store!.raft.status().leader === store!.raft.id;
+  const leader = site.serving.find(isLeader)!;
+  const lost = site.serving.find((machine) => machine !== leader)!;
+  lost.crash();
+  lost.replaceDisk();
+  await world.advance(LONG_MS);
+  lost.start();
+  await complete(machines.slice(0, 3));
+  await world.advance(LONG_MS);
+  expect(leader.log).toEqual([expect.stringContaining(`${lost.name}:7100 does not answer`)]);
+});
+
 test("the signal ends a wait, and the error says for whom", async () => {
   const { world, machines } = await setUp();
   const [a, b] = machines;
