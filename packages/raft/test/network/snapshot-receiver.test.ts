@@ -277,8 +277,8 @@ describe("a member whose disk is full", () => {
   it("waits for space to install a snapshot", async () => {
     let full = false;
     let tries = 0;
-    await using cluster = await start((operation) => {
-      if (full && operation === "rename") tries += 1;
+    await using cluster = await start((operation, path) => {
+      if (full && operation === "rename" && path.includes("snapshot")) tries += 1;
       return full && operation === "rename";
     });
     const { node } = await cluster.elect();
