@@ -57,10 +57,12 @@ export class AddressExchange {
     const dial = (signal: AbortSignal): Promise<PeerConnection> =>
       this.#deps.dial(peer, address, { protocol: ADDRESS_PROTOCOL, signal });
     void this.#run(dial, async (connection) => {
-      // An earlier release would believe the addresses, whatever its group.
+      // An earlier release tells no group, and believes the addresses of any.
       const wasForeign = this.#addresses.wasForeign(peer, address);
       await this.#send(connection, peer, wasForeign ? [] : this.#addresses.toShare());
-      const { group } = await this.#receive(connection);
+      const message = await this.#receive(connection);
+      const { group } = message;
+      if (!wasForeign || group !== undefined) this.#learn(message);
       if (this.#addresses.isForeign(group?.id)) this.#addresses.answer(peer, address, group?.id);
     }).then(() => this.#dialled.delete(key));
   }
@@ -81,9 +83,10 @@ export class AddressExchange {
     void this.#run(
       () => Promise.resolve(connection),
       async () => {
-        const { from, group } = await this.#receive(connection);
-        const isForeign = this.#addresses.isForeign(group?.id);
-        await this.#send(connection, from, isForeign ? [] : this.#addresses.toShare());
+        const message = await this.#receive(connection);
+        this.#learn(message);
+        const isForeign = this.#addresses.isForeign(message.group?.id);
+        await this.#send(connection, message.from, isForeign ? [] : this.#addresses.toShare());
       },
     );
   }
@@ -125,7 +128,6 @@ export class AddressExchange {
     return connection.send(encodeJson(message));
   }
 
-  /** Receives a peer's address book, and learns from it. */
   async #receive(connection: PeerConnection): Promise<AddressBookMessage> {
     for await (const frame of connection.frames) {
       const message = decodeJson(frame) as AddressBookMessage;
@@ -134,7 +136,6 @@ export class AddressExchange {
       if (typeof (group?.id ?? "") !== "string") break;
       for (const [id, address] of addresses) checkEntry(id, address);
       connection.checkMember?.(from);
-      this.#learn(message);
       return message;
     }
     throw malformed("expected addresses for this member");
