@@ -196,9 +196,9 @@ export class Identity {
     if (verdict.type === "different") {
       const { evidence } = verdict;
       // One peer with a wrong directory must not stop a working group.
-      if (leadership.leader !== undefined || !this.trusts(peer, report))
+      if (leadership.leader !== undefined || !this.trusts(peer, report)) {
         this.foreignPeers.add(peer, evidence);
-      else this.#deps.fail(wrongStore(id, `its store has no group id, and ${evidence}`));
+      } else this.#deps.fail(wrongStore(id, `its store has no group id, and ${evidence}`));
       return false;
     }
     if (verdict.type === "plausible") {

@@ -49,7 +49,7 @@ async function startGroups(seed: number, earlier: readonly string[] = []) {
       createRaftNode({
         id,
         core: { random, bootstrap: id <= 3 ? { voters: [1, 2, 3].map(nodeId) } : undefined },
-        storage: await world.settle(openFileStore({ ...files, nowMs: clock.now })),
+        storage: await world.settle(openFileStore({ ...files, nowMs: () => clock.now() })),
         transport,
         stateMachine: new Register(),
         clock,
