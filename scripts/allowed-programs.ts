@@ -29,8 +29,8 @@ const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
   dockerd: names("apparmor_parser docker-buildx docker-init docker-proxy modprobe unpigz xz"),
   firewalld: ["firewall-cmd"],
   ip: ["bridge", "nstat"],
-  iptables: ["iptables", "ip6tables"].flatMap((name) =>
-    ["", "-legacy", "-restore", "-save"].map((suffix) => name + suffix),
+  iptables: ["iptables", "ip6tables", "iptables-legacy", "ip6tables-legacy"].flatMap((name) =>
+    ["", "-restore", "-save"].map((suffix) => name + suffix),
   ),
   mount: ["umount"],
   pebble: ["pebble"],
