@@ -84,8 +84,9 @@ export function resolveOptions<K extends Kinds>(options: StartStoreOptions<K>): 
 
 /** @throws StoreError `misuse` unless the value is a string that is not empty. */
 export function checkText(option: string, value: unknown): asserts value is string {
-  if (typeof value !== "string" || value === "")
+  if (typeof value !== "string" || value === "") {
     throw misuse(`${option} must be a string that is not empty`);
+  }
 }
 
 export function misuse(message: string, cause?: unknown): StoreError {
