@@ -1,15 +1,10 @@
 // An older member reads a newer format if its schema accepts the value. That is wrong if the
 // migration changes what a field means. So a member that has seen a migration change or remove a
 // stored field records that with its next write, ahead of the objects.
+import { BREAKING } from "./catalog.ts";
 import type { KindRules } from "./kind-rules.ts";
 import type { Put } from "./row.ts";
 import type { Rows } from "./view.ts";
-
-/**
- * An internal kind. Each object's ID is the name of an application kind, and its value is a list of
- * formats. Snapshots are sorted by kind, so it precedes the objects there too.
- */
-export const BREAKING = "$breaking";
 
 /** The change, if any, that records the breaking formats which this member knows. */
 export function publishBreaking({ tables }: Rows, kind: string, rules: KindRules): Put[] {

@@ -2,7 +2,6 @@ import { describeValue, messageOf } from "../base/values.ts";
 import { indexEntry } from "../core/table.ts";
 import { StoreError } from "../errors.ts";
 import { isPlain } from "../schema/schema.ts";
-import { BREAKING } from "./breaking-formats.ts";
 import { hashOf } from "./conflicts.ts";
 import { KindRules, NO_ENTRIES } from "./kind-rules.ts";
 import type { Kinds, StoredObject } from "./kinds.ts";
@@ -12,6 +11,12 @@ import { type WarningPolicy, Warnings } from "./warnings.ts";
 
 const NAME = /^[a-z][\w.-]{0,63}$/i;
 const FIELDS = ["schema", "indexes", "unique", "migrations", "retired", "toInput"];
+
+/**
+ * An internal kind. Each object's ID is the name of an application kind, and its value is a list of
+ * formats; see `breaking-formats.ts`. Snapshots are sorted by kind, so it precedes the objects.
+ */
+export const BREAKING = "$breaking";
 
 /** The index and key of the objects whose real keys are unknown. No user's index has this name. */
 export const UNINDEXED = ["", "unindexed"] as const;
