@@ -13,6 +13,8 @@ const BASIC_PROGRAMS = names(`
 `);
 // Without `/proc`, nodes and tests ask `ps`. A bare Linux does not have it.
 if (process.platform !== "linux") BASIC_PROGRAMS.push("ps");
+// Only a node of root needs it, to run a bundle as another user.
+if (process.getuid?.() === 0) BASIC_PROGRAMS.push("setpriv");
 
 /**
  * The programs that come with a need: in the same package, or in one that it depends on. `root`
@@ -21,7 +23,7 @@ if (process.platform !== "linux") BASIC_PROGRAMS.push("ps");
 const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
   root: names(`
     chroot fallocate findmnt flock getent ldd losetup lsns md5sum mknod mount mountpoint nproc
-    nsenter pivot_root prlimit script setpriv setsid sha256sum su timeout truncate umount unshare
+    nsenter pivot_root prlimit script setsid sha256sum su timeout truncate umount unshare
   `),
   chromium: ["findmnt"],
   containerd: ["containerd-shim-runc-v2"],
@@ -34,6 +36,7 @@ const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
   ),
   mount: ["umount"],
   pebble: ["pebble"],
+  postgres: ["pg_dump", "psql"],
   ps: ["pgrep", "sysctl"],
   "redis-server": ["redis-cli"],
   sshd: names("chpasswd ssh ssh-keygen useradd userdel usermod"),

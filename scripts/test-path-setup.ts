@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 /** Creates the folder for the links of all workers. Returns the function that removes it. */
-export default function setup(): () => void {
+export function setup(): () => void {
   const folder = mkdtempSync(join(tmpdir(), "waggle-path-"));
   // Some tests start programs as another user.
   chmodSync(folder, 0o755);

@@ -45,7 +45,7 @@ process.env["PATH"] = [...folders.filter(isOfDependencies), links].join(delimite
 // `beforeAll`, `afterAll` and concurrent tests get the programs of all tests of their file.
 let tagsOfFile: readonly string[] = [];
 
-// eslint-disable-next-line no-empty-pattern -- vitest requires a pattern as the first parameter.
+// vitest requires a pattern as the first parameter.
 beforeAll(({}, file) => {
   tagsOfFile = [...new Set(tagsWithin(file))];
   linkPrograms(tagsOfFile);

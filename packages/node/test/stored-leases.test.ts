@@ -32,7 +32,7 @@ async function expectState(store: Store, { objects, leases }: State): Promise<vo
   const view = await store.read(PATIENT);
   const names = ["user", "server", "leader", "limit"] as const;
   expect(names.flatMap((kind): object[] => [...view.list(kind)])).toMatchObject(objects);
-  expect([...(await store.leases())]).toMatchObject(leases);
+  expect([...store.leases()]).toMatchObject(leases);
   const twin = store.update((tx) => tx.create("user", "twin", { email: "ann@shop.test" }), PATIENT);
   await expect(twin).rejects.toMatchObject({ code: "exists" });
 }

@@ -101,6 +101,8 @@ describe("a process with a mount namespace", { tags: ["hosts", "mount"] }, () =>
       "pwd; echo kept >file; cat /waggle-ro/file /tmp/deep/key; touch /waggle-ro/no; df -k --output=size /tmp | tail -1",
       {
         dir: "/waggle-rw/web",
+        // The test's own PATH may be in /tmp.
+        env: ["PATH=/usr/bin:/bin"],
         configs: [fileReference("key", { name: "/tmp/deep/key" })],
         mounts: [
           bind(source, "/waggle-rw/{{.Service.Name}}"),

@@ -67,7 +67,9 @@ describe("docs/MOVING.md, with a real Docker Swarm", { tags }, () => {
   test("one stack moves with its volume and secret, and the other stays", async () => {
     await expect.poll(() => get(8080)).toBe("started honey\n");
     expect(await follow(1)).toContain("Docker Swarm runs there too");
-    expect(await h2.run(["swarm-node", "doctor"]).catch(String)).toMatch(/with other ports/);
+    expect(await h2.run(["/usr/local/bin/swarm-node", "doctor"]).catch(String)).toMatch(
+      /with other ports/,
+    );
     expect(await follow(2)).toContain("disk:ssd");
     expect(await follow(3)).toContain("shop_db");
     await expect.poll(() => get(8080)).toBe("started honey\n");

@@ -1,4 +1,5 @@
 // @module-tag docker
+// @module-tag hosts
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { TaskJson } from "@waggle/client";
