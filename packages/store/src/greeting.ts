@@ -1,7 +1,7 @@
 import type { Clock, NodeId } from "@waggle/raft";
 import { type Connection, parseAddress } from "@waggle/transport";
 import { GREETING_TIMEOUT_MS } from "./limits.ts";
-import type { Network } from "./platform.ts";
+import type { Network } from "./network.ts";
 import { type Contact, fieldsOf, isContact, isMemberRecord, type MemberRecord } from "./record.ts";
 import { orTimeout } from "./time.ts";
 

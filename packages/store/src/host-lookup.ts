@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import type { Clock } from "@waggle/raft";
 import { LOOKUP_PATIENCE_MS } from "./limits.ts";
-import type { Network } from "./platform.ts";
+import type { Network } from "./network.ts";
 import { orTimeout } from "./time.ts";
 
 /**

@@ -2,8 +2,8 @@ import type { Clock, NodeId } from "@waggle/raft";
 import { type Connection, isTransportError } from "@waggle/transport";
 import { exchange, greet, type Greeting, type Notice } from "./greeting.ts";
 import { CONTACTS_MAX, GREETING_INTERVAL_MS, GREETING_LIFETIME_MS } from "./limits.ts";
+import type { Network } from "./network.ts";
 import type { Settings } from "./options.ts";
-import type { Network } from "./platform.ts";
 import { type Contact, isSameGroup } from "./record.ts";
 
 /** The result of the last greeting to an address: the answer, or why there is none. */

@@ -2,14 +2,11 @@ import { scrypt } from "node:crypto";
 import { lookup } from "node:dns/promises";
 import { type Clock, type RaftCoreSettings, systemClock } from "@waggle/raft";
 import { createNodeVfs, type FileStoreOptions, type Vfs } from "@waggle/raft-storage/file";
-import type { Transport } from "@waggle/transport";
 import { createTcpTransport } from "@waggle/transport/node";
 import { createSealedTransport } from "@waggle/transport/sealed";
 import { withHostLookup } from "./host-lookup.ts";
 import { FOUNDING_DELAY_MS } from "./limits.ts";
-
-/** The part of a transport that a member uses. */
-export type Network = Pick<Transport, "dial" | "listen" | "close">;
+import type { Network } from "./network.ts";
 
 /** The machine on which a member runs. Tests and simulations replace it. */
 export interface Platform {

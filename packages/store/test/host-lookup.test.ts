@@ -1,7 +1,7 @@
 import type { Connection } from "@waggle/transport";
 import { expect, test } from "vitest";
 import { withHostLookup } from "../src/host-lookup.ts";
-import type { Network } from "../src/platform.ts";
+import type { Network } from "../src/network.ts";
 import { Site } from "./simulation/site.ts";
 
 async function setUp() {

@@ -1,7 +1,7 @@
 import { createTestCluster, type TestCluster } from "@waggle/raft/testing";
 import type { Transport } from "@waggle/transport";
 import { createMemoryNetwork, type MemoryNetwork } from "@waggle/transport/memory";
-import type { Network } from "../../src/platform.ts";
+import type { Network } from "../../src/network.ts";
 import { Machine } from "./machine.ts";
 
 const DEADLINE_MS = 90_000;
