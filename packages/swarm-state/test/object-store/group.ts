@@ -1,3 +1,4 @@
+import type { RaftLogger } from "@waggle/raft";
 import { createTestCluster, type TestCluster, type TestMember } from "@waggle/raft/testing";
 import { createObjectStore, type ObjectStore } from "../../src/object-store/index.ts";
 import { kinds } from "./stores.ts";
@@ -8,10 +9,16 @@ export type Group = TestCluster<Store>;
 /** Three stores on real Raft nodes, with simulated disks and a simulated network. */
 export async function startGroup(
   seed: number,
-  { skewMs = new Map<number, number>(), isMonotonic = true, earlier = new Set<number>() } = {},
+  {
+    skewMs = new Map<number, number>(),
+    isMonotonic = true,
+    earlier = new Set<number>(),
+    logger = undefined as RaftLogger | undefined,
+  } = {},
 ) {
   const group: Group = await createTestCluster({
     seed,
+    logger: logger && (() => logger),
     snapshots: { intervalEntries: 40, trailingEntries: 5 },
     stateMachine: (id) => {
       const store = createObjectStore({

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { followerOf, startGroup } from "./group.ts";
 import { kinds, localStore } from "./stores.ts";
 
@@ -35,6 +35,21 @@ test("a stop keeps plain leases, and the locks that the application renews", asy
   await group.stop(id);
   const leases = [...group.leader!.stateMachine.leases()];
   expect(leases).toMatchObject([{ id: lease.id }, { id: delegated.id }]);
+});
+
+test("a stop that cannot release its locks logs the reason", async () => {
+  const logger = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() };
+  await using group = await startGroup(1, { logger });
+  const member = followerOf(group);
+  await group.settle(member.stateMachine.lock("a", LONG));
+  for (const { id } of group.members) group.network.cut(member.id, id);
+  await group.settle(member.stop());
+  expect(logger.warn.mock.calls).toMatchObject([
+    [
+      "a task of beforeStop failed",
+      { error: { code: "unavailable", cause: { code: "stopped-in-flight" } } },
+    ],
+  ]);
 });
 
 test.each([1, 2, 3])("members with locks stop together within a second, seed %i", async (seed) => {

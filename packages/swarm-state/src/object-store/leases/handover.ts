@@ -1,4 +1,5 @@
 import { onAbort } from "../../base/abort.ts";
+import { StoreError } from "../../errors.ts";
 import { LEASE_BATCH_MAX } from "../limits.ts";
 import type { StoppingLog } from "../member.ts";
 import { encodeCommand, type LeaseContext } from "./context.ts";
@@ -11,7 +12,8 @@ export interface Holdings {
 
 /**
  * Revokes the leases of a member that is being stopped, so that the next holders need not wait for
- * their expiry. Returns undefined if there are none. Raft limits how long it may take.
+ * their expiry. Returns undefined if there are none. Raft limits how long it may take, and logs
+ * a failure.
  */
 export function handOver(
   context: LeaseContext,
@@ -44,9 +46,9 @@ async function revokeAll(
       await Promise.all(
         batch.map((id) => log.submit(encodeCommand(context, { type: "revoke", id }))),
       );
-    } catch {
-      // The remaining leases expire.
-      return;
+    } catch (cause) {
+      const message = "this member may not have released its locks; they expire instead";
+      throw new StoreError("unavailable", message, { cause });
     }
   }
 }
