@@ -7,7 +7,8 @@ import { orTimeout } from "./time.ts";
 /**
  * Looks up the host at each dial, but only once at a time. Node runs two lookups at once, and
  * cannot cancel them. So the retries for a name that hangs would otherwise pile up, and block all
- * other names. While a lookup is slow or fails, dials use its last result.
+ * other names. While a lookup is slow or fails, dials use its last result. If such a dial
+ * fails too, it rejects with the error of the lookup.
  */
 export function withHostLookup(
   network: Network,
@@ -23,18 +24,27 @@ export function withHostLookup(
     return ip;
   }
 
-  async function resolve(host: string): Promise<string> {
+  async function resolve(host: string): Promise<{ ip: string; lookupError?: unknown }> {
     const fresh = running.get(host) ?? refresh(host).finally(() => running.delete(host));
     running.set(host, fresh);
     const last = lastResults.get(host);
-    if (last === undefined) return await fresh;
-    return (await orTimeout(clock, LOOKUP_PATIENCE_MS, fresh).catch(() => last)) ?? last;
+    if (last === undefined) return { ip: await fresh };
+    try {
+      return { ip: (await orTimeout(clock, LOOKUP_PATIENCE_MS, fresh)) ?? last };
+    } catch (lookupError) {
+      return { ip: last, lookupError };
+    }
   }
 
   return {
-    async dial({ host, port }, options) {
-      const ip = isIP(host) === 0 ? await resolve(host) : host;
-      return await network.dial({ host: ip, port }, options);
+    async dial(address, options) {
+      if (isIP(address.host) !== 0) return await network.dial(address, options);
+      const { ip, lookupError } = await resolve(address.host);
+      try {
+        return await network.dial({ host: ip, port: address.port }, options);
+      } catch (error) {
+        throw lookupError ?? error;
+      }
     },
     listen: (options) => network.listen(options),
     close: () => network.close(),

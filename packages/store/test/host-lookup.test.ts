@@ -7,7 +7,11 @@ import { Site } from "./simulation/site.ts";
 async function setUp() {
   const { world } = await Site.create(1);
   const dns = { lookups: 0, answer: () => Promise.resolve("10.0.0.1") };
-  const inner: Partial<Network> = { dial: (remote) => Promise.resolve({ remote } as Connection) };
+  const peer = { isUp: true };
+  const inner: Partial<Network> = {
+    dial: (remote) =>
+      peer.isUp ? Promise.resolve({ remote } as Connection) : Promise.reject(new Error("refused")),
+  };
   const network = withHostLookup(
     inner as Network,
     world.clock,
@@ -15,7 +19,7 @@ async function setUp() {
   );
   const dial = async () =>
     (await world.settle(network.dial({ host: "app-0", port: 1 }, { protocol: "a/1" }))).remote.host;
-  return { dns, dial };
+  return { dns, peer, dial };
 }
 
 test("each dial follows the name to its current address", async () => {
@@ -36,4 +40,12 @@ test("while DNS fails or hangs, dials use the last address, and lookups do not p
   dns.answer = () => new Promise(() => undefined);
   expect([await dial(), await dial(), await dial()]).toEqual(Array(3).fill("10.0.0.1"));
   expect(dns.lookups).toBe(3);
+});
+
+test("if the last address fails too, the dial reports the failed lookup", async () => {
+  const { dns, peer, dial } = await setUp();
+  peer.isUp = false;
+  await expect(dial()).rejects.toThrow("refused");
+  dns.answer = () => Promise.reject(new Error("no such name"));
+  await expect(dial()).rejects.toThrow("no such name");
 });
