@@ -1,7 +1,7 @@
 import type { NodeId } from "@waggle/raft-core";
 import type { Connection } from "@waggle/transport";
 import type { TlsConnection } from "@waggle/transport/tls";
-import type { PeerConnection } from "./connection.ts";
+import { delegateTo, type PeerConnection } from "./connection.ts";
 import { protocolError } from "./frames.ts";
 
 /**
@@ -12,16 +12,11 @@ export function withCertificateCheck(
   connection: Connection & Partial<Pick<TlsConnection, "peer">>,
   nameOf: (id: NodeId) => string,
 ): PeerConnection {
-  const { protocol, frames, closed, peer } = connection;
+  const { peer } = connection;
   // The transport's `authorize` may admit invalid certificates.
   const certificate = peer?.problem === undefined ? peer?.certificate : undefined;
   return {
-    protocol,
-    frames,
-    closed,
-    send: (frame) => connection.send(frame),
-    close: () => connection.close(),
-    destroy: () => connection.destroy(),
+    ...delegateTo(connection),
     checkMember(id) {
       const name = nameOf(id);
       if (certificate?.checkHost(name, { wildcards: false }) !== undefined) return;

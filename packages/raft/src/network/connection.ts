@@ -42,3 +42,16 @@ export const FORWARD_PROTOCOL = "raft-forward/1";
 
 /** The protocol that carries a membership change to the leader. */
 export const MEMBERS_PROTOCOL = "raft-members/1";
+
+/** Returns a plain object that delegates to a connection, so that a caller can add hooks. */
+export function delegateTo(connection: PeerConnection): PeerConnection {
+  const { protocol, frames, closed } = connection;
+  return {
+    protocol,
+    frames,
+    closed,
+    send: (frame) => connection.send(frame),
+    close: () => connection.close(),
+    destroy: () => connection.destroy(),
+  };
+}

@@ -1,7 +1,7 @@
 import type { Address } from "@waggle/transport";
 import type { Clock } from "../clock.ts";
 import { HELLO_TIMEOUT_MS } from "../limits.ts";
-import type { PeerConnection } from "./connection.ts";
+import { delegateTo, type PeerConnection } from "./connection.ts";
 
 /** A dial of `raft/1`, and the handlers for its result. */
 export interface CheckedDial {
@@ -12,8 +12,8 @@ export interface CheckedDial {
 }
 
 /**
- * Finds out who is at the other end of dialled `raft/1` connections. A peer answers with its
- * report. Releases before 1.4 send none, but close a connection that is for another member id.
+ * Identifies the group of the peer on each dialled `raft/1` connection, from the peer's status
+ * report. Releases before 1.4 send no report, but close a connection for another member id.
  */
 export class DialledConnections {
   readonly #clock: Clock;
@@ -26,7 +26,6 @@ export class DialledConnections {
 
   /** Returns the connection to pass to the node. */
   watch(connection: PeerConnection, dial: CheckedDial): PeerConnection {
-    const { protocol, frames, closed } = connection;
     let hasAnswered = false;
     const onPeerGroup = (groupId: string | undefined): void => {
       hasAnswered = true;
@@ -36,23 +35,15 @@ export class DialledConnections {
     };
     const cancel = this.#clock.setTimer(HELLO_TIMEOUT_MS, () => onPeerGroup(undefined));
     this.#unidentified.set(connection, dial);
-    void Promise.allSettled([closed]).then(() => {
+    void Promise.allSettled([connection.closed]).then(() => {
       cancel();
       this.#unidentified.delete(connection);
       if (!hasAnswered) dial.onFailure();
     });
-    return {
-      protocol,
-      frames,
-      closed,
-      send: (frame) => connection.send(frame),
-      close: () => connection.close(),
-      destroy: () => connection.destroy(),
-      onPeerGroup,
-    };
+    return { ...delegateTo(connection), onPeerGroup };
   }
 
-  /** Closes the connections on which a stranger may stand in for a member that has moved. */
+  /** Closes the unidentified connections to outdated addresses, where another group may listen. */
   closeOutdated(isOutdated: (dial: CheckedDial) => boolean): void {
     for (const [connection, dial] of this.#unidentified) if (isOutdated(dial)) connection.destroy();
   }

@@ -12,7 +12,7 @@ export interface GroupClaim {
 /** An address that may be stale, or that of another group's member with the same id. */
 interface Candidate {
   readonly address: Address;
-  /** The group of whoever reported it, if known. */
+  /** The group of the peer that reported this address, if known. */
   readonly groupId?: string | undefined;
   /** Whether the peer itself has reported it, and no dial has failed since. */
   readonly isAnnounced?: boolean;
