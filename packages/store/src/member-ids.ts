@@ -1,5 +1,5 @@
 // Raft never accepts an id twice, so a member takes a new one each time it joins. The first digits
-// are a hash of its name. So Raft's own list of members tells any leader whom a newcomer replaces.
+// are a hash of its name. So a leader finds a wiped member's old id in Raft's list of members.
 import { createHash } from "node:crypto";
 import { type NodeId, nodeId, type RaftNode } from "@waggle/raft";
 

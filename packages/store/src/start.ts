@@ -10,10 +10,10 @@ import type { Store } from "./store.ts";
 import { sleep } from "./time.ts";
 
 /**
- * Starts one member of a replicated store. It founds a group with its peers, joins theirs, or
- * resumes its place. It resolves when the member is a voter, and has every write that was confirmed
- * before. That needs a majority, and for a new group all peers; until then it logs whom it waits
- * for.
+ * Starts one member of a replicated store. It founds a new group, joins an existing one, or
+ * restarts the member from its directory. It resolves when the member is a voter, and has every
+ * write that was confirmed before. That needs a majority, and for a new group all peers. Until
+ * then, it logs which peers are missing.
  * @throws StoreError `misuse` (a wrong option or directory), `damaged`, `unavailable` (the signal
  *   has aborted); RaftStoreError, such as `locked`; TransportError, such as `address-in-use`.
  */

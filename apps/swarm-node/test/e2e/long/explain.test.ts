@@ -60,7 +60,7 @@ test("a plan shows what a drain or a new service would do, and changes nothing",
 });
 
 test("the doctor checks a worker that runs, and one that does not", async () => {
-  // Only root is told about the programs of overlay networks, for which this test has no tag.
+  // As root, the doctor warns that this test's PATH lacks the programs for overlay networks.
   const programs = process.getuid?.() === 0 ? ["programs warning"] : [];
   const managers = ["manager ok", "manager ok", "manager ok"];
   const others = [...managers, "name ok", ...programs, "mtu ok", "clock ok"];
