@@ -10,9 +10,10 @@ test("the machine stops only if the node is a unit of systemd, and systemd is st
   const unit = { PATH, INVOCATION_ID: "1" };
   expect(await isMachineStopping(unit)).toBe(false);
   await writeFile(join(PATH, "systemctl"), '#!/bin/sh\necho "$STATE"; exit 1\n', { mode: 0o755 });
-  expect(await isMachineStopping({ ...unit, STATE: "degraded" })).toBe(false);
-  expect(await isMachineStopping({ PATH, STATE: "stopping" })).toBe(false);
+  // The script cannot run (ETXTBSY) while a child of another thread still has it open for writing.
   await expect
     .poll(() => isMachineStopping({ ...unit, STATE: "stopping" }), { timeout: 30_000 })
     .toBe(true);
+  expect(await isMachineStopping({ ...unit, STATE: "degraded" })).toBe(false);
+  expect(await isMachineStopping({ PATH, STATE: "stopping" })).toBe(false);
 }, 60_000);
