@@ -1,4 +1,5 @@
 import { execFile } from "node:child_process";
+import { messageOf } from "@waggle/client/internal";
 import type { Deployment } from "./deployment.ts";
 
 /** The output of a `git` command. `problem` is the reason if it failed. */
@@ -21,7 +22,7 @@ export function runGit(
     timeout,
     killSignal: "SIGKILL",
   } as const;
-  return new Promise((resolve) => {
+  const result = new Promise<GitResult>((resolve) => {
     execFile("git", command.split(" "), options, (error, output, errors) => {
       if (error === null) {
         resolve({ output });
@@ -32,4 +33,6 @@ export function runGit(
       resolve({ output, problem: error.killed === true ? late : reason });
     });
   });
+  // `execFile` throws some errors of the start instead of passing them to its callback.
+  return result.catch((error: unknown) => ({ output: "", problem: messageOf(error) }));
 }

@@ -1,4 +1,5 @@
 import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -27,10 +28,10 @@ async function setup() {
       },
       { directory: project, message, timeoutMs },
     );
-  /** A `git` that has this script for `status`. Resolves to its folder. */
-  const fakeGit = async (status: string): Promise<string> => {
+  /** A `git` that has this script for `status`. Returns the PATH that finds it. */
+  const fakeGit = (status: string): string => {
     const script = `#!/bin/sh\nif [ $1 = log ]; then echo ${"a".repeat(40)}; else ${status}; fi\n`;
-    await writeFile(join(folder, "git"), script, { mode: 0o755 });
+    writeFileSync(join(folder, "git"), script, { mode: 0o755 });
     return `${folder}:${env.PATH}`;
   };
   return { folder, git, read, notices, fakeGit };
@@ -65,12 +66,20 @@ test("a message becomes one short line", async () => {
 
 test("a Git that hangs or fails leaves out what it did not report, with a notice", async () => {
   const { read, notices, fakeGit } = await setup();
-  const failing = await read(undefined, { PATH: await fakeGit("echo bad index >&2; exit 1") });
+  const failing = await read(undefined, { PATH: fakeGit("echo bad index >&2; exit 1") });
   expect(failing).toEqual({ Commit: "a".repeat(40) });
   expect(notices).toEqual([
     "the revision does not record whether the working tree is clean: bad index",
   ]);
-  const late = await read("m", { PATH: await fakeGit("exec sleep 600"), timeoutMs: 200 });
+  const late = await read("m", { PATH: fakeGit("exec sleep 600"), timeoutMs: 200 });
   expect([late?.Message, late?.Clean]).toEqual(["m", undefined]);
   expect(notices[1]).toContain("git did not answer within 0.2 s");
+});
+
+test("a Git that cannot start leaves out the commit, with a notice", async () => {
+  const { folder, read, notices } = await setup();
+  await rm(join(folder, "project"), { recursive: true });
+  await writeFile(join(folder, "project"), "");
+  expect(await read("m")).toEqual({ Message: "m" });
+  expect(notices).toEqual([expect.stringMatching(/does not record its commit: .*ENOTDIR/)]);
 });

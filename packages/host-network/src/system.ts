@@ -4,7 +4,7 @@ import { PROGRAM_TIMEOUT_MS } from "./limits.ts";
 
 /** Result of a program. */
 export interface ProgramResult {
-  /** `undefined` if the program does not exist or was ended by a signal. */
+  /** `undefined` if the program could not start or was ended by a signal. */
   readonly exitCode: number | undefined;
   readonly output: string;
   readonly errors: string;
@@ -58,7 +58,7 @@ const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
 const env = { ...process.env, LC_ALL: "C" };
 
 function runProgram(program: string, args: readonly string[], input = ""): Promise<ProgramResult> {
-  return new Promise((resolve) => {
+  const result = new Promise<ProgramResult>((resolve) => {
     const child = execFile(
       program,
       [...args],
@@ -75,6 +75,12 @@ function runProgram(program: string, args: readonly string[], input = ""): Promi
     // Ignore the broken pipe if the program ends early: its own error is in the result.
     child.stdin?.on("error", () => undefined).end(input);
   });
+  // `execFile` throws some errors of the start instead of passing them to its callback.
+  return result.catch((error: unknown) => ({
+    exitCode: undefined,
+    output: "",
+    errors: String(error),
+  }));
 }
 
 function startProgram(

@@ -104,7 +104,7 @@ export class Ssh implements Machine {
     return { child, ended: this.#awaitEnd(child) };
   }
 
-  /** Runs a script to its end. Never rejects. */
+  /** Runs a script to its end. A failure of the script or the connection is part of the result. */
   async run(
     script: string,
     { input = [], signal, onOutput }: RunOptions,

@@ -29,13 +29,15 @@ export function runProgram(
   env: Environment,
   input = "",
 ): Promise<string | undefined> {
-  return new Promise((resolve) => {
+  const result = new Promise<string | undefined>((resolve) => {
     const options = { env, timeout: DOCKER_RESPONSE_TIMEOUT_MS };
     const child = execFile(program, args, options, (error, output) =>
       resolve(error === null ? output : undefined),
     );
     child.stdin?.on("error", () => undefined).end(input);
   });
+  // `execFile` throws some errors of the start instead of passing them to its callback.
+  return result.catch(() => undefined);
 }
 
 /** The name of the context that `docker` would use. */

@@ -1,3 +1,5 @@
+import { symlink } from "node:fs/promises";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { allCredentials, credentialsFor } from "../../src/images/credentials.ts";
 import { folderWith } from "../shipping.ts";
@@ -40,4 +42,10 @@ test("all accounts include those of the store and of the variable", async () => 
     { serveraddress: "a.test", username: "ada" },
     { serveraddress: "b.test", username: "ci" },
   ]);
+});
+
+test("a store whose helper cannot start has no accounts", async () => {
+  const folder = await folderWith({ "config.json": '{ "credsStore": "test" }' });
+  await symlink("docker-credential-test", join(folder, "docker-credential-test"));
+  expect(await allCredentials({ DOCKER_CONFIG: folder, PATH: folder })).toEqual([]);
 });

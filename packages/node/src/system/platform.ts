@@ -33,12 +33,14 @@ const ANSWER_TIMEOUT_MS = 2_000;
  */
 export function isMachineStopping(env: NodeJS.ProcessEnv): Promise<boolean> {
   if (env["INVOCATION_ID"] === undefined) return Promise.resolve(false);
-  return new Promise((resolve) => {
+  const isStopping = new Promise<boolean>((resolve) => {
     // The exit code is 0 only for the state `running`.
     execFile("systemctl", ["is-system-running"], { env, timeout: ANSWER_TIMEOUT_MS }, (_, state) =>
       resolve(state.trim() === "stopping"),
     );
   });
+  // `execFile` throws some errors of the start instead of passing them to its callback.
+  return isStopping.catch(() => false);
 }
 
 /** Returns a function that measures the load since its last call. Nothing runs between calls. */

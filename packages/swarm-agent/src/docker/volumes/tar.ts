@@ -32,7 +32,7 @@ const UNPACK = [
   "--warning=no-unknown-keyword",
 ];
 
-/** Whether `tar` is GNU tar 1.28 or later. Never rejects. */
+/** Whether `tar` is GNU tar 1.28 or later. False if it is not installed. */
 export async function hasGnuTar(): Promise<boolean> {
   const { child, ended } = startTar([...PACK, ...KEEP, "--version"]);
   let version = "";
