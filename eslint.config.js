@@ -48,6 +48,15 @@ const thenBoolean = {
 };
 const forbiddenSyntax = [exportAll, exportDefault, thenBoolean];
 
+/**
+ * Node 20.8 closes files through io_uring. The kernel may release the file only after the promise
+ * has resolved, and until then it refuses to run the file.
+ */
+const asyncExecutable = {
+  selector: "CallExpression[callee.name=/^(writeFile|chmod)$/] Literal[raw='0o755']",
+  message: "Write a program with writeFileSync, or Node 20.8 may fail to run it with ETXTBSY.",
+};
+
 /** The rules that forbid these imports. `no-restricted-imports` does not look at `import()`. */
 function forbid(setting) {
   const calls = setting[1].patterns.map(({ regex, message }) => ({
@@ -219,6 +228,11 @@ export default defineConfig(
   {
     files: ["packages/local-swarm/src/testing/*.ts"],
     rules: { "@typescript-eslint/no-non-null-assertion": "off" },
+  },
+  {
+    // The stage `other-node` runs these tests on Node 20.8.
+    files: ["packages/*/test/**/*.ts"],
+    rules: { "no-restricted-syntax": ["error", ...forbiddenSyntax, asyncExecutable] },
   },
   // Tests sort to compare without regard to order.
   { files: ["**/test/**/*.ts"], rules: { "@typescript-eslint/require-array-sort-compare": "off" } },

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { chmod, readFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import type { Client } from "@waggle/client";
@@ -16,7 +16,6 @@ test("a build gets the variable of its secret, and no other one of the project",
     docker:
       '#!/bin/sh\nif [ "$2" = build ]; then echo "$KEY,$OTHER" >>"$HOME/builds"; exit 1; fi\n',
   });
-  await chmod(join(directory, "docker"), 0o755);
   const engine = createServer((_, response) =>
     response.end(JSON.stringify({ Os: "linux", Arch: "amd64", Architecture: "amd64" })),
   );

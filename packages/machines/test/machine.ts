@@ -1,5 +1,6 @@
 // A machine for tests: its `ssh` runs each command here, with a home directory of its own.
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { writeFileSync } from "node:fs";
+import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { buffer } from "node:stream/consumers";
@@ -24,7 +25,7 @@ export async function folderWith(files: Readonly<Record<string, string>> = {}): 
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   for (const [name, text] of Object.entries(files)) {
     await mkdir(dirname(join(folder, name)), { recursive: true });
-    await writeFile(join(folder, name), text, { mode: 0o755 });
+    writeFileSync(join(folder, name), text, { mode: 0o755 });
   }
   return folder;
 }

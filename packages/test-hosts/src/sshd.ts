@@ -1,3 +1,4 @@
+import { writeFileSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { runCommand } from "./command.ts";
@@ -52,7 +53,7 @@ export async function setUpSsh(laptop: Host, servers: readonly Host[]): Promise<
   await writeFile(inHome("ssh_config"), config.join("\n"));
   // ssh takes its home directory from /etc/passwd, not from HOME.
   const wrapper = `#!/bin/sh\nexec ${findProgram("ssh") ?? "/usr/bin/ssh"} -F ${inHome("ssh_config")} "$@"\n`;
-  await writeFile(inHome("bin", "ssh"), wrapper, { mode: 0o755 });
+  writeFileSync(inHome("bin", "ssh"), wrapper, { mode: 0o755 });
   const passed = PASSED_ON.filter((name) => name in process.env).map(
     (name) => `${name}=${process.env[name]}`,
   );

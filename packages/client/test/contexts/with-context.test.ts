@@ -1,3 +1,4 @@
+import { writeFileSync } from "node:fs";
 import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,7 +14,7 @@ async function createUser(stored = STORED): Promise<{ HOME: string; PATH: string
   await mkdir(join(home, ".config/waggle"), { recursive: true });
   await writeFile(join(home, ".config/waggle/contexts.json"), stored);
   const ssh = '#!/bin/sh\necho "$@" >>"$HOME/arguments"; echo "no route" >&2; exit 255';
-  await writeFile(join(home, "ssh"), ssh, { mode: 0o755 });
+  writeFileSync(join(home, "ssh"), ssh, { mode: 0o755 });
   return { HOME: home, PATH: home };
 }
 

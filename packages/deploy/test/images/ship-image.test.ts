@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { join } from "node:path";
@@ -324,7 +325,7 @@ test("a tag gets its digest, with the user's credentials", async () => {
 
   await writeFile(join(folder, "config.json"), '{ "credsStore": "test" }');
   const helper = `#!/bin/sh\necho '{ "Username": "bob", "Secret": "c" }'`;
-  await writeFile(join(folder, "docker-credential-test"), helper, { mode: 0o755 });
+  writeFileSync(join(folder, "docker-credential-test"), helper, { mode: 0o755 });
   await ship(WEB, options);
   expect(account()).toMatchObject({ username: "bob", password: "c" });
 });
