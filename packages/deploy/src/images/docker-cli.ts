@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { Environment } from "@waggle/client/internal";
+import { type Environment, messageOf } from "@waggle/client/internal";
 import { DOCKER_RESPONSE_TIMEOUT_MS } from "../limits.ts";
 
 /** The part of Docker's `config.json` with the current context, the accounts and the proxies. */
@@ -23,6 +23,7 @@ interface DockerContext {
 /**
  * Runs `docker` or one of its helpers, and returns the output. Undefined if it is not installed,
  * fails, or takes too long.
+ * @throws if the system cannot start it, as while its file is being written.
  */
 export function runProgram(
   [program, ...args]: readonly [string, ...string[]],
@@ -37,7 +38,11 @@ export function runProgram(
     child.stdin?.on("error", () => undefined).end(input);
   });
   // `execFile` throws some errors of the start instead of passing them to its callback.
-  return result.catch(() => undefined);
+  return result.catch((cause: unknown) => {
+    throw new Error(`cannot start ${program} (${messageOf(cause)}). Check its file and the PATH`, {
+      cause,
+    });
+  });
 }
 
 /** The name of the context that `docker` would use. */

@@ -44,8 +44,10 @@ test("all accounts include those of the store and of the variable", async () => 
   ]);
 });
 
-test("a store whose helper cannot start has no accounts", async () => {
+test("a missing helper has no accounts, and one that cannot start is an error", async () => {
   const folder = await folderWith({ "config.json": '{ "credsStore": "test" }' });
+  const env = { DOCKER_CONFIG: folder, PATH: folder };
+  expect(await allCredentials(env)).toEqual([]);
   await symlink("docker-credential-test", join(folder, "docker-credential-test"));
-  expect(await allCredentials({ DOCKER_CONFIG: folder, PATH: folder })).toEqual([]);
+  await expect(allCredentials(env)).rejects.toThrow(/cannot start docker-credential-test .*ELOOP/);
 });
