@@ -94,7 +94,7 @@ export async function launchNode<Api extends { close(): Promise<void> }>(
       state,
       stop: async ({ stopTasks }) => {
         logger.info("stopping the node", { stopTasks });
-        const tasksSurvive = !stopTasks && !(await platform.machine.isStopping());
+        const tasksSurvive = !stopTasks && !(await platform.machine.isStopping(logger));
         await state.member?.announceStop(tasksSurvive ? "restart" : "shutdown");
         // Transfer leadership first, so that the swarm has a leader during the slow remainder of
         // the shutdown.

@@ -12,6 +12,7 @@ import type { Address, Transport } from "@waggle/transport";
 import type { TlsTransport, TlsTransportOptions } from "@waggle/transport/tls";
 import type { Host } from "./addresses.ts";
 import type { Clock } from "./clock.ts";
+import type { Logger } from "./logger.ts";
 import type { NodeSetup, DataDirectoryHistory } from "./setup.ts";
 
 /**
@@ -200,8 +201,11 @@ export interface Machine {
    * least free space.
    */
   load(folders?: readonly string[]): Promise<MachineLoad>;
-  /** Whether the machine shuts down, so that no task will survive. Never rejects. */
-  isStopping(): Promise<boolean>;
+  /**
+   * Whether the machine shuts down, so that no task will survive. Never rejects: if that is
+   * unknown, it logs why and returns false.
+   */
+  isStopping(logger?: Logger): Promise<boolean>;
   /** The memory that the node may use, by which it sizes its buffers. Default: plenty. */
   readonly usableMemoryBytes?: () => number;
   /** An id that changes with each boot. Default: that of the system. */

@@ -15,6 +15,7 @@ import {
 import { memoryBytes } from "@waggle/relay/internal";
 import { systemEntropy } from "@waggle/swarm-identity";
 import { LOAD_DISK_WAIT_MS, LOAD_SAMPLE_MS } from "../base/limits.ts";
+import type { Logger } from "../base/logger.ts";
 import type { Machine, MachineLoad, Platform } from "../base/platform.ts";
 import { systemClock } from "./clock.ts";
 import { createSpaceMeter } from "./disk-space.ts";
@@ -28,19 +29,30 @@ import { systemWeb } from "./web.ts";
 const ANSWER_TIMEOUT_MS = 2_000;
 
 /**
- * Whether systemd stops the node because it shuts the machine down. The tasks then end too. Never
- * rejects.
+ * Whether systemd stops the node because it shuts the machine down. The tasks then end too. If
+ * systemd does not answer, logs why and returns false.
  */
-export function isMachineStopping(env: NodeJS.ProcessEnv): Promise<boolean> {
-  if (env["INVOCATION_ID"] === undefined) return Promise.resolve(false);
-  const isStopping = new Promise<boolean>((resolve) => {
-    // The exit code is 0 only for the state `running`.
-    execFile("systemctl", ["is-system-running"], { env, timeout: ANSWER_TIMEOUT_MS }, (_, state) =>
-      resolve(state.trim() === "stopping"),
-    );
+export async function isMachineStopping(env: NodeJS.ProcessEnv, logger?: Logger): Promise<boolean> {
+  if (env["INVOCATION_ID"] === undefined) return false;
+  try {
+    return (await readSystemState(env)) === "stopping";
+  } catch (error) {
+    logger?.warn("cannot tell whether the machine shuts down; assuming that it does not", {
+      error,
+    });
+    return false;
+  }
+}
+
+function readSystemState(env: NodeJS.ProcessEnv): Promise<string> {
+  const options = { env, timeout: ANSWER_TIMEOUT_MS };
+  return new Promise((resolve, reject) => {
+    execFile("systemctl", ["is-system-running"], options, (error: Error | null, state) => {
+      // The exit code is 0 only for the state `running`.
+      if (error === null || state !== "") resolve(state.trim());
+      else reject(error);
+    });
   });
-  // `execFile` throws some errors of the start instead of passing them to its callback.
-  return isStopping.catch(() => false);
 }
 
 /** Returns a function that measures the load since its last call. Nothing runs between calls. */
@@ -109,7 +121,7 @@ export const systemPlatform: Platform = {
     }),
     load: createLoadMeter(),
     usableMemoryBytes: memoryBytes,
-    isStopping: () => isMachineStopping(process.env),
+    isStopping: (logger) => isMachineStopping(process.env, logger),
     openTenancy: (context) => MachineTenancy.open(context),
   },
   web: systemWeb,

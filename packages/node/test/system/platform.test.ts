@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { isMachineStopping } from "../../src/system/platform.ts";
 
 async function createFolder(): Promise<string> {
@@ -11,19 +11,29 @@ async function createFolder(): Promise<string> {
   return folder;
 }
 
+const createLogger = () => ({ debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() });
+
 test("the machine stops only if the node is a unit of systemd, and systemd is stopping", async () => {
   const PATH = await createFolder();
-  const unit = { PATH, INVOCATION_ID: "1" };
-  expect(await isMachineStopping(unit)).toBe(false);
+  const isStopping = (env: NodeJS.ProcessEnv) =>
+    isMachineStopping({ PATH, ...env }, createLogger());
   writeFileSync(join(PATH, "systemctl"), '#!/bin/sh\necho "$STATE"; exit 1\n', { mode: 0o755 });
   // On a busy machine, the script can miss its deadline.
-  await expect.poll(() => isMachineStopping({ ...unit, STATE: "stopping" })).toBe(true);
-  expect(await isMachineStopping({ ...unit, STATE: "degraded" })).toBe(false);
-  expect(await isMachineStopping({ PATH, STATE: "stopping" })).toBe(false);
+  await expect.poll(() => isStopping({ INVOCATION_ID: "1", STATE: "stopping" })).toBe(true);
+  expect(await isStopping({ INVOCATION_ID: "1", STATE: "degraded" })).toBe(false);
+  expect(await isStopping({ STATE: "stopping" })).toBe(false);
 });
 
-test("the machine does not count as stopping if systemctl cannot start", async () => {
-  const PATH = await createFolder();
-  await symlink("systemctl", join(PATH, "systemctl"));
-  expect(await isMachineStopping({ PATH, INVOCATION_ID: "1" })).toBe(false);
-});
+test.for([
+  ["ENOENT", "missing"],
+  ["ELOOP", "systemctl"],
+] as const)(
+  "a systemctl that fails with %s is logged, and is no shutdown",
+  async ([code, target]) => {
+    const PATH = await createFolder();
+    const logger = createLogger();
+    await symlink(target, join(PATH, "systemctl"));
+    expect(await isMachineStopping({ PATH, INVOCATION_ID: "1" }, logger)).toBe(false);
+    expect(logger.warn.mock.calls).toMatchObject([[expect.any(String), { error: { code } }]]);
+  },
+);
