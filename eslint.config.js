@@ -182,7 +182,7 @@ export default defineConfig(
     languageOptions: typesFrom("apps/dashboard/tsconfig.json"),
   },
   {
-    files: ["packages/swarm-state/src/work/globals.d.ts"],
+    files: ["packages/swarm-state/src/helpers/globals.d.ts"],
     languageOptions: typesFrom("packages/swarm-state/tsconfig.json"),
   },
   { files: ["packages/*/src/**/*.ts"], rules: { "no-console": "error" } },

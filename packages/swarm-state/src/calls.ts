@@ -3,8 +3,8 @@
  * typed server. Both check what they receive.
  * @packageDocumentation
  */
-import { dropPromise, messageOf } from "./base/values.ts";
-import type { Schema } from "./schema/schema.ts";
+import { dropPromise, messageOf } from "./helpers/values.ts";
+import type { Schema } from "./helpers/schema/schema.ts";
 
 /**
  * Checks a received value. A `Schema` keeps unknown fields, so they can be passed on. Parsers such

@@ -146,4 +146,4 @@ export {
 export type {
   /** @deprecated Use `MoveAttempt`. */
   MoveAttempt as VolumeCopy,
-} from "./volume-files.ts";
+} from "./swarm/ports/volume-files.ts";

@@ -1,6 +1,6 @@
-export type { ObjectMeta, Annotations } from "./objects/meta.ts";
+export type { ObjectMeta, Annotations } from "./swarm/objects/meta.ts";
 export type { StateHash } from "./core/state-hash.ts";
-export { isObjectId, type Labels } from "./objects/fields.ts";
+export { isObjectId, type Labels } from "./swarm/objects/fields.ts";
 export {
   type GossipKey,
   type GossipKeyRing,
@@ -13,32 +13,38 @@ export {
   type SwarmAuthority,
   type SwarmKeys,
   type UpgradeStage,
-} from "./objects/authority.ts";
+} from "./swarm/objects/authority.ts";
 export type {
   NodeOutage,
   RestartLoop,
   StopCause,
   TaskOrigin,
   UpdateFailure,
-} from "./objects/causes.ts";
+} from "./swarm/objects/causes.ts";
 export {
   type Certificate,
   type CertificateOrder,
   type CertificateProblem,
   type KeyedCertificate,
-} from "./objects/certificate.ts";
-export { certificateOf, clusterOf, findArtifact, issuersOf, volumeNamed } from "./lookups.ts";
-export type { Alerts, OpenAlert } from "./objects/alerts.ts";
+} from "./swarm/objects/certificate.ts";
+export {
+  certificateOf,
+  clusterOf,
+  findArtifact,
+  issuersOf,
+  volumeNamed,
+} from "./swarm/store/lookups.ts";
+export type { Alerts, OpenAlert } from "./swarm/objects/alerts.ts";
 export type {
   BackupUpload,
   BucketAccess,
   CheckedBackup,
   Offsite,
   OffsiteSettings,
-} from "./objects/offsite.ts";
-export type { Variable, Variables } from "./objects/variables.ts";
-export { type AcmeAccount, type Issuers } from "./objects/issuers.ts";
-export { type AddressPool, type Cluster, type ClusterSpec } from "./objects/cluster.ts";
+} from "./swarm/objects/offsite.ts";
+export type { Variable, Variables } from "./swarm/objects/variables.ts";
+export { type AcmeAccount, type Issuers } from "./swarm/objects/issuers.ts";
+export { type AddressPool, type Cluster, type ClusterSpec } from "./swarm/objects/cluster.ts";
 export type {
   Availability,
   EnginePlugin,
@@ -51,9 +57,9 @@ export type {
   NodeState,
   NodeStatus,
   NodeTls,
-} from "./objects/node.ts";
-export type { GenericResource } from "./objects/generic-resource.ts";
-export { hostnameOf } from "./objects/node.ts";
+} from "./swarm/objects/node.ts";
+export type { GenericResource } from "./swarm/objects/generic-resource.ts";
+export { hostnameOf } from "./swarm/objects/node.ts";
 export type {
   EndpointSpec,
   GlobalJobMode,
@@ -68,7 +74,7 @@ export type {
   ServiceSpec,
   UpdateConfig,
   UpdateStatus,
-} from "./objects/service.ts";
+} from "./swarm/objects/service.ts";
 export {
   type ContainerSpec,
   type ImageCopy,
@@ -78,21 +84,32 @@ export {
   type HealthCheck,
   type Privileges,
   type ResourceLimit,
-} from "./objects/container-spec.ts";
-export type { AttachedContainer, Attachment } from "./objects/attachment.ts";
-export { type Route, ROUTE_LABEL, type RouteSecret, routesOf } from "./objects/route.ts";
-export type { TrustedProxies } from "./objects/route.ts";
-export type { LabelledRoutes, RouteSpec } from "./objects/route-labels.ts";
-export { ROUTES_FEATURE, SERVE_ROUTES_LABEL } from "./objects/node.ts";
-export type { RoutePorts } from "./objects/node.ts";
-export type { RouteLock, Site, SiteRoute } from "./session/site.ts";
-export { type TargetPort } from "./objects/target-ports.ts";
-export { HOST_ACCESS_FEATURE } from "./objects/host-access.ts";
-export { CLIENT_ADDRESS_LABEL } from "./objects/client-address.ts";
-export { SCHEDULE_LABEL } from "./objects/schedule.ts";
-export type { JobRun, Schedule, ScheduleSpec, SkippedTimes, TimeSpan } from "./objects/schedule.ts";
-export { type Mount } from "./objects/mount.ts";
-export type { Revision, RevisionSpec, StackDependency, StackService } from "./objects/revision.ts";
+} from "./swarm/objects/container-spec.ts";
+export type { AttachedContainer, Attachment } from "./swarm/objects/attachment.ts";
+export { type Route, ROUTE_LABEL, type RouteSecret, routesOf } from "./swarm/objects/route.ts";
+export type { TrustedProxies } from "./swarm/objects/route.ts";
+export type { LabelledRoutes, RouteSpec } from "./swarm/objects/route-labels.ts";
+export { ROUTES_FEATURE, SERVE_ROUTES_LABEL } from "./swarm/objects/node.ts";
+export type { RoutePorts } from "./swarm/objects/node.ts";
+export type { RouteLock, Site, SiteRoute } from "./swarm/session/site.ts";
+export { type TargetPort } from "./swarm/objects/target-ports.ts";
+export { HOST_ACCESS_FEATURE } from "./swarm/objects/host-access.ts";
+export { CLIENT_ADDRESS_LABEL } from "./swarm/objects/client-address.ts";
+export { SCHEDULE_LABEL } from "./swarm/objects/schedule.ts";
+export type {
+  JobRun,
+  Schedule,
+  ScheduleSpec,
+  SkippedTimes,
+  TimeSpan,
+} from "./swarm/objects/schedule.ts";
+export { type Mount } from "./swarm/objects/mount.ts";
+export type {
+  Revision,
+  RevisionSpec,
+  StackDependency,
+  StackService,
+} from "./swarm/objects/revision.ts";
 export type {
   Deployment,
   DeploymentData,
@@ -102,10 +119,10 @@ export type {
   KeptImage,
   ServiceProgress,
   Stack,
-} from "./objects/stack.ts";
-export type { Config, FileContent, Secret } from "./objects/file-content.ts";
-export type { Network, NetworkSpec } from "./objects/network.ts";
-export type { NetworkAddress } from "./objects/network-address.ts";
+} from "./swarm/objects/stack.ts";
+export type { Config, FileContent, Secret } from "./swarm/objects/file-content.ts";
+export type { Network, NetworkSpec } from "./swarm/objects/network.ts";
+export type { NetworkAddress } from "./swarm/objects/network-address.ts";
 export type {
   LogDriver,
   NetworkReference,
@@ -113,7 +130,7 @@ export type {
   ResourceAmounts,
   RestartPolicy,
   TaskSpec,
-} from "./objects/task-spec.ts";
+} from "./swarm/objects/task-spec.ts";
 export {
   type ContainerStatus,
   type DesiredState,
@@ -128,8 +145,8 @@ export {
   type TaskState,
   taskStateRank,
   type TaskStatus,
-} from "./objects/task.ts";
-export type { ObjectDraft, ObjectKind, ObjectOf, SwarmObject } from "./objects/object.ts";
+} from "./swarm/objects/task.ts";
+export type { ObjectDraft, ObjectKind, ObjectOf, SwarmObject } from "./swarm/objects/object.ts";
 export type {
   Change,
   ChangeEvent,
@@ -140,8 +157,12 @@ export type {
   Transaction,
   UserAction,
   View,
-} from "./store.ts";
-export { type Artifact, type BlobReference, STORED_IMAGES_FEATURE } from "./objects/artifact.ts";
+} from "./swarm/store/store.ts";
+export {
+  type Artifact,
+  type BlobReference,
+  STORED_IMAGES_FEATURE,
+} from "./swarm/objects/artifact.ts";
 export {
   FORKS_MAX,
   IN_FLIGHT_BYTES_MAX,
@@ -154,12 +175,12 @@ export {
   TRANSACTION_CHANGES_MAX,
   TRANSACTIONS_IN_FLIGHT_MAX,
   WATCH_EVENTS_MAX,
-} from "./limits.ts";
-export { BUNDLES_FEATURE } from "./objects/bundle.ts";
-export { ENGINE_PLATFORM_FEATURE } from "./objects/engine-platform.ts";
-export { executorFor, type ExecutorName, PROCESS_IMAGE } from "./objects/executors.ts";
-export type { ProcessFeature } from "./objects/process-features.ts";
-export { STATE_VERSION } from "./objects/state-version.ts";
+} from "./swarm/limits.ts";
+export { BUNDLES_FEATURE } from "./swarm/objects/bundle.ts";
+export { ENGINE_PLATFORM_FEATURE } from "./swarm/objects/engine-platform.ts";
+export { executorFor, type ExecutorName, PROCESS_IMAGE } from "./swarm/objects/executors.ts";
+export type { ProcessFeature } from "./swarm/objects/process-features.ts";
+export { STATE_VERSION } from "./swarm/objects/state-version.ts";
 export {
   addressKey,
   type IndexName,
@@ -167,14 +188,14 @@ export {
   portKey,
   replicaKey,
   STACK_LABEL,
-} from "./tables/index-keys.ts";
-export type { AnnotationSearch } from "./tables/annotation-index.ts";
-export { type HostRouteSearch } from "./subnet-lookups.ts";
-export { textKeys } from "./tables/text-index.ts";
-export type { HostRoute } from "./objects/node.ts";
-export type { NodeCondition, NodeConditionKind } from "./objects/node-condition.ts";
-export { dependencyKey } from "./session/dependencies.ts";
-export type { Dependency, NetworkMember, NetworkService } from "./session/dependencies.ts";
+} from "./swarm/store/tables/index-keys.ts";
+export type { AnnotationSearch } from "./swarm/store/tables/annotation-index.ts";
+export { type HostRouteSearch } from "./swarm/store/subnet-lookups.ts";
+export { textKeys } from "./swarm/store/tables/text-index.ts";
+export type { HostRoute } from "./swarm/objects/node.ts";
+export type { NodeCondition, NodeConditionKind } from "./swarm/objects/node-condition.ts";
+export { dependencyKey } from "./swarm/session/dependencies.ts";
+export type { Dependency, NetworkMember, NetworkService } from "./swarm/session/dependencies.ts";
 export type {
   AgentMessage,
   Assignments,
@@ -191,14 +212,14 @@ export type {
   StatusAcknowledged,
   StatusReport,
   TrustChanged,
-} from "./session/messages.ts";
-export { type Trust } from "./session/trust.ts";
-export { createSwarmStore } from "./create-store.ts";
-export { createLocalProposer } from "./local-proposer.ts";
-export type { LocalProposer, LocalProposerOptions } from "./local-proposer.ts";
-export type { SwarmStoreOptions } from "./options.ts";
-export { isSessionCodecError, isStoreError, SessionCodecError, StoreError } from "./errors.ts";
-export type { SessionCodecErrorCode, StoreErrorCode, StoreErrorOptions } from "./errors.ts";
+} from "./swarm/session/messages.ts";
+export { type Trust } from "./swarm/session/trust.ts";
+export { createSwarmStore } from "./swarm/store/create-store.ts";
+export { createLocalProposer } from "./swarm/store/local-proposer.ts";
+export type { LocalProposer, LocalProposerOptions } from "./swarm/store/local-proposer.ts";
+export type { SwarmStoreOptions } from "./swarm/store/options.ts";
+export { isSessionCodecError, isStoreError, SessionCodecError, StoreError } from "./core/errors.ts";
+export type { SessionCodecErrorCode, StoreErrorCode, StoreErrorOptions } from "./core/errors.ts";
 export {
   DEFAULT_ADDRESS_POOL,
   DEFAULT_CLUSTER_NAME,
@@ -216,13 +237,13 @@ export {
   defaultServiceSpec,
   defaultTaskSpec,
   NO_RESOURCES,
-} from "./defaults.ts";
+} from "./swarm/defaults.ts";
 export {
   decodeAgentMessage,
   decodeDispatcherMessage,
   encodeAgentMessage,
   encodeDispatcherMessage,
-} from "./session/codec.ts";
+} from "./swarm/session/codec.ts";
 export {
   type ArchiveOptions,
   type CommandStreams,
@@ -239,23 +260,27 @@ export {
   type TaskConnection,
   type TaskPort,
   type TerminalSize,
-} from "./task-access.ts";
-export type { TemplateNode, TemplateTask } from "./templates/context.ts";
-export { TemplateError, type TemplateErrorCode } from "./templates/errors.ts";
-export { checkFileTemplate, expandFileTemplate } from "./templates/file-templates.ts";
-export type { FileTemplateOptions } from "./templates/file-templates.ts";
-export { expandPlaceholders } from "./templates/placeholders.ts";
+} from "./swarm/ports/task-access.ts";
+export type { TemplateNode, TemplateTask } from "./swarm/templates/context.ts";
+export { TemplateError, type TemplateErrorCode } from "./swarm/templates/errors.ts";
+export { checkFileTemplate, expandFileTemplate } from "./swarm/templates/file-templates.ts";
+export type { FileTemplateOptions } from "./swarm/templates/file-templates.ts";
+export { expandPlaceholders } from "./swarm/templates/placeholders.ts";
 export {
   bracesAsText,
   createExpander,
   taskHostname,
   TEMPLATES_FEATURE,
   withTemplates,
-} from "./templates/spec-templates.ts";
-export { PIN_VOLUMES_LABEL, SHARE_VOLUMES_LABEL, type VolumeUser } from "./mounts/local-volumes.ts";
-export { type HostPath } from "./mounts/host-paths.ts";
-export { type NodeVolume, type NodeVolumes } from "./objects/node-volumes.ts";
-export type { LastBackup } from "./objects/cluster.ts";
+} from "./swarm/templates/spec-templates.ts";
+export {
+  PIN_VOLUMES_LABEL,
+  SHARE_VOLUMES_LABEL,
+  type VolumeUser,
+} from "./swarm/mounts/local-volumes.ts";
+export { type HostPath } from "./swarm/mounts/host-paths.ts";
+export { type NodeVolume, type NodeVolumes } from "./swarm/objects/node-volumes.ts";
+export type { LastBackup } from "./swarm/objects/cluster.ts";
 export type {
   CopyInventory,
   /** @deprecated Use `CopyInventory`. */
@@ -263,13 +288,13 @@ export type {
   CopyInventoryEntry,
   /** @deprecated Use `CopyInventoryEntry`. */
   CopyInventoryEntry as SurveyedCopy,
-} from "./objects/volume.ts";
+} from "./swarm/objects/volume.ts";
 export type {
   NodeDataAccess,
   /** @deprecated Use `NodeDataAccess`. */
   NodeDataAccess as DataAccess,
   DataFacts,
-} from "./data-access.ts";
+} from "./swarm/ports/data-access.ts";
 export type {
   DiskReport,
   DiskSpace,
@@ -277,17 +302,21 @@ export type {
   DiskSpace as DiskRoom,
   DiskUse,
   NodeDisk,
-} from "./disk-report.ts";
-export type { DataOrigin, SetAsideData } from "./objects/data-origin.ts";
-export { type AdvanceRequest, type CopyBarrier, VOLUME_MOMENTS_FEATURE } from "./copy-barriers.ts";
-export { ROLES } from "./objects/user.ts";
-export type { Caller, Role, User, UserInvitation, UserKey } from "./objects/user.ts";
-export type { Volume, VolumeMove, VolumeReplica, VolumeRestore } from "./objects/volume.ts";
+} from "./swarm/ports/disk-report.ts";
+export type { DataOrigin, SetAsideData } from "./swarm/objects/data-origin.ts";
+export {
+  type AdvanceRequest,
+  type CopyBarrier,
+  VOLUME_MOMENTS_FEATURE,
+} from "./swarm/ports/copy-barriers.ts";
+export { ROLES } from "./swarm/objects/user.ts";
+export type { Caller, Role, User, UserInvitation, UserKey } from "./swarm/objects/user.ts";
+export type { Volume, VolumeMove, VolumeReplica, VolumeRestore } from "./swarm/objects/volume.ts";
 export {
   STANDBY_EVERY_LABEL,
   STANDBY_KEEP_LABEL,
   STANDBY_MAX_PAUSE_LABEL,
-} from "./objects/standby.ts";
+} from "./swarm/objects/standby.ts";
 export type {
   RetiredCopyStore,
   /** @deprecated Use `RetiredCopyStore`. */
@@ -299,18 +328,18 @@ export type {
   StoreTransfer,
   VolumeStandby,
   VolumeStore,
-} from "./objects/standby.ts";
-export { type TarEntry } from "./tar/header.ts";
-export { type TarVisitor } from "./tar/scanner.ts";
+} from "./swarm/objects/standby.ts";
+export { type TarEntry } from "./swarm/tar/header.ts";
+export { type TarVisitor } from "./swarm/tar/scanner.ts";
 export {
   type MoveAttempt,
   VOLUME_FILES_FEATURE,
   type VolumeDeparture,
   type VolumeFiles,
   type VolumeStageOptions,
-} from "./volume-files.ts";
-export { STANDBY_FAILOVER_LABEL, STANDBY_MAX_AGE_LABEL } from "./objects/failover.ts";
-export type { AutomaticFailover, VolumeLease } from "./objects/failover.ts";
+} from "./swarm/ports/volume-files.ts";
+export { STANDBY_FAILOVER_LABEL, STANDBY_MAX_AGE_LABEL } from "./swarm/objects/failover.ts";
+export type { AutomaticFailover, VolumeLease } from "./swarm/objects/failover.ts";
 export type {
   HeldLeaseStatus,
   LeaseAccess,
@@ -319,10 +348,10 @@ export type {
   LeaseReport,
   LeaseUpdate,
   RenewedLeaseStatus,
-} from "./volume-leases.ts";
-export { VOLUMES_FEATURE } from "./volume-access.ts";
-export type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "./volume-access.ts";
-export { type TaskUsage, type UsagePoint } from "./task-usage.ts";
+} from "./swarm/ports/volume-leases.ts";
+export { VOLUMES_FEATURE } from "./swarm/ports/volume-access.ts";
+export type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "./swarm/ports/volume-access.ts";
+export { type TaskUsage, type UsagePoint } from "./swarm/ports/task-usage.ts";
 export * from "./deprecated.ts";
 export {
   type CopiedVolume,
@@ -335,7 +364,7 @@ export {
   type VolumeCopies,
   type SetAsideOptions,
   type UnpackOptions,
-} from "./volume-copies.ts";
+} from "./swarm/ports/volume-copies.ts";
 export {
   type PointRequest,
   type StoreHistory,
@@ -343,5 +372,11 @@ export {
   VOLUME_POINTS_FEATURE,
   type VolumePoint,
   type VolumePoints,
-} from "./volume-points.ts";
-export type { LogFinding, LogOrigin, LogRights, LogSearch, NodeLogs } from "./log-search.ts";
+} from "./swarm/ports/volume-points.ts";
+export type {
+  LogFinding,
+  LogOrigin,
+  LogRights,
+  LogSearch,
+  NodeLogs,
+} from "./swarm/ports/log-search.ts";

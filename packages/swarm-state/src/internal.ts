@@ -3,13 +3,13 @@
  * any release may change it.
  * @packageDocumentation
  */
-export { assert } from "./base/assert.ts";
-export { forwardAbort, onAbort, sleep, withDeadline } from "./base/abort.ts";
-export { Backoff, backoffMs, type BackoffRange } from "./work/backoff.ts";
-export { oneAtATime, orAborted, orTimeout, withResolvers } from "./base/promises.ts";
-export type { QueuePosition, Reconciler } from "./work/reconciler.ts";
-export { type ReconcileFailure, WorkQueue } from "./work/work-queue.ts";
-export { indexedView } from "./indexed-view.ts";
+export { assert } from "./helpers/assert.ts";
+export { forwardAbort, onAbort, sleep, withDeadline } from "./helpers/abort.ts";
+export { Backoff, backoffMs, type BackoffRange } from "./helpers/backoff.ts";
+export { oneAtATime, orAborted, orTimeout, withResolvers } from "./helpers/promises.ts";
+export type { QueuePosition, Reconciler } from "./swarm/work/reconciler.ts";
+export { type ReconcileFailure, WorkQueue } from "./swarm/work/work-queue.ts";
+export { indexedView } from "./swarm/store/indexed-view.ts";
 export {
   ACCUSERS_MAX,
   BUNDLE_BYTES_MAX,
@@ -21,13 +21,13 @@ export {
   NODE_VOLUMES_MAX,
   OPEN_ALERTS_MAX,
   WAITING_MESSAGES_MAX,
-} from "./limits.ts";
-export { deploymentSourceSchema, KEPT_IMAGES_SINCE, SOURCES_SINCE } from "./objects/stack.ts";
-export { holdersOf, invitedUser, understoodVersion, userWithKey } from "./lookups.ts";
-export { ALERTS_ID, CAUSE_CODES_SINCE } from "./objects/alerts.ts";
-export { OFFSITE_ID, offsiteSettingsSchema } from "./objects/offsite.ts";
-export { OFFSITE_RECORDS_MAX } from "./limits.ts";
-export { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
+} from "./swarm/limits.ts";
+export { deploymentSourceSchema, KEPT_IMAGES_SINCE, SOURCES_SINCE } from "./swarm/objects/stack.ts";
+export { holdersOf, invitedUser, understoodVersion, userWithKey } from "./swarm/store/lookups.ts";
+export { ALERTS_ID, CAUSE_CODES_SINCE } from "./swarm/objects/alerts.ts";
+export { OFFSITE_ID, offsiteSettingsSchema } from "./swarm/objects/offsite.ts";
+export { OFFSITE_RECORDS_MAX } from "./swarm/limits.ts";
+export { addressesOf, holdsAddresses } from "./swarm/objects/address-holders.ts";
 export {
   artifactIdOf,
   artifactsOf,
@@ -37,11 +37,11 @@ export {
   STORED_IMAGE_HOST,
   storedImageDigest,
   storedImageName,
-} from "./objects/artifact.ts";
-export { signingRoot } from "./objects/authority.ts";
-export { BUNDLE_MEDIA_TYPE, bundlesOf } from "./objects/bundle.ts";
-export { CAUSES_SINCE, RESTART_LOOPS_SINCE } from "./objects/causes.ts";
-export { directNetworkOf } from "./objects/client-address.ts";
+} from "./swarm/objects/artifact.ts";
+export { signingRoot } from "./swarm/objects/authority.ts";
+export { BUNDLE_MEDIA_TYPE, bundlesOf } from "./swarm/objects/bundle.ts";
+export { CAUSES_SINCE, RESTART_LOOPS_SINCE } from "./swarm/objects/causes.ts";
+export { directNetworkOf } from "./swarm/objects/client-address.ts";
 export {
   COMPOSE_LABEL,
   followsCompose,
@@ -49,11 +49,11 @@ export {
   mayComplete,
   PULL_POLICY_LABEL,
   restartConditionOf,
-} from "./objects/compose-rules.ts";
-export { EXPLICIT_SIGTERM } from "./objects/container-spec.ts";
-export { platformFor } from "./objects/engine-platform.ts";
-export { imageRepository } from "./objects/executors.ts";
-export { HOST_PID_FEATURE, needsHostAccess } from "./objects/host-access.ts";
+} from "./swarm/objects/compose-rules.ts";
+export { EXPLICIT_SIGTERM } from "./swarm/objects/container-spec.ts";
+export { platformFor } from "./swarm/objects/engine-platform.ts";
+export { imageRepository } from "./swarm/objects/executors.ts";
+export { HOST_PID_FEATURE, needsHostAccess } from "./swarm/objects/host-access.ts";
 export {
   dataPathOf,
   hostPathsOf,
@@ -61,26 +61,26 @@ export {
   pathsOverlap,
   pinNamesOf,
   READ_PATHS_LABEL,
-} from "./mounts/host-paths.ts";
-export { formatIpv4, macOf, parseIpv4 } from "./objects/ipv4.ts";
-export { formatIpv6, ipv6AddressOf, parseIpv6 } from "./objects/ipv6.ts";
+} from "./swarm/mounts/host-paths.ts";
+export { formatIpv4, macOf, parseIpv4 } from "./swarm/objects/ipv4.ts";
+export { formatIpv6, ipv6AddressOf, parseIpv6 } from "./swarm/objects/ipv6.ts";
 export {
   EXTERNAL_VOLUME_LABEL,
   externalSourcesOf,
   isVolumeName,
   localSourcesOf,
   localVolumesOf,
-} from "./mounts/local-volumes.ts";
-export { CREATE_SUBPATH_LABEL } from "./objects/mount.ts";
-export { conditionConcerns, limitConditions } from "./objects/node-condition.ts";
-export { isReportedVolume } from "./objects/node-volumes.ts";
+} from "./swarm/mounts/local-volumes.ts";
+export { CREATE_SUBPATH_LABEL } from "./swarm/objects/mount.ts";
+export { conditionConcerns, limitConditions } from "./swarm/objects/node-condition.ts";
+export { isReportedVolume } from "./swarm/objects/node-volumes.ts";
 export {
   BALANCERS_FEATURE,
   conditionsOf,
   INGRESS_GROWTH_FEATURE,
   offersOverlay,
   routePortsOf,
-} from "./objects/node.ts";
+} from "./swarm/objects/node.ts";
 export {
   firstTerminalSize,
   isOneOff,
@@ -88,65 +88,97 @@ export {
   ONE_OFF_LABEL,
   ONE_OFF_SIZE_LABEL,
   ONE_OFFS_SINCE,
-} from "./objects/one-off.ts";
-export { processFeaturesOf, whyNoProcess } from "./objects/process-features.ts";
-export { toStackService } from "./objects/revision.ts";
-export { ROUTE_HOLD_MS_MAX } from "./limits.ts";
-export { isRouteLabel, readRouteLabels, renameRouteSecrets } from "./objects/route-labels.ts";
-export { needsCertificate, routedPortsOf, ROUTES_SINCE, secretsOfRoute } from "./objects/route.ts";
-export { ROUTE_CHECKS_FEATURE, routeChecksOf } from "./objects/route-checks.ts";
-export type { RouteCheck } from "./objects/route-checks.ts";
-export { lockRoute, unlockRoute } from "./session/route-lock.ts";
+} from "./swarm/objects/one-off.ts";
+export { processFeaturesOf, whyNoProcess } from "./swarm/objects/process-features.ts";
+export { toStackService } from "./swarm/objects/revision.ts";
+export { ROUTE_HOLD_MS_MAX } from "./swarm/limits.ts";
+export { isRouteLabel, readRouteLabels, renameRouteSecrets } from "./swarm/objects/route-labels.ts";
+export {
+  needsCertificate,
+  routedPortsOf,
+  ROUTES_SINCE,
+  secretsOfRoute,
+} from "./swarm/objects/route.ts";
+export { ROUTE_CHECKS_FEATURE, routeChecksOf } from "./swarm/objects/route-checks.ts";
+export type { RouteCheck } from "./swarm/objects/route-checks.ts";
+export { lockRoute, unlockRoute } from "./swarm/session/route-lock.ts";
 export {
   hasProxyOptions,
   isProtected,
   PROXY_OPTIONS_FEATURE,
   PROXY_OPTIONS_SINCE,
-} from "./objects/route.ts";
-export { isWildcard, ROUTE_CHECKS_SINCE, wildcardOf, WILDCARDS_SINCE } from "./objects/route.ts";
-export { SCHEDULES_SINCE } from "./objects/schedule.ts";
-export { isScaledToZero, openRunOf } from "./objects/service.ts";
-export { targetPortsOf } from "./objects/target-ports.ts";
-export { annotationsOf, shownDesiredState } from "./objects/task.ts";
-export { BACKUP_RECORDS_SINCE } from "./objects/cluster.ts";
-export { AUTO_FAILOVER_SINCE } from "./objects/failover.ts";
+} from "./swarm/objects/route.ts";
+export {
+  isWildcard,
+  ROUTE_CHECKS_SINCE,
+  wildcardOf,
+  WILDCARDS_SINCE,
+} from "./swarm/objects/route.ts";
+export { SCHEDULES_SINCE } from "./swarm/objects/schedule.ts";
+export { isScaledToZero, openRunOf } from "./swarm/objects/service.ts";
+export { targetPortsOf } from "./swarm/objects/target-ports.ts";
+export { annotationsOf, shownDesiredState } from "./swarm/objects/task.ts";
+export { BACKUP_RECORDS_SINCE } from "./swarm/objects/cluster.ts";
+export { AUTO_FAILOVER_SINCE } from "./swarm/objects/failover.ts";
 export {
   LEASE_RENEWAL_MS,
   VOLUME_LEASE_MS,
   VOLUME_LEASES_FEATURE,
   whyNoFence,
-} from "./volume-leases.ts";
-export { MOMENTS_SINCE, POINTS_SINCE, STANDBYS_SINCE } from "./objects/standby.ts";
+} from "./swarm/ports/volume-leases.ts";
+export { MOMENTS_SINCE, POINTS_SINCE, STANDBYS_SINCE } from "./swarm/objects/standby.ts";
 export {
   awaitedBackupOf,
   awaitingBackup,
   awaitingSurvey,
   COPY_SURVEYS_SINCE,
   unconfirmedSince,
-} from "./objects/volume.ts";
-export { OWN_DATA_SINCE, volumeId, VOLUME_GROUPS_SINCE, VOLUMES_SINCE } from "./objects/volume.ts";
-export { IDENTITY_IN_USE, CERTIFICATE_NOT_ACCEPTED, RESTART_RECORDED } from "./session/messages.ts";
-export { deserializeError, type SerializedError, serializeError } from "./serialized-error.ts";
-export { isSameTrust } from "./session/trust.ts";
-export { mountedKey, storedKey } from "./tables/index-keys.ts";
-export { findFullBlock, findHostRoute, findNetworkIn, hasNodeAddressIn } from "./subnet-lookups.ts";
-export { TAR_BLOCK_BYTES, tarChecksumOf } from "./tar/header.ts";
-export { validateArchiveStream } from "./tar/scanner.ts";
-export { isPaused, startsUnhealthy, taskReasonOf, wasInterrupted } from "./task-reason.ts";
-export { portRanges, portSpan } from "./objects/port-ranges.ts";
-export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./task-usage.ts";
-export { COPY_BARRIERS, CopyBarriers } from "./copy-barriers.ts";
-export { stagingVolumeName } from "./volume-access.ts";
-export { IMAGE_COPY_SINCE } from "./objects/container-spec.ts";
+} from "./swarm/objects/volume.ts";
+export {
+  OWN_DATA_SINCE,
+  volumeId,
+  VOLUME_GROUPS_SINCE,
+  VOLUMES_SINCE,
+} from "./swarm/objects/volume.ts";
+export {
+  IDENTITY_IN_USE,
+  CERTIFICATE_NOT_ACCEPTED,
+  RESTART_RECORDED,
+} from "./swarm/session/messages.ts";
+export {
+  deserializeError,
+  type SerializedError,
+  serializeError,
+} from "./swarm/ports/serialized-error.ts";
+export { isSameTrust } from "./swarm/session/trust.ts";
+export { mountedKey, storedKey } from "./swarm/store/tables/index-keys.ts";
+export {
+  findFullBlock,
+  findHostRoute,
+  findNetworkIn,
+  hasNodeAddressIn,
+} from "./swarm/store/subnet-lookups.ts";
+export { TAR_BLOCK_BYTES, tarChecksumOf } from "./swarm/tar/header.ts";
+export { validateArchiveStream } from "./swarm/tar/scanner.ts";
+export { isPaused, startsUnhealthy, taskReasonOf, wasInterrupted } from "./swarm/task-reason.ts";
+export { portRanges, portSpan } from "./swarm/objects/port-ranges.ts";
+export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./swarm/ports/task-usage.ts";
+export { COPY_BARRIERS, CopyBarriers } from "./swarm/ports/copy-barriers.ts";
+export { stagingVolumeName } from "./swarm/ports/volume-access.ts";
+export { IMAGE_COPY_SINCE } from "./swarm/objects/container-spec.ts";
 export {
   copyVolumes,
   imageRequestOf,
   type Progress,
   storeIdOf,
   storeVolumeName,
-} from "./volume-copies.ts";
-export { chooseCopyMethod, type CopyMethod } from "./copy-methods.ts";
-export { LOG_SEARCH_TEXT_BYTES_MAX, logOriginOf, selectsLog } from "./log-search.ts";
-export { isStackPattern, matchesStack, STACK_PATTERNS_SINCE } from "./objects/stack-patterns.ts";
-export { ADDED_STACKS_SINCE } from "./objects/user.ts";
-export { FieldShapeError } from "./schema/schema.ts";
+} from "./swarm/ports/volume-copies.ts";
+export { chooseCopyMethod, type CopyMethod } from "./swarm/ports/copy-methods.ts";
+export { LOG_SEARCH_TEXT_BYTES_MAX, logOriginOf, selectsLog } from "./swarm/ports/log-search.ts";
+export {
+  isStackPattern,
+  matchesStack,
+  STACK_PATTERNS_SINCE,
+} from "./swarm/objects/stack-patterns.ts";
+export { ADDED_STACKS_SINCE } from "./swarm/objects/user.ts";
+export { FieldShapeError } from "./helpers/schema/schema.ts";

@@ -11,4 +11,4 @@ export {
   TimeSlicer,
   /** @deprecated Use `TimeSlicer`. */
   TimeSlicer as Turns,
-} from "./work/time-slicer.ts";
+} from "./helpers/time-slicer.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { createClient, createServer, type Server } from "../src/calls.ts";
-import { integer, record } from "../src/schema/index.ts";
+import { integer, record } from "../src/schema.ts";
 
 class Refused extends Error {
   readonly code: string;

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { decodeEntry, encodeEntry } from "../src/codec/entry.ts";
-import { createSwarmStore } from "../src/create-store.ts";
-import { createLocalProposer } from "../src/local-proposer.ts";
-import type { ChangeEvent } from "../src/store.ts";
+import { decodeEntry, encodeEntry } from "../src/swarm/store/codec/entry.ts";
+import { createSwarmStore } from "../src/swarm/store/create-store.ts";
+import { createLocalProposer } from "../src/swarm/store/local-proposer.ts";
+import type { ChangeEvent } from "../src/swarm/store/store.ts";
 import { idOf, nodeDraft } from "./objects.ts";
 
 function open(nowMs: number) {

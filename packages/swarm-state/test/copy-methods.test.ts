@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { chooseCopyMethod } from "../src/copy-methods.ts";
-import type { VolumeAccess } from "../src/volume-access.ts";
+import { chooseCopyMethod } from "../src/swarm/ports/copy-methods.ts";
+import type { VolumeAccess } from "../src/swarm/ports/volume-access.ts";
 
 const copies = {};
 const filesWith = (obstacle?: string) => ({ obstacle: () => Promise.resolve(obstacle) });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createLocalProposer } from "../src/local-proposer.ts";
+import { createLocalProposer } from "../src/swarm/store/local-proposer.ts";
 
 test("applies in order, asynchronously, from the index it is given", async () => {
   const proposer = createLocalProposer({ index: 7 });

@@ -1,4 +1,4 @@
-import type { Proposer } from "../src/store.ts";
+import type { Proposer } from "../src/swarm/store/store.ts";
 
 interface Pending {
   readonly data: Uint8Array;

@@ -1,10 +1,10 @@
-import { defaultClusterSpec, defaultTaskSpec } from "../src/defaults.ts";
-import type { Cluster } from "../src/objects/cluster.ts";
-import type { Node } from "../src/objects/node.ts";
-import type { ObjectDraft } from "../src/objects/object.ts";
-import type { Service } from "../src/objects/service.ts";
-import type { TaskSpec } from "../src/objects/task-spec.ts";
-import type { Task } from "../src/objects/task.ts";
+import { defaultClusterSpec, defaultTaskSpec } from "../src/swarm/defaults.ts";
+import type { Cluster } from "../src/swarm/objects/cluster.ts";
+import type { Node } from "../src/swarm/objects/node.ts";
+import type { ObjectDraft } from "../src/swarm/objects/object.ts";
+import type { Service } from "../src/swarm/objects/service.ts";
+import type { TaskSpec } from "../src/swarm/objects/task-spec.ts";
+import type { Task } from "../src/swarm/objects/task.ts";
 
 /** A well-formed id made of a short word: `s1` gives `s1xxx…`. */
 export function idOf(word: string): string {

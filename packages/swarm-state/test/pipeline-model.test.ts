@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { createSwarmStore } from "../src/create-store.ts";
-import type { SwarmStore, Transaction } from "../src/store.ts";
+import { createSwarmStore } from "../src/swarm/store/create-store.ts";
+import type { SwarmStore, Transaction } from "../src/swarm/store/store.ts";
 import { createManualLog, settle } from "./manual-log.ts";
 import { idOf, serviceDraft } from "./objects.ts";
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { SwarmStoreOptions } from "../src/options.ts";
-import { createSwarmStore } from "../src/create-store.ts";
-import type { SwarmStore, Transaction } from "../src/store.ts";
+import type { SwarmStoreOptions } from "../src/swarm/store/options.ts";
+import { createSwarmStore } from "../src/swarm/store/create-store.ts";
+import type { SwarmStore, Transaction } from "../src/swarm/store/store.ts";
 import { createManualLog, settle } from "./manual-log.ts";
 import type { ManualLog } from "./manual-log.ts";
 import { idOf, nodeDraft, serviceDraft, taskDraft } from "./objects.ts";

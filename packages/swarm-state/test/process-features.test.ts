@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { defaultTaskSpec } from "../src/index.ts";
 import { processFeaturesOf } from "../src/internal.ts";
-import { containerSpecSchema } from "../src/objects/task-spec.ts";
+import { containerSpecSchema } from "../src/swarm/objects/task-spec.ts";
 
 const settings = { hosts: ["192.0.2.7 db"], dns: { search: ["test"] }, groups: ["audio"] };
 

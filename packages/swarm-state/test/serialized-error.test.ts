@@ -1,6 +1,10 @@
 import { expect, it } from "vitest";
-import { deserializeError, type SerializedError, serializeError } from "../src/serialized-error.ts";
-import { TaskAccessError } from "../src/task-access.ts";
+import {
+  deserializeError,
+  type SerializedError,
+  serializeError,
+} from "../src/swarm/ports/serialized-error.ts";
+import { TaskAccessError } from "../src/swarm/ports/task-access.ts";
 
 function overTheWire(error: unknown): TaskAccessError {
   const sent = JSON.parse(JSON.stringify(serializeError(error))) as SerializedError;

@@ -2,8 +2,8 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { createLocalProposer, createSwarmStore } from "../src/index.ts";
 import type { Revision, SwarmStore, Task } from "../src/index.ts";
 import { annotationsOf, toStackService } from "../src/internal.ts";
-import { OBJECT_BYTES_MAX } from "../src/limits.ts";
-import { stackServiceSchema } from "../src/schema/index.ts";
+import { OBJECT_BYTES_MAX } from "../src/swarm/limits.ts";
+import { stackServiceSchema } from "../src/schema.ts";
 import { clusterDraft, idOf, serviceDraft, taskDraft } from "./objects.ts";
 
 function empty(): SwarmStore {

@@ -1,14 +1,14 @@
 import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { swarmModel } from "../src/codec/swarm-model.ts";
+import { swarmModel } from "../src/swarm/store/codec/swarm-model.ts";
 import { CommittedState } from "../src/core/committed.ts";
 import { encodeSnapshot } from "../src/core/snapshot-writer.ts";
-import { isStoreError } from "../src/errors.ts";
-import { SNAPSHOT_CHUNK_BYTES_MAX } from "../src/limits.ts";
-import type { SwarmObject } from "../src/objects/object.ts";
-import type { SwarmStore } from "../src/store.ts";
-import { createLocalProposer } from "../src/local-proposer.ts";
-import { createSwarmStore } from "../src/create-store.ts";
+import { isStoreError } from "../src/core/errors.ts";
+import { SNAPSHOT_CHUNK_BYTES_MAX } from "../src/swarm/limits.ts";
+import type { SwarmObject } from "../src/swarm/objects/object.ts";
+import type { SwarmStore } from "../src/swarm/store/store.ts";
+import { createLocalProposer } from "../src/swarm/store/local-proposer.ts";
+import { createSwarmStore } from "../src/swarm/store/create-store.ts";
 import { Table } from "../src/core/table.ts";
 import { clusterDraft, idOf, nodeDraft, serviceDraft, taskDraft } from "./objects.ts";
 

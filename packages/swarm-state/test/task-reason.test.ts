@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { type TaskState, type TaskStatus, taskStatusSchema } from "../src/objects/task.ts";
+import { type TaskState, type TaskStatus, taskStatusSchema } from "../src/swarm/objects/task.ts";
 import {
   CERTIFICATE_NOT_ACCEPTED,
   IDENTITY_IN_USE,
   RESTART_RECORDED,
-} from "../src/session/messages.ts";
-import { taskReasonOf } from "../src/task-reason.ts";
+} from "../src/swarm/session/messages.ts";
+import { taskReasonOf } from "../src/swarm/task-reason.ts";
 
 function statusOf(state: TaskState, fields: Partial<TaskStatus>): TaskStatus {
   const times = { timestampMs: 0, appliedAtMs: 0 };

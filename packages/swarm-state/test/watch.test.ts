@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ChangeEvent } from "../src/store.ts";
+import type { ChangeEvent } from "../src/swarm/store/store.ts";
 import { Watchers } from "../src/core/watch.ts";
 
 function event(index: number, restored = false): ChangeEvent {

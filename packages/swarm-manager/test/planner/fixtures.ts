@@ -12,9 +12,9 @@ import type {
 } from "@waggle/swarm-state";
 import { defaultTaskSpec } from "@waggle/swarm-state";
 import { createTables } from "../../../swarm-state/src/core/tables.ts";
-import { OBJECT_KINDS } from "../../../swarm-state/src/objects/object.ts";
-import { swarmIndexing } from "../../../swarm-state/src/tables/tables.ts";
-import { TablesView } from "../../../swarm-state/src/view.ts";
+import { OBJECT_KINDS } from "../../../swarm-state/src/swarm/objects/object.ts";
+import { swarmIndexing } from "../../../swarm-state/src/swarm/store/tables/tables.ts";
+import { TablesView } from "../../../swarm-state/src/swarm/store/view.ts";
 import type { ChangedIds, Plan, Planner } from "../../src/planner/planner.ts";
 
 export const taskSpec: TaskSpec = defaultTaskSpec({

@@ -1,4 +1,4 @@
-import { assert } from "../base/assert.ts";
+import { assert } from "../helpers/assert.ts";
 import { LargeMap } from "./large-map.ts";
 import type { CoreObject } from "./model.ts";
 import type { Table } from "./table.ts";

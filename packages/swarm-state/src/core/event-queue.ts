@@ -1,4 +1,4 @@
-import { type PromiseWithResolvers, withResolvers } from "../base/promises.ts";
+import { type PromiseWithResolvers, withResolvers } from "../helpers/promises.ts";
 
 /** The fields that the events of all stores have. */
 export interface QueuedEvent {

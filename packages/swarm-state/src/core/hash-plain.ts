@@ -1,7 +1,7 @@
 // Members of different releases compare these hashes. If a result changes, rename the scheme in
 // `state-hash.ts`.
-import { writeUtf8 } from "../base/utf8.ts";
-import { isSharedPart } from "../schema/plain.ts";
+import { writeUtf8 } from "../helpers/utf8.ts";
+import { isSharedPart } from "../helpers/schema/plain.ts";
 
 /** Seeds, so that `[]`, `{}`, `""` and `0` have different hashes. */
 const SEEDS = { null: 1, false: 2, true: 3, number: 4, text: 5, list: 6, object: 7 } as const;

@@ -1,4 +1,4 @@
-import { assert } from "../base/assert.ts";
+import { assert } from "../helpers/assert.ts";
 import { LargeMap } from "./large-map.ts";
 import { follows, type IdCursor, NO_IDS, SortedIds } from "./sorted-ids.ts";
 import type { SortedKeys } from "./sorted-keys.ts";

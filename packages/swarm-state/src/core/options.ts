@@ -1,5 +1,5 @@
-import { describeValue } from "../base/values.ts";
-import { StoreError } from "../errors.ts";
+import { describeValue } from "../helpers/values.ts";
+import { StoreError } from "./errors.ts";
 
 export function checkLimit(
   name: string,

@@ -1,8 +1,8 @@
-import { Crc32 } from "../base/crc32.ts";
-import { decodeUtf8 } from "../base/utf8.ts";
-import { isCount } from "../base/values.ts";
-import { OBJECT_BYTES_MAX, SNAPSHOT_OBJECTS_MAX } from "../limits.ts";
-import { isPlain, ShapeError } from "../schema/schema.ts";
+import { Crc32 } from "../helpers/crc32.ts";
+import { decodeUtf8 } from "../helpers/utf8.ts";
+import { isCount } from "../helpers/values.ts";
+import { OBJECT_BYTES_MAX, SNAPSHOT_OBJECTS_MAX } from "../swarm/limits.ts";
+import { isPlain, ShapeError } from "../helpers/schema/schema.ts";
 import { compareKinds, type CoreObject, type Model } from "./model.ts";
 import { SNAPSHOT_MAGIC, SNAPSHOT_VERSION, type SnapshotHeader } from "./snapshot-format.ts";
 

@@ -1,6 +1,6 @@
-import { describeValue, isBytes } from "../base/values.ts";
-import { StoreError } from "../errors.ts";
-import { ShapeError } from "../schema/schema.ts";
+import { describeValue, isBytes } from "../helpers/values.ts";
+import { StoreError } from "./errors.ts";
+import { ShapeError } from "../helpers/schema/schema.ts";
 import type { SnapshotCapture } from "./capture.ts";
 import type { CoreObject, Model } from "./model.ts";
 import type { SnapshotHeader } from "./snapshot-format.ts";

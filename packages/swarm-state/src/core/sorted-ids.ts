@@ -1,4 +1,4 @@
-import { assert } from "../base/assert.ts";
+import { assert } from "../helpers/assert.ts";
 
 /**
  * Iterates over sorted ids. Stays correct while ids are added and removed, because each step

@@ -1,5 +1,5 @@
-import { describeValue, isPromise } from "../base/values.ts";
-import { StoreError } from "../errors.ts";
+import { describeValue, isPromise } from "../helpers/values.ts";
+import { StoreError } from "./errors.ts";
 import { EventQueue, type QueuedEvent } from "./event-queue.ts";
 import { rejectUnhandled } from "./options.ts";
 

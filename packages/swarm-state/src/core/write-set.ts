@@ -1,5 +1,5 @@
-import { describeValue, dropPromise } from "../base/values.ts";
-import { StoreError } from "../errors.ts";
+import { describeValue, dropPromise } from "../helpers/values.ts";
+import { StoreError } from "./errors.ts";
 import type { CoreChange, CoreObject } from "./model.ts";
 import type { Overlay } from "./overlay.ts";
 import type { TableReader } from "./table.ts";

@@ -1,9 +1,9 @@
 // Runtime argument checks for JavaScript callers. Without them, an invalid argument would silently
 // match nothing or skip a condition.
-import { describeValue } from "../base/values.ts";
-import { StoreError } from "../errors.ts";
-import { SHORT_TEXT_MAX } from "../limits.ts";
-import { isPlain } from "../schema/schema.ts";
+import { describeValue } from "../helpers/values.ts";
+import { StoreError } from "../core/errors.ts";
+import { SHORT_TEXT_MAX } from "../swarm/limits.ts";
+import { isPlain } from "../helpers/schema/schema.ts";
 
 export function wrongArgument(name: string, expected: string, value: unknown): StoreError {
   return new StoreError("misuse", `${name} must be ${expected}, not ${describeValue(value)}`);

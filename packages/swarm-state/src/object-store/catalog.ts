@@ -1,7 +1,7 @@
-import { describeValue, messageOf } from "../base/values.ts";
+import { describeValue, messageOf } from "../helpers/values.ts";
 import { indexEntry } from "../core/table.ts";
-import { StoreError } from "../errors.ts";
-import { isPlain } from "../schema/schema.ts";
+import { StoreError } from "../core/errors.ts";
+import { isPlain } from "../helpers/schema/schema.ts";
 import { hashOf } from "./conflicts.ts";
 import { KindRules, NO_ENTRIES } from "./kind-rules.ts";
 import type { Kinds, StoredObject } from "./kinds.ts";

@@ -1,4 +1,4 @@
-import { orTimeout, withResolvers } from "../base/promises.ts";
+import { orTimeout, withResolvers } from "../helpers/promises.ts";
 import type { Entry } from "./formats.ts";
 import { STARVATION_ATTEMPTS, STARVATION_BACKOFF_MS } from "./limits.ts";
 import type { StoreClock } from "./options.ts";

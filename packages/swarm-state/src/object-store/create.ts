@@ -1,7 +1,7 @@
 import { checkLimit } from "../core/options.ts";
 import type { StateHash } from "../core/state-hash.ts";
 import { Watchers } from "../core/watch.ts";
-import { StoreError } from "../errors.ts";
+import { StoreError } from "../core/errors.ts";
 import { applyEntry } from "./apply-entry.ts";
 import { checkFlag, checkMethods, checkOptions, wrongArgument } from "./arguments.ts";
 import { Catalog } from "./catalog.ts";

@@ -1,10 +1,14 @@
-import { decodeUtf8, encodeUtf8 } from "../base/utf8.ts";
-import { isCount, messageOf } from "../base/values.ts";
+import { decodeUtf8, encodeUtf8 } from "../helpers/utf8.ts";
+import { isCount, messageOf } from "../helpers/values.ts";
 import type { Model } from "../core/model.ts";
-import { StoreError } from "../errors.ts";
-import { PLAIN_VALUES_MAX, TRANSACTION_BYTES_MAX, TRANSACTION_CHANGES_MAX } from "../limits.ts";
-import { freezePlain } from "../schema/plain.ts";
-import { fail, isPlain } from "../schema/schema.ts";
+import { StoreError } from "../core/errors.ts";
+import {
+  PLAIN_VALUES_MAX,
+  TRANSACTION_BYTES_MAX,
+  TRANSACTION_CHANGES_MAX,
+} from "../swarm/limits.ts";
+import { freezePlain } from "../helpers/schema/plain.ts";
+import { fail, isPlain } from "../helpers/schema/schema.ts";
 import type { ReadWriteSet, SavedConflicts } from "./conflicts.ts";
 import type { StoredObject } from "./kinds.ts";
 import { isLeaseEntry, type LeaseEntry, type LeaseSpec } from "./leases/commands.ts";

@@ -4,7 +4,7 @@
  * @packageDocumentation
  */
 export type { StateHash } from "../core/state-hash.ts";
-export { isStoreError, StoreError, type StoreErrorCode } from "../errors.ts";
+export { isStoreError, StoreError, type StoreErrorCode } from "../core/errors.ts";
 export { createObjectStore } from "./create.ts";
 export { defineKind } from "./kinds.ts";
 export type {

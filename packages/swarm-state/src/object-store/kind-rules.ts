@@ -1,10 +1,10 @@
-import { utf8Length } from "../base/utf8.ts";
-import { describeValue, dropPromise, isPromise, messageOf } from "../base/values.ts";
+import { utf8Length } from "../helpers/utf8.ts";
+import { describeValue, dropPromise, isPromise, messageOf } from "../helpers/values.ts";
 import { indexEntry } from "../core/table.ts";
-import { StoreError } from "../errors.ts";
-import { OBJECT_BYTES_MAX, PLAIN_VALUES_MAX } from "../limits.ts";
-import { assertPlain, freezePlain } from "../schema/plain.ts";
-import { isPlain } from "../schema/schema.ts";
+import { StoreError } from "../core/errors.ts";
+import { OBJECT_BYTES_MAX, PLAIN_VALUES_MAX } from "../swarm/limits.ts";
+import { assertPlain, freezePlain } from "../helpers/schema/plain.ts";
+import { isPlain } from "../helpers/schema/schema.ts";
 import type { IndexKey, Kinds, Validation, Validator } from "./kinds.ts";
 import { SHOWN_ISSUES_MAX } from "./limits.ts";
 import type { Steps } from "./steps.ts";

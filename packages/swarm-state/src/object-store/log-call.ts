@@ -1,8 +1,8 @@
-import { orAborted, orTimeout } from "../base/promises.ts";
-import { describeValue, isPromise, isRefusal, messageOf } from "../base/values.ts";
+import { orAborted, orTimeout } from "../helpers/promises.ts";
+import { describeValue, isPromise, isRefusal, messageOf } from "../helpers/values.ts";
 import { checkedTime, checkLimit } from "../core/options.ts";
-import { StoreError } from "../errors.ts";
-import { isPlain } from "../schema/schema.ts";
+import { StoreError } from "../core/errors.ts";
+import { isPlain } from "../helpers/schema/schema.ts";
 import { checkMethods, checkOptions } from "./arguments.ts";
 import { LOG_GRACE_MS, TIMEOUT_MS_DEFAULT, TIMEOUT_MS_MAX } from "./limits.ts";
 import type { StoreClock, WaitOptions } from "./options.ts";

@@ -1,4 +1,4 @@
-import { isStoreError, StoreError } from "../errors.ts";
+import { isStoreError, StoreError } from "../core/errors.ts";
 import { checkMethods } from "./arguments.ts";
 import { isLocalLog } from "./local-log.ts";
 import { LogCall } from "./log-call.ts";

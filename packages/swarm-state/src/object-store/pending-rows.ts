@@ -1,4 +1,4 @@
-import { orTimeout } from "../base/promises.ts";
+import { orTimeout } from "../helpers/promises.ts";
 import type { Catalog } from "./catalog.ts";
 import { MIGRATION_WAIT_MS } from "./limits.ts";
 import type { LogCall } from "./log-call.ts";

@@ -1,5 +1,5 @@
 import { checkLimit } from "../core/options.ts";
-import { StoreError } from "../errors.ts";
+import { StoreError } from "../core/errors.ts";
 import type { Entry } from "./formats.ts";
 import { QUOTA_BYTES_DEFAULT, QUOTA_OVERSHOOT_BYTES } from "./limits.ts";
 import { sizeOf } from "./size.ts";

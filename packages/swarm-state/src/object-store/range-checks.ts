@@ -1,6 +1,6 @@
 import { checkLimit } from "../core/options.ts";
 import { isNumeral } from "../core/sorted-keys.ts";
-import { isPlain } from "../schema/schema.ts";
+import { isPlain } from "../helpers/schema/schema.ts";
 import { checkOptions, checkText, wrongArgument } from "./arguments.ts";
 import type { IdRange, KeyRange } from "./object-view.ts";
 

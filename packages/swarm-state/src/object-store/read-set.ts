@@ -1,5 +1,5 @@
 import { indexEntry } from "../core/table.ts";
-import { StoreError } from "../errors.ts";
+import { StoreError } from "../core/errors.ts";
 import { slotOfEntry, slotOfKind, slotOfObject } from "./conflicts.ts";
 import type { Row } from "./row.ts";
 import type { ReadRecorder } from "./view.ts";

@@ -1,5 +1,5 @@
 import type { CoreObject } from "../core/model.ts";
-import type { StoreError } from "../errors.ts";
+import type { StoreError } from "../core/errors.ts";
 import type { StoredObject } from "./kinds.ts";
 import { leaseEntryOf } from "./leases/keys.ts";
 import { sizeOf } from "./size.ts";

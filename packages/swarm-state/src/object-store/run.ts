@@ -1,5 +1,5 @@
 import { WriteSet } from "../core/write-set.ts";
-import { StoreError } from "../errors.ts";
+import { StoreError } from "../core/errors.ts";
 import { publishBreaking } from "./breaking-formats.ts";
 import type { Catalog } from "./catalog.ts";
 import { slotOfEntry, slotOfKind, slotOfObject } from "./conflicts.ts";

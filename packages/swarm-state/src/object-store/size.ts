@@ -1,4 +1,4 @@
-import { utf8Length } from "../base/utf8.ts";
+import { utf8Length } from "../helpers/utf8.ts";
 import type { StoredObject } from "./kinds.ts";
 
 /** The version, the times, the format, and the names of all fields. */

@@ -1,4 +1,4 @@
-import { isBytes } from "../base/values.ts";
+import { isBytes } from "../helpers/values.ts";
 import type { StoreClock } from "./options.ts";
 
 /** Bytes of a snapshot that are decoded without a pause. */

@@ -1,4 +1,4 @@
-import { dropPromise } from "../base/values.ts";
+import { dropPromise } from "../helpers/values.ts";
 
 /** Work that calls a schema. It yields a promise to await it. */
 export type Steps<T> = Generator<PromiseLike<unknown>, T, unknown>;

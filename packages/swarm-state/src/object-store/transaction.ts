@@ -1,7 +1,7 @@
 import { indexEntry } from "../core/table.ts";
 import type { WriteSet } from "../core/write-set.ts";
-import { isStoreError, StoreError } from "../errors.ts";
-import { isPlain } from "../schema/schema.ts";
+import { isStoreError, StoreError } from "../core/errors.ts";
+import { isPlain } from "../helpers/schema/schema.ts";
 import { checkId, checkOptions, wrongArgument } from "./arguments.ts";
 import { type Catalog, TOO_NEW } from "./catalog.ts";
 import { NO_ENTRIES } from "./kind-rules.ts";

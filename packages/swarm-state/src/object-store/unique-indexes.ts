@@ -1,5 +1,5 @@
 // Members publish their unique indexes, so that a release which lacks one can warn.
-import type { StoreError } from "../errors.ts";
+import type { StoreError } from "../core/errors.ts";
 import type { KindRules } from "./kind-rules.ts";
 import type { Put } from "./row.ts";
 import type { Rows } from "./view.ts";

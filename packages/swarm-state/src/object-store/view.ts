@@ -4,7 +4,7 @@ import { narrow, within, withPrefix } from "../core/interval.ts";
 import type { IdCursor } from "../core/sorted-ids.ts";
 import type { TableReader } from "../core/table.ts";
 import type { PerKind } from "../core/tables.ts";
-import { StoreError } from "../errors.ts";
+import { StoreError } from "../core/errors.ts";
 import { checkText, wrongArgument } from "./arguments.ts";
 import { type Catalog, UNINDEXED } from "./catalog.ts";
 import { isIndexKey } from "./kind-rules.ts";

@@ -1,4 +1,4 @@
-import { StoreError } from "../errors.ts";
+import { StoreError } from "../core/errors.ts";
 import { WARNINGS_MAX } from "./limits.ts";
 
 /** What the store does about a likely mistake. */

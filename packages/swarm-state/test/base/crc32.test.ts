@@ -1,7 +1,7 @@
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { Crc32 } from "../../src/base/crc32.ts";
+import { Crc32 } from "../../src/helpers/crc32.ts";
 
 test("gives the check value of CRC-32/ISO-HDLC", () => {
   const crc = new Crc32();

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { onAbort } from "../../src/base/abort.ts";
-import { oneAtATime, orAborted, orTimeout, withResolvers } from "../../src/base/promises.ts";
+import { onAbort } from "../../src/helpers/abort.ts";
+import { oneAtATime, orAborted, orTimeout, withResolvers } from "../../src/helpers/promises.ts";
 
 test("onAbort calls at once for an aborted signal, and never after its release", () => {
   const calls: string[] = [];

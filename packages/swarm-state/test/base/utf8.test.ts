@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { decodeUtf8, encodeUtf8, utf8Length } from "../../src/base/utf8.ts";
+import { decodeUtf8, encodeUtf8, utf8Length } from "../../src/helpers/utf8.ts";
 
 const anyText = fc.string({ unit: "binary", maxLength: 300 });
 

@@ -1,15 +1,15 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { decodeEntry, encodeEntry } from "../../src/codec/entry.ts";
-import { wholeChange } from "../../src/codec/logged-change.ts";
-import { createSwarmStore } from "../../src/create-store.ts";
-import { isStoreError } from "../../src/errors.ts";
-import { encodeUtf8 } from "../../src/base/utf8.ts";
-import { TRANSACTION_BYTES_MAX } from "../../src/limits.ts";
-import { createLocalProposer } from "../../src/local-proposer.ts";
-import type { Node } from "../../src/objects/node.ts";
-import type { Task } from "../../src/objects/task.ts";
-import type { Change, SwarmStore } from "../../src/store.ts";
+import { decodeEntry, encodeEntry } from "../../src/swarm/store/codec/entry.ts";
+import { wholeChange } from "../../src/swarm/store/codec/logged-change.ts";
+import { createSwarmStore } from "../../src/swarm/store/create-store.ts";
+import { isStoreError } from "../../src/core/errors.ts";
+import { encodeUtf8 } from "../../src/helpers/utf8.ts";
+import { TRANSACTION_BYTES_MAX } from "../../src/swarm/limits.ts";
+import { createLocalProposer } from "../../src/swarm/store/local-proposer.ts";
+import type { Node } from "../../src/swarm/objects/node.ts";
+import type { Task } from "../../src/swarm/objects/task.ts";
+import type { Change, SwarmStore } from "../../src/swarm/store/store.ts";
 import { clusterDraft, idOf, nodeDraft, serviceDraft, taskDraft } from "../objects.ts";
 
 const META = { version: -3, createdAtMs: 1, updatedAtMs: 2 };

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { portRanges, portSpan } from "../../src/objects/port-ranges.ts";
+import { portRanges, portSpan } from "../../src/swarm/objects/port-ranges.ts";
 
 test("ports join a range only if both numbers follow those of the same protocol", () => {
   const given = [

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import type { ObjectDraft, SwarmObject } from "../../src/objects/object.ts";
-import { newContentOf } from "../../src/objects/state-version.ts";
-import { validateObject } from "../../src/objects/validate-object.ts";
-import type { Task } from "../../src/objects/task.ts";
+import type { ObjectDraft, SwarmObject } from "../../src/swarm/objects/object.ts";
+import { newContentOf } from "../../src/swarm/objects/state-version.ts";
+import { validateObject } from "../../src/swarm/objects/validate-object.ts";
+import type { Task } from "../../src/swarm/objects/task.ts";
 import { nodeDraft, taskDraft } from "../objects.ts";
 
 function withGenericReservation(): ObjectDraft<Task> {

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { DEFAULT_UPDATE_CONFIG, defaultClusterSpec } from "../../src/defaults.ts";
-import { ShapeError } from "../../src/schema/schema.ts";
-import { validateObject } from "../../src/objects/validate-object.ts";
-import { isObjectId } from "../../src/objects/fields.ts";
+import { DEFAULT_UPDATE_CONFIG, defaultClusterSpec } from "../../src/swarm/defaults.ts";
+import { ShapeError } from "../../src/helpers/schema/schema.ts";
+import { validateObject } from "../../src/swarm/objects/validate-object.ts";
+import { isObjectId } from "../../src/swarm/objects/fields.ts";
 import { clusterDraft, idOf, nodeDraft, serviceDraft, taskDraft } from "../objects.ts";
 
 /** Every path to a field in `value`, fields of lists included. */

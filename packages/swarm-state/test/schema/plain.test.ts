@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { assertPlain, freezePlain } from "../../src/schema/plain.ts";
-import { ShapeError } from "../../src/schema/schema.ts";
+import { assertPlain, freezePlain } from "../../src/helpers/schema/plain.ts";
+import { ShapeError } from "../../src/helpers/schema/schema.ts";
 
 test("freezes all levels", () => {
   const value = { a: [{ b: 1 }] };

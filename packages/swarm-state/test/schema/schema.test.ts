@@ -10,8 +10,8 @@ import {
   text,
   textMap,
   variants,
-} from "../../src/schema/index.ts";
-import type { Schema } from "../../src/schema/index.ts";
+} from "../../src/schema.ts";
+import type { Schema } from "../../src/schema.ts";
 
 interface Circle {
   readonly shape: "circle";

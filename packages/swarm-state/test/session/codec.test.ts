@@ -1,16 +1,16 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { isSessionCodecError } from "../../src/errors.ts";
-import { SESSION_MESSAGE_BYTES_MAX } from "../../src/limits.ts";
-import type { TaskStatus, Task } from "../../src/objects/task.ts";
+import { isSessionCodecError } from "../../src/core/errors.ts";
+import { SESSION_MESSAGE_BYTES_MAX } from "../../src/swarm/limits.ts";
+import type { TaskStatus, Task } from "../../src/swarm/objects/task.ts";
 import {
   decodeAgentMessage,
   decodeDispatcherMessage,
   encodeAgentMessage,
   encodeDispatcherMessage,
-} from "../../src/session/codec.ts";
-import type { Dependency, NetworkMember } from "../../src/session/dependencies.ts";
-import type { AgentMessage, DispatcherMessage } from "../../src/session/messages.ts";
+} from "../../src/swarm/session/codec.ts";
+import type { Dependency, NetworkMember } from "../../src/swarm/session/dependencies.ts";
+import type { AgentMessage, DispatcherMessage } from "../../src/swarm/session/messages.ts";
 import { idOf, nodeDraft, taskDraft } from "../objects.ts";
 
 const description = nodeDraft("n1", "höst").description!;

@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Node } from "../../src/objects/node.ts";
-import type { SwarmObject } from "../../src/objects/object.ts";
-import type { Task } from "../../src/objects/task.ts";
-import { jobKey } from "../../src/tables/index-keys.ts";
+import type { Node } from "../../src/swarm/objects/node.ts";
+import type { SwarmObject } from "../../src/swarm/objects/object.ts";
+import type { Task } from "../../src/swarm/objects/task.ts";
+import { jobKey } from "../../src/swarm/store/tables/index-keys.ts";
 import { createTables, overlayTables } from "../../src/core/tables.ts";
-import { swarmIndexing } from "../../src/tables/tables.ts";
-import { TablesView } from "../../src/view.ts";
-import type { View } from "../../src/store.ts";
+import { swarmIndexing } from "../../src/swarm/store/tables/tables.ts";
+import { TablesView } from "../../src/swarm/store/view.ts";
+import type { View } from "../../src/swarm/store/store.ts";
 import { idOf, nodeDraft, taskDraft } from "../objects.ts";
 
 const META = { version: 1, createdAtMs: 0, updatedAtMs: 0 };

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
-import type { Task } from "../../src/objects/task.ts";
-import { indexEntries, type IndexName } from "../../src/tables/index-keys.ts";
+import type { Task } from "../../src/swarm/objects/task.ts";
+import { indexEntries, type IndexName } from "../../src/swarm/store/tables/index-keys.ts";
 import { Overlay } from "../../src/core/overlay.ts";
 import { Table } from "../../src/core/table.ts";
-import { swarmIndexing } from "../../src/tables/tables.ts";
+import { swarmIndexing } from "../../src/swarm/store/tables/tables.ts";
 import { idOf, taskDraft } from "../objects.ts";
 
 const progress = fc.record({

@@ -1,6 +1,6 @@
-import { onAbort, sleep } from "../../base/abort.ts";
+import { onAbort, sleep } from "../../helpers/abort.ts";
 import { CursorIterable } from "../../core/cursor-iterable.ts";
-import { StoreError } from "../../errors.ts";
+import { StoreError } from "../../core/errors.ts";
 import { checkFlag, checkOptions } from "../arguments.ts";
 import {
   LEASE_POLL_MS,

@@ -1,7 +1,7 @@
 // The log entries of leases. Unlike transactions they have no read set: each member decides their
 // outcome from its state.
-import { isCount } from "../../base/values.ts";
-import { isPlain } from "../../schema/schema.ts";
+import { isCount } from "../../helpers/values.ts";
+import { isPlain } from "../../helpers/schema/schema.ts";
 import type { StoredObject } from "../kinds.ts";
 
 /** What a lease is granted for. */

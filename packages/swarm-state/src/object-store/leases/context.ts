@@ -1,6 +1,6 @@
-import { sleep } from "../../base/abort.ts";
+import { sleep } from "../../helpers/abort.ts";
 import { checkedTime } from "../../core/options.ts";
-import { isStoreError } from "../../errors.ts";
+import { isStoreError } from "../../core/errors.ts";
 import type { StarvationGuard } from "../contention.ts";
 import { encodeLeaseEntry } from "../formats.ts";
 import { STARVATION_BACKOFF_MS } from "../limits.ts";

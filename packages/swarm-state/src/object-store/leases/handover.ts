@@ -1,5 +1,5 @@
-import { onAbort } from "../../base/abort.ts";
-import { StoreError } from "../../errors.ts";
+import { onAbort } from "../../helpers/abort.ts";
+import { StoreError } from "../../core/errors.ts";
 import { LEASE_BATCH_MAX } from "../limits.ts";
 import type { StoppingLog } from "../member.ts";
 import { encodeCommand, type LeaseContext } from "./context.ts";

@@ -1,4 +1,4 @@
-import { withResolvers } from "../../base/promises.ts";
+import { withResolvers } from "../../helpers/promises.ts";
 import type { StoreClock } from "../options.ts";
 import type { LeaseSpec } from "./commands.ts";
 import { Deadline } from "./deadline.ts";

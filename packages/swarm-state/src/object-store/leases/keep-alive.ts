@@ -1,4 +1,4 @@
-import { sleep } from "../../base/abort.ts";
+import { sleep } from "../../helpers/abort.ts";
 import { LEASE_BATCH_MAX, LEASE_POLL_MS, RENEWALS_PER_TTL, TIMEOUT_MS_DEFAULT } from "../limits.ts";
 import type { Member } from "../member.ts";
 import type { HeldLease } from "./held-lease.ts";

@@ -1,7 +1,7 @@
-import { onAbort, sleep } from "../../base/abort.ts";
-import { withResolvers } from "../../base/promises.ts";
+import { onAbort, sleep } from "../../helpers/abort.ts";
+import { withResolvers } from "../../helpers/promises.ts";
 import { checkLimit } from "../../core/options.ts";
-import { StoreError } from "../../errors.ts";
+import { StoreError } from "../../core/errors.ts";
 import { checkFlag, checkId, checkMethods, checkOptions } from "../arguments.ts";
 import type { Catalog } from "../catalog.ts";
 import {

@@ -1,5 +1,5 @@
-import { sleep } from "../../base/abort.ts";
-import { orTimeout, type PromiseWithResolvers, withResolvers } from "../../base/promises.ts";
+import { sleep } from "../../helpers/abort.ts";
+import { orTimeout, type PromiseWithResolvers, withResolvers } from "../../helpers/promises.ts";
 import { LEASE_BATCH_MAX, LEASE_POLL_MS, RENEWAL_LINGER_MS } from "../limits.ts";
 import { isOutage, type LeaseContext, submitCommand } from "./context.ts";
 

@@ -1,6 +1,6 @@
 // Checks that writers make to explain a refusal. All members repeat those that can race.
-import { isCount } from "../../base/values.ts";
-import { StoreError } from "../../errors.ts";
+import { isCount } from "../../helpers/values.ts";
+import { StoreError } from "../../core/errors.ts";
 import { wrongArgument } from "../arguments.ts";
 import type { Entry } from "../formats.ts";
 import { LEASE_OBJECTS_MAX, LEASE_TTL_MS_MAX, LEASE_TTL_MS_MIN, LEASES_MAX } from "../limits.ts";

@@ -1,5 +1,5 @@
-import { isCount } from "../../base/values.ts";
-import { isPlain } from "../../schema/schema.ts";
+import { isCount } from "../../helpers/values.ts";
+import { isPlain } from "../../helpers/schema/schema.ts";
 import type { Tick } from "./commands.ts";
 
 /** {@link LeaseSchedule} in a snapshot. */

@@ -1,4 +1,4 @@
-import { onAbort } from "../../base/abort.ts";
+import { onAbort } from "../../helpers/abort.ts";
 import { LEASE_BATCH_MAX, LEASE_POLL_MS, TICK_INTERVAL_MS, TICK_TAKEOVER_MS } from "../limits.ts";
 import { isOutage, type LeaseContext, submitCommand } from "./context.ts";
 import { countObjects } from "./records.ts";

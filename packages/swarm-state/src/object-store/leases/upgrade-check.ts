@@ -1,5 +1,5 @@
-import { sleep } from "../../base/abort.ts";
-import { StoreError } from "../../errors.ts";
+import { sleep } from "../../helpers/abort.ts";
+import { StoreError } from "../../core/errors.ts";
 import { LEASE_FORMAT } from "../formats.ts";
 import { FORMAT_WAIT_MS, LEASE_POLL_MS } from "../limits.ts";
 import type { LogCall } from "../log-call.ts";

@@ -1,4 +1,4 @@
-import { isPlain } from "../../schema/schema.ts";
+import { isPlain } from "../../helpers/schema/schema.ts";
 import type { Validator } from "../kinds.ts";
 import { partAt } from "./fields.ts";
 

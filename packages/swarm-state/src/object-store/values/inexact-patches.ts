@@ -1,6 +1,6 @@
 // Without `toInput`, a patch passes stored fields to the schema as if they were input. These checks
 // report where that may give another result than the original input would.
-import { StoreError } from "../../errors.ts";
+import { StoreError } from "../../core/errors.ts";
 import type { Steps } from "../steps.ts";
 import { agree, partAt, withParts } from "./fields.ts";
 import type { Write } from "./write.ts";

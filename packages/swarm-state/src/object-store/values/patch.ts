@@ -1,4 +1,4 @@
-import { isStoreError, StoreError } from "../../errors.ts";
+import { isStoreError, StoreError } from "../../core/errors.ts";
 import { frozenCopy, invalidObject, outputOf, pathOf } from "../kind-rules.ts";
 import type { Steps } from "../steps.ts";
 import { agree, changedPaths, partAt, withParts } from "./fields.ts";

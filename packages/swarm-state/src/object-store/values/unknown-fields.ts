@@ -1,6 +1,6 @@
 // Standard Schema does not list fields. A stored field counts as unknown if the schema removes it
 // from the stored value itself. Only a newer format proves that a newer release has added it.
-import { StoreError } from "../../errors.ts";
+import { StoreError } from "../../core/errors.ts";
 import { frozenCopy, pathOf } from "../kind-rules.ts";
 import type { Steps } from "../steps.ts";
 import {

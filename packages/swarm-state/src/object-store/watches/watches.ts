@@ -1,5 +1,5 @@
-import { onAbort } from "../../base/abort.ts";
-import { isCount } from "../../base/values.ts";
+import { onAbort } from "../../helpers/abort.ts";
+import { isCount } from "../../helpers/values.ts";
 import { EventQueue } from "../../core/event-queue.ts";
 import { PerKind } from "../../core/tables.ts";
 import { checkFlag, checkMethods, checkText, wrongArgument } from "../arguments.ts";

@@ -1,0 +1,57 @@
+import { optional, record } from "../../helpers/schema/composites.ts";
+import { number, oneOf } from "../../helpers/schema/scalars.ts";
+import type { Schema } from "../../helpers/schema/schema.ts";
+import { longText, objectId } from "./fields.ts";
+
+/** The first state version with automatic failover. */
+export const AUTO_FAILOVER_SINCE = 19;
+
+/** Service label: with `auto`, its volumes fail over by themselves. Default: `manual`. */
+export const STANDBY_FAILOVER_LABEL = "waggle.standby.failover";
+
+/**
+ * Service label with a duration: no automatic failover uses a copy that was older than this when
+ * the volume's node was lost. Default: three intervals, and at least `5m`.
+ */
+export const STANDBY_MAX_AGE_LABEL = "waggle.standby.max-age";
+
+const LEASE_STATES = ["offered", "held", "revoked", "expired"] as const;
+
+/** The right of a volume's node to serve its data. It ends with the pin. */
+export interface VolumeLease {
+  /** Never reused. */
+  readonly id: string;
+  /** The node with the standby copy. It renews the lease, as the leader does. */
+  readonly standbyId: string;
+  /**
+   * - `offered`: the volume's node may have no fence yet.
+   * - `held`: its tasks are fenced as soon as the renewals stop.
+   * - `revoked`: it gets no more renewals.
+   * - `expired`: the last renewal has ended, so its tasks are fenced.
+   */
+  readonly state: (typeof LEASE_STATES)[number];
+  /** What is wrong with the lease, or why the volume does not fail over, with advice. */
+  readonly problem?: string | undefined;
+}
+
+/** An automatic failover. The writes between its two times stayed on the former node. */
+export interface AutomaticFailover {
+  readonly fromNodeId: string;
+  /** The instant of the copy. */
+  readonly copyAtMs: number;
+  /** By this time, the former node was fenced. */
+  readonly fencedAtMs: number;
+}
+
+export const volumeLeaseSchema: Schema<VolumeLease> = record<VolumeLease>({
+  id: objectId,
+  standbyId: objectId,
+  state: oneOf(LEASE_STATES),
+  problem: optional(longText),
+});
+
+export const automaticFailoverSchema: Schema<AutomaticFailover> = record<AutomaticFailover>({
+  fromNodeId: objectId,
+  copyAtMs: number(),
+  fencedAtMs: number(),
+});

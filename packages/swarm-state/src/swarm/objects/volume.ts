@@ -1,0 +1,284 @@
+import { LIST_ITEMS_MAX } from "../limits.ts";
+import { list, optional, record } from "../../helpers/schema/composites.ts";
+import { flag, number, oneOf } from "../../helpers/schema/scalars.ts";
+import type { Schema } from "../../helpers/schema/schema.ts";
+import { dataOriginSchema, setAsideDataSchema } from "./data-origin.ts";
+import type { DataOrigin, SetAsideData } from "./data-origin.ts";
+import { AUTO_FAILOVER_SINCE } from "./failover.ts";
+import { count, longText, objectId, requiredName, shortText } from "./fields.ts";
+import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
+import {
+  MOMENTS_SINCE,
+  POINTS_SINCE,
+  standbySchema,
+  STANDBYS_SINCE,
+  type VolumeStandby,
+} from "./standby.ts";
+
+/** The first state version with volumes. */
+export const VOLUMES_SINCE = 8;
+
+/** The first state version with `VolumeMove.groupId`, `Volume.newerNodeId` and `Task.pins`. */
+export const VOLUME_GROUPS_SINCE = 10;
+
+/** The first state version in which volumes have owners, and replicas keep their own data. */
+export const OWN_DATA_SINCE = 10;
+
+/** The first state version with `Volume.survey`. */
+export const COPY_SURVEYS_SINCE = 14;
+
+const MOVE_PHASES = ["checking", "stopping", "copying", "verifying"] as const;
+
+/** The restore-specific fields of a volume move. The data that a restore replaces is set aside. */
+export interface VolumeRestore {
+  /** The recovery point of `source`. Absent if `source` is a volume or an upload. */
+  readonly point?: { readonly storeId: string; readonly id: string } | undefined;
+  /** The instant that the restored data captures, if known. */
+  readonly atMs?: number | undefined;
+  /** The stack whose rollback this is a part of. */
+  readonly stack?: string | undefined;
+}
+
+/**
+ * A move, import, restore or failover in progress. Except during pre-copy (`isEarly`), the volume's
+ * tasks are not scheduled until it ends.
+ */
+export interface VolumeMove {
+  readonly id: string;
+  /**
+   * The id of the move that the user asked for, if several volumes move together. All of them
+   * arrive, or none.
+   */
+  readonly groupId?: string | undefined;
+  readonly toNodeId: string;
+  /**
+   * The volume to copy: this one, or the upload of an import. Absent: the target's own volume is
+   * used as it is.
+   */
+  readonly source?: { readonly nodeId: string; readonly name: string } | undefined;
+  /** Whether a volume of this name on the target is deleted. Otherwise the move fails. */
+  readonly replaces: boolean;
+  /**
+   * Whether the move is in its pre-copy phase, in which it copies what it can while tasks may still
+   * run and start.
+   */
+  readonly isEarly?: boolean | undefined;
+  /**
+   * Set for a failover: the data comes from this copy store on the target node, and captures the
+   * instant `atMs`. `source` then refers to the target node.
+   */
+  readonly failover?:
+    | {
+        readonly storeId: string;
+        readonly atMs: number;
+        readonly allowsDamage?: boolean | undefined;
+        /** Whether the copy store is not that of the standby, and has recovery points. */
+        readonly hasPoints?: boolean | undefined;
+        /** Only for an automatic failover: by this time, the volume's node was fenced. */
+        readonly fencedAtMs?: number | undefined;
+      }
+    | undefined;
+  readonly restore?: VolumeRestore | undefined;
+  /** The origin of the data from a restore or failover, if its recovery point records one. */
+  readonly origin?: DataOrigin | undefined;
+  /** Counts from 1. Each attempt begins with the first phase. */
+  readonly attempt: number;
+  readonly phase: (typeof MOVE_PHASES)[number];
+  /** Archive bytes copied in this attempt. */
+  readonly copiedBytes: number;
+  /** Why the last attempt failed, and when the first one did. */
+  readonly problem?: { readonly message: string; readonly sinceMs: number } | undefined;
+}
+
+/**
+ * The replica that a volume or a host path belongs to. It is known by name, so it outlives its
+ * service.
+ */
+export interface VolumeReplica {
+  readonly service: string;
+  readonly slot: number;
+  /** The mount path in the container. */
+  readonly target: string;
+}
+
+/** One node's copy of a volume. A field is absent if the node cannot determine it. */
+export interface CopyInventoryEntry {
+  readonly nodeId: string;
+  readonly isEmpty?: boolean | undefined;
+  /** The latest modification time, by that node's clock. */
+  readonly changedAtMs?: number | undefined;
+}
+
+/** The result of querying the nodes for their copies of a volume. */
+export interface CopyInventory {
+  readonly copies: readonly CopyInventoryEntry[];
+  /** The nodes that may have a copy, and have not answered. */
+  readonly silentNodeIds: readonly string[];
+}
+
+/**
+ * A volume pin: records which node holds the data of a local volume or writable host path. Tasks
+ * that mount it run only on that node. The pin outlives its services.
+ */
+export interface Volume extends ObjectWithoutSpec {
+  readonly kind: "volume";
+  /**
+   * As in the Docker Engine; `SERVICE.SLOT:PATH` for a host path. The id follows from it; see
+   * {@link volumeId}.
+   */
+  readonly name: string;
+  /**
+   * The node that holds the data, which may since have been removed. Empty if the volume was
+   * released (unpinned), so that its next task chooses a node.
+   */
+  readonly nodeId: string;
+  /** When `nodeId` was set. Tasks that ran earlier say nothing about the data. */
+  readonly sinceMs: number;
+  /** Whether the node's Engine is known to have the volume. */
+  readonly isCreated: boolean;
+  /** Nodes that had the volume before, and kept their copy. */
+  readonly formerNodeIds?: readonly string[] | undefined;
+  readonly move?: VolumeMove | undefined;
+  /**
+   * Blocks all tasks that mount the volume. It is the ID of an import that began to overwrite the
+   * data and did not complete, the ID of a move that a swarm recovery interrupted, or a marker from
+   * `awaitingBackup` or `awaitingSurvey`.
+   */
+  readonly partialImportId?: string | undefined;
+  /** The target node of a move that a swarm recovery interrupted. That node may have newer data. */
+  readonly newerNodeId?: string | undefined;
+  /**
+   * The copies found on the nodes. Set only after a recovery, while no task may start with the
+   * data.
+   */
+  readonly survey?: CopyInventory | undefined;
+  /**
+   * The stack that created it. Empty: a service outside of stacks did. Absent: unknown, as for an
+   * external volume.
+   */
+  readonly owner?: string | undefined;
+  /** Absent for a volume that a spec names. */
+  readonly replica?: VolumeReplica | undefined;
+  /** Why the last move failed. */
+  readonly failure?: string | undefined;
+  readonly standby?: VolumeStandby | undefined;
+  /**
+   * The origin of the data of the last restore or failover. `undone` includes the deployments which
+   * that restore or failover undid.
+   */
+  readonly restoredFrom?: DataOrigin | undefined;
+  /** Data that recent restores have set aside, oldest first. Users may have deleted it. */
+  readonly asides?: readonly SetAsideData[] | undefined;
+}
+
+/** Schema of {@link Volume}. */
+export const volumeSchema: Schema<Volume> = record<Volume>({
+  ...metaFields,
+  kind: oneOf(["volume"]),
+  name: requiredName,
+  nodeId: shortText,
+  sinceMs: number(),
+  isCreated: flag,
+  formerNodeIds: optional(list(objectId, LIST_ITEMS_MAX)),
+  move: optional(
+    record<VolumeMove>({
+      id: objectId,
+      groupId: optional(objectId, { since: VOLUME_GROUPS_SINCE }),
+      toNodeId: objectId,
+      source: optional(record({ nodeId: objectId, name: requiredName })),
+      replaces: flag,
+      isEarly: optional(flag, { since: STANDBYS_SINCE }),
+      failover: optional(
+        record({
+          storeId: objectId,
+          atMs: number(),
+          allowsDamage: optional(flag, { since: POINTS_SINCE }),
+          hasPoints: optional(flag, { since: POINTS_SINCE }),
+          fencedAtMs: optional(number(), { since: AUTO_FAILOVER_SINCE }),
+        }),
+        { since: STANDBYS_SINCE },
+      ),
+      restore: optional(
+        record<VolumeRestore>({
+          point: optional(record({ storeId: objectId, id: shortText })),
+          atMs: optional(number()),
+          stack: optional(shortText),
+        }),
+        { since: POINTS_SINCE },
+      ),
+      origin: optional(dataOriginSchema, { since: MOMENTS_SINCE }),
+      attempt: count,
+      phase: oneOf(MOVE_PHASES),
+      copiedBytes: count,
+      problem: optional(record({ message: longText, sinceMs: number() })),
+    }),
+  ),
+  partialImportId: optional(objectId),
+  newerNodeId: optional(objectId, { since: VOLUME_GROUPS_SINCE }),
+  survey: optional(
+    record<CopyInventory>({
+      copies: list(
+        record<CopyInventoryEntry>({
+          nodeId: objectId,
+          isEmpty: optional(flag),
+          changedAtMs: optional(number()),
+        }),
+        LIST_ITEMS_MAX,
+      ),
+      silentNodeIds: list(objectId, LIST_ITEMS_MAX),
+    }),
+    { since: COPY_SURVEYS_SINCE },
+  ),
+  owner: optional(shortText, { since: OWN_DATA_SINCE }),
+  replica: optional(record<VolumeReplica>({ service: shortText, slot: count, target: longText }), {
+    since: OWN_DATA_SINCE,
+  }),
+  failure: optional(longText),
+  standby: optional(standbySchema, { since: STANDBYS_SINCE }),
+  restoredFrom: optional(dataOriginSchema, { since: MOMENTS_SINCE }),
+  asides: optional(list(setAsideDataSchema, LIST_ITEMS_MAX), { since: MOMENTS_SINCE }),
+});
+
+/**
+ * Returns the `partialImportId` marker for a volume that waits for its data from the backup created
+ * at `createdAtMs`. The marker has the format of an object ID, so every state version can store it.
+ */
+export function awaitingBackup(createdAtMs: number): string {
+  return `backup${String(Math.floor(createdAtMs)).padStart(19, "0")}`;
+}
+
+/** The time of the backup whose data the volume waits for, if it does. */
+export function awaitedBackupOf(volume: Pick<Volume, "partialImportId">): number | undefined {
+  const [, digits] = /^backup(\d+)$/.exec(volume.partialImportId ?? "") ?? [];
+  return digits === undefined ? undefined : Number(digits);
+}
+
+/**
+ * Returns the `partialImportId` marker for a volume whose pin comes from a recovered state dated
+ * `stateAtMs`, and must be confirmed by the nodes. The marker has the format of an object ID, so
+ * every state version can store it.
+ */
+export function awaitingSurvey(stateAtMs: number): string {
+  return `survey${String(Math.floor(stateAtMs)).padStart(19, "0")}`;
+}
+
+/** The time of the recovered state, if the volume waits until the nodes have confirmed its pin. */
+export function unconfirmedSince(volume: Pick<Volume, "partialImportId">): number | undefined {
+  const [, digits] = /^survey(\d+)$/.exec(volume.partialImportId ?? "") ?? [];
+  return digits === undefined ? undefined : Number(digits);
+}
+
+const FNV_OFFSET = 0x6c62272e07bb014262b821756295c58dn;
+const FNV_PRIME = 0x1000000000000000000013bn;
+
+/**
+ * Derives a volume's ID as the 128-bit FNV-1a hash of its name, so planners need no random IDs and
+ * two plans cannot both create the volume.
+ */
+export function volumeId(name: string): string {
+  let hash = FNV_OFFSET;
+  for (let at = 0; at < name.length; at++) {
+    hash = BigInt.asUintN(128, (hash ^ BigInt(name.charCodeAt(at))) * FNV_PRIME);
+  }
+  return hash.toString(36).padStart(25, "0");
+}
