@@ -148,32 +148,34 @@ const processExecutor: Layers = [
 ];
 
 const state: Layers = [
-  [
-    "data-access.ts",
-    "disk-report.ts",
-    "limits.ts",
-    "task-access.ts",
-    "task-usage.ts",
-    "volume-files.ts",
-  ],
-  ["base", "tar"],
-  "schema",
-  ["calls.ts", "copy-barriers.ts", "objects"],
-  ["defaults.ts", "earlier-releases.ts", "errors.ts", "volume-copies.ts", "volume-leases.ts"],
-  ["serialized-error.ts", "task-reason.ts", "volume-points.ts"],
-  ["session", "templates", "volume-access.ts"],
-  ["copy-methods.ts", "mounts"],
+  // The core takes one type from the swarm: a `StoreError` can name a kind of object.
+  ["helpers", "swarm/object-kind.ts"],
   "core",
-  ["object-store", "tables"],
+  ["object-store", "swarm"],
+  ["calls.ts", "internal.ts", "schema.ts", "turns.ts"],
+  "deprecated.ts",
+  "index.ts",
+];
+
+const swarmState: Layers = [
+  ["limits.ts", "object-kind.ts", "ports/task-access.ts"],
+  ["objects", "tar"],
+  ["defaults.ts", "earlier-releases.ts"],
+  ["session", "task-reason.ts", "templates"],
+  "mounts",
+  "store/tables",
+  ["ports", "store"],
+  "work",
+];
+
+const swarmStore: Layers = [
+  "tables",
   "store.ts",
-  ["codec", "speculative-state.ts", "log-search.ts", "lookups.ts", "subnet-lookups.ts", "view.ts"],
-  ["local-proposer.ts", "options.ts", "work"],
+  ["codec", "speculative-state.ts", "lookups.ts", "subnet-lookups.ts", "view.ts"],
+  ["local-proposer.ts", "options.ts"],
   ["entry-changes.ts", "indexed-view.ts", "transaction.ts"],
   ["fork.ts", "pipeline.ts"],
   "create-store.ts",
-  ["internal.ts", "schema/index.ts", "turns.ts"],
-  "deprecated.ts",
-  "index.ts",
 ];
 
 const relay: Layers = [
@@ -223,6 +225,8 @@ export const layers: Readonly<Record<string, Layers>> = {
   "packages/swarm-agent/src/docker": dockerExecutor,
   "packages/swarm-agent/src/process": processExecutor,
   "packages/swarm-state/src": state,
+  "packages/swarm-state/src/swarm": swarmState,
+  "packages/swarm-state/src/swarm/store": swarmStore,
   "packages/relay/src": relay,
   "packages/relay/src/http": relayHttp,
 };

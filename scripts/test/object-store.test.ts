@@ -11,7 +11,7 @@ test("the store for own objects loads nothing of the swarm", async () => {
     write: false,
   });
   const others = Object.keys(metafile.inputs).filter(
-    (file) => !/^(base|core|object-store)\//.test(file),
+    (file) => !/^(helpers|core|object-store)\//.test(file),
   );
-  expect(others.sort()).toEqual(["errors.ts", "limits.ts", "schema/plain.ts", "schema/schema.ts"]);
+  expect(others).toEqual([]);
 });

@@ -164,16 +164,18 @@ export {
   STORED_IMAGES_FEATURE,
 } from "./swarm/objects/artifact.ts";
 export {
-  FORKS_MAX,
-  IN_FLIGHT_BYTES_MAX,
   OBJECT_BYTES_MAX,
-  SESSION_ITEMS_MAX,
-  SESSION_MESSAGE_BYTES_MAX,
   SNAPSHOT_CHUNK_BYTES_MAX,
   SNAPSHOT_OBJECTS_MAX,
   TRANSACTION_BYTES_MAX,
   TRANSACTION_CHANGES_MAX,
   TRANSACTIONS_IN_FLIGHT_MAX,
+} from "./core/limits.ts";
+export {
+  FORKS_MAX,
+  IN_FLIGHT_BYTES_MAX,
+  SESSION_ITEMS_MAX,
+  SESSION_MESSAGE_BYTES_MAX,
   WATCH_EVENTS_MAX,
 } from "./swarm/limits.ts";
 export { BUNDLES_FEATURE } from "./swarm/objects/bundle.ts";
@@ -218,8 +220,10 @@ export { createSwarmStore } from "./swarm/store/create-store.ts";
 export { createLocalProposer } from "./swarm/store/local-proposer.ts";
 export type { LocalProposer, LocalProposerOptions } from "./swarm/store/local-proposer.ts";
 export type { SwarmStoreOptions } from "./swarm/store/options.ts";
-export { isSessionCodecError, isStoreError, SessionCodecError, StoreError } from "./core/errors.ts";
-export type { SessionCodecErrorCode, StoreErrorCode, StoreErrorOptions } from "./core/errors.ts";
+export { isStoreError, StoreError } from "./core/errors.ts";
+export { isSessionCodecError, SessionCodecError } from "./swarm/session/errors.ts";
+export type { StoreErrorCode, StoreErrorOptions } from "./core/errors.ts";
+export type { SessionCodecErrorCode } from "./swarm/session/errors.ts";
 export {
   DEFAULT_ADDRESS_POOL,
   DEFAULT_CLUSTER_NAME,

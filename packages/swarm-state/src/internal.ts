@@ -19,14 +19,15 @@ export {
   KEPT_RUNS_MAX,
   NODE_CONDITIONS_MAX,
   NODE_VOLUMES_MAX,
+  OFFSITE_RECORDS_MAX,
   OPEN_ALERTS_MAX,
+  ROUTE_HOLD_MS_MAX,
   WAITING_MESSAGES_MAX,
 } from "./swarm/limits.ts";
 export { deploymentSourceSchema, KEPT_IMAGES_SINCE, SOURCES_SINCE } from "./swarm/objects/stack.ts";
 export { holdersOf, invitedUser, understoodVersion, userWithKey } from "./swarm/store/lookups.ts";
 export { ALERTS_ID, CAUSE_CODES_SINCE } from "./swarm/objects/alerts.ts";
 export { OFFSITE_ID, offsiteSettingsSchema } from "./swarm/objects/offsite.ts";
-export { OFFSITE_RECORDS_MAX } from "./swarm/limits.ts";
 export { addressesOf, holdsAddresses } from "./swarm/objects/address-holders.ts";
 export {
   artifactIdOf,
@@ -91,7 +92,6 @@ export {
 } from "./swarm/objects/one-off.ts";
 export { processFeaturesOf, whyNoProcess } from "./swarm/objects/process-features.ts";
 export { toStackService } from "./swarm/objects/revision.ts";
-export { ROUTE_HOLD_MS_MAX } from "./swarm/limits.ts";
 export { isRouteLabel, readRouteLabels, renameRouteSecrets } from "./swarm/objects/route-labels.ts";
 export {
   needsCertificate,

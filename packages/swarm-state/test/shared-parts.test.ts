@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { createLocalProposer, createSwarmStore } from "../src/index.ts";
 import type { Revision, SwarmStore, Task } from "../src/index.ts";
 import { annotationsOf, toStackService } from "../src/internal.ts";
-import { OBJECT_BYTES_MAX } from "../src/swarm/limits.ts";
+import { OBJECT_BYTES_MAX } from "../src/core/limits.ts";
 import { stackServiceSchema } from "../src/schema.ts";
 import { clusterDraft, idOf, serviceDraft, taskDraft } from "./objects.ts";
 

@@ -4,7 +4,7 @@ import { swarmModel } from "../src/swarm/store/codec/swarm-model.ts";
 import { CommittedState } from "../src/core/committed.ts";
 import { encodeSnapshot } from "../src/core/snapshot-writer.ts";
 import { isStoreError } from "../src/core/errors.ts";
-import { SNAPSHOT_CHUNK_BYTES_MAX } from "../src/swarm/limits.ts";
+import { SNAPSHOT_CHUNK_BYTES_MAX } from "../src/core/limits.ts";
 import type { SwarmObject } from "../src/swarm/objects/object.ts";
 import type { SwarmStore } from "../src/swarm/store/store.ts";
 import { createLocalProposer } from "../src/swarm/store/local-proposer.ts";

@@ -1,6 +1,6 @@
 import { describeValue, isBytes } from "../helpers/values.ts";
 import { StoreError } from "./errors.ts";
-import { CAPTURED_OBJECTS_PER_ENTRY } from "../swarm/limits.ts";
+import { CAPTURED_OBJECTS_PER_ENTRY } from "./limits.ts";
 import { SnapshotCapture } from "./capture.ts";
 import { compareKinds, type CoreChange, type CoreObject, type Model } from "./model.ts";
 import { SNAPSHOT_VERSION } from "./snapshot-format.ts";

@@ -1,4 +1,4 @@
-import { SHORT_TEXT_MAX } from "../swarm/limits.ts";
+import { SHORT_TEXT_MAX } from "./limits.ts";
 import { firstOf, type IdCursor, NO_IDS } from "./sorted-ids.ts";
 
 /** The texts from `low` up to, but not including, `high`. Without `high`, it has no end. */

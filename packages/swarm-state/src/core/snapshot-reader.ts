@@ -1,7 +1,7 @@
 import { Crc32 } from "../helpers/crc32.ts";
 import { decodeUtf8 } from "../helpers/utf8.ts";
 import { isCount } from "../helpers/values.ts";
-import { OBJECT_BYTES_MAX, SNAPSHOT_OBJECTS_MAX } from "../swarm/limits.ts";
+import { OBJECT_BYTES_MAX, SNAPSHOT_OBJECTS_MAX } from "./limits.ts";
 import { isPlain, ShapeError } from "../helpers/schema/schema.ts";
 import { compareKinds, type CoreObject, type Model } from "./model.ts";
 import { SNAPSHOT_MAGIC, SNAPSHOT_VERSION, type SnapshotHeader } from "./snapshot-format.ts";

@@ -1,6 +1,6 @@
 import { Crc32 } from "../helpers/crc32.ts";
 import { encodeUtf8, writeUtf8 } from "../helpers/utf8.ts";
-import { SNAPSHOT_CHUNK_BYTES_MAX } from "../swarm/limits.ts";
+import { SNAPSHOT_CHUNK_BYTES_MAX } from "./limits.ts";
 import { SNAPSHOT_MAGIC, SNAPSHOT_VERSION, type SnapshotHeader } from "./snapshot-format.ts";
 
 type Chunks = Generator<Uint8Array, void, undefined>;

@@ -2,7 +2,7 @@
 // match nothing or skip a condition.
 import { describeValue } from "../helpers/values.ts";
 import { StoreError } from "../core/errors.ts";
-import { SHORT_TEXT_MAX } from "../swarm/limits.ts";
+import { SHORT_TEXT_MAX } from "../core/limits.ts";
 import { isPlain } from "../helpers/schema/schema.ts";
 
 export function wrongArgument(name: string, expected: string, value: unknown): StoreError {

@@ -2,11 +2,8 @@ import { decodeUtf8, encodeUtf8 } from "../helpers/utf8.ts";
 import { isCount, messageOf } from "../helpers/values.ts";
 import type { Model } from "../core/model.ts";
 import { StoreError } from "../core/errors.ts";
-import {
-  PLAIN_VALUES_MAX,
-  TRANSACTION_BYTES_MAX,
-  TRANSACTION_CHANGES_MAX,
-} from "../swarm/limits.ts";
+import { TRANSACTION_BYTES_MAX, TRANSACTION_CHANGES_MAX } from "../core/limits.ts";
+import { PLAIN_VALUES_MAX } from "../helpers/limits.ts";
 import { freezePlain } from "../helpers/schema/plain.ts";
 import { fail, isPlain } from "../helpers/schema/schema.ts";
 import type { ReadWriteSet, SavedConflicts } from "./conflicts.ts";

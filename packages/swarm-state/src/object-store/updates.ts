@@ -1,6 +1,6 @@
 import { checkedTime } from "../core/options.ts";
 import { StoreError } from "../core/errors.ts";
-import { TRANSACTIONS_IN_FLIGHT_MAX } from "../swarm/limits.ts";
+import { TRANSACTIONS_IN_FLIGHT_MAX } from "../core/limits.ts";
 import type { Catalog } from "./catalog.ts";
 import { TransactionQueues, type StarvationGuard } from "./contention.ts";
 import { encodeEntry, type Entry } from "./formats.ts";

@@ -5,7 +5,7 @@ import { wholeChange } from "../../src/swarm/store/codec/logged-change.ts";
 import { createSwarmStore } from "../../src/swarm/store/create-store.ts";
 import { isStoreError } from "../../src/core/errors.ts";
 import { encodeUtf8 } from "../../src/helpers/utf8.ts";
-import { TRANSACTION_BYTES_MAX } from "../../src/swarm/limits.ts";
+import { TRANSACTION_BYTES_MAX } from "../../src/core/limits.ts";
 import { createLocalProposer } from "../../src/swarm/store/local-proposer.ts";
 import type { Node } from "../../src/swarm/objects/node.ts";
 import type { Task } from "../../src/swarm/objects/task.ts";

@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { z } from "zod";
 import { Table } from "../../src/core/table.ts";
-import { OBJECT_BYTES_MAX, SNAPSHOT_OBJECTS_MAX } from "../../src/swarm/limits.ts";
+import { OBJECT_BYTES_MAX, SNAPSHOT_OBJECTS_MAX } from "../../src/core/limits.ts";
 import {
   createLocalLog,
   createObjectStore,

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { isSessionCodecError } from "../../src/core/errors.ts";
+import { isSessionCodecError } from "../../src/swarm/session/errors.ts";
 import { SESSION_MESSAGE_BYTES_MAX } from "../../src/swarm/limits.ts";
 import type { TaskStatus, Task } from "../../src/swarm/objects/task.ts";
 import {

@@ -1,4 +1,4 @@
-import { PLAIN_VALUES_MAX } from "../../swarm/limits.ts";
+import { PLAIN_VALUES_MAX } from "../limits.ts";
 import { freezeSharedPart, isSharedPart, measureSharedPart } from "./plain.ts";
 import { text } from "./scalars.ts";
 import { fail, type Fields, isPlain, type NewContent, type Schema } from "./schema.ts";

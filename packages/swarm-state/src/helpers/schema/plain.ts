@@ -1,5 +1,5 @@
 import { utf8Length } from "../utf8.ts";
-import { PLAIN_DEPTH_MAX } from "../../swarm/limits.ts";
+import { PLAIN_DEPTH_MAX } from "../limits.ts";
 import { ShapeError } from "./schema.ts";
 
 /** Size of plain data. */

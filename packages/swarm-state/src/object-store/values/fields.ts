@@ -1,6 +1,6 @@
 // Compares and copies values field by field. The values may be unvalidated input, which need not be
 // JSON data.
-import { PLAIN_DEPTH_MAX } from "../../swarm/limits.ts";
+import { PLAIN_DEPTH_MAX } from "../../helpers/limits.ts";
 
 /** The path to a nested value. Numbers are array indexes. */
 export type Path = readonly (string | number)[];

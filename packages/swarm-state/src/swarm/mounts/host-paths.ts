@@ -1,4 +1,4 @@
-import { SHORT_TEXT_MAX } from "../limits.ts";
+import { SHORT_TEXT_MAX } from "../../core/limits.ts";
 import type { Mount } from "../objects/mount.ts";
 import { ONE_OFF_LABEL } from "../objects/one-off.ts";
 import type { VolumeReplica } from "../objects/volume.ts";

@@ -1,4 +1,5 @@
-import { LIST_ITEMS_MAX, LONG_TEXT_MAX, SHORT_TEXT_MAX } from "../limits.ts";
+import { SHORT_TEXT_MAX } from "../../core/limits.ts";
+import { LIST_ITEMS_MAX, LONG_TEXT_MAX } from "../limits.ts";
 import { list, textMap } from "../../helpers/schema/composites.ts";
 import { integer, matching, number, text } from "../../helpers/schema/scalars.ts";
 import type { Schema } from "../../helpers/schema/schema.ts";

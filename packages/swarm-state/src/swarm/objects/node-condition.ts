@@ -1,6 +1,7 @@
 import { list, optional, record } from "../../helpers/schema/composites.ts";
 import type { Schema } from "../../helpers/schema/schema.ts";
-import { NODE_CONDITIONS_MAX, SHORT_TEXT_MAX } from "../limits.ts";
+import { SHORT_TEXT_MAX } from "../../core/limits.ts";
+import { NODE_CONDITIONS_MAX } from "../limits.ts";
 import { executorFor } from "./executors.ts";
 import { shortText } from "./fields.ts";
 

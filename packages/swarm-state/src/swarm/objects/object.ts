@@ -1,4 +1,5 @@
 import type { Schema } from "../../helpers/schema/schema.ts";
+import type { ObjectKind } from "../object-kind.ts";
 import { type Alerts, alertsSchema } from "./alerts.ts";
 import { type Artifact, artifactSchema } from "./artifact.ts";
 import { type Certificate, certificateSchema } from "./certificate.ts";
@@ -35,8 +36,7 @@ export type SwarmObject =
   | Alerts
   | Offsite
   | Variables;
-/** The kinds of objects. */
-export type ObjectKind = SwarmObject["kind"];
+export type { ObjectKind };
 /** The type of the objects of kind `K`. */
 export type ObjectOf<K extends ObjectKind> = Extract<SwarmObject, { readonly kind: K }>;
 

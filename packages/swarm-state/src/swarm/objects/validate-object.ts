@@ -1,4 +1,4 @@
-import { PLAIN_VALUES_MAX } from "../limits.ts";
+import { PLAIN_VALUES_MAX } from "../../helpers/limits.ts";
 import { freezePlain, freezeSharedPart, type PlainSize } from "../../helpers/schema/plain.ts";
 import { isPlain, ShapeError } from "../../helpers/schema/schema.ts";
 import { isObjectKind, KINDS, type SwarmObject } from "./object.ts";

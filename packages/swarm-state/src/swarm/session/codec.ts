@@ -1,8 +1,8 @@
 import { decodeUtf8, encodeUtf8 } from "../../helpers/utf8.ts";
-import { SessionCodecError } from "../../core/errors.ts";
+import { SessionCodecError } from "./errors.ts";
+import { PLAIN_VALUES_MAX } from "../../helpers/limits.ts";
 import {
   KEPT_ENCODING_BYTES_MAX,
-  PLAIN_VALUES_MAX,
   SESSION_ITEMS_MAX,
   SESSION_MESSAGE_BYTES_MAX,
   SESSION_VALUES_MAX,

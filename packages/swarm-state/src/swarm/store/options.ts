@@ -1,11 +1,10 @@
 import { checkLimit, rejectUnhandled } from "../../core/options.ts";
 import {
-  IN_FLIGHT_BYTES_MAX,
   TRANSACTION_BYTES_MAX,
   TRANSACTION_CHANGES_MAX,
   TRANSACTIONS_IN_FLIGHT_MAX,
-  WATCH_EVENTS_MAX,
-} from "../limits.ts";
+} from "../../core/limits.ts";
+import { IN_FLIGHT_BYTES_MAX, WATCH_EVENTS_MAX } from "../limits.ts";
 import type { Proposer } from "./store.ts";
 
 /** Options of {@link createSwarmStore}. `proposer` and `now` are required. */

@@ -1,7 +1,7 @@
 import { ACTIONS_SINCE, actionSchema, type Attribution } from "./codec/entry.ts";
 import { WriteSet } from "../../core/write-set.ts";
 import { StoreError } from "../../core/errors.ts";
-import { OBJECT_BYTES_MAX } from "../limits.ts";
+import { OBJECT_BYTES_MAX } from "../../core/limits.ts";
 import { understoodVersion } from "./lookups.ts";
 import { addressesOf, holdsAddresses } from "../objects/address-holders.ts";
 import { isObjectKind, KINDS, objectKey } from "../objects/object.ts";

@@ -1,7 +1,7 @@
 import { decodeUtf8, encodeUtf8 } from "../../../helpers/utf8.ts";
 import { isCount } from "../../../helpers/values.ts";
 import { StoreError } from "../../../core/errors.ts";
-import { TRANSACTION_BYTES_MAX, TRANSACTION_CHANGES_MAX } from "../../limits.ts";
+import { TRANSACTION_BYTES_MAX, TRANSACTION_CHANGES_MAX } from "../../../core/limits.ts";
 import { isObjectId, labels, shortText } from "../../objects/fields.ts";
 import { isObjectKind } from "../../objects/object.ts";
 import { record } from "../../../helpers/schema/composites.ts";
