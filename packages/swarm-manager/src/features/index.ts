@@ -53,7 +53,7 @@ import {
   volumeWrites,
 } from "./volumes/methods.ts";
 import { createVolumeReconciler } from "./volumes/reconciler.ts";
-import { createStandbyCleaner } from "./volumes/standby/cleaner.ts";
+import { createStandbyCleaner } from "./volumes/cleaner.ts";
 import { createStandbyImageLoader } from "./volumes/standby/images.ts";
 import { createStandbyReconciler } from "./volumes/standby/reconciler.ts";
 import { createCopyStoreMover } from "./volumes/standby/store-mover.ts";

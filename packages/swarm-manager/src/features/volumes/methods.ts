@@ -29,8 +29,8 @@ import type {
 } from "./api.ts";
 import { isRestricted, permissionDenied } from "../../rules/ownership.ts";
 import { isReleasable } from "../../rules/standby.ts";
-import { beginFailover } from "./begin-failover.ts";
-import { beginMove } from "./begin-move.ts";
+import { beginFailover } from "./failover/begin.ts";
+import { beginMove } from "./move/begin.ts";
 import { requireWholeCluster } from "./cluster-guard.ts";
 import { fetchMemberRestorations } from "./restore/members.ts";
 

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { IncrementalTransfer } from "../../../src/features/volumes/incremental-transfer.ts";
+import { IncrementalTransfer } from "../../../src/features/volumes/move/incremental-transfer.ts";
 
 test("a move whose target was just removed fails, and leaves no rejection that would end the leader", async () => {
   const unhandled = vi.fn();

@@ -4,7 +4,7 @@ import type { LeaderReconciler } from "../../../loop/reconcilers.ts";
 import { consistencyGroupOf, volumesOf } from "../../../planner/volumes/consumers.ts";
 import { durationText } from "../../../rules/format.ts";
 import { isNodeLost } from "../../../rules/volume-advice.ts";
-import { beginFailover } from "../begin-failover.ts";
+import { beginFailover } from "./begin.ts";
 import { fetchHistory } from "../history.ts";
 import { LeaseContacts } from "./contacts.ts";
 import { createLeaseReconciler, type LeaseContext } from "./lease-reconciler.ts";

@@ -6,7 +6,7 @@ import { VolumePins } from "../../../planner/volumes/pins.ts";
 import { requireObject } from "../../../require.ts";
 import { isNodeLost, nodeStateText } from "../../../rules/volume-advice.ts";
 import type { HistoryEntry, VolumeHistory, VolumeRestoreRequest } from "../api.ts";
-import { requireMoveCapacity, requireNotMoving } from "../begin-move.ts";
+import { requireMoveCapacity, requireNotMoving } from "../move/begin.ts";
 import { asideNameOf } from "../history.ts";
 import { cancelCompanions } from "../moving.ts";
 import { offersPoints } from "../nodes.ts";

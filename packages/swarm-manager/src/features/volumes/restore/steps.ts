@@ -4,7 +4,7 @@ import { chooseCopyMethod, copyVolumes, stagingVolumeName } from "@waggle/swarm-
 import { asideIdOf, asideNameOf } from "../history.ts";
 import { EXPORT_PAUSE_MS } from "../limits.ts";
 import { permanentError, groupIdOf, type MovingVolume } from "../moving.ts";
-import type { TransferContext } from "../transfer.ts";
+import type { TransferContext } from "../move/transfer.ts";
 
 /** The context that a move attempt provides to a restore. */
 export interface RestoreContext extends Pick<TransferContext, "open" | "nameOf" | "progress"> {

@@ -1,20 +1,20 @@
 import { volumeNamed } from "@waggle/swarm-state";
 import type { Transaction, View, Volume, VolumeStore } from "@waggle/swarm-state";
 import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
-import { precondition } from "../../errors.ts";
-import { isAvailable } from "../../planner/task-predicates.ts";
-import { consistencyGroupOf } from "../../planner/volumes/consumers.ts";
-import { requireObject } from "../../require.ts";
-import { usableCopyOf } from "../../rules/standby.ts";
-import { isNodeLost, nodeStateText } from "../../rules/volume-advice.ts";
-import { exactTimeText } from "../../rules/exact-time.ts";
-import { shellQuote } from "../../rules/format.ts";
-import type { HistoryEntry, VolumeFailoverRequest, VolumeHistory } from "./api.ts";
-import { requireMoveCapacity, requireNotMoving } from "./begin-move.ts";
-import { cancelCompanions } from "./moving.ts";
-import { storableOrigin } from "./origins.ts";
-import { notPinnedError, validateTarget } from "./validate.ts";
-import { writeMove } from "./writes.ts";
+import { precondition } from "../../../errors.ts";
+import { isAvailable } from "../../../planner/task-predicates.ts";
+import { consistencyGroupOf } from "../../../planner/volumes/consumers.ts";
+import { requireObject } from "../../../require.ts";
+import { usableCopyOf } from "../../../rules/standby.ts";
+import { isNodeLost, nodeStateText } from "../../../rules/volume-advice.ts";
+import { exactTimeText } from "../../../rules/exact-time.ts";
+import { shellQuote } from "../../../rules/format.ts";
+import type { HistoryEntry, VolumeFailoverRequest, VolumeHistory } from "../api.ts";
+import { requireMoveCapacity, requireNotMoving } from "../move/begin.ts";
+import { cancelCompanions } from "../moving.ts";
+import { storableOrigin } from "../origins.ts";
+import { notPinnedError, validateTarget } from "../validate.ts";
+import { writeMove } from "../writes.ts";
 
 /** The copy that a failover uses, and the volumes in it. */
 interface ChosenCopy extends VolumeStore {

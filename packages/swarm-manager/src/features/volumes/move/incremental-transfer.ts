@@ -6,10 +6,10 @@ import {
   type VolumeCopies,
 } from "@waggle/swarm-state";
 import { chooseCopyMethod, copyVolumes, imageRequestOf } from "@waggle/swarm-state/internal";
-import { asideIdOf, asideNameOf } from "./history.ts";
-import { PRECOPY_ROUNDS_MAX, PRECOPY_CONVERGED_BYTES } from "./limits.ts";
-import { permanentError, groupIdOf, type MovingVolume } from "./moving.ts";
-import { copiedVolumesOf, pinDigestOf } from "./standby/fields.ts";
+import { asideIdOf, asideNameOf } from "../history.ts";
+import { PRECOPY_ROUNDS_MAX, PRECOPY_CONVERGED_BYTES } from "../limits.ts";
+import { permanentError, groupIdOf, type MovingVolume } from "../moving.ts";
+import { copiedVolumesOf, pinDigestOf } from "../standby/fields.ts";
 import type { TransferContext } from "./transfer.ts";
 
 type Context = Pick<TransferContext, "open" | "nameOf" | "progress">;

@@ -1,6 +1,6 @@
 import type { VolumeAccess, VolumeFacts, VolumeFiles, VolumeMove } from "@waggle/swarm-state";
 import { chooseCopyMethod, stagingVolumeName } from "@waggle/swarm-state/internal";
-import { permanentError, groupIdOf, type MovingVolume } from "./moving.ts";
+import { permanentError, groupIdOf, type MovingVolume } from "../moving.ts";
 
 /** The context that a move attempt provides to a transfer. */
 export interface TransferContext {

@@ -1,12 +1,12 @@
 import { volumeNamed } from "@waggle/swarm-state";
 import type { Transaction, Volume, VolumeAccess, VolumeStandby } from "@waggle/swarm-state";
 import { withDeadline } from "@waggle/swarm-state/internal";
-import { deepEqual } from "../../../internal/deep-equal.ts";
-import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
-import { nodeArgument } from "../../../rules/format.ts";
-import { REMOVAL_MS_MAX, STANDBY_CHECK_MS, STANDBY_RETRY_MS } from "../limits.ts";
-import { markOldCopy, noVolumes, offersCopies } from "../nodes.ts";
-import { withStandby } from "./fields.ts";
+import { deepEqual } from "../../internal/deep-equal.ts";
+import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
+import { nodeArgument } from "../../rules/format.ts";
+import { REMOVAL_MS_MAX, STANDBY_CHECK_MS, STANDBY_RETRY_MS } from "./limits.ts";
+import { markOldCopy, noVolumes, offersCopies } from "./nodes.ts";
+import { withStandby } from "./standby/fields.ts";
 
 /**
  * An obsolete copy store, or the old copy that a failover has left on the former node of a volume.

@@ -9,20 +9,20 @@ import {
   VOLUME_GROUPS_SINCE,
   volumeId,
 } from "@waggle/swarm-state/internal";
-import { invalid, precondition } from "../../errors.ts";
-import { byAge } from "../../planner/replicas.ts";
-import { isLive } from "../../planner/task-predicates.ts";
-import { copiesOf } from "../../planner/volumes/copies.ts";
-import { consumersOf } from "../../planner/volumes/pins.ts";
-import { companionsOf } from "../../planner/volumes/consumers.ts";
-import { requireObject } from "../../require.ts";
-import { isNodeLost, hostPathAdvice } from "../../rules/volume-advice.ts";
-import { namedNode } from "../../rules/format.ts";
-import type { VolumeMoveRequest } from "./api.ts";
-import { MOVES_MAX } from "./limits.ts";
-import { cancelCompanions } from "./moving.ts";
-import { notPinnedError, validateSource, validateTarget } from "./validate.ts";
-import { isInPlace, writeMove } from "./writes.ts";
+import { invalid, precondition } from "../../../errors.ts";
+import { byAge } from "../../../planner/replicas.ts";
+import { isLive } from "../../../planner/task-predicates.ts";
+import { copiesOf } from "../../../planner/volumes/copies.ts";
+import { consumersOf } from "../../../planner/volumes/pins.ts";
+import { companionsOf } from "../../../planner/volumes/consumers.ts";
+import { requireObject } from "../../../require.ts";
+import { isNodeLost, hostPathAdvice } from "../../../rules/volume-advice.ts";
+import { namedNode } from "../../../rules/format.ts";
+import type { VolumeMoveRequest } from "../api.ts";
+import { MOVES_MAX } from "../limits.ts";
+import { cancelCompanions } from "../moving.ts";
+import { notPinnedError, validateSource, validateTarget } from "../validate.ts";
+import { isInPlace, writeMove } from "../writes.ts";
 
 /** Stores the move of a volume, and of those that must come with it. @throws ControlError */
 export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: () => string): void {
