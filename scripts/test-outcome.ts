@@ -22,6 +22,7 @@ export function outcomeOf(name: string, tasks: readonly TaskResult[]): Outcome {
     missing: findMissing(reports.flatMap(({ needsOfSkipped }) => needsOfSkipped)),
     seconds: sum(executed.map(({ seconds }) => seconds)),
     cpuSeconds: sum(executed.map(cpuSecondsOf)),
+    slowestFiles: executed.flatMap(({ log }) => findTestReport(log)?.slowestFiles ?? []),
   };
 }
 

@@ -10,6 +10,13 @@ export interface TestReport {
   readonly skipped: number;
   /** The tags of the skipped tests. */
   readonly needsOfSkipped: readonly string[];
+  readonly slowestFiles: readonly FileTime[];
+}
+
+/** The elapsed time of the tests and hooks of one file. */
+export interface FileTime {
+  readonly file: string;
+  readonly seconds: number;
 }
 
 export interface Failure {
@@ -20,6 +27,7 @@ export interface Failure {
 
 const ERROR_LINE_LENGTH_MAX = 300;
 const ERROR_LAST_LINES = 3;
+const SLOWEST_FILES_MAX = 20;
 
 /** Begins the line of the report. */
 const MARK = "test report: ";
@@ -34,11 +42,16 @@ export function createReporter(root: string): Reporter {
       const tests = (state: "passed" | "skipped") =>
         modules.flatMap(({ children }) => [...children.allTests(state)]);
       const skipped = tests("skipped");
+      const times = modules.map((module) => ({
+        file: relative(root, module.moduleId),
+        seconds: Math.round(module.diagnostic().duration) / 1000,
+      }));
       const report: TestReport = {
         passed: tests("passed").length,
         failures: modules.flatMap((module) => failuresOf(module, root)),
         skipped: skipped.length,
         needsOfSkipped: [...new Set(skipped.flatMap(({ tags }) => tags))],
+        slowestFiles: slowestOf(times),
       };
       console.log(`\n${MARK}${JSON.stringify(report)}`);
     },
@@ -49,6 +62,11 @@ export function createReporter(root: string): Reporter {
 export function findTestReport(log: string): TestReport | undefined {
   const line = log.split("\n").findLast((one) => one.startsWith(MARK));
   return line === undefined ? undefined : (JSON.parse(line.slice(MARK.length)) as TestReport);
+}
+
+/** Returns the 20 slowest files, the slowest first. */
+export function slowestOf<Time extends FileTime>(times: readonly Time[]): Time[] {
+  return times.toSorted((a, b) => b.seconds - a.seconds).slice(0, SLOWEST_FILES_MAX);
 }
 
 function failuresOf(module: TestModule, root: string): Failure[] {

@@ -1,5 +1,5 @@
 import type { Missing } from "./needs.ts";
-import type { Failure } from "./test-report.ts";
+import { type Failure, type FileTime, slowestOf } from "./test-report.ts";
 
 /** Failures of one stage that the summary names. */
 const FAILURES_SHOWN_MAX = 10;
@@ -17,6 +17,8 @@ export interface Outcome {
   /** The sum for the tasks that ran. Several tasks run at the same time. */
   readonly seconds: number;
   readonly cpuSeconds: number;
+  /** The slowest test files of each task that ran. */
+  readonly slowestFiles: readonly FileTime[];
 }
 
 /**
@@ -33,6 +35,8 @@ export function summarize(
   const failures = outcomes.flatMap((one) => one.failures).length;
   const failed = failures + (isCi ? missing.size : 0);
   const lines = [
+    // First, so that this list does not push the failures out of the end of a log.
+    ...describeSlowestFiles(outcomes),
     ...outcomes.flatMap(describeFailures),
     "",
     formatRow("stage", "result", ["passed", "cached", "skipped", "time", "CPU"]),
@@ -42,6 +46,16 @@ export function summarize(
     `${passed} passed, ${failed} failed`,
   ];
   return { text: lines.join("\n"), failed };
+}
+
+function describeSlowestFiles(outcomes: readonly Outcome[]): string[] {
+  const times = outcomes.flatMap(({ name: stage, slowestFiles }) =>
+    slowestFiles.map((time) => ({ ...time, stage })),
+  );
+  const lines = slowestOf(times).map(
+    ({ seconds, stage, file }) => `${seconds.toFixed(1).padStart(7)} s  ${stage.padEnd(16)}${file}`,
+  );
+  return lines.length > 0 ? ["", "The slowest test files that ran:", ...lines] : [];
 }
 
 function describeFailures({ name: stage, failures }: Outcome): string[] {

@@ -33,8 +33,13 @@ test("names failed tests, hooks and files, each with its place and both ends of 
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
   const { stdout } = spawnSync(process.execPath, [VITEST, "run"], { cwd, encoding: "utf8" });
 
-  const { failures, ...counts } = findTestReport(stdout)!;
+  const { failures, slowestFiles, ...counts } = findTestReport(stdout)!;
   expect(counts).toEqual({ passed: 1, skipped: 2, needsOfSkipped: ["serf"] });
+  // The second file fails before its tests begin.
+  expect(slowestFiles).toEqual([
+    { file: "a.test.mjs", seconds: expect.toSatisfy((seconds: number) => seconds > 0) as number },
+    { file: "b.test.mjs", seconds: 0 },
+  ]);
   expect(failures.map(({ name, error }) => `${name}: ${error}`).sort()).toEqual([
     "a.test.mjs:5 > divides: by zero\nand more",
     "a.test.mjs:6 > deploys: deploy failed:\n…\ntwo\nthree\nno such image",

@@ -3,7 +3,7 @@ import { summarize } from "../test-summary.ts";
 
 const docker = { name: "docker", remedy: "apt-get install docker.io" };
 const serf = { name: "serf", remedy: "apt-get install serf" };
-const stage = { cached: 0, failures: [], seconds: 60, cpuSeconds: 45 };
+const stage = { cached: 0, failures: [], seconds: 60, cpuSeconds: 45, slowestFiles: [] };
 const outcomes = [
   { ...stage, name: "unit", passed: 7, cached: 4, skipped: 2, missing: [serf, docker] },
   { ...stage, name: "hosts", passed: 0, skipped: 3, missing: [docker] },
@@ -28,4 +28,32 @@ test("with CI set, each missing program is a failure", () => {
 test("says how many tests ran, and how many came from the cache", () => {
   const { text } = summarize(outcomes, { isCi: false });
   expect(text.split("\n").at(-2)).toBe("3 tests ran, and 4 came from the cache.");
+});
+
+test("lists the 20 slowest files of all stages, before the failures", () => {
+  const filesOf = (name: string, first: number) =>
+    Array.from({ length: 15 }, (_, index) => ({
+      file: `${name}-${index}.test.ts`,
+      seconds: first + 2 * index,
+    }));
+  const failures = [{ name: "divides", error: "by zero" }];
+  const { text } = summarize(
+    [
+      { ...outcomes[0]!, slowestFiles: filesOf("a", 0), failures },
+      { ...outcomes[1]!, slowestFiles: filesOf("b", 1.5) },
+    ],
+    { isCi: false },
+  );
+  const listed = text.match(/.*\.test\.ts$/gm)!;
+  expect(listed).toHaveLength(20);
+  expect([listed[0], listed[1], listed.at(-1)]).toEqual([
+    "   29.5 s  hosts           b-14.test.ts",
+    "   28.0 s  unit            a-14.test.ts",
+    "   10.0 s  unit            a-5.test.ts",
+  ]);
+  expect(text).toContain("a-5.test.ts\n\nFAILED unit: divides");
+});
+
+test("has no list of files if no test ran", () => {
+  expect(summarize(outcomes, { isCi: false }).text).not.toContain("slowest");
 });
