@@ -1,6 +1,6 @@
 // What an idle worker does in a minute. Each wake-up and call costs CPU time on every machine of
 // every swarm, for ever. Before you raise a number here, try an event, or the node's `ticks`: see
-// "At rest" in decision 0070.
+// "Idle nodes" in decision 24.
 import { expect, test } from "vitest";
 import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 import { startScenario } from "./scenario.ts";

@@ -85,7 +85,7 @@ async function beginExport(
   const { ports } = exchange;
   const control = requireControl(ports);
   // Only a manager gets this far, and a worker must not load the code of managers.
-  // eslint-disable-next-line no-restricted-syntax -- decision 79 allows this one import of a value
+  // eslint-disable-next-line no-restricted-syntax -- decision 37 allows this one import of a value
   const manager = await import("@waggle/swarm-manager/internal");
   return new manager.VolumeExport({
     control,
