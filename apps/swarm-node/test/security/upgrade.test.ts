@@ -47,7 +47,9 @@ test("--hold-upgrade keeps the data of release 59845c1 as that release reads it"
   await docker(manager, "service scale --detach solo=2");
   oldJoin = await joinCommand(manager, "worker");
   expect(oldJoin).toContain("WGTKN-1-");
-  expect(await swarmNode(manager, "ca status")).toContain("when all managers run this release");
+  expect(await swarmNode(manager, "ca status")).toContain(
+    "when all managers run Waggle 0.1.0 or later",
+  );
   await expect(docker(manager, "secret create key -", "text")).rejects.toThrow("newer release");
   expect((await identityOf(manager)).manager).not.toHaveProperty("logKey");
 });

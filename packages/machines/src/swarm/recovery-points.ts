@@ -59,7 +59,7 @@ async function findPoints(client: Pick<Client, "volumes">, { ID }: NodeJson): Pr
     )
     .map(
       ({ Name }) =>
-        `It has points in time of the volume ${Name}. They move only if all managers run this release.`,
+        `It has points in time of the volume ${Name}. They move only if all managers run Waggle 0.18.0 or later.`,
     );
 }
 

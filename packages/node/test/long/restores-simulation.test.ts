@@ -187,12 +187,14 @@ test("a worker of an earlier release keeps no points, and restores nothing", asy
   await shop.mark("copied");
   expect([shop.standby, shop.volume()?.standby?.copy?.points]).toEqual([old, undefined]);
   const { warnings } = await run.settle(run.control.getVolumeHistory!(DATA));
-  expect(warnings.join()).toContain("it needs this release");
+  expect(warnings.join()).toContain("it needs Waggle 0.12.0 or later");
   const failed = await shop.deploy({ version: 2, migratesTo: "second" });
   expect(failed.failure?.message).toMatch(/keeps no points in time.* --no-point/);
 
   const request = { point: "now", into: "staging", nodeId: old.nodeId };
-  await expect(shop.beginRestore(request)).rejects.toThrow("needs this release to restore");
+  await expect(shop.beginRestore(request)).rejects.toThrow(
+    "needs Waggle 0.12.0 or later to restore",
+  );
   await run.settle(run.control.failoverVolume!({ name: DATA }));
   expect([await shop.untilMoved(), shop.texts(old), shop.texts(home)]).toEqual([
     undefined,

@@ -108,11 +108,11 @@ export function capabilitiesFor(
 const PROCESS_FEATURES: Readonly<Partial<Record<ProcessFeature, string>>> = {
   "process-files": "secrets and configs for processes: update the node",
   "process-mounts":
-    "mounts, hosts and DNS settings for processes: run this release as root on Linux, with util-linux",
-  "process-ulimits": "ulimits for processes: run this release on Linux, with util-linux",
-  "process-oom-score": "OOM score for processes: run this release on Linux",
+    "mounts, hosts and DNS settings for processes: run Waggle 0.1.0 or later as root on Linux, with util-linux",
+  "process-ulimits": "ulimits for processes: run Waggle 0.1.0 or later on Linux, with util-linux",
+  "process-oom-score": "OOM score for processes: run Waggle 0.1.0 or later on Linux",
   "process-privileges":
-    "way to change the groups and privileges of processes: run this release as root on Linux, with util-linux",
+    "way to change the groups and privileges of processes: run Waggle 0.1.0 or later as root on Linux, with util-linux",
 };
 
 /** The value of `Capability.name` for each feature that a node reports. */

@@ -144,7 +144,7 @@ export function standbyOf(view: View, volume: Volume, nowMs: number): StandbySta
 
 /** What the node of a standby needs. It continues a sentence about that node. */
 export const SUITABLE_NODE =
-  "It must be active, run this release as root with a Docker Engine of its own, have disk space, and meet the constraints of the services.";
+  "It must be active, run Waggle 0.10.0 or later as root with a Docker Engine of its own, have disk space, and meet the constraints of the services.";
 
 /** What is wrong with a store that gets its copies in time. */
 function problemOfStore(view: View, { name, standby }: Volume, nowMs: number): string | undefined {

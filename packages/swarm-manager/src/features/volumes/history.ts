@@ -135,7 +135,9 @@ async function queryStore(
   try {
     return await withDeadline(clock, HISTORY_QUERY_TIMEOUT_MS, async (signal) => {
       const { points } = openVolumes(node, signal);
-      if (points === undefined) return ": it needs this release, and a running Docker Engine";
+      if (points === undefined) {
+        return ": it needs Waggle 0.12.0 or later, and a running Docker Engine";
+      }
       return points.history(storeId);
     });
   } catch (error) {

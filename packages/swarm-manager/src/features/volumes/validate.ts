@@ -105,6 +105,6 @@ export function validateStop(view: View, { name, move }: MovingVolume): void {
 function requireSupport(view: View, node: Node): void {
   if (offersVolumes(node)) return;
   throw precondition(
-    `node ${namedNode(view, node.id).name} cannot copy volumes. Nothing changed. It needs this release, and a running Docker Engine.`,
+    `node ${namedNode(view, node.id).name} cannot copy volumes. Nothing changed. It needs Waggle 0.3.0 or later, and a running Docker Engine.`,
   );
 }

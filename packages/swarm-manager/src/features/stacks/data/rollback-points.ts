@@ -41,7 +41,7 @@ export async function chooseRollbackData(
   const stack = requireStack(view, request.name);
   if (understoodVersion(view) < POINTS_SINCE) {
     throw precondition(
-      "a rollback with data needs this release on every manager. Nothing changed.",
+      "a rollback with data needs Waggle 0.12.0 or later on every manager. Nothing changed.",
     );
   }
   const mounted = contentOf(view, target).services.flatMap(({ spec }) =>

@@ -136,7 +136,7 @@ export function beginRestore(
     validateTarget(tx, name, target, restore);
     if (!offersPoints(target)) {
       throw precondition(
-        `${nodeStateText(tx, target.id)} needs this release to restore a volume. Nothing changed.`,
+        `${nodeStateText(tx, target.id)} needs Waggle 0.12.0 or later to restore a volume. Nothing changed.`,
       );
     }
     writeMove(tx, name, {

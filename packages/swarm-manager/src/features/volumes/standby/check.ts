@@ -23,7 +23,9 @@ export async function checkNode(run: NodeRun, node: Node): Promise<void> {
   if (node.status.state === "down") {
     throw new CopyBlockedError(`${subject} is down. Start it, or remove it.`);
   }
-  if (!offersCopies(node)) throw cannotCopy("it needs this release, and a running Docker Engine");
+  if (!offersCopies(node)) {
+    throw cannotCopy("it needs Waggle 0.10.0 or later, and a running Docker Engine");
+  }
   const method = await callNode(run, node, chooseCopyMethod);
   if (method.name !== "changes") throw cannotCopy(method.reason);
 }

@@ -104,7 +104,7 @@ async function makeCopy(
   const kept = await fetchPoints(run, { node: target, storeId }, settings);
   if (point !== undefined && kept === undefined) {
     throw permanentError(
-      `node ${hostnameOf(target)} keeps no points in time. It needs this release`,
+      `node ${hostnameOf(target)} keeps no points in time. It needs Waggle 0.12.0 or later`,
     );
   }
   await recordCopy(run, chosen, copy, { startMs, comparedAtMs, points: kept });
