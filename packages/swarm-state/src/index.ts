@@ -158,11 +158,8 @@ export type {
   UserAction,
   View,
 } from "./swarm/store/store.ts";
-export {
-  type Artifact,
-  type BlobReference,
-  STORED_IMAGES_FEATURE,
-} from "./swarm/objects/artifact.ts";
+export { STORED_IMAGES_FEATURE } from "./swarm/objects/artifact.ts";
+export type { Artifact, BlobReference } from "./swarm/objects/artifact.ts";
 export {
   OBJECT_BYTES_MAX,
   SNAPSHOT_CHUNK_BYTES_MAX,
@@ -308,11 +305,8 @@ export type {
   NodeDisk,
 } from "./swarm/ports/disk-report.ts";
 export type { DataOrigin, SetAsideData } from "./swarm/objects/data-origin.ts";
-export {
-  type AdvanceRequest,
-  type CopyBarrier,
-  VOLUME_MOMENTS_FEATURE,
-} from "./swarm/ports/copy-barriers.ts";
+export { VOLUME_MOMENTS_FEATURE } from "./swarm/ports/copy-barriers.ts";
+export type { AdvanceRequest, CopyBarrier } from "./swarm/ports/copy-barriers.ts";
 export { ROLES } from "./swarm/objects/user.ts";
 export type { Caller, Role, User, UserInvitation, UserKey } from "./swarm/objects/user.ts";
 export type { Volume, VolumeMove, VolumeReplica, VolumeRestore } from "./swarm/objects/volume.ts";

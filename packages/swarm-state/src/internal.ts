@@ -145,11 +145,8 @@ export {
   CERTIFICATE_NOT_ACCEPTED,
   RESTART_RECORDED,
 } from "./swarm/session/messages.ts";
-export {
-  deserializeError,
-  type SerializedError,
-  serializeError,
-} from "./swarm/ports/serialized-error.ts";
+export { deserializeError, serializeError } from "./swarm/ports/serialized-error.ts";
+export type { SerializedError } from "./swarm/ports/serialized-error.ts";
 export { isSameTrust } from "./swarm/session/trust.ts";
 export { mountedKey, storedKey } from "./swarm/store/tables/index-keys.ts";
 export {
