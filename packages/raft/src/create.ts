@@ -11,8 +11,8 @@ import {
   loadIdentity,
   type StoredIdentity,
 } from "./identity/stored-identity.ts";
-import { restoreNewest } from "./replica/applier.ts";
-import { checkLogComplete } from "./replica/lost-log.ts";
+import { restoreNewest } from "./replica/apply/applier.ts";
+import { checkLogComplete } from "./replica/log/lost-log.ts";
 import { Replica } from "./replica/replica.ts";
 import { RaftNodeImpl } from "./raft-node-impl.ts";
 import { registerGauges } from "./telemetry/gauges.ts";

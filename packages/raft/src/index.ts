@@ -86,7 +86,7 @@ export type {
   ProposalResult,
   /** @deprecated Use `ProposalResult`. */
   ProposalResult as Applied,
-} from "./replica/proposals.ts";
+} from "./replica/proposals/proposals.ts";
 export type {
   CallOptions,
   LeaderWork,

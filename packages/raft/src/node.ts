@@ -1,7 +1,7 @@
 import type { SnapshotTransfer } from "./diagnostics.ts";
 import type { ElectionSettings } from "./options.ts";
 import type { LogPosition } from "./recovery.ts";
-import type { ProposalResult } from "./replica/proposals.ts";
+import type { ProposalResult } from "./replica/proposals/proposals.ts";
 import type { ConfState, NodeId, RaftStatus } from "@waggle/raft-core";
 import type { PeerConnection } from "./network/connection.ts";
 import type { ProposalPlace } from "./errors.ts";

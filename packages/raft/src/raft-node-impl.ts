@@ -1,4 +1,4 @@
-import type { ProposalResult } from "./replica/proposals.ts";
+import type { ProposalResult } from "./replica/proposals/proposals.ts";
 import type {
   CallOptions,
   LeaderWork,
@@ -31,18 +31,18 @@ import {
   STOP_STORE_MS,
   STOP_TRANSFER_MS,
 } from "./limits.ts";
-import { LeaderWatch } from "./replica/leader-watch.ts";
+import { LeaderWatch } from "./replica/calls/leader-watch.ts";
 import { checkedCall, type MemberCall } from "./network/member-requests.ts";
 import { checkInteger } from "./options.ts";
-import { createMemberService } from "./replica/member-calls.ts";
-import { MemberForwarder } from "./replica/member-forwarder.ts";
-import { outcomeOf } from "./replica/outcome.ts";
-import { propose } from "./replica/propose.ts";
-import { removedError, stoppedError } from "./replica/call-errors.ts";
-import { checkCall } from "./replica/call.ts";
-import { openFreshSnapshot } from "./replica/snapshot-now.ts";
-import { StopTasks } from "./replica/stop-tasks.ts";
-import { hasSuccessor, transferLeadership } from "./replica/transfer.ts";
+import { createMemberService } from "./replica/membership/member-calls.ts";
+import { MemberForwarder } from "./replica/membership/member-forwarder.ts";
+import { outcomeOf } from "./replica/calls/outcome.ts";
+import { propose } from "./replica/proposals/propose.ts";
+import { removedError, stoppedError } from "./replica/base/call-errors.ts";
+import { checkCall } from "./replica/calls/call.ts";
+import { openFreshSnapshot } from "./replica/calls/snapshot-now.ts";
+import { StopTasks } from "./replica/calls/stop-tasks.ts";
+import { hasSuccessor, transferLeadership } from "./replica/calls/transfer.ts";
 
 const NO_CONTEXT: Uint8Array = new Uint8Array(0);
 

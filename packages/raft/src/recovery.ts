@@ -8,7 +8,7 @@ import {
 } from "@waggle/raft-core";
 import type { RaftStore, StoredState } from "@waggle/raft-storage";
 import { type Clock, systemClock } from "./clock.ts";
-import type { ProposalResult } from "./replica/proposals.ts";
+import type { ProposalResult } from "./replica/proposals/proposals.ts";
 import type { AppliedEntry, StateMachine } from "./state-machine.ts";
 import { checkMethods, checkType, copyBytes } from "./arguments.ts";
 import { readBackup } from "./backup/read-backup.ts";
@@ -19,8 +19,8 @@ import { loadInitialState, saveAndVerifySnapshot } from "./guards/store.ts";
 import { createIdentity } from "./identity/stored-identity.ts";
 import { RECOVERY_GAP_DEFAULT, RECOVERY_SLICE_MS } from "./limits.ts";
 import { checkInteger } from "./options.ts";
-import { EMPTY_STATE_INDEX, restoreNewest } from "./replica/applier.ts";
-import { membersOf } from "./replica/members.ts";
+import { EMPTY_STATE_INDEX, restoreNewest } from "./replica/apply/applier.ts";
+import { membersOf } from "./replica/base/members.ts";
 
 const GAP_EPOCH_MS = Date.UTC(2026, 0);
 /** How far the clock must have passed a restored group's numbers to be trusted: one second. */

@@ -3,7 +3,7 @@ import { RaftNodeError } from "../errors.ts";
 import { WRONG_STORE_ELECTION_TIMEOUTS, INBOUND_CONNECTIONS_MAX } from "../limits.ts";
 import type { PeerReport } from "../network/report.ts";
 import type { ResolvedOptions } from "../options.ts";
-import { hasQuorum } from "../replica/members.ts";
+import { hasQuorum } from "../replica/base/members.ts";
 
 /** Dependencies of {@link ForeignPeers}. */
 export interface ForeignPeersDependencies {

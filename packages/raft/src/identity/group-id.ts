@@ -3,7 +3,7 @@
 // no entry in the log, which the snapshots of earlier releases would drop.
 import { randomUUID } from "node:crypto";
 import type { NodeId, RaftStatus } from "@waggle/raft-core";
-import { hasQuorum, membersOf } from "../replica/members.ts";
+import { hasQuorum, membersOf } from "../replica/base/members.ts";
 import type { GroupRecord } from "./record.ts";
 
 /** Adopts the id of a peer, or else its proposal if that is newer. */

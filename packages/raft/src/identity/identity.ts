@@ -3,12 +3,12 @@ import { type Entry, logIndex, type NodeId, type RaftCore } from "@waggle/raft-c
 import type { RaftStore, StoredState } from "@waggle/raft-storage";
 import { RaftNodeError } from "../errors.ts";
 import type { PeerReport } from "../network/report.ts";
-import { EMPTY_STATE_INDEX } from "../replica/applier.ts";
-import type { StoredFormats } from "../replica/format-report.ts";
-import { HOW_TO_REPLACE, logLost } from "../replica/lost-log.ts";
-import { membersOf } from "../replica/members.ts";
-import type { ReplicaState } from "../replica/state.ts";
-import { hardStateWrite, type StorageWriter } from "../replica/storage-writer.ts";
+import { EMPTY_STATE_INDEX } from "../replica/apply/applier.ts";
+import type { StoredFormats } from "../replica/monitors/format-report.ts";
+import { HOW_TO_REPLACE, logLost } from "../replica/log/lost-log.ts";
+import { membersOf } from "../replica/base/members.ts";
+import type { ReplicaState } from "../replica/base/state.ts";
+import { hardStateWrite, type StorageWriter } from "../replica/log/storage-writer.ts";
 import { checksumOf } from "./entry-checksum.ts";
 import { ForeignPeers, type ForeignPeersDependencies } from "./foreign-peers.ts";
 import { adoptGroupId, GroupIdProposer } from "./group-id.ts";

@@ -1,6 +1,6 @@
 import type { NodeId } from "@waggle/raft-core";
 import { FORMER_MEMBERS_MAX } from "../limits.ts";
-import { EMPTY_STATE_INDEX } from "../replica/applier.ts";
+import { EMPTY_STATE_INDEX } from "../replica/apply/applier.ts";
 import type { EntryChecksum } from "./entry-checksum.ts";
 
 /** The highest position that a member has made durable. An intact store never falls below it. */

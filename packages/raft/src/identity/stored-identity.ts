@@ -4,7 +4,7 @@ import type { RaftStore, StoredState } from "@waggle/raft-storage";
 import { RaftNodeError } from "../errors.ts";
 import { storeContractError } from "../guards/errors.ts";
 import { decodeJson, encodeJson } from "../internal/json.ts";
-import { logLost } from "../replica/lost-log.ts";
+import { logLost } from "../replica/log/lost-log.ts";
 import { EMPTY_RECORD, type GroupRecord, hasCounters, isGroupRecord } from "./record.ts";
 
 /** The metadata of a store, as JSON with `version: 1`. */

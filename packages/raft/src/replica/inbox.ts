@@ -4,12 +4,12 @@ import { FOLLOWER_WRITES_MAX } from "../limits.ts";
 import { laneOf } from "../network/lanes.ts";
 import type { PeerLinks } from "../network/links.ts";
 import type { ResolvedOptions } from "../options.ts";
-import type { Applier } from "./applier.ts";
-import type { Lease } from "./lease.ts";
-import { findLostLog } from "./lost-log.ts";
-import type { RemovalDetector } from "./removal-detector.ts";
-import type { ReplicaState } from "./state.ts";
-import type { StorageWriter } from "./storage-writer.ts";
+import type { Applier } from "./apply/applier.ts";
+import type { Lease } from "./reads/lease.ts";
+import { findLostLog } from "./log/lost-log.ts";
+import type { RemovalDetector } from "./commits/removal-detector.ts";
+import type { ReplicaState } from "./base/state.ts";
+import type { StorageWriter } from "./log/storage-writer.ts";
 
 /** Dependencies of {@link Inbox}. */
 export interface InboxDependencies {

@@ -10,7 +10,7 @@ import {
   type TestMember,
 } from "../../src/testing/index.ts";
 import { type ClientParts, runClient } from "./clients.ts";
-import { membersOf } from "../../src/replica/members.ts";
+import { membersOf } from "../../src/replica/base/members.ts";
 import { encodeWrite, KeyValueMachine } from "./key-value-machine.ts";
 import { drawProfile, type Profile } from "./profile.ts";
 import { runRetryingClient } from "./retrying-client.ts";

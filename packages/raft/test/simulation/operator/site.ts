@@ -1,7 +1,7 @@
 import type { FaultVfs } from "@waggle/raft-storage/testing";
 import type { Random } from "@waggle/simkit";
 import { isRaftNodeError, type NodeId, nodeId } from "../../../src/index.ts";
-import { membersOf } from "../../../src/replica/members.ts";
+import { membersOf } from "../../../src/replica/base/members.ts";
 import type { TestCluster } from "../../../src/testing/index.ts";
 import type { CreateApplication } from "./application.ts";
 import { Group } from "./group.ts";
