@@ -178,6 +178,17 @@ const swarmStore: Layers = [
   "create-store.ts",
 ];
 
+const raftReplica: Layers = [
+  "base",
+  ["apply", "log", "reads"],
+  ["monitors", "proposals", "snapshots"],
+  "commits",
+  "inbox.ts",
+  "replica.ts",
+  "calls",
+  "membership",
+];
+
 const relay: Layers = [
   ["errors.ts", "http-types.ts", "limits.ts", "memory.ts"],
   ["types.ts", "watchdog.ts"],
@@ -227,6 +238,7 @@ export const layers: Readonly<Record<string, Layers>> = {
   "packages/swarm-state/src": state,
   "packages/swarm-state/src/swarm": swarmState,
   "packages/swarm-state/src/swarm/store": swarmStore,
+  "packages/raft/src/replica": raftReplica,
   "packages/relay/src": relay,
   "packages/relay/src/http": relayHttp,
 };

@@ -218,8 +218,8 @@ export class RaftNodeImpl implements RaftNode {
 
   status(): RaftNodeStatus {
     const replica = this.#replica;
-    const { links, sender, proposals, reads, applier, writer, disk } = replica;
-    const { state, leadership, options } = replica;
+    const { links, proposals, reads, applier, state, leadership, options } = replica;
+    const { storage, snapshotsSending, stateCheck } = replica.diagnostics;
     const { tickMs, electionTicks, heartbeatTicks, preVote, checkQuorum } = options;
     const core = replica.core.status();
     const peers = core.peers.map((peer) => ({
@@ -240,16 +240,11 @@ export class RaftNodeImpl implements RaftNode {
       pendingReads: reads.count,
       applyQueueEntries: applier.queuedEntries,
       applyQueueBytes: applier.queuedBytes,
-      storage: {
-        pendingRequests: writer.pendingRequests,
-        pendingBytes: writer.pendingBytes,
-        waitingMs: writer.waitingMs,
-        isStalled: disk.isStalled,
-      },
+      storage,
       outboundBytes: links.queuedBytes,
-      snapshotsSending: sender.count,
+      snapshotsSending,
       snapshotTransfers: options.recorder.transfers.inProgress,
-      stateCheck: replica.stateCheck.status,
+      stateCheck,
       memberFormats: replica.formats.status,
     };
   }

@@ -32,7 +32,6 @@ export interface IdentityDependencies extends ForeignPeersDependencies {
     readonly lastProposal: Entry | undefined;
   };
   readonly state: ReplicaState;
-  readonly writer: Pick<StorageWriter, "write">;
   readonly reports: { push(): void };
   fail(error: unknown): void;
 }
@@ -56,6 +55,7 @@ export class Identity {
   readonly foreignPeers: ForeignPeers;
   readonly isPersistent: boolean;
   readonly #deps: IdentityDependencies;
+  readonly #log: StorageWriter;
   readonly #writer: IdentityWriter;
   readonly #proposer = new GroupIdProposer();
   readonly #hasStartedEmpty: boolean;
@@ -64,8 +64,10 @@ export class Identity {
   #unidentified: UnidentifiedLog | undefined;
   #onGroupId: ((groupId: string | undefined) => void) | undefined;
 
-  constructor(deps: IdentityDependencies, { store, initial, identity: stored }: LoadedStore) {
+  constructor(deps: IdentityDependencies, log: StorageWriter, loaded: LoadedStore) {
+    const { store, initial, identity: stored } = loaded;
     this.#deps = deps;
+    this.#log = log;
     this.#current = stored;
     this.#hasStartedEmpty = deps.core.status().lastIndex <= EMPTY_STATE_INDEX;
     this.isPersistent = hasMetadata(store);
@@ -219,7 +221,7 @@ export class Identity {
       // Persist a commit index beyond the log, so that the next start fails with `log-lost` even if
       // the store cannot save metadata.
       const commit = logIndex(mark.index);
-      this.#deps.writer.write(hardStateWrite(id, { term, vote, commit }), true);
+      this.#log.write(hardStateWrite(id, { term, vote, commit }), true);
     }
     this.#stopPermanently(loss);
   }

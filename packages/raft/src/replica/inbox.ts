@@ -17,9 +17,7 @@ export interface InboxDependencies {
   readonly state: ReplicaState;
   readonly core: RaftCore;
   readonly applier: Applier;
-  readonly lease: Lease | undefined;
   readonly links: PeerLinks;
-  readonly writer: StorageWriter;
   readonly commits: { readonly removalDetector: RemovalDetector };
   schedule(): void;
   turn(): Promise<undefined>;
@@ -29,12 +27,16 @@ export interface InboxDependencies {
 /** Passes peer messages to the core, with back-pressure from the disk and the state machine. */
 export class Inbox {
   readonly #replica: InboxDependencies;
+  readonly #writer: StorageWriter;
+  readonly #lease: Lease | undefined;
   readonly #heardMs = new Map<NodeId, number>();
   /** Bytes received since the last Ready. */
   #bytes = 0;
 
-  constructor(replica: InboxDependencies) {
+  constructor(replica: InboxDependencies, writer: StorageWriter, lease: Lease | undefined) {
     this.#replica = replica;
+    this.#writer = writer;
+    this.#lease = lease;
   }
 
   /** Whether a message from the peer arrived within an election timeout. */
@@ -73,7 +75,7 @@ export class Inbox {
     const isBulk = messages.some((message) => laneOf(message) === "bulk");
     const bytesMax = isBulk ? limits.inboundBytesMax : 2 * limits.inboundBytesMax;
     // Each completed write triggers an iteration of the main loop.
-    while (replica.state === "running" && this.#bytes + replica.writer.pendingBytes > bytesMax) {
+    while (replica.state === "running" && this.#bytes + this.#writer.pendingBytes > bytesMax) {
       await replica.turn();
     }
   }
@@ -90,7 +92,7 @@ export class Inbox {
       if (!isRaftError(error)) replica.fail(error);
       const lost = findLostLog(replica.core.status(), message);
       if (lost !== undefined) {
-        replica.writer.write(lost.record, true);
+        this.#writer.write(lost.record, true);
         replica.fail(lost.error);
       }
       throw error;
@@ -103,7 +105,7 @@ export class Inbox {
     // has lost it.
     const asksForVote = message.type === "vote" || message.type === "pre-vote";
     if (asksForVote && this.#replica.core.status().lastIndex === 0) return;
-    if (this.#replica.lease?.intercept(message) === true) return;
+    if (this.#lease?.intercept(message) === true) return;
     this.step(message);
     // Leaders send appends only to members, so this node was a member as of the leader's commit
     // index.
@@ -114,8 +116,8 @@ export class Inbox {
   // empty appends, because their responses queue behind disk writes.
   #exceedsBacklog(message: Message): boolean {
     if (message.type !== "append") return false;
-    const { writer, applier, options } = this.#replica;
-    if (writer.pendingRequests >= FOLLOWER_WRITES_MAX) return true;
+    const { applier, options } = this.#replica;
+    if (this.#writer.pendingRequests >= FOLLOWER_WRITES_MAX) return true;
     return message.entries.length > 0 && applier.isFull(options.limits);
   }
 }

@@ -1,14 +1,14 @@
-import {
-  type ConfState,
-  isRaftError,
-  type LocalMessage,
-  type Message,
-  type NodeId,
-  type RaftCore,
-  type Ready,
-  type SnapshotMetadata,
-  type StorageAppend,
+import type {
+  ConfState,
+  LocalMessage,
+  Message,
+  NodeId,
+  RaftCore,
+  Ready,
+  SnapshotMetadata,
+  StorageAppend,
 } from "@waggle/raft-core";
+import type { RaftNodeStatus } from "../node.ts";
 import type { ResolvedOptions } from "../options.ts";
 import { EventHub } from "../events.ts";
 import { Identity, type LoadedStore } from "../identity/identity.ts";
@@ -18,23 +18,25 @@ import { PeerLinks } from "../network/links.ts";
 import { SnapshotSender } from "../network/snapshot-sender.ts";
 import { type AppliedBatch, Applier } from "./apply/applier.ts";
 import { BatchDelay } from "./base/batch-delay.ts";
-import { CommitHandler } from "./commits/commits.ts";
-import { DiskStallDetector } from "./monitors/disk-stall-detector.ts";
-import { Inbox } from "./inbox.ts";
+import { stoppedError } from "./base/call-errors.ts";
 import { Leadership } from "./base/leadership.ts";
-import { Lease } from "./reads/lease.ts";
+import type { Monitor } from "./base/monitor.ts";
+import type { ReplicaState } from "./base/state.ts";
+import { CommitHandler } from "./commits/commits.ts";
+import { DurableMembers } from "./commits/durable-members.ts";
+import { Inbox } from "./inbox.ts";
+import { StorageWriter } from "./log/storage-writer.ts";
+import { DiskStallDetector } from "./monitors/disk-stall-detector.ts";
 import { MemberFormats } from "./monitors/member-formats.ts";
+import { Reports } from "./monitors/reports.ts";
+import { StateCheck } from "./monitors/state-check.ts";
 import { Proposals } from "./proposals/proposals.ts";
 import { createProposalHandler, appendAndLocate } from "./proposals/propose.ts";
-import { Reads } from "./reads/reads.ts";
-import { ReceivedSnapshots } from "./snapshots/received-snapshots.ts";
-import { stoppedError } from "./base/call-errors.ts";
-import { Reports } from "./monitors/reports.ts";
-import { Snapshotter } from "./snapshots/snapshotter.ts";
-import type { ReplicaState } from "./base/state.ts";
-import { StateCheck } from "./monitors/state-check.ts";
-import { StorageWriter } from "./log/storage-writer.ts";
 import { Submissions } from "./proposals/submissions.ts";
+import { Lease } from "./reads/lease.ts";
+import { Reads, requestReadIndex } from "./reads/reads.ts";
+import { ReceivedSnapshots } from "./snapshots/received-snapshots.ts";
+import { Snapshotter } from "./snapshots/snapshotter.ts";
 
 /** Everything that a replica needs to start; the state is already loaded. */
 export interface ReplicaDependencies extends LoadedStore {
@@ -54,25 +56,27 @@ export class Replica {
   readonly events: EventHub = new EventHub((error) => {
     this.options.logger.error("an event listener threw an error", { error });
   });
-  readonly leadership: Leadership;
-  readonly proposals: Proposals;
+  readonly leadership: Leadership = new Leadership(this);
   readonly submissions: Submissions;
+  readonly proposals: Proposals;
   readonly reads: Reads;
-  /** Only in the read mode `lease`. */
-  readonly lease: Lease | undefined;
-  readonly applier: Applier;
-  readonly links: PeerLinks;
-  readonly sender: SnapshotSender;
-  readonly inbound: Inbound;
-  readonly writer: StorageWriter;
-  readonly disk: DiskStallDetector;
-  readonly inbox: Inbox = new Inbox(this);
-  readonly identity: Identity;
-  readonly reports: Reports = new Reports(this);
-  readonly formats: MemberFormats;
   readonly commits: CommitHandler;
+  readonly applier: Applier;
   readonly snapshotter: Snapshotter;
-  readonly stateCheck: StateCheck = new StateCheck(this);
+  readonly links: PeerLinks;
+  readonly inbound: Inbound;
+  readonly inbox: Inbox;
+  readonly identity: Identity;
+  readonly formats: MemberFormats;
+  readonly #stateCheck = new StateCheck(this);
+  readonly reports: Reports = new Reports(this, this.#stateCheck);
+  /** Only in the read mode `lease`. */
+  readonly #lease: Lease | undefined;
+  readonly #writer: StorageWriter;
+  readonly #sender: SnapshotSender;
+  readonly #disk: DiskStallDetector;
+  /** In the order in which each tick runs them. */
+  readonly #monitors: readonly Monitor[];
   readonly #received: ReceivedSnapshots;
   readonly #proposalDelay = new BatchDelay(this);
   readonly #readDelay = new BatchDelay(this);
@@ -83,16 +87,14 @@ export class Replica {
   #cancelTick: () => void = () => undefined;
 
   constructor({ options, core, store, initial, identity }: ReplicaDependencies) {
-    const { reports } = this;
+    const { events, leadership, reports } = this;
     const onFailed = (error: unknown): void => this.fail(error);
     const schedule = (): void => this.schedule();
     const offer = createProposalHandler(this, "self");
     this.options = options;
     this.core = core;
-    this.events.subscribe((event) => options.recorder.event(event));
+    events.subscribe((event) => options.recorder.event(event));
     this.formats = new MemberFormats(this, identity.formats);
-    this.identity = new Identity(this, { store, initial, identity });
-    this.leadership = new Leadership(this);
     this.proposals = new Proposals(options.limits, options.recorder);
     this.reads = new Reads({ random: options.random, retryTicks: options.electionTicks });
     const applier = new Applier(
@@ -109,7 +111,7 @@ export class Replica {
     this.applier = applier;
     this.submissions = new Submissions({ options, reports, core, applier, offer, schedule });
     const isAlive = (peer: NodeId): boolean =>
-      this.sender.isSending(peer) || this.inbox.isAlive(peer);
+      this.#sender.isSending(peer) || this.inbox.isAlive(peer);
     this.snapshotter = new Snapshotter(
       { options, store, core, applier, onFailed, isAlive },
       initial.snapshot?.index ?? 0,
@@ -122,7 +124,7 @@ export class Replica {
         this.#feed(() => this.commits.removalDetector.handleNonMemberNotice(peer, notice));
       },
     });
-    this.sender = new SnapshotSender({
+    this.#sender = new SnapshotSender({
       options,
       reports,
       store,
@@ -139,17 +141,30 @@ export class Replica {
         this.schedule();
       },
     });
-    this.writer = new StorageWriter({
+    const writer = new StorageWriter({
       options,
       store,
       install: (metadata) => this.#received.install(metadata),
       onDone: (request) => this.#onWritten(request),
       onFailed,
     });
-    this.commits = new CommitHandler(this);
-    this.lease = options.readMode === "lease" ? new Lease(this) : undefined;
-    this.disk = new DiskStallDetector(this);
+    this.#writer = writer;
+    this.identity = new Identity(this, writer, { store, initial, identity });
+    this.#lease = options.readMode === "lease" ? new Lease(this) : undefined;
+    this.inbox = new Inbox(this, writer, this.#lease);
+    this.commits = new CommitHandler(this, new DurableMembers({ core, writer }));
+    this.#disk = new DiskStallDetector({ options, core, writer, events });
     this.inbound = this.#createInbound();
+    this.#monitors = [
+      this.#disk,
+      this.formats,
+      reports,
+      this.commits.removalDetector,
+      leadership,
+      this.reads,
+      this.submissions,
+      this.#stateCheck,
+    ];
   }
 
   #createInbound(): Inbound {
@@ -174,6 +189,13 @@ export class Replica {
 
   get confState(): ConfState {
     return this.commits.confState;
+  }
+
+  /** What the private parts add to the node's status. */
+  get diagnostics(): Pick<RaftNodeStatus, "storage" | "snapshotsSending" | "stateCheck"> {
+    const { pendingRequests, pendingBytes, waitingMs } = this.#writer;
+    const storage = { pendingRequests, pendingBytes, waitingMs, isStalled: this.#disk.isStalled };
+    return { storage, snapshotsSending: this.#sender.count, stateCheck: this.#stateCheck.status };
   }
 
   start(): void {
@@ -204,12 +226,12 @@ export class Replica {
     this.#cancelTick();
     this.#proposalDelay.reset();
     this.#readDelay.reset();
-    this.writer.stop();
+    this.#writer.stop();
     this.formats.save();
     this.identity.stop();
     this.inbound.destroy();
     this.#received.destroy();
-    this.sender.destroy();
+    this.#sender.destroy();
     this.reads.stop(stoppedError(this.#failure));
     this.#iterationEnd.resolve(undefined);
   }
@@ -263,18 +285,10 @@ export class Replica {
     if (this.proposals.hasWaiting && this.#proposalDelay.maySend(isProposing)) {
       this.proposals.flush((data) => appendAndLocate(this.core, () => this.core.propose(data)));
     }
-    const leased = this.reads.hasWaiting ? this.lease?.readIndex() : undefined;
+    const leased = this.reads.hasWaiting ? this.#lease?.readIndex() : undefined;
     if (leased !== undefined) this.reads.confirmWaiting(leased, this.applier.applied);
     if (this.reads.hasWaiting && this.#readDelay.maySend(this.reads.hasInFlight)) {
-      this.reads.flush((context) => {
-        try {
-          this.core.readIndex(context);
-          return true;
-        } catch (error) {
-          if (isRaftError(error)) return false;
-          throw error;
-        }
-      });
+      this.reads.flush((context) => requestReadIndex(this.core, context));
     }
   }
 
@@ -294,7 +308,7 @@ export class Replica {
     }
     if (ready.hardState !== undefined) this.proposals.committed(ready.hardState.commit);
     for (const read of ready.readStates) {
-      this.lease?.confirm(read);
+      this.#lease?.confirm(read);
       this.reads.confirm(read, this.applier.applied);
     }
   }
@@ -305,7 +319,7 @@ export class Replica {
       this.snapshotter.received(snapshot.metadata.index);
       this.#received.claim(snapshot.metadata);
     }
-    this.writer.write(request, mustSync);
+    this.#writer.write(request, mustSync);
   }
 
   /**
@@ -328,8 +342,8 @@ export class Replica {
 
   #send(messages: readonly Message[]): void {
     for (const message of messages) {
-      this.lease?.sending(message);
-      if (message.type === "snapshot") this.sender.send(message);
+      this.#lease?.sending(message);
+      if (message.type === "snapshot") this.#sender.send(message);
       else this.links.send(message);
     }
   }
@@ -367,15 +381,9 @@ export class Replica {
     this.#cancelTick = clock.setTimer(tickMs, () => {
       this.#feed(() => {
         this.core.tick();
-        this.writer.flush();
-        this.disk.tick();
-        this.formats.tick();
-        this.reports.tick();
-        this.commits.removalDetector.tick();
-        this.leadership.campaignIfSoleVoter(this.confState);
-        this.reads.tick(clock.now());
-        this.submissions.tick(clock.now());
-        this.stateCheck.tick(clock.now());
+        this.#writer.flush();
+        const nowMs = clock.now();
+        for (const monitor of this.#monitors) monitor.tick(nowMs);
         this.#armTick();
       });
     });

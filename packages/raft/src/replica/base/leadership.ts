@@ -7,6 +7,7 @@ import { RaftNodeError } from "../../errors.ts";
 export interface LeadershipDependencies {
   readonly core: Pick<RaftCore, "id" | "status" | "campaign">;
   readonly events: Pick<EventHub, "emit">;
+  readonly confState: ConfState;
 }
 
 /** The known leader, and whether this node can act as one. */
@@ -67,8 +68,9 @@ export class Leadership {
   }
 
   /** Campaigns immediately if this node is the only voter, since it cannot disrupt anyone. */
-  campaignIfSoleVoter({ voters, votersOutgoing }: ConfState): void {
-    const { core } = this.#deps;
+  tick(): void {
+    const { core, confState } = this.#deps;
+    const { voters, votersOutgoing } = confState;
     const isAlone = voters.length === 1 && voters[0] === core.id && votersOutgoing.length === 0;
     const isIdle = this.#leader === NO_NODE && core.status().role === "follower";
     if (isAlone && isIdle) core.campaign();

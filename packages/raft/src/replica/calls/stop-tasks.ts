@@ -1,15 +1,20 @@
 import type { NodeId } from "@waggle/raft-core";
 import type { Replica } from "../replica.ts";
+import type { CallDependencies } from "./call.ts";
 import type { StopContext, StopTask } from "../../node.ts";
 import { waitWithTimeout } from "../../clock.ts";
 import { STOP_TASKS_MS } from "../../limits.ts";
 
+/** Dependencies of {@link StopTasks}. */
+type StopTasksDependencies = CallDependencies &
+  Pick<Replica, "core" | "confState" | "inbox" | "leadership" | "links" | "schedule">;
+
 /** The tasks of `beforeStop`. */
 export class StopTasks {
-  readonly #replica: Replica;
+  readonly #replica: StopTasksDependencies;
   readonly #tasks = new Set<{ readonly task: StopTask }>();
 
-  constructor(replica: Replica) {
+  constructor(replica: StopTasksDependencies) {
     this.#replica = replica;
   }
 

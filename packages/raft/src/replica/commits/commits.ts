@@ -17,14 +17,13 @@ import type { NonMemberNotice } from "../../network/frames.ts";
 import { confChangeOf } from "@waggle/raft-core/codec";
 import type { Inbound } from "../../network/inbound.ts";
 import { EMPTY_STATE_INDEX } from "../apply/applier.ts";
-import { DurableMembers } from "./durable-members.ts";
+import type { DurableMembers } from "./durable-members.ts";
 import type { Inbox } from "../inbox.ts";
 import { membersOf } from "../base/members.ts";
 import type { ProposeDependencies } from "../proposals/propose.ts";
 import type { Reads } from "../reads/reads.ts";
 import { removedError } from "../base/call-errors.ts";
 import { RemovalDetector } from "./removal-detector.ts";
-import type { StorageWriter } from "../log/storage-writer.ts";
 
 /** Dependencies of {@link CommitHandler}. */
 export interface CommitHandlerDependencies extends ProposeDependencies {
@@ -34,7 +33,6 @@ export interface CommitHandlerDependencies extends ProposeDependencies {
   readonly reads: Reads;
   readonly inbox: Inbox;
   readonly inbound: Inbound;
-  readonly writer: StorageWriter;
 }
 
 /**
@@ -51,7 +49,7 @@ export class CommitHandler {
   #lastProposal: Entry | undefined;
   #durableTerm: number;
 
-  constructor(replica: CommitHandlerDependencies) {
+  constructor(replica: CommitHandlerDependencies, durableMembers: DurableMembers) {
     const { core, options, leadership, inbox, links, reads, events } = replica;
     const { confState, applied, commit, term } = core.status();
     this.#replica = replica;
@@ -59,7 +57,7 @@ export class CommitHandler {
     this.#membersAt = { index: applied, term: core.termAt(applied) ?? 0 };
     this.#queuedIndex = applied;
     this.#durableTerm = term;
-    this.#durableMembers = new DurableMembers(replica);
+    this.#durableMembers = durableMembers;
     this.removalDetector = new RemovalDetector(
       {
         id: core.id,

@@ -2,6 +2,7 @@ import type { ConfState, LogIndex, NodeId } from "@waggle/raft-core";
 import type { NonMemberNotice } from "../../network/frames.ts";
 import { FORMER_MEMBERS_MAX } from "../../limits.ts";
 import { hasQuorum, membersOf } from "../base/members.ts";
+import type { Monitor } from "../base/monitor.ts";
 
 /** Dependencies of a {@link RemovalDetector}. */
 export interface RemovalDetectorDependencies {
@@ -33,7 +34,7 @@ export interface RemovalDetectorDependencies {
  * A learner must have seen the removal too. It may have been added by mistake with the log of
  * another group, whose indexes say nothing about this one.
  */
-export class RemovalDetector {
+export class RemovalDetector implements Monitor {
   readonly #deps: RemovalDetectorDependencies;
   #confState: ConfState;
   #members: ReadonlySet<NodeId>;

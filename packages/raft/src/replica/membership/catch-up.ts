@@ -3,7 +3,11 @@ import type { NodeId } from "@waggle/raft-core";
 import type { Replica } from "../replica.ts";
 import { RaftNodeError } from "../../errors.ts";
 import { CATCH_UP_ROUNDS_MAX, CATCH_UP_STALL_MS, REDIAL_MS_MAX } from "../../limits.ts";
-import { checkCall } from "../calls/call.ts";
+import { type CallDependencies, checkCall } from "../calls/call.ts";
+
+/** What it takes to follow the progress of a learner. */
+export type CatchUpDependencies = CallDependencies &
+  Pick<Replica, "core" | "commits" | "events" | "formats" | "identity" | "inbox" | "leadership">;
 
 /** A member's replication progress at one moment. */
 export interface ReplicationProgress {
@@ -73,7 +77,7 @@ export class CatchUpRounds {
  * @throws RaftNodeError `not-caught-up`, `not-leader`, `unsupported-change`, …
  */
 export async function untilCaughtUp(
-  replica: Replica,
+  replica: CatchUpDependencies,
   id: NodeId,
   options: CallOptions,
 ): Promise<void> {
@@ -101,7 +105,7 @@ export async function untilCaughtUp(
 
 /** Creates the error for a learner that cannot become a voter now. */
 export function notCaughtUp(
-  replica: Replica,
+  replica: CatchUpDependencies,
   id: NodeId,
   reason: "stalled" | "too-slow" | "silent",
 ): RaftNodeError {
@@ -119,7 +123,7 @@ export function notCaughtUp(
   );
 }
 
-function progressOf(replica: Replica, id: NodeId): ReplicationProgress {
+function progressOf(replica: CatchUpDependencies, id: NodeId): ReplicationProgress {
   replica.leadership.check();
   const { peers, lastIndex } = replica.core.status();
   const peer = peers.find((other) => other.id === id);

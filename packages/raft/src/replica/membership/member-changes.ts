@@ -5,13 +5,17 @@ import { RaftNodeError } from "../../errors.ts";
 import { orAborted } from "../../internal/or-aborted.ts";
 import { CHANGE_TIMEOUT_MS } from "../../limits.ts";
 import { checkCall } from "../calls/call.ts";
-import { notCaughtUp, untilCaughtUp } from "./catch-up.ts";
+import { type CatchUpDependencies, notCaughtUp, untilCaughtUp } from "./catch-up.ts";
 import { membersOf, quorumOf } from "../base/members.ts";
 import { appendAndLocate } from "../proposals/propose.ts";
 
+/** What a membership change needs. */
+export type ChangeDependencies = CatchUpDependencies &
+  Pick<Replica, "confState" | "proposals" | "schedule">;
+
 /** Adds a learner. Does nothing if the node is a learner or voter. */
 export async function addLearner(
-  replica: Replica,
+  replica: ChangeDependencies,
   { id, context }: NewMember,
   options: CallOptions,
 ): Promise<ConfState> {
@@ -24,7 +28,10 @@ export async function addLearner(
  * Plans the addition of a learner. The ID of a removed member is rejected, because the new node
  * would find that removal and stop.
  */
-export function planLearner(replica: Replica, { id, context }: NewMember): MembershipChangePlan {
+export function planLearner(
+  replica: ChangeDependencies,
+  { id, context }: NewMember,
+): MembershipChangePlan {
   if (id in replica.identity.record.removed) {
     const message = `member ${id} was removed, and an id cannot be used again. Nothing has changed. Start the member with a new id and an empty store`;
     throw new RaftNodeError("unsupported-change", message);
@@ -35,7 +42,7 @@ export function planLearner(replica: Replica, { id, context }: NewMember): Membe
 
 /** Makes a learner a voter once it has caught up. */
 export async function promoteMember(
-  replica: Replica,
+  replica: ChangeDependencies,
   { id, context }: NewMember,
   options: CallOptions,
 ): Promise<ConfState> {
@@ -53,7 +60,7 @@ export async function promoteMember(
  * Checks again whether a learner can become a voter, because another change may have happened
  * meanwhile.
  */
-export function checkLearner(replica: Replica, id: NodeId): void {
+export function checkLearner(replica: ChangeDependencies, id: NodeId): void {
   if (!replica.confState.learners.includes(id)) {
     throw new RaftNodeError("unsupported-change", `node ${id} is no longer a learner`);
   }
@@ -63,7 +70,7 @@ export function checkLearner(replica: Replica, id: NodeId): void {
 
 /** Removes a member, unless the remaining voters would have no quorum. */
 export async function removeMember(
-  replica: Replica,
+  replica: ChangeDependencies,
   id: NodeId,
   options: CallOptions,
 ): Promise<ConfState> {
@@ -77,7 +84,7 @@ export async function removeMember(
 
 /** Makes a voter a learner, unless the remaining voters would have no quorum. */
 export async function demoteMember(
-  replica: Replica,
+  replica: ChangeDependencies,
   id: NodeId,
   options: CallOptions,
 ): Promise<ConfState> {
@@ -97,7 +104,11 @@ export async function demoteMember(
   });
 }
 
-function checkQuorumWithout(replica: Replica, id: NodeId, fate: "removed" | "demoted"): void {
+function checkQuorumWithout(
+  replica: ChangeDependencies,
+  id: NodeId,
+  fate: "removed" | "demoted",
+): void {
   const { voters } = replica.confState;
   const remaining = voters.filter((voter) => voter !== id);
   if (remaining.length === 0) {
@@ -112,7 +123,11 @@ function checkQuorumWithout(replica: Replica, id: NodeId, fate: "removed" | "dem
  * Throws if too few of these voters are alive for a quorum.
  * @throws RaftNodeError `quorum-at-risk`, with the numbers.
  */
-export function checkQuorum(replica: Replica, voters: readonly NodeId[], when: string): void {
+export function checkQuorum(
+  replica: ChangeDependencies,
+  voters: readonly NodeId[],
+  when: string,
+): void {
   const alive = voters.filter((voter) => replica.inbox.isAlive(voter)).length;
   const needed = quorumOf(voters.length);
   if (alive >= needed) return;
@@ -131,7 +146,7 @@ export type MembershipChangePlan = Pick<ConfChange, "changes" | "context">;
  * knows all earlier changes and which members are alive.
  */
 export async function changeMembers(
-  replica: Replica,
+  replica: ChangeDependencies,
   options: CallOptions,
   plan: (confState: ConfState) => MembershipChangePlan | undefined,
 ): Promise<ConfState> {
@@ -162,7 +177,10 @@ export async function changeMembers(
 }
 
 /** Returns undefined while another change is in flight. */
-function tryPropose(replica: Replica, plan: MembershipChangePlan): Promise<unknown> | undefined {
+function tryPropose(
+  replica: ChangeDependencies,
+  plan: MembershipChangePlan,
+): Promise<unknown> | undefined {
   try {
     const place = appendAndLocate(replica.core, () => {
       replica.core.proposeConfChange({ transition: "auto", ...plan });
@@ -179,7 +197,7 @@ function tryPropose(replica: Replica, plan: MembershipChangePlan): Promise<unkno
  * Waits until the joint configuration is left, which the leader does automatically. Once it is
  * entered, the change is certain.
  */
-async function untilJointConfigLeft(replica: Replica): Promise<void> {
+async function untilJointConfigLeft(replica: ChangeDependencies): Promise<void> {
   while (isJoint(replica.confState)) {
     if (replica.state !== "running" || replica.core.status().role !== "leader") {
       const reason = "the change is certain; the next leader will complete it";
@@ -193,7 +211,7 @@ async function untilJointConfigLeft(replica: Replica): Promise<void> {
  * Waits until a remaining member has persisted the change, because the caller may shut down a
  * removed member as soon as the call resolves.
  */
-async function untilSettled(replica: Replica): Promise<void> {
+async function untilSettled(replica: ChangeDependencies): Promise<void> {
   const { clock } = replica.options;
   const deadlineMs = clock.now() + CHANGE_TIMEOUT_MS;
   while (!replica.commits.areMembersSettled) {

@@ -21,8 +21,11 @@ import {
 import { dialPeer, firstFrame } from "../../network/peer-link.ts";
 import { checkCall } from "../calls/call.ts";
 import { needsHandover, runMemberCall } from "./member-calls.ts";
-import { abortedInFlight } from "./member-changes.ts";
+import { abortedInFlight, type ChangeDependencies } from "./member-changes.ts";
 import { transferLeadership } from "../calls/transfer.ts";
+
+/** Dependencies of {@link MemberForwarder}. */
+type ForwarderDependencies = ChangeDependencies & Pick<Replica, "applier" | "reports">;
 
 interface Attempt {
   isSent: boolean;
@@ -35,10 +38,10 @@ interface Attempt {
  * cannot undo a later one.
  */
 export class MemberForwarder {
-  readonly #replica: Replica;
+  readonly #replica: ForwarderDependencies;
   #attempts = 0;
 
-  constructor(replica: Replica) {
+  constructor(replica: ForwarderDependencies) {
     this.#replica = replica;
   }
 

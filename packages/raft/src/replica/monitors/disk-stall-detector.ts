@@ -2,10 +2,11 @@ import type { EventHub } from "../../events.ts";
 import { isRaftError, NO_NODE, type RaftCore } from "@waggle/raft-core";
 import type { ResolvedOptions } from "../../options.ts";
 import type { StorageWriter } from "../log/storage-writer.ts";
+import type { Monitor } from "../base/monitor.ts";
 
 /** Dependencies of {@link DiskStallDetector}. */
 export interface DiskStallDetectorDependencies {
-  readonly options: Pick<ResolvedOptions, "clock" | "diskStallMs" | "logger">;
+  readonly options: Pick<ResolvedOptions, "diskStallMs" | "logger">;
   readonly core: Pick<RaftCore, "status" | "transferLeadership">;
   readonly writer: Pick<StorageWriter, "waitingMs" | "pendingBytes">;
   readonly events: Pick<EventHub, "emit">;
@@ -16,7 +17,7 @@ export interface DiskStallDetectorDependencies {
  * the others can commit without its disk. But it cannot apply entries, so no caller gets a result.
  * Therefore it transfers leadership, and retries until another member takes over.
  */
-export class DiskStallDetector {
+export class DiskStallDetector implements Monitor {
   readonly #deps: DiskStallDetectorDependencies;
   #sinceMs: number | undefined;
   #isSuspect = false;
@@ -30,14 +31,14 @@ export class DiskStallDetector {
     return this.#sinceMs !== undefined;
   }
 
-  tick(): void {
+  tick(nowMs: number): void {
     const { options, writer, events } = this.#deps;
-    const { clock, diskStallMs, logger } = options;
+    const { diskStallMs, logger } = options;
     const { waitingMs, pendingBytes } = writer;
     if (waitingMs <= diskStallMs) {
       this.#isSuspect = false;
       if (this.#sinceMs === undefined) return;
-      const stalledMs = clock.now() - this.#sinceMs;
+      const stalledMs = nowMs - this.#sinceMs;
       this.#sinceMs = undefined;
       logger.info("the disk responds again", { stalledMs });
       events.emit({ type: "disk-recovered", stalledMs });
@@ -50,7 +51,7 @@ export class DiskStallDetector {
       return;
     }
     if (this.#sinceMs === undefined) {
-      this.#sinceMs = clock.now() - waitingMs;
+      this.#sinceMs = nowMs - waitingMs;
       logger.warn("the disk does not respond", { waitingMs, pendingBytes });
       events.emit({ type: "disk-stalled", waitingMs, pendingBytes });
     }

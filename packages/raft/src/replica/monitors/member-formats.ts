@@ -15,6 +15,7 @@ import {
   supersedes,
 } from "./format-report.ts";
 import { membersOf } from "../base/members.ts";
+import type { Monitor } from "../base/monitor.ts";
 
 /** Dependencies of {@link MemberFormats}. */
 export interface MemberFormatsDependencies {
@@ -31,7 +32,7 @@ export interface MemberFormatsDependencies {
  * The formats that the members' state machines support. Members pass on their observations in
  * reports, and the latest one wins. They store them, so that a restart does not need all members.
  */
-export class MemberFormats {
+export class MemberFormats implements Monitor {
   readonly #deps: MemberFormatsDependencies;
   readonly #supported: number;
   /** Includes peers whose addition is not yet known here. */

@@ -12,10 +12,11 @@ import type { Leadership } from "../base/leadership.ts";
 import type { MemberFormats } from "./member-formats.ts";
 import type { ReplicaState } from "../base/state.ts";
 import type { StateCheck } from "./state-check.ts";
+import type { Monitor } from "../base/monitor.ts";
 
 /** Dependencies of {@link Reports}. */
 export interface ReportsDependencies {
-  readonly options: ResolvedOptions;
+  readonly options: Pick<ResolvedOptions, "clock" | "soon">;
   readonly state: ReplicaState;
   readonly core: RaftCore;
   readonly events: EventHub;
@@ -23,13 +24,13 @@ export interface ReportsDependencies {
   readonly identity: Identity;
   readonly leadership: Leadership;
   readonly links: PeerLinks;
-  readonly stateCheck: StateCheck;
   readonly commits: { readonly membersAt: LogPosition };
 }
 
 /** Builds this member's report, and passes on the parts of its peers' reports. */
-export class Reports implements ReportExchange {
+export class Reports implements Monitor, ReportExchange {
   readonly #replica: ReportsDependencies;
+  readonly #stateCheck: StateCheck;
   /** Peers whose release sends reports. */
   readonly #reporting = new Set<NodeId>();
   #current: Uint8Array = new Uint8Array(0);
@@ -39,8 +40,9 @@ export class Reports implements ReportExchange {
   /** The latest membership change that a peer knows to be committed. */
   #membersAt: LogPosition = { index: 0, term: 0 };
 
-  constructor(replica: ReportsDependencies) {
+  constructor(replica: ReportsDependencies, stateCheck: StateCheck) {
     this.#replica = replica;
+    this.#stateCheck = stateCheck;
   }
 
   get current(): Uint8Array {
@@ -69,17 +71,17 @@ export class Reports implements ReportExchange {
   }
 
   receive(peer: NodeId, report: PeerReport | undefined): boolean {
-    const { formats, identity, state, stateCheck } = this.#replica;
+    const { formats, identity, state } = this.#replica;
     if (report === undefined) {
       this.#reporting.delete(peer);
-      stateCheck.receive(peer, undefined);
+      this.#stateCheck.receive(peer, undefined);
       if (state === "running") formats.receive(peer, undefined);
       return true;
     }
     if (this.#reporting.size >= INBOUND_CONNECTIONS_MAX) this.#reporting.clear();
     this.#reporting.add(peer);
     if (state !== "running" || !identity.receive(peer, report)) return false;
-    stateCheck.receive(peer, report.stateCheck);
+    this.#stateCheck.receive(peer, report.stateCheck);
     formats.receive(peer, report);
     if (report.membersAt.index > this.#membersAt.index && identity.trusts(peer, report)) {
       this.#membersAt = report.membersAt;
@@ -101,10 +103,10 @@ export class Reports implements ReportExchange {
     });
   }
 
-  tick(): void {
-    const { core, identity, leadership, links, options } = this.#replica;
+  tick(nowMs: number): void {
+    const { core, identity, leadership, links } = this.#replica;
     identity.foreignPeers.tick();
-    if (options.clock.now() - this.#builtAtMs >= REPORT_INTERVAL_MS) this.#build();
+    if (nowMs - this.#builtAtMs >= REPORT_INTERVAL_MS) this.#build();
     if (leadership.leader !== undefined) return;
     // A member that has missed the commit of a change would ask the old voters forever.
     core.learnCommit(logIndex(this.#membersAt.index), term(this.#membersAt.term));
@@ -117,7 +119,7 @@ export class Reports implements ReportExchange {
   }
 
   #build(): void {
-    const { core, formats, identity, commits, options, stateCheck } = this.#replica;
+    const { core, formats, identity, commits, options } = this.#replica;
     const status = core.status();
     formats.save();
     const report: PeerReport = {
@@ -126,7 +128,7 @@ export class Reports implements ReportExchange {
       isPersistent: identity.isPersistent,
       record: identity.refresh(),
       membersAt: commits.membersAt,
-      stateCheck: stateCheck.report(),
+      stateCheck: this.#stateCheck.report(),
       formats: formats.report(),
     };
     const bytes = encodeJson(report);

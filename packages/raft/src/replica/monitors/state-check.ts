@@ -7,6 +7,7 @@ import type { Applier } from "../apply/applier.ts";
 import { compareStates, isSameDifference } from "./compare-states.ts";
 import { membersOf } from "../base/members.ts";
 import { readStateReport, type StateReport } from "./state-report.ts";
+import type { Monitor } from "../base/monitor.ts";
 
 /** Dependencies of the check. */
 export interface StateCheckDependencies {
@@ -22,7 +23,7 @@ export interface StateCheckDependencies {
  * Finds members whose state differs. Followers report their hashes, the leader compares them and
  * reports the result, and each member raises the alarm.
  */
-export class StateCheck {
+export class StateCheck implements Monitor {
   readonly #deps: StateCheckDependencies;
   /**
    * The last report of each peer. It may arrive before the roles are known, and is not repeated.

@@ -1,14 +1,8 @@
-import {
-  type ConfState,
-  isRaftError,
-  type LogIndex,
-  type Message,
-  type RaftCore,
-  type ReadState,
-} from "@waggle/raft-core";
+import type { ConfState, LogIndex, Message, RaftCore, ReadState } from "@waggle/raft-core";
 import type { PeerLinks } from "../../network/links.ts";
 import type { ResolvedOptions } from "../../options.ts";
 import { membersOf } from "../base/members.ts";
+import { requestReadIndex } from "./reads.ts";
 
 /** Dependencies of {@link Lease}. */
 export interface LeaseDependencies {
@@ -111,10 +105,6 @@ export class Lease {
     // Shorter than the contexts of `Reads`, so it equals none of them.
     const context = new Uint8Array(Float64Array.of((this.#roundCount += 1)).buffer);
     this.#requested = { ...round, context };
-    try {
-      this.#deps.core.readIndex(context);
-    } catch (error) {
-      if (!isRaftError(error)) throw error;
-    }
+    requestReadIndex(this.#deps.core, context);
   }
 }

@@ -1,4 +1,4 @@
-import type { LogIndex, ReadState } from "@waggle/raft-core";
+import { isRaftError, type LogIndex, type RaftCore, type ReadState } from "@waggle/raft-core";
 import { RaftNodeError } from "../../errors.ts";
 import { withResolvers } from "../../internal/with-resolvers.ts";
 import { PENDING_READS_MAX } from "../../limits.ts";
@@ -121,7 +121,7 @@ export class Reads {
     for (const { index, readers } of due) for (const { settle } of readers) settle(index);
   }
 
-  /** Called for each tick. */
+  /** Repeats unanswered requests, and rejects the reads whose deadline has passed. */
   tick(nowMs: number): void {
     this.#tick += 1;
     if (this.#count > 0) {
@@ -170,6 +170,17 @@ export class Reads {
       this.#rounds.delete(key);
       this.#waiting.push(...round.readers);
     }
+  }
+}
+
+/** Asks the core for a read index. Returns false if it refuses, as it does without a leader. */
+export function requestReadIndex(core: Pick<RaftCore, "readIndex">, context: Uint8Array): boolean {
+  try {
+    core.readIndex(context);
+    return true;
+  } catch (error) {
+    if (isRaftError(error)) return false;
+    throw error;
   }
 }
 
