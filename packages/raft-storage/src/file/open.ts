@@ -102,7 +102,7 @@ async function openLocked(
     throw error;
   }
   const catalog = new SnapshotCatalog({ ...options, keys }, options, snapshots);
-  return new FileStore({ options, unlock, keys, log, witness, catalog, initial: recovered.state });
+  return new FileStore({ options, unlock, keys, log, witness, catalog }, recovered.state);
 }
 
 // Loads the data keys. Without a provider, the first encrypted file causes an error that names it.

@@ -1,11 +1,13 @@
 import { type SnapshotFile, type SnapshotRetention, expiredSnapshots } from "./retention.ts";
-import type { SnapshotLocation } from "./writer.ts";
+import { type SnapshotLocation, SnapshotWriter } from "./writer.ts";
+import type { SnapshotMetadata } from "@waggle/raft-core";
 import type { SnapshotReader } from "../../store.ts";
 import { join } from "node:path";
 import { snapshotName } from "../names.ts";
+import { isOutOfSpace } from "../vfs/vfs.ts";
 import { openSnapshotFile } from "./read.ts";
 
-/** The snapshot files: which exist, which are being read, and which can be deleted. */
+/** Writes, publishes and opens the snapshot files, and deletes those that are no longer needed. */
 export class SnapshotCatalog {
   readonly #location: SnapshotLocation;
   readonly #retention: SnapshotRetention;
@@ -23,13 +25,50 @@ export class SnapshotCatalog {
     this.#files = [...files];
   }
 
-  /** Adds a file, which becomes the newest. */
-  add(file: SnapshotFile): void {
-    this.#files = [...this.#files.filter(({ name }) => name !== file.name), file];
+  /** Starts a file under a temporary name. */
+  create(metadata: SnapshotMetadata): Promise<SnapshotWriter> {
+    return SnapshotWriter.create(this.#location, metadata);
   }
 
-  has(name: string): boolean {
-    return this.#files.some((file) => file.name === name);
+  /** Writes a whole file under a temporary name. Deletes it after an error. */
+  async write(
+    metadata: SnapshotMetadata,
+    chunks: AsyncIterable<Uint8Array>,
+  ): Promise<SnapshotWriter> {
+    const writer = await this.create(metadata);
+    try {
+      for await (const chunk of chunks) await writer.write(chunk);
+      await writer.finish();
+      return writer;
+    } catch (error) {
+      await writer.discard();
+      throw error;
+    }
+  }
+
+  /**
+   * Makes a written snapshot the newest one. `record` refers to it in the log, and runs last; before
+   * that, the file has no effect. If there is no space for the record, the writer keeps the file and
+   * can publish it later.
+   */
+  async publish(written: SnapshotWriter, record: () => Promise<void>): Promise<void> {
+    const { vfs, directory, nowMs } = this.#location;
+    const { metadata } = written;
+    const name = snapshotName(metadata);
+    try {
+      await vfs.rename(join(directory, written.name), join(directory, name));
+      await vfs.syncDirectory(directory);
+      await record();
+    } catch (error) {
+      // Keep the file if the log refers to it, even if it was replaced.
+      if (isOutOfSpace(error) && !this.#files.some((file) => file.name === name)) {
+        await vfs.rename(join(directory, name), join(directory, written.name));
+      }
+      throw error;
+    }
+    const others = this.#files.filter((file) => file.name !== name);
+    this.#files = [...others, { name, metadata, takenAtMs: nowMs() }];
+    await this.#prune();
   }
 
   /** Opens a snapshot for reading. Its file is kept until all readers are closed. */
@@ -51,7 +90,7 @@ export class SnapshotCatalog {
    * Deletes snapshots that are neither kept nor being read. Those that are being read are deleted
    * by a later call or by the next open.
    */
-  async prune(): Promise<void> {
+  async #prune(): Promise<void> {
     const { vfs, directory, nowMs } = this.#location;
     for (const { name } of expiredSnapshots(this.#files, this.#retention, nowMs())) {
       if ((this.#readers.get(name) ?? 0) > 0) continue;
