@@ -1,44 +1,33 @@
 import type { Duplex } from "node:stream";
 import { messageOf } from "../../errors.ts";
-import type { Backlogs, Flow } from "../../forward/backlogs.ts";
-import type { Route } from "../../http-types.ts";
 import {
   ATTEMPTS_MAX,
-  BACKLOG_BYTES,
-  BODY_BYTES_MIN,
-  BODY_TIMEOUT_MS,
   HTTP_READ_BYTES,
   INTERIM_RESPONSES_MAX,
   LEFT_TARGET_TIMEOUT_MS,
   LINGER_MS,
   RECENT_CONNECTION_MS,
   RETRIES_MAX,
-  TARGET_TIMEOUT_MS,
 } from "../../limits.ts";
 import type { Target } from "../../types.ts";
 import { type LocalResponse, REFUSALS } from "../local-responses.ts";
 import type { Exchange, ExchangeObserver, ResponseHead } from "../clients/exchange.ts";
-import type { Request } from "../clients/request.ts";
 import type { Fields } from "../fields.ts";
 import type { RouteCounters } from "../route-counters.ts";
 import type { ResponseTallies } from "../response-tallies.ts";
 import { TICK_MS } from "../ticks.ts";
 import { withoutPrefix } from "../without-prefix.ts";
-import type { Compressors } from "./compression.ts";
+import type { BodyFlowOptions, FlowOwner } from "./body-flow.ts";
 import type { Connection, ResponseReceiver, RequestSender } from "./connection.ts";
 import type { ConnectionPool, UpstreamProtocol } from "./connection-pool.ts";
-import { GzipBody } from "./gzip-body.ts";
+import { Download } from "./download.ts";
 import type { HeldRequests, HeldRequest } from "./held-requests.ts";
 import { type Affinity, affinityOf } from "./sticky.ts";
+import { Upload } from "./upload.ts";
 
-export interface UpstreamRequestOptions {
-  readonly exchange: Exchange;
-  readonly request: Request;
-  readonly route: Route;
+export interface UpstreamRequestOptions extends BodyFlowOptions {
   readonly connections: ConnectionPool;
   readonly held: HeldRequests;
-  readonly backlogs: Backlogs;
-  readonly compressors: Compressors;
   readonly counters: RouteCounters;
   readonly tallies: ResponseTallies;
   /** Called once, when the exchange has ended. */
@@ -48,21 +37,19 @@ export interface UpstreamRequestOptions {
 const IDEMPOTENT = new Set(["GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE"]);
 
 /**
- * Proxies one request to a target of its route, and the response back. Bodies are streamed, not
- * buffered.
+ * Proxies one request: chooses a target of its route, waits for one, or tries another.
+ * {@link Upload} and {@link Download} stream the bodies.
  */
-export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
+export class UpstreamRequest implements ResponseReceiver, ExchangeObserver, FlowOwner {
+  sender: RequestSender | undefined;
   readonly #options: UpstreamRequestOptions;
   readonly #exchange: Exchange;
   #pool: { readonly protocol: "tcp"; readonly pool: string };
   readonly #upstreamProtocol: UpstreamProtocol;
   readonly #isRepeatable: boolean;
-  readonly #upload: Flow;
-  readonly #download: Flow;
+  readonly #upload: Upload;
+  readonly #download: Download;
   readonly #affinity: Affinity | undefined;
-  /** Present if the response is compressed. */
-  #gzip: GzipBody | undefined;
-  #responseBytes: number | undefined;
   /** Why the last target failed. */
   #cause: string | undefined;
   /** The targets that could not be reached. */
@@ -72,7 +59,6 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
   #target: Target | undefined;
   /** Time since the target left its pool. */
   #leftMs = 0;
-  #sender: RequestSender | undefined;
   /** Incremented when a sender is abandoned. */
   #generation = 0;
   /** Present if the request has had to wait for a target. */
@@ -80,22 +66,17 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
   #dialStartMs: number | undefined;
   #repeats = 0;
   #interims = 0;
-  #bodyBytes = 0;
-  /** Time since the body last made progress, and its bytes at that time. */
-  #waitedMs = 0;
-  #progressBytes = 0;
 
   constructor(options: UpstreamRequestOptions) {
     const { exchange, request, route } = options;
-    const { address, network, scheme } = exchange.origin;
+    const { address, scheme } = exchange.origin;
     this.#options = options;
     this.#exchange = exchange;
     this.#pool = { protocol: "tcp", pool: route.pool ?? "" };
     this.#upstreamProtocol = exchange.upgradeTo === undefined ? (route.protocol ?? "http") : "http";
     this.#isRepeatable = request.bodyBytes === 0 && IDEMPOTENT.has(request.method);
-    const drop = (): void => this.#drop();
-    this.#upload = { client: network, drop };
-    this.#download = { client: network, drop };
+    this.#upload = new Upload(options, this);
+    this.#download = new Download(options, this);
     this.#affinity = affinityOf(route, request, exchange.origin);
     exchange.observer = this;
     request.fields.push(
@@ -119,27 +100,6 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     });
   }
 
-  /** Sends the request to the next target. */
-  #tryNext(): void {
-    const { connections } = this.#options;
-    const tried = this.#tried.map(({ id }) => id);
-    const target =
-      this.#stickyTarget(tried) ??
-      connections.balancer.pools.choose(this.#pool, tried, performance.now());
-    if (target === undefined || tried.length >= ATTEMPTS_MAX) {
-      if (target === undefined) this.#hold();
-      else this.#refuse(REFUSALS.unreachable, this.#cause);
-      return;
-    }
-    this.#target = target;
-    this.#leftMs = 0;
-    const idleMsMax = this.#isRepeatable ? Infinity : RECENT_CONNECTION_MS;
-    const kept =
-      this.#repeats > 0 ? undefined : connections.take(target, this.#upstreamProtocol, idleMsMax);
-    if (kept === undefined) void this.#dial(target);
-    else this.#send(kept);
-  }
-
   onInterim(status: number, fields: Fields): void {
     if (this.#exchange.state === "waiting" && this.#interims++ < INTERIM_RESPONSES_MAX) {
       this.#exchange.sendInterim(status, fields);
@@ -148,19 +108,17 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
 
   onHead(head: ResponseHead): void {
     this.#leaveQueue();
-    this.#responseBytes = head.length;
     try {
       const fields = this.#fieldsForClient(head.fields);
-      const sent = fields === head.fields ? head : { ...head, fields };
-      this.#exchange.start(this.#options.route.compress === true ? this.#compress(sent) : sent);
+      this.#download.start(fields === head.fields ? head : { ...head, fields });
       this.#tally(head.status);
     } catch (error) {
-      this.#refuse(REFUSALS.badAnswer, `the target's answer is invalid: ${messageOf(error)}`);
+      this.refuse(REFUSALS.badAnswer, `the target's answer is invalid: ${messageOf(error)}`);
     }
   }
 
   onBody(chunk: Buffer): boolean {
-    return this.#gzip === undefined ? this.#write(chunk) : this.#gzip.write(chunk);
+    return this.#download.write(chunk);
   }
 
   onPause(): void {
@@ -169,7 +127,7 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
 
   onEnd(trailers?: Fields): void {
     this.#release();
-    (this.#gzip ?? this.#exchange).end(trailers);
+    this.#download.end(trailers);
   }
 
   onUpgrade(fields: Fields, target: Duplex): void {
@@ -177,8 +135,8 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     this.#release();
     this.#tally(101);
     const client = this.#exchange.upgrade(this.#fieldsForClient(fields));
-    this.#pipe(client, target, this.#upload);
-    this.#pipe(target, client, this.#download);
+    this.#upload.pipe(client, target);
+    this.#download.pipe(target, client);
     client.on("close", () => (target.writableEnded ? target.resume() : target.destroy()));
     target.on("close", () => client.end());
     // When one side closes, give the other a grace period before destroying both.
@@ -197,43 +155,66 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
       this.#options.connections.balancer.markFailed(this.#dialed);
     }
     if (isSilent && this.#isRepeatable && this.#repeats++ < RETRIES_MAX) this.#tryNext();
-    else this.#refuse(REFUSALS.badAnswer, cause);
+    else this.refuse(REFUSALS.badAnswer, cause);
   }
 
   onTargetDrain(): void {
-    this.#waitedMs = 0;
-    this.#options.backlogs.remove(this.#upload);
-    this.#exchange.body.resume();
+    this.#upload.resume();
   }
 
   onClientDrain(): void {
-    this.#options.backlogs.remove(this.#download);
-    if (this.#gzip === undefined) this.#sender?.resumeAnswer();
-    else this.#gzip.resume();
+    this.#download.resume();
   }
 
   onClientClose(): void {
     this.#release()?.cancel();
-    this.#gzip?.close();
+    this.#download.close();
     this.#leaveQueue();
-    this.#options.backlogs.remove(this.#upload);
-    this.#options.backlogs.remove(this.#download);
+    this.#upload.removeBacklog();
+    this.#download.removeBacklog();
     this.#options.onClose();
   }
 
   tick(): void {
-    const { state, body, isComplete } = this.#exchange;
+    const { state } = this.#exchange;
     const isStreamed = this.#options.request.isGrpc && this.#upstreamProtocol === "h2c";
-    if (state !== "waiting" || this.#sender === undefined || isStreamed) return;
+    if (state !== "waiting" || this.sender === undefined || isStreamed) return;
     if (this.#isRepeatable && this.#repeats < RETRIES_MAX) this.#watchTarget();
-    if (this.#bodyBytes - this.#progressBytes >= BODY_BYTES_MIN) {
-      this.#progressBytes = this.#bodyBytes;
-      this.#waitedMs = 0;
+    this.#upload.tick();
+  }
+
+  refuse(response: LocalResponse, cause?: string): void {
+    if (this.#exchange.state === "waiting") this.#tally(response.status);
+    this.#release()?.cancel();
+    if (this.#exchange.state !== "answered") {
+      this.#exchange.respond(response, cause, this.#target?.id);
     }
-    this.#waitedMs += TICK_MS;
-    if (isComplete || body.isPaused()) {
-      if (this.#waitedMs > TARGET_TIMEOUT_MS) this.#refuse(REFUSALS.slowTarget);
-    } else if (this.#waitedMs > BODY_TIMEOUT_MS) this.#refuse(REFUSALS.slowBody);
+  }
+
+  drop(): void {
+    this.#release()?.cancel();
+    this.#exchange.respond(REFUSALS.noMemory, undefined, this.#target?.id);
+  }
+
+  /** Sends the request to the next target. */
+  #tryNext(): void {
+    const { connections } = this.#options;
+    const tried = this.#tried.map(({ id }) => id);
+    const target =
+      this.#stickyTarget(tried) ??
+      connections.balancer.pools.choose(this.#pool, tried, performance.now());
+    if (target === undefined || tried.length >= ATTEMPTS_MAX) {
+      if (target === undefined) this.#hold();
+      else this.refuse(REFUSALS.unreachable, this.#cause);
+      return;
+    }
+    this.#target = target;
+    this.#leftMs = 0;
+    const idleMsMax = this.#isRepeatable ? Infinity : RECENT_CONNECTION_MS;
+    const kept =
+      this.#repeats > 0 ? undefined : connections.take(target, this.#upstreamProtocol, idleMsMax);
+    if (kept === undefined) void this.#dial(target);
+    else this.#send(kept);
   }
 
   /** A client leaves its target when that fails this request, not when it fails another client. */
@@ -249,35 +230,14 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     return cookie === undefined ? fields : [...fields, ...cookie];
   }
 
-  /** Begins to compress the response if it qualifies. Returns its head for the client. */
-  #compress(original: ResponseHead): ResponseHead {
-    const { compressors, request } = this.#options;
-    const { head, isCompressed } = compressors.negotiate(request, original);
-    if (!isCompressed) return head;
-    this.#gzip = new GzipBody({
-      compressors,
-      write: (chunk) => this.#write(chunk),
-      end: (trailers) => this.#exchange.end(trailers),
-      onDrain: () => this.#sender?.resumeAnswer(),
-      onError: ({ message }) => this.#refuse(REFUSALS.noMemory, `compression failed: ${message}`),
-    });
-    return head;
-  }
-
-  #write(chunk: Buffer): boolean {
-    if (this.#exchange.write(chunk)) return true;
-    this.#addBacklog(this.#download, BACKLOG_BYTES, this.#responseBytes);
-    return false;
-  }
-
   #leaveQueue(): void {
     if (this.#waiter !== undefined) this.#options.held.remove(this.#waiter);
   }
 
   #hold(): void {
     this.#leaveQueue();
-    const { held, route, request, counters, backlogs } = this.#options;
-    backlogs.remove(this.#upload);
+    const { held, route, request, counters } = this.#options;
+    this.#upload.removeBacklog();
     this.#waiter = {
       route,
       request,
@@ -295,7 +255,7 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
         if (this.#exchange.state === "waiting") this.#tryNext();
       },
       refuse: (response) =>
-        this.#refuse(response, response === REFUSALS.unreachable ? this.#cause : undefined),
+        this.refuse(response, response === REFUSALS.unreachable ? this.#cause : undefined),
     };
     held.add(this.#waiter);
   }
@@ -317,7 +277,7 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
   async #dial(target: Target): Promise<void> {
     const { connections } = this.#options;
     this.#dialStartMs = performance.now();
-    this.#addUploadBacklog();
+    this.#upload.stall();
     const attempt = this.#tried.length + 1;
     const upstream = await connections.balancer.attempt(target, attempt, HTTP_READ_BYTES);
     this.#dialStartMs = undefined;
@@ -342,70 +302,16 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     const sender = connection.send(sent, this, this.#exchange.upgradeTo);
     // A new connection can fail, or respond, during that call.
     if (generation !== this.#generation) return;
-    this.#sender = sender;
-    if (request.bodyBytes !== 0) this.#sendBody();
-  }
-
-  #sendBody(): void {
-    const { request, route, backlogs } = this.#options;
-    const { body } = this.#exchange;
-    backlogs.remove(this.#upload);
-    if (request.expectsContinue && this.#exchange.state === "waiting") {
-      this.#exchange.sendInterim(100, []);
-    }
-    body.on("data", (chunk: Buffer) => {
-      this.#bodyBytes += chunk.length;
-      if (this.#bodyBytes > (route.bodyBytesMax ?? Infinity)) this.#refuse(REFUSALS.largeBody);
-      else if (this.#sender?.sendBody(chunk) === false) {
-        body.pause();
-        this.#addUploadBacklog();
-      }
-    });
-    const end = (): void => {
-      if (this.#exchange.isComplete) this.#sender?.sendEnd();
-    };
-    if (body.readableEnded) end();
-    else body.on("end", end);
+    this.sender = sender;
+    if (request.bodyBytes !== 0) this.#upload.start();
   }
 
   /** Releases the connection, which may then serve another request. */
   #release(): RequestSender | undefined {
-    const sender = this.#sender;
-    this.#sender = undefined;
+    const sender = this.sender;
+    this.sender = undefined;
     this.#generation++;
     return sender;
-  }
-
-  #pipe(source: Duplex, destination: Duplex, flow: Flow): void {
-    // Before the listener of `pipe`, which may fill the buffer again.
-    destination.on("drain", () => this.#options.backlogs.remove(flow));
-    source.on(
-      "pause",
-      () => destination.writableNeedDrain && this.#addBacklog(flow, BACKLOG_BYTES),
-    );
-    source.pipe(destination);
-  }
-
-  #addUploadBacklog(): void {
-    const { bodyBytes } = this.#options.request;
-    if (bodyBytes !== 0) {
-      this.#addBacklog(this.#upload, BACKLOG_BYTES + this.#exchange.windowBytes, bodyBytes);
-    }
-  }
-
-  /**
-   * Accounts for a stalled buffer. A short body counts as three times its size: as read, as copied,
-   * and as encrypted.
-   */
-  #addBacklog(flow: Flow, bytesMax: number, bodyBytes = Infinity): void {
-    if (this.#exchange.state !== "closed") {
-      this.#options.backlogs.add(flow, Math.min(bytesMax, 3 * bodyBytes));
-    }
-  }
-
-  #drop(): void {
-    this.#release()?.cancel();
-    this.#exchange.respond(REFUSALS.noMemory, undefined, this.#target?.id);
   }
 
   #tally(status: number): void {
@@ -416,13 +322,5 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
       client: exchange.origin.network,
     };
     tallies.count(source, status, request.target);
-  }
-
-  #refuse(response: LocalResponse, cause?: string): void {
-    if (this.#exchange.state === "waiting") this.#tally(response.status);
-    this.#release()?.cancel();
-    if (this.#exchange.state !== "answered") {
-      this.#exchange.respond(response, cause, this.#target?.id);
-    }
   }
 }
