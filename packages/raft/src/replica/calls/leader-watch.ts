@@ -9,16 +9,16 @@ import { LEADER_TIMEOUT_MS_DEFAULT } from "../../limits.ts";
 /** The maximum timer delay. Node fires longer timers immediately. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
-type LeaderWatchDependencies = Pick<Replica, "core" | "events" | "leadership" | "options">;
+type LeaderWatchParts = Pick<Replica, "core" | "events" | "leadership" | "options">;
 
 /** Waits for a leader, and runs work while this node is the leader. */
 export class LeaderWatch {
-  readonly #deps: LeaderWatchDependencies;
+  readonly #deps: LeaderWatchParts;
   /** The conditions of all waits. */
   readonly #checks = new Set<() => void>();
   #end: RaftNodeError | undefined;
 
-  constructor(deps: LeaderWatchDependencies) {
+  constructor(deps: LeaderWatchParts) {
     this.#deps = deps;
     deps.events.subscribe(() => {
       for (const check of this.#checks) check();

@@ -4,7 +4,7 @@ import type { Replica } from "../replica.ts";
 import { logIndex } from "@waggle/raft-core";
 
 /** Dependencies of {@link outcomeOf}. */
-type OutcomeDependencies = Pick<Replica, "applier" | "core" | "turn">;
+type OutcomeParts = Pick<Replica, "applier" | "core" | "turn">;
 
 /**
  * Determines whether the entry of a term is committed at an index. After a read in a later term,
@@ -13,7 +13,7 @@ type OutcomeDependencies = Pick<Replica, "applier" | "core" | "turn">;
  * the read is repeated.
  */
 export async function outcomeOf(
-  deps: OutcomeDependencies,
+  deps: OutcomeParts,
   place: ProposalPlace,
   read: () => Promise<number>,
 ): Promise<ProposalOutcome> {

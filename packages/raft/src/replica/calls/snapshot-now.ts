@@ -3,12 +3,12 @@ import type { ReadOptions } from "../../node.ts";
 import type { Replica } from "../replica.ts";
 import { RaftNodeError } from "../../errors.ts";
 import { SNAPSHOT_TIMEOUT_MS_DEFAULT } from "../../limits.ts";
-import { type CallDependencies, checkCall } from "./call.ts";
+import { type CallParts, checkCall } from "./call.ts";
 import { membersOf } from "../base/members.ts";
 
 /** Opens a stored snapshot that covers all applied entries, taking one first if necessary. */
 export async function openFreshSnapshot(
-  replica: CallDependencies & Pick<Replica, "applier" | "confState" | "snapshotter">,
+  replica: CallParts & Pick<Replica, "applier" | "confState" | "snapshotter">,
   store: Pick<RaftStore, "openSnapshot">,
   options: ReadOptions,
 ): Promise<SnapshotReader> {

@@ -1,20 +1,20 @@
 import type { NodeId } from "@waggle/raft-core";
 import type { Replica } from "../replica.ts";
-import type { CallDependencies } from "./call.ts";
+import type { CallParts } from "./call.ts";
 import type { StopContext, StopTask } from "../../node.ts";
 import { waitWithTimeout } from "../../clock.ts";
 import { STOP_TASKS_MS } from "../../limits.ts";
 
 /** Dependencies of {@link StopTasks}. */
-type StopTasksDependencies = CallDependencies &
+type StopTasksParts = CallParts &
   Pick<Replica, "core" | "confState" | "inbox" | "leadership" | "links" | "schedule">;
 
 /** The tasks of `beforeStop`. */
 export class StopTasks {
-  readonly #replica: StopTasksDependencies;
+  readonly #replica: StopTasksParts;
   readonly #tasks = new Set<{ readonly task: StopTask }>();
 
-  constructor(replica: StopTasksDependencies) {
+  constructor(replica: StopTasksParts) {
     this.#replica = replica;
   }
 

@@ -5,14 +5,14 @@ import { RaftNodeError } from "../../errors.ts";
 import { withResolvers } from "../../internal/with-resolvers.ts";
 import { toNodeError, stoppedError } from "../base/call-errors.ts";
 
-/** What a leadership transfer needs. */
-type TransferDependencies = Pick<
+/** The parts of the replica that a leadership transfer needs. */
+type TransferParts = Pick<
   Replica,
   "options" | "core" | "confState" | "events" | "inbox" | "leadership" | "proposals" | "schedule"
 >;
 
 /** Whether another voter is alive that could take over leadership. */
-export function hasSuccessor(replica: TransferDependencies): boolean {
+export function hasSuccessor(replica: TransferParts): boolean {
   const { id } = replica.core;
   return replica.confState.voters.some((voter) => voter !== id && replica.inbox.isAlive(voter));
 }
@@ -23,7 +23,7 @@ export function hasSuccessor(replica: TransferDependencies): boolean {
  * time, so that fewer callers get an unknown outcome.
  */
 export async function transferLeadership(
-  replica: TransferDependencies,
+  replica: TransferParts,
   to?: NodeId,
   timeoutMs: number = 2 * replica.options.electionTicks * replica.options.tickMs,
 ): Promise<NodeId> {
@@ -41,7 +41,7 @@ export async function transferLeadership(
 }
 
 async function transfer(
-  replica: TransferDependencies,
+  replica: TransferParts,
   to: NodeId | undefined,
   timeoutMs: number,
 ): Promise<NodeId> {

@@ -3,10 +3,10 @@ import type { NodeId } from "@waggle/raft-core";
 import type { Replica } from "../replica.ts";
 import { RaftNodeError } from "../../errors.ts";
 import { CATCH_UP_ROUNDS_MAX, CATCH_UP_STALL_MS, REDIAL_MS_MAX } from "../../limits.ts";
-import { type CallDependencies, checkCall } from "../calls/call.ts";
+import { type CallParts, checkCall } from "../calls/call.ts";
 
-/** What it takes to follow the progress of a learner. */
-export type CatchUpDependencies = CallDependencies &
+/** The parts of the replica that show a learner's progress. */
+export type CatchUpParts = CallParts &
   Pick<Replica, "core" | "commits" | "events" | "formats" | "identity" | "inbox" | "leadership">;
 
 /** A member's replication progress at one moment. */
@@ -77,7 +77,7 @@ export class CatchUpRounds {
  * @throws RaftNodeError `not-caught-up`, `not-leader`, `unsupported-change`, …
  */
 export async function untilCaughtUp(
-  replica: CatchUpDependencies,
+  replica: CatchUpParts,
   id: NodeId,
   options: CallOptions,
 ): Promise<void> {
@@ -105,7 +105,7 @@ export async function untilCaughtUp(
 
 /** Creates the error for a learner that cannot become a voter now. */
 export function notCaughtUp(
-  replica: CatchUpDependencies,
+  replica: CatchUpParts,
   id: NodeId,
   reason: "stalled" | "too-slow" | "silent",
 ): RaftNodeError {
@@ -123,7 +123,7 @@ export function notCaughtUp(
   );
 }
 
-function progressOf(replica: CatchUpDependencies, id: NodeId): ReplicationProgress {
+function progressOf(replica: CatchUpParts, id: NodeId): ReplicationProgress {
   replica.leadership.check();
   const { peers, lastIndex } = replica.core.status();
   const peer = peers.find((other) => other.id === id);

@@ -3,14 +3,14 @@ import type { MemberCall, MemberService } from "../../network/member-requests.ts
 import type { CallOptions } from "../../node.ts";
 import { RaftNodeError } from "../../errors.ts";
 import { isCode } from "../../internal/is-code.ts";
-import type { ChangeDependencies } from "./member-changes.ts";
+import type { ChangeParts } from "./member-changes.ts";
 import { addLearner, demoteMember, promoteMember, removeMember } from "./member-changes.ts";
 import { replaceMember } from "./replace-member.ts";
 import { hasSuccessor, transferLeadership } from "../calls/transfer.ts";
 
 /** Runs a call on this node, which must be the leader. */
 export async function runMemberCall(
-  replica: ChangeDependencies,
+  replica: ChangeParts,
   call: MemberCall,
   options: CallOptions,
 ): Promise<ConfState> {
@@ -37,13 +37,13 @@ export async function runMemberCall(
  * Whether the call removes the leader of a two-voter group, which should then transfer leadership
  * first. Otherwise the remaining voter would have no quorum if it missed the commit of the removal.
  */
-export function needsHandover(replica: ChangeDependencies, { type, id }: MemberCall): boolean {
+export function needsHandover(replica: ChangeParts, { type, id }: MemberCall): boolean {
   const isOwnRemoval = type === "remove" && id === replica.core.id;
   return isOwnRemoval && replica.confState.voters.length === 2 && hasSuccessor(replica);
 }
 
 /** Creates the handler for membership changes that other members forward. */
-export function createMemberService(replica: ChangeDependencies): MemberService {
+export function createMemberService(replica: ChangeParts): MemberService {
   const notLeader = (): RaftNodeError => new RaftNodeError("not-leader", "the leader has changed");
   return async (request, signal) => {
     if (replica.leadership.term !== request.term) throw notLeader();

@@ -5,17 +5,16 @@ import { RaftNodeError } from "../../errors.ts";
 import { orAborted } from "../../internal/or-aborted.ts";
 import { CHANGE_TIMEOUT_MS } from "../../limits.ts";
 import { checkCall } from "../calls/call.ts";
-import { type CatchUpDependencies, notCaughtUp, untilCaughtUp } from "./catch-up.ts";
+import { type CatchUpParts, notCaughtUp, untilCaughtUp } from "./catch-up.ts";
 import { membersOf, quorumOf } from "../base/members.ts";
 import { appendAndLocate } from "../proposals/propose.ts";
 
-/** What a membership change needs. */
-export type ChangeDependencies = CatchUpDependencies &
-  Pick<Replica, "confState" | "proposals" | "schedule">;
+/** The parts of the replica that a membership change needs. */
+export type ChangeParts = CatchUpParts & Pick<Replica, "confState" | "proposals" | "schedule">;
 
 /** Adds a learner. Does nothing if the node is a learner or voter. */
 export async function addLearner(
-  replica: ChangeDependencies,
+  replica: ChangeParts,
   { id, context }: NewMember,
   options: CallOptions,
 ): Promise<ConfState> {
@@ -29,7 +28,7 @@ export async function addLearner(
  * would find that removal and stop.
  */
 export function planLearner(
-  replica: ChangeDependencies,
+  replica: ChangeParts,
   { id, context }: NewMember,
 ): MembershipChangePlan {
   if (id in replica.identity.record.removed) {
@@ -42,7 +41,7 @@ export function planLearner(
 
 /** Makes a learner a voter once it has caught up. */
 export async function promoteMember(
-  replica: ChangeDependencies,
+  replica: ChangeParts,
   { id, context }: NewMember,
   options: CallOptions,
 ): Promise<ConfState> {
@@ -60,7 +59,7 @@ export async function promoteMember(
  * Checks again whether a learner can become a voter, because another change may have happened
  * meanwhile.
  */
-export function checkLearner(replica: ChangeDependencies, id: NodeId): void {
+export function checkLearner(replica: ChangeParts, id: NodeId): void {
   if (!replica.confState.learners.includes(id)) {
     throw new RaftNodeError("unsupported-change", `node ${id} is no longer a learner`);
   }
@@ -70,7 +69,7 @@ export function checkLearner(replica: ChangeDependencies, id: NodeId): void {
 
 /** Removes a member, unless the remaining voters would have no quorum. */
 export async function removeMember(
-  replica: ChangeDependencies,
+  replica: ChangeParts,
   id: NodeId,
   options: CallOptions,
 ): Promise<ConfState> {
@@ -84,7 +83,7 @@ export async function removeMember(
 
 /** Makes a voter a learner, unless the remaining voters would have no quorum. */
 export async function demoteMember(
-  replica: ChangeDependencies,
+  replica: ChangeParts,
   id: NodeId,
   options: CallOptions,
 ): Promise<ConfState> {
@@ -104,11 +103,7 @@ export async function demoteMember(
   });
 }
 
-function checkQuorumWithout(
-  replica: ChangeDependencies,
-  id: NodeId,
-  fate: "removed" | "demoted",
-): void {
+function checkQuorumWithout(replica: ChangeParts, id: NodeId, fate: "removed" | "demoted"): void {
   const { voters } = replica.confState;
   const remaining = voters.filter((voter) => voter !== id);
   if (remaining.length === 0) {
@@ -123,11 +118,7 @@ function checkQuorumWithout(
  * Throws if too few of these voters are alive for a quorum.
  * @throws RaftNodeError `quorum-at-risk`, with the numbers.
  */
-export function checkQuorum(
-  replica: ChangeDependencies,
-  voters: readonly NodeId[],
-  when: string,
-): void {
+export function checkQuorum(replica: ChangeParts, voters: readonly NodeId[], when: string): void {
   const alive = voters.filter((voter) => replica.inbox.isAlive(voter)).length;
   const needed = quorumOf(voters.length);
   if (alive >= needed) return;
@@ -146,7 +137,7 @@ export type MembershipChangePlan = Pick<ConfChange, "changes" | "context">;
  * knows all earlier changes and which members are alive.
  */
 export async function changeMembers(
-  replica: ChangeDependencies,
+  replica: ChangeParts,
   options: CallOptions,
   plan: (confState: ConfState) => MembershipChangePlan | undefined,
 ): Promise<ConfState> {
@@ -178,7 +169,7 @@ export async function changeMembers(
 
 /** Returns undefined while another change is in flight. */
 function tryPropose(
-  replica: ChangeDependencies,
+  replica: ChangeParts,
   plan: MembershipChangePlan,
 ): Promise<unknown> | undefined {
   try {
@@ -197,7 +188,7 @@ function tryPropose(
  * Waits until the joint configuration is left, which the leader does automatically. Once it is
  * entered, the change is certain.
  */
-async function untilJointConfigLeft(replica: ChangeDependencies): Promise<void> {
+async function untilJointConfigLeft(replica: ChangeParts): Promise<void> {
   while (isJoint(replica.confState)) {
     if (replica.state !== "running" || replica.core.status().role !== "leader") {
       const reason = "the change is certain; the next leader will complete it";
@@ -211,7 +202,7 @@ async function untilJointConfigLeft(replica: ChangeDependencies): Promise<void> 
  * Waits until a remaining member has persisted the change, because the caller may shut down a
  * removed member as soon as the call resolves.
  */
-async function untilSettled(replica: ChangeDependencies): Promise<void> {
+async function untilSettled(replica: ChangeParts): Promise<void> {
   const { clock } = replica.options;
   const deadlineMs = clock.now() + CHANGE_TIMEOUT_MS;
   while (!replica.commits.areMembersSettled) {

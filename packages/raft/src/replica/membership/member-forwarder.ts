@@ -21,11 +21,11 @@ import {
 import { dialPeer, firstFrame } from "../../network/peer-link.ts";
 import { checkCall } from "../calls/call.ts";
 import { needsHandover, runMemberCall } from "./member-calls.ts";
-import { abortedInFlight, type ChangeDependencies } from "./member-changes.ts";
+import { abortedInFlight, type ChangeParts } from "./member-changes.ts";
 import { transferLeadership } from "../calls/transfer.ts";
 
 /** Dependencies of {@link MemberForwarder}. */
-type ForwarderDependencies = ChangeDependencies & Pick<Replica, "applier" | "reports">;
+type ForwarderParts = ChangeParts & Pick<Replica, "applier" | "reports">;
 
 interface Attempt {
   isSent: boolean;
@@ -38,10 +38,10 @@ interface Attempt {
  * cannot undo a later one.
  */
 export class MemberForwarder {
-  readonly #replica: ForwarderDependencies;
+  readonly #replica: ForwarderParts;
   #attempts = 0;
 
-  constructor(replica: ForwarderDependencies) {
+  constructor(replica: ForwarderParts) {
     this.#replica = replica;
   }
 

@@ -2,7 +2,7 @@ import type { CallOptions, NewMember } from "../../node.ts";
 import type { ConfState, NodeId } from "@waggle/raft-core";
 import { RaftNodeError } from "../../errors.ts";
 import { untilCaughtUp } from "./catch-up.ts";
-import type { ChangeDependencies } from "./member-changes.ts";
+import type { ChangeParts } from "./member-changes.ts";
 import { changeMembers, checkLearner, checkQuorum, planLearner } from "./member-changes.ts";
 import { membersOf } from "../base/members.ts";
 
@@ -12,7 +12,7 @@ import { membersOf } from "../base/members.ts";
  * failure the group has either the old voters or the new ones.
  */
 export async function replaceMember(
-  replica: ChangeDependencies,
+  replica: ChangeParts,
   old: NodeId,
   { id, context, ...options }: NewMember & CallOptions,
 ): Promise<ConfState> {
@@ -43,7 +43,7 @@ function isReplaced(confState: ConfState, old: NodeId, id: NodeId): boolean {
 }
 
 /** @throws RaftNodeError `unsupported-change`, `quorum-at-risk`. */
-function checkReplacement(replica: ChangeDependencies, old: NodeId, id: NodeId): void {
+function checkReplacement(replica: ChangeParts, old: NodeId, id: NodeId): void {
   const { voters } = replica.confState;
   if (!voters.includes(old)) {
     const reason = `node ${old} is no voter, so there is no place for node ${id} to take`;
