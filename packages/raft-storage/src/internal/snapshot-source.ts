@@ -1,6 +1,5 @@
 import { RaftStoreError } from "../errors.ts";
 import { isBytes, typeNameOf } from "./is-bytes.ts";
-import { withResolvers } from "./with-resolvers.ts";
 
 /**
  * Yields a snapshot's chunks. Errors of their source get a code of their own, to distinguish them
@@ -47,10 +46,8 @@ async function readNextChunk(
   source: AsyncIterator<Uint8Array, unknown>,
   closing: AbortSignal,
 ): Promise<IteratorResult<Uint8Array, unknown>> {
-  const { promise: closed, resolve } = withResolvers<undefined>();
-  const end = (): void => {
-    resolve(undefined);
-  };
+  let end = (): void => undefined;
+  const closed = new Promise<undefined>((resolve) => (end = () => resolve(undefined)));
   if (closing.aborted) end();
   closing.addEventListener("abort", end, { once: true });
   try {

@@ -21,7 +21,6 @@ import {
 } from "../../src/testing/index.ts";
 import { logIndex } from "@waggle/raft-core";
 import { RaftStoreError, SEGMENT_BYTES_MAX } from "../../src/index.ts";
-import { withResolvers } from "../../src/internal/with-resolvers.ts";
 import { reopenedHolds, withDirectory } from "../directory.ts";
 import { randomOf } from "../../src/testing/seeded.ts";
 
@@ -63,15 +62,16 @@ describe("file store", () => {
     withDirectory(async (directory) => {
       const store = await openFileStore({ directory, segmentBytes: 4_096 });
       await store.append({ entries: entriesOf(1, 4), sync: true });
-      const hasBegun = withResolvers<undefined>();
+      let onBegun = (): void => undefined;
+      const hasBegun = new Promise<void>((resolve) => (onBegun = resolve));
       const endless = async function* () {
         for (;;) {
           yield await Promise.resolve(new Uint8Array(10));
-          hasBegun.resolve(undefined);
+          onBegun();
         }
       };
       const saved = assertRejects("closed", store.saveSnapshot(metadataAt(3), endless(), local));
-      await hasBegun.promise;
+      await hasBegun;
       await store.close();
       expect(await readdir(directory)).toEqual(["log-0000000000000001.wal"]);
       await saved;

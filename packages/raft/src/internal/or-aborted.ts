@@ -1,3 +1,4 @@
+import { onAbort } from "./on-abort.ts";
 import { withResolvers } from "./with-resolvers.ts";
 
 /**
@@ -12,12 +13,10 @@ export async function orAborted<T>(
 ): Promise<T> {
   if (signal === undefined) return work;
   const { promise, reject } = withResolvers<never>();
-  const abort = (): void => reject(toError(signal.reason));
-  if (signal.aborted) abort();
-  else signal.addEventListener("abort", abort, { once: true });
+  const release = onAbort(signal, () => reject(toError(signal.reason)));
   try {
     return await Promise.race([work, promise]);
   } finally {
-    signal.removeEventListener("abort", abort);
+    release();
   }
 }

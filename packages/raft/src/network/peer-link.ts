@@ -5,6 +5,7 @@ import type { ResolvedOptions } from "../options.ts";
 import { createMessageEncoder, encodedMessageSize } from "@waggle/raft-core/codec";
 import { invalidArgument, RaftNodeError } from "../errors.ts";
 import { isBytes, typeNameOf } from "../internal/is-bytes.ts";
+import { onAbort } from "../internal/on-abort.ts";
 import { orAborted } from "../internal/or-aborted.ts";
 import {
   DIAL_TIMEOUT_MS,
@@ -47,8 +48,7 @@ export async function dialPeer(
     controller.abort(new RaftNodeError("timeout", "the dial timed out, or the node stopped"));
   };
   const cancel = options.clock.setTimer(DIAL_TIMEOUT_MS, giveUp);
-  if (stop.aborted) giveUp();
-  else stop.addEventListener("abort", giveUp, { once: true });
+  const release = onAbort(stop, giveUp);
   try {
     const connection = await dialUntil(
       options.dial(peer, protocol, { signal: controller.signal }),
@@ -65,7 +65,7 @@ export async function dialPeer(
     }
   } finally {
     cancel();
-    stop.removeEventListener("abort", giveUp);
+    release();
   }
 }
 

@@ -6,8 +6,8 @@ import type { RaftStore, SnapshotReader } from "@waggle/raft-storage";
 import type { ResolvedOptions } from "../options.ts";
 import { RaftNodeError } from "../errors.ts";
 import { crc32 } from "../internal/crc32.ts";
-import { forwardAbort } from "../internal/forward-abort.ts";
 import { isCode } from "../internal/is-code.ts";
+import { onAbort } from "../internal/on-abort.ts";
 import { orAborted } from "../internal/or-aborted.ts";
 import { FRAME_BYTES_TARGET, SNAPSHOT_REFUSED_RETRY_MS, SNAPSHOT_SENDS_MAX } from "../limits.ts";
 import {
@@ -101,7 +101,7 @@ export class SnapshotSender {
     const stall = new StallTimer(this.#deps.options.clock, () => {
       controller.abort(new RaftNodeError("timeout", "the snapshot made no progress"));
     });
-    const release = forwardAbort(this.#stop.signal, controller);
+    const release = onAbort(this.#stop.signal, () => controller.abort(this.#stop.signal.reason));
     try {
       const { signal } = controller;
       await orAborted(this.#readAndSend(message, { signal, stall }), signal);

@@ -62,10 +62,16 @@ export class SegmentPreallocator {
     return { file: spare.file, fileBytes: Math.max(spare.fileBytes, fileBytes) };
   }
 
+  /** Closes and deletes a file that is not needed. Never rejects. */
+  async discard(file: VfsFile): Promise<void> {
+    await file.close().catch(() => undefined);
+    await this.#options.vfs.remove(file.path).catch(() => undefined);
+  }
+
   async close(): Promise<void> {
     const spare = await this.#nextFile;
     this.#nextFile = undefined;
-    if (spare !== undefined) await this.#discard(spare.file);
+    if (spare !== undefined) await this.discard(spare.file);
   }
 
   async #allocate(fileBytes: number): Promise<PreallocatedFile> {
@@ -81,13 +87,8 @@ export class SegmentPreallocator {
       await fillWithZeros(file, start, end);
       await file.sync();
     } catch (error) {
-      await this.#discard(file);
+      await this.discard(file);
       throw error;
     }
-  }
-
-  async #discard(file: VfsFile): Promise<void> {
-    await file.close().catch(() => undefined);
-    await this.#options.vfs.remove(file.path).catch(() => undefined);
   }
 }

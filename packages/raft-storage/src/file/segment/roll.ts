@@ -29,7 +29,7 @@ export interface UnpublishedSegment {
 
 /** Writes header and first record into a prepared file. Deletes the file on failure. */
 export async function createSegment(
-  { vfs, keys }: { readonly vfs: Vfs; readonly keys: KeyRing | undefined },
+  { keys }: { readonly keys: KeyRing | undefined },
   preallocator: SegmentPreallocator,
   plan: SegmentPlan,
 ): Promise<UnpublishedSegment> {
@@ -54,8 +54,7 @@ export async function createSegment(
   try {
     await writeFully(file, front, 0);
   } catch (error) {
-    await file.close().catch(() => undefined);
-    await vfs.remove(file.path).catch(() => undefined);
+    await preallocator.discard(file);
     throw error;
   }
   return { file, end: { header, fileBytes, offset, durable: offset, marked: true, cipher } };
