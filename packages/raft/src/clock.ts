@@ -25,9 +25,7 @@ export async function waitWithTimeout(
   work: Promise<unknown>,
 ): Promise<boolean> {
   const { promise, resolve } = withResolvers<false>();
-  const cancel = clock.setTimer(timeoutMs, () => {
-    resolve(false);
-  });
+  const cancel = clock.setTimer(timeoutMs, () => resolve(false));
   try {
     return await Promise.race([work.then(() => true), promise]);
   } finally {
@@ -40,9 +38,7 @@ export const systemClock: Clock = {
   now: () => performance.now(),
   setTimer: (delayMs, run) => {
     const timer = setTimeout(run, delayMs);
-    return () => {
-      clearTimeout(timer);
-    };
+    return () => clearTimeout(timer);
   },
   soon: (run) => {
     setImmediate(run);

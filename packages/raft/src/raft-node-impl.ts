@@ -78,9 +78,7 @@ export class RaftNodeImpl implements RaftNode {
   /** Starts to accept connections. If that fails, stops the node and rethrows the error. */
   async listen(): Promise<void> {
     try {
-      await this.#transport.listen?.((connection) => {
-        this.accept(connection);
-      });
+      await this.#transport.listen?.((connection) => this.accept(connection));
     } catch (error) {
       await this.stop();
       throw error;

@@ -74,13 +74,8 @@ export class CommitQueue {
     if (this.#failure !== undefined) {
       rejectJob(job, this.#failure);
     } else if (this.#jobs.length >= QUEUE_LENGTH_MAX) {
-      rejectJob(
-        job,
-        new RaftStoreError(
-          "too-large",
-          `the queue is full: ${this.#jobs.length} calls are waiting`,
-        ),
-      );
+      const message = `the queue is full: ${this.#jobs.length} calls are waiting`;
+      rejectJob(job, new RaftStoreError("too-large", message));
     } else {
       this.#jobs.push(job);
       this.#running ??= this.#run();

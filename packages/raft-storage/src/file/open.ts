@@ -47,14 +47,9 @@ export async function openFileStore(options: FileStoreOptions): Promise<FileRaft
     }
   } catch (cause) {
     if (isRaftStoreError(cause)) throw cause;
-    throw new RaftStoreError(
-      isOutOfSpace(cause) ? "disk-full" : "failed",
-      `cannot open ${directory}: ${reasonOf(cause)}`,
-      {
-        file: directory,
-        cause,
-      },
-    );
+    const code = isOutOfSpace(cause) ? "disk-full" : "failed";
+    const message = `cannot open ${directory}: ${reasonOf(cause)}`;
+    throw new RaftStoreError(code, message, { file: directory, cause });
   }
 }
 

@@ -91,10 +91,8 @@ export class FileStore implements FileRaftStore {
       checkContent(batch);
       const bodyBytes = batchBytes(batch);
       if (bodyBytes > BATCH_BYTES_MAX) {
-        throw new RaftStoreError(
-          "too-large",
-          `the batch has ${bodyBytes} bytes; the limit is ${BATCH_BYTES_MAX}`,
-        );
+        const message = `the batch has ${bodyBytes} bytes; the limit is ${BATCH_BYTES_MAX}`;
+        throw new RaftStoreError("too-large", message);
       }
       this.#queue.append({ batch, bodyBytes, resolve, reject });
     });
@@ -274,10 +272,8 @@ export class FileStore implements FileRaftStore {
 
 function toStoreError(cause: unknown, file: string): RaftStoreError {
   if (isRaftStoreError(cause)) return cause;
-  return isOutOfSpace(cause)
-    ? new RaftStoreError("disk-full", "the disk is full", { file, cause })
-    : new RaftStoreError("failed", `a disk operation in ${file} failed: ${reasonOf(cause)}`, {
-        file,
-        cause,
-      });
+  const details = { file, cause };
+  if (isOutOfSpace(cause)) return new RaftStoreError("disk-full", "the disk is full", details);
+  const message = `a disk operation in ${file} failed: ${reasonOf(cause)}`;
+  return new RaftStoreError("failed", message, details);
 }

@@ -20,6 +20,9 @@ export interface Hello {
   readonly groupId?: string | undefined;
 }
 
+/** The frames that a connection receives. */
+export type Frames = AsyncIterator<Uint8Array>;
+
 const HELLO_BYTES = 17;
 const HELLO_VERSION = 1;
 const HELLO_VERSION_WITH_GROUP = 2;

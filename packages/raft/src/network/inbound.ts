@@ -12,7 +12,7 @@ import {
 } from "./connection.ts";
 import { type ProposalHandler, serveForwarding } from "./forwarding.ts";
 import { decodeHello, decodeMessages, encodeNonMemberNotice, protocolError } from "./frames.ts";
-import type { Hello, NonMemberNotice } from "./frames.ts";
+import type { Frames, Hello, NonMemberNotice } from "./frames.ts";
 import { type MemberService, serveMemberRequest } from "./member-requests.ts";
 import { firstFrame } from "./peer-link.ts";
 import { type PeerReport, type ReportExchange, unwrapReport } from "./report.ts";
@@ -165,11 +165,7 @@ export class Inbound {
     await connection.send(encodeNonMemberNotice({ ...notice, wasRemoved: true }));
   }
 
-  async #read(
-    connection: PeerConnection,
-    frames: AsyncIterator<Uint8Array>,
-    from: NodeId,
-  ): Promise<void> {
+  async #read(connection: PeerConnection, frames: Frames, from: NodeId): Promise<void> {
     switch (connection.protocol) {
       case RAFT_PROTOCOL:
         await this.#readMessages(connection, frames, from);
@@ -187,18 +183,11 @@ export class Inbound {
         return;
       case MEMBERS_PROTOCOL: {
         // A removed member may not change the membership.
-        if (
-          this.#memberService === undefined ||
-          this.#deps.nonMemberNoticeFor(from) !== undefined
-        ) {
-          return;
-        }
+        const isMember = this.#deps.nonMemberNoticeFor(from) === undefined;
+        if (this.#memberService === undefined || !isMember) return;
         const { clock } = this.#deps.options;
-        await serveMemberRequest(
-          connection,
-          () => firstFrame(connection, frames, clock),
-          this.#memberService,
-        );
+        const nextFrame = () => firstFrame(connection, frames, clock);
+        await serveMemberRequest(connection, nextFrame, this.#memberService);
         return;
       }
       default:
@@ -206,11 +195,7 @@ export class Inbound {
     }
   }
 
-  async #readMessages(
-    connection: PeerConnection,
-    frames: AsyncIterator<Uint8Array>,
-    from: NodeId,
-  ): Promise<void> {
+  async #readMessages(connection: PeerConnection, frames: Frames, from: NodeId): Promise<void> {
     const caller: MessagePeer = {
       from,
       connection,

@@ -4,7 +4,7 @@ import { isRaftNodeError, RaftNodeError } from "../errors.ts";
 import { decodeJson, encodeJson } from "../internal/json.ts";
 import { MEMBER_CONTEXT_BYTES_MAX } from "../limits.ts";
 import type { PeerConnection } from "./connection.ts";
-import { encodeMessages, malformed, splitFrame } from "./frames.ts";
+import { encodeMessages, type Frames, malformed, splitFrame } from "./frames.ts";
 
 /** A membership change call. */
 export type MemberCall = { readonly id: NodeId; readonly context: Uint8Array } & (
@@ -82,7 +82,7 @@ export async function serveMemberRequest(
  */
 export async function sendMemberRequest(
   connection: PeerConnection,
-  frames: AsyncIterator<Uint8Array>,
+  frames: Frames,
   { context, ...request }: MemberRequest,
 ): Promise<MemberResult | RaftNodeError> {
   await connection.send(encodeMessages([encodeJson(request), context]));

@@ -5,7 +5,7 @@ import type { SnapshotStage } from "@waggle/raft-storage";
 import { isCode } from "../internal/is-code.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import { SNAPSHOT_RESUME_MS } from "../limits.ts";
-import { protocolError } from "./frames.ts";
+import { type Frames, protocolError } from "./frames.ts";
 import {
   decodeSnapshotDigest,
   decodeSnapshotOffer,
@@ -45,8 +45,6 @@ interface Transfer {
   phase: "receiving" | "installing" | "superseded";
 }
 
-type Frames = AsyncIterator<Uint8Array>;
-
 /** The connection of a transfer. */
 interface Source {
   readonly connection: PeerConnection;
@@ -76,9 +74,7 @@ export class SnapshotReceiver {
   /** Serves one connection after its hello frame. @throws any error that ends it. */
   async serve(connection: PeerConnection, frames: Frames, from: NodeId): Promise<void> {
     const { clock, logger } = this.#deps.options;
-    const stall = new StallTimer(clock, () => {
-      connection.destroy();
-    });
+    const stall = new StallTimer(clock, () => connection.destroy());
     try {
       const offer = decodeSnapshotOffer(await nextFrame(frames));
       if (offer.message.from !== from) {

@@ -1,4 +1,4 @@
-import { protocolError } from "./frames.ts";
+import { type Frames, protocolError } from "./frames.ts";
 import { dialPeer, type LinkDependencies } from "./peer-link.ts";
 import type { NodeId, SnapshotMessage } from "@waggle/raft-core";
 import { type PeerConnection, SNAPSHOT_PROTOCOL } from "./connection.ts";
@@ -121,9 +121,7 @@ export class SnapshotSender {
     try {
       const target = { protocol: SNAPSHOT_PROTOCOL, stop: watch.signal };
       const connection = await dialPeer(this.#deps, message.to, target);
-      const destroy = (): void => {
-        connection.destroy();
-      };
+      const destroy = (): void => connection.destroy();
       watch.signal.addEventListener("abort", destroy, { once: true });
       try {
         await this.#offerAndSend(connection, reader, { message, watch });
@@ -190,7 +188,7 @@ export class SnapshotSender {
  * @throws
  * RaftNodeError.
  */
-async function readResponse(responses: AsyncIterator<Uint8Array>): Promise<number | undefined> {
+async function readResponse(responses: Frames): Promise<number | undefined> {
   const next = await responses.next();
   if (next.done === true) throw protocolError("the peer closed the connection during the snapshot");
   const answer = decodeSnapshotResponse(next.value);

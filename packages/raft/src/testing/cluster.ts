@@ -138,9 +138,7 @@ export class TestCluster<S extends StateMachine = StateMachine> implements Async
   /** Resolves after a number of virtual milliseconds. Does not advance time itself. */
   sleep(ms: number): Promise<undefined> {
     return new Promise((resolve) => {
-      this.#scheduler.schedule(ms, () => {
-        resolve(undefined);
-      });
+      this.#scheduler.schedule(ms, () => resolve(undefined));
     });
   }
 
@@ -255,12 +253,8 @@ export class TestCluster<S extends StateMachine = StateMachine> implements Async
       stateMachine,
       settings: { core, snapshots, limits, diskStallMs },
       logger,
-      record: (who: NodeId, what: string) => {
-        this.record(`member ${who}`, what);
-      },
-      onEvent: (who: NodeId, event: RaftNodeEvent) => {
-        this.#onEvent(who, event);
-      },
+      record: (who: NodeId, what: string) => this.record(`member ${who}`, what),
+      onEvent: (who: NodeId, event: RaftNodeEvent) => this.#onEvent(who, event),
     };
     const member = new TestMember<S>(id, parts, this.#root.fork(`member ${id}`));
     member.trouble(this.#options.disk ?? {});

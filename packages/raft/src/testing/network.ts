@@ -126,9 +126,7 @@ export class TestNetwork {
 
   /** Calls `run` when a frame that is sent now arrives. */
   #travel(from: NodeId, to: NodeId, run: () => void): void {
-    this.#scheduler.schedule(this.#latency(from, to), () => {
-      this.#whenOpen(from, to, run);
-    });
+    this.#scheduler.schedule(this.#latency(from, to), () => this.#whenOpen(from, to, run));
   }
 
   #whenOpen(from: NodeId, to: NodeId, run: () => void): void {
@@ -136,9 +134,7 @@ export class TestNetwork {
       run();
       return;
     }
-    this.#healed.add(() => {
-      this.#whenOpen(from, to, run);
-    });
+    this.#healed.add(() => this.#whenOpen(from, to, run));
   }
 
   #dial(target: DialTarget, signal: AbortSignal): Promise<PeerConnection> {
@@ -167,9 +163,8 @@ export class TestNetwork {
   #connect(from: NodeId, to: NodeId, protocol: string): PeerConnection {
     const travel =
       (sender: NodeId, receiver: NodeId) =>
-      (run: () => void): void => {
+      (run: () => void): void =>
         this.#travel(sender, receiver, run);
-      };
     const [near, far] = openStream(protocol, {
       there: travel(from, to),
       back: travel(to, from),

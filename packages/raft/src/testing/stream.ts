@@ -74,9 +74,7 @@ class StreamEnd implements PeerConnection {
   destroy(): void {
     if (!this.#isOpen) return;
     this.shut();
-    this.#travel(() => {
-      this.#peer?.shut();
-    });
+    this.#travel(() => this.#peer?.shut());
   }
 
   #put(item: Item): void {

@@ -130,11 +130,8 @@ export class SegmentLog {
       this.#writer = writer;
     } catch (cause) {
       await created.file.close().catch(() => undefined);
-      throw new RaftStoreError(
-        "failed",
-        `could not make the next segment durable: ${reasonOf(cause)}`,
-        { cause },
-      );
+      const message = `could not make the next segment durable: ${reasonOf(cause)}`;
+      throw new RaftStoreError("failed", message, { cause });
     }
   }
 

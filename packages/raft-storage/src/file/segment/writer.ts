@@ -10,7 +10,7 @@ import {
   isOutOfSpace,
   readFully,
   type VfsFile,
-  writeDurably,
+  writeFully,
 } from "../vfs/vfs.ts";
 import { RECORD_HEADER_BYTES, recordBytes, type RecordLocation, sealRecord } from "./format.ts";
 import { type RecordBody, MARK_BODY } from "./items.ts";
@@ -161,7 +161,7 @@ export class SegmentWriter {
   async #writeInBackground(data: Uint8Array, position: number, before: PreviousEnd): Promise<void> {
     const startedAt = performance.now();
     try {
-      await writeDurably(this.#file, data, position);
+      await writeFully(this.#file, data, position, "writeDurably");
     } catch (error) {
       if (isOutOfSpace(error)) await this.#removeLastRecord(before);
       throw error;
@@ -177,7 +177,7 @@ export class SegmentWriter {
     this.#marked = marked;
     const { data, position } = this.#tail.blocks(end, end + RECORD_HEADER_BYTES);
     data.fill(0, end - position);
-    await writeDurably(this.#file, data, position);
+    await writeFully(this.#file, data, position, "writeDurably");
   }
 
   #wrote(startedAt: number): void {

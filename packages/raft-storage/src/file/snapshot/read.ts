@@ -61,11 +61,8 @@ async function readHead(file: VfsFile): Promise<SnapshotHeader> {
   const head = decodeSnapshotHeader(front);
   if (typeof head === "string") throw corrupt(file.path, 0, head);
   if ((await file.size()) !== head.dataOffset + storedDataBytes(head.dataBytes, head.seal)) {
-    throw corrupt(
-      file.path,
-      16,
-      `the file does not contain the expected ${head.dataBytes} bytes of data`,
-    );
+    const message = `the file does not contain the expected ${head.dataBytes} bytes of data`;
+    throw corrupt(file.path, 16, message);
   }
   return head;
 }

@@ -109,25 +109,17 @@ export function checkCount(method: keyof VfsFile, count: number, bytes: Uint8Arr
   );
 }
 
-/** Writes all of `data`, with as many calls as needed. */
-export async function writeFully(file: VfsFile, data: Uint8Array, position: number): Promise<void> {
-  let written = 0;
-  while (written < data.byteLength) {
-    const rest = data.subarray(written);
-    written += checkCount("write", await file.write(rest, position + written), rest);
-  }
-}
-
-/** Like {@link writeFully}, but the data is durable. */
-export async function writeDurably(
+/** Writes all of `data`, with as many calls of `method` as needed. */
+export async function writeFully(
   file: VfsFile,
   data: Uint8Array,
   position: number,
+  method: "write" | "writeDurably" = "write",
 ): Promise<void> {
   let written = 0;
   while (written < data.byteLength) {
     const rest = data.subarray(written);
-    written += checkCount("writeDurably", await file.writeDurably(rest, position + written), rest);
+    written += checkCount(method, await file[method](rest, position + written), rest);
   }
 }
 

@@ -64,12 +64,8 @@ async function transfer(
     else if (event.type === "failed") reject(stoppedError(event.error));
   });
   const cancel = replica.options.clock.setTimer(timeoutMs, () => {
-    reject(
-      new RaftNodeError(
-        "timeout",
-        `node ${target} did not become the leader within ${timeoutMs} ms`,
-      ),
-    );
+    const message = `node ${target} did not become the leader within ${timeoutMs} ms`;
+    reject(new RaftNodeError("timeout", message));
   });
   try {
     return await promise;

@@ -57,9 +57,8 @@ export class Reads {
 
   add(request: ReadRequest): Promise<number> {
     if (this.#count >= PENDING_READS_MAX) {
-      return Promise.reject(
-        new RaftNodeError("overloaded", `${this.#count} reads are in progress`),
-      );
+      const message = `${this.#count} reads are in progress`;
+      return Promise.reject(new RaftNodeError("overloaded", message));
     }
     const { promise, resolve, reject } = withResolvers<number>();
     const { signal, deadlineMs } = request;
