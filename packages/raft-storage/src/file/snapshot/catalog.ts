@@ -47,9 +47,9 @@ export class SnapshotCatalog {
   }
 
   /**
-   * Makes a written snapshot the newest one. `record` refers to it in the log, and runs last; before
-   * that, the file has no effect. If there is no space for the record, the writer keeps the file and
-   * can publish it later.
+   * Makes a written snapshot the newest one. `record` refers to it in the log, and runs last;
+   * before that, the file has no effect. If there is no space for the record, the writer keeps the
+   * file and can publish it later.
    */
   async publish(written: SnapshotWriter, record: () => Promise<void>): Promise<void> {
     const { vfs, directory, nowMs } = this.#location;

@@ -18,7 +18,6 @@ import { confChangeOf } from "@waggle/raft-core/codec";
 import type { Inbound } from "../../network/inbound.ts";
 import { EMPTY_STATE_INDEX } from "../apply/applier.ts";
 import type { DurableMembers } from "./durable-members.ts";
-import type { Inbox } from "../inbox.ts";
 import { membersOf } from "../base/members.ts";
 import type { ProposeDependencies } from "../proposals/propose.ts";
 import type { Reads } from "../reads/reads.ts";
@@ -31,7 +30,7 @@ export interface CommitHandlerDependencies extends ProposeDependencies {
   readonly identity: Identity;
   readonly reports: { push(): void };
   readonly reads: Reads;
-  readonly inbox: Inbox;
+  readonly inbox: { isAlive(peer: NodeId): boolean };
   readonly inbound: Inbound;
 }
 

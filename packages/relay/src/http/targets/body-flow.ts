@@ -59,8 +59,9 @@ export abstract class BodyFlow implements Flow {
    * Accounts for a stalled buffer. A short body counts as three times its size: as read, as copied,
    * and as encrypted.
    */
-  protected addBacklog(bytesMax: number, bodyBytes: number = Infinity): void {
+  protected addBacklog(bytesMax: number, bodyBytes?: number): void {
     const { exchange, backlogs } = this.options;
-    if (exchange.state !== "closed") backlogs.add(this, Math.min(bytesMax, 3 * bodyBytes));
+    const bytes = Math.min(bytesMax, 3 * (bodyBytes ?? Infinity));
+    if (exchange.state !== "closed") backlogs.add(this, bytes);
   }
 }
