@@ -14,6 +14,7 @@ import { labPathImports } from "./scripts/lab-imports.ts";
 import { layerRule } from "./scripts/layer-rule.ts";
 import { nodeLayers } from "./scripts/layers.ts";
 import { messageRule } from "./scripts/message-rule.ts";
+import { volumeFieldRule } from "./scripts/volume-field-rule.ts";
 
 const timeGlobals = [
   "setTimeout",
@@ -206,7 +207,16 @@ export default defineConfig(
   labImports("**/*.{ts,mjs}"),
   Object.entries(labPathImports).map(([file, allowed]) => labImports(file, allowed)),
   {
-    plugins: { waggle: { rules: { layers: layerRule, codes: messageRule, catches: catchRule } } },
+    plugins: {
+      waggle: {
+        rules: {
+          layers: layerRule,
+          codes: messageRule,
+          catches: catchRule,
+          "volume-fields": volumeFieldRule,
+        },
+      },
+    },
     rules: { "waggle/layers": "error" },
   },
   {
@@ -215,6 +225,11 @@ export default defineConfig(
     // Engine.
     ignores: ["**/earlier-releases.ts", "packages/swarm-agent/src/docker/engine/errors.ts"],
     rules: { "waggle/codes": "error" },
+  },
+  {
+    files: ["{packages,apps}/*/src/**/*.{ts,tsx}"],
+    ignores: ["packages/swarm-state/src/swarm/objects/volume{,-block,-operation}.ts"],
+    rules: { "waggle/volume-fields": "error" },
   },
   {
     // This code changes users' data, so it must not take an error of the disk for a missing file.

@@ -309,7 +309,13 @@ export { VOLUME_MOMENTS_FEATURE } from "./swarm/ports/copy-barriers.ts";
 export type { AdvanceRequest, CopyBarrier } from "./swarm/ports/copy-barriers.ts";
 export { ROLES } from "./swarm/objects/user.ts";
 export type { Caller, Role, User, UserInvitation, UserKey } from "./swarm/objects/user.ts";
-export type { Volume, VolumeMove, VolumeReplica, VolumeRestore } from "./swarm/objects/volume.ts";
+export type {
+  Volume,
+  VolumeLeftover,
+  VolumeMove,
+  VolumeReplica,
+  VolumeRestore,
+} from "./swarm/objects/volume.ts";
 export {
   STANDBY_EVERY_LABEL,
   STANDBY_KEEP_LABEL,

@@ -127,14 +127,21 @@ export {
   whyNoFence,
 } from "./swarm/ports/volume-leases.ts";
 export { MOMENTS_SINCE, POINTS_SINCE, STANDBYS_SINCE } from "./swarm/objects/standby.ts";
+export { blockOf, type VolumeBlock, withBlock } from "./swarm/objects/volume-block.ts";
 export {
-  awaitedBackupOf,
-  awaitingBackup,
-  awaitingSurvey,
+  createMove,
+  type DataSource,
+  dataSourceOf,
+  type FailoverOperation,
+  type MoveStart,
+  operationOf,
+  type RestoreOperation,
+  stagingVolumeName,
+  type VolumeOperation,
+} from "./swarm/objects/volume-operation.ts";
+export {
   COPY_SURVEYS_SINCE,
-  unconfirmedSince,
-} from "./swarm/objects/volume.ts";
-export {
+  LEFTOVERS_SINCE,
   OWN_DATA_SINCE,
   volumeId,
   VOLUME_GROUPS_SINCE,
@@ -161,7 +168,6 @@ export { isPaused, startsUnhealthy, taskReasonOf, wasInterrupted } from "./swarm
 export { portRanges, portSpan } from "./swarm/objects/port-ranges.ts";
 export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./swarm/ports/task-usage.ts";
 export { COPY_BARRIERS, CopyBarriers } from "./swarm/ports/copy-barriers.ts";
-export { stagingVolumeName } from "./swarm/ports/volume-access.ts";
 export { IMAGE_COPY_SINCE } from "./swarm/objects/container-spec.ts";
 export {
   copyVolumes,

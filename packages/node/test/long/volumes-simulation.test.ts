@@ -140,7 +140,8 @@ test("a damaged or cancelled copy is deleted, replaces nothing, and the task ret
   expect([hostsWithTask(run), contentOn(run, TARGET).get("data")]).toEqual([[SOURCE], "older"]);
 });
 
-test("a move to a node that stays down is given up, and the next move warns about what its Engine has kept", async () => {
+/** Lets the target die after its Engine has written the copy, until the move is given up. */
+async function abandonMove() {
   const run = await startDatabase();
   run.host(TARGET).tasks.volumes.obstacle = "it does not run as root";
   const { Warnings } = await move(run, TARGET);
@@ -152,8 +153,24 @@ test("a move to a node that stays down is given up, and the next move warns abou
   await untilMoved(run);
   expect(hostsWithTask(run)).toEqual([SOURCE]);
   expect(volumeOf(run)?.failure).toContain("An incomplete copy may have stayed on node host-5");
+  return run;
+}
+
+test("a node that was down when its move was given up deletes the copy when it returns", async () => {
+  const run = await abandonMove();
   await run.start(TARGET);
-  await run.advance(10_000);
+  await run.timeUntil(() => !contentOn(run, TARGET).has("data"));
+  await move(run, TARGET);
+  await untilMoved(run);
+  expect(volumeOf(run)?.failure).toBeUndefined();
+});
+
+test("such a copy stays after another operation, and a move to its node warns about it", async () => {
+  const run = await abandonMove();
+  await move(run, 1);
+  await untilMoved(run);
+  await run.start(TARGET);
+  await run.advance(30_000);
   await move(run, TARGET);
   await run.timeUntil(() => volumeOf(run)?.failure?.includes("already") === true);
   expect(volumeOf(run)?.failure).toMatch(/may be incomplete\. Add --replace to delete that one$/);

@@ -58,8 +58,14 @@ function findSetUpDifference(view: View, service: Service): string | undefined {
   return isDone && !tasks.some(isWanted) ? undefined : "it has not completed";
 }
 
-/** Tasks that should not run must have ended, and removed ones must be deleted. */
+/**
+ * Tasks that should not run must have ended, and removed ones must be deleted. The clean-up after
+ * each operation of a volume must have ended.
+ */
 function findLeftover(view: View): string | undefined {
+  for (const { name, leftovers, standby } of view.list("volume")) {
+    if (leftovers ?? standby?.departures) return `volume ${name} still has leftovers`;
+  }
   for (const task of view.list("task")) {
     // A task that made a deployment fail is kept for a while, also one that never got a node.
     if (task.keptUntilMs !== undefined && (hasEnded(task) || task.nodeId === "")) continue;

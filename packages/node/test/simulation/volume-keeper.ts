@@ -3,7 +3,7 @@ import type { PinnedVolumeJson } from "@waggle/client";
 import type { Random } from "@waggle/simkit";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import type { Node, Volume } from "@waggle/swarm-state";
-import { stagingVolumeName, unconfirmedSince } from "@waggle/swarm-state/internal";
+import { blockOf, stagingVolumeName } from "@waggle/swarm-state/internal";
 import { connectVolumes } from "../../src/protocols/volumes/client.ts";
 import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 import type { DataLedger } from "./data-ledger.ts";
@@ -134,7 +134,7 @@ export class VolumeKeeper {
     );
     // A user has nothing to choose from until the nodes have been asked.
     const isAsking = (volume: Volume): boolean =>
-      unconfirmedSince(volume) !== undefined && volume.survey === undefined;
+      blockOf(volume)?.type === "awaits-survey" && volume.survey === undefined;
     for (const volume of open) {
       if (!volume.move && !isAsking(volume)) await this.#rescue(via, control, volume, nodes);
     }

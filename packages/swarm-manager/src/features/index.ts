@@ -53,7 +53,7 @@ import {
   volumeWrites,
 } from "./volumes/methods.ts";
 import { createVolumeReconciler } from "./volumes/reconciler.ts";
-import { createStandbyCleaner } from "./volumes/cleaner.ts";
+import { createVolumeCleaner } from "./volumes/cleaner.ts";
 import { createStandbyImageLoader } from "./volumes/standby/images.ts";
 import { createStandbyReconciler } from "./volumes/standby/reconciler.ts";
 import { createCopyStoreMover } from "./volumes/standby/store-mover.ts";
@@ -99,7 +99,7 @@ const FEATURES = [
   { reads: volumeReads, writes: since(8, volumeWrites), reconciler: createVolumeReconciler },
   { writes: since(10, volumeRemovals) },
   { writes: since(13, volumeFailovers), reconciler: createStandbyReconciler },
-  { reconciler: createStandbyCleaner },
+  { reconciler: createVolumeCleaner },
   { reconciler: createFailoverReconcilers },
   { reconciler: createDependentRestarter },
   { reconciler: createCopyStoreMover },

@@ -1,10 +1,11 @@
 import { hasEnded } from "@waggle/swarm-state";
 import type { Availability, SwarmStore, Task, Transaction, Volume } from "@waggle/swarm-state";
 import {
-  awaitingBackup,
   BACKUP_RECORDS_SINCE,
+  blockOf,
   pathOfPin,
   understoodVersion,
+  withBlock,
 } from "@waggle/swarm-state/internal";
 import { deleteNode } from "../authority/node-key.ts";
 import { requireCluster } from "../control/methods/cluster.ts";
@@ -104,22 +105,20 @@ export async function restoreCluster(
  * standby copies of the one that it replaces.
  */
 function restoreVolume(tx: Transaction, stored: Volume, selfId: string, backupMs?: number): void {
-  const isLost = (id = ""): boolean => id === selfId || tx.get("node", id) === undefined;
-  const { name, nodeId, newerNodeId, isCreated, standby } = stored;
+  const isLost = (id: string): boolean => id === selfId || tx.get("node", id) === undefined;
+  const { name, nodeId, isCreated, standby } = stored;
   let volume = stored;
   if (standby?.copy?.nodeId === selfId) {
     volume = { ...volume, standby: { ...standby, copy: { ...standby.copy, isLost: true } } };
   }
-  const lacksData = isCreated && isLost(nodeId) && isLost(newerNodeId);
+  const block = blockOf(stored);
+  const mayBeOnTarget = block?.type === "interrupted" && !isLost(block.newerNodeId);
+  const lacksData = isCreated && isLost(nodeId) && !mayBeOnTarget;
   if (backupMs !== undefined && lacksData && pathOfPin(name) === undefined) {
-    const partialImportId = awaitingBackup(backupMs);
-    volume = {
-      ...volume,
-      partialImportId,
-      newerNodeId: undefined,
-      survey: undefined,
-      failure: undefined,
-    };
+    volume = withBlock(
+      { ...volume, failure: undefined },
+      { type: "awaits-backup", atMs: backupMs },
+    );
   }
   if (volume !== stored) tx.update(volume);
 }

@@ -1,6 +1,7 @@
-import { type SwarmStore, type View, type Volume, volumeNamed } from "@waggle/swarm-state";
-import { awaitingSurvey, pathOfPin, volumeId } from "@waggle/swarm-state/internal";
+import { type SwarmStore, type View, volumeNamed } from "@waggle/swarm-state";
+import { blockOf, pathOfPin, withBlock } from "@waggle/swarm-state/internal";
 import { nodesThatKeepVolumes } from "../features/volumes/copy-scan.ts";
+import { writeVolume } from "../features/volumes/writes.ts";
 import { writeWithSplitting } from "../internal/write-with-splitting.ts";
 import { isLive, wasAssigned } from "../planner/task-predicates.ts";
 import { VolumePins } from "../planner/volumes/pins.ts";
@@ -27,25 +28,19 @@ export async function markPinsUnconfirmed(store: SwarmStore, stateAtMs: number):
   const view = store.view();
   const keepers = nodesThatKeepVolumes(view);
   const mayBeElsewhere = (name: string): boolean => {
-    const { nodeId, partialImportId } = volumeNamed(view, name) ?? {};
-    const waitsAlready = partialImportId !== undefined;
-    return (
-      !waitsAlready && pathOfPin(name) === undefined && keepers.some(({ id }) => id !== nodeId)
-    );
+    const volume = volumeNamed(view, name);
+    if (blockOf(volume) !== undefined || pathOfPin(name) !== undefined) return false;
+    return keepers.some(({ id }) => id !== volume?.nodeId);
   };
   const pinned = [...view.list("volume")]
     .filter(({ nodeId }) => nodeId !== "")
     .map(({ name }) => name);
   const names = [...new Set([...pinned, ...namesAboutToBePinned(view)])].filter(mayBeElsewhere);
-  const partialImportId = awaitingSurvey(stateAtMs);
+  const block = { type: "awaits-survey", atMs: stateAtMs } as const;
   await writeWithSplitting(names, (part) =>
     store.update((tx) => {
       for (const name of part) {
-        const stored = volumeNamed(tx, name);
-        const unpinned = { id: volumeId(name), name, nodeId: "", sinceMs: 0, isCreated: false };
-        if (stored === undefined) {
-          tx.create<Volume>({ kind: "volume", ...unpinned, partialImportId });
-        } else tx.update({ ...stored, partialImportId });
+        writeVolume(tx, name, (volume) => withBlock(volume, block));
       }
     }),
   );

@@ -1,5 +1,5 @@
 // What the standbys and the restores of volumes need to know of a deployment.
-import type { DeploymentPoint, Stack, View, VolumeMove } from "@waggle/swarm-state";
+import type { DeploymentPoint, Stack, View, VolumeRestore } from "@waggle/swarm-state";
 import { findStack } from "./stack-members.ts";
 
 /** A recovery point that a deployment in progress has asked for. */
@@ -40,12 +40,16 @@ export function awaitedPointFor(view: View, names: readonly string[]): WantedPoi
  * Whether a restore may replace its volumes. One of a rollback must wait until that has stopped the
  * newer services.
  */
-export function clearanceOf(view: View, { restore, groupId }: VolumeMove): "go" | "wait" | "ended" {
-  if (restore?.stack === undefined) return "go";
+export function clearanceOf(
+  view: View,
+  restore: VolumeRestore,
+  groupId: string,
+): "go" | "wait" | "ended" {
+  if (restore.stack === undefined) return "go";
   const stack = findStack(view, restore.stack);
   const { state, data } = stack?.deployment ?? {};
   if (state !== "deploying" || stack?.isRemoving === true || data?.moveId !== groupId) {
     return "ended";
   }
-  return data?.phase === "swapping" ? "go" : "wait";
+  return data.phase === "swapping" ? "go" : "wait";
 }

@@ -1,5 +1,5 @@
 import type { CopyInventoryEntry, View, Volume } from "@waggle/swarm-state";
-import { awaitedBackupOf, unconfirmedSince } from "@waggle/swarm-state/internal";
+import { blockOf } from "@waggle/swarm-state/internal";
 import { exactTimeText } from "./exact-time.ts";
 import { NAMED_NODES_MAX, SAME_CHANGE_MS } from "./limits.ts";
 import { namedNode, nodeArgument, nodeNames } from "./format.ts";
@@ -8,11 +8,8 @@ import { namedNode, nodeArgument, nodeNames } from "./format.ts";
  * Whether it is still undecided, after a swarm recovery, which copy of the volume is authoritative.
  */
 export function isPinUnconfirmed(volume: Volume): boolean {
-  return volume.newerNodeId !== undefined || recoveredStateAtMs(volume) !== undefined;
-}
-
-function recoveredStateAtMs(volume: Volume): number | undefined {
-  return awaitedBackupOf(volume) ?? unconfirmedSince(volume);
+  const block = blockOf(volume);
+  return block !== undefined && block.type !== "overwritten";
 }
 
 /**
@@ -30,21 +27,27 @@ export function newerCopiesOf<T extends CopyInventoryEntry>(
   volume: Volume,
   copies: readonly T[],
 ): T[] {
-  const { nodeId: homeId, newerNodeId, formerNodeIds = [] } = volume;
-  const stateAtMs = recoveredStateAtMs(volume);
+  const { nodeId: homeId, formerNodeIds = [] } = volume;
+  const block = blockOf(volume);
   // The data of a volume that waits for a backup are in that backup, whatever its node has.
   const own =
-    awaitedBackupOf(volume) === undefined
-      ? copies.find(({ nodeId }) => nodeId === homeId)
-      : undefined;
-  return copies.filter((copy) => {
-    if (copy === own || copy.isEmpty === true) return false;
-    if (stateAtMs === undefined) return copy.nodeId === newerNodeId || isNewer(copy, own);
-    // Both copies may have been written since, so the later one need not have all writes.
-    if ((copy.changedAtMs ?? Infinity) > stateAtMs) return true;
-    // The state knows the copies of former nodes, and a user may have given them up on purpose.
-    return !formerNodeIds.includes(copy.nodeId) && isNewer(copy, own);
-  });
+    block?.type === "awaits-backup" ? undefined : copies.find(({ nodeId }) => nodeId === homeId);
+  const mayBeNewer = (copy: T): boolean => {
+    switch (block?.type) {
+      case undefined:
+      case "overwritten":
+        return isNewer(copy, own);
+      case "interrupted":
+        return copy.nodeId === block.newerNodeId || isNewer(copy, own);
+      case "awaits-backup":
+      case "awaits-survey":
+        // Both copies may have been written since, so the later one need not have all writes.
+        if ((copy.changedAtMs ?? Infinity) > block.atMs) return true;
+        // The state knows the copies of former nodes, and a user may have given them up on purpose.
+        return !formerNodeIds.includes(copy.nodeId) && isNewer(copy, own);
+    }
+  };
+  return copies.filter((copy) => copy !== own && copy.isEmpty !== true && mayBeNewer(copy));
 }
 
 /** Describes a copy's last change, such as `last changed 2027-01-15 08:01:30 UTC`. */
@@ -61,10 +64,10 @@ export function changeText({ isEmpty, changedAtMs }: Omit<CopyInventoryEntry, "n
  */
 export function copyScanLines(view: View, volume: Volume): string[] {
   const { copies = [], silentNodeIds = [] } = volume.survey ?? {};
-  const backupAtMs = awaitedBackupOf(volume);
+  const block = blockOf(volume);
   const newer = newerCopiesOf(volume, copies);
   return [
-    ...(backupAtMs === undefined ? [] : [`the backup: made ${exactTimeText(backupAtMs)}`]),
+    ...(block?.type === "awaits-backup" ? [`the backup: made ${exactTimeText(block.atMs)}`] : []),
     ...copies.slice(0, NAMED_NODES_MAX).map((copy) => {
       const note = newer.includes(copy) ? ", may be newer" : "";
       return `the copy on node ${namedNode(view, copy.nodeId).name}: ${changeText(copy)}${note}`;

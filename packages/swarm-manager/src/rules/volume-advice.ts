@@ -1,5 +1,5 @@
 import { clusterOf, type StandbyCopy, type View, type Volume } from "@waggle/swarm-state";
-import { awaitedBackupOf, pathOfPin, unconfirmedSince } from "@waggle/swarm-state/internal";
+import { blockOf, pathOfPin } from "@waggle/swarm-state/internal";
 import { NAMED_VOLUMES_MAX } from "./limits.ts";
 import { newerCopiesOf, copyScanChoices } from "./newer-copies.ts";
 import { isReleasable, usableCopyOf } from "./standby.ts";
@@ -9,46 +9,54 @@ import { durationText, abbreviateList, namedNode, nodeArgument, shellQuote } fro
  * What a user can do if tasks cannot run on the node of their volume. Each entry is an alternative.
  */
 export function recoveryOptions(view: View, volume: Volume, nowMs?: number): string[] {
-  const { name, nodeId, partialImportId, newerNodeId } = volume;
+  const { name, nodeId } = volume;
   if (pathOfPin(name) !== undefined) return [hostPathAdvice(name)];
-  if (newerNodeId !== undefined) return choiceOfCopies(view, volume, newerNodeId);
   const release = isReleasable(view, volume)
     ? [`Give up the data, and start with an empty volume: \`swarm-node volume release ${name}\`.`]
     : [];
-  if (awaitedBackupOf(volume) !== undefined) {
-    const restore = mayHaveNewerCopy(volume)
-      ? copyScanChoices(view, volume, [
-          "Use the backup, without later writes: `swarm-node restore FILE --force`.",
-        ])
-      : ["Continue the restore: `swarm-node restore FILE --node NODE`.", ...release];
-    return [...failoverAdvice(view, volume, nowMs), ...restore];
+  const block = blockOf(volume);
+  switch (block?.type) {
+    case "interrupted":
+      return choiceOfCopies(view, volume, block.newerNodeId);
+    case "awaits-backup": {
+      const restore = mayHaveNewerCopy(volume)
+        ? copyScanChoices(view, volume, [
+            "Use the backup, without later writes: `swarm-node restore FILE --force`.",
+          ])
+        : ["Continue the restore: `swarm-node restore FILE --node NODE`.", ...release];
+      return [...failoverAdvice(view, volume, nowMs), ...restore];
+    }
+    case "awaits-survey": {
+      const compare = `Compare the copies with \`swarm-node volume ls\`, and choose one: \`swarm-node volume move ${name} NODE --no-copy\`.`;
+      const choices = volume.survey === undefined ? [compare] : copyScanChoices(view, volume);
+      return [...failoverAdvice(view, volume, nowMs), ...choices];
+    }
+    case "overwritten":
+      return [
+        `Import it again: \`swarm-node volume import ${name} FILE --node NODE --replace\`.`,
+        `Use the data as they are: \`swarm-node volume move ${name} ${nodeArgument(view, nodeId)} --no-copy\`.`,
+      ];
+    case undefined:
+      return [
+        ...failoverAdvice(view, volume, nowMs),
+        moveAdvice(view, volume),
+        ...backupAdvice(view, volume),
+        `Restore an export on another node: \`swarm-node volume import ${name} FILE --node NODE\`.`,
+        ...release,
+      ];
   }
-  if (unconfirmedSince(volume) !== undefined) {
-    const compare = `Compare the copies with \`swarm-node volume ls\`, and choose one: \`swarm-node volume move ${name} NODE --no-copy\`.`;
-    const choices = volume.survey === undefined ? [compare] : copyScanChoices(view, volume);
-    return [...failoverAdvice(view, volume, nowMs), ...choices];
-  }
-  if (partialImportId !== undefined) {
-    return [
-      `Import it again: \`swarm-node volume import ${name} FILE --node NODE --replace\`.`,
-      `Use the data as they are: \`swarm-node volume move ${name} ${nodeArgument(view, nodeId)} --no-copy\`.`,
-    ];
-  }
+}
+
+/** Suggests how to get the data from the volume's node. */
+function moveAdvice(view: View, { name, nodeId }: Volume): string {
   const node = view.get("node", nodeId);
   const move = `swarm-node volume move ${name} NODE`;
-  const first =
-    node === undefined
-      ? `If its machine has joined again, use the data there: \`${move} --no-copy\`.`
-      : node.status.state === "down"
-        ? `Start node ${nodeArgument(view, nodeId)} again. Then you can move the data: \`${move}\`.`
-        : `Move the data to another node: \`${move}\`.`;
-  return [
-    ...failoverAdvice(view, volume, nowMs),
-    first,
-    ...backupAdvice(view, volume),
-    `Restore an export on another node: \`swarm-node volume import ${name} FILE --node NODE\`.`,
-    ...release,
-  ];
+  if (node === undefined) {
+    return `If its machine has joined again, use the data there: \`${move} --no-copy\`.`;
+  }
+  return node.status.state === "down"
+    ? `Start node ${nodeArgument(view, nodeId)} again. Then you can move the data: \`${move}\`.`
+    : `Move the data to another node: \`${move}\`.`;
 }
 
 /** Suggests a restore if the volume's node is lost and a backup with volumes was made. */

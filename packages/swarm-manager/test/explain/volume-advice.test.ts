@@ -1,5 +1,4 @@
 import type { Volume } from "@waggle/swarm-state";
-import { awaitingBackup } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { howToColocate, recoveryOptions } from "../../src/rules/volume-advice.ts";
 import { idOf } from "../support/samples.ts";
@@ -30,7 +29,7 @@ test("a copy from before a move comes after a newer copy and the backup", async 
     sinceMs: 2_000,
     isCreated: true,
     formerNodeIds: [idOf("a"), idOf("b")],
-    partialImportId: awaitingBackup(5_000),
+    partialImportId: "backup0000000000000005000",
     survey: { copies, silentNodeIds: [] },
   };
   expect(recoveryOptions(view, volume).join(" ")).toMatch(

@@ -5,6 +5,7 @@ import type { FullControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, type Labels } from "@waggle/swarm-state";
 import {
   chooseCopyMethod,
+  dataSourceOf,
   isVolumeName,
   pathOfPin,
   stagingVolumeName,
@@ -58,7 +59,7 @@ export function addVolumeHandlers(router: Router): void {
   router.serve(endpoints.moveVolume, "admin", async (exchange) => {
     const { ports, query } = exchange;
     const control = requireControl(ports);
-    const { move } = await control.moveVolume({
+    const moving = await control.moveVolume({
       name: nameOf(exchange),
       nodeId: await findId(control, "node", query.get("node") ?? ""),
       replace: strictBooleanParameter(query, "replace"),
@@ -66,7 +67,8 @@ export function addVolumeHandlers(router: Router): void {
       alone: strictBooleanParameter(query, "alone") || undefined,
     });
     const volume = await readVolumeJson(exchange);
-    const nodeIds = move?.source === undefined ? [] : [move.source.nodeId, move.toNodeId];
+    const source = dataSourceOf(moving);
+    const nodeIds = source && moving.move ? [source.nodeId, moving.move.toNodeId] : [];
     const warnings = await Promise.all(nodeIds.map((id) => fetchCopyWarnings(exchange, id)));
     return json({ ...volume, Warnings: warnings.flat() });
   });

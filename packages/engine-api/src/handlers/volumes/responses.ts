@@ -14,7 +14,7 @@ import type {
   VolumeView,
 } from "@waggle/swarm-manager";
 import { hostnameOf, type VolumeMove } from "@waggle/swarm-state";
-import { awaitedBackupOf, storeVolumeName } from "@waggle/swarm-state/internal";
+import { blockOf, operationOf, storeVolumeName } from "@waggle/swarm-state/internal";
 import { toOptionalTime, toTime } from "../../json/times.ts";
 import { escapeControls } from "../../json/escape-controls.ts";
 
@@ -24,30 +24,13 @@ export async function writeVolumes(
   views: readonly VolumeView[],
 ): Promise<PinnedVolumeJson[]> {
   const nodeOf = await createNodeWriter(control, new Set(views.flatMap(nodeIdsOf)));
-  return views.map(
-    ({
-      volume: {
-        name,
-        nodeId,
-        sinceMs,
-        isCreated,
-        formerNodeIds = [],
-        move,
-        failure,
-        partialImportId,
-        owner,
-        replica,
-      },
-      services,
-      group,
-      clusterVolumes,
-      copies,
-      silentNodeIds,
-      standby,
-      otherStores,
-      isUnpinned,
-      waiting = [],
-    }) => ({
+  return views.map((view) => {
+    const { volume, services, group, clusterVolumes, copies, silentNodeIds } = view;
+    const { standby, otherStores, isUnpinned, waiting = [] } = view;
+    const { name, nodeId, sinceMs, isCreated, formerNodeIds = [], move } = volume;
+    const { failure, owner, replica } = volume;
+    const block = blockOf(volume);
+    return {
       Name: name,
       Node: nodeId === "" ? undefined : nodeOf(nodeId),
       Since: nodeId === "" ? undefined : toTime(sinceMs),
@@ -67,17 +50,17 @@ export async function writeVolumes(
         Node: nodeOf(store.nodeId),
         Until: toOptionalTime(store.untilMs),
       })),
-      Move: move && writeMove(move, nodeOf),
+      Move: move && writeMove(name, move, nodeOf),
       Failure: failure && escapeControls(failure),
-      Blocked: (move === undefined && partialImportId !== undefined) || undefined,
-      AwaitsBackup: toOptionalTime(awaitedBackupOf({ partialImportId })),
+      Blocked: (move === undefined && block !== undefined) || undefined,
+      AwaitsBackup: block?.type === "awaits-backup" ? toTime(block.atMs) : undefined,
       Waiting: waiting.map(({ service, state, problem }) => ({
         Service: service,
         State: state,
         Problem: problem && escapeControls(problem),
       })),
-    }),
-  );
+    };
+  });
 }
 
 function nodeIdsOf(view: VolumeView): string[] {
@@ -93,7 +76,12 @@ function nodeIdsOf(view: VolumeView): string[] {
   ];
 }
 
-function writeMove(move: VolumeMove, nodeOf: (id: string) => VolumeNodeJson): VolumeMoveJson {
+function writeMove(
+  name: string,
+  move: VolumeMove,
+  nodeOf: (id: string) => VolumeNodeJson,
+): VolumeMoveJson {
+  const operation = operationOf({ name, move });
   return {
     ID: move.id,
     GroupID: move.groupId,
@@ -101,9 +89,9 @@ function writeMove(move: VolumeMove, nodeOf: (id: string) => VolumeNodeJson): Vo
     Phase: move.phase,
     CopiedBytes: move.copiedBytes,
     TasksRun: move.isEarly,
-    Failover: move.failover && true,
-    CopyTime: toOptionalTime(move.failover?.atMs),
-    Restore: move.restore && true,
+    Failover: operation.type === "failover" || undefined,
+    CopyTime: operation.type === "failover" ? toTime(operation.atMs) : undefined,
+    Restore: operation.type === "restore" || undefined,
     Problem: move.problem && escapeControls(move.problem.message),
   };
 }

@@ -1,10 +1,11 @@
 // Prevents restoring only some members of a cluster. Members remember what each has acknowledged,
 // so one that has forgotten it may crash, or lose acknowledged writes.
 import { type View, type Volume, volumeNamed } from "@waggle/swarm-state";
-import { awaitedBackupOf } from "@waggle/swarm-state/internal";
+import { blockOf, operationOf } from "@waggle/swarm-state/internal";
 import { precondition } from "../../errors.ts";
+import { deepEqual } from "../../internal/deep-equal.ts";
 import { otherMembersOf } from "../../planner/clusters/data.ts";
-import { groupIdOf, movingVolumes } from "./moving.ts";
+import { groupIdOf, type MovingVolume, volumesOfGroup } from "./moving.ts";
 
 /**
  * Checks the move that a transaction has just given to the volume. Unless the user has asked for
@@ -18,10 +19,7 @@ export function requireWholeCluster(
 ): void {
   const volume = volumeNamed(view, name);
   if (alone === true || volume?.move === undefined) return;
-  const groupId = groupIdOf(volume.move);
-  const replaced = movingVolumes(view).filter(
-    (each) => groupIdOf(each.move) === groupId && getsOtherData(each),
-  );
+  const replaced = volumesOfGroup(view, groupIdOf(volume.move)).filter(getsOtherData);
   const others = otherMembersOf(
     view,
     replaced.map((each) => each.name),
@@ -34,11 +32,20 @@ export function requireWholeCluster(
   );
 }
 
-function getsOtherData({ name, nodeId, newerNodeId, move }: Volume): boolean {
-  if (move === undefined) return false;
-  if ((move.restore ?? move.failover) !== undefined) return true;
-  if (move.source !== undefined) return move.source.name !== name;
-  return move.toNodeId !== nodeId && move.toNodeId !== newerNodeId;
+function getsOtherData(volume: MovingVolume): boolean {
+  switch (operationOf(volume).type) {
+    case "move":
+      return false;
+    case "no-copy": {
+      const block = blockOf(volume);
+      const newerNodeId = block?.type === "interrupted" ? block.newerNodeId : undefined;
+      return ![volume.nodeId, newerNodeId].includes(volume.move.toNodeId);
+    }
+    case "import":
+    case "restore":
+    case "failover":
+      return true;
+  }
 }
 
 /**
@@ -46,7 +53,7 @@ function getsOtherData({ name, nodeId, newerNodeId, move }: Volume): boolean {
  * the other. The other volume awaits the same backup, or has got its data since.
  */
 function sharesBackup(volume: Volume, other: Volume): boolean {
-  const backupMs = awaitedBackupOf(volume);
-  if (backupMs === undefined || volume.move?.failover !== undefined) return false;
-  return awaitedBackupOf(other) === backupMs || other.sinceMs > backupMs;
+  const block = blockOf(volume);
+  if (block?.type !== "awaits-backup" || operationOf(volume)?.type === "failover") return false;
+  return deepEqual(blockOf(other), block) || other.sinceMs > block.atMs;
 }

@@ -7,14 +7,16 @@ import {
   volumeNamed,
 } from "@waggle/swarm-state";
 import {
+  blockOf,
   COPY_SURVEYS_SINCE,
-  unconfirmedSince,
   understoodVersion,
+  withBlock,
 } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
 import { isPinUnconfirmed } from "../../rules/newer-copies.ts";
 import { mayHaveNewerCopy } from "../../rules/volume-advice.ts";
+import { hasPendingWork } from "./leftovers.ts";
 import {
   COPY_SCAN_INTERVAL_MS,
   COPY_SCAN_RETRY_MS,
@@ -48,8 +50,7 @@ export function createVolumeLocationVerifier(context: LeaderContext): LeaderReco
     const answers = await measureData(context, queries);
     await store.update((tx) => {
       const volume = volumeNamed(tx, name);
-      const isUnchanged =
-        volume !== undefined && volume.partialImportId === scanned.partialImportId;
+      const isUnchanged = volume !== undefined && deepEqual(blockOf(volume), blockOf(scanned));
       if (isUnchanged && volume.move === undefined) {
         record(tx, volume, summarizeCopyScan(tx, volume, answers));
       }
@@ -82,9 +83,9 @@ function affectsCopyScan(change: Change): boolean {
 }
 
 function record(tx: Transaction, volume: Volume, survey: CopyInventory): void {
-  if (unconfirmedSince(volume) !== undefined && !mayHaveNewerCopy({ ...volume, survey })) {
+  if (blockOf(volume)?.type === "awaits-survey" && !mayHaveNewerCopy({ ...volume, survey })) {
     if (isRecoveryPlaceholder(volume)) tx.delete("volume", volume.id);
-    else tx.update({ ...volume, partialImportId: undefined, survey: undefined });
+    else tx.update(withBlock(volume, undefined));
     return;
   }
   const stored = {
@@ -97,6 +98,6 @@ function record(tx: Transaction, volume: Volume, survey: CopyInventory): void {
 }
 
 /** Whether the recovery has created the object, for a volume that had no pin yet. */
-function isRecoveryPlaceholder({ nodeId, sinceMs, standby }: Volume): boolean {
-  return nodeId === "" && sinceMs === 0 && standby === undefined;
+function isRecoveryPlaceholder(volume: Volume): boolean {
+  return volume.nodeId === "" && volume.sinceMs === 0 && !hasPendingWork(volume);
 }

@@ -12,7 +12,7 @@ import { type ExportContext, type ExportedVolume, ExportError } from "./export-c
 import { findOtherCopy, type OtherCopy } from "./export-source.ts";
 import { EXPORT_PAUSE_MS } from "./limits.ts";
 import { ExportSnapshot } from "./snapshot.ts";
-import { isInPlace } from "./writes.ts";
+import { isInPlace } from "./moving.ts";
 
 /** The options of a volume export. */
 export interface ExportRequest {

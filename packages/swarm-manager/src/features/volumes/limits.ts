@@ -15,12 +15,6 @@ export const MOVE_RETRY_MS = 3_000;
  */
 export const MOVE_GIVE_UP_MS = 300_000;
 
-/** The longest pause between two attempts to delete the temporary volumes of a move. */
-export const CLEANUP_RETRY_MS_MAX = 60_000;
-
-/** After this time, the leader leaves the cleanup of temporary volumes to their node. */
-export const CLEANUP_GIVE_UP_MS = 3_600_000;
-
 /** How often the progress of a move is stored. */
 export const MOVE_PROGRESS_MS = 1_000;
 
@@ -91,8 +85,8 @@ export const STANDBY_REPLACE_MS = 180_000;
 /** Nodes that the leader asks in one search for the node of a standby. */
 export const STANDBY_CANDIDATES_MAX = 10;
 
-/** Copy stores to delete, and old copies to mark, that a volume remembers. */
-export const STANDBY_LEFTOVERS_MAX = 20;
+/** Entries in each of a volume's lists of leftovers, retired stores and old copies to mark. */
+export const LEFTOVERS_MAX = 20;
 
 /** How often the progress of a copy store's transfer is stored. */
 export const TRANSFER_PROGRESS_MS = 5_000;

@@ -10,10 +10,10 @@ import { anyText, requestId } from "../../requests.ts";
 import { fetchHistory } from "./history.ts";
 import { beginRestore, restorationsOf, validateRestore } from "./restore/begin.ts";
 import { RESTORE_REQUEST_TIMEOUT_MS, REMOVAL_MS_MAX } from "./limits.ts";
-import { cancelCompanions } from "./moving.ts";
+import { hasPendingWork, withoutMove } from "./leftovers.ts";
 import { removeVolume } from "./remove.ts";
 import { listVolumes, nodesWith, volumeView } from "./views.ts";
-import { setNode, stopConsumers } from "./writes.ts";
+import { cancelCompanions, setNode, stopConsumers } from "./writes.ts";
 import type { ReadMethods, WriteMethods } from "../../control/method.ts";
 import { notPinnedError } from "./validate.ts";
 import type {
@@ -180,7 +180,7 @@ function release(tx: Transaction, volume: Volume): void {
   }
   stopConsumers(tx, name);
   cancelCompanions(tx, volume);
-  if (users.length + nodesWith(tx, name).length === 0 && !volume.standby) {
+  if (users.length + nodesWith(tx, name).length === 0 && !hasPendingWork(withoutMove(tx, volume))) {
     tx.delete("volume", volume.id);
   } else setNode(tx, volume, { nodeId: "", isCreated: false });
 }

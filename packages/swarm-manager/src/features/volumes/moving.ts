@@ -1,13 +1,28 @@
 import { TaskAccessError } from "@waggle/swarm-state";
-import type { SwarmStore, Transaction, View, Volume, VolumeMove } from "@waggle/swarm-state";
+import type {
+  CopyStage,
+  SwarmStore,
+  Transaction,
+  View,
+  Volume,
+  VolumeMove,
+} from "@waggle/swarm-state";
+import { blockOf, operationOf } from "@waggle/swarm-state/internal";
 
 /** A volume with a move. */
 export type MovingVolume = Volume & { readonly move: VolumeMove };
 
+export function isMoving(volume: Volume): volume is MovingVolume {
+  return volume.move !== undefined;
+}
+
 export function movingVolumes(view: View): MovingVolume[] {
-  return [...view.listBy("volume", "state", "moving")].filter(
-    (volume): volume is MovingVolume => volume.move !== undefined,
-  );
+  return [...view.listBy("volume", "state", "moving")].filter(isMoving);
+}
+
+/** The volumes that move together under this id. */
+export function volumesOfGroup(view: View, groupId: string): MovingVolume[] {
+  return movingVolumes(view).filter(({ move }) => groupIdOf(move) === groupId);
 }
 
 /** Returns the id shared by volumes that move together. */
@@ -33,13 +48,23 @@ export function updateMoves<T>(
   );
 }
 
-/** Ends the moves of the volumes that move together with this one. */
-export function cancelCompanions(tx: Transaction, { id, move }: Volume): void {
-  for (const other of movingVolumes(tx)) {
-    if (move !== undefined && other.id !== id && groupIdOf(other.move) === groupIdOf(move)) {
-      tx.update({ ...other, move: undefined });
-    }
-  }
+/**
+ * Whether an import or a restore overwrites the volume on its own node. Unlike a move, that leaves
+ * no original on another node.
+ */
+export function isInPlace({ nodeId, move }: Volume): boolean {
+  return move?.toNodeId === nodeId;
+}
+
+/** Whether the volume is blocked because this operation has begun to overwrite its data. */
+export function isOverwrittenBy(volume: Volume, moveId: string): boolean {
+  const block = blockOf(volume);
+  return block?.type === "overwritten" && block.moveId === moveId;
+}
+
+/** The request to unpack the volume from a copy store into its staging volume. */
+export function stageOf({ name, move }: MovingVolume): CopyStage {
+  return { name, moveId: move.id, attempt: move.attempt };
 }
 
 /** Creates a permanent error, which a retry would not fix. */
@@ -51,9 +76,23 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
+/** The copy store from which the volume's operation takes its data, if it does. */
+function sourceStoreOf(volume: Volume): string | undefined {
+  const operation = operationOf(volume);
+  switch (operation?.type) {
+    case "restore":
+      return operation.point?.storeId;
+    case "failover":
+      return operation.storeId;
+    case "move":
+    case "no-copy":
+    case "import":
+    case undefined:
+      return undefined;
+  }
+}
+
 /** Whether a restore or a failover takes its data from this copy store. */
 export function isStoreRestored(view: View, storeId: string): boolean {
-  return movingVolumes(view).some(
-    ({ move }) => (move.failover ?? move.restore?.point)?.storeId === storeId,
-  );
+  return movingVolumes(view).some((volume) => sourceStoreOf(volume) === storeId);
 }

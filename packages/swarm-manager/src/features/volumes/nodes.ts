@@ -4,8 +4,7 @@ import {
   VOLUME_MOMENTS_FEATURE,
   VOLUME_POINTS_FEATURE,
 } from "@waggle/swarm-state";
-import type { Node, VolumeAccess, VolumeDeparture } from "@waggle/swarm-state";
-import { chooseCopyMethod } from "@waggle/swarm-state/internal";
+import type { Node } from "@waggle/swarm-state";
 import type { OpenVolumes } from "../../ports/volumes.ts";
 
 /**
@@ -24,19 +23,6 @@ export function offersPoints({ description }: Node): boolean {
 /** Whether the node reports that its copies can wait for those of other nodes. */
 export function offersCopyBarriers(node: Node | undefined): boolean {
   return node?.description?.engine.features?.includes(VOLUME_MOMENTS_FEATURE) === true;
-}
-
-/**
- * Marks a volume that has left this node as an old copy. A node that copies through its Engine
- * cannot do that.
- */
-export async function markOldCopy(
-  access: VolumeAccess,
-  name: string,
-  departure: VolumeDeparture,
-): Promise<void> {
-  const method = await chooseCopyMethod(access);
-  if (method.name !== "engine") await method.files.leave(name, departure);
 }
 
 /** The default for a manager without the option `openVolumes`. */

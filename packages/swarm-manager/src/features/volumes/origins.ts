@@ -1,14 +1,13 @@
 // Records which revision has run on the data of a volume, across restores and failovers.
 import { STACK_LABEL } from "@waggle/swarm-state";
 import type { DataOrigin, Stack, Transaction, View, Volume } from "@waggle/swarm-state";
-import { MOMENTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
+import { MOMENTS_SINCE, operationOf, understoodVersion } from "@waggle/swarm-state/internal";
 import { allConsumersOf } from "../../planner/volumes/consumers.ts";
 import { runsOf } from "../../rules/revision-runs.ts";
 import { deploymentsOf, findStack } from "../../rules/stack-members.ts";
 import { asideIdOf } from "./history.ts";
 import { ASIDES_RECORDED_MAX } from "./limits.ts";
-import { groupIdOf, type MovingVolume } from "./moving.ts";
-import { isInPlace } from "./writes.ts";
+import { groupIdOf, isOverwrittenBy, type MovingVolume } from "./moving.ts";
 
 /**
  * The origin of the current data of a group of volumes. `undefined` if no stack has run on them.
@@ -48,14 +47,16 @@ export function storableOrigin(view: View, origin: DataOrigin | undefined): Data
 
 /** The volume with the records of a restore or a failover whose data have just arrived. */
 export function withOriginRecords(tx: Transaction, volume: MovingVolume): MovingVolume {
-  const { move, nodeId, partialImportId, asides = [] } = volume;
-  const goesBack = (move.restore ?? move.failover) !== undefined;
+  const { move, nodeId, asides = [] } = volume;
+  const operation = operationOf(volume);
+  const goesBack = operation.type === "restore" || operation.type === "failover";
   if (!goesBack || understoodVersion(tx) < MOMENTS_SINCE) return volume;
-  const restored = { ...volume, restoredFrom: move.origin && withUndone(tx, move.origin) };
+  const restored = {
+    ...volume,
+    restoredFrom: operation.origin && withUndone(tx, operation.origin),
+  };
   // On another node, only an old copy is set aside. An earlier import may have left half its data.
-  if (move.restore === undefined || !isInPlace(volume) || partialImportId !== move.id) {
-    return restored;
-  }
+  if (!isOverwrittenBy(volume, move.id)) return restored;
   const id = asideIdOf("restore", groupIdOf(move));
   const aside = { id, nodeId, atMs: tx.nowMs, origin: currentOrigin(tx, [volume]) };
   return { ...restored, asides: [...asides, aside].slice(-ASIDES_RECORDED_MAX) };

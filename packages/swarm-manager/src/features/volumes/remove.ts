@@ -11,6 +11,7 @@ import { untrackedStoresOf } from "../../rules/copy-stores.ts";
 import { nodeStateText } from "../../rules/volume-advice.ts";
 import { namedNode, nodeNames } from "../../rules/format.ts";
 import { mayDeleteVolume } from "../users/access/volume-rules.ts";
+import { hasPendingWork } from "./leftovers.ts";
 import { REMOVAL_MS_MAX } from "./limits.ts";
 import { removeStore } from "./remove-store.ts";
 import { NO_STANDBY, withStandby } from "./standby/fields.ts";
@@ -126,8 +127,8 @@ async function removeCopy(
 
 /**
  * Removes a deleted volume or copy from the state. While tasks reference the volume, its object
- * stays. Otherwise they would pin it again where they last ran. It also stays until its stores are
- * deleted.
+ * stays. Otherwise they would pin it again where they last ran. It also stays until its stores and
+ * leftovers are deleted.
  */
 function forget(tx: Transaction, name: string, nodeId: string | undefined): void {
   const stored = volumeNamed(tx, name);
@@ -140,7 +141,7 @@ function forget(tx: Transaction, name: string, nodeId: string | undefined): void
     return;
   }
   const volume = withStandby(stored, { ...NO_STANDBY, earlier: undefined });
-  const mustStay = tx.countBy("task", "volume", name) > 0 || volume.standby !== undefined;
+  const mustStay = tx.countBy("task", "volume", name) > 0 || hasPendingWork(volume);
   if (!mustStay) {
     tx.delete("volume", volume.id);
     return;

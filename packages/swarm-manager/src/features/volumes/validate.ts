@@ -1,6 +1,6 @@
 import { PIN_VOLUMES_LABEL, STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Node, View, Volume, VolumeRestore } from "@waggle/swarm-state";
-import { awaitedBackupOf } from "@waggle/swarm-state/internal";
+import { blockOf, operationOf } from "@waggle/swarm-state/internal";
 import { ControlError, precondition } from "../../errors.ts";
 import { hasPlatform, meetsConstraints } from "../../planner/placement.ts";
 import { isLive, mayStillRun } from "../../planner/task-predicates.ts";
@@ -74,7 +74,7 @@ export function validateTarget(
   const volume = volumeNamed(view, name);
   // A volume that stays on its node needs no placement check, unless it awaits a backup: a restored
   // manager keeps its node id on a different machine.
-  if (volume?.nodeId === node.id && awaitedBackupOf(volume) === undefined) return;
+  if (volume?.nodeId === node.id && blockOf(volume)?.type !== "awaits-backup") return;
   for (const { service, spec } of allConsumersOf(view, name)) {
     if (!meetsConstraints(node, spec)) {
       throw refusal(`: it does not meet the constraints of ${service.name}`, "Change them first.");
@@ -92,14 +92,17 @@ export function validateTarget(
  * Validates a move again before it stops the tasks, because tasks and services may have changed
  * during the pre-copy. A `ControlError` is worth a retry.
  */
-export function validateStop(view: View, { name, move }: MovingVolume): void {
+export function validateStop(view: View, volume: MovingVolume): void {
+  const { name, move } = volume;
+  const operation = operationOf(volume);
+  const restore = operation.type === "restore" ? operation : undefined;
   const [other] = companionsOf(view, name, move.toNodeId);
-  if (other !== undefined && move.restore === undefined) {
+  if (other !== undefined && restore === undefined) {
     throw permanentError(
       `a service that mounts volume ${name} now also mounts ${other.name}. Move the volume again`,
     );
   }
-  validateTarget(view, name, requireObject(view, "node", move.toNodeId), move.restore);
+  validateTarget(view, name, requireObject(view, "node", move.toNodeId), restore);
 }
 
 function requireSupport(view: View, node: Node): void {

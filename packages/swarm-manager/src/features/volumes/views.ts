@@ -1,11 +1,11 @@
 import { hasEnded, replicaKey, STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Labels, Node, Service, Task, View, Volume } from "@waggle/swarm-state";
-import { mountedKey, pathOfPin, volumeId, taskReasonOf } from "@waggle/swarm-state/internal";
+import { mountedKey, pathOfPin, taskReasonOf } from "@waggle/swarm-state/internal";
 import { byAge, type ReplicaName } from "../../planner/replicas.ts";
 import { isLive } from "../../planner/task-predicates.ts";
 import { copiesOf, wouldReport } from "../../planner/volumes/copies.ts";
 import { keptVolumesFor } from "../../planner/volumes/own-data.ts";
-import { consumersOf } from "../../planner/volumes/pins.ts";
+import { consumersOf, unpinnedVolume } from "../../planner/volumes/pins.ts";
 import { createGroupNamer } from "../../planner/volumes/consumers.ts";
 import { NAMED_VOLUMES_MAX } from "../../rules/limits.ts";
 import { standbyOf } from "../../rules/standby.ts";
@@ -125,20 +125,9 @@ function unpinnedVolumes(view: View, { all }: { readonly all: boolean }): Volume
     const { items = [], stored = [] } = description?.engine.volumes ?? {};
     for (const { name } of all ? [...items, ...stored] : stored) names.add(name);
   }
-  const meta = { kind: "volume", version: 0, createdAtMs: 0, updatedAtMs: 0 } as const;
   return [...names]
     .filter((name) => volumeNamed(view, name) === undefined)
-    .map((name) => {
-      const volume = {
-        ...meta,
-        id: volumeId(name),
-        name,
-        nodeId: "",
-        sinceMs: 0,
-        isCreated: false,
-      };
-      return { ...volumeView({}, view, volume), isUnpinned: true };
-    });
+    .map((name) => ({ ...volumeView({}, view, unpinnedVolume(name)), isUnpinned: true }));
 }
 
 /**

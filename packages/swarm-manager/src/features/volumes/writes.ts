@@ -4,15 +4,22 @@ import {
   type Task,
   type Transaction,
   type Volume,
-  type VolumeMove,
   volumeNamed,
 } from "@waggle/swarm-state";
-import { volumeId } from "@waggle/swarm-state/internal";
+import {
+  createMove,
+  type MoveStart,
+  operationOf,
+  type VolumeOperation,
+  withBlock,
+} from "@waggle/swarm-state/internal";
 import { causeToLeave, isLive, wasAssigned } from "../../planner/task-predicates.ts";
 import { offersVolumes } from "../../planner/volumes/filters.ts";
-import { consumersOf } from "../../planner/volumes/pins.ts";
+import { consumersOf, unpinnedVolume } from "../../planner/volumes/pins.ts";
+import { withCopiesKept, withoutMove } from "./leftovers.ts";
 import { FORMER_NODES_MAX } from "./limits.ts";
-import { withStandby } from "./standby/fields.ts";
+import { groupIdOf, type MovingVolume, volumesOfGroup } from "./moving.ts";
+import { afterArrival, withStandby } from "./standby/fields.ts";
 
 /**
  * Stops the tasks that use the volume, also those that could stay when their node returns. The
@@ -39,15 +46,46 @@ export function stopForVolume(tx: Transaction, task: Task): void {
   tx.update({ ...task, desiredState: "shutdown", startAfterMs: undefined, stopCause });
 }
 
-/** Begins a move. A volume without an object gets one. */
-export function writeMove(tx: Transaction, name: string, move: VolumeMove): void {
+/** Changes a volume. One without an object gets one, without a node. */
+export function writeVolume(
+  tx: Transaction,
+  name: string,
+  change: (volume: Volume) => Volume,
+): void {
   const stored = volumeNamed(tx, name);
-  const unpinned = { kind: "volume", id: volumeId(name), name, nodeId: "" } as const;
-  if (stored === undefined) tx.create<Volume>({ ...unpinned, sinceMs: 0, isCreated: false, move });
-  else tx.update({ ...stored, move, failure: undefined });
+  if (stored === undefined) tx.create<Volume>(change(unpinnedVolume(name)));
+  else tx.update(change(stored));
 }
 
-/** Gives the volume another node, or none. This ends its move. */
+/** Begins an operation of the volume, in place of any other. */
+export function beginOperation(
+  tx: Transaction,
+  name: string,
+  start: MoveStart,
+  operation: VolumeOperation,
+): void {
+  const move = createMove(name, start, operation);
+  writeVolume(tx, name, (volume) => ({
+    ...withCopiesKept(withoutMove(tx, volume)),
+    move,
+    failure: undefined,
+  }));
+}
+
+/** Ends the operations of the volumes that move together with this one. */
+export function cancelCompanions(tx: Transaction, { id, move }: Volume): void {
+  if (move === undefined) return;
+  for (const other of volumesOfGroup(tx, groupIdOf(move))) {
+    if (other.id !== id) tx.update(withoutMove(tx, other));
+  }
+}
+
+/** Completes an operation: pins the volume to the target node, which has its data. */
+export function arrive(tx: Transaction, volume: MovingVolume, isCreated: boolean): void {
+  setNode(tx, afterArrival(tx, volume), { nodeId: volume.move.toNodeId, isCreated });
+}
+
+/** Gives the volume another node, or none. This ends its operation and its block. */
 export function setNode(
   tx: Transaction,
   volume: Volume,
@@ -60,29 +98,22 @@ export function setNode(
     former.add(volume.nodeId);
   }
   former.delete(home.nodeId);
+  const hasArrived = volume.move?.toNodeId === home.nodeId;
+  const lastFailover = hasArrived ? automaticFailoverOf(volume) : undefined;
+  const ended = withBlock(withoutMove(tx, volume, { hasArrived }), undefined);
   tx.update({
-    ...withStandby(volume, { lease: undefined, lastFailover: failoverTo(volume, home.nodeId) }),
+    ...withStandby(ended, { lease: undefined, lastFailover }),
     ...home,
     sinceMs: tx.nowMs,
     formerNodeIds: [...former].slice(-FORMER_NODES_MAX),
-    move: undefined,
-    partialImportId: undefined,
-    newerNodeId: undefined,
-    survey: undefined,
     failure: undefined,
   });
 }
 
-/** The automatic failover that brings the volume to this node, if one does. */
-function failoverTo({ nodeId, move }: Volume, toNodeId: string): AutomaticFailover | undefined {
-  if (move?.toNodeId !== toNodeId || move.failover?.fencedAtMs === undefined) return undefined;
-  return { fromNodeId: nodeId, copyAtMs: move.failover.atMs, fencedAtMs: move.failover.fencedAtMs };
-}
-
-/**
- * Whether an import or a restore overwrites the volume on its own node. Unlike a move, that leaves
- * no original on another node.
- */
-export function isInPlace({ nodeId, move }: Volume): boolean {
-  return move?.toNodeId === nodeId;
+/** The record of the volume's operation, if that is an automatic failover. */
+function automaticFailoverOf(volume: Volume): AutomaticFailover | undefined {
+  const operation = operationOf(volume);
+  if (operation?.type !== "failover") return undefined;
+  const { atMs: copyAtMs, fencedAtMs } = operation;
+  return fencedAtMs === undefined ? undefined : { fromNodeId: volume.nodeId, copyAtMs, fencedAtMs };
 }

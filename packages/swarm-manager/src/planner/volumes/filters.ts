@@ -1,12 +1,6 @@
 import { STACK_LABEL, volumeNamed, VOLUMES_FEATURE } from "@waggle/swarm-state";
 import type { Node, Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
-import {
-  awaitedBackupOf,
-  externalSourcesOf,
-  hostPathsOf,
-  pathOfPin,
-  unconfirmedSince,
-} from "@waggle/swarm-state/internal";
+import { blockOf, externalSourcesOf, hostPathsOf, pathOfPin } from "@waggle/swarm-state/internal";
 import type { NodeFilter } from "../node-usage.ts";
 import { meetsConstraints } from "../placement.ts";
 import { isStopping, mayStillRun } from "../task-predicates.ts";
@@ -58,14 +52,18 @@ export function volumeFilters(
  * Why no task may start with the volume's data, as a phrase that follows the volume's name in a
  * message. `undefined` if tasks may start.
  */
-export function blockedReasonOf(
-  volume: Pick<Volume, "partialImportId" | "newerNodeId">,
-): string | undefined {
-  if ((volume.newerNodeId ?? unconfirmedSince(volume)) !== undefined) {
-    return "may have newer data on another node";
+export function blockedReasonOf(volume: Volume | undefined): string | undefined {
+  switch (blockOf(volume)?.type) {
+    case undefined:
+      return undefined;
+    case "overwritten":
+      return "may be outdated, or have only a part of an import";
+    case "interrupted":
+    case "awaits-survey":
+      return "may have newer data on another node";
+    case "awaits-backup":
+      return "waits for its data from a backup";
   }
-  if (awaitedBackupOf(volume) !== undefined) return "waits for its data from a backup";
-  return volume.partialImportId && "may be outdated, or have only a part of an import";
 }
 
 /**
@@ -74,11 +72,9 @@ export function blockedReasonOf(
  */
 function volumeNodeFilter(pins: VolumePins, task: VolumeUser, name: string): NodeFilter {
   const home = pins.locationOf(name);
-  if (isBlockedByMove(home) || home.partialImportId !== undefined) {
-    const state =
-      (home.move ? undefined : blockedReasonOf(volumeNamed(pins.view, name) ?? home)) ??
-      "is moving";
-    return rejectAllNodes(`volume ${name} ${state}`);
+  if (isBlockedByMove(home) || home.isBlocked === true) {
+    const reason = home.move ? undefined : blockedReasonOf(volumeNamed(pins.view, name));
+    return rejectAllNodes(`volume ${name} ${reason ?? "is moving"}`);
   }
   if (conflictingCopies(home.copies, task.spec) !== undefined) {
     return rejectAllNodes(`volume ${name} has several copies`);

@@ -9,10 +9,12 @@ import {
 } from "@waggle/swarm-state";
 import type { HostPath, Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
 import {
+  blockOf,
   pathOfPin,
   pathsOverlap,
   pinNamesOf,
   understoodVersion,
+  volumeId,
   VOLUMES_SINCE,
 } from "@waggle/swarm-state/internal";
 import { getOrInsert } from "../../internal/maps.ts";
@@ -49,8 +51,7 @@ export function pinnedVolumesOf(view: View, task: VolumeUser): readonly Volume[]
   return names
     .flatMap((name) => volumeNamed(view, name) ?? [])
     .filter(
-      (volume) =>
-        isPinBinding(view, volume) || (volume.move ?? volume.partialImportId) !== undefined,
+      (volume) => isPinBinding(view, volume) || (volume.move ?? blockOf(volume)) !== undefined,
     );
 }
 
@@ -67,13 +68,21 @@ export function ranAtMs({ runningSinceMs, status }: Task): number | undefined {
   return runningSinceMs ?? (hasRun ? status.appliedAtMs : undefined);
 }
 
+/** The object of a volume that has none in the state. */
+export function unpinnedVolume(name: string): Volume {
+  const meta = { kind: "volume", version: 0, createdAtMs: 0, updatedAtMs: 0 } as const;
+  return { ...meta, id: volumeId(name), name, nodeId: "", sinceMs: 0, isCreated: false };
+}
+
 /** Whether a move keeps the volume's tasks from starting. */
 export function isBlockedByMove({ move }: Pick<Volume, "move">): boolean {
   return move !== undefined && move.isEarly !== true;
 }
 
 /** Where the data of a volume or path are. */
-export interface VolumeLocation extends Pick<Volume, "isCreated" | "move" | "partialImportId"> {
+export interface VolumeLocation extends Pick<Volume, "isCreated" | "move"> {
+  /** Whether the volume has a block, so that no task may start with its data. */
+  readonly isBlocked?: boolean;
   /**
    * One node; none for a new volume; several if it has no pin, and its replicas have data of their
    * own.
@@ -136,8 +145,8 @@ export class VolumePins {
         pathOfPin(name) !== undefined || task.keptVolumes?.some((each) => each.name === name);
       const wants = isOwn === true ? keepsOwn : wantsVolumes;
       if (!wants && !this.#homes.has(name) && !volumeNamed(this.view, name)) return false;
-      const { isPinned, move, partialImportId, nodeIds } = this.locationOf(name);
-      return isPinned || (move ?? partialImportId) !== undefined || (wants && nodeIds.length <= 1);
+      const { isPinned, move, isBlocked = false, nodeIds } = this.locationOf(name);
+      return isPinned || isBlocked || move !== undefined || (wants && nodeIds.length <= 1);
     });
   }
 
@@ -162,9 +171,10 @@ export class VolumePins {
 
 function readLocation(view: View, name: string): VolumeLocation {
   const volume = volumeNamed(view, name);
-  const { nodeId = "", isCreated = false, sinceMs = 0, move, partialImportId } = volume ?? {};
+  const { nodeId = "", isCreated = false, sinceMs = 0, move } = volume ?? {};
+  const isBlocked = blockOf(volume) !== undefined;
   if (volume !== undefined && isPinBinding(view, volume)) {
-    return { nodeIds: [nodeId], isCreated, isPinned: true, move, partialImportId };
+    return { nodeIds: [nodeId], isCreated, isPinned: true, move, isBlocked };
   }
   const users = consumersOf(view, name).filter(wasAssigned);
   const ran = users.filter((task) => (ranAtMs(task) ?? -1) >= sinceMs);
@@ -175,7 +185,7 @@ function readLocation(view: View, name: string): VolumeLocation {
     ran,
     users.filter((task) => isLive(task) && !hasEnded(task)),
   ].find((tasks) => tasks.length > 0);
-  const home = { isPinned: false, move, partialImportId };
+  const home = { isPinned: false, move, isBlocked };
   if (decisiveTasks !== undefined) {
     return { ...home, nodeIds: lastNodesOf(decisiveTasks), isCreated: ran.length > 0 };
   }

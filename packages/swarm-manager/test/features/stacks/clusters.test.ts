@@ -1,5 +1,5 @@
 import { DEFAULT_UPDATE_CONFIG, volumeNamed } from "@waggle/swarm-state";
-import { awaitingBackup } from "@waggle/swarm-state/internal";
+import { withBlock } from "@waggle/swarm-state/internal";
 import { describe, expect, test } from "vitest";
 import { siblingFieldsOf } from "../../../src/dispatcher/networks/siblings.ts";
 import { app, named, on, StagedData } from "./staged-data.ts";
@@ -324,7 +324,7 @@ test("the restore of a swarm imports a member only if no other one has kept its 
   const change = (name: string, fields: object) =>
     swarm.store.update((tx) => tx.update({ ...volumeNamed(tx, name)!, ...fields }));
   for (const name of ["data1", "data2"]) {
-    await change(name, { partialImportId: awaitingBackup(backupMs) });
+    await change(name, withBlock({}, { type: "awaits-backup", atMs: backupMs }));
   }
   const request = { name: "data1", nodeId: idOf("a"), uploadId: idOf("upload") };
   await expect(swarm.api.moveVolume(request)).rejects.toThrow("and kv3 would not go back");

@@ -7,7 +7,8 @@ import {
 } from "@waggle/swarm-state";
 import type { VolumeAccess, VolumeFiles } from "@waggle/swarm-state";
 import { expect, test, vi } from "vitest";
-import { CLEANUP_GIVE_UP_MS, MOVE_GIVE_UP_MS } from "../../../src/features/volumes/limits.ts";
+import { createVolumeCleaner } from "../../../src/features/volumes/cleaner.ts";
+import { MOVE_GIVE_UP_MS } from "../../../src/features/volumes/limits.ts";
 import { createVolumeReconciler } from "../../../src/features/volumes/reconciler.ts";
 import { silentLogger } from "../../../src/logger.ts";
 import { startReconcilers } from "../../../src/loop/reconcilers.ts";
@@ -45,7 +46,9 @@ async function start() {
     openVolumes: () => access,
     logger: silentLogger,
   };
-  const leadership = startReconcilers([createVolumeReconciler(context)], context);
+  const lead = () =>
+    startReconcilers([createVolumeReconciler(context), createVolumeCleaner(context)], context);
+  const leadership = lead();
   /** Returns the error of the import, and how many tasks run after it. */
   const importWith = async (faults: Partial<VolumeAccess>) => {
     access = { ...working, ...faults };
@@ -57,7 +60,7 @@ async function start() {
     expect(move).toBeUndefined();
     return [failure, swarm.tasks().filter(({ status }) => status.state === "running").length];
   };
-  return { swarm, leadership, importWith };
+  return { swarm, leadership, lead, importWith };
 }
 
 test("an import that cannot begin is given up, and the task keeps running", async () => {
@@ -140,16 +143,33 @@ test("a stage that may have the only whole data is not deleted later", async () 
   const { importWith } = await start();
   const discard = vi.fn<VolumeAccess["discard"]>(away);
   await importWith({ write: full, discard });
-  expect(discard.mock.calls.map(([name]) => name)).toEqual(["data"]);
+  expect(new Set(discard.mock.calls.map(([name]) => name))).toEqual(new Set(["data"]));
 });
 
-test.each(["leadership", "deadline"])("the cleanup ends with its %s", async (end) => {
-  const { swarm, leadership, importWith } = await start();
-  const discard = vi.fn(away);
-  await importWith({ files: staged, discard });
-  if (end === "leadership") leadership.stop();
-  else await swarm.pass(CLEANUP_GIVE_UP_MS);
-  discard.mockClear();
+test("the next leader deletes what a failed import wrote, and the task starts again", async () => {
+  const { swarm, leadership, lead, importWith } = await start();
+  const discard = vi.fn<VolumeAccess["discard"]>(away);
+  expect(await importWith({ write: full, discard })).toEqual([expect.any(String), 0]);
+  leadership.stop();
+  discard.mockReset().mockResolvedValue();
   await swarm.pass(MOVE_GIVE_UP_MS);
   expect(discard).not.toHaveBeenCalled();
+  lead();
+  await swarm.pass(MOVE_GIVE_UP_MS);
+  expect(discard.mock.calls).toEqual([["data", idOf("upload1")]]);
+  expect(swarm.tasks().at(-1)?.status.state).toBe("running");
+});
+
+test("a late clean-up does not unblock data that another import has overwritten", async () => {
+  const { swarm, importWith } = await start();
+  const discard = vi.fn<VolumeAccess["discard"]>(away);
+  await importWith({ write: full, discard });
+  let respond = (): void => undefined;
+  discard.mockReturnValueOnce(new Promise((resolve) => (respond = resolve)));
+  await swarm.pass(60_000);
+  const write = () => {
+    respond();
+    return full();
+  };
+  expect(await importWith({ write, discard })).toEqual(["the disk is full", 0]);
 });

@@ -11,10 +11,8 @@ test("a move whose target was just removed fails, and leaves no rejection that w
     return { copies: {}, files: { obstacle: () => Promise.reject(new Error("aborted")) } };
   };
   const move = { source: { name: "data", nodeId: "a" }, toNodeId: "b" };
-  const opening = IncrementalTransfer.open(
-    { open } as never,
-    [{ name: "data", nodeId: "a", move }] as never,
-  );
+  const volumes = [{ name: "data", nodeId: "a", move }];
+  const opening = IncrementalTransfer.open({ open, volumes } as never);
   await expect(opening).rejects.toThrow("node b was removed");
   await setImmediate();
   expect(unhandled).not.toHaveBeenCalled();

@@ -7,7 +7,9 @@ import {
   VOLUMES_FEATURE,
 } from "@waggle/swarm-state";
 import type { ServiceSpec, VolumeAccess } from "@waggle/swarm-state";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { createVolumeCleaner } from "../../../src/features/volumes/cleaner.ts";
+import { interruptMoves } from "../../../src/features/volumes/interrupt.ts";
 import { createVolumeReconciler } from "../../../src/features/volumes/reconciler.ts";
 import { recoverCluster } from "../../../src/index.ts";
 import { silentLogger } from "../../../src/logger.ts";
@@ -38,7 +40,7 @@ async function start(services: ServiceSpec[], stateVersion = STATE_VERSION) {
   await swarm.join("a", { engine });
   for (const each of services) await swarm.deploy(each);
   await swarm.join("b", { engine });
-  const target = { volumes: new Set<string>(), fullAt: "" };
+  const target = { volumes: new Set<string>(), fullAt: "", isAway: false };
   const open = ({ id }: { id: string }): VolumeAccess => ({
     inspect: (name) => {
       const facts = { identity: "", isLocal: true, labels: {}, users: [] };
@@ -50,12 +52,19 @@ async function start(services: ServiceSpec[], stateVersion = STATE_VERSION) {
         ? Promise.reject(new TaskAccessError("failed", "the disk is full"))
         : Promise.resolve(void target.volumes.add(name)),
     checksums: () => Readable.from(["same"]),
-    discard: (name) => Promise.resolve(void target.volumes.delete(name)),
+    discard: (name) =>
+      target.isAway
+        ? Promise.reject(new TaskAccessError("unavailable", "the Engine is away"))
+        : Promise.resolve(void target.volumes.delete(name)),
   });
   const context = { store, clock, newId: createIds(), openVolumes: open, logger: silentLogger };
   let running: RunningReconcilers;
   const mover = {
-    start: () => void (running = startReconcilers([createVolumeReconciler(context)], context)),
+    start: () =>
+      void (running = startReconcilers(
+        [createVolumeReconciler(context), createVolumeCleaner(context)],
+        context,
+      )),
     stop: () => running.stop(),
   };
   mover.start();
@@ -107,6 +116,49 @@ test("if one volume cannot arrive, or its move is cancelled, all stay", async ()
   await move("data");
   await move("log", "a");
   expect(await outcome()).toEqual({ moved: [], running: ["db@a"] });
+});
+
+describe("a copy that a failed move could not delete", () => {
+  async function fail() {
+    const started = await start([service("db", ["data", "log"])]);
+    const { target, move, outcome } = started;
+    Object.assign(target, { fullAt: "log", isAway: true });
+    await move("data");
+    await outcome();
+    expect([...target.volumes]).toEqual(["data"]);
+    const copiesLater = async () => {
+      target.isAway = false;
+      await started.swarm.pass(120_000);
+      expect(volumeNamed(started.swarm.store.view(), "data")?.leftovers).toBeUndefined();
+      return [...target.volumes];
+    };
+    return { ...started, copiesLater };
+  }
+
+  test("is deleted later", async () => {
+    const { copiesLater } = await fail();
+    expect(await copiesLater()).toEqual([]);
+  });
+
+  test("stays if a user has chosen it since", async () => {
+    const { move, copiesLater } = await fail();
+    await move("data", "b", true);
+    expect(await copiesLater()).toEqual(["data"]);
+  });
+
+  test("stays if the node of the original is lost", async () => {
+    const { swarm, copiesLater } = await fail();
+    await swarm.store.update((tx) =>
+      tx.update({ ...volumeNamed(tx, "data")!, nodeId: idOf("gone") }),
+    );
+    expect(await copiesLater()).toEqual(["data"]);
+  });
+
+  test("stays after a recovery, whose state may lack such a choice", async () => {
+    const { swarm, copiesLater } = await fail();
+    await swarm.store.update(interruptMoves);
+    expect(await copiesLater()).toEqual(["data"]);
+  });
 });
 
 test("a target is refused if a user of any of the volumes could not run there later", async () => {

@@ -182,8 +182,8 @@ export interface VolumeStandby {
   /** Copy stores that are pending deletion. */
   readonly obsolete?: readonly VolumeStore[] | undefined;
   /**
-   * The pins that a failover has ended. Their nodes have not marked their volume as an old copy
-   * yet.
+   * The pins that a move, import, restore or failover has ended. Their nodes have not marked their
+   * volume as an old copy yet.
    */
   readonly departures?:
     | readonly { readonly nodeId: string; readonly sinceMs: number }[]

@@ -6,7 +6,7 @@ import { KINDS, type SwarmObject } from "./object.ts";
  * object, a field of a spec or a value that managers on an older release would reject or lose. New
  * content is refused until all managers of the swarm understand it; see `Cluster.stateVersion`.
  */
-export const STATE_VERSION = 19;
+export const STATE_VERSION = 20;
 
 /**
  * The part of the object that managers of earlier releases do not understand. For a kind added

@@ -27,6 +27,11 @@ export const OWN_DATA_SINCE = 10;
 /** The first state version with `Volume.survey`. */
 export const COPY_SURVEYS_SINCE = 14;
 
+/** The first state version with `Volume.leftovers`. */
+export const LEFTOVERS_SINCE = 20;
+
+const LEFTOVER_TYPES = ["staging", "store", "copy"] as const;
+
 const MOVE_PHASES = ["checking", "stopping", "copying", "verifying"] as const;
 
 /** The restore-specific fields of a volume move. The data that a restore replaces is set aside. */
@@ -90,6 +95,18 @@ export interface VolumeMove {
   readonly problem?: { readonly message: string; readonly sinceMs: number } | undefined;
 }
 
+/** Temporary data that an ended move, import, restore or failover may have left on its target. */
+export interface VolumeLeftover {
+  /**
+   * - `staging`: its staging volume.
+   * - `store`: its temporary copy store.
+   * - `copy`: what it has written into the volume itself, before it failed.
+   */
+  readonly type: (typeof LEFTOVER_TYPES)[number];
+  readonly nodeId: string;
+  readonly moveId: string;
+}
+
 /**
  * The replica that a volume or a host path belongs to. It is known by name, so it outlives its
  * service.
@@ -140,9 +157,9 @@ export interface Volume extends ObjectWithoutSpec {
   readonly formerNodeIds?: readonly string[] | undefined;
   readonly move?: VolumeMove | undefined;
   /**
-   * Blocks all tasks that mount the volume. It is the ID of an import that began to overwrite the
-   * data and did not complete, the ID of a move that a swarm recovery interrupted, or a marker from
-   * `awaitingBackup` or `awaitingSurvey`.
+   * Blocks all tasks that mount the volume. It is the ID of an import or restore that began to
+   * overwrite the data, the ID of a move that a swarm recovery interrupted, or a marker for a
+   * volume that waits for a backup or for the confirmation of its pin.
    */
   readonly partialImportId?: string | undefined;
   /** The target node of a move that a swarm recovery interrupted. That node may have newer data. */
@@ -161,6 +178,8 @@ export interface Volume extends ObjectWithoutSpec {
   readonly replica?: VolumeReplica | undefined;
   /** Why the last move failed. */
   readonly failure?: string | undefined;
+  /** What the leader still has to delete on nodes, oldest first. */
+  readonly leftovers?: readonly VolumeLeftover[] | undefined;
   readonly standby?: VolumeStandby | undefined;
   /**
    * The origin of the data of the last restore or failover. `undone` includes the deployments which
@@ -170,6 +189,12 @@ export interface Volume extends ObjectWithoutSpec {
   /** Data that recent restores have set aside, oldest first. Users may have deleted it. */
   readonly asides?: readonly SetAsideData[] | undefined;
 }
+
+const leftoverSchema = record<VolumeLeftover>({
+  type: oneOf(LEFTOVER_TYPES),
+  nodeId: objectId,
+  moveId: objectId,
+});
 
 /** Schema of {@link Volume}. */
 export const volumeSchema: Schema<Volume> = record<Volume>({
@@ -234,39 +259,11 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
     since: OWN_DATA_SINCE,
   }),
   failure: optional(longText),
+  leftovers: optional(list(leftoverSchema, LIST_ITEMS_MAX), { since: LEFTOVERS_SINCE }),
   standby: optional(standbySchema, { since: STANDBYS_SINCE }),
   restoredFrom: optional(dataOriginSchema, { since: MOMENTS_SINCE }),
   asides: optional(list(setAsideDataSchema, LIST_ITEMS_MAX), { since: MOMENTS_SINCE }),
 });
-
-/**
- * Returns the `partialImportId` marker for a volume that waits for its data from the backup created
- * at `createdAtMs`. The marker has the format of an object ID, so every state version can store it.
- */
-export function awaitingBackup(createdAtMs: number): string {
-  return `backup${String(Math.floor(createdAtMs)).padStart(19, "0")}`;
-}
-
-/** The time of the backup whose data the volume waits for, if it does. */
-export function awaitedBackupOf(volume: Pick<Volume, "partialImportId">): number | undefined {
-  const [, digits] = /^backup(\d+)$/.exec(volume.partialImportId ?? "") ?? [];
-  return digits === undefined ? undefined : Number(digits);
-}
-
-/**
- * Returns the `partialImportId` marker for a volume whose pin comes from a recovered state dated
- * `stateAtMs`, and must be confirmed by the nodes. The marker has the format of an object ID, so
- * every state version can store it.
- */
-export function awaitingSurvey(stateAtMs: number): string {
-  return `survey${String(Math.floor(stateAtMs)).padStart(19, "0")}`;
-}
-
-/** The time of the recovered state, if the volume waits until the nodes have confirmed its pin. */
-export function unconfirmedSince(volume: Pick<Volume, "partialImportId">): number | undefined {
-  const [, digits] = /^survey(\d+)$/.exec(volume.partialImportId ?? "") ?? [];
-  return digits === undefined ? undefined : Number(digits);
-}
 
 const FNV_OFFSET = 0x6c62272e07bb014262b821756295c58dn;
 const FNV_PRIME = 0x1000000000000000000013bn;

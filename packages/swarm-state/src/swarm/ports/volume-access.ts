@@ -66,11 +66,3 @@ export interface VolumeAccess {
   /** Deletes the volume if this move wrote it, and no task has used it. */
   discard(name: string, moveId: string): Promise<void>;
 }
-
-/**
- * Returns the name of a staging volume, which holds the new data of a move or import until it
- * replaces the old data.
- */
-export function stagingVolumeName(moveId: string): string {
-  return `waggle-import-${moveId}`;
-}

@@ -18,10 +18,10 @@ export function beginRestoringData(
   { points }: RollbackData,
   newId: () => string,
 ): DeploymentData {
-  const restorations = points.map(({ volume, entry }) => {
-    const { restore, ...rest } = restorationOf(entry, volume, volume);
-    return { ...rest, restore: { ...restore, stack } };
-  });
+  const restorations = points.map(({ volume, entry }) => ({
+    ...restorationOf(entry, volume, volume),
+    stack,
+  }));
   const moveId = newId();
   beginRestore(tx, restorations, { groupId: moveId, newId });
   const running = runsOf(requireStack(tx, stack)).at(-1);

@@ -1,5 +1,5 @@
 import { type Volume, volumeNamed } from "@waggle/swarm-state";
-import { isStackPattern, mountedKey, stagingVolumeName } from "@waggle/swarm-state/internal";
+import { isStackPattern, mountedKey, operationOf } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import { copiesOf } from "../../../planner/volumes/copies.ts";
 import { VolumePins } from "../../../planner/volumes/pins.ts";
@@ -92,10 +92,9 @@ export function isOwnPin(scope: AccessScope, before: Volume | undefined, after: 
 }
 
 /** Whether the move imports a volume that the user may mount, and of which no node has data. */
-function isFirstImport(scope: AccessScope, { name, move }: Volume): boolean {
-  if (move === undefined || move.replaces || move.source?.name !== stagingVolumeName(move.id)) {
-    return false;
-  }
+function isFirstImport(scope: AccessScope, volume: Volume): boolean {
+  const { name, move } = volume;
+  if (operationOf(volume)?.type !== "import" || move?.replaces === true) return false;
   const { isCreated } = new VolumePins(scope.view).locationOf(name);
   const isNew = !isCreated && copiesOf(scope.view, name).length === 0;
   return isNew && volumeName(name, scope) === undefined;
@@ -105,9 +104,12 @@ function isFirstImport(scope: AccessScope, { name, move }: Volume): boolean {
  * Whether the move is a restore between volumes that the user may mount. It sets the replaced data
  * aside, so nothing is lost.
  */
-function isOwnRestore(scope: AccessScope, { name, move }: Volume): boolean {
-  if (move?.restore === undefined || move.source === undefined) return false;
-  return [name, move.source.name].every((each) => volumeName(each, scope) === undefined);
+function isOwnRestore(scope: AccessScope, volume: Volume): boolean {
+  const operation = operationOf(volume);
+  if (operation?.type !== "restore") return false;
+  return [volume.name, operation.source.name].every(
+    (name) => volumeName(name, scope) === undefined,
+  );
 }
 
 /**

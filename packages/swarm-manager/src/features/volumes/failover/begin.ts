@@ -1,6 +1,6 @@
 import { volumeNamed } from "@waggle/swarm-state";
 import type { Transaction, View, Volume, VolumeStore } from "@waggle/swarm-state";
-import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
+import { dataSourceOf, POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { precondition } from "../../../errors.ts";
 import { isAvailable } from "../../../planner/task-predicates.ts";
 import { consistencyGroupOf } from "../../../planner/volumes/consumers.ts";
@@ -11,10 +11,9 @@ import { exactTimeText } from "../../../rules/exact-time.ts";
 import { shellQuote } from "../../../rules/format.ts";
 import type { HistoryEntry, VolumeFailoverRequest, VolumeHistory } from "../api.ts";
 import { requireMoveCapacity, requireNotMoving } from "../move/begin.ts";
-import { cancelCompanions } from "../moving.ts";
 import { storableOrigin } from "../origins.ts";
 import { notPinnedError, validateTarget } from "../validate.ts";
-import { writeMove } from "../writes.ts";
+import { beginOperation, cancelCompanions } from "../writes.ts";
 
 /** The copy that a failover uses, and the volumes in it. */
 interface ChosenCopy extends VolumeStore {
@@ -42,8 +41,8 @@ export function beginFailover(
   { history, newId, fencedAtMs }: FailoverContext,
 ): void {
   const named = volumeNamed(tx, request.name);
-  const hasLostSource = ({ nodeId, move }: Volume): boolean =>
-    move?.source?.nodeId === nodeId && isNodeLost(tx, nodeId);
+  const hasLostSource = (volume: Volume): boolean =>
+    dataSourceOf(volume)?.nodeId === volume.nodeId && isNodeLost(tx, volume.nodeId);
   // A move cannot end without its source.
   if (named !== undefined && hasLostSource(named)) cancelCompanions(tx, named);
   else requireNotMoving(tx, named);
@@ -72,23 +71,17 @@ export function beginFailover(
       );
     }
     validateTarget(tx, name, node);
-    writeMove(tx, name, {
-      id: name === request.name ? groupId : newId(),
-      groupId,
-      toNodeId: nodeId,
-      source: isCopied ? { nodeId, name } : undefined,
-      failover: {
-        storeId,
-        atMs,
-        hasPoints,
-        allowsDamage: request.allowDamage === true || undefined,
-        fencedAtMs,
-      },
+    const id = name === request.name ? groupId : newId();
+    const start = { id, groupId, toNodeId: nodeId, replaces: false };
+    beginOperation(tx, name, start, {
+      type: "failover",
+      storeId,
+      atMs,
+      isCopied,
+      hasPoints,
+      allowsDamage: request.allowDamage === true || undefined,
+      fencedAtMs,
       origin: storableOrigin(tx, point?.origin),
-      replaces: false,
-      attempt: 0,
-      phase: "checking",
-      copiedBytes: 0,
     });
   }
 }

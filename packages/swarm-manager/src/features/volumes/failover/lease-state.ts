@@ -9,6 +9,7 @@ import type {
   Volume,
   VolumeLease,
 } from "@waggle/swarm-state";
+import { dataSourceOf } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import { consistencyGroupOf } from "../../../planner/volumes/consumers.ts";
 import { failoverObstacleOf } from "../../../planner/volumes/failover-obstacles.ts";
@@ -25,8 +26,8 @@ export function concernsLeases({ standby }: Volume): boolean {
 }
 
 /** Whether a move gives the volume other data than those of its node, as a failover does. */
-export function isBeingReplaced({ move, nodeId }: Volume): boolean {
-  return move !== undefined && move.source?.nodeId !== nodeId;
+export function isBeingReplaced(volume: Volume): boolean {
+  return volume.move !== undefined && dataSourceOf(volume)?.nodeId !== volume.nodeId;
 }
 
 /**
@@ -112,8 +113,8 @@ export function renewalsOf(view: View, nodeId: string): LeaseUpdate["renewals"] 
 }
 
 /**
- * Whether the node's fence must be closed. After a failover it stays so until the old tasks have
- * ended, and the old data are marked, which keeps further tasks from starting.
+ * Whether the node's fence must be closed. Once the volume has another node, it stays so until the
+ * old tasks have ended, and the old data are marked, which keeps further tasks from starting.
  */
 function isLost(view: View, nodeId: string, { volume: name, isInUse }: HeldLeaseStatus): boolean {
   const volume = volumeNamed(view, name);

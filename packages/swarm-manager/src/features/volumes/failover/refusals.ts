@@ -1,5 +1,5 @@
 import type { View, Volume } from "@waggle/swarm-state";
-import { isScaledToZero } from "@waggle/swarm-state/internal";
+import { blockOf, isScaledToZero } from "@waggle/swarm-state/internal";
 import { isAvailable, isHeld } from "../../../planner/task-predicates.ts";
 import { allConsumersOf } from "../../../planner/volumes/consumers.ts";
 import { failoverObstacleOf } from "../../../planner/volumes/failover-obstacles.ts";
@@ -47,11 +47,11 @@ function flawOfCopy(
   standbyId: string,
   heardAtMs: number,
 ): string | undefined {
-  const { name, sinceMs, partialImportId, standby } = volume;
+  const { name, sinceMs, standby } = volume;
   const copy = usableCopyOf(view, volume);
   const maxAgeMs = standby?.settings?.failover?.maxAgeMs;
   if (maxAgeMs === undefined) return "Automatic failover was turned off.";
-  if (copy?.nodeId !== standbyId || copy.source?.sinceMs !== sinceMs || partialImportId) {
+  if (copy?.nodeId !== standbyId || copy.source?.sinceMs !== sinceMs || blockOf(volume)) {
     return `There is no copy of the current data of volume ${name}.`;
   }
   if (copy.isDamaged === true) return "Its copy is damaged.";

@@ -1,28 +1,29 @@
 import { hasEnded, volumeNamed } from "@waggle/swarm-state";
-import type { Node, Transaction, View, Volume, VolumeMove } from "@waggle/swarm-state";
+import type { Node, Transaction, View, Volume } from "@waggle/swarm-state";
 import {
+  blockOf,
   isVolumeName,
   pathOfPin,
   STANDBYS_SINCE,
   understoodVersion,
-  stagingVolumeName,
   VOLUME_GROUPS_SINCE,
-  volumeId,
+  type VolumeOperation,
 } from "@waggle/swarm-state/internal";
 import { invalid, precondition } from "../../../errors.ts";
 import { byAge } from "../../../planner/replicas.ts";
 import { isLive } from "../../../planner/task-predicates.ts";
 import { copiesOf } from "../../../planner/volumes/copies.ts";
-import { consumersOf } from "../../../planner/volumes/pins.ts";
+import { consumersOf, unpinnedVolume } from "../../../planner/volumes/pins.ts";
 import { companionsOf } from "../../../planner/volumes/consumers.ts";
 import { requireObject } from "../../../require.ts";
 import { isNodeLost, hostPathAdvice } from "../../../rules/volume-advice.ts";
 import { namedNode } from "../../../rules/format.ts";
 import type { VolumeMoveRequest } from "../api.ts";
+import { withoutMove } from "../leftovers.ts";
 import { MOVES_MAX } from "../limits.ts";
-import { cancelCompanions } from "../moving.ts";
+import { isInPlace } from "../moving.ts";
 import { notPinnedError, validateSource, validateTarget } from "../validate.ts";
-import { isInPlace, writeMove } from "../writes.ts";
+import { beginOperation, cancelCompanions } from "../writes.ts";
 
 /** Stores the move of a volume, and of those that must come with it. @throws ControlError */
 export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: () => string): void {
@@ -38,34 +39,29 @@ export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: ()
   }
   requireNotMoving(tx, stored);
   requireMoveCapacity(tx);
-  const source = sourceOf(tx, stored, request);
+  const operation = operationFor(tx, stored, request);
   validateTarget(tx, name, target);
 
   const id = uploadId ?? newId();
   const companions = companionsFor(tx, request);
   const version = understoodVersion(tx);
   const isGroup = companions.length > 0 && version >= VOLUME_GROUPS_SINCE;
-  const copiesWhileTasksRun = source?.name === name && version >= STANDBYS_SINCE;
-  const move: VolumeMove = {
-    toNodeId: nodeId,
-    attempt: 0,
-    phase: "checking",
-    copiedBytes: 0,
+  const copiesWhileTasksRun = operation.type === "move" && version >= STANDBYS_SINCE;
+  const start = {
     id,
-    isEarly: copiesWhileTasksRun ? true : undefined,
     groupId: isGroup ? id : undefined,
-    source,
+    toNodeId: nodeId,
     replaces: replace,
+    isEarly: copiesWhileTasksRun ? true : undefined,
   };
   for (const companion of companions) {
     validateCompanion(tx, companion, name, target);
-    tx.update({
-      ...companion,
-      move: moveOfCompanion(companion, move, newId()),
-      failure: undefined,
-    });
+    // The user has not named this volume, so only its known old copy may be deleted.
+    const replaces = replace && companion.formerNodeIds?.includes(nodeId) === true;
+    const move = { type: "move", fromNodeId: companion.nodeId } as const;
+    beginOperation(tx, companion.name, { ...start, id: newId(), replaces }, move);
   }
-  writeMove(tx, name, move);
+  beginOperation(tx, name, start, operation);
 }
 
 function validateRequest({ name, uploadId, replace, withoutCopy }: VolumeMoveRequest): void {
@@ -99,21 +95,20 @@ function isCancelRequest(view: View, volume: Volume, request: VolumeMoveRequest)
 function cancelMove(tx: Transaction, volume: Volume): void {
   cancelCompanions(tx, volume);
   // Preserve the `failure` message of a blocked volume, because it explains why no task starts.
-  const isBlocked = volume.move === undefined && volume.partialImportId !== undefined;
-  tx.update({ ...volume, move: undefined, failure: isBlocked ? volume.failure : undefined });
+  const isBlocked = volume.move === undefined && blockOf(volume) !== undefined;
+  tx.update({ ...withoutMove(tx, volume), failure: isBlocked ? volume.failure : undefined });
 }
 
-/** Where the data come from: an upload, the node of the volume, or nowhere. */
-function sourceOf(
+function operationFor(
   view: View,
   stored: Volume | undefined,
-  { name, nodeId, uploadId, withoutCopy }: VolumeMoveRequest,
-): VolumeMove["source"] {
-  if (uploadId !== undefined) return { nodeId, name: stagingVolumeName(uploadId) };
-  if (withoutCopy === true) return undefined;
+  { name, uploadId, withoutCopy }: VolumeMoveRequest,
+): VolumeOperation {
+  if (uploadId !== undefined) return { type: "import" };
+  if (withoutCopy === true) return { type: "no-copy" };
   if (stored === undefined || stored.nodeId === "") throw notPinnedError(name);
   validateSource(view, stored);
-  return { nodeId: stored.nodeId, name };
+  return { type: "move", fromNodeId: stored.nodeId };
 }
 
 /** Checks that a volume can come along with the one that the user has named. */
@@ -129,13 +124,6 @@ function validateCompanion(view: View, companion: Volume, named: string, target:
   validateTarget(view, name, target);
 }
 
-function moveOfCompanion(companion: Volume, move: VolumeMove, id: string): VolumeMove {
-  const { name, nodeId, formerNodeIds = [] } = companion;
-  // The user has not named this volume, so only its known old copy may be deleted.
-  const replaces = move.replaces && formerNodeIds.includes(move.toNodeId);
-  return { ...move, id, source: { nodeId, name }, replaces };
-}
-
 /**
  * Pins a volume that was made outside of the swarm, if only one node has it and no task uses it.
  */
@@ -143,8 +131,8 @@ function pinWhereFound(tx: Transaction, name: string): void {
   const [copy, ...others] = copiesOf(tx, name);
   if (copy === undefined || others.length > 0 || volumeNamed(tx, name) !== undefined) return;
   if ([...tx.listBy("task", "volume", name)].some(isLive)) return;
-  const pin = { name, nodeId: copy.node.id, sinceMs: tx.nowMs, isCreated: true };
-  tx.create<Volume>({ kind: "volume", id: volumeId(name), ...pin });
+  const pin = { nodeId: copy.node.id, sinceMs: tx.nowMs, isCreated: true };
+  tx.create<Volume>({ ...unpinnedVolume(name), ...pin });
 }
 
 /**
@@ -153,7 +141,7 @@ function pinWhereFound(tx: Transaction, name: string): void {
  */
 function hasSuspectData(view: View, volume: Volume): boolean {
   if (volume.move !== undefined) return false;
-  if (volume.partialImportId !== undefined) return true;
+  if (blockOf(volume) !== undefined) return true;
   const [last] = consumersOf(view, volume.name).filter(hasEnded).toSorted(byAge).slice(-1);
   const runs = consumersOf(view, volume.name).some(({ status }) => status.state === "running");
   return !runs && last?.status.state === "rejected";
@@ -168,9 +156,7 @@ function companionsFor(view: View, request: VolumeMoveRequest): Volume[] {
   const { name, nodeId, uploadId, withoutCopy } = request;
   if (withoutCopy === true || volumeNamed(view, name)?.nodeId === nodeId) return [];
   const canBeCopied = (volume: Volume): boolean =>
-    volume.partialImportId === undefined &&
-    volume.nodeId !== "" &&
-    !isNodeLost(view, volume.nodeId);
+    blockOf(volume) === undefined && volume.nodeId !== "" && !isNodeLost(view, volume.nodeId);
   const companions = companionsOf(view, name, nodeId);
   return uploadId === undefined ? companions : companions.filter(canBeCopied);
 }

@@ -1,50 +1,45 @@
-import type { VolumeAccess, VolumeFacts, VolumeFiles, VolumeMove } from "@waggle/swarm-state";
-import { chooseCopyMethod, stagingVolumeName } from "@waggle/swarm-state/internal";
+import type { VolumeAccess, VolumeFacts, VolumeFiles } from "@waggle/swarm-state";
+import {
+  chooseCopyMethod,
+  type DataSource,
+  dataSourceOf,
+  operationOf,
+  stagingVolumeName,
+} from "@waggle/swarm-state/internal";
+import type { MoveAttempt } from "../move-attempt.ts";
 import { permanentError, groupIdOf, type MovingVolume } from "../moving.ts";
-
-/** The context that a move attempt provides to a transfer. */
-export interface TransferContext {
-  open(nodeId: string): VolumeAccess;
-  nameOf(nodeId: string): string;
-  enter(phase: VolumeMove["phase"]): Promise<void>;
-  /** Stores whether the data on the target may have changed. */
-  setOverwriting(isOverwriting: boolean): Promise<void>;
-  /** Reports progress, with the bytes copied since the last report. */
-  progress(bytes: number): void;
-}
 
 /**
  * Transfers one volume to its target node. It uses a tar archive, unless the data has arrived
  * through a copy store.
  */
 export class Transfer {
-  readonly #context: TransferContext;
+  readonly #attempt: MoveAttempt;
   readonly #volume: MovingVolume;
+  /** `undefined` with `--no-copy`. */
+  readonly #from: DataSource | undefined;
+  readonly #isImport: boolean;
   /** The volume to copy, at the last check. */
   #source: VolumeFacts | undefined;
   /** The state of the staging volume on the target, if the target has one. */
   #stage: Awaited<ReturnType<VolumeFiles["stateOf"]>>;
 
-  constructor(context: TransferContext, volume: MovingVolume) {
-    this.#context = context;
+  constructor(attempt: MoveAttempt, volume: MovingVolume) {
+    this.#attempt = attempt;
     this.#volume = volume;
+    this.#from = dataSourceOf(volume);
+    this.#isImport = operationOf(volume).type === "import";
   }
 
   /** Whether the target has the volume in the end. Not if no task has created it yet. */
   get hasData(): boolean {
     const hasCopy = this.#source !== undefined || this.#stage !== undefined;
-    return hasCopy || this.#volume.move.source === undefined;
+    return hasCopy || this.#from === undefined;
   }
 
   /** Whether the source has data that the target has not swapped in yet. */
   get needsCopy(): boolean {
     return this.#source !== undefined && this.#stage !== "swapping";
-  }
-
-  /** Whether the data come from an upload, and not from the volume itself. */
-  get #isImport(): boolean {
-    const { name, move } = this.#volume;
-    return move.source?.name !== name;
   }
 
   /** Records that the data was staged from a copy store. Call it instead of {@link copy}. */
@@ -54,35 +49,35 @@ export class Transfer {
 
   /** Throws if the volume is still in use. Call it when the tasks have stopped. */
   requireUnused(): void {
-    const { source } = this.#volume.move;
+    const source = this.#from;
     const { users = [] } = this.#source ?? {};
     if (source === undefined || users.length === 0) return;
     throw permanentError(
-      `container ${users.join(", ")} on node ${this.#context.nameOf(source.nodeId)} uses volume ${source.name}. Stop it first`,
+      `container ${users.join(", ")} on node ${this.#attempt.nameOf(source.nodeId)} uses volume ${source.name}. Stop it first`,
     );
   }
 
   /** Asks both nodes whether the move is possible. Changes nothing. */
   async check(): Promise<void> {
     const { name, isCreated, move } = this.#volume;
-    const to = this.#context.nameOf(move.toNodeId);
-    const target = this.#context.open(move.toNodeId);
+    const to = this.#attempt.nameOf(move.toNodeId);
+    const target = this.#attempt.open(move.toNodeId);
     const existing = await target.inspect(name);
-    if (move.source === undefined) {
+    if (this.#from === undefined) {
       if (existing === undefined) throw permanentError(`node ${to} has no volume ${name}`);
       return;
     }
     this.#stage = await target.files?.stateOf(move.id);
     // An earlier attempt has verified the copy, and no task has run since.
     if (this.#stage === "swapping") return;
-    const from = this.#context.nameOf(move.source.nodeId);
-    const source = await this.#context.open(move.source.nodeId).inspect(move.source.name);
+    const from = this.#attempt.nameOf(this.#from.nodeId);
+    const source = await this.#attempt.open(this.#from.nodeId).inspect(this.#from.name);
     // A volume that no task has created yet moves without data.
     const mustHaveData =
       isCreated || this.#isImport || this.#source !== undefined || existing !== undefined;
     if (source === undefined && mustHaveData) {
       throw permanentError(
-        `node ${from} has no volume ${move.source.name}. To use one that ${to} has, add --no-copy`,
+        `node ${from} has no volume ${this.#from.name}. To use one that ${to} has, add --no-copy`,
       );
     }
     this.#source = source;
@@ -108,30 +103,30 @@ export class Transfer {
    */
   async copy(): Promise<void> {
     const { name, move } = this.#volume;
-    if (move.source === undefined || this.#source === undefined) return;
+    if (this.#from === undefined || this.#source === undefined) return;
     // An upload cannot change, so its staging volume is still valid. That of an earlier move
     // attempt may be outdated.
     const isUploadStaged = this.#isImport && this.#stage === "complete";
     if (isUploadStaged || this.#stage === "swapping") return;
-    const sourceName = move.source.name;
+    const sourceName = this.#from.name;
     const options = { moveId: move.id, attempt: move.attempt, labels: this.#source.labels };
-    const source = this.#context.open(move.source.nodeId);
-    const target = this.#context.open(move.toNodeId);
+    const source = this.#attempt.open(this.#from.nodeId);
+    const target = this.#attempt.open(move.toNodeId);
     // An upload that is not a staging volume has come through the Engine. And an Engine cannot
     // unpack all archives of GNU tar.
     const targetFiles = this.#isImport ? undefined : await openFileAccess(target);
     const sourceFiles = targetFiles === undefined ? undefined : await openFileAccess(source);
 
-    await this.#context.enter("copying");
+    await this.#attempt.enter("copying");
     const archive = this.#counted(sourceFiles?.pack(sourceName) ?? source.read(sourceName));
     let warnings: readonly string[] = [];
     if (targetFiles === undefined) {
-      await this.#context.setOverwriting(true);
+      await this.#attempt.setOverwriting([this.#volume], true);
       await target.write(name, archive, { ...options, replaces: move.replaces });
     } else warnings = await targetFiles.stage(name, archive, options);
     this.#stage = targetFiles === undefined ? undefined : "complete";
 
-    await this.#context.enter("verifying");
+    await this.#attempt.enter("verifying");
     const copyName = targetFiles === undefined ? name : stagingVolumeName(move.id);
     // Both nodes must compute the same kind of checksum.
     const sums =
@@ -147,14 +142,14 @@ export class Transfer {
   /** Replaces the old data of the target with the copy. */
   async finish(): Promise<void> {
     const { move } = this.#volume;
-    const { files } = this.#context.open(move.toNodeId);
+    const { files } = this.#attempt.open(move.toNodeId);
     if (this.#stage === undefined || files === undefined) return;
-    await this.#context.setOverwriting(true);
+    await this.#attempt.setOverwriting([this.#volume], true);
     try {
       await files.swap(move.id, { replaces: move.replaces });
     } catch (error) {
       const state = await files.stateOf(move.id).catch(() => undefined);
-      if (state === "complete") await this.#context.setOverwriting(false);
+      if (state === "complete") await this.#attempt.setOverwriting([this.#volume], false);
       throw error;
     }
   }
@@ -176,14 +171,14 @@ export class Transfer {
 
   async *#counted(archive: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const data of archive) {
-      this.#context.progress(data.length);
+      this.#attempt.noteCopied(data.length, this.#volume);
       yield data;
     }
   }
 
   async #lastOf(checksums: AsyncIterable<string>): Promise<string> {
     let last = "";
-    for await (last of checksums) this.#context.progress(0);
+    for await (last of checksums) this.#attempt.noteProgress();
     return last;
   }
 }

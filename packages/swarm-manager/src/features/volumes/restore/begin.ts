@@ -1,6 +1,13 @@
 import { volumeNamed } from "@waggle/swarm-state";
-import type { Transaction, View, Volume, VolumeMove, VolumeRestore } from "@waggle/swarm-state";
-import { isVolumeName, pathOfPin, stagingVolumeName } from "@waggle/swarm-state/internal";
+import type { Transaction, View, Volume } from "@waggle/swarm-state";
+import {
+  type DataSource,
+  dataSourceOf,
+  isVolumeName,
+  pathOfPin,
+  type RestoreOperation,
+  stagingVolumeName,
+} from "@waggle/swarm-state/internal";
 import { ControlError, invalid, precondition } from "../../../errors.ts";
 import { VolumePins } from "../../../planner/volumes/pins.ts";
 import { requireObject } from "../../../require.ts";
@@ -8,20 +15,18 @@ import { isNodeLost, nodeStateText } from "../../../rules/volume-advice.ts";
 import type { HistoryEntry, VolumeHistory, VolumeRestoreRequest } from "../api.ts";
 import { requireMoveCapacity, requireNotMoving } from "../move/begin.ts";
 import { asideNameOf } from "../history.ts";
-import { cancelCompanions } from "../moving.ts";
+import { withoutMove } from "../leftovers.ts";
 import { offersPoints } from "../nodes.ts";
 import { storableOrigin } from "../origins.ts";
 import { validateTarget } from "../validate.ts";
-import { writeMove } from "../writes.ts";
+import { beginOperation, cancelCompanions } from "../writes.ts";
 
 /** The `point` that means the data as they are now. */
 export const CURRENT_DATA = "now";
 
 /** One volume that a restore replaces. */
-export interface RestoreTarget extends Pick<VolumeMove, "origin"> {
+export interface RestoreTarget extends Omit<RestoreOperation, "type"> {
   readonly name: string;
-  readonly source: NonNullable<VolumeMove["source"]>;
-  readonly restore: VolumeRestore;
   /**
    * Whether to ignore the requested node, because the user chose it for another member of the
    * cluster.
@@ -68,10 +73,10 @@ export function restorationsOf(
   history: VolumeHistory,
 ): RestoreTarget[] {
   if (uploadId !== undefined) {
-    return [{ name: into, source: { nodeId, name: stagingVolumeName(uploadId) }, restore: {} }];
+    return [{ name: into, source: { nodeId, name: stagingVolumeName(uploadId) } }];
   }
   if (point === CURRENT_DATA) {
-    return [{ name: into, source: currentDataOf(view, name), restore: {} }];
+    return [{ name: into, source: currentDataOf(view, name) }];
   }
   const entry = requireEntry(history, name, point);
   const others = only || into !== name ? [] : entry.others;
@@ -89,12 +94,7 @@ export function restorationOf(entry: HistoryEntry, listed: string, name: string)
   const { nodeId, storeId, id, atMs, volume, origin } = entry;
   // Volumes that were set aside together have the same ending.
   const source = { nodeId, name: volume === listed ? name : asideNameOf(name, id) };
-  return {
-    name,
-    source,
-    origin,
-    restore: { atMs, point: storeId === undefined ? undefined : { storeId, id } },
-  };
+  return { name, source, origin, atMs, point: storeId === undefined ? undefined : { storeId, id } };
 }
 
 /** Finds an entry in a volume's history. @throws ControlError `not-found` */
@@ -121,7 +121,8 @@ export function beginRestore(
   { groupId, nodeId, newId }: { groupId: string; nodeId?: string | undefined; newId: () => string },
 ): void {
   requireMoveCapacity(tx);
-  for (const [at, { name, source, restore, origin, ignoresNode }] of restorations.entries()) {
+  for (const [at, { name, ignoresNode, ...restore }] of restorations.entries()) {
+    const { source, origin } = restore;
     endStrandedMove(tx, volumeNamed(tx, name));
     requireNotMoving(tx, volumeNamed(tx, name));
     if (isNodeLost(tx, source.nodeId)) {
@@ -139,27 +140,21 @@ export function beginRestore(
         `${nodeStateText(tx, target.id)} needs Waggle 0.12.0 or later to restore a volume. Nothing changed.`,
       );
     }
-    writeMove(tx, name, {
-      id: at === 0 ? groupId : newId(),
-      groupId,
-      toNodeId: target.id,
-      source,
-      restore,
+    const id = at === 0 ? groupId : newId();
+    const start = { id, groupId, toNodeId: target.id, replaces: true, isEarly: true };
+    beginOperation(tx, name, start, {
+      ...restore,
+      type: "restore",
       origin: storableOrigin(tx, origin),
-      replaces: true,
-      isEarly: true,
-      attempt: 0,
-      phase: "checking",
-      copiedBytes: 0,
     });
   }
 }
 
 /** Cancels a move whose source node is lost, because it can never finish. */
 function endStrandedMove(tx: Transaction, volume: Volume | undefined): void {
-  if (volume === undefined || !isNodeLost(tx, volume.move?.source?.nodeId ?? "")) return;
+  if (volume === undefined || !isNodeLost(tx, dataSourceOf(volume)?.nodeId ?? "")) return;
   cancelCompanions(tx, volume);
-  tx.update({ ...volume, move: undefined });
+  tx.update(withoutMove(tx, volume));
 }
 
 /**
@@ -181,10 +176,10 @@ function homeOf(view: View, name: string, wantedId: string | undefined): string 
   );
 }
 
-function currentDataOf(view: View, name: string): RestoreTarget["source"] {
-  const { nodeIds, isCreated, partialImportId, move } = new VolumePins(view).locationOf(name);
+function currentDataOf(view: View, name: string): DataSource {
+  const { nodeIds, isCreated, isBlocked, move } = new VolumePins(view).locationOf(name);
   const [nodeId] = nodeIds;
-  const isSettled = partialImportId === undefined && move === undefined;
+  const isSettled = isBlocked !== true && move === undefined;
   if (nodeId !== undefined && nodeIds.length === 1 && isCreated && isSettled) {
     return { nodeId, name };
   }

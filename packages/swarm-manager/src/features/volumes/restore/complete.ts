@@ -1,8 +1,8 @@
 import { type Transaction, type Volume, volumeNamed } from "@waggle/swarm-state";
 import { consistencyGroupOf } from "../../../planner/volumes/consumers.ts";
-import type { MovingVolume } from "../moving.ts";
+import { isInPlace, type MovingVolume } from "../moving.ts";
 import { afterArrival, pinDigestOf, withStandby } from "../standby/fields.ts";
-import { isInPlace, setNode } from "../writes.ts";
+import { setNode } from "../writes.ts";
 
 /**
  * Completes the restore of a volume with a new pin. A new pin usually needs a new copy store. But

@@ -10,13 +10,15 @@ import type {
 } from "@waggle/swarm-state";
 import {
   MOMENTS_SINCE,
+  operationOf,
   POINTS_SINCE,
   understoodVersion,
   volumeId,
 } from "@waggle/swarm-state/internal";
 import { STANDBY_UNWANTED_MS } from "../../../rules/limits.ts";
 import { pointStoresOf, receivesCopies } from "../../../rules/copy-stores.ts";
-import { STANDBY_LEFTOVERS_MAX } from "../limits.ts";
+import { LEFTOVERS_MAX } from "../limits.ts";
+import type { MovingVolume } from "../moving.ts";
 
 /** The copy store that gets the next copy of a standby. */
 export type StandbyTarget = NonNullable<VolumeStandby["target"]>;
@@ -103,51 +105,46 @@ function lastCopyAt(
   return understoodVersion(view) < MOMENTS_SINCE ? {} : { lastAtMs: atMs };
 }
 
-/** The volume after the data of its move, failover or restore have arrived. */
-export function afterArrival<T extends Volume>(tx: Transaction, volume: T): T {
-  const { name, nodeId, sinceMs, move } = volume;
-  if (move === undefined) return volume;
-  const { failover, restore, toNodeId } = move;
-  const isCopiedMove = move.source?.name === name;
-  // The user has chosen other data than those of the copy, and may regret that.
+/** The volume's standby after the data of its operation have arrived. */
+export function afterArrival(tx: Transaction, volume: MovingVolume): Volume {
+  const operation = operationOf(volume);
+  const { toNodeId } = volume.move;
+  const { copy, earlier = [], obsolete = [] } = volume.standby ?? {};
+  // If the user has chosen other data than those of the copy, the copy stays for a change of mind.
   const untilMs = tx.nowMs + STANDBY_UNWANTED_MS;
-  if ((failover ?? restore) === undefined && !isCopiedMove) {
-    return understoodVersion(tx) < POINTS_SINCE
-      ? volume
-      : withStandby(volume, { earlier: withCopyAsEarlier(tx, volume, untilMs) });
+  const withOldCopy = withCopyAsEarlier(tx, volume, untilMs);
+  const restart = (change: VolumeStandby): Volume =>
+    withStandby(volume, { target: undefined, problem: undefined, ...change });
+  switch (operation.type) {
+    case "no-copy":
+    case "import":
+      if (understoodVersion(tx) < POINTS_SINCE) return volume;
+      return withStandby(volume, { earlier: withOldCopy });
+    case "restore":
+      return restart({ copy: undefined, earlier: withOldCopy });
+    case "move":
+      if (copy?.nodeId !== toNodeId) return restart({});
+      // A copy store on the volume's new node cannot serve as its standby copy.
+      return restart({ copy: undefined, earlier: withCopyAsEarlier(tx, volume) });
+    case "failover": {
+      const { storeId, hasPoints } = operation;
+      const isOther = (store: VolumeStore): boolean => store.storeId !== storeId;
+      if (storeId === copy?.storeId) {
+        if (copy.nodeId !== toNodeId) return restart({});
+        // Without recovery points, the store may share its files with the volume.
+        const kept = copy.points ? withCopyAsEarlier(tx, volume) : earlier.filter(isOther);
+        return restart({ copy: undefined, earlier: kept });
+      }
+      const others = withOldCopy.filter(isOther);
+      const used = { nodeId: toNodeId, storeId, untilMs };
+      return hasPoints === true
+        ? restart({
+            copy: undefined,
+            earlier: [...others, { ...used, ...lastCopyAt(tx, operation) }],
+          })
+        : restart({ copy: undefined, earlier: others, obsolete: [...obsolete, used] });
+    }
   }
-  const { copy, departures = [], obsolete = [] } = volume.standby ?? {};
-  const leavesOldCopy = (failover ?? restore) !== undefined && nodeId !== "" && nodeId !== toNodeId;
-  const change = {
-    target: undefined,
-    problem: undefined,
-    departures: leavesOldCopy ? [...departures, { nodeId, sinceMs }] : departures,
-  };
-  const usesOtherStore = failover !== undefined && failover.storeId !== copy?.storeId;
-  if (restore !== undefined || usesOtherStore) {
-    const earlier = withCopyAsEarlier(tx, volume, untilMs).filter(
-      ({ storeId }) => storeId !== failover?.storeId,
-    );
-    const used =
-      failover === undefined ? [] : [{ nodeId: toNodeId, storeId: failover.storeId, untilMs }];
-    const leftovers =
-      failover?.hasPoints === true
-        ? {
-            earlier: [
-              ...earlier,
-              ...used.map((store) => ({ ...store, ...lastCopyAt(tx, failover) })),
-            ],
-          }
-        : { earlier, obsolete: [...obsolete, ...used] };
-    return withStandby(volume, { ...change, ...leftovers, copy: undefined });
-  }
-  // A copy store on the volume's new node cannot serve as its standby copy. Without recovery
-  // points, it may even share its files with the volume.
-  if (copy?.nodeId !== toNodeId) return withStandby(volume, change);
-  const others = volume.standby?.earlier?.filter(({ storeId }) => storeId !== copy.storeId);
-  const earlier =
-    copy.points === undefined && failover !== undefined ? others : withCopyAsEarlier(tx, volume);
-  return withStandby(volume, { ...change, copy: undefined, earlier });
 }
 
 /** The stores that a standby uses. */
@@ -176,5 +173,5 @@ function validTransfersOf(standby: VolumeStandby): StoreTransfer[] | undefined {
 }
 
 function lastFew<T>(items: readonly T[] = []): T[] | undefined {
-  return items.length === 0 ? undefined : items.slice(-STANDBY_LEFTOVERS_MAX);
+  return items.length === 0 ? undefined : items.slice(-LEFTOVERS_MAX);
 }

@@ -1,6 +1,7 @@
 import type { StandbySettings, View, Volume, VolumeUser } from "@waggle/swarm-state";
 import {
   AUTO_FAILOVER_SINCE,
+  operationOf,
   pathOfPin,
   POINTS_SINCE,
   understoodVersion,
@@ -67,10 +68,12 @@ function requestedSettings(
  * Whether a move needs the volume, or the store of its standby. While the tasks of a move still
  * run, copies to other nodes continue.
  */
-export function isNeededByMove({ move, standby }: Volume): boolean {
+export function isNeededByMove(volume: Volume): boolean {
+  const { move, standby } = volume;
   if (move === undefined) return false;
   const stopsTasks = move.isEarly !== true;
-  return stopsTasks || move.restore !== undefined || move.toNodeId === standby?.target?.nodeId;
+  const isRestore = operationOf(volume)?.type === "restore";
+  return stopsTasks || isRestore || move.toNodeId === standby?.target?.nodeId;
 }
 
 /**

@@ -1,5 +1,6 @@
 // One attempt to move a copy store to another node, and its writes to the state.
 import type { Node, StoreTransfer, Transaction, View, VolumeStore } from "@waggle/swarm-state";
+import { operationOf } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import {
   isMisplaced,
@@ -84,11 +85,11 @@ function isWanted(view: View, { from, to }: Attempt): boolean {
   const source = pointStoreOf(view, from.storeId);
   if (source === undefined || source.isCurrent || !isMisplaced(source)) return false;
   if (view.get("node", to.nodeId)?.status.state !== "ready") return false;
-  return source.volumes.every(
-    ({ standby, move }) =>
-      move?.failover?.storeId !== from.storeId &&
-      standby?.transfers?.some((each) => each.to?.storeId === to.storeId),
-  );
+  return source.volumes.every((volume) => {
+    const operation = operationOf(volume);
+    if (operation?.type === "failover" && operation.storeId === from.storeId) return false;
+    return volume.standby?.transfers?.some((each) => each.to?.storeId === to.storeId);
+  });
 }
 
 function replaceStore(tx: Transaction, { from, to, sentBytes }: Attempt): void {

@@ -1,0 +1,75 @@
+// Records what an operation leaves on nodes, in the transaction that ends it. `cleaner.ts` does
+// the rest.
+import type { View, Volume, VolumeLeftover } from "@waggle/swarm-state";
+import {
+  LEFTOVERS_SINCE,
+  operationOf,
+  STANDBYS_SINCE,
+  understoodVersion,
+} from "@waggle/swarm-state/internal";
+import { LEFTOVERS_MAX } from "./limits.ts";
+import { groupIdOf, isMoving, isOverwrittenBy, type MovingVolume } from "./moving.ts";
+import { withStandby } from "./standby/fields.ts";
+
+/** Ends the volume's operation, if it has one, and records its leftovers. */
+export function withoutMove(
+  view: View,
+  volume: Volume,
+  { hasArrived = false }: { readonly hasArrived?: boolean } = {},
+): Volume {
+  if (!isMoving(volume)) return volume;
+  const { nodeId, sinceMs, standby, leftovers = [], move } = volume;
+  const version = understoodVersion(view);
+  let ended: Volume = { ...volume, move: undefined };
+  if (version >= LEFTOVERS_SINCE) {
+    const added = leftoverTypesOf(volume, hasArrived).map((type) => ({
+      type,
+      nodeId: move.toNodeId,
+      moveId: move.id,
+    }));
+    ended = withLeftovers(ended, [...leftovers, ...added]);
+  }
+  const leavesOldCopy = hasArrived && nodeId !== "" && nodeId !== move.toNodeId;
+  if (!leavesOldCopy || version < STANDBYS_SINCE) return ended;
+  return withStandby(ended, { departures: [...(standby?.departures ?? []), { nodeId, sinceMs }] });
+}
+
+function leftoverTypesOf(volume: MovingVolume, hasArrived: boolean): VolumeLeftover["type"][] {
+  const { move } = volume;
+  // After a failure while overwriting, the staging volume may hold the only complete data.
+  const staging = hasArrived || !isOverwrittenBy(volume, move.id) ? (["staging"] as const) : [];
+  const copy = hasArrived ? [] : (["copy"] as const);
+  switch (operationOf(volume).type) {
+    case "move":
+      // The volumes of a move share one store, which has the id of the first.
+      return groupIdOf(move) === move.id ? [...staging, ...copy, "store"] : [...staging, ...copy];
+    case "no-copy":
+      return [];
+    case "import":
+      return [...staging, ...copy];
+    case "restore":
+      return [...staging, "store"];
+    case "failover":
+      return [...staging];
+  }
+}
+
+/**
+ * Gives up deleting the copies of failed operations. Call it when such a copy may get used or
+ * replaced: before a new operation, and after a swarm recovery.
+ */
+export function withCopiesKept(volume: Volume): Volume {
+  return withLeftovers(volume, volume.leftovers?.filter(({ type }) => type !== "copy") ?? []);
+}
+
+export function withLeftovers(volume: Volume, leftovers: readonly VolumeLeftover[]): Volume {
+  return {
+    ...volume,
+    leftovers: leftovers.length > 0 ? leftovers.slice(-LEFTOVERS_MAX) : undefined,
+  };
+}
+
+/** Whether the volume's object has work for nodes, and so must outlive its data. */
+export function hasPendingWork({ standby, leftovers }: Volume): boolean {
+  return (standby ?? leftovers) !== undefined;
+}
