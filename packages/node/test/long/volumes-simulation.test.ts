@@ -167,7 +167,12 @@ test("a node that was down when its move was given up deletes the copy when it r
 
 test("such a copy stays after another operation, and a move to its node warns about it", async () => {
   const run = await abandonMove();
-  await move(run, 1);
+  const missingUpload = {
+    name: "data",
+    nodeId: run.host(SOURCE).nodeId!,
+    uploadId: "u".repeat(25),
+  };
+  await run.settle(run.control.moveVolume(missingUpload));
   await untilMoved(run);
   await run.start(TARGET);
   await run.advance(30_000);
