@@ -12,10 +12,9 @@ import {
   type TaskUsage,
   type VolumeAccess,
 } from "@waggle/swarm-state";
-import { orTimeout, RESTART_RECORDED, sleep } from "@waggle/swarm-state/internal";
+import { orTimeout, RESTART_RECORDED, runPeriodically, sleep } from "@waggle/swarm-state/internal";
 import type { Agent, AgentStopOptions, AttachedClient } from "./agent-interface.ts";
 import { IsolationDetector } from "./isolation/isolation-detector.ts";
-import { repeat } from "./base/waits.ts";
 import { type AgentClock, createSystemClock } from "./clock.ts";
 import { Dependencies } from "./dependencies/dependencies.ts";
 import type { NetworkUpdate } from "./dependencies/network-tracker.ts";
@@ -163,9 +162,10 @@ class NodeAgent implements Agent {
         this.#dependencies.checkSecretsOnDisk();
       },
     });
-    void this.#disk.watch(signal);
+    this.#disk.watch(signal);
+    const context = { clock, logger: this.#logger, signal };
     this.#logRetainer?.watch(signal);
-    void repeat({ clock, intervalMs: LEFTOVERS_INTERVAL_MS, signal }, () =>
+    runPeriodically(context, "clear leftovers", LEFTOVERS_INTERVAL_MS, () =>
       this.#worker?.clearLeftovers(),
     );
     const worker = new Worker({
@@ -192,8 +192,7 @@ class NodeAgent implements Agent {
     this.#meter = new UsageMeter({
       running: () => worker.running(),
       read: (taskId, options) => worker.usage(taskId, options),
-      clock,
-      signal,
+      ...context,
     });
     await this.#openExecutors();
     if (this.#isStopping()) return;

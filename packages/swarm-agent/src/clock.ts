@@ -36,10 +36,3 @@ export function createSystemClock(): AgentClock {
 export function monotonicMs(clock: AgentClock): number {
   return clock.monotonic?.() ?? clock.now();
 }
-
-/** The timers for periodic checks, by {@link AgentClock.setCheckTimer}. */
-export function coalescedTimers(clock: AgentClock): Pick<AgentClock, "setTimer"> {
-  return {
-    setTimer: (delayMs, run) => clock.setCheckTimer?.(delayMs, run) ?? clock.setTimer(delayMs, run),
-  };
-}

@@ -80,7 +80,7 @@ function watchDisk(problemOf: NonNullable<RecordFiles["problemOf"]>, lagMs = 0) 
     onChange: vi.fn(),
     onWritable: vi.fn(),
   });
-  void watch.watch(new AbortController().signal);
+  watch.watch(new AbortController().signal);
   return { clock, watch };
 }
 

@@ -1,24 +1,4 @@
-import { forwardAbort, onAbort, sleep } from "@waggle/swarm-state/internal";
-import { type AgentClock, coalescedTimers } from "../clock.ts";
-
-/**
- * Runs `work` after each pause of about `intervalMs`, until `signal` is aborted. Errors are
- * ignored: the next run tries again.
- */
-export async function repeat(
-  { clock, intervalMs, signal }: { clock: AgentClock; intervalMs: number; signal: AbortSignal },
-  work: () => unknown,
-): Promise<void> {
-  for (;;) {
-    await sleep(coalescedTimers(clock), intervalMs, signal);
-    if (signal.aborted) return;
-    try {
-      await work();
-    } catch {
-      // See above.
-    }
-  }
-}
+import { forwardAbort, onAbort } from "@waggle/swarm-state/internal";
 
 /** Resolves when `signal` is aborted. Never rejects. */
 export function untilAborted(signal: AbortSignal): Promise<void> {

@@ -1,11 +1,17 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type BlobReference, BUNDLES_FEATURE, type Mount, type Task } from "@waggle/swarm-state";
-import { bundlesOf, isDigest } from "@waggle/swarm-state/internal";
+import {
+  bundlesOf,
+  isDigest,
+  type PeriodicWork,
+  runPeriodically,
+} from "@waggle/swarm-state/internal";
 import type { ArtifactSource } from "../artifacts.ts";
-import { repeat, withScope } from "../base/waits.ts";
+import { withScope } from "../base/waits.ts";
 import type { AgentClock } from "../clock.ts";
 import { ExecutorError, isExecutorError, textOf, unsupported } from "../errors.ts";
+import type { AgentLogger } from "../events.ts";
 import type { StepOptions } from "../executor.ts";
 import {
   BUNDLE_DISK_RESERVE_BYTES,
@@ -25,6 +31,7 @@ export interface BundleStoreOptions {
   /** `undefined`: refuse tasks with bundles. */
   readonly artifacts: ArtifactSource | undefined;
   readonly clock: AgentClock;
+  readonly logger: AgentLogger;
 }
 
 /**
@@ -40,7 +47,7 @@ export class BundleStore {
   /** The bundles of each task. */
   readonly #held = new Map<string, readonly string[]>();
   #receivedBytes = 0;
-  #opened: AbortController | undefined;
+  #sweeps: PeriodicWork | undefined;
 
   constructor(options: BundleStoreOptions) {
     this.#options = options;
@@ -55,13 +62,16 @@ export class BundleStore {
   open(): void {
     this.close();
     if (this.#options.artifacts === undefined) return;
-    const { signal } = (this.#opened = new AbortController());
-    const { clock } = this.#options;
-    void repeat({ clock, intervalMs: BUNDLE_SWEEP_INTERVAL_MS, signal }, () => this.sweep(signal));
+    this.#sweeps = runPeriodically(
+      this.#options,
+      "delete unused bundles",
+      BUNDLE_SWEEP_INTERVAL_MS,
+      ({ signal }) => this.sweep(signal),
+    );
   }
 
   close(): void {
-    this.#opened?.abort();
+    this.#sweeps?.stop();
   }
 
   pathOf(digest: string): string {
@@ -138,8 +148,8 @@ export class BundleStore {
    */
   #report(signal: AbortSignal, report: () => void): void {
     let seen = this.#receivedBytes;
-    const { clock } = this.#options;
-    void repeat({ clock, intervalMs: BUNDLE_PROGRESS_INTERVAL_MS, signal }, () => {
+    const context = { ...this.#options, signal };
+    runPeriodically(context, "report progress", BUNDLE_PROGRESS_INTERVAL_MS, () => {
       if (this.#receivedBytes > seen) report();
       seen = this.#receivedBytes;
     });

@@ -3,10 +3,11 @@
 // files or an old copy. So the node remembers which mount had the data.
 import { resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { createConcurrencyLimiter, repeat } from "../base/waits.ts";
+import { type PeriodicWork, runPeriodically } from "@waggle/swarm-state/internal";
+import { createConcurrencyLimiter } from "../base/waits.ts";
 import type { AgentClock } from "../clock.ts";
 import { textOf } from "../errors.ts";
-import { type AgentLogger, silentLogger } from "../events.ts";
+import type { AgentLogger } from "../events.ts";
 import { EMPTY_FOLDERS_CHECK_MS } from "../limits.ts";
 import { isEmptyFolder } from "../system/files.ts";
 import { type DiskRecord, readRecords, recordFileOf, writeRecord } from "./disk-records.ts";
@@ -23,7 +24,7 @@ export interface KnownDisksOptions {
   /** The records are in a folder below it. Without it, the node remembers nothing. */
   readonly directory: string | undefined;
   readonly clock: AgentClock;
-  readonly logger?: AgentLogger | undefined;
+  readonly logger: AgentLogger;
   readonly machine?: DiskProbe | undefined;
 }
 
@@ -43,7 +44,7 @@ export class KnownDisks {
   readonly #serialize = createConcurrencyLimiter(1);
   /** The locations on data disks that were empty at the last check. */
   readonly #empty = new Map<string, DataLocation>();
-  #opened: AbortController | undefined;
+  #checks: PeriodicWork | undefined;
 
   constructor(options: KnownDisksOptions) {
     this.#options = options;
@@ -83,18 +84,20 @@ export class KnownDisks {
   /** Records when empty locations get their first files, until `close`. */
   open(): void {
     this.close();
-    this.#opened = new AbortController();
-    const { clock } = this.#options;
-    const { signal } = this.#opened;
-    void repeat({ clock, intervalMs: EMPTY_FOLDERS_CHECK_MS, signal }, async () => {
-      for (const location of [...this.#empty.values()]) {
-        if ((await isEmptyFolder(location.path)) !== true) await this.#check(location);
-      }
-    });
+    this.#checks = runPeriodically(
+      this.#options,
+      "check empty folders",
+      EMPTY_FOLDERS_CHECK_MS,
+      async () => {
+        for (const location of [...this.#empty.values()]) {
+          if ((await isEmptyFolder(location.path)) !== true) await this.#check(location);
+        }
+      },
+    );
   }
 
   close(): void {
-    this.#opened?.abort();
+    this.#checks?.stop();
   }
 
   async #check(location: DataLocation): Promise<string | undefined> {
@@ -134,8 +137,10 @@ export class KnownDisks {
         await writeRecord(recordFileOf(folder, before.mountPoint), name, undefined);
       }
     }).catch((error: unknown) => {
-      const { logger = silentLogger } = this.#options;
-      logger.warn("could not record the disk of a task's data", { name, error: textOf(error) });
+      this.#options.logger.warn("could not record the disk of a task's data", {
+        name,
+        error: textOf(error),
+      });
     });
   }
 }

@@ -1,6 +1,6 @@
 import { access, constants, realpath } from "node:fs/promises";
 import type { NodeCondition } from "@waggle/swarm-state";
-import { repeat } from "../base/waits.ts";
+import { runPeriodically } from "@waggle/swarm-state/internal";
 import { textOf } from "../errors.ts";
 import { DISK_CHECK_INTERVAL_MS } from "../limits.ts";
 import { checkDisk } from "../system/check-disk.ts";
@@ -63,25 +63,12 @@ export class EngineConditions {
     ];
   }
 
-  /** Checks the networks of an Engine with nftables until `signal` is aborted. */
-  async watchFirewall(nodeId: string, onChange: () => void, signal: AbortSignal): Promise<void> {
-    const { engine, watch, clock } = this.#deps;
-    await repeat({ clock, intervalMs: LIST_INTERVAL_MS, signal }, async () => {
-      const found =
-        watch.info()?.usesNftables === true
-          ? await findClosedNetworks(engine, nodeId).catch(() => this.#firewall)
-          : undefined;
-      if (found?.message === this.#firewall?.message || signal.aborted) return;
-      this.#firewall = found;
-      onChange();
-    });
-  }
-
-  /** Checks the disk until `signal` is aborted. */
-  async watchDisk(onChange: () => void, signal: AbortSignal): Promise<void> {
-    const { watch, clock, logger } = this.#deps;
+  /** Checks the disk, and the networks of an Engine with nftables, until `signal` is aborted. */
+  watch(nodeId: string, onChange: () => void, signal: AbortSignal): void {
+    const { engine, watch, clock, logger } = this.#deps;
+    const context = { clock, logger, signal };
     let root = "";
-    await repeat({ clock, intervalMs: DISK_CHECK_INTERVAL_MS, signal }, async () => {
+    runPeriodically(context, "check the Engine's disk", DISK_CHECK_INTERVAL_MS, async () => {
       root = watch.info()?.rootFolder ?? root;
       const problem = await checkRootDisk(root, this.#diskProblem !== undefined);
       if (problem === this.#diskProblem || signal.aborted) return;
@@ -92,6 +79,13 @@ export class EngineConditions {
       // Prune now. Normally a failed container creation triggers pruning, but a node with this
       // condition is assigned no more containers.
       if (problem !== undefined) await pruneIfWanted(this.#deps);
+    });
+    runPeriodically(context, "check the Engine's firewall", LIST_INTERVAL_MS, async () => {
+      const usesNftables = watch.info()?.usesNftables === true;
+      const found = usesNftables ? await findClosedNetworks(engine, nodeId) : undefined;
+      if (found?.message === this.#firewall?.message || signal.aborted) return;
+      this.#firewall = found;
+      onChange();
     });
   }
 }

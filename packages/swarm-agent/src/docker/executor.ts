@@ -1,7 +1,7 @@
 import { hostname, uptime } from "node:os";
 import { resolve } from "node:path";
 import { executorFor, STACK_LABEL, type Task } from "@waggle/swarm-state";
-import { repeat } from "../base/waits.ts";
+import { runPeriodically } from "@waggle/swarm-state/internal";
 import { BundleStore } from "../bundles/bundle-store.ts";
 import { createSystemClock } from "../clock.ts";
 import { KnownDisks } from "../disks/known-disks.ts";
@@ -105,10 +105,12 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       const { signal } = opened;
       bundles.open();
       disks.known.open();
-      void conditions.watchDisk(onChange, signal);
-      void conditions.watchFirewall(options.nodeId, onChange, signal);
-      const hourly = { clock: deps.clock, intervalMs: STORED_IMAGE_CHECK_MS, signal };
-      if (options.artifacts !== undefined) void repeat(hourly, () => images.stored.removeUnused());
+      conditions.watch(options.nodeId, onChange, signal);
+      if (options.artifacts !== undefined) {
+        runPeriodically({ ...deps, signal }, "remove unused images", STORED_IMAGE_CHECK_MS, () =>
+          images.stored.removeUnused(),
+        );
+      }
       const onRunning = (taskId: string): void => {
         if (hasEnded?.(taskId) === true) void stopEnded(taskId);
       };
@@ -201,8 +203,9 @@ function createDependencies(options: DockerExecutorOptions): DockerDependencies 
         chooseBundleFolder(engine, { nodeId, directory: resolve(options.directory ?? "") }, signal),
       artifacts: options.directory === undefined ? undefined : options.artifacts,
       clock,
+      logger,
     }),
-    sockets: new TaskSockets({ engineSocket: socketPath, apiSockets, files, clock }),
+    sockets: new TaskSockets({ engineSocket: socketPath, apiSockets, files, clock, logger }),
     engineNetworks: new EngineNetworks(engine, nodeId, usesNftables),
     relay: options.relay,
     taskNetworks: options.networks,

@@ -1,9 +1,9 @@
 // How the health checks of Compose services differ from those of Docker Swarm, for containers and
 // processes alike.
 import type { HealthCheck, Task } from "@waggle/swarm-state";
-import { followsCompose, withDeadline } from "@waggle/swarm-state/internal";
-import { repeat } from "../base/waits.ts";
+import { followsCompose, runPeriodically, withDeadline } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
+import type { AgentLogger } from "../events.ts";
 import type { StepOptions } from "../executor.ts";
 import {
   HEALTH_OUTPUT_CHARS_MAX,
@@ -29,10 +29,14 @@ export function checkOf({ service, spec, jobIteration }: Task): HealthCheck | un
   return isComposeJob ? NO_CHECK : spec.container.healthCheck;
 }
 
-/** A task that is unhealthy, and has never been healthy. */
-interface UnhealthyStart<T> {
-  readonly task: Task;
+interface ReportContext {
   readonly clock: AgentClock;
+  readonly logger: AgentLogger;
+}
+
+/** A task that is unhealthy, and has never been healthy. */
+interface UnhealthyStart<T> extends ReportContext {
+  readonly task: Task;
   /** The output of its last health check. */
   readonly output: string;
   /** Resolves when it is healthy, or has ended. */
@@ -44,7 +48,7 @@ interface UnhealthyStart<T> {
  * `undefined` if the task is to be stopped: at the deadline, and immediately for other services.
  */
 export function tolerateUnhealthyStart<T>(
-  { task, clock, output, untilChanged }: UnhealthyStart<T>,
+  { task, clock, logger, output, untilChanged }: UnhealthyStart<T>,
   { signal: step, onProgress }: StepOptions,
 ): Promise<T | undefined> {
   if (!followsCompose(task.service)) return Promise.resolve(undefined);
@@ -55,7 +59,7 @@ export function tolerateUnhealthyStart<T>(
   const report = (): void => onProgress?.(message, "unhealthy-start");
   const wait = async (signal: AbortSignal): Promise<T | undefined> => {
     try {
-      return await whileReporting(clock, report, untilChanged(signal));
+      return await whileReporting({ clock, logger }, report, untilChanged(signal));
     } catch (error) {
       if (signal.aborted && !step.aborted) return undefined;
       throw error;
@@ -69,11 +73,10 @@ export function tolerateUnhealthyStart<T>(
  * Calls `report` repeatedly until `wait` has settled, so that the step does not count as hanging.
  */
 export function whileReporting<T>(
-  clock: AgentClock,
+  context: ReportContext,
   report: () => void,
   wait: Promise<T>,
 ): Promise<T> {
-  const settled = new AbortController();
-  void repeat({ clock, intervalMs: HEALTH_PROGRESS_INTERVAL_MS, signal: settled.signal }, report);
-  return wait.finally(() => settled.abort());
+  const reports = runPeriodically(context, "report progress", HEALTH_PROGRESS_INTERVAL_MS, report);
+  return wait.finally(reports.stop);
 }

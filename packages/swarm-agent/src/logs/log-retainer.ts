@@ -1,6 +1,6 @@
 import { hasEnded, type Task } from "@waggle/swarm-state";
-import { isOneOff, withDeadline } from "@waggle/swarm-state/internal";
-import { repeat, untilAborted } from "../base/waits.ts";
+import { isOneOff, runPeriodically, withDeadline } from "@waggle/swarm-state/internal";
+import { untilAborted } from "../base/waits.ts";
 import type { AgentClock } from "../clock.ts";
 import { textOf } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";
@@ -39,9 +39,8 @@ export class LogRetainer {
 
   /** Deletes old logs until `signal` is aborted. */
   watch(signal: AbortSignal): void {
-    void repeat({ clock: this.#clock, intervalMs: KEPT_CHECK_INTERVAL_MS, signal }, () =>
-      this.#store.check(),
-    );
+    const context = { clock: this.#clock, logger: this.#logger, signal };
+    runPeriodically(context, "delete old logs", KEPT_CHECK_INTERVAL_MS, () => this.#store.check());
   }
 
   beforeRemoval(held: HeldTask): Promise<void> {

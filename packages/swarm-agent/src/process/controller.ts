@@ -12,6 +12,7 @@ import {
   unhealthy,
   unsupported,
 } from "../errors.ts";
+import type { AgentLogger } from "../events.ts";
 import { checkOf, tolerateUnhealthyStart } from "../execution/health-rules.ts";
 import type {
   Controller,
@@ -48,6 +49,7 @@ export interface ProcessControllerOptions {
   readonly task: Task;
   readonly files: TaskFiles;
   readonly clock: AgentClock;
+  readonly logger: AgentLogger;
   readonly network: ProcessNetwork;
   readonly limits: ProcessLimits;
   readonly mounts: ProcessMounts;

@@ -16,6 +16,7 @@ import { type AgentClock, createSystemClock } from "../clock.ts";
 import { KnownDisks } from "../disks/known-disks.ts";
 import { hostLocationsOf } from "../disks/data-locations.ts";
 import { ExecutorError, unsupported } from "../errors.ts";
+import { silentLogger } from "../events.ts";
 import { signalNumber } from "../execution/signals.ts";
 import type { Controller, Executor, TaskContext } from "../executor.ts";
 import { ignoreMissing, isAccessible, readKernelFile } from "../system/files.ts";
@@ -118,7 +119,7 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
   }
   const directory = resolve(options.directory);
   const clock = options.clock ?? createSystemClock();
-  const { artifacts } = options;
+  const { artifacts, logger = silentLogger } = options;
   const table = createProcessTable();
   const groups = createControlGroups();
   let processLimits: readonly LimitedResource[] = [];
@@ -126,8 +127,13 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
   let features: readonly ProcessFeature[] | undefined;
   const files = (taskId: string): TaskFiles => createTaskFiles(join(directory, taskId), table);
   // The dot prevents a clash with the task folders, since no task id contains one.
-  const store = new BundleStore({ directory: join(directory, "bundles.d"), artifacts, clock });
-  const disks = new KnownDisks({ directory, clock });
+  const store = new BundleStore({
+    directory: join(directory, "bundles.d"),
+    artifacts,
+    clock,
+    logger,
+  });
+  const disks = new KnownDisks({ directory, clock, logger });
   const attached = new Map<string, Pick<LaunchSpec, "startAttached">>();
   return {
     name: "process",
@@ -222,6 +228,7 @@ function openController(
     }),
     limits: createProcessLimits({ task, files: taskFiles, groups, clock }),
     clock,
+    logger: options.logger ?? silentLogger,
     onHeld: options.onHeld,
     plan: async (planned) => ({
       ...(await planLaunch(planned, { taskFiles, mounts, ownName, folder }, options)),

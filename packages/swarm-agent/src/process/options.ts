@@ -1,6 +1,7 @@
 import type { ArtifactSource } from "../artifacts.ts";
 import type { AgentClock } from "../clock.ts";
 import { AgentError } from "../errors.ts";
+import type { AgentLogger } from "../events.ts";
 import { validateOomScoreBase } from "../execution/oom-score.ts";
 import { GRACE_PERIOD_MS_MAX } from "../limits.ts";
 import type { TaskNetworks, TaskRelay } from "../task-networks.ts";
@@ -44,6 +45,8 @@ export interface ProcessExecutorOptions {
   readonly oomScoreBase?: number | undefined;
   /** Default: the system clock. */
   readonly clock?: AgentClock;
+  /** Default: nothing is logged. */
+  readonly logger?: AgentLogger;
 }
 
 /** The same as in Docker. */

@@ -7,8 +7,14 @@ import type {
   Task,
   Trust,
 } from "@waggle/swarm-state";
-import { forwardAbort, orTimeout, sleep } from "@waggle/swarm-state/internal";
-import { type AgentClock, type AgentTimer, coalescedTimers, monotonicMs } from "../clock.ts";
+import {
+  forwardAbort,
+  orTimeout,
+  type PeriodicWork,
+  runPeriodically,
+  sleep,
+} from "@waggle/swarm-state/internal";
+import { type AgentClock, monotonicMs } from "../clock.ts";
 import { textOf } from "../errors.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
 import {
@@ -87,7 +93,7 @@ export class SessionLoop {
   /** The received part of a complete set, while more messages follow. */
   #partial: PartialSet | undefined;
   #describedAs = "";
-  #descriptionTimer: AgentTimer | undefined;
+  #descriptions: PeriodicWork | undefined;
   #running: Promise<void> | undefined;
 
   constructor(options: SessionLoopOptions) {
@@ -274,7 +280,13 @@ export class SessionLoop {
     emit({ type: "session:opened", manager, sessionId: accepted.sessionId });
     this.#options.onContact?.();
     this.#updateManagers(accepted.managers);
-    this.#scheduleDescription();
+    this.#descriptions?.stop();
+    this.#descriptions = runPeriodically(
+      this.#options,
+      "describe the node",
+      DESCRIPTION_REFRESH_MS,
+      () => this.refreshDescription(),
+    );
     this.#heartbeats.reset(manager.nodeId);
   }
 
@@ -349,15 +361,6 @@ export class SessionLoop {
     this.#options.emit({ type: "managers:changed", managers: this.#options.managers.current() });
   }
 
-  #scheduleDescription(): void {
-    this.#descriptionTimer?.cancel();
-    const timers = coalescedTimers(this.#options.clock);
-    this.#descriptionTimer = timers.setTimer(DESCRIPTION_REFRESH_MS, () => {
-      this.refreshDescription();
-      this.#scheduleDescription();
-    });
-  }
-
   #endSession(): void {
     this.#session = undefined;
     this.#hasFullAssignments = false;
@@ -365,7 +368,6 @@ export class SessionLoop {
     this.#partial = undefined;
     this.#heartbeats.stop();
     this.#options.reporter.detach();
-    this.#descriptionTimer?.cancel();
-    this.#descriptionTimer = undefined;
+    this.#descriptions?.stop();
   }
 }

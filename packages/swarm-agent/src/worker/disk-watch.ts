@@ -1,6 +1,6 @@
 import type { NodeCondition } from "@waggle/swarm-state";
-import { forwardAbort, orTimeout, sleep } from "@waggle/swarm-state/internal";
-import { type AgentClock, coalescedTimers } from "../clock.ts";
+import { orTimeout, type PeriodicWork, runPeriodically } from "@waggle/swarm-state/internal";
+import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
 import { DISK_CHECK_INTERVAL_MS, DISK_CHECKS_PER_WRITE, DISK_TIMEOUT_MS } from "../limits.ts";
 import type { RecordFiles } from "../system/record-files.ts";
@@ -20,7 +20,7 @@ export interface DiskWatchOptions {
 /** Checks repeatedly that the agent's directory can be written. */
 export class DiskWatch {
   readonly #options: DiskWatchOptions;
-  #pause: AbortController | undefined;
+  #periodic: PeriodicWork | undefined;
   #problem: string | undefined;
   #checks = 0;
 
@@ -29,15 +29,11 @@ export class DiskWatch {
   }
 
   /** Checks until `signal` is aborted. */
-  async watch(signal: AbortSignal): Promise<void> {
-    const { clock } = this.#options;
-    while (!signal.aborted) {
-      this.#pause = new AbortController();
-      const release = forwardAbort(signal, this.#pause);
-      await this.#check(signal);
-      await sleep(coalescedTimers(clock), DISK_CHECK_INTERVAL_MS, this.#pause.signal);
-      release();
-    }
+  watch(signal: AbortSignal): void {
+    const context = { ...this.#options, signal, immediate: true };
+    this.#periodic = runPeriodically(context, "check the disk", DISK_CHECK_INTERVAL_MS, () =>
+      this.#check(signal),
+    );
   }
 
   /**
@@ -46,7 +42,7 @@ export class DiskWatch {
    */
   checkNow(): void {
     this.#checks = 0;
-    if (this.#problem === undefined) this.#pause?.abort();
+    if (this.#problem === undefined) this.#periodic?.wake();
   }
 
   conditions(): readonly NodeCondition[] {

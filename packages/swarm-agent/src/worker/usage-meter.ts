@@ -1,7 +1,13 @@
 import type { TaskUsage, UsagePoint } from "@waggle/swarm-state";
-import { orTimeout, sleep, USAGE_POINTS_MAX, USAGE_STEP_MS } from "@waggle/swarm-state/internal";
-import { repeat } from "../base/waits.ts";
+import {
+  orTimeout,
+  runPeriodically,
+  sleep,
+  USAGE_POINTS_MAX,
+  USAGE_STEP_MS,
+} from "@waggle/swarm-state/internal";
 import { type AgentClock, monotonicMs } from "../clock.ts";
+import type { AgentLogger } from "../events.ts";
 import type { StepOptions, UsageReading } from "../executor.ts";
 import { USAGE_FRESH_MS, USAGE_READ_MS_MAX } from "../limits.ts";
 
@@ -10,6 +16,7 @@ export interface UsageMeterOptions {
   readonly running: () => readonly string[];
   readonly read: (taskId: string, options: StepOptions) => Promise<UsageReading | undefined>;
   readonly clock: AgentClock;
+  readonly logger: AgentLogger;
   /** Ends the measuring. */
   readonly signal: AbortSignal;
 }
@@ -38,7 +45,7 @@ export class UsageMeter {
   constructor(options: UsageMeterOptions) {
     this.#options = options;
     // Not awaited: a slow Engine must not stretch the steps.
-    void repeat({ ...options, intervalMs: USAGE_STEP_MS }, () => void this.#step());
+    runPeriodically(options, "measure the tasks", USAGE_STEP_MS, () => void this.#step());
   }
 
   /** Measures these tasks now. Leaves out those that were never measured. */

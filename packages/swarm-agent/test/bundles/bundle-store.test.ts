@@ -2,6 +2,7 @@ import { mkdir, readdir, readFile, stat, symlink, utimes } from "node:fs/promise
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { BundleStore } from "../../src/bundles/bundle-store.ts";
+import { silentLogger } from "../../src/events.ts";
 import { BUNDLE_KEPT_MS } from "../../src/limits.ts";
 import { type Layer, TestArtifacts } from "../support/bundles.ts";
 import { createManualClock } from "../support/clock.ts";
@@ -16,6 +17,7 @@ async function setup() {
     directory: await testFolder(),
     artifacts: new TestArtifacts(),
     clock: createManualClock(),
+    logger: silentLogger,
   };
   return { ...options, store: new BundleStore(options), restart: () => new BundleStore(options) };
 }
@@ -117,7 +119,12 @@ test("a bundle and its layers are removed a day after their last use", async () 
   const { artifacts, clock, directory } = await setup();
   let nowMs = 0;
   // No timer fires, because a sync would give the folders the real time.
-  const store = new BundleStore({ directory, artifacts, clock: { ...clock, now: () => nowMs } });
+  const store = new BundleStore({
+    directory,
+    artifacts,
+    logger: silentLogger,
+    clock: { ...clock, now: () => nowMs },
+  });
   await provide(store, await artifacts.add(DEPENDENCIES));
   const countAfter = async (ms: number): Promise<number> => {
     nowMs += ms;

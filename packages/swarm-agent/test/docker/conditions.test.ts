@@ -25,7 +25,7 @@ test("the Engine's disk is read-only if ext4 shows emergency_ro, although access
     clock,
     logger: { warn: vi.fn() },
   } as unknown as DockerDependencies);
-  void conditions.watchDisk(vi.fn(), stop.signal);
+  conditions.watch("node", vi.fn(), stop.signal);
   await clock.advance(DISK_CHECK_INTERVAL_MS);
   await expect.poll(() => conditions.current()[0]?.message).toContain("is read-only");
 });

@@ -1,5 +1,6 @@
 import { orAborted } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
+import { silentLogger } from "../../src/events.ts";
 import { tolerateUnhealthyStart } from "../../src/execution/health-rules.ts";
 import { SLOW_START_MS_MAX } from "../../src/limits.ts";
 import { createManualClock } from "../support/clock.ts";
@@ -9,7 +10,10 @@ function stayUnhealthy(signal: AbortSignal) {
   const clock = createManualClock();
   const task = testTask({ service: { name: "web", labels: { "waggle.compose": "true" } } });
   const untilChanged = (until: AbortSignal) => orAborted(new Promise(() => undefined), until);
-  const wait = tolerateUnhealthyStart({ task, clock, output: "", untilChanged }, { signal });
+  const wait = tolerateUnhealthyStart(
+    { task, clock, logger: silentLogger, output: "", untilChanged },
+    { signal },
+  );
   return { clock, wait };
 }
 

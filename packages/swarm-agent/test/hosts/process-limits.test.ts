@@ -5,6 +5,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { defaultTaskSpec } from "@waggle/swarm-state";
 import type { ResourceAmounts } from "@waggle/swarm-state";
 import { createSystemClock } from "../../src/clock.ts";
+import { silentLogger } from "../../src/events.ts";
 import type { Controller } from "../../src/index.ts";
 import { openProcessController } from "../../src/process/controller.ts";
 import { createControlGroups } from "../../src/process/groups/control-groups.ts";
@@ -49,6 +50,7 @@ async function start(script: string, limits: Partial<ResourceAmounts>): Promise<
   const files = createTaskFiles(join(await testFolder(), task.id), table);
   const groups = createControlGroups({ ownGroups: await groupsAt(`/${name}`) });
   const controller = await openProcessController({
+    logger: silentLogger,
     task,
     files,
     clock,

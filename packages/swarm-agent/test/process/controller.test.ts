@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { silentLogger } from "../../src/events.ts";
 import type { Controller } from "../../src/executor.ts";
 import { openProcessController } from "../../src/process/controller.ts";
 import type { ProcessTable } from "../../src/process/identity.ts";
@@ -35,6 +36,7 @@ async function setup(
   const task = testTask();
   const files = createTaskFiles(folder, whole);
   return openProcessController({
+    logger: silentLogger,
     task,
     files,
     clock,

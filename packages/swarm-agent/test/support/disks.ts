@@ -2,6 +2,7 @@ import { mkdir, realpath, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { KnownDisks } from "../../src/disks/known-disks.ts";
 import type { DiskProbe } from "../../src/disks/locate.ts";
+import { silentLogger } from "../../src/events.ts";
 import type { Mount } from "../../src/system/mount-table.ts";
 import { createManualClock } from "./clock.ts";
 import { testFolder } from "./folder.ts";
@@ -37,7 +38,8 @@ export async function setupDisks() {
   };
   const clock = createManualClock();
   /** Each call stands for a new start of the node. */
-  const start = (): KnownDisks => new KnownDisks({ directory: at("agent"), clock, machine });
+  const start = (): KnownDisks =>
+    new KnownDisks({ directory: at("agent"), clock, logger: silentLogger, machine });
   const empty = async (path: string): Promise<void> => {
     await rm(at(path), { recursive: true, force: true });
     await mkdir(at(path), { recursive: true });

@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
+import { silentLogger } from "../../src/events.ts";
 import { UsageMeter } from "../../src/worker/usage-meter.ts";
 import { createManualClock } from "../support/clock.ts";
 
@@ -18,6 +19,7 @@ function setup(...ids: string[]) {
       return { cpuMs: clock.now() / 2, memoryBytes: clock.now() };
     },
     clock,
+    logger: silentLogger,
     signal: stopped.signal,
   });
   const usageOf = async (...wanted: string[]) => {

@@ -1,5 +1,5 @@
 import { addressKey, type AttachedContainer, type Attachment } from "@waggle/swarm-state";
-import { Backoff, sleep } from "@waggle/swarm-state/internal";
+import { Backoff, runPeriodically } from "@waggle/swarm-state/internal";
 import { at, textAt } from "../../base/json.ts";
 import { textOf } from "../../errors.ts";
 import { endpointsOf } from "../container/endpoints.ts";
@@ -95,7 +95,10 @@ export class Attachments implements ContainerAttachments {
   }
 
   synchronise(): Promise<void> {
-    this.#watching ??= this.#watch();
+    const context = { ...this.#deps, signal: this.#closed.signal, immediate: true };
+    this.#watching ??= runPeriodically(context, "follow the containers", RECONNECT_MS_MAX, () =>
+      this.#watch(),
+    ).ended;
     this.#next ??= this.#last.then(async () => {
       this.#next = undefined;
       await this.#reconcileOrRetry();
@@ -211,22 +214,17 @@ export class Attachments implements ContainerAttachments {
   }
 
   /**
-   * Reconciles after each event that may concern an attached container, and after each gap in the
-   * events.
+   * Reconciles once the stream of events is open, and after each event that may concern an attached
+   * container. Resolves when the stream has ended.
    */
   async #watch(): Promise<void> {
-    const { engine, clock } = this.#deps;
-    const { signal } = this.#closed;
-    while (!signal.aborted) {
-      try {
-        const query = { filters: EVENTS };
-        const events = await engine.stream("GET", "/events", { query, signal });
-        void this.synchronise();
-        for await (const event of jsonLines(events)) void this.#follow(event);
-      } catch {
-        // The executor logs that the Engine is unreachable.
-      }
-      await sleep(clock, RECONNECT_MS_MAX, signal);
+    const options = { query: { filters: EVENTS }, signal: this.#closed.signal };
+    try {
+      const events = await this.#deps.engine.stream("GET", "/events", options);
+      void this.synchronise();
+      for await (const event of jsonLines(events)) void this.#follow(event);
+    } catch {
+      // The executor logs that the Engine is unreachable.
     }
   }
 

@@ -34,7 +34,7 @@ export async function waitForHealthCheck(
   options: StepOptions,
 ): Promise<Container> {
   const { task, deps } = preparation;
-  const { clock, watch } = deps;
+  const { clock, logger, watch } = deps;
   const whileUnreachable = (): Promise<void> =>
     Promise.reject(
       new ExecutorError("temporary", watch.problem() ?? "the Docker Engine does not answer"),
@@ -55,10 +55,10 @@ export async function waitForHealthCheck(
   }
   const checks = { latest, untilResult: leaving("starting") };
   const checked = untilFirstResult(preparation, checks, options.signal);
-  const container = await whileReporting(clock, report, checked);
+  const container = await whileReporting(deps, report, checked);
   if (!container.isRunning || container.health !== "unhealthy") return container;
   const untilChanged = leaving("starting", "unhealthy");
-  const start = { task, clock, output: container.healthOutput, untilChanged };
+  const start = { task, clock, logger, output: container.healthOutput, untilChanged };
   return (await tolerateUnhealthyStart(start, options)) ?? container;
 }
 

@@ -1,15 +1,15 @@
 import { createHash } from "node:crypto";
 import { type NodeVolume, type NodeVolumes, STACK_LABEL } from "@waggle/swarm-state";
 import {
-  forwardAbort,
   isReportedVolume,
   isVolumeName,
   NODE_VOLUMES_MAX,
+  type PeriodicWork,
+  runPeriodically,
   sleep,
   storeIdOf,
 } from "@waggle/swarm-state/internal";
 import { textAt } from "../../base/json.ts";
-import { repeat } from "../../base/waits.ts";
 import { jsonLines } from "../engine/connection.ts";
 import { type EngineVolume, listVolumes } from "../engine/volumes.ts";
 import { STORED_VOLUMES_LABEL } from "../labels.ts";
@@ -24,16 +24,18 @@ import type { DockerDependencies } from "../dependencies.ts";
 const COMPOSE_PROJECT_LABEL = "com.docker.compose.project";
 const NAME_LENGTH_MAX = 255;
 
+type Dependencies = Pick<DockerDependencies, "engine" | "clock" | "logger">;
+
 /** The named volumes of the Engine. They are listed again when one is created or removed. */
 export class VolumeInventory {
-  readonly #deps: Pick<DockerDependencies, "engine" | "clock">;
+  readonly #deps: Dependencies;
   #volumes: NodeVolumes | undefined;
   #onChange: () => void = () => undefined;
   #listing: Promise<void> = Promise.resolve();
   #isQueued = false;
-  #reconnect = new AbortController();
+  #following: PeriodicWork | undefined;
 
-  constructor(deps: Pick<DockerDependencies, "engine" | "clock">) {
+  constructor(deps: Dependencies) {
     this.#deps = deps;
   }
 
@@ -47,38 +49,38 @@ export class VolumeInventory {
    * after a few seconds.
    */
   async open(onChange: () => void, signal: AbortSignal): Promise<void> {
-    const { clock } = this.#deps;
+    const context = { ...this.#deps, signal };
     const tried = new AbortController();
     this.#onChange = onChange;
-    void this.#follow(signal, () => tried.abort());
+    this.#following = runPeriodically(
+      { ...context, immediate: true },
+      "follow the volumes",
+      RECONNECT_MS_MAX,
+      () => this.#follow(signal, () => tried.abort()),
+    );
     // An event can be lost, and a volume plugin sends none.
-    void repeat({ clock, intervalMs: INVENTORY_INTERVAL_MS, signal }, () => this.#list(signal));
-    await sleep(clock, FIRST_CONTACT_MS, tried.signal);
+    runPeriodically(context, "list the volumes", INVENTORY_INTERVAL_MS, () => this.#list(signal));
+    await sleep(context.clock, FIRST_CONTACT_MS, tried.signal);
   }
 
   /** Call it when the Engine may have returned. */
   retry(): void {
-    this.#reconnect.abort();
+    this.#following?.wake();
   }
 
+  /** Lists the volumes after each of their events, until the stream of events ends. */
   async #follow(signal: AbortSignal, onTried: () => void): Promise<void> {
-    const { engine, clock } = this.#deps;
-    const filters = { type: ["volume"], event: ["create", "destroy"] };
-    while (!signal.aborted) {
-      try {
-        const events = await engine.stream("GET", "/events", { query: { filters }, signal });
-        void this.#list(signal).then(onTried);
-        for await (const event of jsonLines(events)) {
-          if (changesReport(textAt(event, "Actor", "ID"))) void this.#list(signal);
-        }
-      } catch {
-        // The watch of the containers reports an Engine that is unreachable.
+    const query = { filters: { type: ["volume"], event: ["create", "destroy"] } };
+    try {
+      const events = await this.#deps.engine.stream("GET", "/events", { query, signal });
+      void this.#list(signal).then(onTried);
+      for await (const event of jsonLines(events)) {
+        if (changesReport(textAt(event, "Actor", "ID"))) void this.#list(signal);
       }
-      onTried();
-      this.#reconnect = new AbortController();
-      const release = forwardAbort(signal, this.#reconnect);
-      await sleep(clock, RECONNECT_MS_MAX, this.#reconnect.signal).finally(release);
+    } catch {
+      // The watch of the containers reports an Engine that is unreachable.
     }
+    onTried();
   }
 
   /** Lists the volumes. At most one listing runs, and one more is queued. Never rejects. */

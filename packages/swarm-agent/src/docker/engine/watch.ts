@@ -1,6 +1,5 @@
-import { Backoff, forwardAbort, sleep } from "@waggle/swarm-state/internal";
+import { Backoff, forwardAbort, runPeriodically, sleep } from "@waggle/swarm-state/internal";
 import { at, textAt } from "../../base/json.ts";
-import { repeat } from "../../base/waits.ts";
 import { textOf } from "../../errors.ts";
 import type { AgentLogger } from "../../events.ts";
 import { NODE_LABEL, TASK_LABEL } from "../labels.ts";
@@ -23,7 +22,7 @@ import { type EngineInfo, readEngineInfo } from "./info.ts";
 const SILENT: string =
   "the Docker Engine has not answered" + ` for ${ENGINE_SILENCE_MS / 1000} s: restart it`;
 
-interface LivenessOptions extends EngineContext {
+interface LivenessOptions extends EngineWatchOptions {
   readonly signal: AbortSignal;
   readonly onChange: (isSilent: boolean) => void;
 }
@@ -32,7 +31,8 @@ interface LivenessOptions extends EngineContext {
  * Detects a hung Engine, whose connections stay open, and makes calls fail immediately, as if it
  * were down. A response to any call counts as liveness, so a busy Engine is not affected.
  */
-async function watchLiveness({ engine, clock, signal, onChange }: LivenessOptions): Promise<void> {
+async function watchLiveness(options: LivenessOptions): Promise<void> {
+  const { engine, signal, onChange } = options;
   let answers = engine.answers();
   // Counted in intervals, so that time in which this process was frozen does not count.
   let silentMs = 0;
@@ -47,14 +47,14 @@ async function watchLiveness({ engine, clock, signal, onChange }: LivenessOption
     engine.failCalls(isSilent && ping !== undefined ? new EngineError(0, SILENT) : undefined);
     if (isSilent !== wasSilent && !signal.aborted) onChange(isSilent);
   };
-  await repeat({ clock, intervalMs: PING_INTERVAL_MS, signal }, () => {
+  await runPeriodically(options, "ping the Docker Engine", PING_INTERVAL_MS, () => {
     silentMs += PING_INTERVAL_MS;
     updateLiveness();
     ping ??= engine.ping(signal).then(() => {
       ping = undefined;
       if (!signal.aborted) updateLiveness();
     });
-  });
+  }).ended;
   engine.failCalls(undefined);
 }
 
@@ -249,11 +249,13 @@ export class EngineWatch {
       isOpen = true;
       // The stream contains only new events. Inspect the containers for earlier changes.
       this.#notifyAll();
-      const list = (): Promise<void> => this.#list(ended.signal).catch(() => undefined);
-      if (this.#listeners !== undefined) void list();
-      void repeat({ clock, intervalMs: LIST_INTERVAL_MS, signal: ended.signal }, list);
+      const context = { clock, logger, signal: ended.signal };
+      const immediate = this.#listeners !== undefined;
+      runPeriodically({ ...context, immediate }, "list the containers", LIST_INTERVAL_MS, () =>
+        this.#list(ended.signal),
+      );
       // A reload changes the Engine's labels, and users install plugins.
-      void repeat({ clock, intervalMs: INFO_INTERVAL_MS, signal: ended.signal }, async () => {
+      runPeriodically(context, "read the Engine's properties", INFO_INTERVAL_MS, async () => {
         const info = await readEngineInfo(engine, ended.signal);
         if (!ended.signal.aborted) this.#updateState(() => (this.#info = info));
       });

@@ -2,10 +2,11 @@ import { createHash } from "node:crypto";
 import { chmod, chown, link, rm, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import type { Task } from "@waggle/swarm-state";
-import { oneAtATime } from "@waggle/swarm-state/internal";
-import { repeat, withScope } from "../../base/waits.ts";
+import { oneAtATime, runPeriodically } from "@waggle/swarm-state/internal";
+import { withScope } from "../../base/waits.ts";
 import type { AgentClock } from "../../clock.ts";
 import { ExecutorError, textOf } from "../../errors.ts";
+import type { AgentLogger } from "../../events.ts";
 import type { Container } from "../engine/container.ts";
 import type { TaskFiles } from "../files/task-files.ts";
 import { SOCKET_PROXY_CHECK_MS } from "../limits.ts";
@@ -17,6 +18,7 @@ const NAME = /\/api-\w+\.sock$/;
 export interface TaskSocketsOptions {
   readonly files: TaskFiles;
   readonly clock: AgentClock;
+  readonly logger: AgentLogger;
   readonly engineSocket: string;
   /** Connections go to the first. Empty: containers get what they mount. */
   readonly apiSockets: readonly string[];
@@ -75,9 +77,9 @@ export class TaskSockets {
     wait: (signal: AbortSignal) => Promise<T>,
   ): Promise<T | undefined> {
     if (task.spec.container.mounts === undefined) return wait(signal);
-    const { clock } = this.#options;
     return withScope(signal, async (over) => {
-      void repeat({ clock, intervalMs: SOCKET_PROXY_CHECK_MS, signal: over.signal }, async () => {
+      const context = { ...this.#options, signal: over.signal };
+      runPeriodically(context, "check the socket of a task", SOCKET_PROXY_CHECK_MS, async () => {
         const path = container()?.mountSources.find(
           (source) => NAME.test(source) && basename(dirname(source)) === task.id,
         );
