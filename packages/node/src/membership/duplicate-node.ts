@@ -1,3 +1,5 @@
+import { runPeriodically } from "@waggle/swarm-state/internal";
+import { withUnrefTimers } from "../base/clock.ts";
 import { messageOf } from "../base/errors.ts";
 import type { Identity } from "../base/identity/identity.ts";
 import { COPY_REMINDER_MS } from "../protocols/holder/limits.ts";
@@ -48,12 +50,11 @@ function becomeDuplicate(context: NodeContext, identity: Identity, address: stri
     " copy its data directory again, and restart this node.";
   context.logger.error(problem);
   // The original node reports this duplicate only while it keeps getting these requests.
-  const remindLater = (): (() => void) =>
-    context.platform.clock.setTimer(COPY_REMINDER_MS, remind, { ref: false });
-  const remind = (): void => {
-    cancel = remindLater();
-    void findOriginal(context, identity);
-  };
-  let cancel = remindLater();
-  return { problem, stop: () => cancel() };
+  const { stop } = runPeriodically(
+    { clock: withUnrefTimers(context.platform.clock), logger: context.logger },
+    "remind the original node",
+    COPY_REMINDER_MS,
+    () => void findOriginal(context, identity),
+  );
+  return { problem, stop };
 }

@@ -5,11 +5,12 @@
 import { readlinkSync } from "node:fs";
 import { link, lstat, readdir, rename, rm, stat, symlink } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
+import { runPeriodically } from "@waggle/swarm-state/internal";
 import { lockDataDirectory } from "./data-directory/lock.ts";
 import { codeOf, messageOf, NodeError } from "../base/errors.ts";
 import { DOCKER_SOCKET_CHECK_MS } from "../base/limits.ts";
 import type { Logger } from "../base/logger.ts";
+import { systemClock } from "./clock.ts";
 import { grantGroupAccess, ensureSharedFolder, SHARED_FOLDER, shortName } from "./shared-socket.ts";
 
 const DEFAULT_DOCKER_SOCKET = "/run/docker.sock";
@@ -46,11 +47,15 @@ export async function takeDockerSocket(options: DockerSocketOptions): Promise<()
     await restoreDockerSocket(options.socketPath).finally(unlock);
     throw cause instanceof NodeError ? cause : cannotTake(messageOf(cause), cause);
   }
-  const stopped = new AbortController();
-  const kept = keepTaken(proxySocket, options, stopped.signal);
+  const checks = runPeriodically(
+    { clock: systemClock, logger: options.logger },
+    `make ${DEFAULT_DOCKER_SOCKET} lead to this node`,
+    DOCKER_SOCKET_CHECK_MS,
+    () => take(proxySocket, options),
+  );
   return async () => {
-    stopped.abort();
-    await kept;
+    checks.stop();
+    await checks.ended;
     await restoreEngineSocket().finally(unlock);
   };
 }
@@ -79,21 +84,6 @@ async function lock(): Promise<() => Promise<void>> {
   return lockDataDirectory(SHARED_FOLDER).catch((cause: unknown) => {
     throw cannotTake("another node has it", cause);
   });
-}
-
-async function keepTaken(
-  proxySocket: string,
-  options: DockerSocketOptions,
-  signal: AbortSignal,
-): Promise<void> {
-  let lastReason: string | undefined;
-  while (await sleep(DOCKER_SOCKET_CHECK_MS, true, { signal }).catch(() => false)) {
-    const reason = await take(proxySocket, options).then(() => undefined, messageOf);
-    if (reason !== undefined && reason !== lastReason) {
-      options.logger.warn(`could not make ${DEFAULT_DOCKER_SOCKET} lead to this node`, { reason });
-    }
-    lastReason = reason;
-  }
 }
 
 async function take(proxySocket: string, options: DockerSocketOptions): Promise<void> {

@@ -62,11 +62,12 @@ export const systemExecutors: ExecutorPort = {
       relay,
       artifacts,
       oomScoreBase,
+      logger,
       ...(clock && { clock }),
     };
     const dockerAt = (socketPath: string): Executor => {
       const directory = join(dataDirectory, "agent");
-      const options = { ...common, nodeId, socketPath, apiSockets, directory, logger };
+      const options = { ...common, nodeId, socketPath, apiSockets, directory };
       const executor = createDockerExecutor(options);
       onDocker(executor);
       return executor;

@@ -1,6 +1,6 @@
 import { isIPv6 } from "node:net";
 import type { Agent, AgentEvent, NetworkUpdate } from "@waggle/swarm-agent";
-import { orTimeout, sleep } from "@waggle/swarm-state/internal";
+import { orTimeout, runPeriodically, sleep } from "@waggle/swarm-state/internal";
 import { parseAddress } from "@waggle/transport";
 import { type HostAddress, isWaggleDevice } from "../base/addresses.ts";
 import type { NodeContext } from "../base/context.ts";
@@ -150,14 +150,16 @@ export class TaskTraffic {
  * Calls `onFound` once, as soon as this host has an IPv6 address that other networks can reach.
  * That may be immediately, or only after a router has advertised one. Returns a cancel function.
  */
-function whenHostHasIpv6({ platform, ticks }: NodeContext, onFound: () => void): () => void {
-  let cancel: (() => void) | undefined;
-  const check = (): void => {
-    if (platform.network.addresses().some(isReachableIpv6)) onFound();
-    else cancel = ticks.setTimer(IPV6_ADDRESS_CHECK_MS, check);
-  };
-  check();
-  return () => cancel?.();
+function whenHostHasIpv6(
+  { platform, ticks, logger }: NodeContext,
+  onFound: () => void,
+): () => void {
+  const context = { clock: ticks, logger, immediate: true };
+  return runPeriodically(context, "serve IPv6", IPV6_ADDRESS_CHECK_MS, ({ stop }) => {
+    if (!platform.network.addresses().some(isReachableIpv6)) return;
+    stop();
+    onFound();
+  }).stop;
 }
 
 /**

@@ -2,9 +2,8 @@ import { join } from "node:path";
 import type { Agent } from "@waggle/swarm-agent";
 import { createDiskMeter, type DiskMeter } from "@waggle/swarm-agent/internal";
 import type { NodeDescription } from "@waggle/swarm-state";
-import { sleep } from "@waggle/swarm-state/internal";
+import { runPeriodically } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../base/context.ts";
-import { messageOf } from "../base/errors.ts";
 import { engineSocketOf } from "../base/setup.ts";
 import { SPACE_CHECK_MS } from "./limits.ts";
 import { SpaceConditions } from "./space-conditions.ts";
@@ -34,19 +33,15 @@ export function openDiskMeter(
 }
 
 /** Reports the disks that have little space as conditions, until `signal` is aborted. */
-export async function watchSpace(
+export function watchSpace(
   { conditions, diskWarningPercent = 0, logger, ticks }: NodeContext,
   meter: DiskMeter,
   signal: AbortSignal,
-): Promise<void> {
+): void {
   if (diskWarningPercent === 0) return;
   const space = new SpaceConditions(diskWarningPercent);
-  while (!signal.aborted) {
-    try {
-      conditions.set("space", space.update(await meter.disks()));
-    } catch (error) {
-      logger.warn("could not measure the disks", { reason: messageOf(error) });
-    }
-    await sleep(ticks, SPACE_CHECK_MS, signal);
-  }
+  const context = { clock: ticks, logger, signal, immediate: true };
+  runPeriodically(context, "measure the disks", SPACE_CHECK_MS, async () => {
+    conditions.set("space", space.update(await meter.disks()));
+  });
 }

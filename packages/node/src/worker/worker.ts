@@ -131,7 +131,7 @@ export async function startAgent(
     if (event.type === "session:refused" && event.fatal) void deleteStoredKey(options);
   });
   await agent.start();
-  void watchSpace(options, diskMeter, options.stopped);
+  watchSpace(options, diskMeter, options.stopped);
   const dataPathPort = identity.current.trust?.dataPathPort;
   void watchPaths({ ...options, paths: options.traffic.paths, dataPathPort }, options.stopped);
   options.traffic.follow(agent);

@@ -1,9 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
-import { sleep } from "@waggle/swarm-state/internal";
+import { runPeriodically } from "@waggle/swarm-state/internal";
 import { type Address, parseAddress } from "@waggle/transport";
 import { type Host, isBehindNat } from "../../base/addresses.ts";
 import type { NodeContext } from "../../base/context.ts";
-import { messageOf } from "../../base/errors.ts";
 import {
   type AddressRecord,
   isLost,
@@ -50,15 +49,9 @@ export class AddressWatch {
     const { platform, dataDirectory, logger, ticks } = this.#context;
     const { signal } = this.#options;
     this.#record = await readAddressRecord(platform.disk, dataDirectory);
-    let logged = "";
-    while (!signal.aborted) {
-      await this.#check().catch((error: unknown) => {
-        if (messageOf(error) === logged) return;
-        logged = messageOf(error);
-        logger.warn("cannot record or follow the machine's address", { error: logged });
-      });
-      await sleep(ticks, ADDRESS_CHECK_MS, signal);
-    }
+    const context = { clock: ticks, logger, signal, immediate: true };
+    const action = "record or follow the machine's address";
+    await runPeriodically(context, action, ADDRESS_CHECK_MS, () => this.#check()).ended;
     this.#report(undefined);
   }
 

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { orTimeout, sleep } from "@waggle/swarm-state/internal";
+import { orTimeout, runPeriodically } from "@waggle/swarm-state/internal";
 import { type Address, formatAddress } from "@waggle/transport";
 import type { Logger } from "../../base/logger.ts";
 import type { Platform } from "../../base/platform.ts";
@@ -40,6 +40,7 @@ export interface FollowNameOptions extends AdvertisedAddress {
   readonly first: Address;
   /** Interval between DNS lookups. */
   readonly intervalMs: number;
+  readonly logger: Logger;
   readonly signal: AbortSignal;
 }
 
@@ -51,15 +52,15 @@ export async function followName(
   options: FollowNameOptions,
   announce: (address: Address) => void,
 ): Promise<void> {
-  const { advertise, first, intervalMs, signal } = options;
+  const { advertise, first, intervalMs, platform, logger, signal } = options;
   if (isIP(advertise.host) !== 0) return;
   let announced = first;
-  while (!signal.aborted) {
+  const context = { clock: platform.clock, logger, signal, immediate: true };
+  await runPeriodically(context, "look up the advertised name", intervalMs, async () => {
     const address = (await lookUp(options, announced)) ?? announced;
     if (formatAddress(address) !== formatAddress(announced)) announce(address);
     announced = address;
-    await sleep(options.platform.clock, intervalMs, signal);
-  }
+  }).ended;
 }
 
 /**

@@ -208,7 +208,7 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
   driver.start();
   const stopped = new AbortController();
   void keepJoined(driver, options, stopped.signal);
-  const following = { first, intervalMs: LOOKUP_INTERVAL_MS, signal: stopped.signal };
+  const following = { first, intervalMs: LOOKUP_INTERVAL_MS, logger, signal: stopped.signal };
   void followName({ ...addresses, ...following }, (address) => {
     if (driver.status() === "running") driver.update({ address });
   });

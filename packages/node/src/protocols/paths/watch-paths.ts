@@ -1,5 +1,5 @@
 import { VXLAN_PORT_DEFAULT, WIREGUARD_PORT_DEFAULT } from "@waggle/host-network";
-import { sleep } from "@waggle/swarm-state/internal";
+import { runPeriodically } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../../base/context.ts";
 import { NodeError } from "../../base/errors.ts";
 import type { HostNetworkPort } from "../../base/platform.ts";
@@ -12,7 +12,10 @@ import { tryConnect } from "../doctor/try-connect.ts";
 import { PATH_DIAGNOSES_SERVED_MAX, PATH_ROUND_MS } from "./limits.ts";
 import { PathMonitor, type PathProbes } from "./path-monitor.ts";
 
-export interface WatchPathsOptions extends Pick<NodeContext, "platform" | "conditions" | "ticks"> {
+export interface WatchPathsOptions extends Pick<
+  NodeContext,
+  "platform" | "conditions" | "ticks" | "logger"
+> {
   readonly network: NodeNetwork;
   readonly gossip: Pick<GossipNetwork, "addressOf" | "stateOf">;
   readonly containerNetworks: NodeNetworks;
@@ -33,10 +36,10 @@ export async function watchPaths(options: WatchPathsOptions, signal: AbortSignal
     random: platform.random.next,
     ports: { plain: dataPathPort, encrypted: WIREGUARD_PORT_DEFAULT },
   });
-  while (!signal.aborted) {
+  const context = { clock: options.ticks, logger: options.logger, signal, immediate: true };
+  await runPeriodically(context, "check the overlay paths", PATH_ROUND_MS, async () => {
     conditions.set("paths", await monitor.runRound());
-    await sleep(options.ticks, PATH_ROUND_MS, signal);
-  }
+  }).ended;
   conditions.set("paths", []);
 }
 

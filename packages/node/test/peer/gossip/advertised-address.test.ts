@@ -2,6 +2,7 @@ import dns from "node:dns/promises";
 import { syncBuiltinESMExports } from "node:module";
 import { formatAddress } from "@waggle/transport";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { silentLogger } from "../../../src/base/logger.ts";
 import { followName } from "../../../src/peer/gossip/advertised-address.ts";
 import { systemPlatform } from "../../../src/system/platform.ts";
 
@@ -36,6 +37,7 @@ async function announcedFor(host: string, answers: readonly string[][]): Promise
       listening,
       first: listening,
       intervalMs: 1,
+      logger: silentLogger,
       signal: stopped.signal,
     },
     (address) => announced.push(formatAddress(address)),
