@@ -81,9 +81,8 @@ export const MACHINE_WAIT_MS = 60_000;
 /** The number of releases kept on a machine. The relay of an earlier one may still be running. */
 export const MACHINE_RELEASES_KEPT = 3;
 
-/** How long `deploy` waits for the first certificates of routes, and its polling interval. */
+/** How long `deploy` waits for the first certificates of routes. */
 export const CERTIFICATE_WAIT_MS = 30_000;
-export const CERTIFICATE_POLL_MS = 250;
 
 /** How long `deploy` waits for nodes to open a port for routes that a task has just given up. */
 export const ROUTE_PORT_WAIT_MS = 5_000;

@@ -3,6 +3,7 @@ import { endpoints } from "./endpoints/table.ts";
 import { ClientError, isTransient } from "./errors.ts";
 import type { CallOptions } from "./options.ts";
 import type { AcmeJson, AcmeRequestJson, CertificateJson } from "./types/certificate.ts";
+import { waitFor } from "./wait-for.ts";
 
 const RENEWAL_TIMEOUT_MS = 300_000;
 const POLL_MS = 200;
@@ -45,9 +46,8 @@ async function waitForRenewal(
   host: string,
   { signal, timeoutMs = RENEWAL_TIMEOUT_MS }: CallOptions,
 ): Promise<CertificateJson> {
-  const { clock } = http;
-  const deadlineMs = clock.now() + timeoutMs;
-  while (clock.now() < deadlineMs) {
+  const waiting = { clock: http.clock, pollMs: POLL_MS, timeoutMs, signal };
+  const renewed = await waitFor(waiting, async () => {
     const found = await http
       .call(endpoints.listCertificates, { signal, query: { host } })
       .catch((error: unknown) => {
@@ -58,12 +58,11 @@ async function waitForRenewal(
     if (found !== undefined && certificate?.InUse !== true) {
       throw new ClientError("refused", `no route uses an automatic certificate for ${host}`);
     }
-    if (certificate?.Renewing === false) {
-      if (certificate.Problem === undefined) return certificate;
-      throw new ClientError("refused", `the renewal failed. ${certificate.Summary}`);
-    }
-    await new Promise<void>((resolve) => void clock.setTimer(POLL_MS, resolve));
-  }
+    if (certificate?.Renewing !== false) return undefined;
+    if (certificate.Problem === undefined) return certificate;
+    throw new ClientError("refused", `the renewal failed. ${certificate.Summary}`);
+  });
+  if (renewed !== undefined) return renewed;
   throw new ClientError(
     "timeout",
     `the renewal of ${host} has not finished yet. It continues on the leader`,

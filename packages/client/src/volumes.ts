@@ -1,3 +1,4 @@
+import { sleep } from "./clock.ts";
 import type { Connection } from "./connection.ts";
 import { requestTo } from "./endpoints/endpoint.ts";
 import { endpoints } from "./endpoints/table.ts";
@@ -264,7 +265,7 @@ async function waitForMove(
   let answeredAtMs = clock.now();
   while (move !== undefined && volume.Move?.ID === move.ID) {
     onProgress?.(volume);
-    await new Promise<void>((resolve) => void clock.setTimer(POLL_MS, resolve));
+    await sleep(clock, POLL_MS, options.signal);
     try {
       volume = await http.call(endpoints.inspectVolume, { ...options, params: { name } });
       answeredAtMs = clock.now();

@@ -1,10 +1,10 @@
-import { sleep } from "./clock.ts";
 import type { Connection } from "./connection.ts";
 import { ClientError } from "./errors.ts";
 import { commonCalls } from "./objects.ts";
 import type { CallOptions } from "./options.ts";
 import { findProblem, type ServiceProblem } from "./service-problem.ts";
 import type { ServiceJson, TaskJson } from "./types/objects.ts";
+import { waitFor } from "./wait-for.ts";
 
 /** The docker command line polls too. */
 const POLL_MS = 200;
@@ -51,7 +51,7 @@ interface Observation {
   readonly problem?: ServiceProblem | undefined;
 }
 
-export async function waitForService(
+export function waitForService(
   http: Connection,
   name: string,
   options: WaitOptions = {},
@@ -61,7 +61,7 @@ export async function waitForService(
   const begin = clock.now();
   let last: Observation | undefined;
   let outcomeSince = begin;
-  for (;;) {
+  return waitFor({ clock, pollMs: POLL_MS, signal }, async () => {
     const waitedMs = clock.now() - begin;
     const leftMs = Math.max(Math.round(timeoutMs - waitedMs), REQUEST_MS_MIN);
     const call = { signal, timeoutMs: Math.min(leftMs, http.timeoutMs) };
@@ -75,12 +75,10 @@ export async function waitForService(
     if (seen.outcome !== "waiting" && now - outcomeSince >= stableMs) {
       return resultOf(seen, options);
     }
-    if (now - begin >= timeoutMs) {
-      const message = `${name} is not ready after ${timeoutMs / 1_000} s: ${seen.line}. The swarm keeps trying.`;
-      throw new ClientError("timeout", message);
-    }
-    await sleep(clock, POLL_MS, signal);
-  }
+    if (now - begin < timeoutMs) return undefined;
+    const message = `${name} is not ready after ${timeoutMs / 1_000} s: ${seen.line}. The swarm keeps trying.`;
+    throw new ClientError("timeout", message);
+  });
 }
 
 function resultOf(

@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { openSync, closeSync, readFileSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { type FullClient, createClient } from "@waggle/client";
+import { waitFor } from "@waggle/client/internal";
 import { NodeError } from "@waggle/node/host";
 import { messageOf } from "@waggle/node/internal";
 
@@ -180,9 +180,10 @@ export async function formSwarm(
 
 /** Repeats `check` while it returns a problem. @throws NodeError `timeout` with the last one. */
 async function untilDone(check: () => Promise<string | undefined>): Promise<void> {
-  const deadline = performance.now() + START_TIMEOUT_MS;
-  for (let problem = await check(); problem !== undefined; problem = await check()) {
-    if (performance.now() > deadline) throw new NodeError("timeout", problem);
-    await sleep(POLL_MS);
-  }
+  let problem: string | undefined;
+  await waitFor({ timeoutMs: START_TIMEOUT_MS, pollMs: POLL_MS }, async () => {
+    problem = await check();
+    return problem === undefined || undefined;
+  });
+  if (problem !== undefined) throw new NodeError("timeout", problem);
 }

@@ -1,10 +1,15 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { connectFailure } from "@waggle/node/internal";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { type FullClient, ClientError, createClient, isClientError } from "@waggle/client";
-import { type Context, currentContext, findContext, onAbort } from "@waggle/client/internal";
+import {
+  type Context,
+  currentContext,
+  findContext,
+  onAbort,
+  waitFor,
+} from "@waggle/client/internal";
 import { isDataDirectoryLocked, sharedSocketOf, SYSTEM_DATA_DIRECTORY } from "@waggle/node/host";
 import { codeOf, messageOf } from "../errors.ts";
 import { type CliIo, defaultDataDirectory, print, variable } from "../io/cli-io.ts";
@@ -227,19 +232,18 @@ export async function awaitStartingNode(
   // start and lock its data directory.
   const graceEnd = begin + Math.min(begin + MARGIN_MS, START_GRACE_MS_MAX);
   let isMentioned = false;
-  while (
-    !io.signal.aborted &&
-    NOT_LISTENING_CODES.includes((await connectFailure(socketPath)) ?? "")
-  ) {
+  await waitFor({ pollMs: POLL_MS }, async () => {
+    if (io.signal.aborted) return true;
+    if (!NOT_LISTENING_CODES.includes((await connectFailure(socketPath)) ?? "")) return true;
     const now = uptimeMs();
     const isStarting = await isDataDirectoryLocked(dataDirectory);
-    if (now > (isStarting ? begin + START_WAIT_TIMEOUT_MS : graceEnd)) return;
+    if (now > (isStarting ? begin + START_WAIT_TIMEOUT_MS : graceEnd)) return true;
     if (isStarting && !isMentioned && now - begin > SILENT_MS) {
       io.err(`waiting for the node at ${socketPath} to start\n`);
       isMentioned = true;
     }
-    await sleep(POLL_MS, undefined, { signal: io.signal }).catch(() => undefined);
-  }
+    return undefined;
+  });
 }
 
 /** Explains why no node answers at a socket, and what to do. */

@@ -2,8 +2,8 @@ import { execFile, spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
+import { waitFor } from "@waggle/client/internal";
 import { findEngine } from "@waggle/node/host";
 import { systemDisk } from "@waggle/node/internal";
 import { readIdentity, removeLeftoverNetworks } from "@waggle/node/maintenance";
@@ -99,13 +99,9 @@ function signalAll(pids: readonly number[], signal: NodeJS.Signals): void {
 }
 
 async function waitForExit(pids: readonly number[], timeoutMs: number): Promise<boolean> {
-  const deadline = performance.now() + timeoutMs;
-  for (;;) {
-    const running = await Promise.all(pids.map(isRunning));
-    if (!running.includes(true)) return true;
-    if (performance.now() > deadline) return false;
-    await sleep(POLL_MS);
-  }
+  const haveExited = async (): Promise<true | undefined> =>
+    !(await Promise.all(pids.map(isRunning))).includes(true) || undefined;
+  return (await waitFor({ timeoutMs, pollMs: POLL_MS }, haveExited)) ?? false;
 }
 
 async function openExecutors(dataDirectory: string): Promise<readonly Executor[]> {

@@ -1,8 +1,8 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { RouteJson } from "@waggle/client";
+import { waitFor } from "@waggle/client/internal";
 import { repeatWhileDown } from "@waggle/deploy/internal";
 import { renderRouteProblems } from "../io/describe.ts";
-import { CERTIFICATE_POLL_MS, CERTIFICATE_WAIT_MS, ROUTE_PORT_WAIT_MS } from "../limits.ts";
+import { CERTIFICATE_WAIT_MS, ROUTE_PORT_WAIT_MS } from "../limits.ts";
 import { listRoutes } from "../reach/routes.ts";
 import {
   type Addresses,
@@ -28,12 +28,15 @@ export async function printRoutes(
     (await repeatWhileDown(io, () => listRoutes(io.client))).filter(({ Stack }) => Stack === stack);
   let routes = await read();
   if (routes.length === 0) return { addresses: [], silent: [] };
-  const waitWhile = async (isPending: (route: RouteJson) => boolean, ms: number): Promise<void> => {
-    const endMs = performance.now() + ms;
-    while (routes.some(isPending) && performance.now() < endMs && !io.signal.aborted) {
-      await sleep(CERTIFICATE_POLL_MS);
-      routes = await read();
-    }
+  const waitWhile = async (
+    isPending: (route: RouteJson) => boolean,
+    timeoutMs: number,
+  ): Promise<void> => {
+    if (!routes.some(isPending)) return;
+    await waitFor({ timeoutMs }, async () => {
+      if (!io.signal.aborted) routes = await read();
+      return io.signal.aborted || !routes.some(isPending) || undefined;
+    });
   };
   await waitWhile(({ IsClosed }) => IsClosed === true, ROUTE_PORT_WAIT_MS);
   if (routes.some(isAwaited)) io.out("Waiting for certificates.\n");

@@ -10,9 +10,12 @@ async function waitWith(waitingAt: (ms: number) => WaitingTaskJson[]): Promise<n
       { Name: "data", Services: ["db"], FormerNodes: [], Waiting: waitingAt(nowMs) },
     ]);
   const io = { err: () => undefined, signal: new AbortController().signal };
-  await waitForVolumeTasks({ volumes: { list } }, ["data"], io, (ms) =>
-    Promise.resolve(void (nowMs += ms)),
-  );
+  const setTimer = (delayMs: number, run: () => void) => {
+    nowMs += delayMs;
+    queueMicrotask(run);
+    return () => undefined;
+  };
+  await waitForVolumeTasks({ volumes: { list } }, ["data"], io, { now: () => nowMs, setTimer });
   return nowMs;
 }
 

@@ -7,6 +7,7 @@ import { isNotFound } from "../helpers.ts";
 import { retryDuringOutage } from "../outage.ts";
 import type { TaskJson } from "../types/objects.ts";
 import type { OneOffCreatedJson } from "../types/one-off.ts";
+import { waitFor } from "../wait-for.ts";
 import {
   LOST_NODE_MS_MAX,
   PENDING_MS_MAX,
@@ -45,10 +46,10 @@ export class OneOffJob {
   }
 
   /** Resolves to the task when its node has prepared it. @throws ClientError `stuck`, `refused` */
-  async untilPrepared(onProgress?: (task: TaskJson) => void): Promise<TaskJson> {
+  untilPrepared(onProgress?: (task: TaskJson) => void): Promise<TaskJson> {
     const { clock } = this.#http;
     let last = { text: "", sinceMs: clock.now() };
-    for (;;) {
+    return waitFor({ clock, pollMs: POLL_MS, signal: this.signal }, async () => {
       const task = await this.#task();
       const { State = "new", Message = "", Err = "" } = task?.Status ?? {};
       if (task !== undefined && State === "ready") return task;
@@ -61,30 +62,22 @@ export class OneOffJob {
         if (task !== undefined) onProgress?.(task);
       }
       const limitMs = task?.NodeID ? PREPARING_MS_MAX : PENDING_MS_MAX;
-      if (clock.now() - last.sinceMs > limitMs) {
-        throw this.#error(
-          "stuck",
-          `has not started within ${limitMs / 1_000} s: ${Err || Message}`,
-        );
-      }
-      await sleep(clock, POLL_MS, this.signal);
-    }
+      if (clock.now() - last.sinceMs <= limitMs) return undefined;
+      throw this.#error("stuck", `has not started within ${limitMs / 1_000} s: ${Err || Message}`);
+    });
   }
 
   /**
    * Waits for the end of the task.
    * @throws ClientError `refused`, `interrupted` if it has no exit code of its own.
    */
-  async exitCode(): Promise<number> {
+  exitCode(): Promise<number> {
     const { clock } = this.#http;
     const startMs = clock.now();
-    for (;;) {
+    return waitFor({ clock, pollMs: POLL_MS, signal: this.signal }, async () => {
       const { State = "", Err = "", Reason, ContainerStatus } = (await this.#task())?.Status ?? {};
       const mayStart = BEFORE_START.includes(State) && clock.now() - startMs < PENDING_MS_MAX;
-      if (mayStart || WHILE_RUNNING.includes(State)) {
-        await sleep(clock, POLL_MS, this.signal);
-        continue;
-      }
+      if (mayStart || WHILE_RUNNING.includes(State)) return undefined;
       if (State === "complete") return 0;
       const reason = Reason ?? inferLegacyTaskErrorReason(Err);
       if (reason === "non-zero-exit" && ContainerStatus) return ContainerStatus.ExitCode;
@@ -92,7 +85,7 @@ export class OneOffJob {
         throw this.#error("refused", `could not start: ${Err}`);
       }
       throw this.#error("interrupted", `has no exit code: ${Err || `its task is ${State}`}`);
-    }
+    });
   }
 
   /** Stops and removes the command. Never rejects: without renewals, the managers remove it too. */

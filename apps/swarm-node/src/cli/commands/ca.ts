@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { waitFor } from "@waggle/client/internal";
 import { InvalidArgumentError } from "commander";
 import type { Client, NodeJson, SwarmJson } from "@waggle/client";
 import { unavailable } from "../../errors.ts";
@@ -12,8 +12,6 @@ interface RotateOptions {
   readonly caKey?: string;
   readonly compromised: boolean;
 }
-
-const POLL_MS = 250;
 
 /** What each stage of the upgrade from a shared secret means for users. */
 const STAGES: Readonly<Record<string, string>> = {
@@ -137,15 +135,15 @@ async function rotate(client: Client, io: CliIo, options: RotateOptions): Promis
 }
 
 /** Returns the number of nodes that the rotation did not wait for. */
-async function awaitRotation(client: Client, io: CliIo): Promise<number> {
-  for (let shown = -1; ;) {
+function awaitRotation(client: Client, io: CliIo): Promise<number> {
+  let shown = -1;
+  return waitFor({ signal: io.signal }, async () => {
     const { nodes, isRotating } = await readStatus(client);
     const done = nodes.filter(({ certificate }) => certificate === "current").length;
     if (done !== shown) io.err(`${done} of ${nodes.length} nodes have a new certificate\n`);
     shown = done;
-    if (!isRotating) return nodes.length - done;
-    await sleep(POLL_MS, undefined, { signal: io.signal });
-  }
+    return isRotating ? undefined : nodes.length - done;
+  });
 }
 
 async function readPem(path: string | undefined, io: CliIo): Promise<string> {

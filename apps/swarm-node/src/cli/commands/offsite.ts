@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { waitFor } from "@waggle/client/internal";
 import { type Command, InvalidArgumentError } from "commander";
 import { type CheckedBackupJson, type FullClient, type OffsiteJson } from "@waggle/client";
 import type { ListedBackup } from "@waggle/node/internal/backups";
@@ -143,15 +143,12 @@ async function setBucket(
 /** Waits for the requested backup, whose deadline the leader enforces. */
 async function followBackup(client: FullClient, io: CliIo): Promise<void> {
   const say = progressLines(io);
-  const poll = async (): Promise<OffsiteJson> => {
-    for (;;) {
-      const status = await client.offsite.inspect();
-      if (status.Progress === undefined) return status;
-      say(status.Progress);
-      await sleep(POLL_MS, undefined, { signal: io.signal });
-    }
-  };
-  const status = await poll().catch((cause: unknown) => {
+  const status = await waitFor({ pollMs: POLL_MS, signal: io.signal }, async () => {
+    const current = await client.offsite.inspect();
+    if (current.Progress === undefined) return current;
+    say(current.Progress);
+    return undefined;
+  }).catch((cause: unknown) => {
     const reason = io.signal.aborted ? "interrupted" : messageOf(cause).replace(/\.$/, "");
     throw unavailable(`${reason}. ${CONTINUES}`);
   });

@@ -1,7 +1,12 @@
 // The parts of `volume` and `stack rm` that wait for the tasks of a volume.
-import { setTimeout as delay } from "node:timers/promises";
-import { type Client, isClientError, type ServiceJson, type WaitingTaskJson } from "@waggle/client";
-import { isNotFound, listStackServices, STACK_LABEL } from "@waggle/client/internal";
+import {
+  type Client,
+  type Clock,
+  isClientError,
+  type ServiceJson,
+  type WaitingTaskJson,
+} from "@waggle/client";
+import { isNotFound, listStackServices, STACK_LABEL, waitFor } from "@waggle/client/internal";
 import type { CliIo } from "../../io/cli-io.ts";
 import { oneLine, renderLines } from "../../io/output.ts";
 import { removeEach } from "../objects.ts";
@@ -18,19 +23,22 @@ export async function removeVolume(
   io: CliIo,
 ): Promise<void> {
   const { signal } = io;
-  const endMs = Date.now() + TASK_STOP_TIMEOUT_MS;
-  for (let isFirst = true; ; isFirst = false) {
+  let refusal: unknown;
+  const waiting = { timeoutMs: TASK_STOP_TIMEOUT_MS, pollMs: RETRY_MS, signal };
+  const isRemoved = await waitFor(waiting, async () => {
     try {
       await client.volumes.remove(name, { node, signal });
-      return;
+      return true;
     } catch (error) {
-      if (!isClientError(error) || error.status !== 503 || Date.now() > endMs) throw error;
-      if (isFirst) {
+      if (!isClientError(error) || error.status !== 503) throw error;
+      if (refusal === undefined) {
         io.err(`${oneLine(name)}: waiting until its tasks have stopped, and its nodes answer\n`);
       }
+      refusal = error;
+      return undefined;
     }
-    await delay(RETRY_MS, undefined, { signal });
-  }
+  });
+  if (isRemoved === undefined) throw refusal;
 }
 
 /**
@@ -92,15 +100,12 @@ export async function waitForVolumeTasks(
   { volumes }: { readonly volumes: Pick<Client["volumes"], "list"> },
   names: readonly string[],
   io: Pick<CliIo, "err" | "signal">,
-  pause: (ms: number) => Promise<void> = (ms) => delay(ms, undefined, { signal: io.signal }),
+  clock?: Clock,
 ): Promise<void> {
   let [steadyMs, problemMs, shown] = [0, 0, ""];
   let waiting: readonly WaitingTaskJson[] = [];
-  for (
-    let waitedMs = 0;
-    waitedMs < TASK_START_TIMEOUT_MS && problemMs < PROBLEM_MS;
-    waitedMs += POLL_MS
-  ) {
+  const options = { timeoutMs: TASK_START_TIMEOUT_MS, pollMs: POLL_MS, signal: io.signal, clock };
+  await waitFor(options, async () => {
     // Tolerate failed requests for a while: the tasks start even during a leader election.
     const all = await volumes.list({ signal: io.signal }).catch((error: unknown) => {
       if ((problemMs += POLL_MS) >= PROBLEM_MS) throw error;
@@ -110,13 +115,13 @@ export async function waitForVolumeTasks(
       waiting = own.flatMap(({ Waiting = [] }) => Waiting);
       steadyMs = waiting.length === 0 ? steadyMs + POLL_MS : 0;
       const isUnused = waiting.length === 0 && own.every(({ Services }) => Services.length === 0);
-      if (steadyMs > STEADY_MS || isUnused) return;
+      if (steadyMs > STEADY_MS || isUnused) return true;
       if (waiting.some(({ Problem }) => Problem !== undefined)) problemMs += POLL_MS;
     }
     const line = [...new Set(waiting.map(({ Service }) => Service))].join(", ");
     if (line !== shown && line !== "") io.err(`Waiting for ${(shown = line)} to run.\n`);
-    await pause(POLL_MS);
-  }
+    return problemMs >= PROBLEM_MS || undefined;
+  });
   const first = waiting.find(({ Problem }) => Problem !== undefined) ?? waiting[0];
   if (first === undefined) return;
   throw new Error(
