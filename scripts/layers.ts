@@ -117,6 +117,7 @@ const agent: Layers = [
   ["bundles", "disks", "logs"],
   ["docker", "process", "isolation", "dependencies", "session"],
   ["options.ts", "space", "worker"],
+  ["contact-policy.ts", "executor-set.ts"],
   "agent.ts",
   ["index.ts", "internal.ts"],
 ];

@@ -12,32 +12,23 @@ import {
   type TaskUsage,
   type VolumeAccess,
 } from "@waggle/swarm-state";
-import { orTimeout, RESTART_RECORDED, runPeriodically, sleep } from "@waggle/swarm-state/internal";
+import { orTimeout, RESTART_RECORDED, runPeriodically } from "@waggle/swarm-state/internal";
 import type { Agent, AgentStopOptions, AttachedClient } from "./agent-interface.ts";
+import { ContactPolicy } from "./contact-policy.ts";
+import { ExecutorSet } from "./executor-set.ts";
 import { IsolationDetector } from "./isolation/isolation-detector.ts";
 import { type AgentClock, createSystemClock } from "./clock.ts";
 import { Dependencies } from "./dependencies/dependencies.ts";
 import type { NetworkUpdate } from "./dependencies/network-tracker.ts";
-import { describeNode } from "./describe-node.ts";
 import { AgentError, textOf } from "./errors.ts";
 import { type AgentEvent, type AgentListener, type AgentLogger, silentLogger } from "./events.ts";
-import type {
-  Executor,
-  ExecutorDescription,
-  LogLine,
-  LogOptions,
-  StepOptions,
-} from "./executor.ts";
-import {
-  DISCARD_MS_MAX,
-  LEFTOVERS_INTERVAL_MS,
-  RESTART_ANNOUNCEMENT_MS_MAX,
-  TASKS_MAX,
-} from "./limits.ts";
+import type { LogLine, LogOptions, StepOptions } from "./executor.ts";
+import { DISCARD_MS_MAX, LEFTOVERS_INTERVAL_MS, TASKS_MAX } from "./limits.ts";
 import { AgentLogs } from "./logs/agent-logs.ts";
 import { LogRetainer } from "./logs/log-retainer.ts";
 import { RetainedLogStore } from "./logs/store.ts";
 import { type AgentOptions, validateAgentOptions } from "./options.ts";
+import { announceRestart } from "./session/announce-restart.ts";
 import { createManagerList, type ManagerList } from "./session/manager-list.ts";
 import { SessionLoop } from "./session/session-loop.ts";
 import { StatusReporter } from "./session/status-reporter.ts";
@@ -67,15 +58,14 @@ class NodeAgent implements Agent {
   readonly #session: SessionLoop;
   readonly #isolation: IsolationDetector;
   readonly #dependencies: Dependencies;
+  readonly #policy: ContactPolicy;
+  readonly #executors: ExecutorSet;
   readonly #stopped = new AbortController();
-  readonly #lastDescriptions = new Map<string, ExecutorDescription>();
   #worker: Worker | undefined;
   #disk: DiskWatch | undefined;
   #meter: UsageMeter | undefined;
   /** The conditions in the last node description. */
   #conditions: readonly NodeCondition[] = [];
-  /** Whether the managers no longer know this node. */
-  #isRemoved = false;
   #isRestarting = false;
   #isStarted = false;
   #stopping: Promise<void> | undefined;
@@ -89,6 +79,7 @@ class NodeAgent implements Agent {
     const store = folder === undefined ? undefined : new RetainedLogStore(folder, clock);
     this.logs = new AgentLogs({ store, clock, held: () => this.#worker?.held() ?? [] });
     this.#logRetainer = store && new LogRetainer(store, clock, this.#logger);
+    this.#executors = new ExecutorSet(options.executors, this.#logger);
     this.#managers = createManagerList(options.initialManagers);
     this.#reporter = new StatusReporter(clock);
     this.#dependencies = new Dependencies({
@@ -102,29 +93,30 @@ class NodeAgent implements Agent {
       directory: options.directory,
       files: options.recordFiles ?? nodeRecordFiles,
       bootId: options.bootId ?? readBootId,
-      isSilenceExpected: () => this.#isRemoved || this.#session.isSilenceExpected(),
+      isSilenceExpected: () => this.#policy.isRemoved || this.#session.isSilenceExpected(),
       clock,
       logger: this.#logger,
       emit: (event) => this.#emit(event),
     });
+    this.#policy = new ContactPolicy({
+      ...options,
+      worker: () => this.#worker,
+      dependencies: this.#dependencies,
+      reporter: this.#reporter,
+      isolation: this.#isolation,
+      logger: this.#logger,
+      signal: this.#stopped.signal,
+    });
     this.#session = new SessionLoop({
-      nodeId: options.nodeId,
-      dial: options.dial,
+      ...options,
       managers: this.#managers,
       reporter: this.#reporter,
-      describe: () => ({
-        ...this.#describe(),
-        ...(this.#isRestarting && { isRestarting: true }),
-      }),
+      describe: () => this.#describe(),
       clock,
       logger: this.#logger,
       random: options.random ?? Math.random,
       emit: (event) => this.#emit(event),
       onContact: () => this.#isolation.recordContact(),
-      onTrust: options.onTrust,
-      swarmSize: options.swarmSize,
-      slowdown: options.slowdown,
-      seemsDead: options.seemsDead,
       onAssignments: (assignments) => {
         this.#dependencies.apply(assignments);
         this.#worker?.apply(assignments);
@@ -202,7 +194,6 @@ class NodeAgent implements Agent {
     });
   }
 
-  /** Opens all executors. One that fails to open runs no tasks, but does not affect the others. */
   async #openExecutors(): Promise<void> {
     const onChange = (): void => {
       this.refreshDescription();
@@ -213,27 +204,16 @@ class NodeAgent implements Agent {
       this.#logRetainer?.retainEarly(
         this.#worker?.held().find((each) => each.task().id === taskId),
       );
-    await this.#forExecutors((executor) => executor.open?.({ onChange, hasEnded, keepLog }));
+    await this.#executors.forEach((executor) => executor.open?.({ onChange, hasEnded, keepLog }));
   }
 
   #describe(): NodeDescription {
     const own = this.#options.describe();
     const conditions = [...(own.conditions ?? []), ...(this.#disk?.conditions() ?? [])];
     const node = conditions.length === 0 ? own : { ...own, conditions };
-    const description = describeNode(node, this.#options.executors, this.#lastDescriptions);
+    const description = this.#executors.describe(node);
     this.#conditions = description.conditions ?? [];
-    return description;
-  }
-
-  async #forExecutors(act: (executor: Executor) => Promise<void> | undefined): Promise<void> {
-    const done = this.#options.executors.map(async (executor) => {
-      try {
-        await act(executor);
-      } catch (error) {
-        this.#logger.warn("an executor failed", { executor: executor.name, error: textOf(error) });
-      }
-    });
-    await Promise.all(done);
+    return this.#isRestarting ? { ...description, isRestarting: true } : description;
   }
 
   #isStopping(): boolean {
@@ -246,9 +226,12 @@ class NodeAgent implements Agent {
   }
 
   async #stop({ tasks, announcesRestart = false }: AgentStopOptions): Promise<void> {
-    const isKnown = this.#worker !== undefined && !this.#isRemoved;
+    const isKnown = this.#worker !== undefined && !this.#policy.isRemoved;
     this.#stopped.abort();
-    if (tasks === "leave-running" && announcesRestart && isKnown) await this.#announceRestart();
+    if (tasks === "leave-running" && announcesRestart && isKnown) {
+      this.#isRestarting = true;
+      await announceRestart(this, this.#clock, this.#logger);
+    }
     // Send `bye` first, so that the managers replace the tasks while they are still stopping.
     await this.#session.stop({ bye: tasks === "stop" });
     if (tasks === "stop" && this.#worker !== undefined) {
@@ -257,30 +240,7 @@ class NodeAgent implements Agent {
     }
     await this.#worker?.release();
     await this.#dependencies.close({ keepsMemory: tasks === "leave-running" });
-    await this.#forExecutors((executor) => executor.close?.());
-  }
-
-  /**
-   * Notifies the managers that the node is restarting. The announcement is a field of the
-   * description, which managers of earlier releases accept. They do not confirm it.
-   */
-  async #announceRestart(): Promise<void> {
-    const recorded = new AbortController();
-    const unsubscribe = this.subscribe(({ type }) => {
-      if (type === "restart:recorded") recorded.abort();
-      else if (type === "session:opened") this.refreshDescription();
-    });
-    this.#isRestarting = true;
-    this.refreshDescription();
-    this.retrySession();
-    await sleep(this.#clock, RESTART_ANNOUNCEMENT_MS_MAX, recorded.signal);
-    unsubscribe();
-    if (!recorded.signal.aborted) {
-      this.#logger.warn(
-        "no manager confirmed the restart; the tasks of this node may be replaced",
-        {},
-      );
-    }
+    await this.#executors.forEach((executor) => executor.close?.());
   }
 
   subscribe(listener: AgentListener): () => void {
@@ -336,21 +296,11 @@ class NodeAgent implements Agent {
   }
 
   volumeAccess(options: StepOptions): Promise<VolumeAccess> {
-    return this.#firstExecutorAccess((executor) => executor.volumes?.(options));
+    return this.#executors.firstAccess((executor) => executor.volumes?.(options));
   }
 
   dataAccess(options: StepOptions): Promise<NodeDataAccess> {
-    return this.#firstExecutorAccess((executor) => executor.data?.(options));
-  }
-
-  async #firstExecutorAccess<T>(
-    request: (executor: Executor) => Promise<T | undefined> | undefined,
-  ): Promise<T> {
-    for (const executor of this.#options.executors) {
-      const access = await request(executor);
-      if (access !== undefined) return access;
-    }
-    throw new TaskAccessError("unavailable", "it has no Docker Engine");
+    return this.#executors.firstAccess((executor) => executor.data?.(options));
   }
 
   refreshDescription(): void {
@@ -373,51 +323,12 @@ class NodeAgent implements Agent {
     }
   }
 
-  /**
-   * Stops all tasks after the managers have removed this node, since other nodes run their
-   * replacements. Task logs are kept. Then removes the swarm's networks and secrets, for which this
-   * node gets no more updates.
-   */
-  async #leaveRemovedSwarm(reason: string): Promise<void> {
-    this.#dependencies.deleteStored();
-    if (this.#options.tasksWhenRemoved === "keep") return;
-    const running = this.taskStatuses().filter((task) => !hasEnded(task));
-    this.#logger.warn("stopping all tasks, because this node is not part of the swarm any more", {
-      reason,
-      tasks: running.length,
-    });
-    // Tasks without a record may run too, and no assignments will come that reveal them.
-    this.#worker?.expectNoOthers();
-    this.#worker?.giveUpAll();
-    await this.#worker?.stopAll();
-    if (this.#isRemoved && !this.#isStopping()) {
-      this.#dependencies.apply({ type: "assignments", mode: "complete", tasks: [] });
-    }
-  }
-
-  #runIsolated(): void {
-    const { resumeTasks = "none", isCutOff = () => false } = this.#options;
-    this.#reporter.pause();
-    this.#worker?.beginRestarts({ resumeTasks, isCutOff, contact: this.#isolation });
-  }
-
   #emit(event: AgentEvent): void {
     if (event.type === "session:refused" && event.reason === RESTART_RECORDED) {
       this.#emit({ type: "restart:recorded" });
       return;
     }
-    if (event.type === "session:opened") this.#isRemoved = false;
-    // Act only on the first fatal refusal.
-    if (event.type === "session:refused" && event.fatal && !this.#isRemoved) {
-      this.#isRemoved = true;
-      void this.#leaveRemovedSwarm(event.reason);
-    }
-    if (event.type === "managers:lost") void this.#dependencies.restore("disk");
-    if (event.type === "managers:lost") this.#runIsolated();
-    if (event.type === "managers:returned") {
-      this.#worker?.endRestarts();
-      this.#reporter.resume();
-    }
+    this.#policy.handle(event);
     if (event.type === "task:removed" || (event.type === "task:status" && hasEnded(event))) {
       this.#dependencies.taskEnded();
     }
