@@ -1,17 +1,14 @@
 import type { Agent, AgentStopOptions, ArtifactSource } from "@waggle/swarm-agent";
 import type { DockerExecutor } from "@waggle/swarm-agent/docker";
-import { hasEnded, type ManagerPeer } from "@waggle/swarm-state";
-import { CERTIFICATE_NOT_ACCEPTED, IDENTITY_IN_USE, orTimeout } from "@waggle/swarm-state/internal";
+import type { ManagerPeer } from "@waggle/swarm-state";
 import { parseAddress } from "@waggle/transport";
 import { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
 import { createArtifactSource } from "../protocols/blobs/fetch.ts";
 import { type AuthorityClient, remoteManagers } from "../protocols/certificates/calls.ts";
-import { CertificateRenewer } from "../protocols/certificates/renewer.ts";
+import type { CertificateRenewer } from "../protocols/certificates/renewer.ts";
 import { logUpgrade } from "../protocols/certificates/log-upgrade.ts";
-import { ownPeer } from "../protocols/certificates/own-certificate.ts";
 import type { UserAccess } from "../manager/users/user-access.ts";
 import type { Dashboard } from "../manager/dashboard/dashboard.ts";
-import { NodeError } from "../base/errors.ts";
 import { type GossipNetwork, startGossip } from "../peer/gossip/gossip-network.ts";
 import { type KnownPeers, openKnownPeers } from "../peer/gossip/known-peers.ts";
 import { STARTING_NOTICE } from "../task-networks/readiness/notice.ts";
@@ -19,7 +16,6 @@ import { serveHolder } from "../protocols/holder/server.ts";
 import { writeIdentity } from "../base/identity/identity-file.ts";
 import { IdentityStore } from "../base/identity/identity-store.ts";
 import { dialsWithSharedKeys, type Identity } from "../base/identity/identity.ts";
-import { JOIN_TIMEOUT_MS } from "../protocols/limits.ts";
 import type { NewSwarm, RunningManager } from "../manager/manager.ts";
 import type { NodeNetworks } from "../task-networks/overlay/node-networks.ts";
 import { TaskTraffic } from "../task-networks/task-traffic.ts";
@@ -33,8 +29,10 @@ import { AddressWatch } from "./address/watch.ts";
 import { leaveGossip } from "./leave-gossip.ts";
 import { SMALL_SWARM_NODES_MAX } from "./limits.ts";
 import { ManagerRole } from "./manager-role.ts";
+import { createRenewer, untilCertified } from "./member-certificate.ts";
 import { PeerAddresses } from "./peer-addresses.ts";
 import type { NodeLeases } from "../protocols/leases/node-leases.ts";
+import { SessionWatch } from "./session-watch.ts";
 
 export interface StartMemberOptions extends NewSwarm {
   /** The node's open network, which the member closes. */
@@ -80,9 +78,7 @@ export class Member {
   #knownPeers: KnownPeers | undefined;
   #traffic: TaskTraffic | undefined;
   #agentMetrics: readonly MetricFamily[] = [];
-  /** Why the managers refuse this node permanently. */
-  #removal: string | undefined;
-  #isRestartRecorded = false;
+  #session: SessionWatch | undefined;
 
   constructor(context: NodeContext, options: StartMemberOptions) {
     const { dataDirectory, platform, logger } = context;
@@ -104,17 +100,9 @@ export class Member {
       nodes: () => this.manager?.knownNodes() ?? [],
       announcedBy: (nodeId) => this.#gossip?.addressOf(nodeId),
     });
-    this.#renewer = new CertificateRenewer({
-      identity: this.#identity,
-      local: () => this.#ownManager(),
-      remote: () => this.#otherManagers(),
-      isCutOff: () => this.manager?.hasLeader() === false,
-      platform,
-      conditions: context.conditions,
-      ticks: context.ticks,
-      logger,
-      signal: this.#stopped.signal,
-    });
+    const remote = (): AuthorityClient[] => this.#otherManagers();
+    const renewal = { identity: this.#identity, remote, signal: this.#stopped.signal };
+    this.#renewer = createRenewer(context, renewal, () => this.manager);
   }
 
   get identity(): Identity {
@@ -140,18 +128,12 @@ export class Member {
 
   /** Why the managers refuse this node, for users. Empty if they do not. */
   get problem(): string {
-    if (this.#removal === undefined) return this.#renewer.problem;
-    const stopped = this.agent.taskStatuses().every(hasEnded) ? "were stopped" : "are stopping";
-    const tasks = this.#context.tasksWhenRemoved === "keep" ? "were kept" : stopped;
-    return (
-      `The managers refuse this node (${this.#removal}): it was removed from the swarm. Its tasks ${tasks}.` +
-      " Run `docker swarm leave` on it, then join again."
-    );
+    return this.#session?.describeRemoval() ?? this.#renewer.problem;
   }
 
   /** Whether the managers have said that this node is not a member any more. */
   get wasRemoved(): boolean {
-    return this.#removal !== undefined || this.#renewer.wasRemoved;
+    return this.#session?.describeRemoval() !== undefined || this.#renewer.wasRemoved;
   }
 
   get agent(): Agent {
@@ -190,13 +172,13 @@ export class Member {
     const isHeld =
       context.holdsUpgrade === true && nodeKey !== undefined && credentials === undefined;
     if (!isHeld) this.#renewalLoop = this.#renewer.run();
-    if (this.#options.isFirst) await this.#untilCertified();
+    if (this.#options.isFirst) await untilCertified(this.#identity, network.clock);
     await context.tenancy?.begin(nodeId, this.#stopped.signal);
     const { networks, relay } = await traffic.open(secretsOnDisk(context, this.identity) === "all");
-    this.attachments = this.#createAttachments(networks);
+    const attachments = (this.attachments = this.#createAttachments(networks));
     const { agent, leases } = await startAgent({
       ...context,
-      attachments: this.attachments,
+      attachments,
       identity: this.#identity,
       runId,
       usesCertificates: !isHeld,
@@ -214,14 +196,17 @@ export class Member {
       stopped: this.#stopped.signal,
       onDocker: (executor) => {
         this.#docker = executor;
-        this.attachments?.useExecutor(executor);
+        attachments.useExecutor(executor);
       },
     });
     this.#agent = agent;
     this.#leases = leases;
-    this.#agentMetrics = agentMetrics(this.#agent);
-    this.#followGossip(gossip, this.#agent);
-    this.#followAgent(this.#agent);
+    this.#agentMetrics = agentMetrics(agent);
+    gossip.subscribe((peerId) => {
+      if (this.#peers.hasMoved(peerId)) agent.retrySession();
+    });
+    const parts = { agent, identity: this.#identity, renewer: this.#renewer, gossip, attachments };
+    this.#session = new SessionWatch(context, parts);
     if (networks.drivers.length > 0) context.tenancy?.ownOverlay(nodeId);
     this.#watching = this.#watchAddress();
   }
@@ -270,7 +255,7 @@ export class Member {
     if (this.#gossip !== undefined) {
       await leaveGossip(this.#gossip, {
         ...options,
-        isRestartRecorded: this.#isRestartRecorded,
+        isRestartRecorded: this.#session?.isRestartRecorded === true,
         agent: this.#agent,
         managers: this.#peers.managers(),
         clock: this.network.clock,
@@ -357,60 +342,6 @@ export class Member {
     this.#renewer.check();
     this.#role?.check();
     if (identity.credentials !== before.credentials) this.#agent?.retrySession();
-  }
-
-  #followGossip(gossip: GossipNetwork, agent: Agent): void {
-    gossip.subscribe((nodeId) => {
-      if (this.#peers.hasMoved(nodeId)) agent.retrySession();
-    });
-  }
-
-  #followAgent(agent: Agent): void {
-    const stopsTasks = this.#context.tasksWhenRemoved !== "keep";
-    agent.subscribe((event) => {
-      if (event.type === "session:opened") {
-        this.#removal = undefined;
-        this.#renewer.forgetProblem();
-        // The certificate may have changed while the session was opened.
-        agent.refreshDescription();
-      } else if (event.type === "session:refused" && event.reason.startsWith(IDENTITY_IN_USE)) {
-        // Stop without a leave message, or the others would think that the original node has left.
-        this.#gossip?.stop();
-        this.#context.onCopyRefused?.(event.reason.slice(IDENTITY_IN_USE.length));
-      } else if (event.type === "session:refused") {
-        if (event.reason === CERTIFICATE_NOT_ACCEPTED) this.#renewer.refreshTrust();
-        if (!event.fatal) return;
-        if (this.#removal === undefined && stopsTasks) void this.attachments?.disconnectAll();
-        this.#removal = event.reason;
-      } else if (event.type === "session:lost" && !event.opened) {
-        // The swarm may have changed to certificates, or to gossip keys without which moved
-        // managers cannot be found.
-        const hasHints = (this.#context.peerAddresses ?? []).length > 0;
-        if (hasHints || dialsWithSharedKeys(this.identity)) this.#renewer.refreshTrust();
-      } else if (event.type === "restart:recorded") {
-        this.#isRestartRecorded = true;
-      } else if (event.type === "managers:changed" && this.identity.manager === undefined) {
-        void this.#identity.update({ managers: [...event.managers] });
-      }
-    });
-  }
-
-  /**
-   * Waits until the first manager has created the swarm's objects, its CA and its own certificate.
-   */
-  async #untilCertified(): Promise<void> {
-    const certified = new Promise<void>((resolve) =>
-      this.#identity.subscribe(({ credentials }) => credentials && resolve()),
-    );
-    if ((await orTimeout(this.network.clock, JOIN_TIMEOUT_MS, certified)) === "timeout") {
-      throw new NodeError("timeout", "the new swarm was not ready in time");
-    }
-  }
-
-  #ownManager(): AuthorityClient[] {
-    const { manager } = this;
-    if (manager?.certificates.trustOf(this.identity.nodeId) === undefined) return [];
-    return [manager.authorityFor(ownPeer(this.identity, this.network.clock.now()) ?? "new")];
   }
 
   #otherManagers(): AuthorityClient[] {
