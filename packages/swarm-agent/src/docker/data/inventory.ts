@@ -30,9 +30,6 @@ type Dependencies = Pick<DockerDependencies, "engine" | "clock" | "logger">;
 export class VolumeInventory {
   readonly #deps: Dependencies;
   #volumes: NodeVolumes | undefined;
-  #onChange: () => void = () => undefined;
-  #listing: Promise<void> = Promise.resolve();
-  #isQueued = false;
   #following: PeriodicWork | undefined;
 
   constructor(deps: Dependencies) {
@@ -51,15 +48,19 @@ export class VolumeInventory {
   async open(onChange: () => void, signal: AbortSignal): Promise<void> {
     const context = { ...this.#deps, signal };
     const tried = new AbortController();
-    this.#onChange = onChange;
-    this.#following = runPeriodically(
-      { ...context, immediate: true },
-      "follow the volumes",
-      RECONNECT_MS_MAX,
-      () => this.#follow(signal, () => tried.abort()),
-    );
-    // An event can be lost, and a volume plugin sends none.
-    runPeriodically(context, "list the volumes", INVENTORY_INTERVAL_MS, () => this.#list(signal));
+    const onTried = (): void => tried.abort();
+    // Events wake this up. An event can be lost, and a volume plugin sends none.
+    const listing = runPeriodically(context, "list volumes", INVENTORY_INTERVAL_MS, async () => {
+      try {
+        if (await this.#read(signal)) onChange();
+      } finally {
+        onTried();
+        await sleep(context.clock, INVENTORY_PAUSE_MS, signal);
+      }
+    });
+    const follow = (): Promise<void> => this.#follow(signal, listing.wake).finally(onTried);
+    const fromNow = { ...context, immediate: true };
+    this.#following = runPeriodically(fromNow, "follow volumes", RECONNECT_MS_MAX, follow);
     await sleep(context.clock, FIRST_CONTACT_MS, tried.signal);
   }
 
@@ -68,34 +69,22 @@ export class VolumeInventory {
     this.#following?.wake();
   }
 
-  /** Lists the volumes after each of their events, until the stream of events ends. */
-  async #follow(signal: AbortSignal, onTried: () => void): Promise<void> {
+  /** Calls `list` when the stream of events is open, and after each change, until it ends. */
+  async #follow(signal: AbortSignal, list: () => void): Promise<void> {
     const query = { filters: { type: ["volume"], event: ["create", "destroy"] } };
     try {
       const events = await this.#deps.engine.stream("GET", "/events", { query, signal });
-      void this.#list(signal).then(onTried);
+      list();
       for await (const event of jsonLines(events)) {
-        if (changesReport(textAt(event, "Actor", "ID"))) void this.#list(signal);
+        if (changesReport(textAt(event, "Actor", "ID"))) list();
       }
     } catch {
       // The watch of the containers reports an Engine that is unreachable.
     }
-    onTried();
   }
 
-  /** Lists the volumes. At most one listing runs, and one more is queued. Never rejects. */
-  #list(signal: AbortSignal): Promise<void> {
-    if (this.#isQueued) return Promise.resolve();
-    this.#isQueued = true;
-    const done = this.#listing.then(async () => {
-      this.#isQueued = false;
-      await this.#read(signal).catch(() => undefined);
-    });
-    this.#listing = done.then(() => sleep(this.#deps.clock, INVENTORY_PAUSE_MS, signal));
-    return done;
-  }
-
-  async #read(signal: AbortSignal): Promise<void> {
+  /** Lists the volumes. Resolves to whether they have changed. */
+  async #read(signal: AbortSignal): Promise<boolean> {
     const { engine } = this.#deps;
     const listed = await listVolumes(engine, { signal });
     const stored = storedIn(listed);
@@ -109,9 +98,9 @@ export class VolumeInventory {
       ...(all.length > NODE_VOLUMES_MAX && { isPartial: true }),
       ...(stored.length > 0 && { stored }),
     };
-    if (JSON.stringify(volumes) === JSON.stringify(this.#volumes)) return;
+    const before = JSON.stringify(this.#volumes);
     this.#volumes = volumes;
-    this.#onChange();
+    return JSON.stringify(volumes) !== before;
   }
 }
 
