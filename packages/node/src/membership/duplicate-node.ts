@@ -50,11 +50,8 @@ function becomeDuplicate(context: NodeContext, identity: Identity, address: stri
     " copy its data directory again, and restart this node.";
   context.logger.error(problem);
   // The original node reports this duplicate only while it keeps getting these requests.
-  const { stop } = runPeriodically(
-    { clock: withUnrefTimers(context.platform.clock), logger: context.logger },
-    "remind the original node",
-    COPY_REMINDER_MS,
-    () => void findOriginal(context, identity),
-  );
+  const options = { clock: withUnrefTimers(context.platform.clock), logger: context.logger };
+  const remind = (): void => void findOriginal(context, identity);
+  const { stop } = runPeriodically(options, "remind the original node", COPY_REMINDER_MS, remind);
   return { problem, stop };
 }

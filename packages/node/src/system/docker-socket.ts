@@ -47,12 +47,10 @@ export async function takeDockerSocket(options: DockerSocketOptions): Promise<()
     await restoreDockerSocket(options.socketPath).finally(unlock);
     throw cause instanceof NodeError ? cause : cannotTake(messageOf(cause), cause);
   }
-  const checks = runPeriodically(
-    { clock: systemClock, logger: options.logger },
-    `make ${DEFAULT_DOCKER_SOCKET} lead to this node`,
-    DOCKER_SOCKET_CHECK_MS,
-    () => take(proxySocket, options),
-  );
+  const context = { clock: systemClock, logger: options.logger };
+  const action = `make ${DEFAULT_DOCKER_SOCKET} lead to this node`;
+  const retake = (): Promise<void> => take(proxySocket, options);
+  const checks = runPeriodically(context, action, DOCKER_SOCKET_CHECK_MS, retake);
   return async () => {
     checks.stop();
     await checks.ended;

@@ -62,12 +62,8 @@ export class BundleStore {
   open(): void {
     this.close();
     if (this.#options.artifacts === undefined) return;
-    this.#sweeps = runPeriodically(
-      this.#options,
-      "delete unused bundles",
-      BUNDLE_SWEEP_INTERVAL_MS,
-      ({ signal }) => this.sweep(signal),
-    );
+    const sweep = ({ signal }: PeriodicWork): Promise<void> => this.sweep(signal);
+    this.#sweeps = runPeriodically(this.#options, "sweep bundles", BUNDLE_SWEEP_INTERVAL_MS, sweep);
   }
 
   close(): void {

@@ -84,16 +84,12 @@ export class KnownDisks {
   /** Records when empty locations get their first files, until `close`. */
   open(): void {
     this.close();
-    this.#checks = runPeriodically(
-      this.#options,
-      "check empty folders",
-      EMPTY_FOLDERS_CHECK_MS,
-      async () => {
-        for (const location of [...this.#empty.values()]) {
-          if ((await isEmptyFolder(location.path)) !== true) await this.#check(location);
-        }
-      },
-    );
+    const check = async (): Promise<void> => {
+      for (const location of [...this.#empty.values()]) {
+        if ((await isEmptyFolder(location.path)) !== true) await this.#check(location);
+      }
+    };
+    this.#checks = runPeriodically(this.#options, "check the disks", EMPTY_FOLDERS_CHECK_MS, check);
   }
 
   close(): void {
