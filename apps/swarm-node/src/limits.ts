@@ -66,12 +66,6 @@ export const COMPLETION_TIMEOUT_MS = 1_000;
 /** The completion timeout through a context, which may have to log in first. */
 export const COMPLETION_SSH_TIMEOUT_MS = 3_000;
 
-/**
- * How often `dial-stdio` reports the state of its node. A context changes to another manager after
- * 4 s without a report.
- */
-export const DIAL_REPORT_INTERVAL_MS = 1_000;
-
 /** How long `dial-stdio` and `machine add` wait for a node's answer to a ping. */
 export const PING_TIMEOUT_MS = 20_000;
 
@@ -97,9 +91,6 @@ export const AUTHOR_COLUMNS_MAX = 16;
 /** How long `restart` waits for the new tasks of one service. */
 export const RESTART_WAIT_MS = 600_000;
 
-/** How often `logs --follow` polls for new services, and reopens broken streams. */
-export const LOGS_POLL_INTERVAL_MS = 2_000;
-
 /** How long `cp` may take to copy to one task: a day. */
 export const COPY_TIMEOUT_MS = 86_400_000;
 
@@ -114,12 +105,6 @@ export const REACH_CONNECT_MS = 3_500;
  * application.
  */
 export const REACH_RESPONSE_TIMEOUT_MS = 5_000;
-
-/** The retry delays after a probe is refused. */
-export const REACH_RETRIES_MS: readonly number[] = [50, 150, 300, 500];
-
-/** The retry delays of `deploy` after an application returns a server error. */
-export const PAGE_RETRIES_MS: readonly number[] = [500, 1_500];
 
 /** The maximum number of redirects that `deploy` follows. */
 export const PAGE_REDIRECTS_MAX = 3;
@@ -159,6 +144,3 @@ export const DF_ITEM_BYTES_MIN = 10_000_000;
 
 /** How long a connection to `port-forward` waits for a replaced task, or for another manager. */
 export const FORWARD_WAIT_MS = 30_000;
-
-/** Interval at which `port-forward` looks for the task during that time. */
-export const FORWARD_RETRY_MS = 1_000;

@@ -12,6 +12,9 @@ import { DeployError } from "./errors.ts";
 import * as limits from "./limits.ts";
 import { createOutputReporter, type ReportOutput } from "./task-output.ts";
 
+/** How often a deployment reads the progress. */
+const DEPLOY_POLL_MS = 200;
+
 const READ_OPTIONS = { timeoutMs: limits.DEPLOY_READ_TIMEOUT_MS };
 
 /**
@@ -122,7 +125,7 @@ export function createWatch(deployment: Deployment, { isOwn, onRead }: WatchOpti
   let explainAtMs = Infinity;
   const read = async (): Promise<StackJson> => {
     try {
-      if (last !== undefined) await sleep(limits.DEPLOY_POLL_MS, undefined, { signal });
+      if (last !== undefined) await sleep(DEPLOY_POLL_MS, undefined, { signal });
       return (last = await repeatWhileDown(deployment, () =>
         client.stacks.inspect(name, READ_OPTIONS),
       ));

@@ -34,9 +34,6 @@ export const NOTICE_PATHS_MAX = 20;
  */
 export const FOLDER_COMPARED_ENTRIES_MAX = 20_000;
 
-/** How often the upload of a layer or of a volume reports its progress. */
-export const UPLOAD_PROGRESS_MS = 2_000;
-
 /** Timeout for a layer upload. Managers abort one that stalls. */
 export const UPLOAD_TIMEOUT_MS = 3_600_000;
 
@@ -67,9 +64,6 @@ export const INDEX_TIMEOUT_MS = 60_000;
 /** Characters at the end of a build's output that are reported if it fails. */
 export const BUILD_OUTPUT_CHARS_MAX = 16_384;
 
-/** Time between two reports of the progress of a build. */
-export const BUILD_PROGRESS_INTERVAL_MS = 2_000;
-
 /**
  * Minimum unchanged bytes of an image for which a deployment has the Engine push only the new
  * layers, instead of exporting all with `docker save`.
@@ -84,9 +78,6 @@ export const PUSH_TIMEOUT_MS = 60_000;
 
 /** The maximum number of digests cached between runs. The least recently used are evicted. */
 export const DIGEST_CACHE_ENTRIES_MAX = 2_000;
-
-/** How often a deployment reads the progress. */
-export const DEPLOY_POLL_MS = 200;
 
 /** Timeout for each progress read. After it, the client tries another manager. */
 export const DEPLOY_READ_TIMEOUT_MS = 10_000;

@@ -31,9 +31,6 @@ export const DOWNLOAD_IDLE_TIMEOUT_MS = 30_000;
 /** The maximum size of a Node.js archive, and of the binary in it. */
 export const NODE_BYTES_MAX: number = 512 * 2 ** 20;
 
-/** Long work prints a line this often. */
-export const PROGRESS_INTERVAL_MS = 10_000;
-
 /** Time for ufw or firewalld to list its rules, or to change them. */
 export const FIREWALL_TIMEOUT_MS = 300_000;
 

@@ -1,5 +1,7 @@
 import type { Environment } from "@waggle/client/internal";
-import { PROGRESS_INTERVAL_MS } from "./limits.ts";
+
+/** Long work prints a line this often. */
+const PROGRESS_INTERVAL_MS = 10_000;
 
 /** The environment that the calling program provides to a command. */
 export interface Session {

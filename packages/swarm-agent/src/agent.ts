@@ -23,7 +23,7 @@ import type { NetworkUpdate } from "./dependencies/network-tracker.ts";
 import { AgentError, textOf } from "./errors.ts";
 import { type AgentEvent, type AgentListener, type AgentLogger, silentLogger } from "./events.ts";
 import type { LogLine, LogOptions, StepOptions } from "./executor.ts";
-import { DISCARD_MS_MAX, LEFTOVERS_INTERVAL_MS, TASKS_MAX } from "./limits.ts";
+import { DISCARD_MS_MAX, TASKS_MAX } from "./limits.ts";
 import { AgentLogs } from "./logs/agent-logs.ts";
 import { LogRetainer } from "./logs/log-retainer.ts";
 import { RetainedLogStore } from "./logs/store.ts";
@@ -39,6 +39,11 @@ import { RecordWriter } from "./worker/record-writer.ts";
 import { openTaskStore } from "./worker/task-store.ts";
 import { UsageMeter } from "./worker/usage-meter.ts";
 import { Worker } from "./worker/worker.ts";
+
+/**
+ * Interval at which tasks that are not assigned, and unused networks, are looked for and removed.
+ */
+export const LEFTOVERS_INTERVAL_MS = 30_000;
 
 /** Creates an agent. Does nothing until `start`. @throws AgentError `options-invalid`. */
 export function createAgent(options: AgentOptions): Agent {

@@ -35,12 +35,6 @@ export const STATUSES_PER_REPORT_MAX = 500;
 export const REPORTS_IN_FLIGHT_MAX = 4;
 
 /**
- * Time for which statuses are collected into one report. The end of a task is reported immediately,
- * because other nodes still send connections to it.
- */
-export const STATUS_BATCH_DELAY_MS = 50;
-
-/**
  * Time for a manager to acknowledge a report, which normally takes milliseconds. After it the
  * session is closed.
  */
@@ -48,9 +42,6 @@ export const STATUS_ACKNOWLEDGE_TIMEOUT_MS = 30_000;
 
 /** Time to connect, and again for the reply to `hello`. After it the next manager is tried. */
 export const SESSION_OPEN_TIMEOUT_MS = 5_000;
-
-/** Delay after the second failure in a row. It doubles with each further one. */
-export const SESSION_BACKOFF_MS_MIN = 100;
 
 /**
  * Longest delay between attempts, except in a swarm of hundreds: see `OUTAGE_SPREAD_MS_PER_NODE`.
@@ -78,21 +69,6 @@ export const MANAGER_SILENCE_MS = 15_000;
 /** The heartbeat timeout for a manager that gossip considers dead: one missed heartbeat. */
 export const DEAD_MANAGER_SILENCE_MS = 6_000;
 
-/** How often an agent checks whether its silent manager seems dead by now. */
-export const SILENCE_CHECK_MS = 1_000;
-
-/**
- * Maximum interval between an agent's heartbeats. The agent replies to its manager's heartbeats, so
- * this timer does not fire on an idle node.
- */
-export const HEARTBEAT_GAP_MS = 6_000;
-
-/**
- * The maximum heartbeat interval in a small swarm, which can afford more heartbeats. Its nodes may
- * then freeze for longer before they count as silent.
- */
-export const SMALL_SWARM_HEARTBEAT_GAP_MS = 2_600;
-
 /** The largest number of nodes that counts as a small swarm. */
 export const SMALL_SWARM_NODES_MAX = 32;
 
@@ -102,41 +78,14 @@ export const SMALL_SWARM_NODES_MAX = 32;
  */
 export const ISOLATED_AFTER_MS = 10_000;
 
-/** Shortest delay before an agent that is isolated restarts a task, whatever its policy says. */
-export const RESTART_DELAY_MS_MIN = 1_000;
-
-/** Maximum restart delay: the largest value that a timer accepts. */
-export const RESTART_DELAY_MS_MAX = 2_147_483_647;
-
-/** Time until the next try, if a task could not be prepared for its restart. */
-export const RESTART_RETRY_MS = 5_000;
-
-/**
- * Time from a contact until the agent first checks whether it is isolated. Usually the next
- * heartbeat comes earlier.
- */
-export const FIRST_CONTACT_CHECK_MS = 7_000;
-
-/** Interval between subsequent isolation checks. */
-export const CONTACT_CHECK_MS = 2_000;
-
 /**
  * Extra heartbeat timeout per swarm node, in milliseconds. Without a quorum, all agents try other
  * managers.
  */
 export const MANAGER_SILENCE_MS_PER_NODE = 10;
 
-/** How often the node's description is checked for changes. */
-export const DESCRIPTION_REFRESH_MS = 20_000;
-
 /** Known managers. A swarm has only a few; more are ignored. */
 export const MANAGERS_MAX = 64;
-
-/**
- * First and longest delay before a step with a temporary error is retried. It doubles each time.
- */
-export const STEP_RETRY_MS_MIN = 1_000;
-export const STEP_RETRY_MS_MAX = 16_000;
 
 /**
  * Time for which a step with temporary errors is retried. After it the task ends, so that it can
@@ -162,18 +111,6 @@ export const READY_WAIT_MS_MAX = 300_000;
  */
 export const SLOW_START_MS_MAX = 1_800_000;
 
-/** Interval at which a task reports that it still waits for its health check. */
-export const HEALTH_PROGRESS_INTERVAL_MS = 8_000;
-
-/** Interval at which `whyNotReady` is polled while a task starts. */
-export const READY_CHECK_MS = 100;
-
-/**
- * The readiness poll interval after a `failure`. It is longer because each such probe sends the
- * task a request.
- */
-export const FAILED_READY_CHECK_MS = 1_000;
-
 /** How many distinct failures of one start are shown as the task's message. */
 export const SHOWN_FAILURES_MAX = 3;
 
@@ -188,29 +125,8 @@ export const FAILING_START_MS_MAX = 60_000;
  */
 export const STEP_WITH_CONDITION_MS_MAX = 15_000;
 
-/**
- * Shortest and longest pause between the additional health checks of a starting task of a Compose
- * service. It is a tenth of the time since the start.
- */
-export const EARLY_CHECK_PAUSE_MS_MIN = 250;
-export const EARLY_CHECK_PAUSE_MS_MAX = 30_000;
-
-/**
- * Poll interval of a task that waits for an earlier writer of its data to stop. The exit of a known
- * task is noticed immediately.
- */
-export const WRITERS_CHECK_MS = 1_000;
-
-/** Interval at which a step is checked for progress. */
-export const STEP_CHECK_INTERVAL_MS = 5_000;
-
 /** Time to kill what a failed step has left. After it the failure is reported anyway. */
 export const TERMINATE_TIMEOUT_MS = 15_000;
-
-/**
- * Interval at which tasks that are not assigned, and unused networks, are looked for and removed.
- */
-export const LEFTOVERS_INTERVAL_MS = 30_000;
 
 /** Interval at which the disks of the agent and of a local Docker Engine are checked. */
 export const DISK_CHECK_INTERVAL_MS = 5_000;
@@ -247,24 +163,6 @@ export const TASK_RECORD_BYTES_MAX: number = 4 * 1024 * 1024;
  * and the relay keep forwarding meanwhile.
  */
 export const RESTORE_AFTER_MS = 2_000;
-
-/**
- * Changes of networks and secrets during this time are written to memory together. `kill -9` loses
- * them.
- */
-export const STORE_IN_MEMORY_DELAY_MS = 20;
-
-/**
- * Changes of networks and secrets during this time are written to disk together. A power loss loses
- * them.
- */
-export const STORE_ON_DISK_DELAY_MS = 1_000;
-
-/**
- * Pause after networks and secrets could not be stored. Each attempt may fill a nearly full disk
- * for a moment.
- */
-export const STORE_RETRY_MS = 30_000;
 
 /** Networks and secrets of a complete set that are indexed in one event-loop iteration. */
 export const STORE_ITEMS_PER_SLICE = 5_000;
@@ -335,17 +233,6 @@ export const DIAL_TIMEOUT_MS_PER_NODE = 5;
 /** Time after its last use for which a node keeps a bundle. */
 export const BUNDLE_KEPT_MS: number = 24 * 60 * 60 * 1000;
 
-/** Time between two searches for unused bundles. */
-export const BUNDLE_SWEEP_INTERVAL_MS: number = 60 * 60 * 1000;
-
-/** Time between two reports of the progress of a bundle. */
-export const BUNDLE_PROGRESS_INTERVAL_MS = 3_000;
-
-/**
- * Delay before a new bundle is synced to disk. A power failure before that means fetching it again.
- */
-export const BUNDLE_SYNC_DELAY_MS = 30_000;
-
 /** Bytes of the manifest of a bundle. */
 export const BUNDLE_MANIFEST_BYTES_MAX: number = 16 * 1024;
 
@@ -405,12 +292,6 @@ export const GC_INTERVAL_BYTES: number = 1024 * 1024;
  * is added, because a full collection takes longer in a large one.
  */
 export const THREAD_GC_INTERVAL_BYTES: number = 4 * 1024 * 1024;
-
-/** Poll interval of a task that waits for a missing disk. */
-export const MISSING_DISK_CHECK_MS = 2_000;
-
-/** Interval between checks whether an empty folder on a data disk now contains files. */
-export const EMPTY_FOLDERS_CHECK_MS = 10_000;
 
 /** Paths and volumes that the node remembers of one disk. It forgets the oldest. */
 export const PLACES_PER_DISK_MAX = 2_000;

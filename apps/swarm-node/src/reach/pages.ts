@@ -1,7 +1,10 @@
 // Requests a page from an application, as a browser would.
 import { setTimeout as sleep } from "node:timers/promises";
-import { PAGE_REDIRECTS_MAX, PAGE_RETRIES_MS } from "../limits.ts";
+import { PAGE_REDIRECTS_MAX } from "../limits.ts";
 import { requestPage, type ProbeFailure, isFailure, type Page } from "./probes.ts";
+
+/** The retry delays of `deploy` after an application returns a server error. */
+const PAGE_RETRIES_MS: readonly number[] = [500, 1_500];
 
 /**
  * Requests a page, and retries after a server error, because the application may have just started.

@@ -7,7 +7,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connect as connectTls, TLSSocket } from "node:tls";
 import { readExcerpt } from "@waggle/node/internal";
 import { codeOf } from "../errors.ts";
-import { REACH_RESPONSE_TIMEOUT_MS, REACH_CONNECT_MS, REACH_RETRIES_MS } from "../limits.ts";
+import { REACH_RESPONSE_TIMEOUT_MS, REACH_CONNECT_MS } from "../limits.ts";
+
+/** The retry delays after a probe is refused. */
+const REACH_RETRIES_MS: readonly number[] = [50, 150, 300, 500];
 
 /**
  * The relay's health endpoint. The query keeps the relay from treating the client as a load

@@ -4,7 +4,13 @@ import { createConnection, type Socket } from "node:net";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { DIAL_REPORT_INTERVAL_MS, PING_TIMEOUT_MS } from "../limits.ts";
+import { PING_TIMEOUT_MS } from "../limits.ts";
+
+/**
+ * How often `dial-stdio` reports the state of its node. A context changes to another manager after
+ * 4 s without a report.
+ */
+const DIAL_REPORT_INTERVAL_MS = 1_000;
 
 /** Written out here, because `@waggle/node/host` would slow down the start of each connection. */
 const [ROOT_DIRECTORY, SHARED_SOCKET] = ["/var/lib/waggle", "/run/waggle/docker.sock"];

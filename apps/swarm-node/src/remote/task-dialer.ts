@@ -1,7 +1,10 @@
 import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isClientError, type PortForward } from "@waggle/client";
-import { FORWARD_RETRY_MS, FORWARD_WAIT_MS } from "../limits.ts";
+import { FORWARD_WAIT_MS } from "../limits.ts";
+
+/** Interval at which `port-forward` looks for the task during that time. */
+const FORWARD_RETRY_MS = 1_000;
 
 export interface TaskDialerOptions {
   /** Finds the task that runs now, and opens a session with its port. */

@@ -1,6 +1,3 @@
-/** How often a manager's state is polled over TLS. `dial-stdio` reports at the same interval. */
-export const STATE_INTERVAL_MS = 1_000;
-
 /** Time for a machine of a context to answer before the next one is tried as well. */
 export const MACHINE_HEAD_START_MS = 1_500;
 

@@ -5,8 +5,11 @@ import { isClientError, messageOf } from "../errors.ts";
 import { codeOf } from "../helpers.ts";
 import type { TlsAddress } from "./addresses.ts";
 import type { Credentials } from "./credentials.ts";
-import { SSH_TIMEOUT_MS, STATE_INTERVAL_MS } from "./limits.ts";
+import { SSH_TIMEOUT_MS } from "./limits.ts";
 import { type Machine, MachineFailure, SERVING, Tunnel } from "./tunnel.ts";
+
+/** How often a manager's state is polled over TLS. `dial-stdio` reports at the same interval. */
+export const STATE_INTERVAL_MS = 1_000;
 
 /**
  * A manager reached over TLS. While connections are open, an additional one polls the manager's

@@ -13,10 +13,14 @@ import {
   PENDING_MS_MAX,
   POLL_MS,
   PREPARING_MS_MAX,
-  RENEW_MS,
   REQUEST_TIMEOUT_MS,
 } from "./limits.ts";
 import { ONE_OFF_RETRY_POLICY } from "./retry-policy.ts";
+
+/**
+ * The interval in which a command is renewed. The managers remove it after 45 s without a renewal.
+ */
+const RENEW_MS = 5_000;
 
 const BEFORE_START = ["new", "pending", "assigned", "accepted", "preparing", "ready"];
 const WHILE_RUNNING = ["starting", "running"];

@@ -1,9 +1,4 @@
 /**
- * The interval in which a command is renewed. The managers remove it after 45 s without a renewal.
- */
-export const RENEW_MS = 5_000;
-
-/**
  * The timeout for renewals and other short requests. Several attempts must fit into the 45 s before
  * removal.
  */

@@ -2,9 +2,9 @@ import { EventEmitter } from "node:events";
 import { createServer } from "node:http";
 import { Duplex, PassThrough } from "node:stream";
 import { readSshAddress } from "../../src/contexts/addresses.ts";
-import { STATE_INTERVAL_MS } from "../../src/contexts/limits.ts";
 import type { SshProcess } from "../../src/contexts/ssh-tunnel.ts";
 import { explainExit, Ssh } from "../../src/contexts/ssh.ts";
+import { STATE_INTERVAL_MS } from "../../src/contexts/tls-machine.ts";
 
 const HANDLE = { ref: () => undefined, unref: () => undefined };
 

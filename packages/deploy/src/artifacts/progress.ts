@@ -1,4 +1,5 @@
-import { UPLOAD_PROGRESS_MS } from "../limits.ts";
+/** How often the upload of a layer or of a volume reports its progress. */
+const UPLOAD_PROGRESS_MS = 2_000;
 
 /** Yields `content` unchanged, and periodically reports how many bytes were consumed. */
 export async function* withProgress(

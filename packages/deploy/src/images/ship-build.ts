@@ -1,5 +1,5 @@
 import { messageOf } from "@waggle/client/internal";
-import { BUILD_OUTPUT_CHARS_MAX, BUILD_PROGRESS_INTERVAL_MS } from "../limits.ts";
+import { BUILD_OUTPUT_CHARS_MAX } from "../limits.ts";
 import { loadBuildGraph, type BuildNode, buildsIn, contextsOf } from "./build-graph.ts";
 import type { BuildPlan } from "./build-plan.ts";
 import { buildWithBuildx } from "./build-with-buildx.ts";
@@ -14,6 +14,9 @@ import {
 import { pullBaseImages } from "./local-base-images.ts";
 import { repositoryOf, shipImage, shipLayers } from "./ship-image.ts";
 import { withCompleteImage } from "./complete-image.ts";
+
+/** Time between two reports of the progress of a build. */
+const BUILD_PROGRESS_INTERVAL_MS = 2_000;
 
 /** The line of buildx for the last step in the image store of containerd. */
 const UNPACKING = /^#\d+ unpacking to /m;

@@ -7,23 +7,8 @@ export const IDENTITY_FILE_BYTES_MAX = 4 * 1024 * 1024;
  */
 export const FORMER_RAFT_IDS_MAX = 100;
 
-/** Delay before a failed write of the identity file is tried again. */
-export const IDENTITY_RETRY_MS = 5_000;
-
-/** How long a node caches its load measurement. */
-export const LOAD_SAMPLE_MS = 1_000;
-
 /** Longest path of a Unix socket on Linux. With a longer one, the node does not start. */
 export const SOCKET_PATH_BYTES_MAX = 107;
-
-/**
- * Interval at which a node with `--take-docker-socket` checks whether the Engine has created that
- * socket again.
- */
-export const DOCKER_SOCKET_CHECK_MS = 1_000;
-
-/** How often a node without a Docker Engine looks for one. */
-export const ENGINE_SEARCH_INTERVAL_MS = 2_000;
 
 /** Time for a socket to report whether it belongs to a Docker Engine. */
 export const ENGINE_PROBE_MS = 2_000;
@@ -46,11 +31,6 @@ export const LOAD_DISK_WAIT_MS = 200;
  * compiles less code.
  */
 export const SMALL_MACHINE_BYTES = 1_610_612_736;
-
-/**
- * Interval at which a busy node on a larger machine chooses between a compact and a relaxed heap.
- */
-export const HEAP_CHECK_MS = 2_000;
 
 /** The heap is relaxed once the node has used this much CPU time above this share of a core. */
 export const HEAP_BUSY_MS = 1_000;

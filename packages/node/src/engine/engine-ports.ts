@@ -7,7 +7,6 @@ import { NodeError } from "../base/errors.ts";
 import { engineSocketOf } from "../base/setup.ts";
 import { fetchDiskReport } from "../protocols/data/calls.ts";
 import { dialNode } from "../peer/network/dial.ts";
-import { LOG_SEARCH_DIAL_GAP_MS } from "../protocols/limits.ts";
 import { readTaskLogs, ignoreAbsentTask } from "../protocols/logs/client.ts";
 import { followResumed } from "../protocols/logs/resume.ts";
 import { createUsageClient } from "../protocols/usage/calls.ts";
@@ -17,6 +16,12 @@ import type { NodeState } from "../membership/node-state.ts";
 import type { NodeContext } from "../base/context.ts";
 import { routeOfId } from "../task-networks/relay/sites.ts";
 import { createSwarmPort } from "./swarm-port.ts";
+
+/**
+ * Delay between the connections of a log search. Simultaneous handshakes with all nodes would stall
+ * the manager.
+ */
+const LOG_SEARCH_DIAL_GAP_MS = 3;
 
 /** Connects the Engine API to this node. */
 export function createEnginePorts(context: NodeContext, state: NodeState): EnginePorts {

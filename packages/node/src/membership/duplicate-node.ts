@@ -2,11 +2,13 @@ import { runPeriodically } from "@waggle/swarm-state/internal";
 import { withUnrefTimers } from "../base/clock.ts";
 import { messageOf } from "../base/errors.ts";
 import type { Identity } from "../base/identity/identity.ts";
-import { COPY_REMINDER_MS } from "../protocols/holder/limits.ts";
 import type { NodeState, DuplicateNode } from "./node-state.ts";
 import type { NodeContext } from "../base/context.ts";
 import { resumeSwarm } from "./resume-swarm.ts";
 import { findOriginal } from "./find-original.ts";
+
+/** How often a rejected duplicate of a node announces itself to the original. */
+const COPY_REMINDER_MS = 5_000;
 
 /**
  * Continues the stored membership, unless another process runs with it. That is checked before

@@ -14,11 +14,15 @@ import { codeOf, messageOf } from "../base/errors.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import { createLogKey, type Identity, type ManagerKeys } from "../base/identity/identity.ts";
 import { relock } from "./relock.ts";
-import { MANAGER_RETRY_MS, ROLE_RETRY_MS } from "./limits.ts";
 import type { NewSwarm, RunningManager, StartManagerOptions } from "../manager/manager.ts";
 import type { NodeContext } from "../base/context.ts";
 import { BLOB_FOLDER, deleteLogs } from "../member-files.ts";
 import { describeOutage, LOG_STALLED, type ManagerOutage, outageOf } from "./manager-outage.ts";
+
+/** Delay before a node tries again to complete its promotion, or to change its unlock key. */
+const ROLE_RETRY_MS = 1_000;
+/** Delay before a manager whose disk failed tries to start again. */
+const MANAGER_RETRY_MS = 5_000;
 
 const AS_MEMBER: NewSwarm = { isFirst: false, availability: "active" };
 

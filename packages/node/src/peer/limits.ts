@@ -1,9 +1,3 @@
-/**
- * Time after which a node that announces another address than the stored one is tried at the stored
- * address too.
- */
-export const MOVED_DIAL_DELAY_MS = 250;
-
 /** Unanswered calls on one connection. More are refused as `unavailable`. */
 export const RPC_CALLS_IN_FLIGHT_MAX = 1_024;
 
@@ -29,9 +23,6 @@ export const STREAM_MESSAGES_MAX = 256;
  * the response.
  */
 export const STREAM_TIMEOUT_MS = 30_000;
-
-/** How often a node reports that its work on a streaming call advances. */
-export const STREAM_PROGRESS_MS = 1_000;
 
 /** Time to connect to another node, including the handshake. */
 export const DIAL_TIMEOUT_MS = 3_000;
@@ -74,6 +65,3 @@ export const LOAD_QUERY_TIMEOUT_MS = 500;
 
 /** Other nodes whose addresses a node stores, to find the gossip again without managers. */
 export const KNOWN_PEERS_MAX = 8;
-
-/** Time from a change of these addresses until they are written. */
-export const KNOWN_PEERS_WRITE_MS = 1_000;

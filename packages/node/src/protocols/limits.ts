@@ -39,26 +39,11 @@ export const LOG_FRAMES_IN_FLIGHT_MAX = 128;
  */
 export const LOG_SEARCH_DIAL_MS = 4_000;
 
-/**
- * Delay between the connections of a log search. Simultaneous handshakes with all nodes would stall
- * the manager.
- */
-export const LOG_SEARCH_DIAL_GAP_MS = 3;
-
-/** Time after which a node that searches sends what it has found, or a keepalive. */
-export const LOG_SEARCH_KEEPALIVE_MS = 500;
-
 /** Inactivity timeout after which a search skips a node. */
 export const LOG_SEARCH_SILENCE_MS = 10_000;
 
 /** Time for a node to delete its retained logs. */
 export const LOG_PRUNE_MS_MAX = 20_000;
-
-/**
- * Delay before a log that is followed is opened again, after a restart of its node or a lost
- * connection.
- */
-export const LOG_RESUME_DELAY_MS = 500;
 
 /** Bytes of a line for managers that read one line per frame. Longer lines are split for them. */
 export const LOG_SINGLE_LINE_BYTES_MAX = 64 * 1024;
@@ -68,12 +53,6 @@ export const LOG_SINGLE_LINE_BYTES_MAX = 64 * 1024;
  * hour.
  */
 export const CLOCK_DIFFERENCE_MS_MAX = 3_000_000;
-
-/**
- * How often a node compares its certificate with the clock. One long timer would be wrong after the
- * clock was set.
- */
-export const CERTIFICATE_CHECK_MS = 10_000;
 
 /**
  * Time before the end of its certificate at which a manager without a leader gets a provisional
@@ -86,12 +65,6 @@ export const PROVISIONAL_MARGIN_MS = 300_000;
  * second.
  */
 export const RENEWAL_SPREAD_MS_PER_NODE = 20;
-
-/** First delay after a failed renewal. It doubles with each failure. */
-export const RENEWAL_RETRY_MS_MIN = 100;
-
-/** Longest delay after a failed renewal. */
-export const RENEWAL_RETRY_MS_MAX = 8_000;
 
 /**
  * Longest delay between renewals of a node whose clock is so wrong that each new certificate is due
@@ -162,12 +135,6 @@ export const JOIN_REDIRECTS_MAX = 5;
 
 /** Time in which a node must report the CPU and memory of its tasks. It may need two samples. */
 export const USAGE_RESPONSE_TIMEOUT_MS = 5_000;
-
-/**
- * Delay between a manager's connections for usage reports. Many concurrent handshakes would delay
- * its other work.
- */
-export const USAGE_DIAL_GAP_MS = 3;
 
 /** Time for a node to measure or delete a volume. The manager may set a shorter deadline. */
 export const DATA_RESPONSE_TIMEOUT_MS = 300_000;

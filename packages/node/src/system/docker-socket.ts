@@ -8,10 +8,15 @@ import { dirname, join, relative, resolve } from "node:path";
 import { runPeriodically } from "@waggle/swarm-state/internal";
 import { lockDataDirectory } from "./data-directory/lock.ts";
 import { codeOf, messageOf, NodeError } from "../base/errors.ts";
-import { DOCKER_SOCKET_CHECK_MS } from "../base/limits.ts";
 import type { Logger } from "../base/logger.ts";
 import { systemClock } from "./clock.ts";
 import { grantGroupAccess, ensureSharedFolder, SHARED_FOLDER, shortName } from "./shared-socket.ts";
+
+/**
+ * Interval at which a node with `--take-docker-socket` checks whether the Engine has created that
+ * socket again.
+ */
+const DOCKER_SOCKET_CHECK_MS = 1_000;
 
 const DEFAULT_DOCKER_SOCKET = "/run/docker.sock";
 const PROXY_SOCKET_PREFIX = join(SHARED_FOLDER, "steady-");

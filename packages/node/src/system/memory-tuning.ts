@@ -3,13 +3,17 @@ import type * as V8 from "node:v8";
 import {
   HEAP_BUSY_CPU_SHARE,
   HEAP_BUSY_MS,
-  HEAP_CHECK_MS,
   HEAP_LARGE_BYTES,
   HEAP_YOUNG_BYTES_MAX,
   OOM_SCORE_GAP,
   OOM_SCORE_OF_NODE,
   SMALL_MACHINE_BYTES,
 } from "../base/limits.ts";
+
+/**
+ * Interval at which a busy node on a larger machine chooses between a compact and a relaxed heap.
+ */
+export const HEAP_CHECK_MS = 2_000;
 
 const OOM_SCORE_FILE = "/proc/self/oom_score_adj";
 

@@ -14,7 +14,7 @@ import {
 } from "node:os";
 import { memoryBytes } from "@waggle/relay/internal";
 import { systemEntropy } from "@waggle/swarm-identity";
-import { LOAD_DISK_WAIT_MS, LOAD_SAMPLE_MS } from "../base/limits.ts";
+import { LOAD_DISK_WAIT_MS } from "../base/limits.ts";
 import type { Logger } from "../base/logger.ts";
 import type { Machine, MachineLoad, Platform } from "../base/platform.ts";
 import { systemClock } from "./clock.ts";
@@ -25,6 +25,9 @@ import { systemHostNetwork } from "./host-network.ts";
 import { systemNetwork } from "./network.ts";
 import { MachineTenancy } from "./predecessor/tenancy.ts";
 import { systemWeb } from "./web.ts";
+
+/** How long a node caches its load measurement. */
+const LOAD_SAMPLE_MS = 1_000;
 
 const ANSWER_TIMEOUT_MS = 2_000;
 

@@ -16,9 +16,6 @@ export const TRAFFIC_DRAIN_MS = 2_000;
  */
 export const REQUESTS_DRAIN_MS_MAX = 10_000;
 
-/** Interval at which the connections of the task are counted in that time. */
-export const REQUESTS_DRAIN_CHECK_MS = 100;
-
 /**
  * How long a node that is leaving or shutting down keeps serving routes after its health check
  * starts failing. Applies only if a load balancer has requested that check.
@@ -61,12 +58,6 @@ export const RELAY_PORT = 4789;
 export const CONNECTIONS_PAUSE_MS_MAX = 5_000;
 
 /**
- * How often a node without an IPv6 address checks whether it has got one. Published ports then
- * listen there too.
- */
-export const IPV6_ADDRESS_CHECK_MS = 5_000;
-
-/**
  * Time for the disk and for the relay to report their numbers. After it, a scrape has no values for
  * them.
  */
@@ -87,16 +78,6 @@ export const GOSSIP_JOINED_MS = 2_000;
  */
 export const TASKS_CHECKED_MS = 1_000;
 
-/** Shortest time between two comparisons of a node's tasks with its readiness notice in gossip. */
-export const NOTICE_CHECK_MS = 50;
-
-/**
- * Mean time between two changes of a node's notice, per node that has changed its own lately. So
- * the whole swarm makes about ten changes a second at most. Without managers, the end of a task
- * does not wait.
- */
-export const NOTICE_GAP_MS_PER_SENDER = 100;
-
 /** Time for which a node counts as one that has changed its notice lately. */
 export const NOTICE_SENDERS_WINDOW_MS = 60_000;
 
@@ -105,12 +86,6 @@ export const NOTICE_SENDERS_WINDOW_MS = 60_000;
  * notice from its sender.
  */
 export const NOTICE_ENTRIES_ANNOUNCED_MAX = 102;
-
-/**
- * Minimum time between a readiness notice that is too large for a gossip message and the next
- * notice.
- */
-export const NOTICE_LARGE_GAP_MS = 2_000;
 
 /**
  * Maximum tasks that stay in a readiness notice after the replicated state has caught up with them,
@@ -129,9 +104,6 @@ export const NOTICE_PAST_ENTRIES_MS = 600_000;
  * carry 1,500 bytes.
  */
 export const NAT_NETWORK_MTU_MAX = 1_450;
-
-/** Time for a task to respond to the check of a route, with all redirects. */
-export const ROUTE_CHECK_MS = 5_000;
 
 /** Maximum redirects that a route check follows. */
 export const ROUTE_CHECK_REDIRECTS_MAX = 5;

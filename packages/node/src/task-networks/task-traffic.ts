@@ -7,12 +7,18 @@ import type { NodeContext } from "../base/context.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import type { Identity } from "../base/identity/identity.ts";
 import { resolveLocalAddress } from "../peer/network/member-addresses.ts";
-import { BALANCER_NOTICE_MS, IPV6_ADDRESS_CHECK_MS, METRICS_COLLECT_TIMEOUT_MS } from "./limits.ts";
+import { BALANCER_NOTICE_MS, METRICS_COLLECT_TIMEOUT_MS } from "./limits.ts";
 import { type NodeNetworks, openNodeNetworks } from "./overlay/node-networks.ts";
 import { UsedPaths } from "./overlay/used-paths.ts";
 import { PublishedPorts } from "./published-ports.ts";
 import { Readiness, type ReadinessOptions } from "./readiness/readiness.ts";
 import { type RunningRelay, startNodeRelay } from "./relay/start-node-relay.ts";
+
+/**
+ * How often a node without an IPv6 address checks whether it has got one. Published ports then
+ * listen there too.
+ */
+const IPV6_ADDRESS_CHECK_MS = 5_000;
 
 /**
  * The pipeline that applies network updates on a node. First, readiness decides which tasks get

@@ -5,8 +5,10 @@ import type { NodeDescription } from "@waggle/swarm-state";
 import { runPeriodically } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../base/context.ts";
 import { engineSocketOf } from "../base/setup.ts";
-import { SPACE_CHECK_MS } from "./limits.ts";
 import { SpaceConditions } from "./space-conditions.ts";
+
+/** Interval at which a node reads the free space of its disks. */
+const SPACE_CHECK_MS = 15_000;
 
 /** The meter for the disks of this node and its tasks. */
 export function openDiskMeter(

@@ -1,6 +1,3 @@
-/** Interval at which a node reads the free space of its disks. */
-export const SPACE_CHECK_MS = 15_000;
-
 /**
  * A disk keeps its condition for this many checks without measurements. The Engine unmounts some
  * volumes between two tasks.

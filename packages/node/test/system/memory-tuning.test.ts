@@ -5,8 +5,13 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { HEAP_CHECK_MS, HEAP_LARGE_BYTES, HEAP_YOUNG_BYTES_MAX } from "../../src/base/limits.ts";
-import { adaptHeapToLoad, lowerOomScore, oomScoreOfTasks } from "../../src/system/memory-tuning.ts";
+import { HEAP_LARGE_BYTES, HEAP_YOUNG_BYTES_MAX } from "../../src/base/limits.ts";
+import {
+  adaptHeapToLoad,
+  HEAP_CHECK_MS,
+  lowerOomScore,
+  oomScoreOfTasks,
+} from "../../src/system/memory-tuning.ts";
 
 function scoreFile(score: number): string {
   const folder = mkdtempSync(join(tmpdir(), "waggle-score-"));

@@ -13,15 +13,16 @@ import type { AgentClock } from "../clock.ts";
 import { ExecutorError, isExecutorError, textOf, unsupported } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";
 import type { StepOptions } from "../executor.ts";
-import {
-  BUNDLE_DISK_RESERVE_BYTES,
-  BUNDLE_PROGRESS_INTERVAL_MS,
-  BUNDLE_SWEEP_INTERVAL_MS,
-} from "../limits.ts";
+import { BUNDLE_DISK_RESERVE_BYTES } from "../limits.ts";
 import { readDiskSpace } from "../system/disk-space.ts";
 import { readText } from "../system/files.ts";
 import { FolderCache } from "./folder-cache.ts";
 import { SafeTreeWriter } from "./tree.ts";
+
+/** Time between two searches for unused bundles. */
+const BUNDLE_SWEEP_INTERVAL_MS: number = 60 * 60 * 1000;
+/** Time between two reports of the progress of a bundle. */
+const BUNDLE_PROGRESS_INTERVAL_MS = 3_000;
 
 export interface BundleStoreOptions {
   /** An absolute path. Created when it is needed. */

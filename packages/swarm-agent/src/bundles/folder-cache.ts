@@ -3,9 +3,14 @@ import { uptime } from "node:os";
 import { join } from "node:path";
 import { orAborted } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
-import { BUNDLE_KEPT_MS, BUNDLE_SYNC_DELAY_MS } from "../limits.ts";
+import { BUNDLE_KEPT_MS } from "../limits.ts";
 import { ignoreMissing, isAccessible } from "../system/files.ts";
 import { syncAllFileSystems, syncFileSystem } from "../system/sync.ts";
+
+/**
+ * Delay before a new bundle is synced to disk. A power failure before that means fetching it again.
+ */
+const BUNDLE_SYNC_DELAY_MS = 30_000;
 
 /**
  * Folders that are named by a digest, and are either complete or absent. A folder's mtime records

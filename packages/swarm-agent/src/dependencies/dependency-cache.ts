@@ -4,9 +4,14 @@ import { sleep } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import { textOf } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";
-import { STORE_RETRY_MS } from "../limits.ts";
 import type { RecordFiles } from "../system/record-files.ts";
 import { Journal, type JournalEntry } from "./journal.ts";
+
+/**
+ * Pause after networks and secrets could not be stored. Each attempt may fill a nearly full disk
+ * for a moment.
+ */
+export const STORE_RETRY_MS = 30_000;
 
 /**
  * The journals. Secrets and sites (virtual hosts) have their own, so that a removed one can be

@@ -3,16 +3,22 @@ import { type Assignments, type Dependency, dependencyKey } from "@waggle/swarm-
 import { orTimeout, sleep } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
-import {
-  STORE_CLOSE_MS_MAX,
-  STORE_ON_DISK_DELAY_MS,
-  STORE_IN_MEMORY_DELAY_MS,
-  STORE_ITEMS_PER_SLICE,
-} from "../limits.ts";
+import { STORE_CLOSE_MS_MAX, STORE_ITEMS_PER_SLICE } from "../limits.ts";
 import { nodeRecordFiles, type RecordFiles } from "../system/record-files.ts";
 import { memoryFilesOf } from "./memory-files.ts";
 import { forDisk, type SecretsOnDisk } from "./secrets-on-disk.ts";
 import { type Group, GROUPS, DependencyCache } from "./dependency-cache.ts";
+
+/**
+ * Changes of networks and secrets during this time are written to memory together. `kill -9` loses
+ * them.
+ */
+const STORE_IN_MEMORY_DELAY_MS = 20;
+/**
+ * Changes of networks and secrets during this time are written to disk together. A power loss loses
+ * them.
+ */
+export const STORE_ON_DISK_DELAY_MS = 1_000;
 
 /** `AgentOptions` describes the members, and their defaults. */
 export interface DependencyStoreOptions {

@@ -8,11 +8,13 @@ import { createConcurrencyLimiter } from "../base/waits.ts";
 import type { AgentClock } from "../clock.ts";
 import { textOf } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";
-import { EMPTY_FOLDERS_CHECK_MS } from "../limits.ts";
 import { isEmptyFolder } from "../system/files.ts";
 import { type DiskRecord, readRecords, recordFileOf, writeRecord } from "./disk-records.ts";
 import { locate, type DiskProbe, type PathStatus, localDiskProbe } from "./locate.ts";
 import { lossAbove, lossOf } from "./disk-loss.ts";
+
+/** Interval between checks whether an empty folder on a data disk now contains files. */
+export const EMPTY_FOLDERS_CHECK_MS = 10_000;
 
 /** The folder of the disk records. The dot avoids a clash with the task folders beside it. */
 export const RECORDS_FOLDER = "disks.d";

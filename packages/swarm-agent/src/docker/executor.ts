@@ -26,7 +26,6 @@ import { EngineWatch } from "./engine/watch.ts";
 import { createTaskFiles } from "./files/task-files.ts";
 import { ImageStore } from "./images/image-store.ts";
 import { NODE_LABEL, TASK_LABEL } from "./labels.ts";
-import { STORED_IMAGE_CHECK_MS } from "./limits.ts";
 import { LogLimits } from "./logs/log-limits.ts";
 import { EngineNetworks } from "./networks/engine-networks.ts";
 import { SOCKET_PATH_DEFAULT, validateDockerOptions } from "./options.ts";
@@ -38,6 +37,9 @@ import { createLocalProcesses } from "./processes/local-processes.ts";
 import { TaskSockets } from "./socket/task-sockets.ts";
 import { releaseSubpaths } from "./subpaths/subpaths.ts";
 import type { OpenVolumes } from "./volume-access.ts";
+
+/** Interval between scans for unused images. */
+const STORED_IMAGE_CHECK_MS = 3_600_000;
 
 /** The executor for containers. */
 export interface DockerExecutor extends Executor {

@@ -44,9 +44,6 @@ export const RECONNECT_MS_MAX = 5_000;
  */
 export const FIRST_CONTACT_MS = 3_000;
 
-/** Interval at which the Engine gets a ping. */
-export const PING_INTERVAL_MS = 2_000;
-
 /**
  * An Engine that responds to no call for this long is frozen. Its calls fail until it responds to a
  * ping.
@@ -58,9 +55,6 @@ export const ENGINE_SILENCE_MS = 10_000;
  * lost.
  */
 export const LIST_INTERVAL_MS = 30_000;
-
-/** Interval at which the labels and plugins of the Engine are read again. */
-export const INFO_INTERVAL_MS = 15_000;
 
 /**
  * Maximum size of a log line's attributes, as the Engine writes them. Larger attributes are omitted
@@ -80,24 +74,8 @@ export const INSPECT_RETRY_MS = 1_000;
  */
 export const JOB_EXIT_WAIT_MS = 60_000;
 
-/**
- * Interval at which a container's process is checked after the agent itself has sent it a signal.
- */
-export const STOPPED_POLL_MS = 100;
-
-/**
- * Delay after a container starts before checking that its task has not finished. The outcome of
- * `docker restart` is known by then.
- */
-export const STARTED_CHECK_MS = 1_000;
-
 /** Grace period of a container that runs although its task has ended. */
 export const STRAY_GRACE_SECONDS = 2;
-
-/**
- * Minimum time between two progress reports of a pull. Each report is replicated to all managers.
- */
-export const PULL_PROGRESS_INTERVAL_MS = 5_000;
 
 /** A pull is cancelled if it makes no progress for this long. */
 export const PULL_SILENCE_MS = 300_000;
@@ -123,23 +101,8 @@ export const LINE_OVERHEAD_BYTES = 200;
  */
 export const RESUMED_LINES_MAX = 10_000;
 
-/**
- * First and longest pause before the attachments of containers are compared again after a failure.
- */
-export const ATTACHMENTS_RETRY_MS_MIN = 250;
-export const ATTACHMENTS_RETRY_MS_MAX = 10_000;
-
 /** Time for a program that changes the network inside of an attached container. */
 export const CONTAINER_NETWORK_COMMAND_MS = 30_000;
-
-/**
- * First interval at which the Engine is asked whether a command of `docker exec` has started or
- * ended. It doubles each time.
- */
-export const EXEC_POLL_MS_MIN = 10;
-
-/** Longest such interval. */
-export const EXEC_POLL_MS_MAX = 5_000;
 
 /**
  * Bytes of a frame in the Engine's logs. Its size depends on the log driver. A larger one ends the
@@ -177,9 +140,6 @@ export const OPEN_LOG_FILES_MAX = 100;
  */
 export const STORED_IMAGE_KEEP_MS: number = 24 * 3_600_000;
 
-/** Interval between scans for unused images. */
-export const STORED_IMAGE_CHECK_MS = 3_600_000;
-
 /** The start of an archive for a volume that must contain the header of its first entry. */
 export const VOLUME_HEAD_BYTES: number = 16 * 1024;
 
@@ -203,12 +163,6 @@ export const EXIT_POLL_MS = 25;
 /** The poll interval grows by `EXIT_POLL_MS` for each batch of this many processes. */
 export const EXIT_POLL_PROCESSES = 100;
 
-/** How often the volumes are listed without an event. */
-export const INVENTORY_INTERVAL_MS = 60_000;
-
-/** Minimum interval between volume listings. Each change causes a write on the managers. */
-export const INVENTORY_PAUSE_MS = 250;
-
 /** How long a manager's request waits for a volume's size before it gets the last known size. */
 export const MEASURE_WAIT_MS = 2_000;
 
@@ -229,9 +183,6 @@ export const MEASURED_PLACES_MAX = 1_000;
  * limit too.
  */
 export const THAW_MARGIN_MS = 200;
-
-/** Interval at which a pause checks whether its containers are frozen. */
-export const FREEZE_POLL_MS = 2;
 
 /** How long a pause waits for a command that is starting in one of its containers. */
 export const PAUSE_DELAY_MS_MAX = 10_000;

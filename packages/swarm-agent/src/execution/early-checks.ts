@@ -1,6 +1,12 @@
 import { sleep } from "@waggle/swarm-state/internal";
 import { type AgentClock, monotonicMs } from "../clock.ts";
-import { EARLY_CHECK_PAUSE_MS_MAX, EARLY_CHECK_PAUSE_MS_MIN } from "../limits.ts";
+
+/**
+ * Shortest and longest pause between the additional health checks of a starting task of a Compose
+ * service. It is a tenth of the time since the start.
+ */
+const EARLY_CHECK_PAUSE_MS_MIN = 250;
+const EARLY_CHECK_PAUSE_MS_MAX = 30_000;
 
 /**
  * Runs a health check often, beside its regular runs, so that a starting task does not wait a whole

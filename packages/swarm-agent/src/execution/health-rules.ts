@@ -5,11 +5,10 @@ import { followsCompose, runPeriodically, withDeadline } from "@waggle/swarm-sta
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
 import type { StepOptions } from "../executor.ts";
-import {
-  HEALTH_OUTPUT_CHARS_MAX,
-  HEALTH_PROGRESS_INTERVAL_MS,
-  SLOW_START_MS_MAX,
-} from "../limits.ts";
+import { HEALTH_OUTPUT_CHARS_MAX, SLOW_START_MS_MAX } from "../limits.ts";
+
+/** Interval at which a task reports that it still waits for its health check. */
+export const HEALTH_PROGRESS_INTERVAL_MS = 8_000;
 
 const NO_CHECK: HealthCheck = {
   test: ["NONE"],

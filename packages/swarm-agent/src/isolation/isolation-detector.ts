@@ -4,9 +4,17 @@ import { number, optional, record, text } from "@waggle/swarm-state/schema";
 import type { AgentClock, AgentTimer } from "../clock.ts";
 import { textOf } from "../errors.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
-import { ISOLATED_AFTER_MS, CONTACT_CHECK_MS, FIRST_CONTACT_CHECK_MS } from "../limits.ts";
+import { ISOLATED_AFTER_MS } from "../limits.ts";
 import { ignoreMissing } from "../system/files.ts";
 import type { RecordFiles } from "../system/record-files.ts";
+
+/**
+ * Time from a contact until the agent first checks whether it is isolated. Usually the next
+ * heartbeat comes earlier.
+ */
+const FIRST_CONTACT_CHECK_MS = 7_000;
+/** Interval between subsequent isolation checks. */
+const CONTACT_CHECK_MS = 2_000;
 
 const FORMAT = { format: "waggle-contact", version: 1 };
 

@@ -10,8 +10,10 @@ import {
   KEPT_LOG_MS,
   KEPT_LOGS_MAX,
   KEPT_RESERVE_BYTES,
-  LOOP_GAP_MS,
 } from "./limits.ts";
+
+/** A failure is part of a crash loop if the same replica failed within this time before it. */
+const LOOP_GAP_MS: number = 10 * 60_000;
 
 const BLOCK_BYTES = 4_096;
 

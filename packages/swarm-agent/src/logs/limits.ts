@@ -27,9 +27,6 @@ export const KEPT_LOGS_MAX = 10_000;
  */
 export const KEPT_COPIES_MAX = 4;
 
-/** Time between two checks of the age and the budget of retained logs. */
-export const KEPT_CHECK_INTERVAL_MS = 60_000;
-
 /** Bytes of the first line of a retained log, which describes it. */
 export const KEPT_HEADER_BYTES_MAX = 4_096;
 
@@ -53,9 +50,6 @@ export const KEEP_BEFORE_RESTART_MS_MAX = 1_000;
 
 /** Last lines that are kept of a log that is cut, if its files cannot be read directly. */
 export const KEPT_LAST_LINES = 1_000;
-
-/** A failure is part of a crash loop if the same replica failed within this time before it. */
-export const LOOP_GAP_MS: number = 10 * 60_000;
 
 /** Bytes of one read of a log file. */
 export const SCAN_BYTES: number = 1024 * 1024;

@@ -5,14 +5,12 @@ import type { AgentClock } from "../clock.ts";
 import { textOf } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";
 import { copyLog } from "./copy.ts";
-import {
-  KEEP_BEFORE_RESTART_MS_MAX,
-  KEEP_EARLY_MS_MAX,
-  KEEP_MS_MAX,
-  KEPT_CHECK_INTERVAL_MS,
-} from "./limits.ts";
+import { KEEP_BEFORE_RESTART_MS_MAX, KEEP_EARLY_MS_MAX, KEEP_MS_MAX } from "./limits.ts";
 import { type HeldTask, meansNoLog } from "./sources.ts";
 import type { RetainedLogStore } from "./store.ts";
+
+/** Time between two checks of the age and the budget of retained logs. */
+const KEPT_CHECK_INTERVAL_MS = 60_000;
 
 /**
  * Whether the task has a log. The output of a one-off command, such as the dump of a database,

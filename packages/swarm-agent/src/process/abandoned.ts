@@ -10,8 +10,11 @@ import { kill } from "../system/processes.ts";
 import { discardProcess } from "./discard.ts";
 import { createControlGroups, removeGroups } from "./groups/control-groups.ts";
 import { createProcessTable } from "./identity.ts";
-import { ABANDONED_GRACE_MS, ABANDONED_POLL_MS, ENVIRONMENTS_AT_ONCE_MAX } from "./limits.ts";
+import { ABANDONED_GRACE_MS, ENVIRONMENTS_AT_ONCE_MAX } from "./limits.ts";
 import { createTaskFiles } from "./task-files.ts";
+
+/** Interval between process scans while an abandoned node's processes are being stopped. */
+const ABANDONED_POLL_MS = 200;
 
 /** The tasks of a node that no agent will take over, because its records are gone. */
 export interface AbandonedProcesses {

@@ -34,11 +34,6 @@ export const LOG_LINES_PER_POLL_MAX = 10_000;
 export const LOG_LINES_PER_READ_MAX = 4_000;
 
 /**
- * Minimum time between two reads of a task's output, so that one read handles many small writes.
- */
-export const LOG_COLLECT_INTERVAL_MS = 50;
-
-/**
  * Longer lines are written as base64 into the log file, since escaping them could block the node.
  */
 export const LOG_TEXT_BYTES_MAX: number = 64 * 1024;
@@ -48,9 +43,6 @@ export const LOG_RECORD_BYTES_MAX: number = 2 * LOG_LINE_BYTES_MAX;
 
 /** Interval at which the process is checked, unless its shell is a child of this process. */
 export const LIVENESS_POLL_MS = 2_000;
-
-/** Poll interval for a task's output while file system events are available. */
-export const OUTPUT_POLL_MS = 60_000;
 
 /**
  * After this time without a measurement of tasks, any pid may belong to a new process, so all are
@@ -103,19 +95,10 @@ export const ARCHIVE_PATHS_CHARS_MAX: number = 8 * 1024 * 1024;
  */
 export const ABANDONED_GRACE_MS = 5_000;
 
-/** Interval between process scans while an abandoned node's processes are being stopped. */
-export const ABANDONED_POLL_MS = 200;
-
 /**
  * Process environments that are read concurrently when searching for an abandoned node's processes.
  */
 export const ENVIRONMENTS_AT_ONCE_MAX = 64;
-
-/**
- * How often the host's `resolv.conf` and `hosts` are checked for replacement, which drops the
- * tasks' mounts over them.
- */
-export const NAME_FILES_POLL_MS = 250;
 
 /** Timeout for remounting a task's `resolv.conf` or `hosts`. */
 export const NAME_FILE_MOUNT_MS = 10_000;

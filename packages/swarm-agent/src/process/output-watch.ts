@@ -1,6 +1,13 @@
 import { type FSWatcher, watch } from "node:fs";
 import type { AgentClock, AgentTimer } from "../clock.ts";
-import { LIVENESS_POLL_MS, LOG_COLLECT_INTERVAL_MS, OUTPUT_POLL_MS } from "./limits.ts";
+import { LIVENESS_POLL_MS } from "./limits.ts";
+
+/**
+ * Minimum time between two reads of a task's output, so that one read handles many small writes.
+ */
+const LOG_COLLECT_INTERVAL_MS = 50;
+/** Poll interval for a task's output while file system events are available. */
+export const OUTPUT_POLL_MS = 60_000;
 
 export interface OutputWatchOptions {
   readonly directory: string;

@@ -5,8 +5,10 @@ import {
   OUTAGE_SPREAD_MS_PER_NODE,
   RECONNECT_SPREAD_MS_PER_NODE,
   SESSION_BACKOFF_MS_MAX,
-  SESSION_BACKOFF_MS_MIN,
 } from "../limits.ts";
+
+/** Delay after the second failure in a row. It doubles with each further one. */
+const SESSION_BACKOFF_MS_MIN = 100;
 
 /**
  * The delay before the next attempt. The first retry is immediate, so that nodes reconnect quickly

@@ -4,10 +4,12 @@ import {
   DEAD_MANAGER_SILENCE_MS,
   MANAGER_SILENCE_MS,
   MANAGER_SILENCE_MS_PER_NODE,
-  SILENCE_CHECK_MS,
 } from "../limits.ts";
 import { reconnectSpreadMs } from "./backoff.ts";
 import type { ManagerList } from "./manager-list.ts";
+
+/** How often an agent checks whether its silent manager seems dead by now. */
+const SILENCE_CHECK_MS = 1_000;
 
 interface HeartbeatMonitorOptions {
   readonly clock: AgentClock;

@@ -20,14 +20,11 @@ import type { AgentEvent, AgentLogger } from "../events.ts";
 import {
   ASSIGNED_DEPENDENCIES_MAX,
   ASSIGNED_TASKS_MAX,
-  DESCRIPTION_REFRESH_MS,
   DIAL_TIMEOUT_MS_PER_NODE,
-  HEARTBEAT_GAP_MS,
   SESSION_BACKOFF_MS_MAX,
   SESSION_NEXT_MANAGER_MS_MAX,
   SESSION_OPEN_TIMEOUT_MS,
   SESSION_STABLE_MS,
-  SMALL_SWARM_HEARTBEAT_GAP_MS,
   SMALL_SWARM_NODES_MAX,
 } from "../limits.ts";
 import { AppliedIndex } from "./applied-index.ts";
@@ -37,6 +34,19 @@ import { runSession, type Session, type SessionMessage, type SessionOutcome } fr
 import type { DialManager } from "./session.ts";
 import { HeartbeatMonitor } from "./heartbeat-monitor.ts";
 import type { StatusReporter } from "./status-reporter.ts";
+
+/**
+ * Maximum interval between an agent's heartbeats. The agent replies to its manager's heartbeats, so
+ * this timer does not fire on an idle node.
+ */
+const HEARTBEAT_GAP_MS = 6_000;
+/**
+ * The maximum heartbeat interval in a small swarm, which can afford more heartbeats. Its nodes may
+ * then freeze for longer before they count as silent.
+ */
+const SMALL_SWARM_HEARTBEAT_GAP_MS = 2_600;
+/** How often the node's description is checked for changes. */
+const DESCRIPTION_REFRESH_MS = 20_000;
 
 export interface SessionLoopOptions {
   readonly nodeId: string;

@@ -5,8 +5,13 @@ import {
   REPORTS_IN_FLIGHT_MAX,
   STATUSES_PER_REPORT_MAX,
   STATUS_ACKNOWLEDGE_TIMEOUT_MS,
-  STATUS_BATCH_DELAY_MS,
 } from "../limits.ts";
+
+/**
+ * Time for which statuses are collected into one report. The end of a task is reported immediately,
+ * because other nodes still send connections to it.
+ */
+const STATUS_BATCH_DELAY_MS = 50;
 
 /**
  * Delay of the states before `starting`. Managers decide nothing by them, and each report is a

@@ -10,8 +10,13 @@ import {
 import { expanderOf, type TemplateNode } from "../base/templates.ts";
 import type { AgentClock } from "../clock.ts";
 import type { Executor, RunningContainer, StepOptions } from "../executor.ts";
-import { WRITERS_CHECK_MS } from "../limits.ts";
 import type { TaskRunner } from "./task-runner.ts";
+
+/**
+ * Poll interval of a task that waits for an earlier writer of its data to stop. The exit of a known
+ * task is noticed immediately.
+ */
+export const WRITERS_CHECK_MS = 1_000;
 
 /**
  * Data that outlive a task: `volume NAME`, with its subpath if it has one, or a path of the host.

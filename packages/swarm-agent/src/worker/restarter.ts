@@ -7,9 +7,15 @@ import { ExecutorError, textOf } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";
 import type { Executor, FileContents, StepOptions } from "../executor.ts";
 import { referencedFiles, fetchFileSpec } from "../files/referenced-files.ts";
-import { RESTART_DELAY_MS_MAX, RESTART_DELAY_MS_MIN, RESTART_RETRY_MS } from "../limits.ts";
 import type { LogRetainer } from "../logs/log-retainer.ts";
 import type { TaskRunner } from "./task-runner.ts";
+
+/** Shortest delay before an agent that is isolated restarts a task, whatever its policy says. */
+const RESTART_DELAY_MS_MIN = 1_000;
+/** Maximum restart delay: the largest value that a timer accepts. */
+const RESTART_DELAY_MS_MAX = 2_147_483_647;
+/** Time until the next try, if a task could not be prepared for its restart. */
+export const RESTART_RETRY_MS = 5_000;
 
 export interface RestarterOptions {
   readonly logKeeper?: LogRetainer | undefined;

@@ -4,12 +4,14 @@ import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
 import { ExecutorError, textOf } from "../errors.ts";
 import {
   GRACE_PERIOD_MS_MAX,
-  STEP_CHECK_INTERVAL_MS,
   STEP_FAILING_MS_MAX,
   STEP_SILENCE_MS_MAX,
   STEP_WITH_CONDITION_MS_MAX,
 } from "../limits.ts";
 import type { Step } from "./step.ts";
+
+/** Interval at which a step is checked for progress. */
+const STEP_CHECK_INTERVAL_MS = 5_000;
 
 export interface StepDeadlineOptions {
   readonly step: Step;

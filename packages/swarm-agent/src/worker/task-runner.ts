@@ -3,11 +3,17 @@ import type { DesiredState, NodeCondition, Task, TaskStatus } from "@waggle/swar
 import { Backoff, orAborted, orTimeout, sleep, withResolvers } from "@waggle/swarm-state/internal";
 import { type ExecutorError, isExecutorError, textOf } from "../errors.ts";
 import type { Controller, StepOptions } from "../executor.ts";
-import { STEP_RETRY_MS_MAX, STEP_RETRY_MS_MIN, TERMINATE_TIMEOUT_MS } from "../limits.ts";
+import { TERMINATE_TIMEOUT_MS } from "../limits.ts";
 import { executeStep, type StepContext, type StepHooks } from "./execute-step.ts";
 import { StatusTracker, type StatusTrackerOptions, type Transition } from "./status-tracker.ts";
 import { StepDeadline } from "./step-deadline.ts";
 import { laterDesired, nextStep, type Step } from "./step.ts";
+
+/**
+ * First and longest delay before a step with a temporary error is retried. It doubles each time.
+ */
+const STEP_RETRY_MS_MIN = 1_000;
+const STEP_RETRY_MS_MAX = 16_000;
 
 export interface TaskRunnerOptions extends StatusTrackerOptions, StepHooks {
   readonly task: Task;

@@ -2,7 +2,9 @@ import type { Task } from "@waggle/swarm-state";
 import { orAborted, sleep } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import type { StepOptions } from "../executor.ts";
-import { MISSING_DISK_CHECK_MS } from "../limits.ts";
+
+/** Poll interval of a task that waits for a missing disk. */
+export const MISSING_DISK_CHECK_MS = 2_000;
 
 /** As `Executor.missingDiskOf`. */
 export type MissingDiskOf = (task: Task, options: StepOptions) => Promise<string | undefined>;

@@ -5,13 +5,19 @@ import { type AgentClock, monotonicMs } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
 import type { Controller, StepOptions, TaskExit } from "../executor.ts";
 import {
-  FAILED_READY_CHECK_MS,
   FAILING_START_MS_MAX,
-  READY_CHECK_MS,
   READY_WAIT_MS_MAX,
   SHOWN_FAILURES_MAX,
   SLOW_START_MS_MAX,
 } from "../limits.ts";
+
+/** Interval at which `whyNotReady` is polled while a task starts. */
+export const READY_CHECK_MS = 100;
+/**
+ * The readiness poll interval after a `failure`. It is longer because each such probe sends the
+ * task a request.
+ */
+const FAILED_READY_CHECK_MS = 1_000;
 
 /** See `AgentOptions.whyNotReady`. */
 export type NotReady = string | { readonly failure: string };

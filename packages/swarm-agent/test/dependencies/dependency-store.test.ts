@@ -1,8 +1,12 @@
 import { type Dependency, dependencyKey, type Site } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { DependencyStore } from "../../src/dependencies/dependency-store.ts";
+import { STORE_RETRY_MS } from "../../src/dependencies/dependency-cache.ts";
+import {
+  DependencyStore,
+  STORE_ON_DISK_DELAY_MS,
+} from "../../src/dependencies/dependency-store.ts";
 import type { SecretsOnDisk } from "../../src/index.ts";
-import { STORE_CLOSE_MS_MAX, STORE_ON_DISK_DELAY_MS, STORE_RETRY_MS } from "../../src/limits.ts";
+import { STORE_CLOSE_MS_MAX } from "../../src/limits.ts";
 import { createManualClock } from "../support/clock.ts";
 import { member, network, secret } from "../support/dependencies.ts";
 import { FakeFiles } from "../support/fake-files.ts";

@@ -1,7 +1,7 @@
 import { readdir, readFile, rm, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { EMPTY_FOLDERS_CHECK_MS } from "../../src/limits.ts";
+import { EMPTY_FOLDERS_CHECK_MS } from "../../src/disks/known-disks.ts";
 import { createProcessExecutor } from "../../src/process/index.ts";
 import { setupDisks } from "../support/disks.ts";
 

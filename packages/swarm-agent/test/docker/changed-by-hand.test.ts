@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { LIST_INTERVAL_MS, STARTED_CHECK_MS } from "../../src/docker/limits.ts";
+import { STARTED_CHECK_MS } from "../../src/docker/engine/watch.ts";
+import { LIST_INTERVAL_MS } from "../../src/docker/limits.ts";
 import { front, networksOf, setupDocker } from "../support/docker.ts";
 import { never } from "../support/processes.ts";
 import { id } from "../support/tasks.ts";

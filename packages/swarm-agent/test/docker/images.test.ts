@@ -1,6 +1,7 @@
 import type { ServerResponse } from "node:http";
 import { expect, onTestFinished, test } from "vitest";
-import { PULL_PROGRESS_INTERVAL_MS, PULL_SILENCE_MS } from "../../src/docker/limits.ts";
+import { PULL_PROGRESS_INTERVAL_MS } from "../../src/docker/images/pull-image.ts";
+import { PULL_SILENCE_MS } from "../../src/docker/limits.ts";
 import { settle } from "../support/clock.ts";
 import { setupDocker } from "../support/docker.ts";
 import type { DockerSetup } from "../support/docker.ts";

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
+import { PING_INTERVAL_MS } from "../../src/docker/engine/watch.ts";
 import {
   LIST_INTERVAL_MS,
   INSPECT_RETRY_MS,
   ENGINE_SILENCE_MS,
-  PING_INTERVAL_MS,
   RECONNECT_MS_MAX,
 } from "../../src/docker/limits.ts";
-import { HEALTH_PROGRESS_INTERVAL_MS } from "../../src/limits.ts";
+import { HEALTH_PROGRESS_INTERVAL_MS } from "../../src/execution/health-rules.ts";
 import { never } from "../support/processes.ts";
 import { setupDocker } from "../support/docker.ts";
 import type { DockerSetup } from "../support/docker.ts";

@@ -1,8 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { OUTPUT_POLL_MS } from "../../src/process/limits.ts";
-import { OutputWatch } from "../../src/process/output-watch.ts";
+import { OUTPUT_POLL_MS, OutputWatch } from "../../src/process/output-watch.ts";
 import { createManualClock, settle } from "../support/clock.ts";
 import type { ManualClock } from "../support/clock.ts";
 import { testFolder } from "../support/folder.ts";

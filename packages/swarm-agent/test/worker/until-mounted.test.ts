@@ -1,11 +1,8 @@
 import { expect, test } from "vitest";
 import type { Executor } from "../../src/index.ts";
-import {
-  ISOLATED_AFTER_MS,
-  MISSING_DISK_CHECK_MS,
-  RESTART_RETRY_MS,
-  STEP_SILENCE_MS_MAX,
-} from "../../src/limits.ts";
+import { ISOLATED_AFTER_MS, STEP_SILENCE_MS_MAX } from "../../src/limits.ts";
+import { RESTART_RETRY_MS } from "../../src/worker/restarter.ts";
+import { MISSING_DISK_CHECK_MS } from "../../src/worker/until-mounted.ts";
 import { setup, untilState } from "../support/agent.ts";
 import { createScriptedController, type ScriptedController } from "../support/controllers.ts";
 import { testTask } from "../support/tasks.ts";

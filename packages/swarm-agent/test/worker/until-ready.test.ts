@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
-import { READY_CHECK_MS, READY_WAIT_MS_MAX } from "../../src/limits.ts";
+import { READY_WAIT_MS_MAX } from "../../src/limits.ts";
 import { TaskRunner } from "../../src/worker/task-runner.ts";
+import { READY_CHECK_MS } from "../../src/worker/until-ready.ts";
 import { createManualClock, settle } from "../support/clock.ts";
 import { createScriptedController } from "../support/controllers.ts";
 import { testTask } from "../support/tasks.ts";

@@ -3,10 +3,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type FoundLineJson, type FullClient, isClientError } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
 import { describeError, oneLine } from "../../io/output.ts";
-import { LOGS_POLL_INTERVAL_MS } from "../../limits.ts";
 import { readTime } from "../arguments.ts";
 import type { LogOptions } from "./log-output.ts";
 import { printLogs } from "./service-logs.ts";
+
+/** How often `logs --follow` polls for new services, and reopens broken streams. */
+const LOGS_POLL_INTERVAL_MS = 2_000;
 
 /** A service or a task. */
 interface Source {

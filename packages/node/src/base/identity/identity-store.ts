@@ -2,9 +2,11 @@ import type { Trust } from "@waggle/swarm-state";
 import { isSameTrust } from "@waggle/swarm-state/internal";
 import type { Clock } from "../clock.ts";
 import { messageOf } from "../errors.ts";
-import { IDENTITY_RETRY_MS } from "../limits.ts";
 import type { Logger } from "../logger.ts";
 import { type Identity, withoutUnusedKeys } from "./identity.ts";
+
+/** Delay before a failed write of the identity file is tried again. */
+export const IDENTITY_RETRY_MS = 5_000;
 
 type Listener = (identity: Identity, before: Identity) => void;
 

@@ -34,17 +34,5 @@ export const MANIFEST_BYTES_MAX: number = 4 * 1024 * 1024;
 /** How long an unreferenced blob is kept after its last upload or lookup. */
 export const BLOB_KEEP_MS: number = 24 * 3_600_000;
 
-/**
- * Time after which a manager reads a blob again, to find damage while others still have a good
- * copy.
- */
-export const BLOB_VERIFY_MS: number = 7 * 24 * 3_600_000;
-
-/** Interval in which a manager compares all its files with the state. */
-export const STORE_CHECK_INTERVAL_MS = 600_000;
-
-/** Delay before a manager retries fetching missing blobs. */
-export const STORE_RETRY_MS = 10_000;
-
 /** Time in which a majority of the managers must copy an upload. */
 export const STORE_COPY_TIMEOUT_MS = 3_600_000;

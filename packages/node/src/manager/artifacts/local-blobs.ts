@@ -5,7 +5,13 @@ import type { Logger } from "../../base/logger.ts";
 import { fetchBlob } from "../../protocols/blobs/fetch.ts";
 import type { BlobReplica, OpenBlob, WantedBlob } from "../../protocols/blobs/messages.ts";
 import type { BlobFiles } from "./blob-files.ts";
-import { BLOB_FETCHES_AT_ONCE, BLOB_KEEP_MS, BLOB_VERIFY_MS } from "./limits.ts";
+import { BLOB_FETCHES_AT_ONCE, BLOB_KEEP_MS } from "./limits.ts";
+
+/**
+ * Time after which a manager reads a blob again, to find damage while others still have a good
+ * copy.
+ */
+const BLOB_VERIFY_MS: number = 7 * 24 * 3_600_000;
 
 export interface LocalBlobsOptions {
   readonly nodeId: string;

@@ -7,9 +7,13 @@ import { messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { BlobReplica } from "../../protocols/blobs/messages.ts";
 import type { BlobFiles } from "./blob-files.ts";
-import { STORE_CHECK_INTERVAL_MS, STORE_RETRY_MS } from "./limits.ts";
 import type { LocalBlobs } from "./local-blobs.ts";
 import { InsufficientSpaceError } from "./blob-space-guard.ts";
+
+/** Interval in which a manager compares all its files with the state. */
+const STORE_CHECK_INTERVAL_MS = 600_000;
+/** Delay before a manager retries fetching missing blobs. */
+const STORE_RETRY_MS = 10_000;
 
 export interface ArtifactReplicatorOptions {
   readonly store: Pick<SwarmStore, "view" | "subscribe">;

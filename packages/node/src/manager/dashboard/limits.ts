@@ -19,17 +19,6 @@ export const REQUESTS_PER_CONNECTION_MAX = 100;
 export const USER_TOKEN_MS: number = 12 * 3_600_000;
 /** Pages that follow the swarm through one manager. More are refused. */
 export const LIVE_STREAMS_MAX = 32;
-/** Time for which changes are collected before they are sent to a page. */
-export const LIVE_DELAY_MS = 30;
-/**
- * Interval at which a page receives new events and the leader's id. This heartbeat also lets the
- * page detect a frozen manager.
- */
-export const LIVE_HEARTBEAT_MS = 1_000;
-/**
- * How often a page gets the load of nodes, the reports of managers, and the suspicions of gossip.
- */
-export const MEASURE_INTERVAL_MS = 3_000;
 /** Objects that are read and sent before yielding to the event loop. */
 export const ROWS_PER_BATCH = 500;
 /**

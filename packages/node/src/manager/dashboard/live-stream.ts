@@ -6,17 +6,23 @@ import type { DashboardSource } from "./options.ts";
 import type { LiveMessage, Rows, Server } from "./protocol.ts";
 import { type Caller, type ChangeEvent, hasEnded } from "@waggle/swarm-state";
 import { inBatches } from "./in-batches.ts";
-import {
-  LIVE_BACKLOG_MAX,
-  LIVE_DELAY_MS,
-  LIVE_HEARTBEAT_MS,
-  MEASURE_INTERVAL_MS,
-  ROWS_PER_BATCH,
-} from "./limits.ts";
+import { LIVE_BACKLOG_MAX, ROWS_PER_BATCH } from "./limits.ts";
 import { RecentChanges } from "./recent-changes.ts";
 import { addRow, emptyRows, type LiveObject } from "./rows.ts";
 import { tokenOf } from "./token.ts";
 import { visibleRows } from "./visible-rows.ts";
+
+/** Time for which changes are collected before they are sent to a page. */
+const LIVE_DELAY_MS = 30;
+/**
+ * Interval at which a page receives new events and the leader's id. This heartbeat also lets the
+ * page detect a frozen manager.
+ */
+const LIVE_HEARTBEAT_MS = 1_000;
+/**
+ * How often a page gets the load of nodes, the reports of managers, and the suspicions of gossip.
+ */
+const MEASURE_INTERVAL_MS = 3_000;
 
 export interface LiveOptions {
   readonly manager: DashboardSource;

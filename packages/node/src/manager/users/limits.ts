@@ -22,12 +22,6 @@ export const SESSIONS_PER_USER_MAX = 256;
  * and streams are closed.
  */
 export const CONFIRM_TIMEOUT_MS = 5_000;
-/** Interval at which a manager with connected users confirms that it still has a quorum. */
-export const CONFIRM_INTERVAL_MS = 1_000;
-/** Time without data after which TCP checks that a client is still there. */
-export const KEEP_ALIVE_MS = 30_000;
-/** How often a manager tries again to open a port, and checks the names in its certificate. */
-export const PORT_CHECK_INTERVAL_MS = 5_000;
 /** Validity of a port's certificate: 90 days. It is replaced after half of that. */
 export const PORT_CERTIFICATE_MS: number = 90 * 86_400_000;
 /**

@@ -2,7 +2,10 @@ import { EngineApiError } from "@waggle/engine-api";
 import { type Caller, ROLES, type SwarmStore, type View } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
 import { type Clock, withUnrefTimers } from "../../base/clock.ts";
-import { CONFIRM_INTERVAL_MS, CONFIRM_TIMEOUT_MS, SESSIONS_PER_USER_MAX } from "./limits.ts";
+import { CONFIRM_TIMEOUT_MS, SESSIONS_PER_USER_MAX } from "./limits.ts";
+
+/** Interval at which a manager with connected users confirms that it still has a quorum. */
+export const CONFIRM_INTERVAL_MS = 1_000;
 
 /** A client's verified credential. It is valid for as long as the user has the key. */
 export interface Credential {

@@ -5,7 +5,9 @@ import type { CertifiedKey } from "@waggle/swarm-identity";
 import type { Address } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import { type PendingConnection, HandshakeLimiter } from "./handshake-limiter.ts";
-import { KEEP_ALIVE_MS } from "./limits.ts";
+
+/** Time without data after which TCP checks that a client is still there. */
+const KEEP_ALIVE_MS = 30_000;
 
 /** What is served on a port. */
 export interface TlsService {

@@ -11,8 +11,11 @@ import {
   type UserPortContext,
   publicAddressOf,
 } from "./addresses.ts";
-import { PORT_CERTIFICATE_MS, PORT_CHECK_INTERVAL_MS } from "./limits.ts";
+import { PORT_CERTIFICATE_MS } from "./limits.ts";
 import { openTlsPort, type TlsPort, type TlsService } from "./tls-port.ts";
+
+/** How often a manager tries again to open a port, and checks the names in its certificate. */
+const PORT_CHECK_INTERVAL_MS = 5_000;
 
 type UserPortAddresses = NonNullable<NodeDescription["userPorts"]>;
 

@@ -14,9 +14,13 @@ import { assertCanListen } from "../../peer/network/cannot-listen.ts";
 import type { MemberAddresses } from "../../peer/network/member-addresses.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { queryObservedAddress } from "../../protocols/holder/observed-address.ts";
-import { ADDRESS_CHECK_MS, NAT_CHECK_MS } from "../limits.ts";
 import { findReplacementAddress } from "./follow.ts";
 import { describeLostAddress, describeUnreached } from "./problems.ts";
+
+/** How often a member checks that its machine still has its address. */
+const ADDRESS_CHECK_MS = 5_000;
+/** How often a member behind NAT asks another node whether its address still leads to it. */
+const NAT_CHECK_MS = 60_000;
 
 export interface AddressWatchOptions {
   readonly addresses: MemberAddresses;

@@ -25,11 +25,13 @@ import {
 import type { NodeContext } from "../../base/context.ts";
 import { BlobFiles } from "../../manager/artifacts/blob-files.ts";
 import { BLOB_FOLDER, deleteMemberData, logFolderOf, undoOnFailure } from "../../member-files.ts";
-import { RESTORED_CHECK_MS } from "../limits.ts";
 import { type Member, startMember } from "../member.ts";
 import { restoreBlobs, SectionReader } from "./backup-blobs.ts";
 import { openBackup } from "./backup-file.ts";
 import { damaged } from "./frames.ts";
+
+/** How often a restore checks whether its node is ready for the volumes. */
+const RESTORED_CHECK_MS = 100;
 
 /** The first part of a backup: the manager that made it. */
 const originSchema = z.object({ index: z.number(), term: z.number(), identity: z.string() });

@@ -4,8 +4,11 @@ import type { Address } from "@waggle/transport";
 import * as z from "zod";
 import type { NodeContext } from "../../base/context.ts";
 import { codeOf, messageOf } from "../../base/errors.ts";
-import { KNOWN_PEERS_MAX, KNOWN_PEERS_WRITE_MS } from "../limits.ts";
+import { KNOWN_PEERS_MAX } from "../limits.ts";
 import type { GossipNetwork } from "./gossip-network.ts";
+
+/** Time from a change of these addresses until they are written. */
+const KNOWN_PEERS_WRITE_MS = 1_000;
 
 type Context = Pick<NodeContext, "dataDirectory" | "platform" | "logger">;
 

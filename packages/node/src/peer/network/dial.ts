@@ -2,9 +2,14 @@ import type { Node } from "@waggle/swarm-state";
 import { orTimeout } from "@waggle/swarm-state/internal";
 import { type Address, type Connection, formatAddress, parseAddress } from "@waggle/transport";
 import { NodeError } from "../../base/errors.ts";
-import { MOVED_DIAL_DELAY_MS } from "../limits.ts";
 import type { ProtocolName } from "./protocols.ts";
 import type { DialNodeOptions, NodeNetwork } from "./node-network.ts";
+
+/**
+ * Time after which a node that announces another address than the stored one is tried at the stored
+ * address too.
+ */
+const MOVED_DIAL_DELAY_MS = 250;
 
 /** Where to find a node that may have moved. */
 export interface NodeAddresses {

@@ -2,10 +2,13 @@ import { type SerializedError, serializeError } from "@waggle/swarm-state/intern
 import type { Connection } from "@waggle/transport";
 import * as z from "zod";
 import type { Clock } from "../../base/clock.ts";
-import { STREAM_PROGRESS_MS, STREAM_TIMEOUT_MS } from "../limits.ts";
+import { STREAM_TIMEOUT_MS } from "../limits.ts";
 import { Channel } from "./channel.ts";
 import type { ResponseOf, RequestOf, StreamCall, StreamProtocol } from "./table.ts";
 import type { StreamsOf, StreamTable } from "./table.ts";
+
+/** How often a node reports that its work on a streaming call advances. */
+const STREAM_PROGRESS_MS = 1_000;
 
 /** The handler of a download returns the data. The handler of a conversation gets the channel. */
 type Handler<Call, Request> = Call extends { readonly receives: "bytes" }

@@ -6,8 +6,11 @@ import type { Clock } from "../../base/clock.ts";
 import { messageOf, NodeError } from "../../base/errors.ts";
 import type { Random } from "../../base/platform.ts";
 import { type BlobDialer, createRemoteReplica } from "./client.ts";
-import { BLOB_ROUND_PAUSE_MS, BLOB_ROUNDS_MAX } from "./limits.ts";
+import { BLOB_ROUNDS_MAX } from "./limits.ts";
 import type { BlobReplica, WantedBlob } from "./messages.ts";
+
+/** The pause between these rounds. */
+const BLOB_ROUND_PAUSE_MS = 500;
 
 export interface FetchOptions {
   /** The replicas to try, in order. */

@@ -4,9 +4,6 @@ export const BLOB_CHUNK_BYTES: number = 256 * 1024;
 /** Time for which a node waits for the next frame, before it asks another manager. */
 export const BLOB_SILENCE_MS = 10_000;
 
-/** Interval of a manager's keepalive messages while it copies or verifies blobs. */
-export const BLOB_BUSY_INTERVAL_MS = 3_000;
-
 /** Time for which a manager waits for a node that does not read. The node can continue later. */
 export const BLOB_READER_IDLE_MS = 120_000;
 
@@ -15,9 +12,6 @@ export const BLOB_READER_IDLE_MS = 120_000;
  * not know a new task yet.
  */
 export const BLOB_ROUNDS_MAX = 3;
-
-/** The pause between these rounds. */
-export const BLOB_ROUND_PAUSE_MS = 500;
 
 /** Requests of one worker that a manager serves at a time. */
 export const BLOB_REQUESTS_PER_WORKER_MAX = 32;

@@ -10,11 +10,7 @@ import type { Platform } from "../../base/platform.ts";
 import { decodeJson } from "../../peer/json.ts";
 import type { ConnectionHandler } from "../../peer/network/node-network.ts";
 import type { Peer } from "../../peer/network/peer.ts";
-import {
-  BLOB_BUSY_INTERVAL_MS,
-  BLOB_READER_IDLE_MS,
-  BLOB_REQUESTS_PER_WORKER_MAX,
-} from "./limits.ts";
+import { BLOB_READER_IDLE_MS, BLOB_REQUESTS_PER_WORKER_MAX } from "./limits.ts";
 import {
   type BlobReplica,
   type BlobRequest,
@@ -22,6 +18,9 @@ import {
   requestSchema,
   type StoredDelta,
 } from "./messages.ts";
+
+/** Interval of a manager's keepalive messages while it copies or verifies blobs. */
+const BLOB_BUSY_INTERVAL_MS = 3_000;
 
 export interface BlobServerOptions {
   readonly store: Pick<SwarmStore, "view">;

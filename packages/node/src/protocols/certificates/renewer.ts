@@ -10,13 +10,7 @@ import type { Logger } from "../../base/logger.ts";
 import type { Ticks } from "../../base/ticks.ts";
 import type { Platform, Random } from "../../base/platform.ts";
 import { callAnyManager } from "../../peer/rpc/call-managers.ts";
-import {
-  CERTIFICATE_CHECK_MS,
-  RENEWAL_RETRY_MS_MAX,
-  RENEWAL_RETRY_MS_MIN,
-  RENEWAL_SPREAD_MS_PER_NODE,
-  WRONG_CLOCK_RENEWAL_MS_MAX,
-} from "../limits.ts";
+import { RENEWAL_SPREAD_MS_PER_NODE, WRONG_CLOCK_RENEWAL_MS_MAX } from "../limits.ts";
 import type { AuthorityClient } from "./calls.ts";
 import {
   parseOwnCertificate,
@@ -26,6 +20,16 @@ import {
   ownPeer,
   renewalReason,
 } from "./own-certificate.ts";
+
+/**
+ * How often a node compares its certificate with the clock. One long timer would be wrong after the
+ * clock was set.
+ */
+const CERTIFICATE_CHECK_MS = 10_000;
+/** First delay after a failed renewal. It doubles with each failure. */
+const RENEWAL_RETRY_MS_MIN = 100;
+/** Longest delay after a failed renewal. */
+const RENEWAL_RETRY_MS_MAX = 8_000;
 
 const JOIN_AGAIN = "Run `docker swarm leave --force` on this node, then join again.";
 

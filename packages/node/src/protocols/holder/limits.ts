@@ -13,9 +13,6 @@ export const HOLDER_ATTEMPTS_MAX = 3;
  */
 export const HOLDER_CHECK_MS = 8_000;
 
-/** How often a rejected duplicate of a node announces itself to the original. */
-export const COPY_REMINDER_MS = 5_000;
-
 /** Time without an announcement after which a node stops reporting its duplicate. */
 export const COPY_FORGOTTEN_MS = 20_000;
 

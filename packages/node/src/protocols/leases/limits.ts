@@ -9,6 +9,3 @@ export const LEASE_TIMER_REUSE_MS = 3_500;
 
 /** How long a node that stops waits for the leader to learn of it. */
 export const STOP_NOTICE_TIMEOUT_MS = 8_000;
-
-/** The interval at which a task that waits for its lease, or a node that stops, looks again. */
-export const LEASE_POLL_MS = 200;

@@ -5,8 +5,11 @@ import * as z from "zod";
 import { type Clock, yieldToEventLoop } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
 import { decodeJson } from "../../peer/json.ts";
-import { LOG_BATCH_BYTES, LOG_FRAME_BYTES_MAX, LOG_SEARCH_KEEPALIVE_MS } from "../limits.ts";
+import { LOG_BATCH_BYTES, LOG_FRAME_BYTES_MAX } from "../limits.ts";
 import { decodeLogMessage, encodeLogLines } from "./messages.ts";
+
+/** Time after which a node that searches sends what it has found, or a keepalive. */
+const LOG_SEARCH_KEEPALIVE_MS = 500;
 
 const findingSchema = z.union([
   z.object({

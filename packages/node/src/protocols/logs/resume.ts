@@ -1,7 +1,12 @@
 import type { LogLine } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../base/clock.ts";
-import { LOG_RESUME_DELAY_MS } from "../limits.ts";
+
+/**
+ * Delay before a log that is followed is opened again, after a restart of its node or a lost
+ * connection.
+ */
+const LOG_RESUME_DELAY_MS = 500;
 
 type Lines = readonly LogLine[];
 

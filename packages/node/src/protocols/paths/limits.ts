@@ -1,6 +1,3 @@
-/** Time between two rounds of checks of overlay paths. */
-export const PATH_ROUND_MS = 10_000;
-
 /** Nodes whose paths are checked in one round, besides the suspected ones. */
 export const PATH_NODES_PER_ROUND = 4;
 

@@ -9,8 +9,11 @@ import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import type { NodeNetworks } from "../../task-networks/overlay/node-networks.ts";
 import type { OverlayPath, UsedPaths } from "../../task-networks/overlay/used-paths.ts";
 import { tryConnect } from "../doctor/try-connect.ts";
-import { PATH_DIAGNOSES_SERVED_MAX, PATH_ROUND_MS } from "./limits.ts";
+import { PATH_DIAGNOSES_SERVED_MAX } from "./limits.ts";
 import { PathMonitor, type PathProbes } from "./path-monitor.ts";
+
+/** Time between two rounds of checks of overlay paths. */
+const PATH_ROUND_MS = 10_000;
 
 export interface WatchPathsOptions extends Pick<
   NodeContext,

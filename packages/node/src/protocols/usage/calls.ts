@@ -11,7 +11,13 @@ import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { clientOf, overNewConnection } from "../../peer/rpc/client.ts";
 import { serveRpcFor } from "../../peer/rpc/server.ts";
-import { USAGE_RESPONSE_TIMEOUT_MS, USAGE_DIAL_GAP_MS } from "../limits.ts";
+import { USAGE_RESPONSE_TIMEOUT_MS } from "../limits.ts";
+
+/**
+ * Delay between a manager's connections for usage reports. Many concurrent handshakes would delay
+ * its other work.
+ */
+const USAGE_DIAL_GAP_MS = 3;
 
 const amount = z.number().nonnegative();
 const point = z.object({ cpu: amount, memoryBytes: amount }).nullable();

@@ -5,12 +5,6 @@
 export const PREDECESSOR_WAIT_MS = 15_000;
 
 /**
- * Delay before the removal of an earlier node's leftovers is retried, such as when the Docker
- * Engine is not running.
- */
-export const PREDECESSOR_RETRY_MS = 10_000;
-
-/**
  * Earlier nodes of a data directory whose remains are still to be removed. Older ones are
  * forgotten.
  */

@@ -16,13 +16,19 @@ import { stopLeftoverRelay } from "../../task-networks/relay/start-node-relay.ts
 import { systemDisk } from "../disk.ts";
 import { removeLeftoverNetworks } from "../host-network.ts";
 import { isServed } from "../socket-path.ts";
-import { PREDECESSOR_RETRY_MS, PREDECESSOR_WAIT_MS, PREDECESSORS_MAX } from "./limits.ts";
+import { PREDECESSOR_WAIT_MS, PREDECESSORS_MAX } from "./limits.ts";
 import {
   forgetAtEarlierPath,
   readTenants,
   type DataDirectoryOwner,
   writeTenants,
 } from "./record.ts";
+
+/**
+ * Delay before the removal of an earlier node's leftovers is retried, such as when the Docker
+ * Engine is not running.
+ */
+const PREDECESSOR_RETRY_MS = 10_000;
 
 /** A socket in Linux's abstract namespace. It disappears with its process. */
 function socketOf(nodeId: string): string {

@@ -1,15 +1,26 @@
 import { type NetworkMember, type Task, taskStateRank } from "@waggle/swarm-state";
 import type { Clock } from "../../base/clock.ts";
 import {
-  NOTICE_CHECK_MS,
   NOTICE_ENTRIES_ANNOUNCED_MAX,
-  NOTICE_GAP_MS_PER_SENDER,
-  NOTICE_LARGE_GAP_MS,
   NOTICE_PAST_ENTRIES_MAX,
   NOTICE_PAST_ENTRIES_MS,
   NOTICE_SENDERS_WINDOW_MS,
 } from "../limits.ts";
 import { encodeNotice } from "./notice.ts";
+
+/** Shortest time between two comparisons of a node's tasks with its readiness notice in gossip. */
+const NOTICE_CHECK_MS = 50;
+/**
+ * Mean time between two changes of a node's notice, per node that has changed its own lately. So
+ * the whole swarm makes about ten changes a second at most. Without managers, the end of a task
+ * does not wait.
+ */
+const NOTICE_GAP_MS_PER_SENDER = 100;
+/**
+ * Minimum time between a readiness notice that is too large for a gossip message and the next
+ * notice.
+ */
+const NOTICE_LARGE_GAP_MS = 2_000;
 
 export type OwnTask = Pick<
   Task,

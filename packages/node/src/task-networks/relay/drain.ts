@@ -2,7 +2,10 @@ import type { Address } from "@waggle/relay";
 import type { TcpSocket } from "@waggle/swarm-agent/internal";
 import { sleep } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../base/clock.ts";
-import { REQUESTS_DRAIN_CHECK_MS, REQUESTS_DRAIN_MS_MAX } from "../limits.ts";
+import { REQUESTS_DRAIN_MS_MAX } from "../limits.ts";
+
+/** Interval at which the connections of the task are counted in that time. */
+const REQUESTS_DRAIN_CHECK_MS = 100;
 
 export interface DrainOptions {
   /** Where routes reach the task. */

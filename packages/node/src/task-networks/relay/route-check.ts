@@ -2,7 +2,10 @@ import { type RouteCheck, withDeadline } from "@waggle/swarm-state/internal";
 import type { Address } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import type { HostNetworkPort } from "../../base/platform.ts";
-import { ROUTE_CHECK_MS, ROUTE_CHECK_REDIRECTS_MAX } from "../limits.ts";
+import { ROUTE_CHECK_REDIRECTS_MAX } from "../limits.ts";
+
+/** Time for a task to respond to the check of a route, with all redirects. */
+const ROUTE_CHECK_MS = 5_000;
 
 /**
  * Why a task is not ready: a string while it is not listening, or a `failure` if it responded

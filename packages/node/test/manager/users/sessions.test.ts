@@ -1,7 +1,7 @@
 import type { SwarmStore, User } from "@waggle/swarm-state";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { CONFIRM_INTERVAL_MS, SESSIONS_PER_USER_MAX } from "../../../src/manager/users/limits.ts";
-import { UserSessions } from "../../../src/manager/users/sessions.ts";
+import { SESSIONS_PER_USER_MAX } from "../../../src/manager/users/limits.ts";
+import { CONFIRM_INTERVAL_MS, UserSessions } from "../../../src/manager/users/sessions.ts";
 import { createLocalStore } from "../../support/local-store.ts";
 import { fakeClock } from "./fake-clock.ts";
 

@@ -5,9 +5,16 @@ import { Backoff, onAbort, sleep } from "@waggle/swarm-state/internal";
 import { at, numberAt, textAt } from "../../base/json.ts";
 import type { AgentClock } from "../../clock.ts";
 import type { EngineClient } from "../engine/client.ts";
-import { EXEC_POLL_MS_MAX, EXEC_POLL_MS_MIN } from "../limits.ts";
 import { framedPayloads } from "../logs/payloads.ts";
 import type { PauseRegistry } from "../pauses/pauses.ts";
+
+/**
+ * First interval at which the Engine is asked whether a command of `docker exec` has started or
+ * ended. It doubles each time.
+ */
+const EXEC_POLL_MS_MIN = 10;
+/** Longest such interval. */
+const EXEC_POLL_MS_MAX = 5_000;
 
 export interface ContainerContext {
   readonly engine: EngineClient;

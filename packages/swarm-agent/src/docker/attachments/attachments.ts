@@ -5,12 +5,7 @@ import { textOf } from "../../errors.ts";
 import { endpointsOf } from "../container/endpoints.ts";
 import { jsonLines } from "../engine/connection.ts";
 import { pathOf } from "../engine/containers.ts";
-import {
-  ATTACHMENTS_RETRY_MS_MAX,
-  ATTACHMENTS_RETRY_MS_MIN,
-  LIST_INTERVAL_MS,
-  RECONNECT_MS_MAX,
-} from "../limits.ts";
+import { LIST_INTERVAL_MS, RECONNECT_MS_MAX } from "../limits.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
 import type { DockerDependencies } from "../dependencies.ts";
 import { prepareDns } from "./container-dns.ts";
@@ -23,6 +18,12 @@ import type {
   PreparedEndpoint,
   WantedEndpoint,
 } from "./types.ts";
+
+/**
+ * First and longest pause before the attachments of containers are compared again after a failure.
+ */
+const ATTACHMENTS_RETRY_MS_MIN = 250;
+const ATTACHMENTS_RETRY_MS_MAX = 10_000;
 
 type Dependencies = Pick<DockerDependencies, "engine" | "engineNetworks" | "clock" | "logger">;
 

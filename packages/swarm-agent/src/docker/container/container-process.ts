@@ -6,10 +6,15 @@ import { signalNumber } from "../../execution/signals.ts";
 import { KILL_TIMEOUT_MS } from "../../limits.ts";
 import { kill } from "../../system/processes.ts";
 import type { Container } from "../engine/container.ts";
-import { JOB_EXIT_WAIT_MS, INSPECT_RETRY_MS, STOPPED_POLL_MS } from "../limits.ts";
+import { JOB_EXIT_WAIT_MS, INSPECT_RETRY_MS } from "../limits.ts";
 import type { DockerDependencies } from "../dependencies.ts";
 import type { ContainerPid } from "../processes/local-processes.ts";
 import { exitUnobservedError } from "./exit.ts";
+
+/**
+ * Interval at which a container's process is checked after the agent itself has sent it a signal.
+ */
+const STOPPED_POLL_MS = 100;
 
 type Dependencies = Pick<DockerDependencies, "processes" | "exits" | "clock">;
 

@@ -7,12 +7,14 @@ import { sleep } from "@waggle/swarm-state/internal";
 import { ignoreCodes } from "../../system/files.ts";
 import { readProc } from "../../system/processes.ts";
 import { inspectContainer } from "../engine/containers.ts";
-import { FREEZE_POLL_MS } from "../limits.ts";
 import type { DockerDependencies } from "../dependencies.ts";
 import { findFreezer } from "../pauses/freezer.ts";
 import type { Freezer } from "../pauses/pauses.ts";
 import { rethrow } from "../volumes/engine-calls.ts";
 import { type Pause, PauseGuard } from "./pause-guard.ts";
+
+/** Interval at which a pause checks whether its containers are frozen. */
+const FREEZE_POLL_MS = 2;
 
 type Dependencies = Pick<DockerDependencies, "engine" | "clock" | "pauses">;
 

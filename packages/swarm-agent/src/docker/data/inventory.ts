@@ -13,13 +13,13 @@ import { textAt } from "../../base/json.ts";
 import { jsonLines } from "../engine/connection.ts";
 import { type EngineVolume, listVolumes } from "../engine/volumes.ts";
 import { STORED_VOLUMES_LABEL } from "../labels.ts";
-import {
-  FIRST_CONTACT_MS,
-  INVENTORY_INTERVAL_MS,
-  INVENTORY_PAUSE_MS,
-  RECONNECT_MS_MAX,
-} from "../limits.ts";
+import { FIRST_CONTACT_MS, RECONNECT_MS_MAX } from "../limits.ts";
 import type { DockerDependencies } from "../dependencies.ts";
+
+/** How often the volumes are listed without an event. */
+const INVENTORY_INTERVAL_MS = 60_000;
+/** Minimum interval between volume listings. Each change causes a write on the managers. */
+const INVENTORY_PAUSE_MS = 250;
 
 const COMPOSE_PROJECT_LABEL = "com.docker.compose.project";
 const NAME_LENGTH_MAX = 255;

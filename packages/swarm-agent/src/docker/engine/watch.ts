@@ -6,18 +6,25 @@ import { NODE_LABEL, TASK_LABEL } from "../labels.ts";
 import {
   ENGINE_SILENCE_MS,
   FIRST_CONTACT_MS,
-  INFO_INTERVAL_MS,
   LIST_INTERVAL_MS,
-  PING_INTERVAL_MS,
   RECONNECT_MS_MAX,
   RECONNECT_MS_MIN,
-  STARTED_CHECK_MS,
 } from "../limits.ts";
 import type { EngineContext } from "./client.ts";
 import { jsonLines } from "./connection.ts";
 import { listContainers } from "./containers.ts";
 import { EngineError } from "./errors.ts";
 import { type EngineInfo, readEngineInfo } from "./info.ts";
+
+/** Interval at which the Engine gets a ping. */
+export const PING_INTERVAL_MS = 2_000;
+/** Interval at which the labels and plugins of the Engine are read again. */
+export const INFO_INTERVAL_MS = 15_000;
+/**
+ * Delay after a container starts before checking that its task has not finished. The outcome of
+ * `docker restart` is known by then.
+ */
+export const STARTED_CHECK_MS = 1_000;
 
 const SILENT: string =
   "the Docker Engine has not answered" + ` for ${ENGINE_SILENCE_MS / 1000} s: restart it`;

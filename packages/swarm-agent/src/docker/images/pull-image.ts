@@ -5,8 +5,13 @@ import { ExecutorError } from "../../errors.ts";
 import type { EngineContext } from "../engine/client.ts";
 import { jsonLines } from "../engine/connection.ts";
 import { EngineError } from "../engine/errors.ts";
-import { PULL_PROGRESS_INTERVAL_MS, PULL_SILENCE_MS } from "../limits.ts";
+import { PULL_SILENCE_MS } from "../limits.ts";
 import type { ImageName } from "./image-name.ts";
+
+/**
+ * Minimum time between two progress reports of a pull. Each report is replicated to all managers.
+ */
+export const PULL_PROGRESS_INTERVAL_MS = 5_000;
 
 const MEGABYTE = 1_000_000;
 

@@ -1,9 +1,15 @@
 import { existsSync, unwatchFile, watchFile } from "node:fs";
 import { readFile, realpath, stat } from "node:fs/promises";
 import { runProgram } from "../../system/run-program.ts";
-import { NAME_FILES_POLL_MS, NAME_FILE_MOUNT_MS } from "../limits.ts";
+import { NAME_FILE_MOUNT_MS } from "../limits.ts";
 import { findMainPid } from "../process-state.ts";
 import type { TaskFiles } from "../task-files.ts";
+
+/**
+ * How often the host's `resolv.conf` and `hosts` are checked for replacement, which drops the
+ * tasks' mounts over them.
+ */
+const NAME_FILES_POLL_MS = 250;
 
 /**
  * Remounts the task's own `resolv.conf` and `hosts`, now and whenever the host replaces its files,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { INFO_INTERVAL_MS } from "../../../src/docker/limits.ts";
+import { INFO_INTERVAL_MS } from "../../../src/docker/engine/watch.ts";
 import { setupDocker } from "../../support/docker.ts";
 import { reply } from "../../support/fake-engine.ts";
 
