@@ -1,9 +1,3 @@
-/** The grace period for a node that is stopped during startup. Its process is then killed. */
-export const START_ABORT_TIMEOUT_MS = 5_000;
-
-/** How long a client command waits for a node that is starting. */
-export const START_WAIT_TIMEOUT_MS = 20_000;
-
 /**
  * The maximum number of rows in `plan` for each of started, stopped and pending tasks.
  * `--format json` lists more.
@@ -13,20 +7,11 @@ export const PLAN_ROWS_MAX = 50;
 /** The maximum number of managers that `doctor` connects to. */
 export const DOCTOR_MANAGERS_MAX = 15;
 
-/** Difference from a manager's clock from which `doctor` warns. */
-export const DOCTOR_CLOCK_WARNING_MS = 1_000;
-
 /** The maximum number of syncs with which `doctor` measures the disk. */
 export const DOCTOR_SYNCS_MAX = 50;
 
 /** Time after which `doctor` stops measuring the disk. */
 export const DOCTOR_SYNCS_MS_MAX = 2_000;
-
-/** Median time of a sync from which `doctor` warns on a manager. */
-export const DOCTOR_SYNC_WARNING_MS = 25;
-
-/** Median time of a sync that `doctor` reports as a fault on a manager. */
-export const DOCTOR_SYNC_FAULT_MS = 500;
 
 /** Free disk space below which `doctor` warns. */
 export const DOCTOR_DISK_WARNING_BYTES = 1_000_000_000;
@@ -34,16 +19,10 @@ export const DOCTOR_DISK_WARNING_BYTES = 1_000_000_000;
 /** Free disk space that `doctor` reports as a fault: four segments of the Raft log. */
 export const DOCTOR_DISK_FAULT_BYTES = 67_108_864;
 
-/** Time to resolve a name from which `doctor` warns. */
-export const DOCTOR_LOOKUP_WARNING_MS = 1_000;
-
 /**
  * MTU below which `doctor` warns: a gossip packet of 1,400 bytes with the headers of UDP and IPv4.
  */
 export const DOCTOR_MTU_MIN = 1_428;
-
-/** Remaining validity of the root certificate from which `doctor` warns: 30 days. */
-export const DOCTOR_ROOT_WARNING_MS = 2_592_000_000;
 
 /** The number of node pairs that `doctor` checks concurrently. */
 export const DOCTOR_PATH_CONCURRENCY = 4;
@@ -60,26 +39,8 @@ export const START_GRACE_MS_MAX = 2_000;
 /** Bytes of a file or of standard input that a command reads. A larger one is refused. */
 export const INPUT_FILE_BYTES_MAX = 16 * 1024 * 1024;
 
-/** How long the completion in a shell waits for the names in the swarm. */
-export const COMPLETION_TIMEOUT_MS = 1_000;
-
-/** The completion timeout through a context, which may have to log in first. */
-export const COMPLETION_SSH_TIMEOUT_MS = 3_000;
-
-/** How long `dial-stdio` and `machine add` wait for a node's answer to a ping. */
-export const PING_TIMEOUT_MS = 20_000;
-
-/** How long `machine add` waits for a node to stop, to start, or to learn that it was removed. */
-export const MACHINE_WAIT_MS = 60_000;
-
 /** The number of releases kept on a machine. The relay of an earlier one may still be running. */
 export const MACHINE_RELEASES_KEPT = 3;
-
-/** How long `deploy` waits for the first certificates of routes. */
-export const CERTIFICATE_WAIT_MS = 30_000;
-
-/** How long `deploy` waits for nodes to open a port for routes that a task has just given up. */
-export const ROUTE_PORT_WAIT_MS = 5_000;
 
 /**
  * The width that tables fit, unless the terminal is wider; and the width of an author in
@@ -87,18 +48,6 @@ export const ROUTE_PORT_WAIT_MS = 5_000;
  */
 export const TABLE_COLUMNS = 120;
 export const AUTHOR_COLUMNS_MAX = 16;
-
-/** How long `restart` waits for the new tasks of one service. */
-export const RESTART_WAIT_MS = 600_000;
-
-/** How long `cp` may take to copy to one task: a day. */
-export const COPY_TIMEOUT_MS = 86_400_000;
-
-/**
- * `deploy` and `doctor` wait this long for a connection to a published address. It allows for two
- * lost packets.
- */
-export const REACH_CONNECT_MS = 3_500;
 
 /**
  * How long `deploy` and `doctor` wait for a DNS lookup, or for the response of a relay or an
@@ -141,6 +90,3 @@ export const DF_ITEMS_MAX = 4;
 
 /** Size below which `df` folds an item into that shared row. */
 export const DF_ITEM_BYTES_MIN = 10_000_000;
-
-/** How long a connection to `port-forward` waits for a replaced task, or for another manager. */
-export const FORWARD_WAIT_MS = 30_000;

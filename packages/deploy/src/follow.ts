@@ -12,6 +12,11 @@ import { DeployError } from "./errors.ts";
 import * as limits from "./limits.ts";
 import { createOutputReporter, type ReportOutput } from "./task-output.ts";
 
+/** Time without progress after which a deployment reports the problems that `explain` knows. */
+const DEPLOY_EXPLAIN_AFTER_MS = 10_000;
+/** How long a deployment without a change waits for services that are not ready. */
+const UNHEALTHY_STACK_WAIT_MS = 30_000;
+
 /** How often a deployment reads the progress. */
 const DEPLOY_POLL_MS = 200;
 
@@ -139,7 +144,7 @@ export function createWatch(deployment: Deployment, { isOwn, onRead }: WatchOpti
   const show = ({ Services: services, Revision: revision }: StackJson): void => {
     for (const service of services.filter((each) => hasChanged(revision.Number, each))) {
       emit({ type: "service", service });
-      explainAtMs = performance.now() + limits.DEPLOY_EXPLAIN_AFTER_MS;
+      explainAtMs = performance.now() + DEPLOY_EXPLAIN_AFTER_MS;
     }
   };
   const explainStandstill = async (): Promise<void> => {
@@ -165,7 +170,7 @@ export function createWatch(deployment: Deployment, { isOwn, onRead }: WatchOpti
       }
     },
     untilReady: async (number) => {
-      const endMs = performance.now() + limits.UNHEALTHY_STACK_WAIT_MS;
+      const endMs = performance.now() + UNHEALTHY_STACK_WAIT_MS;
       for (let stack = last ?? (await read()); ; stack = await read()) {
         if (stack.Revision.Number !== number) return;
         show(stack);

@@ -1,6 +1,3 @@
-/** How long a deployment waits for a registry to name the digest of an image. */
-export const REGISTRY_TIMEOUT_MS = 5_000;
-
 /**
  * How long a deployment waits for the local Engine's first response, and for a plugin or credential
  * helper of `docker`.
@@ -34,9 +31,6 @@ export const NOTICE_PATHS_MAX = 20;
  */
 export const FOLDER_COMPARED_ENTRIES_MAX = 20_000;
 
-/** Timeout for a layer upload. Managers abort one that stalls. */
-export const UPLOAD_TIMEOUT_MS = 3_600_000;
-
 /**
  * The minimum size at which a layer is compressed and deduplicated. A link of 20 Mbit/s takes 26 ms
  * for these, which is less than one more request.
@@ -55,12 +49,6 @@ export const LARGE_LAYER_BYTES: number = 4 * 1024 * 1024;
  */
 export const UPLOAD_BASES_MAX = 16;
 
-/**
- * Timeout for a manager to list the chunks of earlier layers. The upload then uses those that have
- * arrived.
- */
-export const INDEX_TIMEOUT_MS = 60_000;
-
 /** Characters at the end of a build's output that are reported if it fails. */
 export const BUILD_OUTPUT_CHARS_MAX = 16_384;
 
@@ -70,27 +58,15 @@ export const BUILD_OUTPUT_CHARS_MAX = 16_384;
  */
 export const PUSH_FROM_BYTES = 8_000_000;
 
-/**
- * Timeout for the Engine's push of new layers. Afterwards, the deployment falls back to
- * `docker save`.
- */
-export const PUSH_TIMEOUT_MS = 60_000;
-
 /** The maximum number of digests cached between runs. The least recently used are evicted. */
 export const DIGEST_CACHE_ENTRIES_MAX = 2_000;
 
 /** Timeout for each progress read. After it, the client tries another manager. */
 export const DEPLOY_READ_TIMEOUT_MS = 10_000;
 
-/** Time without progress after which a deployment reports the problems that `explain` knows. */
-export const DEPLOY_EXPLAIN_AFTER_MS = 10_000;
-
 /** How long a deployment waits for a leader or a manager, and how often it tries. */
 export const DEPLOY_OUTAGE_MS_MAX = 60_000;
 export const DEPLOY_RETRY_MS = 500;
-
-/** How long a deployment without a change waits for services that are not ready. */
-export const UNHEALTHY_STACK_WAIT_MS = 30_000;
 
 /** The last lines of a failed task that a deployment reports. */
 export const FAILURE_LOG_LINES = 20;

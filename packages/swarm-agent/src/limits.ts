@@ -35,15 +35,6 @@ export const STATUSES_PER_REPORT_MAX = 500;
 export const REPORTS_IN_FLIGHT_MAX = 4;
 
 /**
- * Time for a manager to acknowledge a report, which normally takes milliseconds. After it the
- * session is closed.
- */
-export const STATUS_ACKNOWLEDGE_TIMEOUT_MS = 30_000;
-
-/** Time to connect, and again for the reply to `hello`. After it the next manager is tried. */
-export const SESSION_OPEN_TIMEOUT_MS = 5_000;
-
-/**
  * Longest delay between attempts, except in a swarm of hundreds: see `OUTAGE_SPREAD_MS_PER_NODE`.
  */
 export const SESSION_BACKOFF_MS_MAX = 8_000;
@@ -54,21 +45,6 @@ export const SESSION_BACKOFF_MS_MAX = 8_000;
  */
 export const SESSION_NEXT_MANAGER_MS_MAX = 1_000;
 
-/**
- * A session that ends sooner counts as a failed attempt, so that a manager that accepts and then
- * disconnects does not cause a busy loop.
- */
-export const SESSION_STABLE_MS = 1_000;
-
-/**
- * Time without a heartbeat of its manager, after which an agent asks another one for a session. It
- * waits up to a third longer, at random. Managers send a heartbeat every 5 s.
- */
-export const MANAGER_SILENCE_MS = 15_000;
-
-/** The heartbeat timeout for a manager that gossip considers dead: one missed heartbeat. */
-export const DEAD_MANAGER_SILENCE_MS = 6_000;
-
 /** The largest number of nodes that counts as a small swarm. */
 export const SMALL_SWARM_NODES_MAX = 32;
 
@@ -77,12 +53,6 @@ export const SMALL_SWARM_NODES_MAX = 32;
  * tasks itself.
  */
 export const ISOLATED_AFTER_MS = 10_000;
-
-/**
- * Extra heartbeat timeout per swarm node, in milliseconds. Without a quorum, all agents try other
- * managers.
- */
-export const MANAGER_SILENCE_MS_PER_NODE = 10;
 
 /** Known managers. A swarm has only a few; more are ignored. */
 export const MANAGERS_MAX = 64;
@@ -158,12 +128,6 @@ export const HEALTH_OUTPUT_CHARS_MAX = 200;
 /** Size of a task's record on disk. Larger files count as damaged. */
 export const TASK_RECORD_BYTES_MAX: number = 4 * 1024 * 1024;
 
-/**
- * How long a restarted agent waits for the managers before it uses the stored networks. The kernel
- * and the relay keep forwarding meanwhile.
- */
-export const RESTORE_AFTER_MS = 2_000;
-
 /** Networks and secrets of a complete set that are indexed in one event-loop iteration. */
 export const STORE_ITEMS_PER_SLICE = 5_000;
 
@@ -194,24 +158,8 @@ export const RECORDS_AT_ONCE_MAX = 32;
  */
 export const LOG_LINE_BYTES_MAX: number = 1024 * 1024;
 
-/** Time for which logs are read before yielding to the event loop. */
-export const TIME_SLICE_MS = 5;
-
 /** Longest grace period: one day. JavaScript timers end at 24 days. */
 export const GRACE_PERIOD_MS_MAX: number = 24 * 60 * 60 * 1000;
-
-/**
- * Time per node of the swarm over which agents spread their connections after the loss of a
- * manager, in milliseconds. In total at most `SESSION_BACKOFF_MS_MAX`. Otherwise their handshakes
- * would delay the election of the next leader.
- */
-export const RECONNECT_SPREAD_MS_PER_NODE = 1;
-
-/**
- * Time without a session after which the managers are probably down or overloaded. If they are not,
- * they have marked this node as down by now.
- */
-export const OUTAGE_AFTER_MS = 15_000;
 
 /**
  * Time per node of the swarm over which agents spread their attempts from then on. The leader waits
@@ -224,12 +172,6 @@ export const OUTAGE_SPREAD_MS_PER_NODE = 20;
  */
 export const OUTAGE_SPREAD_MS_MAX = 48_000;
 
-/**
- * Additional time to connect per node of the swarm, in milliseconds: all others may wait for a
- * handshake too.
- */
-export const DIAL_TIMEOUT_MS_PER_NODE = 5;
-
 /** Time after its last use for which a node keeps a bundle. */
 export const BUNDLE_KEPT_MS: number = 24 * 60 * 60 * 1000;
 
@@ -238,12 +180,6 @@ export const BUNDLE_MANIFEST_BYTES_MAX: number = 16 * 1024;
 
 /** Free disk space that unpacking a bundle must leave, for the node's own data. */
 export const BUNDLE_DISK_RESERVE_BYTES: number = 256 * 1024 * 1024;
-
-/**
- * Time for which a measurement of CPU and memory is used again. Also the shortest time over which
- * CPU use is averaged.
- */
-export const USAGE_FRESH_MS = 250;
 
 /** Time that an executor has to measure a task. Engine 20.10 takes up to a second. */
 export const USAGE_READ_MS_MAX = 2_000;
@@ -302,9 +238,6 @@ export const LINKS_IN_PATH_MAX = 40;
 /** Timeout for reading a disk's free space, and for discovering the disks. */
 export const DISK_SPACE_TIMEOUT_MS = 3_000;
 
-/** After this time, the node asks its Docker Engine again where it keeps its data. */
-export const ENGINE_FOLDERS_AGE_MS = 300_000;
-
 /**
  * How long a report waits for folder sizes. The scan continues, and the next report includes its
  * result.
@@ -319,6 +252,3 @@ export const DISK_USES_MAX = 200;
 
 /** Time for a task to accept a forwarded connection, including the start of a helper process. */
 export const TASK_CONNECT_TIMEOUT_MS = 10_000;
-
-/** Time without a new connection after which the helper in a task's network namespace ends. */
-export const DIALER_IDLE_MS = 15_000;

@@ -3,10 +3,14 @@ import { type Client, createClient } from "@waggle/client";
 import { LOCAL, readContexts } from "@waggle/client/internal";
 import { createRemoteClient, loadMachines } from "@waggle/client/internal/machines";
 import type { CliIo } from "../io/cli-io.ts";
-import { COMPLETION_SSH_TIMEOUT_MS, COMPLETION_TIMEOUT_MS } from "../limits.ts";
 import { splitWords } from "./arguments.ts";
 import { clientSocketPath, selectContext } from "./context.ts";
 import { SECTIONS } from "./short-names.ts";
+
+/** How long the completion in a shell waits for the names in the swarm. */
+const COMPLETION_TIMEOUT_MS = 1_000;
+/** The completion timeout through a context, which may have to log in first. */
+const COMPLETION_SSH_TIMEOUT_MS = 3_000;
 
 type Candidate = readonly [word: string, description?: string];
 

@@ -15,8 +15,11 @@ import { codeOf, messageOf } from "../errors.ts";
 import { type CliIo, defaultDataDirectory, print, variable } from "../io/cli-io.ts";
 import { formatOption } from "../io/output.ts";
 import type { TableOptions } from "../io/table.ts";
-import { START_GRACE_MS_MAX, START_WAIT_TIMEOUT_MS } from "../limits.ts";
+import { START_GRACE_MS_MAX } from "../limits.ts";
 import { expandArguments } from "./short-names.ts";
+
+/** How long a client command waits for a node that is starting. */
+const START_WAIT_TIMEOUT_MS = 20_000;
 
 const POLL_MS = 50;
 /** If waiting takes longer than this, the command prints a message. */

@@ -2,7 +2,6 @@ import type { RouteJson } from "@waggle/client";
 import { waitFor } from "@waggle/client/internal";
 import { repeatWhileDown } from "@waggle/deploy/internal";
 import { renderRouteProblems } from "../io/describe.ts";
-import { CERTIFICATE_WAIT_MS, ROUTE_PORT_WAIT_MS } from "../limits.ts";
 import { listRoutes } from "../reach/routes.ts";
 import {
   type Addresses,
@@ -13,6 +12,11 @@ import {
   verbOf,
 } from "./addresses.ts";
 import type { AddressProber } from "./address-prober.ts";
+
+/** How long `deploy` waits for the first certificates of routes. */
+const CERTIFICATE_WAIT_MS = 30_000;
+/** How long `deploy` waits for nodes to open a port for routes that a task has just given up. */
+const ROUTE_PORT_WAIT_MS = 5_000;
 
 /**
  * Prints the addresses of a stack's routes, and their problems. Waits a short time for their

@@ -10,7 +10,9 @@ import { pipeline } from "node:stream/promises";
 import { type Client, isClientError } from "@waggle/client";
 import { archiveEntryOf, streamArchive, listFolder } from "@waggle/deploy/internal";
 import { codeOf, refusal } from "../errors.ts";
-import { COPY_TIMEOUT_MS } from "../limits.ts";
+
+/** How long `cp` may take to copy to one task: a day. */
+const COPY_TIMEOUT_MS = 86_400_000;
 
 interface TaskPath {
   readonly task: string;

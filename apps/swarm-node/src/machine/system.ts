@@ -4,7 +4,9 @@ import { existsSync } from "node:fs";
 import { promisify } from "node:util";
 import type { WaitOptions } from "@waggle/client/internal";
 import { unavailable } from "../errors.ts";
-import { MACHINE_WAIT_MS } from "../limits.ts";
+
+/** How long `machine add` waits for a node to stop, to start, or to learn that it was removed. */
+const MACHINE_WAIT_MS = 60_000;
 
 /**
  * Runs a program of the system. Resolves to its output, or to `undefined` if it fails or does not

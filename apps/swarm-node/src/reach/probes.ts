@@ -7,7 +7,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connect as connectTls, TLSSocket } from "node:tls";
 import { readExcerpt } from "@waggle/node/internal";
 import { codeOf } from "../errors.ts";
-import { REACH_RESPONSE_TIMEOUT_MS, REACH_CONNECT_MS } from "../limits.ts";
+import { REACH_RESPONSE_TIMEOUT_MS } from "../limits.ts";
+
+/**
+ * `deploy` and `doctor` wait this long for a connection to a published address. It allows for two
+ * lost packets.
+ */
+const REACH_CONNECT_MS = 3_500;
 
 /** The retry delays after a probe is refused. */
 const REACH_RETRIES_MS: readonly number[] = [50, 150, 300, 500];

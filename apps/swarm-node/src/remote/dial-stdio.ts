@@ -4,7 +4,9 @@ import { createConnection, type Socket } from "node:net";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { PING_TIMEOUT_MS } from "../limits.ts";
+
+/** How long `dial-stdio` and `machine add` wait for a node's answer to a ping. */
+const PING_TIMEOUT_MS = 20_000;
 
 /**
  * How often `dial-stdio` reports the state of its node. A context changes to another manager after

@@ -1,7 +1,9 @@
 import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isClientError, type PortForward } from "@waggle/client";
-import { FORWARD_WAIT_MS } from "../limits.ts";
+
+/** How long a connection to `port-forward` waits for a replaced task, or for another manager. */
+const FORWARD_WAIT_MS = 30_000;
 
 /** Interval at which `port-forward` looks for the task during that time. */
 const FORWARD_RETRY_MS = 1_000;

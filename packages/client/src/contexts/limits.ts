@@ -20,12 +20,3 @@ export const SSH_DIALS_AT_ONCE = 4;
 
 /** Trailing characters of ssh's output that are kept for error messages. */
 export const SSH_MESSAGE_CHARS_MAX = 4_096;
-
-/**
- * Time for a command on another machine, such as the start of its node. Progress of an upload
- * restarts it.
- */
-export const SSH_COMMAND_TIMEOUT_MS = 600_000;
-
-/** Timeout for refreshing an SSH context's manager list after each command. */
-export const FOLLOW_MANAGERS_TIMEOUT_MS = 2_000;

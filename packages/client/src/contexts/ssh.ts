@@ -16,6 +16,12 @@ import { type FailureKind, type Machine, MachineFailure, type Tunnel } from "./t
 import * as limits from "./limits.ts";
 
 /**
+ * Time for a command on another machine, such as the start of its node. Progress of an upload
+ * restarts it.
+ */
+const SSH_COMMAND_TIMEOUT_MS = 600_000;
+
+/**
  * Matches a usable ssh ControlPath. macOS limits socket paths to 103 bytes, and ssh adds a
  * temporary suffix of 17 characters. `%` and spaces have a special meaning to ssh.
  */
@@ -114,7 +120,7 @@ export class Ssh implements Machine {
       child.kill();
       child.stdout.destroy();
     };
-    const timer = setTimeout(stop, limits.SSH_COMMAND_TIMEOUT_MS);
+    const timer = setTimeout(stop, SSH_COMMAND_TIMEOUT_MS);
     const stopListening = onAbort(signal, stop);
     try {
       // Ignore write errors. If the script does not read all its input, its exit code explains why.

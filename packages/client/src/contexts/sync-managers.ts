@@ -2,8 +2,10 @@ import type { Client } from "../client.ts";
 import type { Environment } from "../helpers.ts";
 import type { NodeJson } from "../types/objects.ts";
 import { readSshAddress, type SshAddress } from "./addresses.ts";
-import { FOLLOW_MANAGERS_TIMEOUT_MS } from "./limits.ts";
 import { updateContextMachines, readContexts, urlsOf } from "./store.ts";
+
+/** Timeout for refreshing an SSH context's manager list after each command. */
+const FOLLOW_MANAGERS_TIMEOUT_MS = 2_000;
 
 /** The label in which `machine add` records how ssh reaches a node. */
 export const SSH_LABEL = "waggle.ssh";

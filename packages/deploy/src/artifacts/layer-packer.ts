@@ -1,9 +1,17 @@
 import { isClientError } from "@waggle/client";
 import { callEndpoint, endpoints, requestTo } from "@waggle/client/internal/endpoints";
 import { compressForLink, encodeDelta, readIndex } from "@waggle/client/internal/packing";
-import { INDEX_TIMEOUT_MS, UPLOAD_BASES_MAX, UPLOAD_TIMEOUT_MS } from "../limits.ts";
+import { UPLOAD_BASES_MAX } from "../limits.ts";
 import type { BlobReference } from "./names.ts";
 import type { ShipContext } from "./ship-context.ts";
+
+/** Timeout for a layer upload. Managers abort one that stalls. */
+const UPLOAD_TIMEOUT_MS = 3_600_000;
+/**
+ * Timeout for a manager to list the chunks of earlier layers. The upload then uses those that have
+ * arrived.
+ */
+const INDEX_TIMEOUT_MS = 60_000;
 
 /**
  * Brotli quality levels. The first is as good as gzip, and three times as fast. Buffers hide the

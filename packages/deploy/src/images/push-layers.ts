@@ -4,10 +4,15 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import { onAbort } from "@waggle/client/internal";
 import type { ShipContext } from "../artifacts/ship-context.ts";
-import { PUSH_TIMEOUT_MS } from "../limits.ts";
 import { encodeHeader } from "./credentials.ts";
 import type { Engine, EngineImage } from "./engines.ts";
 import type { ImageLayers } from "./image-layers.ts";
+
+/**
+ * Timeout for the Engine's push of new layers. Afterwards, the deployment falls back to
+ * `docker save`.
+ */
+const PUSH_TIMEOUT_MS = 60_000;
 
 /**
  * Gets the new layers of an image without the cost of `docker save`, which packs all of them first.

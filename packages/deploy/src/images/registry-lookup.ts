@@ -3,8 +3,10 @@ import { messageOf } from "@waggle/client/internal";
 import { isDigest } from "../artifacts/names.ts";
 import type { Platform } from "../artifacts/ship-context.ts";
 import type { Deployment } from "../deployment.ts";
-import { REGISTRY_TIMEOUT_MS } from "../limits.ts";
 import type { ImageShipContext } from "./engines.ts";
+
+/** How long a deployment waits for a registry to name the digest of an image. */
+const REGISTRY_TIMEOUT_MS = 5_000;
 
 /**
  * The result of a registry lookup. `isAbsent` means that the registry responded, and has no such

@@ -10,9 +10,6 @@ export const FORMER_RAFT_IDS_MAX = 100;
 /** Longest path of a Unix socket on Linux. With a longer one, the node does not start. */
 export const SOCKET_PATH_BYTES_MAX = 107;
 
-/** Time for a socket to report whether it belongs to a Docker Engine. */
-export const ENGINE_PROBE_MS = 2_000;
-
 /** Interval of the timer that the periodic checks of a node share. */
 export const TICK_MS = 5_000;
 
@@ -22,9 +19,6 @@ export const TICK_MS = 5_000;
  */
 export const LARGE_SWARM_TICK_MS = 10_000;
 export const LARGE_SWARM_NODES = 32;
-
-/** Timeout for measuring free disk space. After it, the node reports its load without the disk. */
-export const LOAD_DISK_WAIT_MS = 200;
 
 /**
  * Memory size of a machine or control group up to which the node always keeps its heap compact, and

@@ -4,15 +4,6 @@
  */
 export const GOSSIP_SEEDS_MAX = 16;
 
-/** How long a running manager applies entries before yielding to the event loop. */
-export const APPLY_SLICE_MS = 5;
-
-/**
- * Timeout for the other managers to report their last log positions, before a recovery from a lost
- * quorum.
- */
-export const LOG_POSITION_TIMEOUT_MS = 3_000;
-
 /** Bytes of a segment of the Raft log. A manager needs this much free space to start. */
 export const LOG_SEGMENT_BYTES = 4 * 1024 * 1024;
 
@@ -60,6 +51,3 @@ export const LATENCY_POINTS = 120;
 
 /** Changes of leader that a manager remembers. The oldest is forgotten. */
 export const LEADER_HISTORY_MAX = 20;
-
-/** Time for another manager to report on its Raft node. After it, it is listed without a report. */
-export const RAFT_REPORT_TIMEOUT_MS = 1_500;

@@ -32,7 +32,6 @@ import type { GossipNetwork } from "../peer/gossip/gossip-network.ts";
 import { hasOtherHolder } from "../protocols/holder/calls.ts";
 import { type Identity, type ManagerKeys, toBase64 } from "../base/identity/identity.ts";
 import {
-  APPLY_SLICE_MS,
   GOSSIP_SEEDS_MAX,
   LOG_MEMORY_BYTES,
   LOG_TRAILING_BYTES,
@@ -59,6 +58,9 @@ import { hadLog, logFolderOf, witnessFilePath } from "../member-files.ts";
 import { connectData } from "../protocols/data/calls.ts";
 import { connectVolumes } from "../protocols/volumes/client.ts";
 import { connectLeases } from "../protocols/leases/calls.ts";
+
+/** How long a running manager applies entries before yielding to the event loop. */
+const APPLY_SLICE_MS = 5;
 
 export type ManagerIdentity = Identity & {
   readonly manager: ManagerKeys;

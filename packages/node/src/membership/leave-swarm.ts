@@ -1,11 +1,16 @@
 import type { ControlApi } from "@waggle/swarm-manager";
 import { sleep } from "@waggle/swarm-state/internal";
 import { messageOf, NodeError } from "../base/errors.ts";
-import { STEP_DOWN_TIMEOUT_MS } from "./limits.ts";
 import type { RunningManager } from "../manager/manager.ts";
 import type { NodeContext } from "../base/context.ts";
 import { deleteMemberData } from "../member-files.ts";
 import type { Member } from "./member.ts";
+
+/**
+ * Time for the other managers to remove one that leaves. After it the node leaves anyway, and they
+ * still count it as a manager.
+ */
+const STEP_DOWN_TIMEOUT_MS = 5_000;
 
 const STEP_DOWN_POLL_MS = 50;
 const LEAVING_AS_MANAGER =

@@ -1,15 +1,3 @@
-/**
- * Time for the other managers to remove one that leaves. After it the node leaves anyway, and they
- * still count it as a manager.
- */
-export const STEP_DOWN_TIMEOUT_MS = 5_000;
-
-/**
- * Time in which a leader and a majority of the managers have to respond, or the quorum counts as
- * lost.
- */
-export const QUORUM_WAIT_MS = 5_000;
-
 /** Maximum bytes of one frame of a backup file. A frame holds one chunk of a snapshot. */
 export const BACKUP_FRAME_BYTES_MAX = 16_777_216;
 

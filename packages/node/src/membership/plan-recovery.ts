@@ -2,9 +2,14 @@ import type { SwarmRecovery } from "@waggle/engine-api";
 import { otherManagers } from "@waggle/swarm-manager/internal";
 import { hostnameOf } from "@waggle/swarm-state";
 import { NodeError } from "../base/errors.ts";
-import { QUORUM_WAIT_MS } from "./limits.ts";
 import type { RunningManager } from "../manager/manager.ts";
 import type { Member } from "./member.ts";
+
+/**
+ * Time in which a leader and a majority of the managers have to respond, or the quorum counts as
+ * lost.
+ */
+const QUORUM_WAIT_MS = 5_000;
 
 /** A member whose manager can continue alone. */
 export type SurvivingManager = Member & { readonly manager: RunningManager };

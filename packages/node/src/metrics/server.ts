@@ -10,12 +10,14 @@ import type { Logger } from "../base/logger.ts";
 import type { MetricFamily, MetricSample } from "../base/metrics-registry.ts";
 import { resolveListenAddress } from "../peer/network/address-option.ts";
 import { thisHost } from "../system/this-host.ts";
-import {
-  METRICS_CONNECTIONS_MAX,
-  METRICS_IDLE_TIMEOUT_MS,
-  METRICS_REQUEST_TIMEOUT_MS,
-  METRICS_SLICE_MS,
-} from "./limits.ts";
+import { METRICS_CONNECTIONS_MAX } from "./limits.ts";
+
+/** Time for a client of that port to send its request. */
+const METRICS_REQUEST_TIMEOUT_MS = 5_000;
+/** Time after which a connection to that port is closed if its client reads nothing. */
+const METRICS_IDLE_TIMEOUT_MS = 30_000;
+/** How long metrics are written before yielding to the event loop. */
+const METRICS_SLICE_MS = 5;
 
 const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 

@@ -33,12 +33,6 @@ export const LOG_BATCH_BYTES = 32 * 1024;
  */
 export const LOG_FRAMES_IN_FLIGHT_MAX = 128;
 
-/**
- * Time for a connection to a node whose logs are searched. After it, the search names the node and
- * continues without it.
- */
-export const LOG_SEARCH_DIAL_MS = 4_000;
-
 /** Inactivity timeout after which a search skips a node. */
 export const LOG_SEARCH_SILENCE_MS = 10_000;
 
@@ -55,18 +49,6 @@ export const LOG_SINGLE_LINE_BYTES_MAX = 64 * 1024;
 export const CLOCK_DIFFERENCE_MS_MAX = 3_000_000;
 
 /**
- * Time before the end of its certificate at which a manager without a leader gets a provisional
- * one.
- */
-export const PROVISIONAL_MARGIN_MS = 300_000;
-
-/**
- * Time per node of the swarm over which workers spread their renewals after a root rotation: 50 a
- * second.
- */
-export const RENEWAL_SPREAD_MS_PER_NODE = 20;
-
-/**
  * Longest delay between renewals of a node whose clock is so wrong that each new certificate is due
  * immediately.
  */
@@ -77,19 +59,6 @@ export const WRONG_CLOCK_RENEWAL_MS_MAX = 1_800_000;
  * asked.
  */
 export const ATTACH_CALL_TIMEOUT_MS = 10_000;
-
-/**
- * How long `docker run --network` waits until the network is set up on its node, and how often it
- * checks.
- */
-export const ATTACH_NETWORK_TIMEOUT_MS = 30_000;
-export const ATTACH_NETWORK_POLL_MS = 20;
-
-/**
- * How long a node that leaves the swarm waits for the managers to free the addresses of its
- * attached containers.
- */
-export const DETACH_TIMEOUT_MS = 3_000;
 
 /**
  * Networks that a node has left, whose names it still shows in containers and events. The oldest
@@ -115,9 +84,6 @@ export const DOCTOR_PROBE_TIMEOUT_MS = 3_000;
 /** Timeout for a program that a `doctor network` probe runs. */
 export const DOCTOR_PROGRAM_TIMEOUT_MS = 20_000;
 
-/** Time for firewalld to list its zones. It must be shorter than the call that waits for them. */
-export const DOCTOR_ZONES_TIMEOUT_MS = 12_000;
-
 /** Overlay networks of a node whose tunnels `doctor network` probes. */
 export const DOCTOR_NETWORKS_MAX = 16;
 
@@ -132,12 +98,3 @@ export const DOCTOR_CHAINS_MAX = 8;
  * fails.
  */
 export const JOIN_REDIRECTS_MAX = 5;
-
-/** Time in which a node must report the CPU and memory of its tasks. It may need two samples. */
-export const USAGE_RESPONSE_TIMEOUT_MS = 5_000;
-
-/** Time for a node to measure or delete a volume. The manager may set a shorter deadline. */
-export const DATA_RESPONSE_TIMEOUT_MS = 300_000;
-
-/** Time for a node to report its disks. It responds with what it has counted by then. */
-export const DISK_REPORT_MS = 25_000;

@@ -6,11 +6,13 @@ import { isAbsolute, join, resolve } from "node:path";
 import { runPeriodically } from "@waggle/swarm-state/internal";
 import * as z from "zod";
 import { withUnrefTimers } from "../base/clock.ts";
-import { ENGINE_PROBE_MS } from "../base/limits.ts";
 import { type Logger, silentLogger } from "../base/logger.ts";
 import type { LateEngine } from "../base/setup.ts";
 import { systemClock } from "./clock.ts";
 import { behindNode } from "./docker-socket.ts";
+
+/** Time for a socket to report whether it belongs to a Docker Engine. */
+const ENGINE_PROBE_MS = 2_000;
 
 /** How often a node without a Docker Engine looks for one. */
 const ENGINE_SEARCH_INTERVAL_MS = 2_000;

@@ -14,7 +14,6 @@ import {
 } from "node:os";
 import { memoryBytes } from "@waggle/relay/internal";
 import { systemEntropy } from "@waggle/swarm-identity";
-import { LOAD_DISK_WAIT_MS } from "../base/limits.ts";
 import type { Logger } from "../base/logger.ts";
 import type { Machine, MachineLoad, Platform } from "../base/platform.ts";
 import { systemClock } from "./clock.ts";
@@ -25,6 +24,9 @@ import { systemHostNetwork } from "./host-network.ts";
 import { systemNetwork } from "./network.ts";
 import { MachineTenancy } from "./predecessor/tenancy.ts";
 import { systemWeb } from "./web.ts";
+
+/** Timeout for measuring free disk space. After it, the node reports its load without the disk. */
+const LOAD_DISK_WAIT_MS = 200;
 
 /** How long a node caches its load measurement. */
 const LOAD_SAMPLE_MS = 1_000;

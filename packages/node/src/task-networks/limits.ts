@@ -17,12 +17,6 @@ export const TRAFFIC_DRAIN_MS = 2_000;
 export const REQUESTS_DRAIN_MS_MAX = 10_000;
 
 /**
- * How long a node that is leaving or shutting down keeps serving routes after its health check
- * starts failing. Applies only if a load balancer has requested that check.
- */
-export const BALANCER_NOTICE_MS = 8_000;
-
-/**
  * How long a task waits for this node's pending network changes. After that, its status reports the
  * reason, and it retries.
  */
@@ -30,12 +24,6 @@ export const NETWORK_CHANGES_WAIT_MS = 20_000;
 
 /** Ports of other services for which a process gets variables without naming them in its spec. */
 export const SERVICE_ADDRESSES_MAX = 100;
-
-/**
- * A process of a stack starts when no new service has appeared in the networks of its node for this
- * time.
- */
-export const STACK_QUIET_MS = 1_000;
 
 /** Longest time for which a process of a stack waits for further services. */
 export const STACK_WAIT_MS_MAX = 5_000;
@@ -67,21 +55,6 @@ export const METRICS_COLLECT_TIMEOUT_MS = 2_000;
 export const ROUTE_TABLE_BYTES_MAX = 65_536;
 
 /**
- * Time for a node without managers to join the gossip. Nodes that it does not know by then get no
- * traffic.
- */
-export const GOSSIP_JOINED_MS = 2_000;
-
-/**
- * Time for a restarted agent to find out which of its tasks still run. Until then, its last notice
- * stays valid.
- */
-export const TASKS_CHECKED_MS = 1_000;
-
-/** Time for which a node counts as one that has changed its notice lately. */
-export const NOTICE_SENDERS_WINDOW_MS = 60_000;
-
-/**
  * Maximum tasks in a readiness notice that fits into a gossip message. Each node fetches a larger
  * notice from its sender.
  */
@@ -92,12 +65,6 @@ export const NOTICE_ENTRIES_ANNOUNCED_MAX = 102;
  * for nodes that reach no manager. The oldest is dropped.
  */
 export const NOTICE_PAST_ENTRIES_MAX = 32;
-
-/**
- * Time without changes after which a readiness notice drops all tasks that the replicated state has
- * caught up with.
- */
-export const NOTICE_PAST_ENTRIES_MS = 600_000;
 
 /**
  * MTU of networks on a node behind NAT. Clouds give interfaces jumbo frames, but their gateways

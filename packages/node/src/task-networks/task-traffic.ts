@@ -7,12 +7,18 @@ import type { NodeContext } from "../base/context.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import type { Identity } from "../base/identity/identity.ts";
 import { resolveLocalAddress } from "../peer/network/member-addresses.ts";
-import { BALANCER_NOTICE_MS, METRICS_COLLECT_TIMEOUT_MS } from "./limits.ts";
+import { METRICS_COLLECT_TIMEOUT_MS } from "./limits.ts";
 import { type NodeNetworks, openNodeNetworks } from "./overlay/node-networks.ts";
 import { UsedPaths } from "./overlay/used-paths.ts";
 import { PublishedPorts } from "./published-ports.ts";
 import { Readiness, type ReadinessOptions } from "./readiness/readiness.ts";
 import { type RunningRelay, startNodeRelay } from "./relay/start-node-relay.ts";
+
+/**
+ * How long a node that is leaving or shutting down keeps serving routes after its health check
+ * starts failing. Applies only if a load balancer has requested that check.
+ */
+const BALANCER_NOTICE_MS = 8_000;
 
 /**
  * How often a node without an IPv6 address checks whether it has got one. Published ports then

@@ -1,11 +1,16 @@
 import type { Assignments, Dependency } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
 import type { FileContents } from "../executor.ts";
-import { RESTORE_AFTER_MS } from "../limits.ts";
 import { DependencyStore, type DependencyStoreOptions } from "./dependency-store.ts";
 import { FileContentStore } from "./file-contents.ts";
 import { createNetworkTracker } from "./network-tracker.ts";
 import type { NetworkTracker, NetworkTrackerOptions } from "./network-tracker.ts";
+
+/**
+ * How long a restarted agent waits for the managers before it uses the stored networks. The kernel
+ * and the relay keep forwarding meanwhile.
+ */
+const RESTORE_AFTER_MS = 2_000;
 
 /** What the node's tasks need besides their specs. Managers send it together with the tasks. */
 export class Dependencies {

@@ -25,9 +25,6 @@ export const SLOW_START_MS = 2_000;
  */
 export const CALL_TIMEOUT_MS = 120_000;
 
-/** Additional time for the Engine to stop a container after the grace period. */
-export const STOP_MARGIN_MS = 20_000;
-
 /** Largest buffered response: a list of ten thousand containers. */
 export const RESPONSE_BYTES_MAX: number = 64 * 1024 * 1024;
 
@@ -68,12 +65,6 @@ export const LOG_ATTRIBUTES_BYTES_MAX: number = 64 * 1024;
  */
 export const INSPECT_RETRY_MS = 1_000;
 
-/**
- * How long a task of a job, whose container has ended while the Engine is unreachable, waits to
- * learn its exit code. Other tasks fail at the next check, so that they get no more traffic.
- */
-export const JOB_EXIT_WAIT_MS = 60_000;
-
 /** Grace period of a container that runs although its task has ended. */
 export const STRAY_GRACE_SECONDS = 2;
 
@@ -101,9 +92,6 @@ export const LINE_OVERHEAD_BYTES = 200;
  */
 export const RESUMED_LINES_MAX = 10_000;
 
-/** Time for a program that changes the network inside of an attached container. */
-export const CONTAINER_NETWORK_COMMAND_MS = 30_000;
-
 /**
  * Bytes of a frame in the Engine's logs. Its size depends on the log driver. A larger one ends the
  * log with an error.
@@ -112,9 +100,6 @@ export const LOG_FRAME_BYTES_MAX: number = 4 * 1024 * 1024;
 
 /** Time between the stop signal and SIGKILL for the containers of a node whose records are gone. */
 export const ABANDONED_GRACE_SECONDS = 5;
-
-/** Startup timeout of the proxy process that serves the Docker socket in containers. */
-export const SOCKET_PROXY_START_MS = 60_000;
 
 /**
  * Interval at which a task checks that process, and the process checks whether a task still needs
@@ -163,9 +148,6 @@ export const EXIT_POLL_MS = 25;
 /** The poll interval grows by `EXIT_POLL_MS` for each batch of this many processes. */
 export const EXIT_POLL_PROCESSES = 100;
 
-/** How long a manager's request waits for a volume's size before it gets the last known size. */
-export const MEASURE_WAIT_MS = 2_000;
-
 /** Timeout for measuring a volume or path. */
 export const MEASURE_MS_MAX = 300_000;
 
@@ -178,12 +160,6 @@ export const CHANGE_TIME_AGE_MS_MAX = 120_000;
 /** Volumes and paths whose last size is cached. */
 export const MEASURED_PLACES_MAX = 1_000;
 
-/**
- * Containers are thawed this long before the limit of their pause, so that a busy machine keeps the
- * limit too.
- */
-export const THAW_MARGIN_MS = 200;
-
 /** How long a pause waits for a command that is starting in one of its containers. */
 export const PAUSE_DELAY_MS_MAX = 10_000;
 
@@ -191,6 +167,3 @@ export const PAUSE_DELAY_MS_MAX = 10_000;
  * Pauses that are remembered for each container. Health checks that failed in them do not count.
  */
 export const PAUSES_KEPT_MAX = 100;
-
-/** A container's pauses are forgotten this long after the last one. */
-export const PAUSES_KEPT_MS: number = 24 * 3_600_000;

@@ -1,5 +1,7 @@
 import { type TimeSliceClock, TimeSlicer } from "@waggle/swarm-state/turns";
-import { TIME_SLICE_MS } from "../limits.ts";
+
+/** Time for which logs are read before yielding to the event loop. */
+const TIME_SLICE_MS = 5;
 
 const eventLoop: TimeSliceClock = {
   now: () => performance.now(),

@@ -79,9 +79,3 @@ export const SEARCH_TAIL_MAX = 20_000;
 
 /** Estimated bytes per line, for the first read at the end of a log. */
 export const SEARCH_TAIL_LINE_BYTES = 2_048;
-
-/**
- * By how much a node's clock may be behind the leader's, before lines of its retained logs come out
- * of order.
- */
-export const SEARCH_CLOCK_SKEW_MS = 5_000;

@@ -7,10 +7,16 @@ import type { Controller, LogLine } from "../executor.ts";
 import { ignoreMissing } from "../system/files.ts";
 import { type ReadableLog, WHOLE_LOG } from "./copy.ts";
 import type { RetainedLog } from "./retained-log.ts";
-import { SCAN_DECODED_BYTES, SEARCH_CLOCK_SKEW_MS, SEARCH_STEP_MS_MAX } from "./limits.ts";
+import { SCAN_DECODED_BYTES, SEARCH_STEP_MS_MAX } from "./limits.ts";
 import { createMatcher, type LineFilter, scanFiles, scanRecords, scanSmallFile } from "./scan.ts";
 import type { LogSource } from "./search.ts";
 import type { RetainedLogStore } from "./store.ts";
+
+/**
+ * By how much a node's clock may be behind the leader's, before lines of its retained logs come out
+ * of order.
+ */
+const SEARCH_CLOCK_SKEW_MS = 5_000;
 
 /** A task that the node still has. */
 export interface HeldTask {

@@ -2,8 +2,11 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { readlink } from "node:fs/promises";
 import { Socket } from "node:net";
 import { withResolvers } from "@waggle/swarm-state/internal";
-import { DIALER_IDLE_MS, TASK_CONNECT_TIMEOUT_MS } from "../limits.ts";
+import { TASK_CONNECT_TIMEOUT_MS } from "../limits.ts";
 import { connectDirectly } from "./socket-connection.ts";
+
+/** Time without a new connection after which the helper in a task's network namespace ends. */
+const DIALER_IDLE_MS = 15_000;
 
 /**
  * Connects for each request, and passes the socket to the agent. It does not read, because the

@@ -10,8 +10,14 @@ import { kill } from "../system/processes.ts";
 import { discardProcess } from "./discard.ts";
 import { createControlGroups, removeGroups } from "./groups/control-groups.ts";
 import { createProcessTable } from "./identity.ts";
-import { ABANDONED_GRACE_MS, ENVIRONMENTS_AT_ONCE_MAX } from "./limits.ts";
+import { ENVIRONMENTS_AT_ONCE_MAX } from "./limits.ts";
 import { createTaskFiles } from "./task-files.ts";
+
+/**
+ * Time between SIGTERM and SIGKILL for the processes of a node whose records are gone, so that
+ * their own grace periods are unknown.
+ */
+const ABANDONED_GRACE_MS = 5_000;
 
 /** Interval between process scans while an abandoned node's processes are being stopped. */
 const ABANDONED_POLL_MS = 200;

@@ -74,9 +74,6 @@ export const SYMBOLIC_LINKS_MAX = 40;
 /** Commands of `docker exec` that run in one process task at the same time. More are refused. */
 export const EXECS_PER_TASK_MAX = 128;
 
-/** How long the streams of an exited `docker exec` command stay open without output. */
-export const EXEC_OUTPUT_WAIT_MS = 1_000;
-
 /** Maximum scans for leftover `docker exec` processes after their task has ended. */
 export const EXEC_SWEEPS_MAX = 10;
 
@@ -90,15 +87,6 @@ export const ARCHIVE_PATH_CHARS_MAX = 4_096;
 export const ARCHIVE_PATHS_CHARS_MAX: number = 8 * 1024 * 1024;
 
 /**
- * Time between SIGTERM and SIGKILL for the processes of a node whose records are gone, so that
- * their own grace periods are unknown.
- */
-export const ABANDONED_GRACE_MS = 5_000;
-
-/**
  * Process environments that are read concurrently when searching for an abandoned node's processes.
  */
 export const ENVIRONMENTS_AT_ONCE_MAX = 64;
-
-/** Timeout for remounting a task's `resolv.conf` or `hosts`. */
-export const NAME_FILE_MOUNT_MS = 10_000;

@@ -1,11 +1,21 @@
 import { backoffMs } from "@waggle/swarm-state/internal";
 import {
-  OUTAGE_AFTER_MS,
   OUTAGE_SPREAD_MS_MAX,
   OUTAGE_SPREAD_MS_PER_NODE,
-  RECONNECT_SPREAD_MS_PER_NODE,
   SESSION_BACKOFF_MS_MAX,
 } from "../limits.ts";
+
+/**
+ * Time per node of the swarm over which agents spread their connections after the loss of a
+ * manager, in milliseconds. In total at most `SESSION_BACKOFF_MS_MAX`. Otherwise their handshakes
+ * would delay the election of the next leader.
+ */
+const RECONNECT_SPREAD_MS_PER_NODE = 1;
+/**
+ * Time without a session after which the managers are probably down or overloaded. If they are not,
+ * they have marked this node as down by now.
+ */
+const OUTAGE_AFTER_MS = 15_000;
 
 /** Delay after the second failure in a row. It doubles with each further one. */
 const SESSION_BACKOFF_MS_MIN = 100;

@@ -1,12 +1,20 @@
 import type { ManagerPeer } from "@waggle/swarm-state";
 import type { AgentClock, AgentTimer } from "../clock.ts";
-import {
-  DEAD_MANAGER_SILENCE_MS,
-  MANAGER_SILENCE_MS,
-  MANAGER_SILENCE_MS_PER_NODE,
-} from "../limits.ts";
 import { reconnectSpreadMs } from "./backoff.ts";
 import type { ManagerList } from "./manager-list.ts";
+
+/**
+ * Time without a heartbeat of its manager, after which an agent asks another one for a session. It
+ * waits up to a third longer, at random. Managers send a heartbeat every 5 s.
+ */
+const MANAGER_SILENCE_MS = 15_000;
+/** The heartbeat timeout for a manager that gossip considers dead: one missed heartbeat. */
+const DEAD_MANAGER_SILENCE_MS = 6_000;
+/**
+ * Extra heartbeat timeout per swarm node, in milliseconds. Without a quorum, all agents try other
+ * managers.
+ */
+const MANAGER_SILENCE_MS_PER_NODE = 10;
 
 /** How often an agent checks whether its silent manager seems dead by now. */
 const SILENCE_CHECK_MS = 1_000;

@@ -20,11 +20,8 @@ import type { AgentEvent, AgentLogger } from "../events.ts";
 import {
   ASSIGNED_DEPENDENCIES_MAX,
   ASSIGNED_TASKS_MAX,
-  DIAL_TIMEOUT_MS_PER_NODE,
   SESSION_BACKOFF_MS_MAX,
   SESSION_NEXT_MANAGER_MS_MAX,
-  SESSION_OPEN_TIMEOUT_MS,
-  SESSION_STABLE_MS,
   SMALL_SWARM_NODES_MAX,
 } from "../limits.ts";
 import { AppliedIndex } from "./applied-index.ts";
@@ -34,6 +31,19 @@ import { runSession, type Session, type SessionMessage, type SessionOutcome } fr
 import type { DialManager } from "./session.ts";
 import { HeartbeatMonitor } from "./heartbeat-monitor.ts";
 import type { StatusReporter } from "./status-reporter.ts";
+
+/** Time to connect, and again for the reply to `hello`. After it the next manager is tried. */
+const SESSION_OPEN_TIMEOUT_MS = 5_000;
+/**
+ * A session that ends sooner counts as a failed attempt, so that a manager that accepts and then
+ * disconnects does not cause a busy loop.
+ */
+const SESSION_STABLE_MS = 1_000;
+/**
+ * Additional time to connect per node of the swarm, in milliseconds: all others may wait for a
+ * handshake too.
+ */
+const DIAL_TIMEOUT_MS_PER_NODE = 5;
 
 /**
  * Maximum interval between an agent's heartbeats. The agent replies to its manager's heartbeats, so

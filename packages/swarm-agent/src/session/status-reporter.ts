@@ -1,11 +1,13 @@
 import { hasEnded, type StatusReport, taskStateRank, type TaskStatus } from "@waggle/swarm-state";
 import { assert } from "@waggle/swarm-state/internal";
 import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
-import {
-  REPORTS_IN_FLIGHT_MAX,
-  STATUSES_PER_REPORT_MAX,
-  STATUS_ACKNOWLEDGE_TIMEOUT_MS,
-} from "../limits.ts";
+import { REPORTS_IN_FLIGHT_MAX, STATUSES_PER_REPORT_MAX } from "../limits.ts";
+
+/**
+ * Time for a manager to acknowledge a report, which normally takes milliseconds. After it the
+ * session is closed.
+ */
+const STATUS_ACKNOWLEDGE_TIMEOUT_MS = 30_000;
 
 /**
  * Time for which statuses are collected into one report. The end of a task is reported immediately,

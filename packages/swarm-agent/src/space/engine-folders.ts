@@ -3,9 +3,12 @@ import { dirname, join, relative } from "node:path";
 import { listAt, textAt } from "../base/json.ts";
 import { type AgentClock, monotonicMs } from "../clock.ts";
 import type { EngineClient } from "../docker/engine/client.ts";
-import { ENGINE_FOLDERS_AGE_MS, DISK_SPACE_TIMEOUT_MS } from "../limits.ts";
+import { DISK_SPACE_TIMEOUT_MS } from "../limits.ts";
 import { isWithin, type Mount } from "../system/mount-table.ts";
 import type { WatchedPath } from "./find-disks.ts";
+
+/** After this time, the node asks its Docker Engine again where it keeps its data. */
+const ENGINE_FOLDERS_AGE_MS = 300_000;
 
 const SYSTEM_CONTAINERD = /^(?:\/var)?\/run\/containerd\/containerd\.sock$/;
 const UPPER_LAYER = /^upperdir=(\/.*)\/io\.containerd\.snapshotter\./;

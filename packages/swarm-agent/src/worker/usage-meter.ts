@@ -9,7 +9,13 @@ import {
 import { type AgentClock, monotonicMs } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
 import type { StepOptions, UsageReading } from "../executor.ts";
-import { USAGE_FRESH_MS, USAGE_READ_MS_MAX } from "../limits.ts";
+import { USAGE_READ_MS_MAX } from "../limits.ts";
+
+/**
+ * Time for which a measurement of CPU and memory is used again. Also the shortest time over which
+ * CPU use is averaged.
+ */
+const USAGE_FRESH_MS = 250;
 
 export interface UsageMeterOptions {
   /** Ids of the tasks that run now. */

@@ -5,9 +5,11 @@ import { messageOf } from "../../errors.ts";
 import { type CliIo, printWarnings } from "../../io/cli-io.ts";
 import { renderFindings } from "../../io/describe.ts";
 import { renderLines, useCliTerms } from "../../io/output.ts";
-import { RESTART_WAIT_MS } from "../../limits.ts";
 import type { CliCommand } from "../context.ts";
 import { selectServices, SERVICE_NAME } from "../project-services.ts";
+
+/** How long `restart` waits for the new tasks of one service. */
+const RESTART_WAIT_MS = 600_000;
 
 interface RestartOptions {
   readonly detach: boolean;

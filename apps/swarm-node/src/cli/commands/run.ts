@@ -10,7 +10,6 @@ import {
   takeDockerSocket,
 } from "@waggle/node/host";
 import type { CliIo } from "../../io/cli-io.ts";
-import { START_ABORT_TIMEOUT_MS } from "../../limits.ts";
 import type { LogLevel } from "../../logger.ts";
 import { nodeProgram } from "../../own-files.ts";
 import { notifyReady } from "../../systemd/install.ts";
@@ -32,6 +31,9 @@ import {
 } from "../run-options.ts";
 import { pairs } from "../service-options/values.ts";
 import { dashboardOption, dashboardSettings } from "./dashboard.ts";
+
+/** The grace period for a node that is stopped during startup. Its process is then killed. */
+const START_ABORT_TIMEOUT_MS = 5_000;
 
 interface RunOptions extends UserPortOptions, GlobalOptions {
   readonly listenAddr?: string;

@@ -2,9 +2,11 @@ import type { Finding } from "@waggle/node/internal";
 import { readAuthority, readCertificate, renewalTime } from "@waggle/swarm-identity";
 import { formatAge } from "../../io/output.ts";
 import { messageOf } from "../../errors.ts";
-import { DOCTOR_ROOT_WARNING_MS } from "../../limits.ts";
 import type { ManagerProbe } from "@waggle/node/maintenance";
 import { reportOn } from "./report.ts";
+
+/** Remaining validity of the root certificate from which `doctor` warns: 30 days. */
+const DOCTOR_ROOT_WARNING_MS = 2_592_000_000;
 
 /** This node's certificate and the root that it trusts, as PEM. */
 export interface OwnCertificates {

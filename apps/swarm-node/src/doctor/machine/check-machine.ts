@@ -12,7 +12,7 @@ import {
   systemNetwork,
 } from "@waggle/node/maintenance";
 import { formatAddress } from "@waggle/transport";
-import { DOCTOR_CLOCK_WARNING_MS, DOCTOR_MANAGERS_MAX } from "../../limits.ts";
+import { DOCTOR_MANAGERS_MAX } from "../../limits.ts";
 import { checkEncryption } from "../check-encryption.ts";
 import { checkAddress, checkAddressIsKnown } from "./address.ts";
 import { checkCertificates } from "./certificates.ts";
@@ -23,6 +23,9 @@ import { reportOn } from "./report.ts";
 import { checkDockerSwarm, checkEngine, checkPrograms, type EngineChoice } from "./software.ts";
 import { readLocalNodeFacts, type LocalNodeFacts } from "./local-node-facts.ts";
 import { checkVersions } from "./versions.ts";
+
+/** Difference from a manager's clock from which `doctor` warns. */
+const DOCTOR_CLOCK_WARNING_MS = 1_000;
 
 export interface MachineOptions {
   readonly dataDirectory: string;

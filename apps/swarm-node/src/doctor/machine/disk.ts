@@ -7,6 +7,11 @@ import { codeOf, messageOf } from "../../errors.ts";
 import * as limits from "../../limits.ts";
 import { reportOn } from "./report.ts";
 
+/** Median time of a sync from which `doctor` warns on a manager. */
+const DOCTOR_SYNC_WARNING_MS = 25;
+/** Median time of a sync that `doctor` reports as a fault on a manager. */
+const DOCTOR_SYNC_FAULT_MS = 500;
+
 const BLOCK_BYTES = 4_096;
 const MOVE_ADVICE = "move the data directory to a local SSD: swarm-node run --data-dir PATH";
 const latency = reportOn("disk-latency", "disk latency");
@@ -74,7 +79,7 @@ export function judgeLatency(durationsMs: readonly number[], isWorker: boolean):
   const sorted = durationsMs.toSorted((a, b) => a - b);
   const median = sorted[sorted.length >> 1] ?? 0;
   const message = `a sync takes ${median.toFixed(1)} ms, at most ${sorted.at(-1)?.toFixed(1)} ms`;
-  if (isWorker || median < limits.DOCTOR_SYNC_WARNING_MS) return latency.ok(message);
-  const level = median < limits.DOCTOR_SYNC_FAULT_MS ? "warning" : "fault";
+  if (isWorker || median < DOCTOR_SYNC_WARNING_MS) return latency.ok(message);
+  const level = median < DOCTOR_SYNC_FAULT_MS ? "warning" : "fault";
   return latency[level](`${message}, which is slow for a manager`, MOVE_ADVICE);
 }

@@ -19,9 +19,12 @@ import {
 } from "@waggle/node/maintenance";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import { codeOf, messageOf } from "../../errors.ts";
-import { DOCTOR_LOOKUP_WARNING_MS, DOCTOR_MTU_MIN } from "../../limits.ts";
+import { DOCTOR_MTU_MIN } from "../../limits.ts";
 import { reportOn } from "./report.ts";
 import type { LocalNodeFacts } from "./local-node-facts.ts";
+
+/** Time to resolve a name from which `doctor` warns. */
+const DOCTOR_LOOKUP_WARNING_MS = 1_000;
 
 const report = reportOn("port");
 

@@ -2,10 +2,8 @@ import { backoffMs, sleep, withDeadline } from "@waggle/swarm-state/internal";
 import { NodeError } from "../../base/errors.ts";
 import { BucketError, ignoreAbsent, isTransient } from "./errors.ts";
 import {
-  BUCKET_ABORT_MS,
   BUCKET_ATTEMPTS_MAX,
   BUCKET_BACKOFF,
-  BUCKET_COMPLETE_STALL_MS,
   BUCKET_PAGES_MAX,
   BUCKET_PART_BYTES,
   BUCKET_PARTS_MAX,
@@ -13,6 +11,11 @@ import {
 import { parseLocation } from "./location.ts";
 import { type BucketContext, type BucketRequest, readXml, sendRequest } from "./request.ts";
 import { childElements, childText, escapeXml } from "./xml.ts";
+
+/** The same while the storage service joins the parts of an object. */
+const BUCKET_COMPLETE_STALL_MS = 900_000;
+/** Time to abort an upload that has failed or was cancelled. */
+const BUCKET_ABORT_MS = 10_000;
 
 type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 

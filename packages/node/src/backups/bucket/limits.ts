@@ -6,20 +6,11 @@ export const BUCKET_PART_BYTES = 16 * 2 ** 20;
 /** Parts of one object, as in Amazon S3. */
 export const BUCKET_PARTS_MAX = 10_000;
 
-/** A request to a bucket fails if no data moves for this time. */
-export const BUCKET_STALL_MS = 60_000;
-
-/** The same while the storage service joins the parts of an object. */
-export const BUCKET_COMPLETE_STALL_MS = 900_000;
-
 /** Attempts of one request to a bucket. */
 export const BUCKET_ATTEMPTS_MAX = 4;
 
 /** Delays between these attempts. */
 export const BUCKET_BACKOFF: BackoffRange = { minMs: 1_000, maxMs: 8_000 };
-
-/** Time to abort an upload that has failed or was cancelled. */
-export const BUCKET_ABORT_MS = 10_000;
 
 /** The size of an XML response of a bucket. */
 export const BUCKET_XML_BYTES_MAX = 2 * 2 ** 20;

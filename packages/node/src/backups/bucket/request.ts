@@ -9,8 +9,11 @@ import aws4 from "aws4";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import { BucketError } from "./errors.ts";
-import { BUCKET_STALL_MS, BUCKET_XML_BYTES_MAX } from "./limits.ts";
+import { BUCKET_XML_BYTES_MAX } from "./limits.ts";
 import { childText, parseRoot } from "./xml.ts";
+
+/** A request to a bucket fails if no data moves for this time. */
+const BUCKET_STALL_MS = 60_000;
 
 const SLICE_BYTES = 256 * 1_024;
 const SHOWN_MESSAGE_CHARS = 160;

@@ -20,9 +20,12 @@ import { createBlobServer } from "../../protocols/blobs/server.ts";
 import { DeltaBases } from "./delta-bases.ts";
 import { BlobFiles } from "./blob-files.ts";
 import { ArtifactReplicator } from "./replicator.ts";
-import { EARLY_COPY_BYTES_MIN, STORE_COPY_TIMEOUT_MS } from "./limits.ts";
+import { EARLY_COPY_BYTES_MIN } from "./limits.ts";
 import { listUploadedBlobs } from "./manifest.ts";
 import { LocalBlobs } from "./local-blobs.ts";
+
+/** Time in which a majority of the managers must copy an upload. */
+const STORE_COPY_TIMEOUT_MS = 3_600_000;
 
 export interface ArtifactStoreOptions extends Pick<
   NodeContext,

@@ -30,9 +30,3 @@ export const BASE_CHUNKS_MAX = 8;
 
 /** Bytes of a manifest, as in registries. */
 export const MANIFEST_BYTES_MAX: number = 4 * 1024 * 1024;
-
-/** How long an unreferenced blob is kept after its last upload or lookup. */
-export const BLOB_KEEP_MS: number = 24 * 3_600_000;
-
-/** Time in which a majority of the managers must copy an upload. */
-export const STORE_COPY_TIMEOUT_MS = 3_600_000;

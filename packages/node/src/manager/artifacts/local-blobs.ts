@@ -5,7 +5,10 @@ import type { Logger } from "../../base/logger.ts";
 import { fetchBlob } from "../../protocols/blobs/fetch.ts";
 import type { BlobReplica, OpenBlob, WantedBlob } from "../../protocols/blobs/messages.ts";
 import type { BlobFiles } from "./blob-files.ts";
-import { BLOB_FETCHES_AT_ONCE, BLOB_KEEP_MS } from "./limits.ts";
+import { BLOB_FETCHES_AT_ONCE } from "./limits.ts";
+
+/** How long an unreferenced blob is kept after its last upload or lookup. */
+const BLOB_KEEP_MS: number = 24 * 3_600_000;
 
 /**
  * Time after which a manager reads a blob again, to find damage while others still have a good

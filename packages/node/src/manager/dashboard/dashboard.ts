@@ -3,14 +3,13 @@ import { createServer, type RequestListener, type Server, type ServerOptions } f
 import type { AddressInfo, Socket } from "node:net";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "../../base/settings.ts";
-import {
-  BROWSER_CONNECTIONS_MAX,
-  BROWSER_REQUEST_TIMEOUT_MS,
-  PORT_ATTEMPTS_MAX,
-} from "./limits.ts";
+import { BROWSER_CONNECTIONS_MAX, PORT_ATTEMPTS_MAX } from "./limits.ts";
 import { createLoopbackAuthenticator } from "./loopback-authenticator.ts";
 import type { DashboardOptions, DashboardSource, HandlerOptions } from "./options.ts";
 import { tokenOf } from "./token.ts";
+
+/** Time for a browser to send a complete request. After it the connection is closed. */
+const BROWSER_REQUEST_TIMEOUT_MS = 10_000;
 
 export const TIMEOUTS: ServerOptions = {
   headersTimeout: BROWSER_REQUEST_TIMEOUT_MS,

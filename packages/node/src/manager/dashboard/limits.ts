@@ -8,15 +8,11 @@ export const PORT_ATTEMPTS_MAX = 10;
  * if there is none.
  */
 export const BROWSER_CONNECTIONS_MAX = 256;
-/** Time for a browser to send a complete request. After it the connection is closed. */
-export const BROWSER_REQUEST_TIMEOUT_MS = 10_000;
 /**
  * Requests on one connection over HTTPS. The browser then opens another, and the limits for
  * handshakes apply again.
  */
 export const REQUESTS_PER_CONNECTION_MAX = 100;
-/** Validity of a user's link: 12 hours. Then its streams are closed. */
-export const USER_TOKEN_MS: number = 12 * 3_600_000;
 /** Pages that follow the swarm through one manager. More are refused. */
 export const LIVE_STREAMS_MAX = 32;
 /** Objects that are read and sent before yielding to the event loop. */
@@ -34,11 +30,6 @@ export const HISTORY_VERSIONS_MAX = 20;
 export const RECENT_CHANGES_MAX = 30;
 /** Characters of a command, message or error in lists. The rest is omitted. */
 export const ROW_TEXT_LENGTH_MAX = 500;
-/**
- * A task counts as a restart of its replica's earlier tasks that exited on their own within this
- * time before its creation.
- */
-export const RESTART_WINDOW_MS = 300_000;
 
 /** The volumes and host paths on the page Risks. */
 export const RISK_ROWS_MAX = 2_000;

@@ -22,7 +22,13 @@ import {
   type Task,
   type View,
 } from "@waggle/swarm-state";
-import { RESTART_WINDOW_MS, ROW_TEXT_LENGTH_MAX } from "./limits.ts";
+import { ROW_TEXT_LENGTH_MAX } from "./limits.ts";
+
+/**
+ * A task counts as a restart of its replica's earlier tasks that exited on their own within this
+ * time before its creation.
+ */
+const RESTART_WINDOW_MS = 300_000;
 
 /** The objects that the page follows. */
 export type LiveObject = Node | Service | Stack | Task;

@@ -2,9 +2,11 @@ import type { RaftJson } from "@waggle/engine-api";
 import { orTimeout } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
-import { RAFT_REPORT_TIMEOUT_MS } from "../limits.ts";
 import { clientOf, RemoteError, RpcClient, type RpcConnection } from "../../peer/rpc/client.ts";
 import { RAFT_CALLS } from "../manager-calls.ts";
+
+/** Time for another manager to report on its Raft node. After it, it is listed without a report. */
+const RAFT_REPORT_TIMEOUT_MS = 1_500;
 
 /** The report of a manager, or why there is none. */
 export interface RaftReportResult {

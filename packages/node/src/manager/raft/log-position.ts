@@ -2,8 +2,13 @@ import type { RaftNode } from "@waggle/raft";
 import type { KnownManager, ManagerChannels } from "@waggle/swarm-manager";
 import { type Clock, timeoutSignal } from "../../base/clock.ts";
 import { clientOf } from "../../peer/rpc/client.ts";
-import { LOG_POSITION_TIMEOUT_MS } from "../limits.ts";
 import { RAFT_CALLS } from "../manager-calls.ts";
+
+/**
+ * Timeout for the other managers to report their last log positions, before a recovery from a lost
+ * quorum.
+ */
+const LOG_POSITION_TIMEOUT_MS = 3_000;
 
 /** The position of the last entry in a manager's Raft log. */
 export interface LogPosition {

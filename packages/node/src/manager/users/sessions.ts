@@ -2,7 +2,13 @@ import { EngineApiError } from "@waggle/engine-api";
 import { type Caller, ROLES, type SwarmStore, type View } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
 import { type Clock, withUnrefTimers } from "../../base/clock.ts";
-import { CONFIRM_TIMEOUT_MS, SESSIONS_PER_USER_MAX } from "./limits.ts";
+import { SESSIONS_PER_USER_MAX } from "./limits.ts";
+
+/**
+ * Time for a quorum to confirm that a manager's users are up to date. Then requests are refused,
+ * and streams are closed.
+ */
+const CONFIRM_TIMEOUT_MS = 5_000;
 
 /** Interval at which a manager with connected users confirms that it still has a quorum. */
 export const CONFIRM_INTERVAL_MS = 1_000;

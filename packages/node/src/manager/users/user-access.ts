@@ -11,14 +11,22 @@ import {
   type UserSettings,
 } from "../../base/settings.ts";
 import { createHttpsDashboard } from "../dashboard/https.ts";
-import { USER_TOKEN_MS } from "../dashboard/limits.ts";
 import { userTokenOf } from "../dashboard/token.ts";
 import type { RunningManager } from "../manager.ts";
 import { type UserPortContext, managersOf, userAddresses } from "./addresses.ts";
 import { createApiService, hashSecret } from "./api-service.ts";
-import { INVITATION_ADDRESSES_MAX, PORTS_WAIT_MS } from "./limits.ts";
+import { INVITATION_ADDRESSES_MAX } from "./limits.ts";
 import { UserSessions, type SessionSource } from "./sessions.ts";
 import { UserPorts, type WantedPort } from "./user-ports.ts";
+
+/**
+ * How long creating an invitation waits for all managers to open their user ports. After that, it
+ * lists only the open ones.
+ */
+const PORTS_WAIT_MS = 5_000;
+
+/** Validity of a user's link: 12 hours. Then its streams are closed. */
+const USER_TOKEN_MS: number = 12 * 3_600_000;
 
 const POLL_MS = 25;
 

@@ -11,8 +11,10 @@ import {
   type UserPortContext,
   publicAddressOf,
 } from "./addresses.ts";
-import { PORT_CERTIFICATE_MS } from "./limits.ts";
 import { openTlsPort, type TlsPort, type TlsService } from "./tls-port.ts";
+
+/** Validity of a port's certificate: 90 days. It is replaced after half of that. */
+const PORT_CERTIFICATE_MS: number = 90 * 86_400_000;
 
 /** How often a manager tries again to open a port, and checks the names in its certificate. */
 const PORT_CHECK_INTERVAL_MS = 5_000;

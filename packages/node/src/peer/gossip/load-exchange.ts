@@ -5,12 +5,15 @@ import * as z from "zod";
 import type { Clock } from "../../base/clock.ts";
 import type { MachineLoad } from "../../base/platform.ts";
 import { decodeJson } from "../json.ts";
-import {
-  LOAD_QUERY_TIMEOUT_MS,
-  LOAD_CACHE_MS,
-  LOAD_CACHE_MS_PER_NODE,
-  LOAD_QUERY_BATCH_SIZE,
-} from "../limits.ts";
+import { LOAD_CACHE_MS, LOAD_QUERY_BATCH_SIZE } from "../limits.ts";
+
+/**
+ * Cache time per node, used if the total exceeds `LOAD_CACHE_MS`. A manager thus queries at most
+ * 250 nodes a second on average.
+ */
+const LOAD_CACHE_MS_PER_NODE = 4;
+/** Time for the nodes to respond. Later ones are left out. */
+const LOAD_QUERY_TIMEOUT_MS = 500;
 
 type Driver = Pick<SwimDriver, "name" | "members" | "sendTo" | "subscribeMessages" | "status">;
 type Loads = LoadJson["Nodes"];

@@ -14,7 +14,7 @@ import type { NodeContext } from "../../base/context.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import { dialsWithSharedKeys, type Identity } from "../../base/identity/identity.ts";
 import type { Random } from "../../base/platform.ts";
-import { DIAL_TIMEOUT_MS, SWITCH_SPREAD_MS_PER_NODE } from "../limits.ts";
+import { DIAL_TIMEOUT_MS } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import { exchangeGossipProofs } from "./key-proof.ts";
 import { NodePort } from "./node-port.ts";
@@ -22,6 +22,9 @@ import { OpenConnections } from "./open-connections.ts";
 import { identifyPeer, type Peer, refuse, requireKind } from "./peer.ts";
 import { type PeerKind, type ProtocolName, PROTOCOLS, ruleOf } from "./protocols.ts";
 import { acceptsSharedKey, sealedKeysOf } from "./shared-keys.ts";
+
+/** Time per node of the swarm over which workers move their sessions to TLS during the upgrade. */
+const SWITCH_SPREAD_MS_PER_NODE = 4;
 
 /** `peer` is `undefined` for a joining machine, and for a connection with a shared key. */
 export type ConnectionHandler = (connection: Connection, peer: Peer | undefined) => void;

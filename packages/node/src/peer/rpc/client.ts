@@ -3,8 +3,11 @@ import { onAbort } from "@waggle/swarm-state/internal";
 import { type Connection, isTransportError } from "@waggle/transport";
 import { type Clock } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
-import { RPC_CALL_TIMEOUT_MS, RPC_CALLS_IN_FLIGHT_MAX } from "../limits.ts";
+import { RPC_CALLS_IN_FLIGHT_MAX } from "../limits.ts";
 import { decodeRpcResponse, encodeRpc, type RpcFailure, type RpcResponse } from "./messages.ts";
+
+/** Default timeout of a call to another manager. */
+const RPC_CALL_TIMEOUT_MS = 10_000;
 
 /** An error response. The code indicates whether the call had an effect. */
 export class RemoteError extends Error {

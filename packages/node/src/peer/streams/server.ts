@@ -2,10 +2,15 @@ import { type SerializedError, serializeError } from "@waggle/swarm-state/intern
 import type { Connection } from "@waggle/transport";
 import * as z from "zod";
 import type { Clock } from "../../base/clock.ts";
-import { STREAM_TIMEOUT_MS } from "../limits.ts";
 import { Channel } from "./channel.ts";
 import type { ResponseOf, RequestOf, StreamCall, StreamProtocol } from "./table.ts";
 import type { StreamsOf, StreamTable } from "./table.ts";
+
+/**
+ * Time for the caller to send the request of a streaming call, and to close the connection after
+ * the response.
+ */
+const STREAM_TIMEOUT_MS = 30_000;
 
 /** How often a node reports that its work on a streaming call advances. */
 const STREAM_PROGRESS_MS = 1_000;

@@ -6,14 +6,21 @@ import { type Attachment, dependencyKey, type Network } from "@waggle/swarm-stat
 import { orTimeout, sleep } from "@waggle/swarm-state/internal";
 import type { NodeNetworks } from "../../task-networks/overlay/node-networks.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
-import {
-  ATTACH_NETWORK_POLL_MS,
-  ATTACH_NETWORK_TIMEOUT_MS,
-  DETACH_TIMEOUT_MS,
-  FORMER_NETWORKS_MAX,
-} from "../limits.ts";
+import { FORMER_NETWORKS_MAX } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { ManagerStoreOptions } from "./manager-store.ts";
+
+/**
+ * How long `docker run --network` waits until the network is set up on its node, and how often it
+ * checks.
+ */
+const ATTACH_NETWORK_TIMEOUT_MS = 30_000;
+const ATTACH_NETWORK_POLL_MS = 20;
+/**
+ * How long a node that leaves the swarm waits for the managers to free the addresses of its
+ * attached containers.
+ */
+const DETACH_TIMEOUT_MS = 3_000;
 
 export interface NodeAttachmentsOptions extends ManagerStoreOptions {
   readonly networks: Pick<

@@ -8,7 +8,6 @@ import { decodeJson } from "../../peer/json.ts";
 import { dialMoved } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
-import { BLOB_SILENCE_MS } from "./limits.ts";
 import {
   answerSchema,
   type BlobReplica,
@@ -16,6 +15,9 @@ import {
   encode,
   type StoredDelta,
 } from "./messages.ts";
+
+/** Time for which a node waits for the next frame, before it asks another manager. */
+const BLOB_SILENCE_MS = 10_000;
 
 /** How to reach other managers. */
 export interface BlobDialer {

@@ -10,7 +10,7 @@ import type { Platform } from "../../base/platform.ts";
 import { decodeJson } from "../../peer/json.ts";
 import type { ConnectionHandler } from "../../peer/network/node-network.ts";
 import type { Peer } from "../../peer/network/peer.ts";
-import { BLOB_READER_IDLE_MS, BLOB_REQUESTS_PER_WORKER_MAX } from "./limits.ts";
+import { BLOB_REQUESTS_PER_WORKER_MAX } from "./limits.ts";
 import {
   type BlobReplica,
   type BlobRequest,
@@ -18,6 +18,9 @@ import {
   requestSchema,
   type StoredDelta,
 } from "./messages.ts";
+
+/** Time for which a manager waits for a node that does not read. The node can continue later. */
+const BLOB_READER_IDLE_MS = 120_000;
 
 /** Interval of a manager's keepalive messages while it copies or verifies blobs. */
 const BLOB_BUSY_INTERVAL_MS = 3_000;

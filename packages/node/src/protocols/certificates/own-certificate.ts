@@ -8,8 +8,13 @@ import {
 } from "@waggle/swarm-identity";
 import type { NodeTls, Trust } from "@waggle/swarm-state";
 import type { Credentials, Identity } from "../../base/identity/identity.ts";
-import { PROVISIONAL_MARGIN_MS } from "../limits.ts";
 import { type Peer, peerOf } from "../../peer/network/peer.ts";
+
+/**
+ * Time before the end of its certificate at which a manager without a leader gets a provisional
+ * one.
+ */
+const PROVISIONAL_MARGIN_MS = 300_000;
 
 const contents = new WeakMap<Credentials, NodeCertificate>();
 

@@ -10,7 +10,7 @@ import type { Logger } from "../../base/logger.ts";
 import type { Ticks } from "../../base/ticks.ts";
 import type { Platform, Random } from "../../base/platform.ts";
 import { callAnyManager } from "../../peer/rpc/call-managers.ts";
-import { RENEWAL_SPREAD_MS_PER_NODE, WRONG_CLOCK_RENEWAL_MS_MAX } from "../limits.ts";
+import { WRONG_CLOCK_RENEWAL_MS_MAX } from "../limits.ts";
 import type { AuthorityClient } from "./calls.ts";
 import {
   parseOwnCertificate,
@@ -20,6 +20,12 @@ import {
   ownPeer,
   renewalReason,
 } from "./own-certificate.ts";
+
+/**
+ * Time per node of the swarm over which workers spread their renewals after a root rotation: 50 a
+ * second.
+ */
+const RENEWAL_SPREAD_MS_PER_NODE = 20;
 
 /**
  * How often a node compares its certificate with the clock. One long timer would be wrong after the

@@ -17,7 +17,11 @@ import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { clientOf, overNewConnection } from "../../peer/rpc/client.ts";
 import { serveRpcFor } from "../../peer/rpc/server.ts";
-import { DATA_RESPONSE_TIMEOUT_MS, DISK_REPORT_MS } from "../limits.ts";
+
+/** Time for a node to measure or delete a volume. The manager may set a shorter deadline. */
+const DATA_RESPONSE_TIMEOUT_MS = 300_000;
+/** Time for a node to report its disks. It responds with what it has counted by then. */
+const DISK_REPORT_MS = 25_000;
 
 /** The largest timestamp that `Date` supports. */
 const DATE_MS_MAX = 8.64e15;

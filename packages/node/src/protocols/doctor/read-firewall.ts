@@ -2,9 +2,12 @@
 import { readFile } from "node:fs/promises";
 import { parseZones, sourceContains, zonesFor } from "@waggle/client/internal";
 import * as z from "zod";
-import { DOCTOR_CHAINS_MAX, DOCTOR_ZONES_TIMEOUT_MS } from "../limits.ts";
+import { DOCTOR_CHAINS_MAX } from "../limits.ts";
 import { chainSchema, type Firewall, firewallSchema } from "./messages.ts";
 import { runProgram } from "./run-program.ts";
+
+/** Time for firewalld to list its zones. It must be shorter than the call that waits for them. */
+const DOCTOR_ZONES_TIMEOUT_MS = 12_000;
 
 /** The senders whose zones of firewalld matter to a check. */
 export interface Senders {

@@ -13,11 +13,5 @@ export const HOLDER_ATTEMPTS_MAX = 3;
  */
 export const HOLDER_CHECK_MS = 8_000;
 
-/** Time without an announcement after which a node stops reporting its duplicate. */
-export const COPY_FORGOTTEN_MS = 20_000;
-
 /** Maximum peers that a node behind NAT asks to connect back to it. */
 export const WITNESSES_MAX = 3;
-
-/** Timeout for a peer to connect back to a node behind NAT. */
-export const CALL_BACK_MS = 5_000;

@@ -4,7 +4,10 @@ import { type Address, parseAddress } from "@waggle/transport";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { clientOf, overNewConnection } from "../../peer/rpc/client.ts";
 import { type Dialer, HOLDER_CALLS } from "./calls.ts";
-import { CALL_BACK_MS, HOLDER_CHECK_MS, WITNESSES_MAX } from "./limits.ts";
+import { HOLDER_CHECK_MS, WITNESSES_MAX } from "./limits.ts";
+
+/** Timeout for a peer to connect back to a node behind NAT. */
+const CALL_BACK_MS = 5_000;
 
 /**
  * Asks peers to connect back to `own`. If none can, returns the different source IP address that

@@ -3,13 +3,16 @@ import type { Node } from "@waggle/swarm-state";
 import { createServer, type Handlers } from "@waggle/swarm-state/calls";
 import type { Conditions } from "../../base/conditions.ts";
 import { NodeError } from "../../base/errors.ts";
-import { COPY_FORGOTTEN_MS, HOLDER_CHECK_MS } from "./limits.ts";
+import { HOLDER_CHECK_MS } from "./limits.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import type { Peer } from "../../peer/network/peer.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { serveRpcFor } from "../../peer/rpc/server.ts";
 import { findHolder, HOLDER_CALLS, type HolderSearch } from "./calls.ts";
 import { reportObservedAddress } from "./observed-address.ts";
+
+/** Time without an announcement after which a node stops reporting its duplicate. */
+const COPY_FORGOTTEN_MS = 20_000;
 
 export interface HolderServerOptions extends HolderSearch {
   readonly nodeId: string;

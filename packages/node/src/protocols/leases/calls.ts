@@ -8,7 +8,10 @@ import { NodeError } from "../../base/errors.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { type ProtocolName, PROTOCOLS } from "../../peer/network/protocols.ts";
 import { clientOf, RpcClient } from "../../peer/rpc/client.ts";
-import { LEASE_CALL_TIMEOUT_MS, LEASE_CONNECTION_IDLE_MS } from "./limits.ts";
+import { LEASE_CALL_TIMEOUT_MS } from "./limits.ts";
+
+/** A connection without calls is closed after this time. */
+const LEASE_CONNECTION_IDLE_MS = 30_000;
 
 type Network = Pick<NodeNetwork, "dial" | "clock">;
 type Target = LeaseGrant["standby"];

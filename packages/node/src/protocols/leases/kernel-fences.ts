@@ -3,7 +3,9 @@ import { oneAtATime, VOLUME_LEASE_MS } from "@waggle/swarm-state/internal";
 import { messageOf } from "../../base/errors.ts";
 import type { Fence, FencePort, Platform } from "../../base/platform.ts";
 import type { LeaseTimer } from "./held-lease.ts";
-import { LEASE_TIMER_REUSE_MS } from "./limits.ts";
+
+/** Renewals within this time share a timer of the kernel, because each one runs a program. */
+const LEASE_TIMER_REUSE_MS = 3_500;
 
 /** Keeps the kernel's fences as the leases want them, with one change at a time. Never rejects. */
 export class KernelFences {

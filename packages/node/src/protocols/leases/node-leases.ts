@@ -14,8 +14,10 @@ import { createSenders, LEASE_CALLS, RENEWAL_CALLS } from "./calls.ts";
 import type { LeaseTimer } from "./held-lease.ts";
 import { LeaseHolder, type LocalTasks } from "./holder.ts";
 import { NO_LEASES, type StoredLeases, writeLeases } from "./lease-file.ts";
-import { STOP_NOTICE_TIMEOUT_MS } from "./limits.ts";
 import { LeaseRenewer } from "./renewer.ts";
+
+/** How long a node that stops waits for the leader to learn of it. */
+const STOP_NOTICE_TIMEOUT_MS = 8_000;
 
 /** The interval at which a task that waits for its lease, or a node that stops, looks again. */
 const LEASE_POLL_MS = 200;

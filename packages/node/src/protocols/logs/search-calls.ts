@@ -9,9 +9,15 @@ import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { StreamClient } from "../../peer/streams/client.ts";
 import { serveStream, type StreamHandlers } from "../../peer/streams/server.ts";
-import { LOG_PRUNE_MS_MAX, LOG_SEARCH_DIAL_MS, LOG_SEARCH_SILENCE_MS } from "../limits.ts";
+import { LOG_PRUNE_MS_MAX, LOG_SEARCH_SILENCE_MS } from "../limits.ts";
 import { VOLUME_RESPONSE_FORMAT } from "../volumes/format.ts";
 import { decodeFindings, encodeFindings } from "./findings.ts";
+
+/**
+ * Time for a connection to a node whose logs are searched. After it, the search names the node and
+ * continues without it.
+ */
+const LOG_SEARCH_DIAL_MS = 4_000;
 
 const texts = z.array(z.string()).readonly();
 const stacks = z.array(z.object({ name: z.string(), sinceMs: z.number() })).readonly();

@@ -15,7 +15,10 @@ import type { OverlayPath } from "../../task-networks/overlay/used-paths.ts";
 import { DISCARD_PORT, expectDatagrams, sendDatagrams } from "../doctor/datagram-probes.ts";
 import type { Datagrams } from "../doctor/messages.ts";
 import type { PacketCounters } from "../doctor/packet-counters.ts";
-import { PATH_DIAGNOSIS_MS, PATH_PROBE_WAITS_MS } from "./limits.ts";
+import { PATH_PROBE_WAITS_MS } from "./limits.ts";
+
+/** Timeout for the diagnosis of an overlay path. After it, the state of the path is unknown. */
+const PATH_DIAGNOSIS_MS = 15_000;
 
 /** The calls of `paths/1`. */
 const PATH_CALLS = {

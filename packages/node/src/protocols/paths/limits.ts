@@ -16,8 +16,5 @@ export const PATH_REDIAGNOSIS_ROUNDS = 6;
 /** The probes of an overlay path are sent once before each of these waits. */
 export const PATH_PROBE_WAITS_MS: readonly number[] = [200, 400, 900];
 
-/** Timeout for the diagnosis of an overlay path. After it, the state of the path is unknown. */
-export const PATH_DIAGNOSIS_MS = 15_000;
-
 /** Diagnoses of other nodes that a node serves at the same time. */
 export const PATH_DIAGNOSES_SERVED_MAX = 4;

@@ -11,7 +11,9 @@ import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { clientOf, overNewConnection } from "../../peer/rpc/client.ts";
 import { serveRpcFor } from "../../peer/rpc/server.ts";
-import { USAGE_RESPONSE_TIMEOUT_MS } from "../limits.ts";
+
+/** Time in which a node must report the CPU and memory of its tasks. It may need two samples. */
+const USAGE_RESPONSE_TIMEOUT_MS = 5_000;
 
 /**
  * Delay between a manager's connections for usage reports. Many concurrent handshakes would delay

@@ -16,13 +16,19 @@ import { stopLeftoverRelay } from "../../task-networks/relay/start-node-relay.ts
 import { systemDisk } from "../disk.ts";
 import { removeLeftoverNetworks } from "../host-network.ts";
 import { isServed } from "../socket-path.ts";
-import { PREDECESSOR_WAIT_MS, PREDECESSORS_MAX } from "./limits.ts";
+import { PREDECESSORS_MAX } from "./limits.ts";
 import {
   forgetAtEarlierPath,
   readTenants,
   type DataDirectoryOwner,
   writeTenants,
 } from "./record.ts";
+
+/**
+ * Longest time that a join or leave waits for the removal of an earlier node's leftovers. The
+ * removal then continues in the background.
+ */
+const PREDECESSOR_WAIT_MS = 15_000;
 
 /**
  * Delay before the removal of an earlier node's leftovers is retried, such as when the Docker

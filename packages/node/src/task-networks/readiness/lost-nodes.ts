@@ -1,9 +1,14 @@
 import { DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state";
 import type { Clock } from "../../base/clock.ts";
-import { GOSSIP_JOINED_MS } from "../limits.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import type { Reachability } from "./reachability.ts";
 import { isStartingNotice } from "./notice.ts";
+
+/**
+ * Time for a node without managers to join the gossip. Nodes that it does not know by then get no
+ * traffic.
+ */
+const GOSSIP_JOINED_MS = 2_000;
 
 export interface LostNodesOptions {
   readonly gossip: Pick<GossipNetwork, "member">;

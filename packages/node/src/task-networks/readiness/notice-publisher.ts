@@ -1,12 +1,15 @@
 import { type NetworkMember, type Task, taskStateRank } from "@waggle/swarm-state";
 import type { Clock } from "../../base/clock.ts";
-import {
-  NOTICE_ENTRIES_ANNOUNCED_MAX,
-  NOTICE_PAST_ENTRIES_MAX,
-  NOTICE_PAST_ENTRIES_MS,
-  NOTICE_SENDERS_WINDOW_MS,
-} from "../limits.ts";
+import { NOTICE_ENTRIES_ANNOUNCED_MAX, NOTICE_PAST_ENTRIES_MAX } from "../limits.ts";
 import { encodeNotice } from "./notice.ts";
+
+/** Time for which a node counts as one that has changed its notice lately. */
+const NOTICE_SENDERS_WINDOW_MS = 60_000;
+/**
+ * Time without changes after which a readiness notice drops all tasks that the replicated state has
+ * caught up with.
+ */
+const NOTICE_PAST_ENTRIES_MS = 600_000;
 
 /** Shortest time between two comparisons of a node's tasks with its readiness notice in gossip. */
 const NOTICE_CHECK_MS = 50;

@@ -2,13 +2,18 @@ import type { MemberEvent } from "@waggle/gossip-swim";
 import type { Agent, AgentEvent, NetworkUpdate } from "@waggle/swarm-agent";
 import type { NetworkMember } from "@waggle/swarm-state";
 import type { Clock } from "../../base/clock.ts";
-import { TASKS_CHECKED_MS } from "../limits.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import { Reachability, type ReachabilityOptions } from "./reachability.ts";
 import { LostNodes } from "./lost-nodes.ts";
 import { decodeNotice, hashOfTask, isStartingNotice, type ReadinessNotice } from "./notice.ts";
 import { NoticePublisher } from "./notice-publisher.ts";
 import { ReadyMembers } from "./ready-members.ts";
+
+/**
+ * Time for a restarted agent to find out which of its tasks still run. Until then, its last notice
+ * stays valid.
+ */
+const TASKS_CHECKED_MS = 1_000;
 
 type OwnAgent = Pick<Agent, "tasks" | "aloneSinceMs">;
 

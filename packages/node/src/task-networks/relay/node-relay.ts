@@ -14,12 +14,7 @@ import { LOOPBACK } from "../../base/addresses.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Conditions } from "../../base/conditions.ts";
 import { messageOf } from "../../base/errors.ts";
-import {
-  FAILING_ROUTES_MAX,
-  STACK_QUIET_MS,
-  STACK_WAIT_MS_MAX,
-  TRAFFIC_DRAIN_MS,
-} from "../limits.ts";
+import { FAILING_ROUTES_MAX, STACK_WAIT_MS_MAX, TRAFFIC_DRAIN_MS } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { HostNetworkPort } from "../../base/platform.ts";
 import { untilRequestsEnd } from "./drain.ts";
@@ -29,6 +24,12 @@ import { type LocalTask, RelayState, type RelayStateOptions } from "./relay-stat
 import { type NotReadyReason, runRouteCheck } from "./route-check.ts";
 import { routeListenerId, routeOfId } from "./sites.ts";
 import { type ServiceLocator, numbersOf, portVariables, serviceVariables } from "./variables.ts";
+
+/**
+ * A process of a stack starts when no new service has appeared in the networks of its node for this
+ * time.
+ */
+const STACK_QUIET_MS = 1_000;
 
 export interface NodeRelayOptions extends Pick<
   RelayStateOptions,

@@ -4,11 +4,13 @@ import { textOf } from "../../errors.ts";
 import { ENGINE_RESOLVER } from "../../execution/resolver-file.ts";
 import { runProgram } from "../../system/run-program.ts";
 import { pathOf } from "../engine/containers.ts";
-import { CONTAINER_NETWORK_COMMAND_MS } from "../limits.ts";
 import type { DockerDependencies } from "../dependencies.ts";
 import { ownServersOf } from "./container-dns.ts";
 import type { ContainerEndpoint, PlainContainer } from "./list-attached.ts";
 import type { AttachmentOptions } from "./types.ts";
+
+/** Time for a program that changes the network inside of an attached container. */
+const CONTAINER_NETWORK_COMMAND_MS = 30_000;
 
 const TABLE = "ip waggle_names";
 

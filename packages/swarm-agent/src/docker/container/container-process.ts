@@ -6,10 +6,16 @@ import { signalNumber } from "../../execution/signals.ts";
 import { KILL_TIMEOUT_MS } from "../../limits.ts";
 import { kill } from "../../system/processes.ts";
 import type { Container } from "../engine/container.ts";
-import { JOB_EXIT_WAIT_MS, INSPECT_RETRY_MS } from "../limits.ts";
+import { INSPECT_RETRY_MS } from "../limits.ts";
 import type { DockerDependencies } from "../dependencies.ts";
 import type { ContainerPid } from "../processes/local-processes.ts";
 import { exitUnobservedError } from "./exit.ts";
+
+/**
+ * How long a task of a job, whose container has ended while the Engine is unreachable, waits to
+ * learn its exit code. Other tasks fail at the next check, so that they get no more traffic.
+ */
+const JOB_EXIT_WAIT_MS = 60_000;
 
 /**
  * Interval at which a container's process is checked after the agent itself has sent it a signal.

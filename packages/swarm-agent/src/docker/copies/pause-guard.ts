@@ -2,9 +2,14 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { onAbort } from "@waggle/swarm-state/internal";
 import { type AgentClock, type AgentTimer, monotonicMs } from "../../clock.ts";
 import { tryKill } from "../../system/processes.ts";
-import { THAW_MARGIN_MS } from "../limits.ts";
 import { freezerState, freezerValuesOf } from "../pauses/freezer.ts";
 import type { Freezer, PauseLock } from "../pauses/pauses.ts";
+
+/**
+ * Containers are thawed this long before the limit of their pause, so that a busy machine keeps the
+ * limit too.
+ */
+const THAW_MARGIN_MS = 200;
 
 /** The result of a container pause. */
 export interface PauseResult {

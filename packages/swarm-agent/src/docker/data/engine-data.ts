@@ -7,15 +7,13 @@ import { listContainers, removeContainer } from "../engine/containers.ts";
 import { isEngineUnreachable, isRefusal } from "../engine/errors.ts";
 import { deleteVolume, inspectVolume, parseVolumes } from "../engine/volumes.ts";
 import { TASK_LABEL } from "../labels.ts";
-import {
-  CHANGE_TIME_AGE_MS_MAX,
-  MEASURE_MS_MAX,
-  MEASURE_WAIT_MS,
-  MEASURED_PLACES_MAX,
-} from "../limits.ts";
+import { CHANGE_TIME_AGE_MS_MAX, MEASURE_MS_MAX, MEASURED_PLACES_MAX } from "../limits.ts";
 import type { DockerDependencies } from "../dependencies.ts";
 import { findLastChange } from "./last-change.ts";
 import { keepLogs } from "../volumes/engine-calls.ts";
+
+/** How long a manager's request waits for a volume's size before it gets the last known size. */
+const MEASURE_WAIT_MS = 2_000;
 
 type Dependencies = Pick<DockerDependencies, "engine" | "clock" | "disks">;
 

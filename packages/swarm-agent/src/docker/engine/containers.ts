@@ -1,10 +1,13 @@
 import { at, entriesAt, listAt, numberAt, textAt } from "../../base/json.ts";
 import type { RunningContainer, StepOptions, UsageReading } from "../../executor.ts";
 import { NODE_LABEL, TASK_LABEL } from "../labels.ts";
-import { CALL_TIMEOUT_MS, STOP_MARGIN_MS } from "../limits.ts";
+import { CALL_TIMEOUT_MS } from "../limits.ts";
 import type { EngineClient } from "./client.ts";
 import { type Container, labelsOf, readContainer } from "./container.ts";
 import { isRefusal, toStepError } from "./errors.ts";
+
+/** Additional time for the Engine to stop a container after the grace period. */
+const STOP_MARGIN_MS = 20_000;
 
 export interface ListedContainer {
   readonly id: string;

@@ -7,12 +7,10 @@ import { readText } from "../../system/files.ts";
 import type { EngineClient } from "../engine/client.ts";
 import type { Period } from "../engine/container.ts";
 import { inspectContainer } from "../engine/containers.ts";
-import {
-  INSPECT_RETRY_MS,
-  PAUSE_DELAY_MS_MAX,
-  PAUSES_KEPT_MAX,
-  PAUSES_KEPT_MS,
-} from "../limits.ts";
+import { INSPECT_RETRY_MS, PAUSE_DELAY_MS_MAX, PAUSES_KEPT_MAX } from "../limits.ts";
+
+/** A container's pauses are forgotten this long after the last one. */
+const PAUSES_KEPT_MS: number = 24 * 3_600_000;
 
 /** A container, and the file of its control group that freezes it. */
 export interface Freezer {

@@ -3,7 +3,10 @@ import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import { createConnection } from "node:net";
 import { systemCodeOf } from "../../errors.ts";
-import { SOCKET_PROXY_CHECK_MS, SOCKET_PROXY_START_MS } from "../limits.ts";
+import { SOCKET_PROXY_CHECK_MS } from "../limits.ts";
+
+/** Startup timeout of the proxy process that serves the Docker socket in containers. */
+const SOCKET_PROXY_START_MS = 60_000;
 
 /** Linux opens a socket's file only with this flag. Node has no constant for it. */
 const O_PATH = 0o10000000;

@@ -1,8 +1,10 @@
 import type { ExecOutput } from "@waggle/swarm-state";
 import { withResolvers } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../../clock.ts";
-import { EXEC_OUTPUT_WAIT_MS } from "../limits.ts";
 import type { StartedCommand } from "./start-command.ts";
+
+/** How long the streams of an exited `docker exec` command stay open without output. */
+const EXEC_OUTPUT_WAIT_MS = 1_000;
 
 /**
  * Reads both streams of a child as fast as the result is read. Ends when they end. A process in the

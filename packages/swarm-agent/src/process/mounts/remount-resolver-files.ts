@@ -1,9 +1,11 @@
 import { existsSync, unwatchFile, watchFile } from "node:fs";
 import { readFile, realpath, stat } from "node:fs/promises";
 import { runProgram } from "../../system/run-program.ts";
-import { NAME_FILE_MOUNT_MS } from "../limits.ts";
 import { findMainPid } from "../process-state.ts";
 import type { TaskFiles } from "../task-files.ts";
+
+/** Timeout for remounting a task's `resolv.conf` or `hosts`. */
+const NAME_FILE_MOUNT_MS = 10_000;
 
 /**
  * How often the host's `resolv.conf` and `hosts` are checked for replacement, which drops the
