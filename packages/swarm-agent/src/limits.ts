@@ -162,8 +162,8 @@ export const LOG_LINE_BYTES_MAX: number = 1024 * 1024;
 export const GRACE_PERIOD_MS_MAX: number = 24 * 60 * 60 * 1000;
 
 /**
- * Time per node of the swarm over which agents spread their attempts from then on. The leader waits
- * longer than that for them.
+ * Time per node of the swarm over which agents spread their attempts during an outage. The leader
+ * waits longer than that for them.
  */
 export const OUTAGE_SPREAD_MS_PER_NODE = 20;
 

@@ -5,7 +5,7 @@ import { isClientError, type PortForward } from "@waggle/client";
 /** How long a connection to `port-forward` waits for a replaced task, or for another manager. */
 const FORWARD_WAIT_MS = 30_000;
 
-/** Interval at which `port-forward` looks for the task during that time. */
+/** Interval at which a waiting connection looks for the task. */
 const FORWARD_RETRY_MS = 1_000;
 
 export interface TaskDialerOptions {

@@ -12,9 +12,9 @@ import { resolveListenAddress } from "../peer/network/address-option.ts";
 import { thisHost } from "../system/this-host.ts";
 import { METRICS_CONNECTIONS_MAX } from "./limits.ts";
 
-/** Time for a client of that port to send its request. */
+/** Time for a client of the metrics port to send its request. */
 const METRICS_REQUEST_TIMEOUT_MS = 5_000;
-/** Time after which a connection to that port is closed if its client reads nothing. */
+/** Time after which a connection is closed if its client reads nothing. */
 const METRICS_IDLE_TIMEOUT_MS = 30_000;
 /** How long metrics are written before yielding to the event loop. */
 const METRICS_SLICE_MS = 5;

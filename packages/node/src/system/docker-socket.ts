@@ -12,10 +12,7 @@ import type { Logger } from "../base/logger.ts";
 import { systemClock } from "./clock.ts";
 import { grantGroupAccess, ensureSharedFolder, SHARED_FOLDER, shortName } from "./shared-socket.ts";
 
-/**
- * Interval at which a node with `--take-docker-socket` checks whether the Engine has created that
- * socket again.
- */
+/** Interval at which the node checks whether the Engine has created the usual socket again. */
 const DOCKER_SOCKET_CHECK_MS = 1_000;
 
 const DEFAULT_DOCKER_SOCKET = "/run/docker.sock";

@@ -102,8 +102,8 @@ export const LOG_FRAME_BYTES_MAX: number = 4 * 1024 * 1024;
 export const ABANDONED_GRACE_SECONDS = 5;
 
 /**
- * Interval at which a task checks that process, and the process checks whether a task still needs
- * it.
+ * Interval at which a task checks the proxy process that serves its Docker socket, and the process
+ * checks whether a task still needs it.
  */
 export const SOCKET_PROXY_CHECK_MS = 2_000;
 

@@ -12,7 +12,7 @@ import { parseLocation } from "./location.ts";
 import { type BucketContext, type BucketRequest, readXml, sendRequest } from "./request.ts";
 import { childElements, childText, escapeXml } from "./xml.ts";
 
-/** The same while the storage service joins the parts of an object. */
+/** Time for which no data may move while the storage service joins the parts of an object. */
 const BUCKET_COMPLETE_STALL_MS = 900_000;
 /** Time to abort an upload that has failed or was cancelled. */
 const BUCKET_ABORT_MS = 10_000;

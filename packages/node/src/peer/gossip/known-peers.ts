@@ -7,7 +7,7 @@ import { codeOf, messageOf } from "../../base/errors.ts";
 import { KNOWN_PEERS_MAX } from "../limits.ts";
 import type { GossipNetwork } from "./gossip-network.ts";
 
-/** Time from a change of these addresses until they are written. */
+/** Time from a change of the addresses until they are written. */
 const KNOWN_PEERS_WRITE_MS = 1_000;
 
 type Context = Pick<NodeContext, "dataDirectory" | "platform" | "logger">;

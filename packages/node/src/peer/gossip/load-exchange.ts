@@ -12,7 +12,7 @@ import { LOAD_CACHE_MS, LOAD_QUERY_BATCH_SIZE } from "../limits.ts";
  * 250 nodes a second on average.
  */
 const LOAD_CACHE_MS_PER_NODE = 4;
-/** Time for the nodes to respond. Later ones are left out. */
+/** Time for the nodes to report their load. Later ones are left out. */
 const LOAD_QUERY_TIMEOUT_MS = 500;
 
 type Driver = Pick<SwimDriver, "name" | "members" | "sendTo" | "subscribeMessages" | "status">;

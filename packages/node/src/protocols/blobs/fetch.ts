@@ -9,7 +9,7 @@ import { type BlobDialer, createRemoteReplica } from "./client.ts";
 import { BLOB_ROUNDS_MAX } from "./limits.ts";
 import type { BlobReplica, WantedBlob } from "./messages.ts";
 
-/** The pause between these rounds. */
+/** The pause between two rounds over all managers. */
 const BLOB_ROUND_PAUSE_MS = 500;
 
 export interface FetchOptions {

@@ -4,7 +4,7 @@ import { sleep } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../base/clock.ts";
 import { REQUESTS_DRAIN_MS_MAX } from "../limits.ts";
 
-/** Interval at which the connections of the task are counted in that time. */
+/** Interval at which the connections of a draining task are counted. */
 const REQUESTS_DRAIN_CHECK_MS = 100;
 
 export interface DrainOptions {
