@@ -7,7 +7,7 @@ import {
 } from "@waggle/gossip-swim";
 import { createSwimDriver, type SwimDriver } from "@waggle/gossip-swim/driver";
 import type { GossipPort, GossipSilence, Suspicion } from "@waggle/swarm-manager";
-import { onAbort, sleep } from "@waggle/swarm-state/internal";
+import { onAbort, runPeriodically } from "@waggle/swarm-state/internal";
 import type { Address } from "@waggle/transport";
 import { codeOf, messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
@@ -70,28 +70,26 @@ const REJOIN_INTERVAL_MS = 2_000;
  * Joins the seeds again whenever no other node is alive: after a start of this node or the others,
  * or a network partition. Ends when `signal` is aborted.
  */
-async function keepJoined(
+function keepJoined(
   driver: SwimDriver,
   { seeds, logger, platform }: GossipNetworkOptions,
   signal: AbortSignal,
-): Promise<void> {
+): void {
   const isAlone = (): boolean => driver.counts().members.alive <= 1;
   let wake = (): void => undefined;
   driver.subscribe(({ member }) => {
     if (member.state !== "alive") wake();
   });
   onAbort(signal, () => wake());
-  const isIdle = (): boolean => !signal.aborted && !isAlone();
-  while (!signal.aborted) {
-    try {
-      const known = isAlone() ? seeds() : [];
-      if (known.length > 0) await driver.join(known, { signal });
-    } catch (error) {
+  const context = { clock: platform.clock, logger, signal, immediate: true };
+  runPeriodically(context, "join the gossip", REJOIN_INTERVAL_MS, async () => {
+    while (!signal.aborted && !isAlone()) await new Promise<void>((resolve) => (wake = resolve));
+    const known = signal.aborted ? [] : seeds();
+    if (known.length === 0) return;
+    await driver.join(known, { signal }).catch((error: unknown) => {
       logger.debug("gossip: no other node reached yet", { error: messageOf(error) });
-    }
-    await sleep(platform.clock, REJOIN_INTERVAL_MS, signal);
-    while (isIdle()) await new Promise<void>((resolve) => (wake = resolve));
-  }
+    });
+  });
 }
 
 /**
@@ -207,7 +205,7 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
   );
   driver.start();
   const stopped = new AbortController();
-  void keepJoined(driver, options, stopped.signal);
+  keepJoined(driver, options, stopped.signal);
   const following = { first, intervalMs: LOOKUP_INTERVAL_MS, logger, signal: stopped.signal };
   void followName({ ...addresses, ...following }, (address) => {
     if (driver.status() === "running") driver.update({ address });
