@@ -58,21 +58,30 @@ const asyncExecutable = {
   message: "Write a program with writeFileSync, or Node 20.8 may fail to run it with ETXTBSY.",
 };
 
+/** The node and the agent have one mechanism for periodic work. */
+const periodicLoop = {
+  selector:
+    "WhileStatement[test.argument.property.name='aborted'] > BlockStatement > ExpressionStatement" +
+    " > AwaitExpression > CallExpression[callee.name='sleep'][arguments.1.name=/_MS|Ms$/]",
+  message: "Use runPeriodically of @waggle/swarm-state/internal.",
+};
+
 /** The rules that forbid these imports. `no-restricted-imports` does not look at `import()`. */
-function forbid(setting) {
+function forbid(setting, syntax = []) {
   const calls = setting[1].patterns.map(({ regex, message }) => ({
     selector: `ImportExpression[source.value=/${regex.replaceAll("/", "\\x2f")}/]`,
     message,
   }));
   return {
     "no-restricted-imports": setting,
-    "no-restricted-syntax": ["error", ...forbiddenSyntax, ...calls],
+    "no-restricted-syntax": ["error", ...forbiddenSyntax, ...calls, ...syntax],
   };
 }
 
 /** The rules for what the files of a package may import. */
 function imports(name, place) {
-  return forbid(restrictedImports(name, place));
+  const syntax = ["node", "swarm-agent"].includes(name) ? [periodicLoop] : [];
+  return forbid(restrictedImports(name, place), syntax);
 }
 
 /**
