@@ -6,6 +6,7 @@ import { DISK_CHECK_INTERVAL_MS } from "../limits.ts";
 import { checkDisk } from "../system/check-disk.ts";
 import { ignoreCodes, isAccessible } from "../system/files.ts";
 import { EXT4_STOPPED, readMounts, readOnlyCause } from "../system/mount-table.ts";
+import { ignoreOutage } from "./engine/errors.ts";
 import { LIST_INTERVAL_MS } from "./limits.ts";
 import { findClosedNetworks } from "./networks/engine-networks.ts";
 import type { DockerDependencies } from "./dependencies.ts";
@@ -80,13 +81,16 @@ export class EngineConditions {
       // condition is assigned no more containers.
       if (problem !== undefined) await pruneIfWanted(this.#deps);
     });
-    runPeriodically(context, "check the Engine's firewall", LIST_INTERVAL_MS, async () => {
+    const checkFirewall = async (): Promise<void> => {
       const usesNftables = watch.info()?.usesNftables === true;
       const found = usesNftables ? await findClosedNetworks(engine, nodeId) : undefined;
       if (found?.message === this.#firewall?.message || signal.aborted) return;
       this.#firewall = found;
       onChange();
-    });
+    };
+    runPeriodically(context, "check the Engine's firewall", LIST_INTERVAL_MS, () =>
+      checkFirewall().catch(ignoreOutage),
+    );
   }
 }
 

@@ -20,7 +20,7 @@ import { EngineDisks } from "./engine-disks.ts";
 import { VolumeInventory } from "./data/inventory.ts";
 import { EngineClient } from "./engine/client.ts";
 import { listContainers, listRunningContainers, removeContainer } from "./engine/containers.ts";
-import { toStepError } from "./engine/errors.ts";
+import { ignoreOutage, toStepError } from "./engine/errors.ts";
 import { describeEngine, platformOf, readEngineInfo } from "./engine/info.ts";
 import { EngineWatch } from "./engine/watch.ts";
 import { createTaskFiles } from "./files/task-files.ts";
@@ -110,7 +110,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       conditions.watch(options.nodeId, onChange, signal);
       if (options.artifacts !== undefined) {
         runPeriodically({ ...deps, signal }, "remove unused images", STORED_IMAGE_CHECK_MS, () =>
-          images.stored.removeUnused(),
+          images.stored.removeUnused().catch(ignoreOutage),
         );
       }
       const onRunning = (taskId: string): void => {

@@ -113,9 +113,24 @@ test("a container that the Engine found dead after a power cut was interrupted",
   await expect((await controller()).wait(step)).rejects.toMatchObject({ reason: "interrupted" });
 });
 
+test("an Engine that refuses a periodic call causes one warning", async () => {
+  const { clock, engine, executor, warnings } = await setupDocker();
+  let refusals = 0;
+  engine.routes.set("GET /volumes", (_, response) => {
+    refusals += 1;
+    response.writeHead(500).end("a plugin is broken");
+  });
+  await executor.open!({ onChange: () => undefined });
+  const look = (): Promise<number> => clock.advance(RECONNECT_MS_MAX).then(() => refusals);
+  await expect.poll(look, { interval: 1 }).toBeGreaterThan(2);
+  expect(warnings.filter((text) => text.includes("volumes"))).toEqual(["could not list volumes"]);
+});
+
 test("the loss of an Engine is reported, and so is the next Engine", async () => {
   const setup = await setupDocker();
   const { engine, executor, warnings } = setup;
+  // Periodic calls that get no response must add no warnings of their own.
+  engine.routes.set("GET /volumes", (_, response) => void response.destroy());
   const versions: unknown[] = [];
   await executor.open!({ onChange: () => versions.push(executor.describe!()?.version) });
   expect(executor.describe!()).toEqual({

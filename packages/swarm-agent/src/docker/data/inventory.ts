@@ -11,6 +11,7 @@ import {
 } from "@waggle/swarm-state/internal";
 import { textAt } from "../../base/json.ts";
 import { jsonLines } from "../engine/connection.ts";
+import { ignoreOutage } from "../engine/errors.ts";
 import { type EngineVolume, listVolumes } from "../engine/volumes.ts";
 import { STORED_VOLUMES_LABEL } from "../labels.ts";
 import { FIRST_CONTACT_MS, RECONNECT_MS_MAX } from "../limits.ts";
@@ -53,6 +54,8 @@ export class VolumeInventory {
     const listing = runPeriodically(context, "list volumes", INVENTORY_INTERVAL_MS, async () => {
       try {
         if (await this.#read(signal)) onChange();
+      } catch (error) {
+        ignoreOutage(error);
       } finally {
         onTried();
         await sleep(context.clock, INVENTORY_PAUSE_MS, signal);

@@ -20,6 +20,11 @@ export function isEngineUnreachable(error: unknown): boolean {
   return error instanceof EngineError && error.status === 0;
 }
 
+/** Rethrows all errors except an outage of the Engine, which `EngineWatch` reports once. */
+export function ignoreOutage(error: unknown): undefined {
+  if (!isEngineUnreachable(error)) throw error;
+}
+
 /**
  * Whether the Engine refused with this status. Podman often returns 500 instead of Docker's status;
  * then the message is compared.

@@ -13,7 +13,7 @@ import {
 import type { EngineContext } from "./client.ts";
 import { jsonLines } from "./connection.ts";
 import { listContainers } from "./containers.ts";
-import { EngineError } from "./errors.ts";
+import { EngineError, ignoreOutage } from "./errors.ts";
 import { type EngineInfo, readEngineInfo } from "./info.ts";
 
 /** Interval at which the Engine gets a ping. */
@@ -259,12 +259,12 @@ export class EngineWatch {
       const context = { clock, logger, signal: ended.signal };
       const immediate = this.#listeners !== undefined;
       runPeriodically({ ...context, immediate }, "list the containers", LIST_INTERVAL_MS, () =>
-        this.#list(ended.signal),
+        this.#list(ended.signal).catch(ignoreOutage),
       );
       // A reload changes the Engine's labels, and users install plugins.
       runPeriodically(context, "read the Engine's properties", INFO_INTERVAL_MS, async () => {
-        const info = await readEngineInfo(engine, ended.signal);
-        if (!ended.signal.aborted) this.#updateState(() => (this.#info = info));
+        const info = await readEngineInfo(engine, ended.signal).catch(ignoreOutage);
+        if (info && !ended.signal.aborted) this.#updateState(() => (this.#info = info));
       });
       for await (const event of jsonLines(events)) this.#handleEvent(event);
     } catch (error) {
