@@ -403,9 +403,9 @@ class ProcessController implements Controller {
   /** Starts to copy the process's output into the log. */
   #follow(): void {
     if (this.#watch !== undefined || this.#released) return;
-    const { files, clock } = this.#options;
+    const { files, clock, logger } = this.#options;
     const collect = (): Promise<boolean> => this.#collector.collect();
-    this.#watch = watchFolder(files, clock);
+    this.#watch = watchFolder(files, clock, logger);
     this.#output = new OutputWatch({ directory: files.output, clock, collect });
   }
 

@@ -1,5 +1,7 @@
 import { type FSWatcher, watch } from "node:fs";
-import type { AgentClock, AgentTimer } from "../clock.ts";
+import { runPeriodically } from "@waggle/swarm-state/internal";
+import type { AgentClock } from "../clock.ts";
+import type { AgentLogger } from "../events.ts";
 import { LIVENESS_POLL_MS } from "./limits.ts";
 import { findMainPid } from "./process-state.ts";
 import type { TaskFiles } from "./task-files.ts";
@@ -18,23 +20,19 @@ export interface FolderWatch {
   close(): void;
 }
 
-export function watchFolder(files: TaskFiles, clock: AgentClock): FolderWatch {
+export function watchFolder(files: TaskFiles, clock: AgentClock, logger: AgentLogger): FolderWatch {
   const listeners = new Set<() => void>();
   const poke = (): void => {
     for (const listener of [...listeners]) listener();
   };
   const watcher = openWatcher(files.directory, poke);
-  let timer: AgentTimer | undefined;
-  let isClosed = false;
-  const schedule = (): void => {
-    timer = clock.setTimer(LIVENESS_POLL_MS, () => {
-      // Wake the listeners only if the command is not running, because their checks are much more
-      // expensive.
-      findMainPid(files).then((pid) => pid ?? poke(), poke);
-      schedule();
-    });
-  };
-  schedule();
+  const closed = new AbortController();
+  const context = { clock, logger, signal: closed.signal };
+  // Wake the listeners only if the command is not running, because their checks are much more
+  // expensive.
+  const check = (): void => void findMainPid(files).then((pid) => pid ?? poke(), poke);
+  const startPoll = () => runPeriodically(context, "check a process", LIVENESS_POLL_MS, check);
+  let poll = startPoll();
   return {
     subscribe: (listener) => {
       listeners.add(listener);
@@ -42,16 +40,15 @@ export function watchFolder(files: TaskFiles, clock: AgentClock): FolderWatch {
     },
     poke,
     awaitChild: () => {
-      if (watcher !== undefined) timer?.cancel();
+      if (watcher !== undefined) poll.stop();
       return () => {
-        timer?.cancel();
-        if (!isClosed) schedule();
+        poll.stop();
+        poll = startPoll();
         poke();
       };
     },
     close: () => {
-      isClosed = true;
-      timer?.cancel();
+      closed.abort();
       watcher?.close();
       listeners.clear();
     },

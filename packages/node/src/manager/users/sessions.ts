@@ -1,7 +1,8 @@
 import { EngineApiError } from "@waggle/engine-api";
 import { type Caller, ROLES, type SwarmStore, type View } from "@waggle/swarm-state";
-import { sleep } from "@waggle/swarm-state/internal";
+import { type PeriodicWork, runPeriodically } from "@waggle/swarm-state/internal";
 import { type Clock, withUnrefTimers } from "../../base/clock.ts";
+import type { Logger } from "../../base/logger.ts";
 import { SESSIONS_PER_USER_MAX } from "./limits.ts";
 
 /**
@@ -44,13 +45,15 @@ const NO_QUORUM =
 export class UserSessions {
   readonly #manager: SessionSource;
   readonly #clock: Pick<Clock, "setTimer">;
+  readonly #logger: Logger;
   readonly #open = new Set<Session>();
   readonly #unsubscribe: () => void;
-  #isWatching = false;
+  #quorumChecks: PeriodicWork | undefined;
 
-  constructor(manager: SessionSource, clock: Pick<Clock, "setTimer">) {
+  constructor(manager: SessionSource, clock: Pick<Clock, "setTimer">, logger: Logger) {
     this.#manager = manager;
-    this.#clock = clock;
+    this.#clock = withUnrefTimers(clock);
+    this.#logger = logger;
     this.#unsubscribe = manager.store.subscribe(({ changes, restored }) => {
       if (restored || changes.some(({ object }) => object.kind === "user")) this.#recheck();
     });
@@ -85,7 +88,7 @@ export class UserSessions {
     }
     const session = { ...credential, caller, close };
     this.#open.add(session);
-    if (!this.#isWatching) void this.#watchQuorum();
+    this.#quorumChecks ??= this.#watchQuorum();
     return () => void this.#open.delete(session);
   }
 
@@ -98,13 +101,15 @@ export class UserSessions {
     return this.#manager.hasQuorum(CONFIRM_TIMEOUT_MS).catch(() => false);
   }
 
-  async #watchQuorum(): Promise<void> {
-    this.#isWatching = true;
-    do {
-      await sleep(withUnrefTimers(this.#clock), CONFIRM_INTERVAL_MS);
+  /** Confirms the quorum until no session is open. */
+  #watchQuorum(): PeriodicWork {
+    const context = { clock: this.#clock, logger: this.#logger };
+    return runPeriodically(context, "confirm the quorum", CONFIRM_INTERVAL_MS, async ({ stop }) => {
       if (this.#open.size > 0 && !(await this.#isConfirmed())) this.#endAll();
-    } while (this.#open.size > 0);
-    this.#isWatching = false;
+      if (this.#open.size > 0) return;
+      stop();
+      this.#quorumChecks = undefined;
+    });
   }
 
   #recheck(): void {

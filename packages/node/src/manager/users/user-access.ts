@@ -83,7 +83,7 @@ export function startUserAccess(options: UserAccessOptions): UserAccess {
   const { dashboard, logger } = context;
   const { clock, network: host } = context.platform;
   const { store } = manager;
-  const sessions = new UserSessions(manager, clock);
+  const sessions = new UserSessions(manager, clock, logger);
   const api = createEngineApi(context.enginePorts());
   const wanted: WantedPort[] = [
     {

@@ -1,5 +1,6 @@
 import type { SwarmStore, User } from "@waggle/swarm-state";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { silentLogger } from "../../../src/base/logger.ts";
 import { SESSIONS_PER_USER_MAX } from "../../../src/manager/users/limits.ts";
 import { CONFIRM_INTERVAL_MS, UserSessions } from "../../../src/manager/users/sessions.ts";
 import { createLocalStore } from "../../support/local-store.ts";
@@ -25,7 +26,8 @@ beforeEach(async () => {
       keys: [{ keyHash: credential.keyHash, addedAtMs: 0 }],
     }),
   );
-  sessions = new UserSessions({ store, hasQuorum: () => Promise.resolve(hasQuorum) }, fakeClock());
+  const manager = { store, hasQuorum: () => Promise.resolve(hasQuorum) };
+  sessions = new UserSessions(manager, fakeClock(), silentLogger);
   sessions.open(credential, close.mockClear());
 });
 afterEach(() => sessions.close());
