@@ -4,7 +4,7 @@ import { statSync } from "node:fs";
 import { isIP } from "node:net";
 import { resolve } from "node:path";
 import { InvalidArgumentError } from "commander";
-import type { Logger, NodeOptions, UserSettings } from "@waggle/node";
+import type { NodeOptions, UserSettings } from "@waggle/node";
 import {
   awaitEngine,
   behindNode,
@@ -44,7 +44,6 @@ export async function selectNodeEngine(
   options: { readonly engine?: string; readonly takeDockerSocket: boolean },
   ownSocket: string,
   { env, signal }: CliIo,
-  logger: Logger,
 ): Promise<Pick<NodeOptions, "engineSocket" | "lateEngine">> {
   // Look only at the moved socket. A newly started Engine owns the default socket briefly, until
   // the node takes it over.
@@ -52,8 +51,7 @@ export async function selectNodeEngine(
   const search = { env, ownSocket, usualSocket };
   const found = await engineSocket(options.engine, search);
   if (found !== undefined || options.engine !== undefined) return { engineSocket: found };
-  const lateEngine = awaitEngine(() => findEngine(search), signal, logger);
-  return { engineSocket: undefined, lateEngine };
+  return { engineSocket: undefined, lateEngine: awaitEngine(() => findEngine(search), signal) };
 }
 
 /**

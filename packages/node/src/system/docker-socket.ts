@@ -5,11 +5,10 @@
 import { readlinkSync } from "node:fs";
 import { link, lstat, readdir, rename, rm, stat, symlink } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
-import { runPeriodically } from "@waggle/swarm-state/internal";
+import { setTimeout as sleep } from "node:timers/promises";
 import { lockDataDirectory } from "./data-directory/lock.ts";
 import { codeOf, messageOf, NodeError } from "../base/errors.ts";
 import type { Logger } from "../base/logger.ts";
-import { systemClock } from "./clock.ts";
 import { grantGroupAccess, ensureSharedFolder, SHARED_FOLDER, shortName } from "./shared-socket.ts";
 
 /** Interval at which the node checks whether the Engine has created the usual socket again. */
@@ -49,13 +48,11 @@ export async function takeDockerSocket(options: DockerSocketOptions): Promise<()
     await restoreDockerSocket(options.socketPath).finally(unlock);
     throw cause instanceof NodeError ? cause : cannotTake(messageOf(cause), cause);
   }
-  const context = { clock: systemClock, logger: options.logger };
-  const action = `make ${DEFAULT_DOCKER_SOCKET} lead to this node`;
-  const retake = (): Promise<void> => take(proxySocket, options);
-  const checks = runPeriodically(context, action, DOCKER_SOCKET_CHECK_MS, retake);
+  const stopped = new AbortController();
+  const kept = keepTaken(proxySocket, options, stopped.signal);
   return async () => {
-    checks.stop();
-    await checks.ended;
+    stopped.abort();
+    await kept;
     await restoreEngineSocket().finally(unlock);
   };
 }
@@ -84,6 +81,22 @@ async function lock(): Promise<() => Promise<void>> {
   return lockDataDirectory(SHARED_FOLDER).catch((cause: unknown) => {
     throw cannotTake("another node has it", cause);
   });
+}
+
+/** Has its own loop, because client commands load this file and must not load `swarm-state`. */
+async function keepTaken(
+  proxySocket: string,
+  options: DockerSocketOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  let lastReason: string | undefined;
+  while (await sleep(DOCKER_SOCKET_CHECK_MS, true, { signal }).catch(() => false)) {
+    const reason = await take(proxySocket, options).then(() => undefined, messageOf);
+    if (reason !== undefined && reason !== lastReason) {
+      options.logger.warn(`could not make ${DEFAULT_DOCKER_SOCKET} lead to this node`, { reason });
+    }
+    lastReason = reason;
+  }
 }
 
 async function take(proxySocket: string, options: DockerSocketOptions): Promise<void> {

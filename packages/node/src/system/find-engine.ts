@@ -3,17 +3,13 @@ import { existsSync } from "node:fs";
 import { lstat, readFile } from "node:fs/promises";
 import { get } from "node:http";
 import { isAbsolute, join, resolve } from "node:path";
-import { runPeriodically } from "@waggle/swarm-state/internal";
+import { setTimeout as sleep } from "node:timers/promises";
 import * as z from "zod";
-import { withUnrefTimers } from "../base/clock.ts";
-import { type Logger, silentLogger } from "../base/logger.ts";
 import type { LateEngine } from "../base/setup.ts";
-import { systemClock } from "./clock.ts";
 import { behindNode } from "./docker-socket.ts";
 
 /** Time for a socket to report whether it belongs to a Docker Engine. */
 const ENGINE_PROBE_MS = 2_000;
-
 /** How often a node without a Docker Engine looks for one. */
 const ENGINE_SEARCH_INTERVAL_MS = 2_000;
 
@@ -52,21 +48,21 @@ export async function findEngine(search: EngineSearch): Promise<string | undefin
   return usual === "closed" && isFile ? usualSocket : undefined;
 }
 
-/** Looks for an Engine until there is one, or `signal` is aborted. Logs errors of `find`. */
+/** Looks for an Engine until there is one, or `signal` is aborted. */
 export function awaitEngine(
   find: () => Promise<string | undefined>,
   signal: AbortSignal,
-  logger: Logger = silentLogger,
 ): LateEngine {
   let socket: string | undefined;
   const found = new Promise<string>((announce) => {
-    const context = { clock: withUnrefTimers(systemClock), logger, signal };
-    runPeriodically(context, "look for an Engine", ENGINE_SEARCH_INTERVAL_MS, async ({ stop }) => {
-      socket = await find();
-      if (socket === undefined) return;
-      stop();
+    const search = async (): Promise<void> => {
+      while (socket === undefined) {
+        await sleep(ENGINE_SEARCH_INTERVAL_MS, undefined, { signal, ref: false });
+        socket = await find();
+      }
       announce(socket);
-    });
+    };
+    search().catch(() => undefined);
   });
   return { socket: () => socket, found };
 }

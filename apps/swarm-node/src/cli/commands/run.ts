@@ -265,7 +265,7 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
       metricsAddress: options.metricsAddr,
       dashboard: dashboardSettings(options.dashboardAddr, files.socketPath),
       users: userSettings(options),
-      ...(await selectNodeEngine(options, files.socketPath, io, logger)),
+      ...(await selectNodeEngine(options, files.socketPath, io)),
       routePorts: { http: options.httpPort, https: options.httpsPort },
       labels: pairs(options.label),
       genericResources: readGenericResources(options.nodeGenericResource),
