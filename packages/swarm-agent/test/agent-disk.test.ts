@@ -175,3 +175,11 @@ test("a removed node records that a failed task is not wanted, so no later agent
     .poll(() => readFile(join(directory, "tasks", task.id, "task.json"), "utf8"))
     .toContain('"desiredState":"shutdown"');
 });
+
+test("a check of the disk that throws does not end the watch", async () => {
+  const problemOf = vi.fn<NonNullable<RecordFiles["problemOf"]>>();
+  problemOf.mockRejectedValueOnce(new Error("broken")).mockResolvedValue("is full");
+  const { clock, watch } = watchDisk(problemOf);
+  await clock.advance(40_000);
+  expect(watch.conditions()[0]?.message).toContain("is full");
+});

@@ -75,3 +75,14 @@ test("the connections of a user are limited", () => {
   cancel!();
   expect(open).not.toThrow();
 });
+
+test("a connection that fails to close does not keep the others open without a quorum", async () => {
+  close.mockImplementationOnce(() => {
+    throw new Error("broken");
+  });
+  const closeOther = vi.fn();
+  sessions.open(credential, closeOther);
+  hasQuorum = false;
+  await vi.advanceTimersByTimeAsync(2 * CONFIRM_INTERVAL_MS);
+  expect(closeOther).toHaveBeenCalledOnce();
+});
