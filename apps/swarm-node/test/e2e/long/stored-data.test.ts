@@ -79,3 +79,16 @@ test("a stored swarm keeps its off-site backups and the labels of automatic fail
     "waggle.standby.max-age": "10m",
   });
 });
+
+test("a stored swarm keeps a volume whose cancelled move has leftovers", async () => {
+  const flags = ["--no-overlay", "--listen-addr=10.88.0.1:2377"];
+  const swarm = await openStoredSwarm("state-20", ["m1"], () => flags, ["10.88.0.1"]);
+  onTestFinished(() => swarm.close());
+  const { client } = swarm.nodes[0]!;
+  await expect
+    .poll(() => client.volumes.list())
+    .toMatchObject([
+      { Name: "shop_rows", Node: { Hostname: "m1" }, FormerNodes: [{ Hostname: "h2" }] },
+    ]);
+  expect((await client.swarm.inspect()).StateVersion).toBeGreaterThanOrEqual(20);
+});
