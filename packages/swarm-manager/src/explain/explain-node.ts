@@ -5,7 +5,7 @@ import { LIVENESS_DEFAULTS, withSwarmSettings } from "../liveness/options.ts";
 import { accusersOf } from "../liveness/outage.ts";
 import { wasShutDown } from "../planner/causes.ts";
 import { countTask, emptyUsage } from "../planner/node-usage.ts";
-import { isHeld, isLive } from "../planner/task-predicates.ts";
+import { isReplacementDeferred, isLive } from "../planner/task-predicates.ts";
 import type { Suspicion } from "../ports/gossip.ts";
 import { EXPECT_RESTART_LABEL } from "../rules/node-restart.ts";
 import {
@@ -143,7 +143,8 @@ function* explainLiveness(
     const text = `It was marked as down because ${downText(status.message)}.`;
     yield problem("node-down", text, { atMs: outage?.atMs, advice: [first, remove] });
     yield* explainFailureDetection(view, node.id, outage);
-    if (isHeld(node) && node.spec.availability !== "drain") yield heldFinding(context, node);
+    if (isReplacementDeferred(node) && node.spec.availability !== "drain")
+      yield heldFinding(context, node);
     return;
   } else if (status.state === "unknown") {
     const text = "It has no working session with a manager, so it gets no new tasks.";

@@ -1,6 +1,6 @@
 import type { AutomaticFailover, View, Volume } from "@waggle/swarm-state";
 import { consistencyGroupOf } from "../planner/volumes/consumers.ts";
-import { failoverObstacleOf } from "../planner/volumes/failover-obstacles.ts";
+import { setupBlocker } from "../planner/volumes/failover-obstacles.ts";
 import { exactTimeText } from "../rules/exact-time.ts";
 import { recentFailoverOf } from "../rules/failover.ts";
 import { durationText, namedNode, nodeArgument } from "../rules/format.ts";
@@ -54,7 +54,7 @@ function whileLost({ name, standby, failure }: Volume): Finding {
 function readiness(view: View, volume: Volume): Finding {
   const { name, standby: { lease } = {} } = volume;
   const copy = usableCopyOf(view, volume);
-  const obstacle = copy && failoverObstacleOf(view, consistencyGroupOf(view, volume), copy.nodeId);
+  const obstacle = copy && setupBlocker(view, consistencyGroupOf(view, volume), copy.nodeId);
   const isReady = lease?.state === "held" && obstacle === undefined;
   const text = isReady
     ? `Volume ${name} fails over by itself to node ${namedNode(view, lease.standbyId).name}.`

@@ -2,7 +2,7 @@ import type { Node, NodeOutage, View } from "@waggle/swarm-state";
 import { HOLD_MS } from "../liveness/limits.ts";
 import { releaseRateOf } from "../liveness/release-rate.ts";
 import { DOWN_MESSAGES } from "../planner/causes.ts";
-import { isHeld } from "../planner/task-predicates.ts";
+import { isReplacementDeferred } from "../planner/task-predicates.ts";
 import { durationText, namedNode, nodeArgument, nodeNames } from "../rules/format.ts";
 import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
@@ -43,7 +43,7 @@ export function heldFinding(context: ExplainContext, { id, outage }: Node): Find
  */
 function releaseText({ view, nowMs }: ExplainContext, sinceMs: number): string {
   const nodes = [...view.list("node")];
-  const times = nodes.filter(isHeld).map(({ outage }) => outage?.atMs ?? sinceMs);
+  const times = nodes.filter(isReplacementDeferred).map(({ outage }) => outage?.atMs ?? sinceMs);
   const ahead = times.filter((atMs) => atMs < sinceMs).length;
   const lastPosition = times.filter((atMs) => atMs <= sinceMs).length;
   const fast = releaseRateOf(times.length, nodes.length, false);

@@ -11,7 +11,12 @@ import { impairmentOf } from "../planner/node-conditions.ts";
 import { byAge, isResult } from "../planner/replicas.ts";
 import { restartLoopAfter } from "../planner/restart-loop.ts";
 import { endedByItself, isFinished } from "../planner/restart-policy.ts";
-import { isHeld, isLive, isStopping, isUnassigned } from "../planner/task-predicates.ts";
+import {
+  isReplacementDeferred,
+  isLive,
+  isStopping,
+  isUnassigned,
+} from "../planner/task-predicates.ts";
 import { SHOWN_ERROR_CHARS_MAX } from "../rules/limits.ts";
 import {
   pluralize,
@@ -60,7 +65,7 @@ export function lazyTaskFindings(
     }));
   } else if (!isLive(task)) {
     add(`stopped/${task.stopCause}`, () => explainStopped(view, task, history));
-  } else if (node !== undefined && isHeld(node)) {
+  } else if (node !== undefined && isReplacementDeferred(node)) {
     add(`held/${node.id}`, () => heldFinding(context, node));
   } else if (isUnassigned(task)) {
     add(`pending/${task.specVersion}/${task.nodeId}`, () => explainPending(context, task));

@@ -1,6 +1,6 @@
 import type { Node, Transaction } from "@waggle/swarm-state";
 import { wasShutDown } from "../planner/causes.ts";
-import { isHeld } from "../planner/task-predicates.ts";
+import { isReplacementDeferred } from "../planner/task-predicates.ts";
 import { type NodeFacts, seemsFailed } from "./decide.ts";
 import {
   MASS_FAILURE_WINDOW_MS,
@@ -25,7 +25,7 @@ export function replacementsLeft(tx: Transaction, factsOf: (node: Node) => NodeF
     const agoMs = outage === undefined || wasShutDown(outage) ? Infinity : tx.nowMs - outage.atMs;
     if (agoMs < RATE_WINDOW_MS && outage?.isHeld !== true) counts.replaced++;
     if (status.state !== "down") counts[seemsFailed(factsOf(node)) ? "atOnce" : "healthy"]++;
-    else if (isHeld(node) || agoMs < MASS_FAILURE_WINDOW_MS) counts.atOnce++;
+    else if (isReplacementDeferred(node) || agoMs < MASS_FAILURE_WINDOW_MS) counts.atOnce++;
     else if (agoMs < GRADUAL_FAILURE_WINDOW_MS) counts.earlier++;
   }
   const { healthy, atOnce, earlier, replaced } = counts;

@@ -2,7 +2,7 @@ import type { Node, SwarmStore } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
 import { writeWithSplitting } from "../internal/write-with-splitting.ts";
 import type { Logger } from "../logger.ts";
-import { isHeld } from "../planner/task-predicates.ts";
+import { isReplacementDeferred } from "../planner/task-predicates.ts";
 import { HOLD_MS, NODES_PER_TRANSACTION_MAX } from "./limits.ts";
 import type { LeaderHealth } from "./leader-health.ts";
 import { releaseRateOf } from "./release-rate.ts";
@@ -48,7 +48,7 @@ export class ReplacementRateLimiter {
     if (node?.status.state === "ready" && this.#heldSinceMs.has(nodeId)) {
       this.#returnedAtMs = this.#options.clock.now();
     }
-    if (node === undefined || !isHeld(node)) this.#heldSinceMs.delete(nodeId);
+    if (node === undefined || !isReplacementDeferred(node)) this.#heldSinceMs.delete(nodeId);
     else if (!this.#heldSinceMs.has(nodeId)) {
       this.#heldSinceMs.set(nodeId, this.#options.clock.now());
     }
@@ -106,7 +106,7 @@ export class ReplacementRateLimiter {
       await writeWithSplitting(nodeIds, (part) =>
         store.update((tx) => {
           for (const node of part.map((id) => tx.get("node", id))) {
-            if (node?.outage !== undefined && isHeld(node)) {
+            if (node?.outage !== undefined && isReplacementDeferred(node)) {
               tx.update({ ...node, outage: { ...node.outage, isHeld: undefined } });
             }
           }

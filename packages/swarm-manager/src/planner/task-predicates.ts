@@ -50,7 +50,7 @@ function isNodeLost(view: View, task: Task): boolean {
 /**
  * Whether the node is down but keeps its tasks for now, because many nodes failed simultaneously.
  */
-export function isHeld({ status, outage }: Node): boolean {
+export function isReplacementDeferred({ status, outage }: Node): boolean {
   return status.state === "down" && outage?.isHeld === true;
 }
 
@@ -70,7 +70,7 @@ export function causeToLeave(
   if (nodeId === "") return undefined;
   const node = view.get("node", nodeId);
   if (node === undefined) return "node-removed";
-  if (node.status.state === "down" && !isHeld(node)) return "node-down";
+  if (node.status.state === "down" && !isReplacementDeferred(node)) return "node-down";
   const { availability } = node.spec;
   if (availability === "drain") return "node-drained";
   const isExcluded = availability === "active" && !meetsConstraints(node, spec);

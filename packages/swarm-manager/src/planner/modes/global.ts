@@ -4,7 +4,7 @@ import { blockingConditionOn } from "../node-conditions.ts";
 import { hasPlatform, meetsConstraints } from "../placement.ts";
 import { type Replica, toReplica } from "../replicas.ts";
 import { isTaskDirty } from "../dirty-tasks.ts";
-import { hostPortsOf, isHeld } from "../task-predicates.ts";
+import { hostPortsOf, isReplacementDeferred } from "../task-predicates.ts";
 import { networksOf } from "../task-networks.ts";
 import { decideInRun, type Decision, type Mode } from "./mode.ts";
 
@@ -45,7 +45,7 @@ function decideOnNode(view: View, service: Service, replica: Replica): Decision 
   if (node === undefined) return "remove";
   const { availability } = node.spec;
   if (availability === "drain") return "stop";
-  if (node.status.state === "down") return isHeld(node) ? "keep" : "stop";
+  if (node.status.state === "down") return isReplacementDeferred(node) ? "keep" : "stop";
   if (availability === "pause") return "keep";
   if (!isWanted(node, service)) return "stop";
   const { task: spec } = service.spec;

@@ -10,7 +10,7 @@ import { allConsumersOf } from "./consumers.ts";
  * Why a group of volumes cannot fail over safely to this node, with advice. These obstacles last
  * until a user changes something.
  */
-export function failoverObstacleOf(
+export function setupBlocker(
   view: View,
   group: readonly Volume[],
   standbyId: string,

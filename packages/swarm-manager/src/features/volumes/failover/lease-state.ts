@@ -12,7 +12,7 @@ import type {
 import { dataSourceOf } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import { consistencyGroupOf } from "../../../planner/volumes/consumers.ts";
-import { failoverObstacleOf } from "../../../planner/volumes/failover-obstacles.ts";
+import { setupBlocker } from "../../../planner/volumes/failover-obstacles.ts";
 import { recentFailoverOf } from "../../../rules/failover.ts";
 import { namedNode } from "../../../rules/format.ts";
 import { usableCopyOf } from "../../../rules/standby.ts";
@@ -74,7 +74,7 @@ function standbyFor(view: View, volume: Volume, nowMs: number): string | undefin
   const isPossible =
     !isNodeLost(view, copy.nodeId) &&
     !group.some((each) => recentFailoverOf(view, each, nowMs)) &&
-    failoverObstacleOf(view, group, copy.nodeId) === undefined;
+    setupBlocker(view, group, copy.nodeId) === undefined;
   return isPossible ? copy.nodeId : undefined;
 }
 

@@ -10,7 +10,7 @@ import { LeaseContacts } from "./contacts.ts";
 import { createLeaseReconciler, type LeaseContext } from "./lease-reconciler.ts";
 import { isBeingReplaced, writeLease } from "./lease-state.ts";
 import { FAILOVER_CHECK_MS, REBOOT_SILENCE_MS } from "./limits.ts";
-import { whyNoFailover } from "./refusals.ts";
+import { failoverBlocker } from "./refusals.ts";
 
 /** The next step for the leases of a group whose node is down. */
 interface Step {
@@ -95,7 +95,7 @@ function nextStep(
   }
 
   const heardAtMs = nowMs - Math.min(...silences.map(({ ms }) => ms));
-  const refusal = isManual ? undefined : whyNoFailover(view, group, heardAtMs);
+  const refusal = isManual ? undefined : failoverBlocker(view, group, heardAtMs);
   if (refusal !== undefined) return wait(refusal);
   if (group.every(({ standby }) => standby?.lease?.state === "revoked")) {
     if (!silences.every(({ hasRunOut }) => hasRunOut)) return wait();

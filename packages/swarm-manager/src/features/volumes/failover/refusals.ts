@@ -1,8 +1,8 @@
 import type { View, Volume } from "@waggle/swarm-state";
 import { blockOf, isScaledToZero } from "@waggle/swarm-state/internal";
-import { isAvailable, isHeld } from "../../../planner/task-predicates.ts";
+import { isAvailable, isReplacementDeferred } from "../../../planner/task-predicates.ts";
 import { allConsumersOf } from "../../../planner/volumes/consumers.ts";
-import { failoverObstacleOf } from "../../../planner/volumes/failover-obstacles.ts";
+import { setupBlocker } from "../../../planner/volumes/failover-obstacles.ts";
 import { durationText } from "../../../rules/format.ts";
 import { usableCopyOf } from "../../../rules/standby.ts";
 import { nodeStateText } from "../../../rules/volume-advice.ts";
@@ -12,7 +12,7 @@ import { exactTimeText } from "../../../rules/exact-time.ts";
  * Why the volumes of a lost node must not fail over by themselves now.
  * @param heardAtMs The latest time at which that node may have been heard from.
  */
-export function whyNoFailover(
+export function failoverBlocker(
   view: View,
   group: readonly Volume[],
   heardAtMs: number,
@@ -23,14 +23,15 @@ export function whyNoFailover(
   if (home === undefined || home.spec.availability === "drain") {
     return "Its node was taken out of service on purpose.";
   }
-  if (isHeld(home)) return "Many nodes have failed or are slow, so the leader waits for them.";
+  if (isReplacementDeferred(home))
+    return "Many nodes have failed or are slow, so the leader waits for them.";
   if (target === undefined || !isAvailable(target)) {
     return `Its copy is on ${nodeStateText(view, standbyId)}, which must be ready and active.`;
   }
   if (!group.some(({ name }) => isNeeded(view, name))) return "Its services have no replicas.";
   return (
-    group.map((volume) => flawOfCopy(view, volume, standbyId, heardAtMs)).find(Boolean) ??
-    failoverObstacleOf(view, group, standbyId)
+    group.map((volume) => copyBlocker(view, volume, standbyId, heardAtMs)).find(Boolean) ??
+    setupBlocker(view, group, standbyId)
   );
 }
 
@@ -41,7 +42,7 @@ function isNeeded(view: View, name: string): boolean {
   });
 }
 
-function flawOfCopy(
+function copyBlocker(
   view: View,
   volume: Volume,
   standbyId: string,
