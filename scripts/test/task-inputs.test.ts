@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { beforeAll, expect, test } from "vitest";
+import { isCopied } from "../copy-repository.ts";
 import { findFiles } from "../find-files.ts";
 
 const root = resolve(import.meta.dirname, "../..");
@@ -26,7 +27,8 @@ function planTasks(): Map<string, Task> {
   const turbo = join(root, "node_modules/.bin/turbo");
   const env = { ...process.env, DO_NOT_TRACK: "1" };
   const options = { cwd: root, env, encoding: "utf8", maxBuffer: 1e9 } as const;
-  const plan = execFileSync(turbo, ["run", "files", "lint", "--dry=json"], options);
+  const names = ["files", "format", "lint", "test:install", "test:release"];
+  const plan = execFileSync(turbo, ["run", ...names, "--dry=json"], options);
   const { tasks } = JSON.parse(plan) as { tasks: Task[] };
   return new Map(tasks.map((task) => [task.taskId, task]));
 }
@@ -94,4 +96,22 @@ test("each file of code is an input of the lint", () => {
   const known = inputsOf(tasks.get("//#lint")!, tasks);
   const code = findFiles(root, /^(?!.*\/bundle\/).*\.(ts|tsx|js|mjs|cjs)$/);
   expect(code.filter((file) => !known.has(file))).toEqual([]);
+});
+
+test.each(["@waggle/swarm-node#test:install", "//#test:release"])(
+  "%s depends on each file of its copy of the repository, and not on the manual",
+  (id) => {
+    const known = inputsOf(tasks.get(id)!, tasks);
+    // The format check reads every file that git does not ignore.
+    const copied = [...inputsOf(tasks.get("//#format")!, tasks)].filter(isCopied);
+    expect(copied.length).toBeGreaterThan(1_000);
+    expect(copied.filter((file) => !known.has(file))).toEqual([]);
+    expect([...known].filter((file) => file.startsWith("docs/"))).toEqual([]);
+  },
+);
+
+test("turbo knows each file that the tests of the installation name", () => {
+  const known = inputsOf(tasks.get("@waggle/swarm-node#test:install")!, tasks);
+  const programs = findFiles(root, /^apps\/swarm-node\/test\/install\/.*\.ts$/);
+  expect(programs.flatMap(filesNamedIn).filter((file) => !known.has(file))).toEqual([]);
 });
