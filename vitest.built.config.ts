@@ -35,8 +35,6 @@ const STARTING_TYPESCRIPT = [
 const SLOW_TESTS_OF_CORES: Readonly<Record<string, readonly string[]>> = {
   "gossip-swim": ["core"],
   "host-network": ["core"],
-  "raft-core": ["hostile", "membership"],
-  "swarm-manager": ["planner"],
 };
 
 /**

@@ -5,8 +5,11 @@ export interface Stage {
   readonly name: string;
   /** Of all packages, such as `test`, or of one, such as `@waggle/raft#test`. */
   readonly tasks: readonly string[];
-  /** When the stage runs without being named. Default: always. */
-  readonly runs?: "in CI" | "never";
+  /**
+   * When the stage runs without being named. `.ci/run-before-release` names each stage that runs
+   * "before a release". Default: always.
+   */
+  readonly runs?: "in CI" | "before a release";
   /** Without these the stage is skipped. Tests name their own needs. */
   readonly needs?: readonly string[];
 }
@@ -28,7 +31,8 @@ export const STAGES: readonly Stage[] = [
   { name: "long", tasks: ["test:long", "test:root:long"], runs: "in CI" },
   { name: "soak", tasks: ["test:soak", "test:soak:swarm", "test:sim:gossip"], runs: "in CI" },
   { name: "other-node", tasks: ["test:other-node"], runs: "in CI" },
-  { name: "other-node-e2e", tasks: ["test:other-node:e2e"], runs: "never" },
+  { name: "other-node-cores", tasks: ["test:other-node:cores"], runs: "before a release" },
+  { name: "other-node-e2e", tasks: ["test:other-node:e2e"], runs: "before a release" },
   { name: "hosts", tasks: ["test:hosts"], runs: "in CI" },
   { name: "e2e-long", tasks: ["test:e2e:long"], runs: "in CI" },
   { name: "stored", tasks: ["test:stored"], runs: "in CI" },
@@ -40,13 +44,18 @@ export const STAGES: readonly Stage[] = [
   { name: "install", tasks: ["test:install"], runs: "in CI" },
   { name: "release", tasks: ["test:release"], runs: "in CI" },
   { name: "site", tasks: ["test:site"], runs: "in CI" },
-  { name: "runtimes", tasks: ["test:runtimes"], runs: "never", needs: ["chromium"] },
-  { name: "bench", tasks: ["test:bench"], runs: "in CI", needs: ["ps"] },
-  { name: "bench:raft", tasks: ["test:bench:raft"], runs: "in CI", needs: ["etcd", "etcdctl"] },
+  { name: "runtimes", tasks: ["test:runtimes"], runs: "before a release", needs: ["chromium"] },
+  { name: "bench", tasks: ["test:bench"], runs: "before a release", needs: ["ps"] },
+  {
+    name: "bench:raft",
+    tasks: ["test:bench:raft"],
+    runs: "before a release",
+    needs: ["etcd", "etcdctl"],
+  },
   {
     name: "bench:routes",
     tasks: ["test:bench:routes"],
-    runs: "in CI",
+    runs: "before a release",
     needs: [...PROXIES, "h2load", "openssl", "wrk"],
   },
 ];

@@ -3,6 +3,8 @@ import { type Failure, type FileTime, slowestOf } from "./test-report.ts";
 
 /** Failures of one stage that the summary names. */
 const FAILURES_SHOWN_MAX = 10;
+/** Width of the column with the names of stages. */
+const NAME_WIDTH = 18;
 
 /** The result of a stage. */
 export interface Outcome {
@@ -53,7 +55,8 @@ function describeSlowestFiles(outcomes: readonly Outcome[]): string[] {
     slowestFiles.map((time) => ({ ...time, stage })),
   );
   const lines = slowestOf(times).map(
-    ({ seconds, stage, file }) => `${seconds.toFixed(1).padStart(7)} s  ${stage.padEnd(16)}${file}`,
+    ({ seconds, stage, file }) =>
+      `${seconds.toFixed(1).padStart(7)} s  ${stage.padEnd(NAME_WIDTH)}${file}`,
   );
   return lines.length > 0 ? ["", "The slowest test files that ran:", ...lines] : [];
 }
@@ -75,7 +78,9 @@ function describeStage(outcome: Outcome, isCi: boolean): string {
 }
 
 function formatRow(name: string, verdict: string, figures: readonly string[]): string {
-  return name.padEnd(16) + verdict.padEnd(7) + figures.map((text) => text.padStart(9)).join("");
+  return (
+    name.padEnd(NAME_WIDTH) + verdict.padEnd(7) + figures.map((text) => text.padStart(9)).join("")
+  );
 }
 
 /** One line for each remedy. */

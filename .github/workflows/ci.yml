@@ -30,9 +30,9 @@ jobs:
           - { name: hosts, node: 20, stages: hosts old-engine }
           - { name: release, node: 20, stages: "install release bench bench:raft bench:routes" }
           - { name: runtimes, node: 20, stages: runtimes }
-          - { name: node-20, node: 20, stages: other-node }
-          - { name: node-22, node: 22, stages: other-node }
-          - { name: node-26, node: 26, stages: other-node other-node-e2e }
+          - { name: node-20, node: 20, stages: other-node other-node-cores }
+          - { name: node-22, node: 22, stages: other-node other-node-cores }
+          - { name: node-26, node: 26, stages: other-node other-node-cores other-node-e2e }
     runs-on: ubuntu-latest
     timeout-minutes: 45
     # The tests need root on Debian 12. Their Engines need a real file system, and the control groups of the machine.

@@ -34,6 +34,16 @@ test("the hosted jobs run every stage", () => {
   expect(new Set(hosted)).toEqual(new Set(STAGES.map(({ name }) => name)));
 });
 
+test("the checks before a release run every stage that `.ci/run` leaves out", () => {
+  const script = read(".ci/run-before-release");
+  const named = [...script.matchAll(/^(?:\w+=\w+ )?\.ci\/run (.+)$/gm)].flatMap(([, stages]) =>
+    stages!.split(" "),
+  );
+  const leftOut = STAGES.filter(({ runs }) => runs === "before a release");
+  expect(script).toMatch(/^\.ci\/run$/m);
+  expect(leftOut.filter(({ name }) => !named.includes(name))).toEqual([]);
+});
+
 test("the tests run on the Node that machines get", () => {
   const { optionalDependencies: pinned } = JSON.parse(read("tools/package.json")) as {
     optionalDependencies: Record<string, string>;

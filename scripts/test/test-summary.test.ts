@@ -47,9 +47,9 @@ test("lists the 20 slowest files of all stages, before the failures", () => {
   const listed = text.match(/.*\.test\.ts$/gm)!;
   expect(listed).toHaveLength(20);
   expect([listed[0], listed[1], listed.at(-1)]).toEqual([
-    "   29.5 s  hosts           b-14.test.ts",
-    "   28.0 s  unit            a-14.test.ts",
-    "   10.0 s  unit            a-5.test.ts",
+    "   29.5 s  hosts             b-14.test.ts",
+    "   28.0 s  unit              a-14.test.ts",
+    "   10.0 s  unit              a-5.test.ts",
   ]);
   expect(text).toContain("a-5.test.ts\n\nFAILED unit: divides");
 });
