@@ -4,6 +4,7 @@ import { describe, expect, it, vi } from "vitest";
 import { createOrchestrator } from "../../src/planner/orchestrator/orchestrator.ts";
 import { createReaper } from "../../src/planner/reaper.ts";
 import { isLive } from "../../src/planner/task-predicates.ts";
+import { spec, StagedSwarm } from "../explain/staged-swarm.ts";
 import {
   createIds,
   FakeState,
@@ -228,6 +229,17 @@ describe("a replicated job", () => {
 });
 
 describe("a global job", () => {
+  it("counts the nodes on which it has completed, also one that was drained before", async () => {
+    const staged = await StagedSwarm.start(["a", "b"]);
+    staged.behaviour = () => ({ state: "complete" });
+    await staged.updateNode("b", { availability: "drain" });
+    const id = await staged.deploy(spec(1, { restart: onFailure }, { mode: everywhere }));
+    const idle = { runningTasks: 0, desiredTasks: 0 };
+    expect(await staged.api.getService(id)).toMatchObject({ ...idle, completedTasks: 1 });
+    await staged.updateNode("b", { availability: "active" });
+    expect(await staged.api.getService(id)).toMatchObject({ ...idle, completedTasks: 2 });
+  });
+
   it("completes once on every suitable node, also on those that join or come back later", () => {
     fc.assert(
       fc.property(seed, (start) => {

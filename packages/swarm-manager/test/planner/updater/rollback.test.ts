@@ -3,6 +3,7 @@ import type { ServiceSpec, TaskSpec } from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";
 import { createUpdater } from "../../../src/index.ts";
 import { writePlan } from "../../../src/loop/plan-writer.ts";
+import { isLive } from "../../../src/planner/task-predicates.ts";
 import { spec, StagedSwarm } from "../../explain/staged-swarm.ts";
 import { file, network, port } from "../../support/network-samples.ts";
 import { create } from "../../support/open-store.ts";
@@ -100,4 +101,35 @@ it("during a pause, a replica whose old secret is gone restarts with the current
   await crash(2);
   await crash(1);
   expect(running().map(({ specVersion }) => specVersion)).toEqual([2, 2]);
+});
+
+describe("a rollback by command", () => {
+  it("replaces as many tasks at a time as the rollback settings say", async () => {
+    const settings = {
+      update: { ...DEFAULT_UPDATE_CONFIG, parallelism: 0, monitorMs: 100 },
+      rollback: { ...DEFAULT_UPDATE_CONFIG, parallelism: 1, monitorMs: 100 },
+    };
+    const swarm = await StagedSwarm.start();
+    const id = await swarm.deploy(spec(3, {}, settings));
+    await swarm.deploy(spec(3, { forceUpdate: 1 }, settings));
+    const service = () => swarm.store.view().get("service", id)!;
+    const updated = () =>
+      swarm.tasks().filter((task) => isLive(task) && task.spec.forceUpdate === 1);
+    expect(service().updateStatus).toMatchObject({ state: "completed" });
+
+    // As long as the first restored task is not running, the other two stay.
+    swarm.behaviour = (task) => (task.spec.forceUpdate === 1 ? { state: "running" } : undefined);
+    await swarm.api.updateService({ ...service(), rollback: true });
+    await swarm.pass(10_000);
+    expect(service().updateStatus).toMatchObject({ state: "rollback-started" });
+    expect(updated()).toHaveLength(2);
+
+    swarm.behaviour = () => ({ state: "running" });
+    await swarm.pass(10_000, 40);
+    expect(service().updateStatus).toMatchObject({
+      state: "rollback-completed",
+      message: "rollback completed",
+    });
+    expect(updated()).toEqual([]);
+  });
 });
