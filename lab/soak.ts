@@ -116,6 +116,9 @@ async function replay(name: SimulationName, seed: number): Promise<boolean> {
   return outcome.ok;
 }
 
+/** All simulations share the workers, because each new one needs seconds to load them. */
+const workers: Worker[] = [];
+
 /** Distributes the seeds to the workers. Calls `onReport` for each result. */
 async function runAll(
   name: SimulationName,
@@ -124,8 +127,8 @@ async function runAll(
 ): Promise<void> {
   let next = first;
   const end = first + seeds;
-  const work = async (): Promise<void> => {
-    const worker = new Worker(new URL("./soak/worker.ts", import.meta.url));
+  const work = async (job: number): Promise<void> => {
+    const worker = (workers[job] ??= new Worker(new URL("./soak/worker.ts", import.meta.url)));
     while (next < end) {
       const count = Math.min(SEEDS_PER_ORDER, end - next);
       const order: SoakOrder = { name, first: next, count };
@@ -138,9 +141,8 @@ async function runAll(
       onReport(await report);
       worker.removeAllListeners("error");
     }
-    await worker.terminate();
   };
-  await Promise.all(Array.from({ length: jobs }, work));
+  await Promise.all(Array.from({ length: jobs }, (_, job) => work(job)));
 }
 
 /**
@@ -223,5 +225,6 @@ for (const name of options.only) {
   const seeds = name === "swarm" ? options.swarmSeeds : options.seeds;
   failed += await soak(name, { ...options, seeds });
 }
+await Promise.all(workers.map((worker) => worker.terminate()));
 for (const name of options.own) failed += await soakOwn(name, options);
 process.exitCode = failed === 0 ? 0 : 1;
