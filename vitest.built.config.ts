@@ -29,12 +29,11 @@ const STARTING_TYPESCRIPT = [
   "test/long/bench.test.ts",
 ];
 
-/**
- * Folders with long seeded runs of cores. The types of a core allow nothing that Node 20.8 lacks.
- */
-const SLOW_TESTS_OF_CORES: Readonly<Record<string, readonly string[]>> = {
-  "gossip-swim": ["core"],
+/** Folders with slow tests of code that imports nothing of Node. */
+const PORTABLE_FOLDERS: Readonly<Record<string, readonly string[]>> = {
+  "gossip-swim": ["codec", "core", "table"],
   "host-network": ["core"],
+  raft: ["replica", "sessions"],
 };
 
 /**
@@ -43,7 +42,7 @@ const SLOW_TESTS_OF_CORES: Readonly<Record<string, readonly string[]>> = {
  */
 function skippedFoldersOf(name: string): readonly string[] {
   const release = process.env["TEST_NODE"];
-  if (release === undefined) return ["long", ...(SLOW_TESTS_OF_CORES[name] ?? [])];
+  if (release === undefined) return ["long", ...(PORTABLE_FOLDERS[name] ?? [])];
   return release === "20" ? [] : ["long"];
 }
 
