@@ -195,6 +195,12 @@ export default defineConfig(
     files: ["packages/swarm-state/src/helpers/globals.d.ts"],
     languageOptions: typesFrom("packages/swarm-state/tsconfig.json"),
   },
+  {
+    // This rule is among the slowest. `erasableSyntaxOnly` forbids enums, and only the scripts use
+    // libraries that have some.
+    ignores: ["scripts/**"],
+    rules: { "@typescript-eslint/no-unsafe-enum-assignment": "off" },
+  },
   { files: ["packages/*/src/**/*.ts"], rules: { "no-console": "error" } },
   {
     // The types are those of the newest Node 20. This rule reports functions that are missing in
