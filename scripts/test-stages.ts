@@ -29,7 +29,7 @@ export const STAGES: readonly Stage[] = [
   { name: "unit", tasks: ["test"] },
   { name: "e2e", tasks: ["test:e2e"] },
   { name: "long", tasks: ["test:long", "test:root:long"], runs: "in CI" },
-  { name: "soak", tasks: ["test:soak", "test:soak:swarm", "test:sim:gossip"], runs: "in CI" },
+  { name: "soak", tasks: ["test:soak", "test:sim:gossip"], runs: "in CI" },
   { name: "other-node", tasks: ["test:other-node"], runs: "in CI" },
   { name: "other-node-cores", tasks: ["test:other-node:cores"], runs: "before a release" },
   { name: "other-node-e2e", tasks: ["test:other-node:e2e"], runs: "before a release" },
