@@ -143,8 +143,9 @@ function* explainLiveness(
     const text = `It was marked as down because ${downText(status.message)}.`;
     yield problem("node-down", text, { atMs: outage?.atMs, advice: [first, remove] });
     yield* explainFailureDetection(view, node.id, outage);
-    if (isReplacementDeferred(node) && node.spec.availability !== "drain")
+    if (isReplacementDeferred(node) && node.spec.availability !== "drain") {
       yield heldFinding(context, node);
+    }
     return;
   } else if (status.state === "unknown") {
     const text = "It has no working session with a manager, so it gets no new tasks.";

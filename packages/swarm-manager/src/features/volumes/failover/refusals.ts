@@ -23,8 +23,9 @@ export function failoverBlocker(
   if (home === undefined || home.spec.availability === "drain") {
     return "Its node was taken out of service on purpose.";
   }
-  if (isReplacementDeferred(home))
+  if (isReplacementDeferred(home)) {
     return "Many nodes have failed or are slow, so the leader waits for them.";
+  }
   if (target === undefined || !isAvailable(target)) {
     return `Its copy is on ${nodeStateText(view, standbyId)}, which must be ready and active.`;
   }
