@@ -118,8 +118,9 @@ function versionOf(folder: string): string {
   if (statSync(join(folder, "complete"), { throwIfNoEntry: false }) !== undefined) {
     throw new TaskAccessError("unavailable", "its last copy is still being applied");
   }
-  const { ino, mtimeMs } = statSync(join(folder, "manifest"));
-  return `${ino} ${mtimeMs}`;
+  const manifest = statSync(join(folder, "manifest"), { throwIfNoEntry: false });
+  if (manifest === undefined) throw new TaskAccessError("not-found", "it has no copy");
+  return `${manifest.ino} ${manifest.mtimeMs}`;
 }
 
 async function listStoreFiles(folder: string): Promise<string[]> {

@@ -15,7 +15,7 @@ import { removeContainer } from "../engine/containers.ts";
 import { isEngineUnreachable } from "../engine/errors.ts";
 import { createVolume, type EngineVolume, inspectVolume } from "../engine/volumes.ts";
 import { listRemovableContainers, removeVolume } from "./engine-calls.ts";
-import { ownLabelsOf, setState, type StagingVolume } from "./staging-volume.ts";
+import { setState, type StagingVolume } from "./staging-volume.ts";
 
 /**
  * Replaces the folder of a volume with that of a complete staging volume. It deletes no file.
@@ -121,8 +121,11 @@ async function moveNewDataIn(engine: EngineClient, stage: StagingVolume): Promis
   const existing = await inspectVolume(engine, name);
   if (existing !== undefined) {
     await rmdir(existing.mountpoint).catch(ignoreMissing);
-    // The Engine cannot change labels, so the volume is created again.
-    if (!isDeepStrictEqual(ownLabelsOf(existing), labels)) await removeVolume(engine, name);
+    // The Engine cannot change labels, so the volume is created again. That includes the label of
+    // a move that wrote the old data, which could otherwise discard the new ones.
+    if (!isDeepStrictEqual(Object.fromEntries(existing.labels), labels)) {
+      await removeVolume(engine, name);
+    }
   }
   const volume = await createVolume(engine, name, labels);
   // The marker comes first, so that the new data are never in the volume without it.
