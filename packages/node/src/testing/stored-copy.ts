@@ -1,6 +1,6 @@
 // What a simulated copy store holds: its latest complete copy, and the recovery points before it.
 import { TaskAccessError } from "@waggle/swarm-state";
-import type { CopyResult, StoreHistory, VolumePoint } from "@waggle/swarm-state";
+import type { CopyRequest, CopyResult, StoreHistory, VolumePoint } from "@waggle/swarm-state";
 
 export const DAMAGE = "a file differs from the original";
 
@@ -38,9 +38,30 @@ export interface StoredFiles extends StoredPoint {
   reported?: readonly string[] | undefined;
 }
 
+/** The end of the changes that a node sends. */
+export interface ChangesTrailer {
+  readonly files: Files;
+  readonly base: string;
+  readonly pauseMs: number;
+  /** The copy that the changes build on. Absent if everything was sent. */
+  readonly since?: string | undefined;
+}
+
 /** Oldest first. */
 export function pointsOf(copy: StoredFiles): StoredPoint[] {
   return [...(copy.earlier ?? []), copy];
+}
+
+/** Empty if the next copy must send everything. */
+export function baseOf(copy: StoredFiles | undefined): string {
+  return copy === undefined || copy.damage === "noticed" ? "" : copy.base;
+}
+
+/** @throws TaskAccessError `not-found` */
+export function fileOf({ files }: StoredPoint, name: string): Files[string] {
+  const file = files[name];
+  if (file === undefined) throw new TaskAccessError("not-found", `it has no volume ${name}`);
+  return file;
 }
 
 export function historyOf(copy: StoredFiles): StoreHistory {
@@ -62,11 +83,49 @@ export function historyOf(copy: StoredFiles): StoreHistory {
   };
 }
 
+/** @throws TaskAccessError if the changes are those of other volumes, or for another copy. */
+export function requireApplicable(
+  { files, since }: ChangesTrailer,
+  last: StoredFiles | undefined,
+  { known = [], restored = [] }: CopyRequest,
+): void {
+  const own = volumesIn(last?.files).filter(({ name }) => !restored.includes(name));
+  for (const { name, identity } of [...known, ...own]) {
+    if ((files[name]?.identity ?? identity) !== identity) {
+      throw new TaskAccessError("not-found", `volume ${name} was deleted and created again`);
+    }
+  }
+  if (since !== undefined && since !== baseOf(last)) {
+    throw new TaskAccessError("unavailable", "the store has changed since this copy began");
+  }
+}
+
+/** The copy that replaces `last`, without its id and time. */
+export function copyAfter(
+  last: StoredFiles | undefined,
+  { files, base, since }: ChangesTrailer,
+  { keepMs, name, origin, moment, names, isTemporary }: CopyRequest,
+): StoredFiles {
+  return {
+    files,
+    base,
+    linked: new Set(),
+    name,
+    origin,
+    moment,
+    // Only a copy that sends everything replaces a damaged block.
+    damage: since === undefined ? undefined : last?.damage,
+    earlier: keepMs === undefined ? undefined : pointsAfter(last, keepMs),
+    gaveUpAtMs: last?.gaveUpAtMs,
+    reported: isTemporary ? undefined : (last?.reported ?? names),
+  };
+}
+
 /**
  * The points that stay when a new copy replaces `last`. They reach back at least `keepMs` from
  * `last`.
  */
-export function pointsAfter(last: StoredFiles | undefined, keepMs: number): StoredPoint[] {
+function pointsAfter(last: StoredFiles | undefined, keepMs: number): StoredPoint[] {
   if (last === undefined) return [];
   const { files, id, atMs = 0, name, origin, moment, damage } = last;
   const points = [...(last.earlier ?? []), { files, id, atMs, name, origin, moment, damage }];

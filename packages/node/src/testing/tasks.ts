@@ -192,7 +192,7 @@ export class SimulatedTasks {
           const pause = (ms: number) => this.#sleep(ms).then(() => agent.call(() => undefined));
           return Promise.resolve(this.volumes.access(pause, (volume) => this.#usersOf(volume)));
         },
-        data: () => agent.call(() => this.volumes.data()),
+        data: () => agent.call(() => this.volumes.data((volume) => this.#usersOf(volume))),
         missingDiskOf: (task) =>
           Promise.resolve(this.volumes.missingDiskOf(volumesOf(task).map((each) => each.name))),
         heldTaskIds: () =>
@@ -301,16 +301,14 @@ export class SimulatedTasks {
     }
   }
 
-  /** As a Docker Engine does, it creates the volumes that are missing. */
   #prepare(task: Task): void {
-    const { contents } = this.volumes;
-    if (task.requiredVolumes?.some((name) => !contents.has(name)) === true) {
+    if (task.requiredVolumes?.some((name) => !this.volumes.contents.has(name)) === true) {
       throw new ExecutorError("start-failed", "simulated: a pinned volume has vanished");
     }
     if (this.volumes.hasLeft(task)) {
       throw new ExecutorError("start-failed", "simulated: a pinned volume has moved away");
     }
-    for (const { name } of volumesOf(task)) contents.set(name, contents.get(name) ?? "");
+    for (const { name } of volumesOf(task)) this.volumes.mount(name);
     this.#prepared.set(task.id, task);
   }
 

@@ -13,13 +13,17 @@ import type {
 } from "@waggle/swarm-state";
 import { CopyBarriers } from "@waggle/swarm-state/internal";
 import {
+  baseOf,
   bytesOf,
+  type ChangesTrailer,
+  copyAfter,
   DAMAGE,
+  fileOf,
   type Files,
   historyOf,
   evictPoints,
-  pointsAfter,
   pointsOf,
+  requireApplicable,
   type StoredFiles,
   verify,
   volumesIn,
@@ -30,15 +34,6 @@ const STEP_MS = 100;
 
 /** What follows the content of a damaged volume, if a user accepts the damage. */
 const DAMAGED_BYTE = "?";
-
-/** The end of the changes that a node sends. */
-interface ChangesTrailer {
-  readonly files: Files;
-  readonly base: string;
-  readonly pauseMs: number;
-  /** Whether only the changes since the store's copy were sent. */
-  readonly isPartial?: boolean;
-}
 
 /** What the stores need of their host. */
 export interface StoreHost {
@@ -71,6 +66,8 @@ export class SimulatedStores {
   isBeyondLimits = false;
   /** How often this host has paused containers. */
   pauses = 0;
+  /** The volumes of the stores whose first copy has begun, but not arrived. */
+  readonly #unfilled = new Map<string, readonly string[]>();
   /** What this host has last sent to each store. */
   readonly #sent = new Map<string, { files: Files; base: string }>();
   /** The last call for each store. */
@@ -95,6 +92,13 @@ export class SimulatedStores {
     if (point !== undefined) point.damage ??= "unnoticed";
   }
 
+  /** A volume stops sharing its files with stores. `damage` says that a task has changed them. */
+  unlink(name: string, damage?: "noticed"): void {
+    for (const copy of this.copies.values()) {
+      if (copy.linked.delete(name)) copy.damage = damage ?? copy.damage;
+    }
+  }
+
   /**
    * Whether this volume's containers are paused, waiting for the other copies of the same
    * coordinated snapshot to pause theirs.
@@ -105,9 +109,10 @@ export class SimulatedStores {
 
   /** What the node reports of its stores. */
   inventory(): NodeVolumes["stored"] {
-    const stored = [...this.copies].flatMap(([storeId, { reported = [] }]) =>
-      reported.map((name) => ({ name, storeId })),
-    );
+    const stored = [...this.copies.keys(), ...this.#unfilled.keys()].flatMap((storeId) => {
+      const names = this.copies.get(storeId)?.reported ?? this.#unfilled.get(storeId) ?? [];
+      return names.map((name) => ({ name, storeId }));
+    });
     return stored.length === 0 ? undefined : stored;
   }
 
@@ -136,14 +141,17 @@ export class SimulatedStores {
         const copy = this.copies.get(storeId);
         if (copy === undefined) return;
         evictPoints(copy, this.roomForPoints, this.#now());
-        for (const point of pointsOf(copy)) point.damage &&= "noticed";
+        for (const point of copy.earlier ?? []) point.damage &&= "noticed";
+        if (copy.damage === "unnoticed") verify(copy);
       },
       sendStore: (storeId) => this.#sendStore(host, storeId),
       receiveStore: async ({ storeId, names }, data, progress) => {
-        const text = await this.#readAll(host, storeId, data, progress);
+        const request = { storeId, names, isTemporary: false };
+        const text = await this.#readAll(host, request, data, progress);
+        if (this.copies.has(storeId)) throw new TaskAccessError("failed", "it has a copy already");
         const copy = JSON.parse(text) as StoredFiles;
         this.copies.set(storeId, { ...copy, linked: new Set(), reported: names });
-        this.#onChange?.();
+        this.#unfilled.delete(storeId);
         await host.pause(STEP_MS);
       },
     };
@@ -154,14 +162,12 @@ export class SimulatedStores {
       this.#nextGeneration(host, storeId);
       await host.pause(STEP_MS);
     };
-    const baseOf = (copy: StoredFiles | undefined): string =>
-      copy === undefined || copy.damage === "noticed" ? "" : copy.base;
     return {
       inspect: async (storeId) => {
         await begin(storeId);
         const copy = this.copies.get(storeId);
         if (copy === undefined) return undefined;
-        const damage = wasWrittenTo(host, copy) || copy.damage === "noticed" ? DAMAGE : undefined;
+        const damage = copy.damage === "noticed" ? DAMAGE : undefined;
         return { names: Object.keys(copy.files), base: baseOf(copy), damage };
       },
       changes: (request) => this.#changes(host, request),
@@ -174,6 +180,8 @@ export class SimulatedStores {
       unpack: async (storeId, stages, progress, options) => {
         for (const read of this.#reads) if (read.storeId === storeId) this.#reads.delete(read);
         await begin(storeId);
+        // A missing volume fails the call before it has staged another.
+        for (const { name } of stages) fileOf(this.#require(storeId), name);
         for (const stage of stages) {
           this.#unpack(host, storeId, stage, options);
           progress();
@@ -187,7 +195,7 @@ export class SimulatedStores {
       },
       remove: async (storeId) => {
         await begin(storeId);
-        if (this.copies.delete(storeId)) this.#onChange?.();
+        if (this.copies.delete(storeId) || this.#unfilled.delete(storeId)) this.#onChange?.();
       },
     };
   }
@@ -209,15 +217,8 @@ export class SimulatedStores {
 
   #unpack(host: StoreHost, storeId: string, stage: CopyStage, { check }: UnpackOptions = {}): void {
     const { name, into = stage } = stage;
-    const copy = this.copies.get(storeId);
-    const file = copy?.files[name];
-    if (copy === undefined || file === undefined) {
-      throw new TaskAccessError("not-found", `the store has no volume ${name}`);
-    }
+    const copy = this.#require(storeId);
     if (check === "all" || (check === undefined && copy.damage === "noticed")) verify(copy);
-    if (copy.linked.has(name) && host.contents.get(name) !== file.content) {
-      throw new TaskAccessError("failed", "a file of the copy was changed");
-    }
     // Points build on the files of the store, so the staging volume needs free disk space for its
     // own.
     const hasOwnFiles = copy.earlier !== undefined && !this.isFull;
@@ -225,17 +226,22 @@ export class SimulatedStores {
       evictPoints(copy, 0, this.#now());
       copy.base = "";
     }
-    const content = file.content + (copy.damage === undefined ? "" : DAMAGED_BYTE);
+    const content = fileOf(copy, name).content + (copy.damage === undefined ? "" : DAMAGED_BYTE);
     host.stage({ ...stage, name: into.name }, content, () => {
-      if (!hasOwnFiles && into.name === name) copy.linked.add(name);
+      if (!hasOwnFiles) copy.linked.add(into.name);
     });
+  }
+
+  #require(storeId: string): StoredFiles {
+    const copy = this.copies.get(storeId);
+    if (copy === undefined) throw new TaskAccessError("not-found", "it has no copy");
+    return copy;
   }
 
   /** Yields a space for each byte of the whole copy, and then the store as JSON. */
   async *#sendStore(host: StoreHost, storeId: string): AsyncGenerator<Uint8Array> {
     host.requireUsable();
-    const copy = this.copies.get(storeId);
-    if (copy === undefined) throw new TaskAccessError("not-found", "it has no copy");
+    const copy = this.#require(storeId);
     for (let left = bytesOf(copy.files); left > 0; left--) {
       await host.pause(STEP_MS);
       yield Buffer.from(" ");
@@ -243,8 +249,7 @@ export class SimulatedStores {
     if (this.copies.get(storeId) !== copy) {
       throw new TaskAccessError("unavailable", "the copy changed while it was sent");
     }
-    const damage = wasWrittenTo(host, copy) ? "noticed" : copy.damage;
-    yield Buffer.from(JSON.stringify({ ...copy, damage }));
+    yield Buffer.from(JSON.stringify(copy));
   }
 
   /** Yields as `#changes` does. */
@@ -254,12 +259,9 @@ export class SimulatedStores {
     this.#reads.add(request);
     try {
       await host.pause(STEP_MS);
-      const copy = this.copies.get(storeId);
-      const point = copy && pointsOf(copy).find(({ id }) => id === pointId);
-      const file = point?.files[name];
-      if (point === undefined || file === undefined) {
-        throw new TaskAccessError("not-found", `the store has no point ${pointId} of ${name}`);
-      }
+      const point = pointsOf(this.#require(storeId)).find(({ id }) => id === pointId);
+      if (point === undefined) throw new TaskAccessError("not-found", `no point ${pointId}`);
+      const file = fileOf(point, name);
       for (let left = file.content.length; left > 0; left--) {
         await host.pause(STEP_MS);
         if (!this.#reads.has(request)) {
@@ -272,11 +274,8 @@ export class SimulatedStores {
           reason: "damaged",
         });
       }
-      const sent: ChangesTrailer = {
-        files: { [name]: file },
-        base: String(++this.#count),
-        pauseMs: 0,
-      };
+      const base = String(++this.#count);
+      const sent: ChangesTrailer = { files: { [name]: file }, base, pauseMs: 0 };
       yield Buffer.from(JSON.stringify(sent));
     } finally {
       this.#reads.delete(request);
@@ -291,7 +290,8 @@ export class SimulatedStores {
     host: StoreHost,
     request: CopyRequest & { base: string },
   ): AsyncGenerator<Uint8Array> {
-    const { storeId, names, maxPauseMs } = request;
+    const { storeId, maxPauseMs } = request;
+    const names = request.names.toSorted();
     host.requireUsable(names);
     if (this.isBeyondLimits) throw new TaskAccessError("unimplemented", "too many files");
     const sent = this.#sent.get(storeId);
@@ -333,7 +333,8 @@ export class SimulatedStores {
     }
     const base = String(++this.#count);
     this.#sent.set(storeId, { files, base });
-    const end: ChangesTrailer = { files, base, pauseMs, isPartial: sent?.base === request.base };
+    const since = sent?.base === request.base ? sent.base : undefined;
+    const end: ChangesTrailer = { files, base, pauseMs, since };
     yield Buffer.from(JSON.stringify(end));
   }
 
@@ -346,11 +347,15 @@ export class SimulatedStores {
 
   async #readAll(
     host: StoreHost,
-    storeId: string,
+    { storeId, names, isTemporary }: Pick<CopyRequest, "storeId" | "names" | "isTemporary">,
     changes: AsyncIterable<Uint8Array>,
     progress: () => void,
   ): Promise<string> {
     const generation = this.#nextGeneration(host, storeId);
+    if (!isTemporary && !this.copies.has(storeId)) {
+      this.#unfilled.set(storeId, names);
+      this.#onChange?.();
+    }
     let text = "";
     for await (const data of changes) {
       text += Buffer.from(data).toString();
@@ -372,60 +377,24 @@ export class SimulatedStores {
     changes: AsyncIterable<Uint8Array>,
     progress: () => void,
   ): Promise<CopyResult> {
-    const { storeId, known = [], restored = [], nowMs = this.#now() } = request;
+    const { storeId, nowMs = this.#now() } = request;
     const startMs = this.#now();
-    const text = await this.#readAll(host, storeId, changes, progress);
+    const text = await this.#readAll(host, request, changes, progress);
     const sent = JSON.parse(text) as ChangesTrailer;
     const { files, pauseMs } = sent;
-    const own = volumesIn(this.copies.get(storeId)?.files).filter(
-      ({ name }) => !restored.includes(name),
-    );
-    for (const { name, identity } of [...known, ...own]) {
-      if ((files[name]?.identity ?? identity) !== identity) {
-        throw new TaskAccessError("not-found", `volume ${name} was deleted and created again`);
-      }
-    }
-    const tookMs = Math.max(this.#now() - startMs - STEP_MS, 0);
-    const copy = this.#commit(request, sent, nowMs + tookMs);
+    const last = this.copies.get(storeId);
+    requireApplicable(sent, last, request);
+    // Ids must also differ between the stores of a volume.
+    const hash = createHash("sha256")
+      .update(`${storeId} ${++this.#count}`)
+      .digest("hex");
+    const atMs = nowMs + Math.max(this.#now() - startMs - STEP_MS, 0);
+    const copy = { ...copyAfter(last, sent, request), id: hash.slice(0, 8), atMs };
+    evictPoints(copy, this.roomForPoints, this.#now());
+    this.copies.set(storeId, copy);
+    this.#unfilled.delete(storeId);
     await host.pause(STEP_MS);
     if (request.isThorough) verify(copy);
     return { ageMs: 2 * STEP_MS, pauseMs, bytes: bytesOf(files), volumes: volumesIn(files) };
   }
-
-  #commit(
-    request: CopyRequest,
-    { files, base, isPartial }: ChangesTrailer,
-    atMs: number,
-  ): StoredFiles {
-    const { storeId, keepMs, name, origin, moment, names, isTemporary } = request;
-    const last = this.copies.get(storeId);
-    const copy: StoredFiles = {
-      files,
-      base,
-      linked: new Set(),
-      // Ids must also differ between the stores of a volume.
-      id: createHash("sha256")
-        .update(`${storeId} ${++this.#count}`)
-        .digest("hex")
-        .slice(0, 8),
-      atMs,
-      name,
-      origin,
-      moment,
-      // Only a copy that sends everything replaces a damaged block.
-      damage: isPartial === true ? last?.damage : undefined,
-      earlier: keepMs === undefined ? undefined : pointsAfter(last, keepMs),
-      gaveUpAtMs: last?.gaveUpAtMs,
-      reported: isTemporary ? undefined : (last?.reported ?? names),
-    };
-    evictPoints(copy, this.roomForPoints, this.#now());
-    this.copies.set(storeId, copy);
-    if (last === undefined && !isTemporary) this.#onChange?.();
-    return copy;
-  }
-}
-
-/** Whether a task has changed files that the store shares with a volume. */
-function wasWrittenTo(host: StoreHost, { files, linked }: StoredFiles): boolean {
-  return [...linked].some((name) => host.contents.get(name) !== files[name]?.content);
 }

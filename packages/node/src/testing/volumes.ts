@@ -1,3 +1,4 @@
+import { text } from "node:stream/consumers";
 import { TaskAccessError } from "@waggle/swarm-state";
 import type {
   NodeDataAccess,
@@ -8,6 +9,7 @@ import type {
   VolumeCopies,
   MoveAttempt,
   VolumeFiles,
+  VolumeWriteOptions,
 } from "@waggle/swarm-state";
 import { isReportedVolume, stagingVolumeName } from "@waggle/swarm-state/internal";
 import { SimulatedStores, type StoreHost } from "./volume-stores.ts";
@@ -16,6 +18,7 @@ import { SimulatedStores, type StoreHost } from "./volume-stores.ts";
 const BYTE_MS = 100;
 
 type Pause = (ms: number) => Promise<void>;
+type UsersOf = (name: string) => readonly string[];
 
 interface Stage extends MoveAttempt {
   readonly target: string;
@@ -23,30 +26,58 @@ interface Stage extends MoveAttempt {
   readonly onSwap?: () => void;
 }
 
-/** A map of volume contents that reports creations and removals, including those by a test. */
+/** What a node knows of a volume besides its content. It is deleted with the volume. */
+interface VolumeRecord {
+  /** A number that no other volume of the host has had. */
+  readonly birth: number;
+  changedAtMs: number;
+  /** The attempt whose `write` created the volume. */
+  writer?: MoveAttempt;
+  /** Whether a task has had it. */
+  isUsed?: boolean;
+  /** The move whose staging volume became the volume. */
+  arrival?: string;
+  /** `sinceMs` of the pins that have ended. */
+  readonly departures: Set<number>;
+}
+
+/** A map of volume contents that notices all changes, including those by a test. */
 class Contents extends Map<string, string> {
+  /** Called when a volume is created or deleted. */
   onChange: (() => void) | undefined;
-  /** How often each volume was created. */
-  readonly births = new Map<string, number>();
+  readonly #records = new Map<string, VolumeRecord>();
+  readonly #now: () => number;
+  readonly #stores: SimulatedStores;
+  #births = 0;
 
-  /** When the content of each volume last changed. */
-  readonly changedAtMs = new Map<string, number>();
-  now: () => number = () => 0;
-
-  override set(name: string, content: string): this {
-    const isNew = !this.has(name);
-    if (this.get(name) !== content) this.changedAtMs.set(name, this.now());
-    super.set(name, content);
-    if (isNew) this.births.set(name, (this.births.get(name) ?? 0) + 1);
-    if (isNew) this.onChange?.();
-    return this;
+  constructor(now: () => number, stores: SimulatedStores) {
+    super();
+    this.#now = now;
+    this.#stores = stores;
   }
 
-  /** Keeps the time of the last change, as a real disk does. */
-  rename(name: string, newName: string): void {
-    this.set(newName, this.get(name) ?? "");
-    this.changedAtMs.set(newName, this.changedAtMs.get(name) ?? 0);
-    this.delete(name);
+  recordOf(name: string): VolumeRecord | undefined {
+    return this.has(name) ? this.#records.get(name) : undefined;
+  }
+
+  /** Gives a volume other files, and creates it if it is missing. */
+  replace(name: string, content: string, changedAtMs = this.#now()): VolumeRecord {
+    const before = this.recordOf(name);
+    const record = before ?? { birth: ++this.#births, changedAtMs, departures: new Set() };
+    record.changedAtMs = changedAtMs;
+    this.#records.set(name, record);
+    this.#stores.unlink(name);
+    super.set(name, content);
+    if (before === undefined) this.onChange?.();
+    return record;
+  }
+
+  /** Writes into the files of a volume, as a task does. */
+  override set(name: string, content: string): this {
+    if (this.get(name) === content) return this;
+    if (this.has(name)) this.#stores.unlink(name, "noticed");
+    this.replace(name, content);
+    return this;
   }
 
   override delete(name: string): boolean {
@@ -61,9 +92,8 @@ class Contents extends Map<string, string> {
  * its archive.
  */
 export class SimulatedVolumes {
-  readonly #contents = new Contents();
-  readonly contents: Map<string, string> = this.#contents;
-  /** The copies that have not replaced their volume yet, by the id of their move. */
+  readonly contents: Map<string, string>;
+  /** The data of each staging volume, by the id of its move. After the swap, the old data. */
   readonly staged: Map<string, string> = new Map<string, string>();
   readonly stores: SimulatedStores;
   /** Set it to `false`, and restart the node, to simulate a release without recovery points. */
@@ -84,39 +114,39 @@ export class SimulatedVolumes {
   readonly unmounted: Set<string> = new Set<string>();
   /** Loads an image for a move to this host. */
   loadImage: (request: ImageRequest) => Promise<void> = () => Promise.resolve();
-  /**
-   * The volumes that `write` has created. One counts as used when its content is no longer
-   * `written`.
-   */
-  readonly #copies = new Map<string, MoveAttempt & { written: string }>();
+  readonly #contents: Contents;
   readonly #stages = new Map<string, Stage>();
-  /** The move whose staging volume became the volume. */
-  readonly #arrivals = new Map<string, string>();
-  /** `NAME SINCE` of the pins that have ended. */
-  readonly #departures = new Set<string>();
 
   /** `now` is the clock of the host, which dates the changes of volumes. */
   constructor(now: () => number = () => 0) {
-    this.#contents.now = now;
     this.stores = new SimulatedStores(now);
+    this.contents = this.#contents = new Contents(now, this.stores);
   }
 
   /** Measures and deletes volumes. The host has every path, and knows nothing about its files. */
-  data(): NodeDataAccess {
+  data(usersOf: UsersOf = () => []): NodeDataAccess {
     return {
       measure: (place) => {
         const content = this.contents.get(place);
         if (content === undefined) return Promise.resolve(place.startsWith("/") ? {} : undefined);
-        const changedAtMs = this.#contents.changedAtMs.get(place);
+        const changedAtMs = this.#contents.recordOf(place)?.changedAtMs;
         return Promise.resolve({ isEmpty: content === "", bytes: content.length, changedAtMs });
       },
-      remove: (name) => Promise.resolve(void this.contents.delete(name)),
+      remove: (name) =>
+        usersOf(name).length > 0
+          ? Promise.reject(new TaskAccessError("unavailable", "a task still uses it"))
+          : Promise.resolve(void this.contents.delete(name)),
     };
+  }
+
+  /** Gives a volume to a task. As a Docker Engine does, it creates a missing one. */
+  mount(name: string): void {
+    (this.#contents.recordOf(name) ?? this.#contents.replace(name, "")).isUsed = true;
   }
 
   /** Whether the task comes with a pin that has ended. The node rejects it then. */
   hasLeft({ pins = [] }: Pick<Task, "pins">): boolean {
-    return pins.some(({ name, sinceMs }) => this.#departures.has(`${name} ${sinceMs}`));
+    return pins.some(({ name, sinceMs }) => this.#contents.recordOf(name)?.departures.has(sinceMs));
   }
 
   /** Says which of these volumes lacks its disk. */
@@ -148,72 +178,97 @@ export class SimulatedVolumes {
   }
 
   /** `pause` lets virtual time pass. It does not resolve once the agent's process has ended. */
-  access(pause: Pause, usersOf: (name: string) => readonly string[] = () => []): VolumeAccess {
+  access(pause: Pause, usersOf: UsersOf = () => []): VolumeAccess {
     const host = this.#storeHost(pause, usersOf);
     const copies = this.stores.access(host);
     return {
-      files: this.#files(pause),
+      files: this.#files(pause, usersOf),
       copies: this.knowsPoints ? copies : withoutPoints(copies),
       points: this.knowsPoints ? this.stores.points(host) : undefined,
       inspect: async (name) => {
         await pause(BYTE_MS);
         this.#requireDisksOf([name]);
-        const { moveId } = this.#copies.get(name) ?? {};
-        return this.#contentOf(name) === undefined
-          ? undefined
-          : { identity: "", isLocal: true, labels: {}, moveId, users: usersOf(name) };
+        const stage = this.#stageNamed(name);
+        if (stage === undefined && !this.contents.has(name)) return undefined;
+        const moveId = (stage ?? this.#contents.recordOf(name)?.writer)?.moveId;
+        return { identity: "", isLocal: true, labels: {}, moveId, users: usersOf(name) };
       },
       read: (name) => this.#read(name, pause),
-      write: async (name, archive, options) => {
-        const before = this.#copies.get(name);
-        const isRetry = before?.moveId === options.moveId;
-        if (isRetry) this.#requireUnused(name);
-        const mayReplace = isRetry ? options.attempt > before.attempt : options.replaces;
-        if (this.contents.has(name) && !mayReplace) throw failed("it exists");
-        const copy = { ...options, written: "" };
-        this.#copies.set(name, copy);
-        this.contents.set(name, "");
-        for await (const data of archive) {
-          if (this.#copies.get(name) !== copy) throw failed("it was replaced");
-          this.contents.set(name, (copy.written += Buffer.from(data).toString()));
-        }
-      },
+      write: (name, archive, options) => this.#write(host, name, archive, options),
       checksums: (name) => this.#checksums(name, pause),
       discard: async (name, moveId) => {
         await pause(BYTE_MS);
         if (name === stagingVolumeName(moveId)) this.#dropStage(moveId);
-        if (this.#copies.get(name)?.moveId !== moveId) return;
-        this.#requireUnused(name);
+        const record = this.#contents.recordOf(name);
+        if (record?.writer?.moveId !== moveId) return;
+        if (record.isUsed === true) throw failed("tasks may have written to it");
         this.contents.delete(name);
-        this.#copies.delete(name);
       },
     };
   }
 
-  #storeHost(pause: Pause, usersOf: StoreHost["usersOf"]): StoreHost {
+  async #write(
+    host: StoreHost,
+    name: string,
+    archive: AsyncIterable<Uint8Array>,
+    options: VolumeWriteOptions,
+  ): Promise<void> {
+    // An archive that fails at its start leaves the existing volume alone.
+    const parts = archive[Symbol.asyncIterator]();
+    let part = await parts.next();
+    const { writer, isUsed = false } = this.#contents.recordOf(name) ?? {};
+    const isRetry = writer?.moveId === options.moveId;
+    const mayReplace = isRetry ? options.attempt > writer.attempt && !isUsed : options.replaces;
+    if (this.contents.has(name) && !mayReplace) throw failed("it exists");
+    requireNoUsers(name, host.usersOf(name));
+    this.contents.delete(name);
+    this.#contents.replace(name, "").writer = options;
+    const isOwn = () => this.#contents.recordOf(name)?.writer === options;
+    try {
+      for (let written = ""; part.done !== true; part = await parts.next()) {
+        if (!isOwn()) throw failed("it was replaced");
+        this.contents.set(name, (written += Buffer.from(part.value).toString()));
+      }
+    } catch (error) {
+      // After a crash of the agent, the incomplete volume stays.
+      await host.pause(0);
+      if (isOwn()) this.contents.delete(name);
+      throw error;
+    }
+  }
+
+  #storeHost(pause: Pause, usersOf: UsersOf): StoreHost {
     return {
       contents: this.contents,
-      birthOf: (name) => this.#contents.births.get(name) ?? 0,
-      changedAtMsOf: (name) => this.#contents.changedAtMs.get(name),
+      birthOf: (name) => this.#contents.recordOf(name)?.birth ?? 0,
+      changedAtMsOf: (name) => this.#contents.recordOf(name)?.changedAtMs,
       usersOf,
       pause,
       loadImage: (request) => pause(BYTE_MS).then(() => this.loadImage(request)),
       requireUsable: (names = []) => {
         this.#requireDisksOf(names);
-        if (this.obstacle !== undefined) throw failed(this.obstacle);
+        if (this.obstacle === undefined) return;
+        throw new TaskAccessError("unimplemented", this.obstacle, {
+          reason: "cannot-copy-changes",
+        });
       },
       stage: ({ name: target, moveId, attempt }, content, onSwap) => {
+        if (this.#stages.get(moveId)?.state === "swapping") return;
         this.#begin({ target, moveId, attempt, state: "complete", onSwap });
         this.staged.set(moveId, content);
       },
       setAside: (name, { moveId, as, keepsVolume = false }) => {
-        const content = this.contents.get(name);
-        if (content === undefined || this.#arrivals.get(name) === moveId) return;
-        if (usersOf(name).length > 0) throw failed(`a container uses volume ${name}`);
+        const record = this.#contents.recordOf(name);
+        if (record === undefined || record.arrival === moveId) return;
+        requireNoUsers(name, usersOf(name));
+        const content = this.#contentOf(name);
         // After a crash, the empty volume must not replace the data that were set aside.
-        if (content === "") this.contents.delete(name);
-        else this.#contents.rename(name, as);
-        if (keepsVolume) this.contents.set(name, "");
+        if (content !== "") {
+          if ((this.contents.get(as) ?? "") !== "") throw failed(`volume ${as} is not empty`);
+          this.#contents.replace(as, content, record.changedAtMs);
+        }
+        if (keepsVolume) this.#contents.replace(name, "");
+        else this.contents.delete(name);
       },
     };
   }
@@ -228,10 +283,11 @@ export class SimulatedVolumes {
     if (before !== undefined && (before.state === "swapping" || stage.attempt <= before.attempt)) {
       throw superseded();
     }
+    this.staged.delete(stage.moveId);
     this.#stages.set(stage.moveId, stage);
   }
 
-  #files(pause: Pause): VolumeFiles {
+  #files(pause: Pause, usersOf: UsersOf): VolumeFiles {
     return {
       obstacle: () => Promise.resolve(this.obstacle),
       pack: (name) => this.#read(name, pause),
@@ -239,8 +295,10 @@ export class SimulatedVolumes {
       stage: async (target, archive, { moveId, attempt }) => {
         const stage: Stage = { target, moveId, attempt, state: "incoming" };
         this.#begin(stage);
-        let content = "";
-        for await (const data of archive) content += Buffer.from(data).toString();
+        const content = await text(archive).catch((error: unknown) => {
+          if (this.#stages.get(moveId) === stage) this.#dropStage(moveId);
+          throw error;
+        });
         if (this.#stages.get(moveId) !== stage) throw superseded();
         this.staged.set(moveId, content);
         stage.state = "complete";
@@ -248,30 +306,33 @@ export class SimulatedVolumes {
       },
       stateOf: (moveId) => {
         const { state } = this.#stages.get(moveId) ?? {};
+        // The question ends an upload, which belongs to an earlier attempt.
+        if (state === "incoming") this.#dropStage(moveId);
         return Promise.resolve(state === "incoming" ? undefined : state);
       },
       leave: (name, { sinceMs }) =>
-        Promise.resolve(void this.#departures.add(`${name} ${sinceMs}`)),
+        Promise.resolve(void this.#contents.recordOf(name)?.departures.add(sinceMs)),
       swap: async (moveId, { replaces }) => {
         await pause(BYTE_MS);
-        this.#swap(moveId, replaces);
+        this.#swap(moveId, replaces, usersOf);
         await pause(BYTE_MS);
       },
     };
   }
 
-  #swap(moveId: string, replaces: boolean): void {
+  #swap(moveId: string, replaces: boolean, usersOf: UsersOf): void {
     const stage = this.#stages.get(moveId);
     if (stage === undefined || stage.state === "incoming") throw failed("the copy has vanished");
     if (stage.state === "swapping") return;
     const { target } = stage;
-    if (this.contents.has(target) && (!replaces || this.#arrivals.get(target) === moveId)) {
-      throw failed("it exists");
-    }
-    this.contents.set(target, this.staged.get(moveId) ?? "");
-    this.#arrivals.set(target, moveId);
-    this.#copies.delete(target);
-    this.staged.delete(moveId);
+    const old = this.#contents.recordOf(target);
+    if (old !== undefined && (!replaces || old.arrival === moveId)) throw failed("it exists");
+    requireNoUsers(target, usersOf(target));
+    const content = this.staged.get(moveId) ?? "";
+    this.staged.set(moveId, this.contents.get(target) ?? "");
+    // The volume loses the label of its writer, so it is created again.
+    if (old?.writer !== undefined) this.contents.delete(target);
+    this.#contents.replace(target, content).arrival = moveId;
     stage.state = "swapping";
     stage.onSwap?.();
   }
@@ -281,31 +342,33 @@ export class SimulatedVolumes {
     this.staged.delete(moveId);
   }
 
-  #requireUnused(name: string): void {
-    const content = this.contents.get(name);
-    if (content !== undefined && content !== this.#copies.get(name)?.written) {
-      throw failed("tasks have written to it");
-    }
+  #stageNamed(name: string): Stage | undefined {
+    return [...this.#stages.values()].find(({ moveId }) => stagingVolumeName(moveId) === name);
   }
 
-  #contentOf(name: string): string | undefined {
-    return (
-      this.contents.get(name) ??
-      [...this.staged].find(([id]) => stagingVolumeName(id) === name)?.[1]
-    );
+  #contentOf(name: string): string {
+    const stage = this.#stageNamed(name);
+    const content =
+      stage?.state === "complete" ? this.staged.get(stage.moveId) : this.contents.get(name);
+    if (content === undefined) throw new TaskAccessError("not-found", `there is no volume ${name}`);
+    return content;
   }
 
   async *#read(name: string, pause: Pause): AsyncGenerator<Uint8Array> {
-    for (const byte of Buffer.from(this.#contentOf(name) ?? "")) {
+    for (const byte of Buffer.from(this.#contentOf(name))) {
       await pause(BYTE_MS);
       yield Uint8Array.of(byte);
     }
   }
 
   async *#checksums(name: string, pause: Pause): AsyncGenerator<string> {
-    await pause(BYTE_MS * (this.#contentOf(name)?.length ?? 0));
-    yield `content: ${this.#contentOf(name) ?? "none"}`;
+    await pause(BYTE_MS * this.#contentOf(name).length);
+    yield `content: ${this.#contentOf(name)}`;
   }
+}
+
+function requireNoUsers(name: string, users: readonly string[]): void {
+  if (users.length > 0) throw failed(`a container uses volume ${name}`);
 }
 
 /**

@@ -16,7 +16,10 @@ test("a copy is never older than asked, and costs one write", async () => {
   }
   expect(copies.size).toBeLessThan(12);
   expect(store.view().index - index).toBeLessThanOrEqual(copies.size);
-  expect(db.volume("log")?.standby).toEqual(db.volume()?.standby);
+  const { standby } = db.volume()!;
+  // Each volume has its own identity.
+  const copy = { ...standby?.copy, source: expect.anything() as unknown };
+  expect(db.volume("log")?.standby).toEqual({ ...standby, copy });
 });
 
 test("a failover starts from the copy, and the lost node keeps its later data when it returns", async () => {
