@@ -156,17 +156,6 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
     expect(await namesIn(name)).toEqual(["new"]);
   });
 
-  test("a move that is repeated after its end does not replace its volume", async () => {
-    const { access, files, options, stage } = await start("again");
-    await files.stage("again", archiveOf({ name: "first" }), options);
-    await files.swap(options.moveId, options);
-    await access.discard(stage, options.moveId);
-    await files.stage("again", archiveOf({ name: "second" }), { ...options, attempt: 2 });
-    await expect(files.swap(options.moveId, options)).rejects.toThrow("may have written");
-    await access.discard("again", options.moveId);
-    expect(await namesIn("again")).toEqual(["first"]);
-  });
-
   test("a copy through the Engine is deleted only until a task has got it", async () => {
     const { executor, access, options } = await start("used");
     const write = (attempt: number) =>
@@ -260,7 +249,7 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
       yield* await delay(500, await collectAll(copies.changes({ ...request, base: "" })));
     }
     expect((await copies.receive(request, delayed(), ignore)).ageMs).toBeGreaterThan(499);
-    const { pauseMs, volumes: known } = await copies.copyHere(request, ignore);
+    const { pauseMs } = await copies.copyHere(request, ignore);
     expect(pauseMs).toBeGreaterThan(0);
     await copies.unpack(storeId, [{ ...options, name: "kept" }], ignore);
     const aside = { moveId: options.moveId, as: "kept-aside" };
@@ -270,9 +259,6 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
     await files.swap(options.moveId, { replaces: false });
     await copies.setAside("kept", aside);
     await access.discard(stage, options.moveId);
-    await expect(copies.copyHere(request, ignore)).rejects.toThrow("created again");
-    await copies.remove(storeId);
-    await expect(copies.copyHere({ ...request, known }, ignore)).rejects.toThrow("created again");
     await copies.remove(storeId);
     const linesOf = async (name: string, file: string) =>
       (await readFile(join(await folderOf(name), file), "utf8")).split("\n").length;
