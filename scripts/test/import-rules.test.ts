@@ -86,7 +86,14 @@ const CASES = [
 }));
 
 // These rules need no types. Loading the types of every package would take most of the time.
-const eslint = new ESLint({ cwd: root, overrideConfig: tseslint.configs.disableTypeChecked });
+// The files of the cases do not exist, so the rules that need types are off.
+const eslint = new ESLint({
+  cwd: root,
+  overrideConfig: [
+    tseslint.configs.disableTypeChecked,
+    { rules: { "waggle/volume-fields": "off" } },
+  ],
+});
 
 test.each(CASES)("$source in $file breaks $rule", async ({ file, source, rule }) => {
   const [result] = await eslint.lintText(source, { filePath: join(root, file) });
