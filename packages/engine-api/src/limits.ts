@@ -102,11 +102,6 @@ export const ENGINE_PING_TIMEOUT_MS = 1_000;
 /** Bytes of an Engine response that is combined with the swarm's. Larger ones are ignored. */
 export const ENGINE_ANSWER_BYTES_MAX: number = 16 * 1024 * 1024;
 
-/**
- * Time before the end of the root certificate from which `/info` warns, in milliseconds: 180 days.
- */
-export const ROOT_WARNING_MS = 15_552_000_000;
-
 /** Networks in one request to create a container. More are refused. */
 export const CONTAINER_NETWORKS_MAX = 64;
 /**
@@ -122,9 +117,6 @@ export const EVENTS_MEMORY_BYTES = 4_000_000_000;
 export const EVENT_ERROR_LENGTH_MAX = 512;
 /** Events that are read for one write to the client. */
 export const EVENTS_PER_WRITE = 256;
-/** Time for which events are written before yielding to the event loop. */
-export const EVENT_TURN_MS = 5;
-
 /**
  * Commands of `docker exec` that one manager remembers. The oldest ones that do not run are
  * forgotten.
@@ -151,19 +143,11 @@ export const ARCHIVE_HELD_BYTES: number = 1024 * 1024;
 
 /** Largest value of a list's parameter `limit`. A page is read in one event-loop iteration. */
 export const PAGE_OBJECTS_MAX = 10_000;
-/**
- * Time for which a client that has closed its side may get no data. Then its connection is closed.
- */
-export const HALF_CLOSED_IDLE_MS = 10_000;
-
 /** Time without new bytes after which a volume import is aborted. */
 export const VOLUME_UPLOAD_IDLE_MS_MAX = 300_000;
 
 /** The start of an export through an Engine that is checked before the response begins. */
 export const VOLUME_EXPORT_HELD_BYTES: number = 4 * 1024 * 1024;
-
-/** How long the response to a move waits for the nodes to report their copy method. */
-export const VOLUME_COPY_METHOD_WAIT_MS = 5_000;
 
 /**
  * Tasks with which the log of a stack begins. With more, ended tasks are omitted. If that is not
@@ -190,12 +174,6 @@ export const RECORDED_REFUSALS_MS = 60_000;
  */
 export const REMEMBERED_UPLOADS_MAX = 10_000;
 
-/**
- * The client of a one-off command gets an empty frame in this interval, so that it notices a silent
- * loss of its manager.
- */
-export const ATTACH_HEARTBEAT_MS = 5_000;
-
 /** The largest frame of input for a one-off command. */
 export const ATTACH_FRAME_BYTES_MAX: number = 64 * 1024;
 
@@ -208,12 +186,6 @@ export const IMAGE_COPY_SILENCE_MS_MAX = 600_000;
 /** The longest pause of a volume's tasks that an export can request. */
 export const EXPORT_PAUSE_MS_MAX = 300_000;
 
-/** The shortest time between two notes about the progress of an export. */
-export const EXPORT_PROGRESS_MS = 1_000;
-
-/** How long the end of an export waits until its temporary copy is deleted. */
-export const EXPORT_CLEANUP_WAIT_MS = 20_000;
-
 /** How long the manager tries to delete each part of an export's temporary copy. */
 export const EXPORT_CLEANUP_MS_MAX = 600_000;
 
@@ -225,6 +197,3 @@ export const FORWARDED_CONNECTIONS_MAX = 256;
 
 /** Frames of at most 64 KiB from a client that wait for the task, per forwarded connection. */
 export const FORWARD_WINDOW_FRAMES = 16;
-
-/** Interval at which a manager checks that the node of a forwarded port is not down. */
-export const FORWARD_CHECK_MS = 2_000;

@@ -1,9 +1,11 @@
 import type { Clock, NodeId } from "@waggle/raft";
 import { type Connection, parseAddress } from "@waggle/transport";
-import { GREETING_TIMEOUT_MS } from "./limits.ts";
 import type { Network } from "./network.ts";
 import { type Contact, fieldsOf, isContact, isMemberRecord, type MemberRecord } from "./record.ts";
 import { orTimeout } from "./time.ts";
+
+/** How long a greeting may take, including the lookup of the name, in milliseconds. */
+const GREETING_TIMEOUT_MS = 2_000;
 
 /** Each side sends one frame: a {@link Greeting} as JSON. Later releases may add fields. */
 export const GREETING_PROTOCOL = "store-greeting/1";

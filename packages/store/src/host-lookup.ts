@@ -1,8 +1,10 @@
 import { isIP } from "node:net";
 import type { Clock } from "@waggle/raft";
-import { LOOKUP_PATIENCE_MS } from "./limits.ts";
 import type { Network } from "./network.ts";
 import { orTimeout } from "./time.ts";
+
+/** How long a dial waits for a lookup before it uses the last known IP address, in milliseconds. */
+const LOOKUP_PATIENCE_MS = 500;
 
 /**
  * Looks up the host at each dial, but only once at a time. Node runs two lookups at once, and

@@ -3,7 +3,6 @@ import type { NodeId, RaftNode } from "@waggle/raft";
 import { type Connection, isTransportError } from "@waggle/transport";
 import { Directory } from "./directory.ts";
 import { type Greeting, GREETING_PROTOCOL, type Notice } from "./greeting.ts";
-import { CLOSE_TIMEOUT_MS } from "./limits.ts";
 import { createMemberId, memberIdsOf } from "./member-ids.ts";
 import type { Network } from "./network.ts";
 import { misuse, type Settings } from "./options.ts";
@@ -12,6 +11,9 @@ import type { Platform } from "./platform.ts";
 import { ProblemLog } from "./problem-log.ts";
 import type { Contact, MemberRecord } from "./record.ts";
 import { orTimeout } from "./time.ts";
+
+/** How long `close` waits for the sockets and the directory after Raft, in milliseconds. */
+const CLOSE_TIMEOUT_MS = 2_000;
 
 /** This process in its group. It owns the directory and the port, which outlast a Raft node. */
 export class LocalMember {

@@ -1,10 +1,13 @@
 import type { Clock, NodeId } from "@waggle/raft";
 import { type Connection, isTransportError } from "@waggle/transport";
 import { exchange, greet, type Greeting, type Notice } from "./greeting.ts";
-import { CONTACTS_MAX, GREETING_INTERVAL_MS, GREETING_LIFETIME_MS } from "./limits.ts";
+import { CONTACTS_MAX, GREETING_INTERVAL_MS } from "./limits.ts";
 import type { Network } from "./network.ts";
 import type { Settings } from "./options.ts";
 import { type Contact, isSameGroup } from "./record.ts";
+
+/** How long an answer, or the address of a caller, stays valid, in milliseconds. */
+const GREETING_LIFETIME_MS = 4_000;
 
 /** The result of the last greeting to an address: the answer, or why there is none. */
 export type Answer =

@@ -1,6 +1,10 @@
 import type { Clock, RaftLogger } from "@waggle/raft";
-import { LOG_DELAY_MS, LOG_REPEAT_MS } from "./limits.ts";
 import type { Settings } from "./options.ts";
+
+/** How long a problem must last before it is logged, in milliseconds. */
+const LOG_DELAY_MS = 2_000;
+/** How often a lasting problem is logged again, in milliseconds. */
+const LOG_REPEAT_MS = 30_000;
 
 /** Logs what a member waits for: once a problem has lasted, when it changes, and now and then. */
 export class ProblemLog {

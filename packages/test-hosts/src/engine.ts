@@ -3,10 +3,13 @@ import { get } from "node:http";
 import { join } from "node:path";
 import { runCommand } from "./command.ts";
 import { Daemon } from "./daemon.ts";
-import { ENGINE_START_TIMEOUT_MS, REMOVAL_TIMEOUT_MS } from "./limits.ts";
+import { REMOVAL_TIMEOUT_MS } from "./limits.ts";
 import { hasVersion1 } from "./memory.ts";
 import { enter, type HostNamespaces, SUBNET } from "./network.ts";
 import { isAlive, poll } from "./processes.ts";
+
+/** Timeout for an Engine to respond after its start, which takes one second on an idle machine. */
+const ENGINE_START_TIMEOUT_MS = 60_000;
 
 /**
  * From this release on, test hosts keep their images in containerd, as new installations of Docker

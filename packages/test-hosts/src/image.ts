@@ -7,8 +7,10 @@ import { pipeline } from "node:stream/promises";
 import { runCommand } from "./command.ts";
 import { findProgram } from "./find-program.ts";
 import type { Host } from "./host.ts";
-import { LOAD_TIMEOUT_MS } from "./limits.ts";
 import { writeRootFileSystem } from "./root-file-system.ts";
+
+/** Time for an Engine to load a test image, which may contain Node. Then the loading fails. */
+const LOAD_TIMEOUT_MS = 120_000;
 
 /** Part of an image's configuration, with the names of the Engine API. */
 export interface ImageConfig {

@@ -20,23 +20,8 @@ export const COMMAND_TIMEOUT_MS = 30_000;
  */
 export const COMMAND_OUTPUT_BYTES_MAX: number = 16 * 1024 * 1024;
 
-/** Timeout for an Engine to respond after its start, which takes one second on an idle machine. */
-export const ENGINE_START_TIMEOUT_MS = 60_000;
-
-/** Time for a registry to listen after its start, which takes a tenth of a second. */
-export const REGISTRY_START_TIMEOUT_MS = 20_000;
-
-/** Time for Pebble to listen after its start, in which it creates RSA keys. */
-export const PEBBLE_START_TIMEOUT_MS = 60_000;
-
 /**
  * Time for processes to end and for control groups to be empty after `SIGKILL`. Then removing the
  * hosts fails.
  */
 export const REMOVAL_TIMEOUT_MS = 15_000;
-
-/** Time for an Engine to load a test image, which may contain Node. Then the loading fails. */
-export const LOAD_TIMEOUT_MS = 120_000;
-
-/** Time for an S3 server to accept a first object after its start. */
-export const S3_START_TIMEOUT_MS = 90_000;

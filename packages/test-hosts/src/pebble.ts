@@ -5,7 +5,9 @@ import { runCommand } from "./command.ts";
 import { Daemon } from "./daemon.ts";
 import { freePorts } from "./free-ports.ts";
 import type { Host } from "./host.ts";
-import { PEBBLE_START_TIMEOUT_MS } from "./limits.ts";
+
+/** Time for Pebble to listen after its start, in which it creates RSA keys. */
+const PEBBLE_START_TIMEOUT_MS = 60_000;
 
 export interface PebbleOptions {
   /** Default: this machine, with free ports on its loopback address. */

@@ -3,7 +3,9 @@ import { join } from "node:path";
 import { runCommand } from "./command.ts";
 import { Daemon } from "./daemon.ts";
 import type { Host } from "./host.ts";
-import { REGISTRY_START_TIMEOUT_MS } from "./limits.ts";
+
+/** Time for a registry to listen after its start, which takes a tenth of a second. */
+const REGISTRY_START_TIMEOUT_MS = 20_000;
 
 const PORT = 5000;
 

@@ -5,7 +5,9 @@ import { runCommand } from "./command.ts";
 import { Daemon } from "./daemon.ts";
 import { freePorts } from "./free-ports.ts";
 import type { Host } from "./host.ts";
-import { S3_START_TIMEOUT_MS } from "./limits.ts";
+
+/** Time for an S3 server to accept a first object after its start. */
+const S3_START_TIMEOUT_MS = 90_000;
 
 const CREDENTIALS = { accessKeyId: "test-user", secretAccessKey: "test-secret" };
 const WEED_PORTS = ["s3", "master", "volume", "filer"].flatMap((name) => [

@@ -2,8 +2,11 @@
 // Brotli, and its bytes.
 import { promisify } from "node:util";
 import { brotliCompress, brotliDecompressSync, constants } from "node:zlib";
-import { BLOCK_BYTES_MAX, FAST_LINK_BYTES_PER_MS, OUTPUT_CHUNK_BYTES } from "./limits.ts";
+import { BLOCK_BYTES_MAX, OUTPUT_CHUNK_BYTES } from "./limits.ts";
 import { CompressionTuner } from "./compression-tuner.ts";
+
+/** The speed of a link from which compression takes longer than it saves: 320 Mbit/s. */
+const FAST_LINK_BYTES_PER_MS = 40_000;
 
 const HEAD_BYTES = 4;
 

@@ -35,6 +35,3 @@ export const COMPRESSED_TIME_SHARE_MAX = 0.75;
 
 /** Bytes that a sender leaves uncompressed when compression has not helped. */
 export const PLAIN_SAMPLE_BYTES: number = 4 * LINK_SAMPLE_BYTES;
-
-/** The speed of a link from which compression takes longer than it saves: 320 Mbit/s. */
-export const FAST_LINK_BYTES_PER_MS = 40_000;

@@ -3,10 +3,16 @@ import { withResolvers } from "@waggle/swarm-state/internal";
 import { EngineApiError, toApiError, unimplemented } from "../errors.ts";
 import type { Exchange, HandledReply } from "../http/exchange.ts";
 import { createStreamWriter, abortSignalOnClose } from "../http/stream-writer.ts";
-import { ATTACH_FRAME_BYTES_MAX, ATTACH_HEARTBEAT_MS } from "../limits.ts";
+import { ATTACH_FRAME_BYTES_MAX } from "../limits.ts";
 import { encodeFrame } from "../logs/encode-lines.ts";
 import { accessTask } from "../lookups/tasks.ts";
 import { openClientStreams } from "./run-exec.ts";
+
+/**
+ * The client of a one-off command gets an empty frame in this interval, so that it notices a silent
+ * loss of its manager.
+ */
+const ATTACH_HEARTBEAT_MS = 5_000;
 
 /*
  * Both directions have Docker's frames. Each end has a frame of its own, so a lost connection never

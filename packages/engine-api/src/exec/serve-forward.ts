@@ -6,7 +6,10 @@ import type { TaskPort } from "@waggle/swarm-state";
 import { EngineApiError, toApiError } from "../errors.ts";
 import { abortSignalOnClose, createStreamWriter } from "../http/stream-writer.ts";
 import { acceptUpgrade } from "../http/upgrade-response.ts";
-import { FORWARD_CHECK_MS, FORWARD_WINDOW_FRAMES, FORWARDED_CONNECTIONS_MAX } from "../limits.ts";
+import { FORWARD_WINDOW_FRAMES, FORWARDED_CONNECTIONS_MAX } from "../limits.ts";
+
+/** Interval at which a manager checks that the node of a forwarded port is not down. */
+const FORWARD_CHECK_MS = 2_000;
 
 export interface ForwardSession {
   readonly response: ServerResponse;

@@ -5,8 +5,10 @@ import { unimplemented } from "../errors.ts";
 import { readEventRequest } from "../events/event-request.ts";
 import { streamEvents } from "../events/stream-events.ts";
 import { createTimeSlicer } from "../http/time-slicer.ts";
-import { EVENT_TURN_MS } from "../limits.ts";
 import type { Router } from "../server/router.ts";
+
+/** Time for which events are written before yielding to the event loop. */
+const EVENT_TURN_MS = 5;
 
 /** Events of the swarm, on managers, and those of the node's Docker Engine. */
 export function addEventHandlers(router: Router): void {

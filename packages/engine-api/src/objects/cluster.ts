@@ -2,9 +2,13 @@ import type { ClusterJson, TlsInfoJson } from "@waggle/client";
 import { type Cluster, DEFAULT_ADDRESS_POOL, type NodeTls } from "@waggle/swarm-state";
 import { signingRoot } from "@waggle/swarm-state/internal";
 import { toTime } from "../json/times.ts";
-import { ROOT_WARNING_MS } from "../limits.ts";
 import { writeMeta } from "./meta.ts";
 import { writeSwarmSpec } from "./swarm-spec.ts";
+
+/**
+ * Time before the end of the root certificate from which `/info` warns, in milliseconds: 180 days.
+ */
+const ROOT_WARNING_MS = 15_552_000_000;
 
 /** Default UDP port of the overlay networks (VXLAN). */
 export const DATA_PATH_PORT = 4_789;

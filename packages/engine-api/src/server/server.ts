@@ -17,7 +17,6 @@ import { createTimeSlicer } from "../http/time-slicer.ts";
 import { createUpgradeResponse } from "../http/upgrade-response.ts";
 import {
   CONNECTIONS_CHECK_INTERVAL_MS,
-  HALF_CLOSED_IDLE_MS,
   HEADERS_TIMEOUT_MS,
   REQUESTS_TURN_MS,
   URL_LENGTH_MAX,
@@ -27,6 +26,11 @@ import { limitConnections } from "./connections.ts";
 import { serveHalfClosed } from "./half-close.ts";
 import type { HandlerFinder } from "./router.ts";
 import { runHandler } from "./run-handler.ts";
+
+/**
+ * Time for which a client that has closed its side may get no data. Then its connection is closed.
+ */
+const HALF_CLOSED_IDLE_MS = 10_000;
 
 /** Handlers for an HTTP server. @sealed */
 export interface HttpListeners {

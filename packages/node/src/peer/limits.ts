@@ -36,9 +36,6 @@ export const INCOMING_CONNECTIONS_MAX = 24_000;
 /** Suspicions of gossip that a node remembers. The oldest is forgotten. */
 export const SUSPICIONS_MAX = 1_000;
 
-/** Time for which a manager uses the loads of all nodes before it asks them again. */
-export const LOAD_CACHE_MS = 2_000;
-
 /** Nodes that are asked for their load at the same moment. */
 export const LOAD_QUERY_BATCH_SIZE = 32;
 

@@ -6,7 +6,7 @@ import type { LeaderContext, LeaderReconciler } from "../loop/reconcilers.ts";
 import type { CryptoPort } from "../ports/crypto.ts";
 import { AwaitedNodes } from "./awaited-nodes.ts";
 import { gossipKeysDueMs, rotateGossipKeys } from "./gossip-keys.ts";
-import { OVERDUE_GOSSIP_KEY_DELAY_MS, PROPAGATION_MS, SWITCH_MS_PER_NODE } from "./limits.ts";
+import { PROPAGATION_MS, SWITCH_MS_PER_NODE } from "./limits.ts";
 import { completeRotation } from "./root-rotation.ts";
 import { type SecuredCluster, securedCluster } from "./secured-cluster.ts";
 import { roundedSwarmSize } from "./node-trust.ts";
@@ -16,6 +16,12 @@ import {
   completeSwitch,
   createAuthority,
 } from "./upgrade.ts";
+
+/**
+ * How long a new leader postpones an overdue change of the gossip keys, in milliseconds. After an
+ * outage or a recovery, nodes need time to open the sessions through which they get new keys.
+ */
+const OVERDUE_GOSSIP_KEY_DELAY_MS = 30_000;
 
 export interface AuthorityReconcilerOptions extends Pick<
   LeaderContext,

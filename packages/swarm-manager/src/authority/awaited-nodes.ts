@@ -1,6 +1,11 @@
 import type { Node } from "@waggle/swarm-state";
-import { DOWN_WORKER_WAIT_MS } from "./limits.ts";
 import { roleOf } from "./node-trust.ts";
+
+/**
+ * How long the change to certificates waits for a worker that is down, in milliseconds. It can get
+ * its certificate later.
+ */
+const DOWN_WORKER_WAIT_MS = 600_000;
 
 /** The nodes that do not use a certificate of a certain issuer yet. */
 export class AwaitedNodes {

@@ -1,5 +1,8 @@
 import type { SwarmKeys } from "@waggle/swarm-state";
-import { GOSSIP_KEY_INTERVAL_MS_MIN, GOSSIP_KEY_LIFETIME_MS, PROPAGATION_MS } from "./limits.ts";
+import { GOSSIP_KEY_INTERVAL_MS_MIN, PROPAGATION_MS } from "./limits.ts";
+
+/** Age at which the gossip key is replaced, in milliseconds: 12 hours. */
+const GOSSIP_KEY_LIFETIME_MS = 43_200_000;
 
 /** When {@link rotateGossipKeys} next changes something. */
 export function gossipKeysDueMs(keys: SwarmKeys): number {

@@ -13,9 +13,6 @@ export const RETIRED_ROOTS_MAX = 3;
  */
 export const REVOKED_KEYS_MAX = 1_000;
 
-/** Age at which the gossip key is replaced, in milliseconds: 12 hours. */
-export const GOSSIP_KEY_LIFETIME_MS = 43_200_000;
-
 /**
  * Shortest time between two new gossip keys, in milliseconds. Nodes that are removed meanwhile
  * share one.
@@ -33,17 +30,5 @@ export const PROPAGATION_MS = 10_000;
  */
 export const SWITCH_MS_PER_NODE = 5;
 
-/**
- * How long the change to certificates waits for a worker that is down, in milliseconds. It can get
- * its certificate later.
- */
-export const DOWN_WORKER_WAIT_MS = 600_000;
-
 /** Characters of a certificate, key or certificate request in a call. */
 export const PEM_LENGTH_MAX = 65_536;
-
-/**
- * How long a new leader postpones an overdue change of the gossip keys, in milliseconds. After an
- * outage or a recovery, nodes need time to open the sessions through which they get new keys.
- */
-export const OVERDUE_GOSSIP_KEY_DELAY_MS = 30_000;

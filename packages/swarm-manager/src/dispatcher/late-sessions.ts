@@ -1,6 +1,12 @@
 import type { Clock } from "../clock.ts";
 import type { LeaderPort } from "./leader-port.ts";
-import { LATE_REPORT_INTERVAL_MS, SESSION_LATE_MS, SILENCE_TICK_MS } from "./limits.ts";
+
+/** The resolution with which session inactivity is measured. */
+const SILENCE_TICK_MS = 500;
+/** Silence after which a session is late. Agents send a heartbeat at least every 6 s. */
+const SESSION_LATE_MS = 7_500;
+/** Time between two reports to the leader while no session is late. */
+const LATE_REPORT_INTERVAL_MS = 2_000;
 
 interface WatchedSession {
   readonly nodeId: string;

@@ -10,28 +10,10 @@ export const SESSIONS_MAX = 20_000;
 export const HELLO_TIMEOUT_MS = 10_000;
 
 /**
- * Time to send one message to a slow agent. After it the session is closed; the agent reconnects
- * and gets a complete set.
- */
-export const SEND_TIMEOUT_MS = 10_000;
-
-/**
  * Maximum session steps per event-loop iteration. Each sends at most one frame. A time limit is not
  * enough, because frames are encrypted and written only at the end of the iteration.
  */
 export const SESSION_STEPS_PER_TURN_MAX = 100;
-
-/**
- * Minimum time between two messages with changed assignments in one session. After a longer pause
- * the next one is sent immediately.
- */
-export const ASSIGNMENTS_BATCH_MS = 100;
-
-/**
- * The minimum time between two messages for urgent changes: an address no longer accepts
- * connections, and other nodes must stop using it.
- */
-export const URGENT_ASSIGNMENTS_BATCH_MS = 20;
 
 /**
  * Tasks in one message with changes, so that it stays far below its size limit. The others follow
@@ -122,15 +104,6 @@ export const STATUSES_PER_TRANSACTION_MAX = 200;
 /** First and longest delay between two attempts to report to the leader. */
 export const REPORT_RETRY_DELAY_MS_MIN = 50;
 export const REPORT_RETRY_DELAY_MS_MAX = 1_000;
-
-/** The resolution with which session inactivity is measured. */
-export const SILENCE_TICK_MS = 500;
-
-/** Silence after which a session is late. Agents send a heartbeat at least every 6 s. */
-export const SESSION_LATE_MS = 7_500;
-
-/** Time between two reports to the leader while no session is late. */
-export const LATE_REPORT_INTERVAL_MS = 2_000;
 
 /**
  * Attempts to report the end of a session. After them a list of all open sessions is sent instead.

@@ -17,14 +17,27 @@ import type { AssignmentSet } from "./assignment-set.ts";
 import { framesOf } from "./frames.ts";
 import {
   ACKNOWLEDGEMENT_DELAY_MS_MAX,
-  ASSIGNMENTS_BATCH_MS,
   DELAYED_ACKNOWLEDGEMENTS_MAX,
   HELLO_TIMEOUT_MS,
-  SEND_TIMEOUT_MS,
-  URGENT_ASSIGNMENTS_BATCH_MS,
 } from "./limits.ts";
 import type { PendingReport } from "./status-batcher.ts";
 import type { SessionChannel, SessionPeer } from "./session-channel.ts";
+
+/**
+ * Time to send one message to a slow agent. After it the session is closed; the agent reconnects
+ * and gets a complete set.
+ */
+const SEND_TIMEOUT_MS = 10_000;
+/**
+ * Minimum time between two messages with changed assignments in one session. After a longer pause
+ * the next one is sent immediately.
+ */
+const ASSIGNMENTS_BATCH_MS = 100;
+/**
+ * The minimum time between two messages for urgent changes: an address no longer accepts
+ * connections, and other nodes must stop using it.
+ */
+const URGENT_ASSIGNMENTS_BATCH_MS = 20;
 
 /** What a session needs from its dispatcher. */
 export interface SessionHooks {

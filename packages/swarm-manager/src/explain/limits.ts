@@ -7,9 +7,6 @@ export const RELATED_OBJECTS_MAX = 10;
 /** Different reasons for which nodes are listed in one finding. */
 export const OBSTACLES_MAX = 10;
 
-/** A task that was restarted within this time is a problem of its service. */
-export const RECENT_RESTART_MS = 300_000;
-
 /** Started, stopped and pending tasks that a preview lists, each. All of them are counted. */
 export const PREVIEWED_TASKS_MAX = 1_000;
 
@@ -19,22 +16,8 @@ export const SIMULATED_TASKS_MAX = 50_000;
 /** Time for one preview. After that it ends as incomplete. */
 export const PREVIEW_MS_MAX = 20_000;
 
-/**
- * How long before its expiry a user-supplied route certificate is reported as a problem: 14 days,
- * or a quarter of its lifetime.
- */
-export const OWN_CERTIFICATE_WARNING_MS = 1_209_600_000;
-
-/**
- * How long a task may wait for an earlier writer of its data before that is reported as a problem.
- */
-export const USUAL_WRITER_WAIT_MS = 60_000;
-
 /** Problems of one service in the explanation of its stack. */
 export const PROBLEMS_PER_SERVICE_MAX = 3;
-
-/** How much log output before the first failure of a crash loop the suggested command shows. */
-export const OUTPUT_BEFORE_FAILURE_MS = 30_000;
 
 /** An expiring root certificate is reported when each of these numbers of days is left. */
 export const ROOT_WARNING_DAYS: readonly number[] = [180, 30, 7];

@@ -7,7 +7,11 @@ import { SUSPICIOUS_INTERRUPTIONS } from "../rules/limits.ts";
 import { durationText, errorText, namedNode, namedTask } from "../rules/format.ts";
 import { type ExplainContext, info, problem, type LazyFinding } from "./context.ts";
 import type { Finding } from "./explanation.ts";
-import { OUTPUT_BEFORE_FAILURE_MS, RECENT_RESTART_MS } from "./limits.ts";
+
+/** A task that was restarted within this time is a problem of its service. */
+const RECENT_RESTART_MS = 300_000;
+/** How much log output before the first failure of a crash loop the suggested command shows. */
+const OUTPUT_BEFORE_FAILURE_MS = 30_000;
 
 /**
  * Explains the restarts that led to a live task. `history` has the tasks of its replica, oldest

@@ -33,11 +33,15 @@ import { type ExplainContext, info, problem, rankFindings, type LazyFinding } fr
 import { leftByRollback, repeatedByDeployment } from "./deployed-jobs.ts";
 import { missingDiskFinding } from "./missing-disk.ts";
 import type { Explanation, Finding } from "./explanation.ts";
-import { USUAL_WRITER_WAIT_MS } from "./limits.ts";
 import { heldFinding, outageAt, outageDetails, explainFailureDetection } from "./outage.ts";
 import { explainPending } from "./placement.ts";
 import { restartFindings, withFirstFailure } from "./restarts.ts";
 import { volumeFindings } from "./volumes.ts";
+
+/**
+ * How long a task may wait for an earlier writer of its data before that is reported as a problem.
+ */
+const USUAL_WRITER_WAIT_MS = 60_000;
 
 /** Lists the findings for a task. `history` has the tasks of its replica, oldest first. */
 export function lazyTaskFindings(

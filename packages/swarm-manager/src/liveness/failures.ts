@@ -3,15 +3,25 @@ import { wasShutDown } from "../planner/causes.ts";
 import { isReplacementDeferred } from "../planner/task-predicates.ts";
 import { type NodeFacts, seemsFailed } from "./decide.ts";
 import {
-  MASS_FAILURE_WINDOW_MS,
   FAILED_SHARE_MAX,
-  RATE_WINDOW_MS,
   REPLACED_NODES_MIN,
   REPLACED_SHARE_MAX,
   SLOW_SHARE_MAX,
-  GRADUAL_FAILURE_WINDOW_MS,
 } from "./limits.ts";
 import type { NodeRecord } from "./node-record.ts";
+
+/** Nodes that fail within this time count as failed simultaneously. */
+const MASS_FAILURE_WINDOW_MS = 10_000;
+/**
+ * `FAILED_SHARE_MAX` also holds tasks if at least three nodes fail one after the other within this
+ * time, and stay down.
+ */
+const GRADUAL_FAILURE_WINDOW_MS = 300_000;
+/**
+ * The time in which replacements are counted for their rate, and for which a node that has
+ * responded late counts as slow.
+ */
+const RATE_WINDOW_MS = 60_000;
 
 /**
  * How many more nodes may have their tasks replaced now. None may if so many fail that the network

@@ -1,13 +1,16 @@
 import type { Clock } from "../clock.ts";
 import type { NodeFacts } from "./decide.ts";
 import type { GossipPort } from "../ports/gossip.ts";
-import {
-  SHORT_STALL_MS_MAX,
-  SHORT_STALLS_DELAY_MS_MAX,
-  GOSSIP_SILENCE_MS,
-  TIMER_LATE_MS,
-} from "./limits.ts";
+import { SHORT_STALL_MS_MAX, SHORT_STALLS_DELAY_MS_MAX } from "./limits.ts";
 import type { LivenessOptions } from "./options.ts";
+
+/**
+ * Time without any gossip after which a leader considers itself cut off. Otherwise two packets
+ * arrive per second.
+ */
+const GOSSIP_SILENCE_MS = 2_000;
+/** A timer that is later than this shows that the leader was stalled. */
+const TIMER_LATE_MS = 1_000;
 
 /**
  * Detects that the leader itself is or was cut off or stalled. Healthy nodes then look as if they

@@ -13,9 +13,6 @@ export const NODES_PER_TRANSACTION_MAX = 100;
  */
 export const NODES_PER_SLICE_MAX = 250;
 
-/** Delay before a failed write is tried again. */
-export const WRITE_RETRY_DELAY_MS = 500;
-
 /** Silence after which a node is down. It leaves time to start the replacements within 15 s. */
 export const SESSION_SILENCE_MS = 13_500;
 
@@ -68,15 +65,6 @@ export const RECONNECTION_PAUSE_MS = 30_000;
 export const RECONNECTION_PAUSE_MS_PER_NODE = 30;
 
 /**
- * Time without any gossip after which a leader considers itself cut off. Otherwise two packets
- * arrive per second.
- */
-export const GOSSIP_SILENCE_MS = 2_000;
-
-/** A timer that is later than this shows that the leader was stalled. */
-export const TIMER_LATE_MS = 1_000;
-
-/**
  * A stall or a silence of gossip up to this length is short. A busy leader has one after the other,
  * so they postpone nothing for ever.
  */
@@ -85,28 +73,13 @@ export const SHORT_STALL_MS_MAX = 10_000;
 /** Short stalls and silences postpone the verdict on a node by at most this time. */
 export const SHORT_STALLS_DELAY_MS_MAX = 60_000;
 
-/** Nodes that fail within this time count as failed simultaneously. */
-export const MASS_FAILURE_WINDOW_MS = 10_000;
-
 /**
  * If at least two nodes and more than this share of all fail simultaneously, their tasks are held
  * instead of replaced.
  */
 export const FAILED_SHARE_MAX: number = 1 / 3;
 
-/**
- * The same share holds tasks if at least three nodes fail one after the other within this time, and
- * stay down.
- */
-export const GRADUAL_FAILURE_WINDOW_MS = 300_000;
-
-/**
- * The time in which replacements are counted for their rate, and for which a node that has
- * responded late counts as slow.
- */
-export const RATE_WINDOW_MS = 60_000;
-
-/** The share of the nodes whose tasks are replaced in that time without a wait. */
+/** The share of the nodes whose tasks are replaced within a minute without a wait. */
 export const REPLACED_SHARE_MAX = 0.1;
 
 /** The number of nodes whose tasks are replaced without a wait in a small swarm. */
@@ -123,18 +96,6 @@ export const HOLD_MS = 30_000;
 
 /** The longest hold. The hold restarts whenever a held node returns, up to this total. */
 export const HOLD_MS_MAX = 120_000;
-
-/** After the hold, time between the replacement of the tasks of one node and the next. */
-export const RELEASE_INTERVAL_MS = 10_000;
-
-/** The interval is shorter if all held nodes would take longer than this. */
-export const RELEASE_ALL_MS = 300_000;
-
-/**
- * While the swarm is overloaded, the tasks of one node are replaced in this time, however many
- * nodes are held.
- */
-export const OVERLOADED_RELEASE_INTERVAL_MS = 30_000;
 
 /** In a large overloaded swarm, the share of nodes whose tasks are replaced per interval. */
 export const OVERLOADED_RELEASE_SHARE = 0.02;

@@ -1,12 +1,14 @@
-import {
-  FEW_HELD_SHARE_MAX,
-  HOLD_MS,
-  HOLD_MS_MAX,
-  OVERLOADED_RELEASE_INTERVAL_MS,
-  OVERLOADED_RELEASE_SHARE,
-  RELEASE_ALL_MS,
-  RELEASE_INTERVAL_MS,
-} from "./limits.ts";
+import { FEW_HELD_SHARE_MAX, HOLD_MS, HOLD_MS_MAX, OVERLOADED_RELEASE_SHARE } from "./limits.ts";
+
+/** After the hold, time between the replacement of the tasks of one node and the next. */
+const RELEASE_INTERVAL_MS = 10_000;
+/** The interval is shorter if all held nodes would take longer than this. */
+const RELEASE_ALL_MS = 300_000;
+/**
+ * While the swarm is overloaded, the tasks of one node are replaced in this time, however many
+ * nodes are held.
+ */
+const OVERLOADED_RELEASE_INTERVAL_MS = 30_000;
 
 interface ReleaseRate {
   /** The longest hold, if other nodes keep returning or the leader is busy. */

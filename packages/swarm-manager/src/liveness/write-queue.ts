@@ -2,7 +2,10 @@ import type { SwarmStore, Transaction } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
 import { writeWithSplitting } from "../internal/write-with-splitting.ts";
 import type { Logger } from "../logger.ts";
-import { NODES_PER_TRANSACTION_MAX, WRITE_RETRY_DELAY_MS } from "./limits.ts";
+import { NODES_PER_TRANSACTION_MAX } from "./limits.ts";
+
+/** Delay before a failed write is tried again. */
+const WRITE_RETRY_DELAY_MS = 500;
 
 interface WriteQueueOptions {
   readonly store: SwarmStore;

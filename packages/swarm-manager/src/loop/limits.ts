@@ -9,9 +9,6 @@ export const CHANGES_PER_TRANSACTION_MAX = 200;
  */
 export const TRANSACTIONS_IN_FLIGHT_MAX = 2;
 
-/** Minimum time between the starts of two runs. Under load, one run then handles many changes. */
-export const RUN_SPACING_MS = 10;
-
 /**
  * Time after which a run yields to the event loop, before it calls the next planner or writes a
  * plan.
@@ -42,12 +39,6 @@ export const EXPLAINED_OBJECTS_MAX = 10_000;
 
 /** Reasons per object; older ones are dropped. */
 export const REASONS_PER_OBJECT_MAX = 8;
-
-/**
- * Delay before a planner checks an object again whose planned change was dropped, because the
- * object had changed.
- */
-export const CONFLICT_RETRY_MS = 100;
 
 /**
  * Objects that a planner reads without returning to the event loop, when it has to read the whole

@@ -2,10 +2,18 @@ import type { ChangeEvent, SwarmStore } from "@waggle/swarm-state";
 import { type Clock, yieldToEventLoop } from "../clock.ts";
 import { type Logger, silentLogger } from "../logger.ts";
 import type { Plan, Planner, Reason } from "../planner/planner.ts";
-import { CONFLICT_RETRY_MS, PLANNING_SLICE_MS, RUN_SPACING_MS, TIMER_MS_MAX } from "./limits.ts";
+import { PLANNING_SLICE_MS, TIMER_MS_MAX } from "./limits.ts";
 import { writePlan } from "./plan-writer.ts";
 import { PlannerQueue } from "./planner-queue.ts";
 import { ReasonLog } from "./reason-log.ts";
+
+/** Minimum time between the starts of two runs. Under load, one run then handles many changes. */
+const RUN_SPACING_MS = 10;
+/**
+ * Delay before a planner checks an object again whose planned change was dropped, because the
+ * object had changed.
+ */
+const CONFLICT_RETRY_MS = 100;
 
 /** The parts of a store that the planner loop uses. */
 export type PlannerStore = Pick<SwarmStore, "view" | "update" | "subscribe">;

@@ -10,7 +10,12 @@ import { CERTIFICATE_CALLS, type CertificateCalls } from "../membership/certific
 import type { ManagerChannels } from "../ports/manager-channels.ts";
 import { anyText, type CallOptions, managerClient } from "../requests.ts";
 import type { LeaderRoute } from "./leader-route.ts";
-import { FAILING_WORK_TIMEOUT_MS } from "./limits.ts";
+
+/**
+ * Time for which `explain` waits for the errors of the leader's background work. It then responds
+ * without them.
+ */
+const FAILING_WORK_TIMEOUT_MS = 2_000;
 
 /** The calls that every manager serves, not only the leader. */
 interface PeerCalls {

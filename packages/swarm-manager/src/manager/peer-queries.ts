@@ -5,7 +5,14 @@ import { isControlError } from "../errors.ts";
 import type { KnownManager, PeerDirectory } from "../membership/peer-directory.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
 import { peerClient } from "./calls.ts";
-import { QUORUM_CHECK_TIMEOUT_MS, STATE_VERSION_TIMEOUT_MS } from "./limits.ts";
+
+/**
+ * Time for the managers to report their state versions, before an error names those that need an
+ * update.
+ */
+const STATE_VERSION_TIMEOUT_MS = 1_000;
+/** How long to wait for other managers to confirm that they have a quorum. */
+const QUORUM_CHECK_TIMEOUT_MS = 5_000;
 
 /** How one manager reaches the others. */
 export interface PeerQueryOptions {

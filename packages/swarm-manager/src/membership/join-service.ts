@@ -10,10 +10,15 @@ import type { CryptoPort } from "../ports/crypto.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
 import type { RaftPort } from "../ports/raft.ts";
 import { addNode, type JoinRequest, setManagerMembership, withdrawNode } from "./joining.ts";
-import { JOIN_PROMOTION_TIMEOUT_MS } from "./limits.ts";
 import { encodeMemberContext, type PeerDirectory } from "./peer-directory.ts";
 import { isRaftMember } from "./raft-membership.ts";
 import type { StateVersionReconciler } from "./state-version-reconciler.ts";
+
+/**
+ * Time for a new manager to catch up before its join is answered. After it the leader continues in
+ * the background.
+ */
+const JOIN_PROMOTION_TIMEOUT_MS = 10_000;
 
 /** A machine that was registered but has not completed its join. */
 export interface Joiner {

@@ -8,7 +8,9 @@ import { missingCopies } from "../rules/artifact-copies.ts";
 import { DEMOTION_WAIT_MS } from "../rules/limits.ts";
 import { namedNode } from "../rules/format.ts";
 import { setManagerMembership } from "./joining.ts";
-import { DEMOTION_CHECK_MS } from "./limits.ts";
+
+/** Interval in which the leader checks whether a demoted manager may leave. */
+const DEMOTION_CHECK_MS = 1_000;
 
 /** Options of {@link createRoleReconciler}. */
 export interface RoleReconcilerOptions {

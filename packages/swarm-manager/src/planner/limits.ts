@@ -19,23 +19,8 @@ export const FAULTY_NODE_WINDOW_MS = 300_000;
 /** Service versions whose failures are remembered after their tasks were deleted. */
 export const RECENT_FAILURES_MAX = 10_000;
 
-/**
- * After a node has been down for this long, its tasks are marked as orphaned. A day, as in
- * SwarmKit.
- */
-export const NODE_FORGOTTEN_AFTER_MS = 86_400_000;
-
-/**
- * Time after a task's end for which its address is not assigned again if others are free, because
- * DNS caches may still have it.
- */
-export const ADDRESS_COOLDOWN_MS = 30_000;
-
 /** Recently used addresses that are remembered. The oldest are dropped first. */
 export const RECENT_ADDRESSES_MAX = 10_000;
-
-/** Delay before a node gets another chance for an address in a network that was full. */
-export const NODE_ADDRESS_RETRY_MS = 10_000;
 
 /**
  * Changes in one plan. The rest follows directly in the next plan, so that thousands of new tasks
@@ -48,12 +33,6 @@ export const CHANGES_PER_PLAN_MAX = 1_000;
  * next plans, so that large services do not block the event loop.
  */
 export const UPDATE_TASKS_PER_PLAN_MAX = 1_000;
-
-/**
- * How long an update with order start-first tries to place a new task beside the old one. If only
- * the old tasks of the service are in the way, the old task then stops first.
- */
-export const START_FIRST_WAIT_MS = 10_000;
 
 /**
  * Slots that one plan adds or removes, and tasks that one plan places or marks as pending. The rest
@@ -91,29 +70,5 @@ export const UPDATE_ERROR_CHARS_MAX = 500;
 /** A task that has run for this long ends the restart loop of its replica. */
 export const RESTART_LOOP_OVER_MS = 300_000;
 
-/**
- * Time that the agent of a returned node gets to report ended tasks, before their replacements on
- * other nodes are removed.
- */
-export const RETURNED_REPORT_WAIT_MS = 1_000;
-
 /** Members of a cluster in a stack. A larger group is deployed and placed as other services are. */
 export const CLUSTER_MEMBERS_MAX = 32;
-
-/**
- * A member of a cluster that has no health check must run for this long before the next one is
- * replaced.
- */
-export const UNCHECKED_MEMBER_WAIT_MS = 15_000;
-
-/**
- * How long the members of a cluster wait for one that their deployment adds, before they are
- * replaced without it.
- */
-export const NEW_MEMBER_WAIT_MS = 30_000;
-
-/**
- * A member of a cluster counts this long after its node has returned. By then, the node has
- * reported a task that ended.
- */
-export const MEMBER_REPORT_WAIT_MS = 8_000;

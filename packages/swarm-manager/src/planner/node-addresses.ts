@@ -2,11 +2,13 @@ import type { Network, NetworkAddress, Node, View } from "@waggle/swarm-state";
 import { holdsAddresses } from "@waggle/swarm-state/internal";
 import { ingressNetworks } from "../rules/endpoints/ingress.ts";
 import { AddressAllocator } from "./address-allocator.ts";
-import { NODE_ADDRESS_RETRY_MS } from "./limits.ts";
 import { canJoin } from "./network-needs.ts";
 import { createPlanBuilder, type PlanBuilder } from "./plan-builder.ts";
 import type { ChangedIds, Planner } from "./planner.ts";
 import { hasOverlay, isInNetwork } from "./task-networks.ts";
+
+/** Delay before a node gets another chance for an address in a network that was full. */
+const NODE_ADDRESS_RETRY_MS = 10_000;
 
 /**
  * Assigns addresses to nodes in the networks that they need: those of their tasks and attachments,

@@ -1,12 +1,17 @@
 import { clusterOf, DEFAULT_TASK_HISTORY_LIMIT, hasEnded, replicaKey } from "@waggle/swarm-state";
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { KEPT_RUNS_MAX, indexedView } from "@waggle/swarm-state/internal";
-import { NODE_FORGOTTEN_AFTER_MS } from "./limits.ts";
 import { createPlanBuilder, type PlanBuilder } from "./plan-builder.ts";
 import type { ChangedIds, Planner } from "./planner.ts";
 import { byAge, isResult } from "./replicas.ts";
 import { endedByItself } from "./restart-policy.ts";
 import { isLive, mayStillRun, wasAssigned } from "./task-predicates.ts";
+
+/**
+ * After a node has been down for this long, its tasks are marked as orphaned. A day, as in
+ * SwarmKit.
+ */
+const NODE_FORGOTTEN_AFTER_MS = 86_400_000;
 
 /**
  * Deletes tasks that are no longer needed: tasks marked for removal once they have ended or their

@@ -1,5 +1,11 @@
 import { addressKey, type Task } from "@waggle/swarm-state";
-import { ADDRESS_COOLDOWN_MS, RECENT_ADDRESSES_MAX } from "./limits.ts";
+import { RECENT_ADDRESSES_MAX } from "./limits.ts";
+
+/**
+ * Time after a task's end for which its address is not assigned again if others are free, because
+ * DNS caches may still have it.
+ */
+const ADDRESS_COOLDOWN_MS = 30_000;
 
 /**
  * Addresses that were in use until recently, including those of deleted tasks. They are only

@@ -1,11 +1,16 @@
 import { hasEnded, type Service, type Task, type View } from "@waggle/swarm-state";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { wasShutDown } from "./causes.ts";
-import { RETURNED_REPORT_WAIT_MS } from "./limits.ts";
 import type { ServiceContext } from "./plan-builder.ts";
 import { isInCurrentRun, type Replica, replicaGroup } from "./replicas.ts";
 import { isTaskDirty } from "./dirty-tasks.ts";
 import { isLive, mustLeaveNode, wasAssigned } from "./task-predicates.ts";
+
+/**
+ * Time that the agent of a returned node gets to report ended tasks, before their replacements on
+ * other nodes are removed.
+ */
+const RETURNED_REPORT_WAIT_MS = 1_000;
 
 /**
  * With the value `false`, a task of this service that was stopped because its node was down always

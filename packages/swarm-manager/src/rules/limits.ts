@@ -43,12 +43,6 @@ export const SHOWN_ERROR_CHARS_MAX = 500;
 /** Volumes or waiting tasks that a response names. */
 export const NAMED_VOLUMES_MAX = 10;
 
-/**
- * By default, a route holds requests for the stop grace period of its service and this time, in
- * which the next task can start.
- */
-export const ROUTE_HOLD_START_MS = 20_000;
-
 /** The shortest time between two standby copies that a service can ask for. */
 export const STANDBY_EVERY_MS_MIN = 2_000;
 
@@ -60,9 +54,6 @@ export const STANDBY_PAUSE_MS_MIN = 100;
 
 /** The longest such pause. */
 export const STANDBY_PAUSE_MS_MAX = 300_000;
-
-/** The pause that a service allows by default. */
-export const STANDBY_PAUSE_MS = 5_000;
 
 /**
  * Two copies whose last changes are closer than this count as equally new. A copy through an Engine
@@ -79,14 +70,11 @@ export const BACKUP_GRACE_SHARE = 0.1;
 /** The shortest time for which a service can keep recovery points. */
 export const STANDBY_KEEP_MS_MIN = 60_000;
 
-/** The longest such time. */
+/** The longest time for which a service can keep recovery points. */
 export const STANDBY_KEEP_MS_MAX: number = 366 * 86_400_000;
 
 /** How long a standby copy stays after no service wants it any more. */
 export const STANDBY_UNWANTED_MS: number = 7 * 86_400_000;
-
-/** How long recovery points that were deleted because of a full disk are reported as a problem. */
-export const POINTS_GIVEN_UP_MS = 86_400_000;
 
 /** The share of the ingress network's addresses from which users are told to enlarge it. */
 export const INGRESS_WARNING_SHARE = 0.8;

@@ -21,18 +21,21 @@ import { invalid } from "../errors.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { parseDurationMs } from "./durations.ts";
 import {
-  POINTS_GIVEN_UP_MS,
   STANDBY_EVERY_MS_MAX,
   STANDBY_EVERY_MS_MIN,
   STANDBY_KEEP_MS_MAX,
   STANDBY_KEEP_MS_MIN,
-  STANDBY_PAUSE_MS,
   STANDBY_PAUSE_MS_MAX,
   STANDBY_PAUSE_MS_MIN,
 } from "./limits.ts";
 import { exactTimeText } from "./exact-time.ts";
 import { durationText, namedNode } from "./format.ts";
 import { failoverSettingsOf, validateFailoverLabels } from "./failover.ts";
+
+/** The pause that a service allows by default. */
+const STANDBY_PAUSE_MS = 5_000;
+/** How long recovery points that were deleted because of a full disk are reported as a problem. */
+const POINTS_GIVEN_UP_MS = 86_400_000;
 
 /** The standby of a volume, for users. */
 export interface StandbyStatus {

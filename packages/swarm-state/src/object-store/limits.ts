@@ -7,12 +7,6 @@ export const HISTORY_BYTES_MAX = 33_554_432;
 /** Default of the option `watchEventsMax`. */
 export const HISTORY_EVENTS_DEFAULT = 10_000;
 
-/** How often a member with `requireLeader` watches checks that it has a leader. */
-export const LEADER_CHECK_MS = 250;
-
-/** How long a new watch on a stopped member waits for its signal to abort, before it throws. */
-export const SHUTDOWN_GRACE_MS = 3_000;
-
 /** Default of the option `quotaBytes`: 2 GiB. */
 export const QUOTA_BYTES_DEFAULT = 2_147_483_648;
 
@@ -24,12 +18,6 @@ export const TIMEOUT_MS_DEFAULT = 10_000;
 
 /** Greatest `timeoutMs`: one day. */
 export const TIMEOUT_MS_MAX = 86_400_000;
-
-/**
- * How long the store waits for a log that ignores its timeout. The log's own error is better, since
- * it knows the outcome.
- */
-export const LOG_GRACE_MS = 1_000;
 
 /**
  * Hash slots used for conflict detection; see `conflicts.ts`. Part of the entry and snapshot
@@ -59,9 +47,6 @@ export const WARNINGS_MAX = 100;
 
 /** Reruns of a transaction that make no progress with the results of asynchronous validation. */
 export const RUNS_WITHOUT_PROGRESS_MAX = 2;
-
-/** How long readers wait for an asynchronous schema to check migrated objects. */
-export const MIGRATION_WAIT_MS = 5_000;
 
 /** Migrated objects of a kind that members compare: those with the lowest ids. */
 export const MIGRATION_SAMPLES = 64;
@@ -93,17 +78,5 @@ export const RENEWALS_PER_TTL = 3;
 /** Leases that one entry renews, and leases and objects after which a tick expires no more. */
 export const LEASE_BATCH_MAX = 1_000;
 
-/** How long renewals are collected while they arrive faster than the log takes them. */
-export const RENEWAL_LINGER_MS = 10;
-
 /** How often a member checks for due leases, and retries after a failure. */
 export const LEASE_POLL_MS = 100;
-
-/** Longest time between two ticks of the lease clock. A restart of all members loses this much. */
-export const TICK_INTERVAL_MS = 1_000;
-
-/** How long other members wait for a due tick before they send it. */
-export const TICK_TAKEOVER_MS = 300;
-
-/** How long the first lease of a group waits for all members to report a new release. */
-export const FORMAT_WAIT_MS = 2_000;

@@ -4,9 +4,15 @@ import { checkedTime, checkLimit } from "../core/options.ts";
 import { StoreError } from "../core/errors.ts";
 import { isPlain } from "../helpers/schema/schema.ts";
 import { checkMethods, checkOptions } from "./arguments.ts";
-import { LOG_GRACE_MS, TIMEOUT_MS_DEFAULT, TIMEOUT_MS_MAX } from "./limits.ts";
+import { TIMEOUT_MS_DEFAULT, TIMEOUT_MS_MAX } from "./limits.ts";
 import type { StoreClock, WaitOptions } from "./options.ts";
 import type { Log } from "./store.ts";
+
+/**
+ * How long the store waits for a log that ignores its timeout. The log's own error is better, since
+ * it knows the outcome.
+ */
+const LOG_GRACE_MS = 1_000;
 
 /** The result of `apply` for an entry. */
 export type ApplyOutcome = "committed" | "conflict" | "ignored";

@@ -1,9 +1,11 @@
 import { orTimeout } from "../helpers/promises.ts";
 import type { Catalog } from "./catalog.ts";
-import { MIGRATION_WAIT_MS } from "./limits.ts";
 import type { LogCall } from "./log-call.ts";
 import type { StoreClock } from "./options.ts";
 import type { ObjectState } from "./state.ts";
+
+/** How long readers wait for an asynchronous schema to check migrated objects. */
+const MIGRATION_WAIT_MS = 5_000;
 
 /** Migrated objects whose asynchronous schema is still running. Readers wait; the log does not. */
 export class PendingRows {

@@ -11,16 +11,16 @@ import { strictBooleanParameter } from "../../http/query.ts";
 import { createStreamWriter } from "../../http/stream-writer.ts";
 import { toTime } from "../../json/times.ts";
 import { escapeControls } from "../../json/escape-controls.ts";
-import {
-  EXPORT_CLEANUP_MS_MAX,
-  EXPORT_CLEANUP_WAIT_MS,
-  EXPORT_PAUSE_MS_MAX,
-  EXPORT_PROGRESS_MS,
-} from "../../limits.ts";
+import { EXPORT_CLEANUP_MS_MAX, EXPORT_PAUSE_MS_MAX } from "../../limits.ts";
 import { encodeFrame } from "../../logs/encode-lines.ts";
 import { findId } from "../../lookups/objects.ts";
 import { connectNodeVolumes, requireNamedVolume, newId, openNodeVolumes } from "./nodes.ts";
 import { engineWarning, checkImportable } from "./through-engine.ts";
+
+/** The shortest time between two notes about the progress of an export. */
+const EXPORT_PROGRESS_MS = 1_000;
+/** How long the end of an export waits until its temporary copy is deleted. */
+const EXPORT_CLEANUP_WAIT_MS = 20_000;
 
 /** Streams a volume's live files as a tar archive. */
 export async function exportVolume(exchange: Exchange, name: string): Promise<HandledReply> {

@@ -20,13 +20,16 @@ import { empty, type Exchange, json, type JsonReply } from "../../http/exchange.
 import { strictBooleanParameter } from "../../http/query.ts";
 import { abortSignalOnClose } from "../../http/stream-writer.ts";
 import { escapeControls } from "../../json/escape-controls.ts";
-import { VOLUME_UPLOAD_IDLE_MS_MAX, VOLUME_COPY_METHOD_WAIT_MS } from "../../limits.ts";
+import { VOLUME_UPLOAD_IDLE_MS_MAX } from "../../limits.ts";
 import { findId } from "../../lookups/objects.ts";
 import type { Router } from "../../server/router.ts";
 import { exportTogether, exportVolume } from "./export.ts";
 import { requireNamedVolume, newId, openNodeVolumes } from "./nodes.ts";
 import { writeHistory, writeVolumes } from "./responses.ts";
 import { engineWarning } from "./through-engine.ts";
+
+/** How long the response to a move waits for the nodes to report their copy method. */
+const VOLUME_COPY_METHOD_WAIT_MS = 5_000;
 
 /** Pinned volumes. Not part of Docker's API: `/volumes` has those of the node's own Engine. */
 export function addVolumeHandlers(router: Router): void {

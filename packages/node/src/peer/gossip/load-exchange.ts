@@ -5,7 +5,10 @@ import * as z from "zod";
 import type { Clock } from "../../base/clock.ts";
 import type { MachineLoad } from "../../base/platform.ts";
 import { decodeJson } from "../json.ts";
-import { LOAD_CACHE_MS, LOAD_QUERY_BATCH_SIZE } from "../limits.ts";
+import { LOAD_QUERY_BATCH_SIZE } from "../limits.ts";
+
+/** Time for which a manager uses the loads of all nodes before it asks them again. */
+const LOAD_CACHE_MS = 2_000;
 
 /**
  * Cache time per node, used if the total exceeds `LOAD_CACHE_MS`. A manager thus queries at most

@@ -3,12 +3,18 @@ import { join } from "node:path";
 import { TaskAccessError } from "@waggle/swarm-state";
 import { pathOfHandle } from "../subpaths/open-subpath.ts";
 import { changedBlocks, type DataFileState } from "./blocks.ts";
-import { COPY_COARSE_TIME_MS, COPY_ENTRIES_MAX, COPY_OPEN_FILES_MAX } from "./limits.ts";
+import { COPY_ENTRIES_MAX, COPY_OPEN_FILES_MAX } from "./limits.ts";
 import { COPY_SPARSE_BYTES_MAX, COPY_STEP_BYTES } from "./limits.ts";
 import { listFolder, readStamp, type EntryStat } from "./listing.ts";
 import { readExtendedAttributes, openEntry } from "./open-entries.ts";
 import type { CopyRecord, CopyEntry } from "./records.ts";
 import type { SentEntry, SentIndex } from "./sent-index.ts";
+
+/**
+ * Timestamp granularity: if a file changed this recently, its timestamps may not reveal the next
+ * change.
+ */
+const COPY_COARSE_TIME_MS = 2_000;
 
 /** An entry that is new, or may have changed. Strings have one character per byte. */
 interface ChangedEntry {

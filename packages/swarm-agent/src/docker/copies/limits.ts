@@ -28,17 +28,6 @@ export const COPY_SPARSE_BYTES_MAX = 16_000_000_000;
 /** Files that are open at the same time. */
 export const COPY_OPEN_FILES_MAX = 1_000;
 
-/**
- * Timestamp granularity: if a file changed this recently, its timestamps may not reveal the next
- * change.
- */
-export const COPY_COARSE_TIME_MS = 2_000;
-
-/**
- * A pass that takes longer is repeated before the pause, because much may have changed meanwhile.
- */
-export const COPY_SHORT_PASS_MS = 10_000;
-
 /** Passes before the pause. */
 export const COPY_PASSES_MAX = 3;
 
@@ -56,12 +45,6 @@ export const COPY_SYNC_BYTES: number = 32 * 1024 * 1024;
  * leaves a tenth of that.
  */
 export const COPY_RESERVE_BYTES = 2_000_000_000;
-
-/**
- * How long a sender retains its index of a copy store after the last copy. Without the index, the
- * next copy is a full one.
- */
-export const COPY_INDEX_KEPT_MS: number = 8 * 24 * 60 * 60 * 1000;
 
 /**
  * Brotli quality for recovery points. They stay on disk, so they are compressed harder than network

@@ -6,11 +6,16 @@ import { type CopyBarrier, type CopyRequest, TaskAccessError } from "@waggle/swa
 import type { Progress } from "@waggle/swarm-state/internal";
 import { syncFileSystem } from "../../system/sync.ts";
 import { changedBlocks, type DataFileState } from "./blocks.ts";
-import { COPY_PASSES_MAX, COPY_SHORT_PASS_MS, COPY_KEEPALIVE_MS } from "./limits.ts";
+import { COPY_PASSES_MAX, COPY_KEEPALIVE_MS } from "./limits.ts";
 import { type VolumeDiff, ChangeScanner } from "./change-scanner.ts";
 import { type CopyRecord, type CopyHeader, readRecords, writeRecords } from "./records.ts";
 import { createFreeSpaceGuard, translateDiskError } from "./free-space-guard.ts";
 import { SentIndex } from "./sent-index.ts";
+
+/**
+ * A pass that takes longer is repeated before the pause, because much may have changed meanwhile.
+ */
+const COPY_SHORT_PASS_MS = 10_000;
 
 /** The Linux file system type of tmpfs, where writes through `mmap` never update timestamps. */
 const TMPFS = 0x01021994;

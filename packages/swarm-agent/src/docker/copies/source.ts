@@ -8,11 +8,16 @@ import { type EngineVolume, requireVolume } from "../engine/volumes.ts";
 import type { DockerDependencies } from "../dependencies.ts";
 import { RUNNING } from "../volumes/engine-calls.ts";
 import { ownLabelsOf } from "../volumes/staging-volume.ts";
-import { COPY_INDEX_KEPT_MS } from "./limits.ts";
 import type { Pause } from "./pause-guard.ts";
 import { pauseContainers } from "./pause.ts";
 import { translateDiskError } from "./free-space-guard.ts";
 import type { SourceContainers, CopySource, SourceVolume } from "./sender.ts";
+
+/**
+ * How long a sender retains its index of a copy store after the last copy. Without the index, the
+ * next copy is a full one.
+ */
+const COPY_INDEX_KEPT_MS = 8 * 24 * 60 * 60 * 1000;
 
 /** Name prefix of the sender's working folder, next to the mountpoint of a copied volume. */
 const COPY_PREFIX = "waggle-copy-";

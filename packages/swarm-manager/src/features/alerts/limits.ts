@@ -3,23 +3,8 @@ import type { BackoffRange } from "@waggle/swarm-state/internal";
 /** How long a problem, or its resolution, must last before it is posted. */
 export const ALERT_AFTER_MS = 60_000;
 
-/**
- * A message also includes the changes that have lasted this long. It waits for more recent ones,
- * for at most twice this time.
- */
-export const ALERT_GROUP_WAIT_MS = 15_000;
-
-/**
- * The flapping window. A problem that returns within this time after it was resolved must then be
- * absent this long to count as resolved.
- */
-export const ALERT_FLAPPING_MS = 900_000;
-
 /** The maximum number of messages in a burst. */
 export const ALERT_BURST_MAX = 10;
-
-/** Time between two messages after such a burst. */
-export const ALERT_SPACING_MS = 120_000;
 
 /** The minimum time between two scans for problems. A scan covers only what has changed. */
 export const ALERT_SEARCH_MS = 5_000;

@@ -1,4 +1,10 @@
-import { ALERT_AFTER_MS, ALERT_GROUP_WAIT_MS } from "./limits.ts";
+import { ALERT_AFTER_MS } from "./limits.ts";
+
+/**
+ * A message also includes the changes that have lasted this long. It waits for more recent ones,
+ * for at most twice this time.
+ */
+const ALERT_GROUP_WAIT_MS = 15_000;
 
 /**
  * An alert transition: `began` for a problem without an alert, `ended` for an alert whose problem

@@ -13,14 +13,20 @@ import {
   ALERT_AFTER_MS,
   ALERT_BURST_MAX,
   ALERT_CAUSES_MAX,
-  ALERT_FLAPPING_MS,
   ALERT_LINE_MAX,
   ALERT_IDLE_FACTOR,
   ALERT_SEARCH_MS,
-  ALERT_SPACING_MS,
 } from "./limits.ts";
 import { buildAlertBody, type AlertChanges } from "./message.ts";
 import { type AlertContext, type Problem, ProblemScanner } from "./problems.ts";
+
+/**
+ * The flapping window. A problem that returns within this time after it was resolved must then be
+ * absent this long to count as resolved.
+ */
+const ALERT_FLAPPING_MS = 900_000;
+/** Time between two messages after a burst of `ALERT_BURST_MAX`. */
+const ALERT_SPACING_MS = 120_000;
 
 /** What one comparison of the problems with the open alerts reads. */
 interface Comparison {

@@ -1,15 +1,3 @@
-/** How long an artifact is retained once nothing references it and no client looks it up. */
-export const ARTIFACT_KEEP_MS: number = 24 * 3_600_000;
-
-/**
- * A client's lookup extends the retention only if this much of it has passed, so that most lookups
- * write nothing.
- */
-export const ARTIFACT_RENEW_MS = 3_600_000;
-
-/** The interval of the leader's scan for unused artifacts. */
-export const COLLECT_INTERVAL_MS = 600_000;
-
 /** Artifacts of a swarm. */
 export const ARTIFACTS_MAX = 10_000;
 

@@ -9,7 +9,13 @@ import { isMajority } from "../../rules/artifact-copies.ts";
 import { isRestricted } from "../../rules/ownership.ts";
 import { mayUseArtifact } from "../users/access/service-rules.ts";
 import type { ArtifactWrites } from "./api.ts";
-import { ARTIFACT_BLOBS_MAX, ARTIFACT_RENEW_MS, ARTIFACTS_MAX } from "./limits.ts";
+import { ARTIFACT_BLOBS_MAX, ARTIFACTS_MAX } from "./limits.ts";
+
+/**
+ * A client's lookup extends the retention only if this much of it has passed, so that most lookups
+ * write nothing.
+ */
+const ARTIFACT_RENEW_MS = 3_600_000;
 
 type Request<Name extends keyof ArtifactWrites> = Parameters<ArtifactWrites[Name]>[0];
 

@@ -1,6 +1,11 @@
 import type { Artifact, View } from "@waggle/swarm-state";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
-import { ARTIFACT_KEEP_MS, COLLECT_INTERVAL_MS, COLLECT_WRITES_MAX } from "./limits.ts";
+import { COLLECT_WRITES_MAX } from "./limits.ts";
+
+/** How long an artifact is retained once nothing references it and no client looks it up. */
+const ARTIFACT_KEEP_MS = 24 * 3_600_000;
+/** The interval of the leader's scan for unused artifacts. */
+const COLLECT_INTERVAL_MS = 600_000;
 
 /** The kinds of objects that reference artifacts. */
 const REFERRING_KINDS = ["revision", "service", "task"] as const;

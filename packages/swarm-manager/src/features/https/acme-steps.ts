@@ -18,12 +18,10 @@ import {
   BUSY_PAUSE_MS_MAX,
   CHECK_BACKOFF,
   CHECK_DELAY_MS,
-  CHECK_MS,
   POLL_BACKOFF,
   POLLS_MAX,
   QUIET_CHECKS_MAX,
   RATE_LIMIT_MS,
-  REPLICA_LAG_MS,
 } from "./limits.ts";
 import {
   afterFailure,
@@ -37,6 +35,14 @@ import {
 } from "./outcomes.ts";
 import type { AcmeFailure } from "./outcomes.ts";
 import { writeIssuers } from "./writes.ts";
+
+/** Time for the leader's own check of a name. */
+const CHECK_MS = 10_000;
+/**
+ * For this time after an order, status 404 does not count. Let's Encrypt reads from replicas of its
+ * database, which lag.
+ */
+const REPLICA_LAG_MS = 30_000;
 
 /** The context of one ACME step for one host name. */
 export interface AcmeStep {

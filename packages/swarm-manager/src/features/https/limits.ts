@@ -15,12 +15,6 @@ export const CERTIFICATE_STEPS_MAX = 8;
 /** Time for the requests of one step, or of a registration. */
 export const ACME_STEP_MS = 30_000;
 
-/** Time for the leader's own check of a name. */
-export const CHECK_MS = 10_000;
-
-/** How often a name whose order waits for the removal of a proxy is looked at again. */
-export const PORT_POLL_MS = 1_000;
-
 /** Addresses of a name that the leader checks. */
 export const CHECKED_ADDRESSES_MAX = 8;
 
@@ -50,12 +44,6 @@ export const POLLS_MAX = 35;
  * not count as failed.
  */
 export const BUSY_PAUSE_MS_MAX = 10_000;
-
-/**
- * For this time after an order, status 404 does not count. Let's Encrypt reads from replicas of its
- * database, which lag.
- */
-export const REPLICA_LAG_MS = 30_000;
 
 /** Age at which an order is given up if an attempt fails. */
 export const ORDER_AGE_MS_MAX: number = 24 * HOUR_MS;

@@ -4,17 +4,15 @@ import type { LeaderContext, LeaderReconciler, ExplainSubject } from "../../loop
 import type { IssuerPort } from "../../ports/issuer.ts";
 import { advanceOrder, pollRenewalWindow, beginOrder, type RetryDelay } from "./acme-steps.ts";
 import { forAccount } from "./order-rate-limits.ts";
-import {
-  CERTIFICATE_STEPS_MAX,
-  CHECK_BACKOFF,
-  CERTIFICATE_RESYNC_MS,
-  PORT_POLL_MS,
-} from "./limits.ts";
+import { CERTIFICATE_STEPS_MAX, CHECK_BACKOFF, CERTIFICATE_RESYNC_MS } from "./limits.ts";
 import { allHosts, certificateHostsOf } from "../../rules/routes/certificate-names.ts";
 import { releasedRoutePorts } from "../../rules/released-ports.ts";
 import { findStack } from "../../rules/stack-members.ts";
 import { type CertificateAction, nextStep, type Step } from "./next-step.ts";
 import { issueOwn } from "./writes.ts";
+
+/** How often a name whose order waits for the removal of a proxy is looked at again. */
+const PORT_POLL_MS = 1_000;
 
 const ACME_STEPS = { begin: beginOrder, advance: advanceOrder, ask: pollRenewalWindow };
 

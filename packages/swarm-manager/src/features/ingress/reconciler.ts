@@ -3,7 +3,11 @@ import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts"
 import { mustJoinIngress } from "../../planner/node-addresses.ts";
 import { virtualAddress } from "../../rules/endpoints/allocate.ts";
 import { findIngress, ingressNetworks } from "../../rules/endpoints/ingress.ts";
-import { INGRESS_SETUP_MS, RETIRED_INGRESS_CHECK_MS } from "./limits.ts";
+
+/** The time that nodes get to set up a new ingress network before services move there. */
+const INGRESS_SETUP_MS = 5_000;
+/** How often the leader checks whether a retired ingress network can be left or removed. */
+const RETIRED_INGRESS_CHECK_MS = 5_000;
 
 /**
  * Moves the services of a retired ingress network to the current one, and removes it after its last

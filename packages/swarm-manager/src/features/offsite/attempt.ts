@@ -13,9 +13,11 @@ import {
   OFFSITE_BACKOFF,
   OFFSITE_GRACE_MS,
   OFFSITE_OMISSIONS_MAX,
-  OFFSITE_PROGRESS_MS,
 } from "./limits.ts";
 import { withCheckedBackup, withoutAttempt } from "./retention.ts";
+
+/** The shortest interval between two writes of a backup's progress to the state. */
+const OFFSITE_PROGRESS_MS = 5_000;
 
 export type OffsiteContext = LeaderContext & {
   readonly offsite: OffsitePort;

@@ -10,8 +10,11 @@ import { durationText } from "../../rules/format.ts";
 import { NO_OFFSITE_RECORDS, offsiteOf, offsiteProblem } from "../../rules/offsite.ts";
 import { isRestricted, permissionDenied } from "../../rules/ownership.ts";
 import type { OffsiteReads, OffsiteWrites } from "./api.ts";
-import { OFFSITE_GRACE_MS, OFFSITE_KEEP_MAX, OFFSITE_PROBE_MS } from "./limits.ts";
+import { OFFSITE_GRACE_MS, OFFSITE_KEEP_MAX } from "./limits.ts";
 import { withoutAttempt } from "./retention.ts";
+
+/** Time for the test of a bucket. */
+const OFFSITE_PROBE_MS = 20_000;
 
 const SERIES_ID_LENGTH = 8;
 

@@ -3,8 +3,13 @@ import type { BackoffRange } from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
 import { offsiteOf } from "../../rules/offsite.ts";
 import { attemptBackup, nextScheduledMs, type OffsiteContext } from "./attempt.ts";
-import { OFFSITE_CLEANUP_BACKOFF, OFFSITE_CLOCK_CHECK_MS, OFFSITE_SETTLE_MS } from "./limits.ts";
+import { OFFSITE_CLEANUP_BACKOFF } from "./limits.ts";
 import { withoutAttempt } from "./retention.ts";
+
+/** A new leader starts no scheduled backup for this time, in which the nodes connect to it. */
+const OFFSITE_SETTLE_MS = 30_000;
+/** The interval at which the leader compares the backup schedule with its clock, which may jump. */
+const OFFSITE_CLOCK_CHECK_MS = 60_000;
 
 /** The work queue keys. They run independently, so a refused deletion delays no backup. */
 const WORK: Readonly<Record<string, string>> = {

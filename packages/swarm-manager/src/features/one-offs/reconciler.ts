@@ -1,8 +1,13 @@
 import type { Service } from "@waggle/swarm-state";
 import { isOneOff, ONE_OFF_LABEL } from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
-import { ONE_OFF_LEASE_MS } from "./limits.ts";
 import { deleteOneOff } from "./remove.ts";
+
+/**
+ * The leader removes a one-off command that was not renewed for this time. A new leader starts the
+ * time again.
+ */
+const ONE_OFF_LEASE_MS = 45_000;
 
 /** Removes the one-off commands whose clients are gone. A key is the id of such a job. */
 export function createOneOffReconciler({

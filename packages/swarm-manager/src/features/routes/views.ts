@@ -2,13 +2,19 @@ import { routesOf, type Service, type View } from "@waggle/swarm-state";
 import { readRouteLabels } from "@waggle/swarm-state/internal";
 import { type ExplainContext, info, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
-import { OVERDUE_CERTIFICATE_SHARE, OWN_CERTIFICATE_WARNING_MS } from "../../explain/limits.ts";
+import { OVERDUE_CERTIFICATE_SHARE } from "../../explain/limits.ts";
 import { type OwnCertificate, ownCertificateOf, routesOfHost } from "../../rules/routes/sites.ts";
 import { pluralize } from "../../rules/format.ts";
 import { describeCertificate, timeText } from "../https/describe.ts";
 import type { RouteCertificate, RouteView } from "./api.ts";
 import { explainFailingRoutes } from "./failing.ts";
 import { type ServingNodes, scanServingNodes } from "./serving-nodes.ts";
+
+/**
+ * How long before its expiry a user-supplied route certificate is reported as a problem: 14 days,
+ * or a quarter of its lifetime.
+ */
+const OWN_CERTIFICATE_WARNING_MS = 1_209_600_000;
 
 const STANDARD_PORTS = { http: 80, https: 443 };
 

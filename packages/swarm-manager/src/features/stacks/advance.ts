@@ -17,12 +17,7 @@ import { nextRecoveryPointStep } from "./data-steps.ts";
 import { beginDeployment, jobRunsOf, type DeploymentIntent } from "./deployments.ts";
 import { awaitedJobs, cancelJobs, givenUpAtMs } from "./earlier-jobs.ts";
 import { hasFallbackImage, keepImages, type PartialRollback, switchImages } from "./kept-images.ts";
-import {
-  FAILED_TASK_KEPT_MS,
-  REFUSED_WRITE_RETRY_MS,
-  STEP_CHARACTERS_MAX,
-  STEPS_PER_TRANSACTION_MAX,
-} from "./limits.ts";
+import { FAILED_TASK_KEPT_MS, STEP_CHARACTERS_MAX, STEPS_PER_TRANSACTION_MAX } from "./limits.ts";
 import { nextSteps, type NextSteps, type DeploymentStep } from "./next-steps.ts";
 import { writeNetworkFor } from "./address-capacity.ts";
 import { usesIngress } from "../../rules/endpoints/allocate.ts";
@@ -33,6 +28,9 @@ import { Rollout } from "./rollout.ts";
 import { holdForRoutePorts } from "./route-ports.ts";
 import type { DeploymentTimes } from "./service-health.ts";
 import { updateStackService, writeService, type WriteContext } from "./write-service.ts";
+
+/** Delay before a rollback repeats a write that was refused, until its deadline. */
+const REFUSED_WRITE_RETRY_MS = 5_000;
 
 type EndStep = Extract<DeploymentStep, { type: "end" }>;
 

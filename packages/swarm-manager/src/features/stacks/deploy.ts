@@ -14,11 +14,15 @@ import { beginRestoringData } from "./data/rollback-steps.ts";
 import { beginDeployment, recordsSource } from "./deployments.ts";
 import { requireNoAwaitedJob } from "./earlier-jobs.ts";
 import { writeFile } from "./files.ts";
-import { DEPLOYMENT_TIMEOUT_MS } from "./limits.ts";
 import { type Proposal, buildProposal, runningContent } from "./proposal.ts";
 import { simulateDeployment } from "./dry-run.ts";
 import { Rollout } from "./rollout.ts";
 import { awaitedDeployment, deploymentInProgress } from "./deployment-order.ts";
+
+/**
+ * How long a service of a deployment may be without progress, unless the request says otherwise.
+ */
+const DEPLOYMENT_TIMEOUT_MS = 600_000;
 
 /**
  * Starts a deployment. Checks the whole request on a fork. Then writes each secret and config,

@@ -14,11 +14,6 @@ export const STACK_TEXT_MAX = 256;
 export const DEPLOYMENTS_KEPT = 10;
 
 /**
- * How long a service of a deployment may be without progress, unless the request says otherwise.
- */
-export const DEPLOYMENT_TIMEOUT_MS = 600_000;
-
-/**
  * A service has failed if its new tasks still fail this long after the first one: with the default
  * delay, that is the third failure.
  */
@@ -39,23 +34,8 @@ export const UNHEALTHY_UPDATE_MS_MAX = 30_000;
  */
 export const UNPLACED_MS_MAX = 20_000;
 
-/**
- * Time for the scheduler to place a task that has waited longer, after what it waited for has
- * changed.
- */
-export const SCHEDULING_GRACE_MS = 3_000;
-
 /** Tasks that are removed in the same transaction as their cancelled jobs. */
 export const JOB_TASKS_CANCELLED_MAX = 20;
-
-/** Delay before a rollback repeats a write that was refused, until its deadline. */
-export const REFUSED_WRITE_RETRY_MS = 5_000;
-
-/**
- * A new leader lets no deadline end for this long, since tasks could not start while there was
- * none.
- */
-export const NEW_LEADER_GRACE_MS = 60_000;
 
 /**
  * How long the failed task of a deployment is kept. Also for a stack that failed before it created
@@ -125,12 +105,3 @@ export const OPTIONAL_POINT_PROBLEM_MS_MAX = 15_000;
  * counted.
  */
 export const NAMED_VALUES_MAX = 20;
-
-/** After an automatic failover, a dependent task has this time to pass its first health check. */
-export const DEPENDENTS_GRACE_MS = 5_000;
-
-/** How long the leader watches such tasks. It includes the recovery of a large database. */
-export const DEPENDENTS_WATCH_MS = 3_600_000;
-
-/** The interval at which it looks at them. */
-export const DEPENDENTS_CHECK_MS = 1_000;

@@ -2,8 +2,14 @@ import { STACK_LABEL, type SwarmObject, type Transaction, type View } from "@wag
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
 import { FILE_KINDS, FILE_LABEL, findStack } from "../../rules/stack-members.ts";
 import { advanceDeployment } from "./advance.ts";
-import { NEW_LEADER_GRACE_MS, RECONCILE_IDLE_FACTOR, RECONCILE_SPACING_MS } from "./limits.ts";
+import { RECONCILE_IDLE_FACTOR, RECONCILE_SPACING_MS } from "./limits.ts";
 import { continueRemoval, collectStackGarbage } from "./remove.ts";
+
+/**
+ * A new leader lets no deadline end for this long, since tasks could not start while there was
+ * none.
+ */
+const NEW_LEADER_GRACE_MS = 60_000;
 
 /**
  * Carries out deployments and removals, and deletes the unused objects of stacks. A key is the name

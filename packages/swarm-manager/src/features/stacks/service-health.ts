@@ -8,9 +8,15 @@ import { pinnedVolumesOf, consumersOf } from "../../planner/volumes/pins.ts";
 import { isPinUnconfirmed } from "../../rules/newer-copies.ts";
 import { LOST_TASK_WAIT_MS } from "../../rules/limits.ts";
 import { durationText, errorText, namedNode, namedTask } from "../../rules/format.ts";
-import { SCHEDULING_GRACE_MS, UNPLACED_MS_MAX } from "./limits.ts";
+import { UNPLACED_MS_MAX } from "./limits.ts";
 import { unhealthyUntilMs } from "./failure-grace-period.ts";
 import { hasReached, progressText, type TaskSummary } from "./task-summary.ts";
+
+/**
+ * Time for the scheduler to place a task that has waited longer, after what it waited for has
+ * changed.
+ */
+const SCHEDULING_GRACE_MS = 3_000;
 
 /** The timestamps that determine a deployment's deadlines, by the leader's clock. */
 export interface DeploymentTimes {

@@ -17,14 +17,17 @@ import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts"
 import { isPinUnconfirmed } from "../../rules/newer-copies.ts";
 import { mayHaveNewerCopy } from "../../rules/volume-advice.ts";
 import { hasPendingWork } from "./leftovers.ts";
-import {
-  COPY_SCAN_INTERVAL_MS,
-  COPY_SCAN_RETRY_MS,
-  COPY_SCAN_NODES_MAX,
-  CONCURRENT_COPY_SCANS_MAX,
-} from "./limits.ts";
+import { COPY_SCAN_NODES_MAX, CONCURRENT_COPY_SCANS_MAX } from "./limits.ts";
 import { measureData } from "./measure.ts";
 import { nodesThatKeepVolumes, summarizeCopyScan } from "./copy-scan.ts";
+
+/** Delay before the scan is retried, if a node that is not down has not responded. */
+const COPY_SCAN_RETRY_MS = 3_000;
+/**
+ * Delay between scans for a volume that awaits a user's choice. Each scan makes a node visit all
+ * files.
+ */
+const COPY_SCAN_INTERVAL_MS = 60_000;
 
 /**
  * After a recovery, queries all nodes for their copies of each volume whose pin is unconfirmed.

@@ -1,6 +1,6 @@
 import { volumeNamed } from "@waggle/swarm-state";
 import type { Node, StoreHistory, View, VolumeStore } from "@waggle/swarm-state";
-import { withDeadline } from "@waggle/swarm-state/internal";
+import { messageOf, withDeadline } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { consistencyGroupOf } from "../../planner/volumes/consumers.ts";
 import { isAsideId } from "../../rules/set-aside-volumes.ts";
@@ -9,10 +9,11 @@ import { nodeStateText } from "../../rules/volume-advice.ts";
 import { exactTimeText } from "../../rules/exact-time.ts";
 import { namedNode } from "../../rules/format.ts";
 import type { HistoryEntry, VolumeHistory } from "./api.ts";
-import { HISTORY_QUERY_TIMEOUT_MS } from "./limits.ts";
 import { type MeasureResult, bytesOf, measureData } from "./measure.ts";
-import { messageOf } from "./moving.ts";
 import { nodesWith } from "./views.ts";
+
+/** Timeout for a node to list the recovery points in a copy store. */
+const HISTORY_QUERY_TIMEOUT_MS = 8_000;
 
 /** How a manager reaches the copies on nodes. */
 export type HistoryContext = Pick<

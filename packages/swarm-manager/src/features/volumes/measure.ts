@@ -2,7 +2,12 @@ import type { DataFacts, Node } from "@waggle/swarm-state";
 import { withDeadline } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../clock.ts";
 import type { OpenData } from "../../ports/volumes.ts";
-import { MEASURE_TIMEOUT_MS, MEASURE_BUDGET_MS, CONCURRENT_MEASUREMENTS_MAX } from "./limits.ts";
+import { CONCURRENT_MEASUREMENTS_MAX } from "./limits.ts";
+
+/** Timeout for a node to measure a volume or path. After it, the content counts as unknown. */
+const MEASURE_TIMEOUT_MS = 4_000;
+/** After this time, a plan or a list queries no further node. */
+const MEASURE_BUDGET_MS = 4_000;
 
 /** The dependencies for measuring data on nodes. Unless both fields are set, no node is queried. */
 export interface MeasureContext {

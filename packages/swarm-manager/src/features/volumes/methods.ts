@@ -9,7 +9,7 @@ import { consumersOf } from "../../planner/volumes/pins.ts";
 import { anyText, requestId } from "../../requests.ts";
 import { fetchHistory } from "./history.ts";
 import { beginRestore, restorationsOf, validateRestore } from "./restore/begin.ts";
-import { RESTORE_REQUEST_TIMEOUT_MS, REMOVAL_MS_MAX } from "./limits.ts";
+import { REMOVAL_MS_MAX } from "./limits.ts";
 import { hasPendingWork, withoutMove } from "./leftovers.ts";
 import { removeVolume } from "./remove.ts";
 import { listVolumes, nodesWith, volumeView } from "./views.ts";
@@ -33,6 +33,9 @@ import { beginFailover } from "./failover/begin.ts";
 import { beginMove } from "./move/begin.ts";
 import { requireWholeCluster } from "./cluster-guard.ts";
 import { fetchMemberRestorations } from "./restore/members.ts";
+
+/** Time for the leader to begin a restore or a failover, which first asks the nodes. */
+const RESTORE_REQUEST_TIMEOUT_MS = 20_000;
 
 export const volumeReads: ReadMethods<VolumeReads> = {
   listVolumes: (view, request, context) => listVolumes(context, view, request),

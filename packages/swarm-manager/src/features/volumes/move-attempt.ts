@@ -20,7 +20,7 @@ import { consumersOf } from "../../planner/volumes/pins.ts";
 import type { OpenVolumes } from "../../ports/volumes.ts";
 import { namedNode } from "../../rules/format.ts";
 import { awaitsFence } from "./failover/lease-state.ts";
-import { MOVE_PROGRESS_MS, MOVE_STALL_TIMEOUT_MS } from "./limits.ts";
+import { MOVE_STALL_TIMEOUT_MS } from "./limits.ts";
 import {
   isInPlace,
   isOverwrittenBy,
@@ -32,6 +32,9 @@ import { withOriginRecords } from "./origins.ts";
 import { restartConsumers } from "./restart-consumers.ts";
 import { validateStop } from "./validate.ts";
 import { stopConsumers } from "./writes.ts";
+
+/** How often the progress of a move is stored. */
+const MOVE_PROGRESS_MS = 1_000;
 
 /** The dependencies of a volume move. */
 export interface MoveContext {

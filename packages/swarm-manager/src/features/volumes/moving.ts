@@ -72,10 +72,6 @@ export function permanentError(message: string): TaskAccessError {
   return new TaskAccessError("failed", message);
 }
 
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
-
 /** The copy store from which the volume's operation takes its data, if it does. */
 function sourceStoreOf(volume: Volume): string | undefined {
   const operation = operationOf(volume);

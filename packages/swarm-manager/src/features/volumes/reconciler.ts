@@ -2,6 +2,7 @@ import { type Change, TaskAccessError, type View, type Volume } from "@waggle/sw
 import {
   blockOf,
   forwardAbort,
+  messageOf,
   operationOf,
   stagingVolumeName,
 } from "@waggle/swarm-state/internal";
@@ -10,14 +11,13 @@ import { consumersOf } from "../../planner/volumes/pins.ts";
 import { namedNode } from "../../rules/format.ts";
 import { runFailover } from "./failover/run.ts";
 import { withoutMove } from "./leftovers.ts";
-import { MOVE_ERROR_CHARS_MAX, MOVE_GIVE_UP_MS, MOVE_RETRY_MS } from "./limits.ts";
+import { MOVE_ERROR_CHARS_MAX, MOVE_GIVE_UP_MS } from "./limits.ts";
 import { MoveAttempt } from "./move-attempt.ts";
 import { runMove } from "./move/run.ts";
 import {
   groupIdOf,
   isInPlace,
   isOverwrittenBy,
-  messageOf,
   type MovingVolume,
   movingVolumes,
   updateMoves,
@@ -25,6 +25,9 @@ import {
 } from "./moving.ts";
 import { noVolumes } from "./nodes.ts";
 import { runRestore } from "./restore/run.ts";
+
+/** Pause between two attempts to move a volume. */
+const MOVE_RETRY_MS = 3_000;
 
 type Context = Pick<LeaderContext, "store" | "clock" | "newId" | "logger" | "openVolumes">;
 

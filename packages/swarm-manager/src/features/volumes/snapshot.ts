@@ -6,10 +6,9 @@ import type {
   VolumeCopies,
   VolumeStore,
 } from "@waggle/swarm-state";
-import { copyVolumes, stagingVolumeName } from "@waggle/swarm-state/internal";
+import { copyVolumes, messageOf, stagingVolumeName } from "@waggle/swarm-state/internal";
 import { type ExportContext, type ExportedVolume, ExportError } from "./export-context.ts";
 import { EXPORT_NODES_MAX } from "./limits.ts";
-import { messageOf } from "./moving.ts";
 import { offersCopies } from "./nodes.ts";
 
 /** The node that has the volumes. */

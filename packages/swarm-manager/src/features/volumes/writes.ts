@@ -1,6 +1,5 @@
 import {
   type AutomaticFailover,
-  hasEnded,
   type Task,
   type Transaction,
   type Volume,
@@ -13,7 +12,7 @@ import {
   type VolumeOperation,
   withBlock,
 } from "@waggle/swarm-state/internal";
-import { causeToLeave, isLive, wasAssigned } from "../../planner/task-predicates.ts";
+import { causeToLeave, isActive } from "../../planner/task-predicates.ts";
 import { offersVolumes } from "../../planner/volumes/filters.ts";
 import { consumersOf, unpinnedVolume } from "../../planner/volumes/pins.ts";
 import { withCopiesKept, withoutMove } from "./leftovers.ts";
@@ -28,13 +27,8 @@ import { afterArrival, withStandby } from "./standby/fields.ts";
 export function stopConsumers(tx: Transaction, name: string): void {
   for (const task of consumersOf(tx, name)) {
     if (task.mayStay === true) tx.update({ ...task, mayStay: undefined });
-    if (isStoppable(task)) stopForVolume(tx, task);
+    if (isActive(task)) stopForVolume(tx, task);
   }
-}
-
-/** Whether a node has the task, and it is neither stopped nor ended. */
-export function isStoppable(task: Task): boolean {
-  return isLive(task) && wasAssigned(task) && !hasEnded(task);
 }
 
 /** Stops a task because of a volume that it needs. */

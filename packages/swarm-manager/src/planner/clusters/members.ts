@@ -2,11 +2,26 @@ import { DEFAULT_UPDATE_CONFIG, executorFor } from "@waggle/swarm-state";
 import type { Annotations, Service, ServiceSpec } from "@waggle/swarm-state";
 import type { Stack, Task, View } from "@waggle/swarm-state";
 import { isPaused } from "@waggle/swarm-state/internal";
-import { MEMBER_REPORT_WAIT_MS, NEW_MEMBER_WAIT_MS, UNCHECKED_MEMBER_WAIT_MS } from "../limits.ts";
 import { groupReplicas, isPresent } from "../replicas.ts";
 import { mayStillRun } from "../task-predicates.ts";
 import { clusterOfService, stackOf } from "./lookup.ts";
 import { replicasOf } from "./recognise.ts";
+
+/**
+ * A member of a cluster that has no health check must run for this long before the next one is
+ * replaced.
+ */
+const UNCHECKED_MEMBER_WAIT_MS = 15_000;
+/**
+ * How long the members of a cluster wait for one that their deployment adds, before they are
+ * replaced without it.
+ */
+const NEW_MEMBER_WAIT_MS = 30_000;
+/**
+ * A member of a cluster counts this long after its node has returned. By then, the node has
+ * reported a task that ended.
+ */
+const MEMBER_REPORT_WAIT_MS = 8_000;
 
 /** A replica in a cluster. */
 export interface ClusterMember {

@@ -11,7 +11,6 @@ import { deepEqual } from "../../internal/deep-equal.ts";
 import { failureOf, ifStorable, originOf } from "../causes.ts";
 import { clusterOfService } from "../clusters/lookup.ts";
 import { disruptionAllowedAtMs } from "../clusters/disruption-budget.ts";
-import { START_FIRST_WAIT_MS } from "../limits.ts";
 import { createTask } from "../new-task.ts";
 import { isCrowdedOut, lacksCapacity } from "../node-filters.ts";
 import { onlyIf, type ServiceContext } from "../plan-builder.ts";
@@ -25,6 +24,12 @@ import { prepareRollback } from "./rollback.ts";
 import { settledAtMs, verifiedAtMs } from "./update-progress.ts";
 import type { UpdatedReplica, UpdatePhase } from "./update-progress.ts";
 import { UPDATE_PRIORITIES, UpdateTracker } from "./update-tracker.ts";
+
+/**
+ * How long an update with order start-first tries to place a new task beside the old one. If only
+ * the old tasks of the service are in the way, the old task then stops first.
+ */
+const START_FIRST_WAIT_MS = 10_000;
 
 /** Plans the next step of a service's update. The tracker must have read all tasks. */
 export function continueUpdate(context: ServiceContext, tracker: UpdateTracker): void {

@@ -1,6 +1,11 @@
 import { hasEnded, type Route, type Service, type Task, type View } from "@waggle/swarm-state";
 import { ROUTE_HOLD_MS_MAX } from "@waggle/swarm-state/internal";
-import { ROUTE_HOLD_START_MS } from "../limits.ts";
+
+/**
+ * By default, a route holds requests for the stop grace period of its service and this time, in
+ * which the next task can start.
+ */
+const ROUTE_HOLD_START_MS = 20_000;
 
 /** How long the route holds requests while the service has no ready task. */
 export function holdMsOf({ holdMs }: Route, { spec }: Service): number {

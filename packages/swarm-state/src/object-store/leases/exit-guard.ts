@@ -2,8 +2,14 @@ import { LEASE_POLL_MS } from "../limits.ts";
 import type { LeaseContext } from "./context.ts";
 import type { HeldLease } from "./held-lease.ts";
 import type { KeepAlive } from "./keep-alive.ts";
-import { OBSERVED_TTL_MS_MAX, SIGNAL_WAIT_MS } from "./limits.ts";
+import { OBSERVED_TTL_MS_MAX } from "./limits.ts";
 import { countObjects, leaseRow, queueLength, specOf } from "./records.ts";
+
+/**
+ * How long a waiter with a signal keeps a process with a local log running. The timer of
+ * `AbortSignal.timeout` does not, and other signals may never abort.
+ */
+const SIGNAL_WAIT_MS = 3_000;
 
 /**
  * Keeps the process running while it may be waiting for a lease to expire. On a local log, the

@@ -2,12 +2,6 @@
 export const LEASE_BACKOFF_MS_MAX = 1_000;
 
 /**
- * How long a waiter with a signal keeps a process with a local log running. The timer of
- * `AbortSignal.timeout` does not, and other signals may never abort.
- */
-export const SIGNAL_WAIT_MS = 3_000;
-
-/**
  * The longest time to live of a lease whose watch or listener keeps a process with a local log
  * running. A test may leave them behind without waiting for the expiry.
  */

@@ -1,7 +1,10 @@
 import { sleep } from "../../helpers/abort.ts";
 import { orTimeout, type PromiseWithResolvers, withResolvers } from "../../helpers/promises.ts";
-import { LEASE_BATCH_MAX, LEASE_POLL_MS, RENEWAL_LINGER_MS } from "../limits.ts";
+import { LEASE_BATCH_MAX, LEASE_POLL_MS } from "../limits.ts";
 import { isOutage, type LeaseContext, submitCommand } from "./context.ts";
+
+/** How long renewals are collected while they arrive faster than the log takes them. */
+const RENEWAL_LINGER_MS = 10;
 
 interface Batch {
   readonly ids: Set<number>;

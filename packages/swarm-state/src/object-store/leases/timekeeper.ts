@@ -1,7 +1,12 @@
 import { onAbort } from "../../helpers/abort.ts";
-import { LEASE_BATCH_MAX, LEASE_POLL_MS, TICK_INTERVAL_MS, TICK_TAKEOVER_MS } from "../limits.ts";
+import { LEASE_BATCH_MAX, LEASE_POLL_MS } from "../limits.ts";
 import { isOutage, type LeaseContext, submitCommand } from "./context.ts";
 import { countObjects } from "./records.ts";
+
+/** Longest time between two ticks of the lease clock. A restart of all members loses this much. */
+const TICK_INTERVAL_MS = 1_000;
+/** How long other members wait for a due tick before they send it. */
+const TICK_TAKEOVER_MS = 300;
 
 /**
  * Advances the lease clock, which is part of the replicated state and so survives elections and

@@ -1,10 +1,13 @@
 import { sleep } from "../../helpers/abort.ts";
 import { StoreError } from "../../core/errors.ts";
 import { LEASE_FORMAT } from "../formats.ts";
-import { FORMAT_WAIT_MS, LEASE_POLL_MS } from "../limits.ts";
+import { LEASE_POLL_MS } from "../limits.ts";
 import type { LogCall } from "../log-call.ts";
 import type { MemberFormat } from "../member.ts";
 import type { LeaseContext } from "./context.ts";
+
+/** How long the first lease of a group waits for all members to report a new release. */
+const FORMAT_WAIT_MS = 2_000;
 
 /**
  * Refuses the first lease of a group unless every member is known to understand it. A member of an

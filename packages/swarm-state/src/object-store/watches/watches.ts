@@ -3,7 +3,7 @@ import { isCount } from "../../helpers/values.ts";
 import { EventQueue } from "../../core/event-queue.ts";
 import { PerKind } from "../../core/tables.ts";
 import { checkFlag, checkMethods, checkText, wrongArgument } from "../arguments.ts";
-import { HISTORY_BYTES_MAX, LEADER_CHECK_MS, SHUTDOWN_GRACE_MS } from "../limits.ts";
+import { HISTORY_BYTES_MAX } from "../limits.ts";
 import type { Member } from "../member.ts";
 import type { StoreClock } from "../options.ts";
 import type { RowChange } from "../row.ts";
@@ -12,6 +12,11 @@ import { retainedBytes, type RowEvent, toObjectEvent } from "./events.ts";
 import { EventHistory } from "./history.ts";
 import { PrefixMap } from "./prefix-map.ts";
 import type { ViewReads } from "./view-reads.ts";
+
+/** How often a member with `requireLeader` watches checks that it has a leader. */
+const LEADER_CHECK_MS = 250;
+/** How long a new watch on a stopped member waits for its signal to abort, before it throws. */
+const SHUTDOWN_GRACE_MS = 3_000;
 
 const ALL_KINDS = "";
 

@@ -7,8 +7,15 @@ import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.
 import { isFinished } from "../../../planner/restart-policy.ts";
 import { consumersOf } from "../../../planner/volumes/pins.ts";
 import { contentOf, findStack } from "../../../rules/stack-members.ts";
-import { isStoppable, stopForVolume } from "../../volumes/writes.ts";
-import { DEPENDENTS_CHECK_MS, DEPENDENTS_GRACE_MS, DEPENDENTS_WATCH_MS } from "../limits.ts";
+import { stopForVolume } from "../../volumes/writes.ts";
+import { isActive } from "../../../planner/task-predicates.ts";
+
+/** After an automatic failover, a dependent task has this time to pass its first health check. */
+const DEPENDENTS_GRACE_MS = 5_000;
+/** How long the leader watches such tasks. It includes the recovery of a large database. */
+const DEPENDENTS_WATCH_MS = 3_600_000;
+/** The interval at which it looks at them. */
+const DEPENDENTS_CHECK_MS = 1_000;
 
 /**
  * Replaces the tasks that `depends_on` ties to a service that has failed over, if they have not
@@ -86,6 +93,6 @@ function dependentsOf(
 function replaceableTasksOf(view: View, serviceName: string): Task[] {
   const tasks = view.tasksOfService(view.byName("service", serviceName)?.id ?? "");
   return [...tasks].filter(
-    (task) => isStoppable(task) && task.jobIteration === undefined && !isFinished(task, []),
+    (task) => isActive(task) && task.jobIteration === undefined && !isFinished(task, []),
   );
 }

@@ -1,10 +1,15 @@
 import type { LeaseReport, VolumeLease } from "@waggle/swarm-state";
-import {
-  CONTACT_GAP_MS,
-  LEASE_SILENCE_MS,
-  PARTITION_SILENCE_MS,
-  REBOOT_SILENCE_MS,
-} from "./limits.ts";
+import { REBOOT_SILENCE_MS } from "./limits.ts";
+
+/**
+ * The silence after which a lease has certainly ended. It exceeds the lease by more than a tenth,
+ * for clocks that run at different rates.
+ */
+const LEASE_SILENCE_MS = 28_000;
+/** The silence after which a node is given up although it still reaches the standby's node. */
+const PARTITION_SILENCE_MS = 120_000;
+/** A longer gap between two reports of a node interrupts the leader's contact with it. */
+const CONTACT_GAP_MS = 10_000;
 
 interface Contact {
   readonly report: LeaseReport;

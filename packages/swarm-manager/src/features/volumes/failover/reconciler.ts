@@ -9,8 +9,11 @@ import { fetchHistory } from "../history.ts";
 import { LeaseContacts } from "./contacts.ts";
 import { createLeaseReconciler, type LeaseContext } from "./lease-reconciler.ts";
 import { isBeingReplaced, writeLease } from "./lease-state.ts";
-import { FAILOVER_CHECK_MS, REBOOT_SILENCE_MS } from "./limits.ts";
+import { REBOOT_SILENCE_MS } from "./limits.ts";
 import { failoverBlocker } from "./refusals.ts";
+
+/** The interval at which the leader considers the failover of a volume whose node is down. */
+const FAILOVER_CHECK_MS = 500;
 
 /** The next step for the leases of a group whose node is down. */
 interface Step {

@@ -4,12 +4,17 @@ import { isAvailable } from "../../../planner/task-predicates.ts";
 import { canHostStandby, whyNoTransfer } from "../../../planner/volumes/copy-store-placement.ts";
 import { requireObject } from "../../../require.ts";
 import { SUITABLE_NODE, usableCopyOf } from "../../../rules/standby.ts";
-import { STANDBY_CANDIDATES_MAX, STANDBY_REPLACE_MS } from "../limits.ts";
+import { STANDBY_CANDIDATES_MAX } from "../limits.ts";
 import { offersCopies, offersPoints } from "../nodes.ts";
 import { canKeepCopies, checkNode } from "./check.ts";
 import { pinDigestOf, type StandbyTarget } from "./fields.ts";
 import { callNode, CopyBlockedError, type StandbyRun } from "./run.ts";
 import { offersLeases } from "../../../rules/failover.ts";
+
+/**
+ * The node of a standby is replaced when it has not responded for this time. A reboot takes less.
+ */
+const STANDBY_REPLACE_MS = 180_000;
 
 /**
  * The recorded target, if it was chosen for the current pins of the group, and its node still suits

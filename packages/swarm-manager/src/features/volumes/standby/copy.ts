@@ -7,12 +7,14 @@ import type {
   VolumeCopies,
 } from "@waggle/swarm-state";
 import { COPY_BARRIERS, copyVolumes } from "@waggle/swarm-state/internal";
-import { STANDBY_STALL_TIMEOUT_MS } from "../limits.ts";
 import { permanentError } from "../moving.ts";
 import { currentOrigin } from "../origins.ts";
 import { copiedVolumesOf } from "./fields.ts";
 import type { CoordinatedCopy } from "./copy-coordinator.ts";
 import { type StandbyRun, withStallTimeout } from "./run.ts";
+
+/** A standby copy ends if a node makes no progress for this time, beyond the longest pause. */
+const STANDBY_STALL_TIMEOUT_MS = 60_000;
 
 /** A copy that has arrived in its store. */
 export interface ArrivedCopy extends CopyResult {

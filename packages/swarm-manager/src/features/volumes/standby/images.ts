@@ -7,11 +7,16 @@ import { usableCopyOf } from "../../../rules/standby.ts";
 import { namedNode } from "../../../rules/format.ts";
 import {
   STANDBY_CHECK_MS,
-  IMAGE_PRELOAD_INTERVAL_MS,
   STANDBY_IMAGE_MS_MAX,
   CONCURRENT_IMAGE_PRELOADS_MAX,
 } from "../limits.ts";
 import { noVolumes, offersCopies } from "../nodes.ts";
+
+/**
+ * How often the node of a standby is asked again to load the same images. For a tag without a
+ * digest, it asks the registry each time.
+ */
+const IMAGE_PRELOAD_INTERVAL_MS = 3_600_000;
 
 /**
  * Loads the images of a volume's tasks on the node of its standby copy. So a failover needs no

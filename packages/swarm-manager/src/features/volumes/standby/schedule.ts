@@ -10,9 +10,11 @@ import {
   STANDBY_BACKOFF_MS_MAX,
   STANDBY_BACKOFF_MS_MIN,
   STANDBY_CHECK_MS,
-  STANDBY_COMPARE_MS,
   STANDBY_RETRY_MS,
 } from "../limits.ts";
+
+/** How often a standby copy compares all files on both nodes. */
+const STANDBY_COMPARE_MS = 86_400_000;
 
 /** Whether the copy after this one must compare all files on both nodes. */
 export function isComparisonDue({ atMs, comparedAtMs }: StandbyCopy): boolean {

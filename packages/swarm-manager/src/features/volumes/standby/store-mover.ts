@@ -17,12 +17,17 @@ import {
   STANDBY_CANDIDATES_MAX,
   STANDBY_RETRY_MS,
   TRANSFER_BACKOFF_MS_MAX,
-  TRANSFER_GRACE_MS,
 } from "../limits.ts";
 import { isStoreRestored } from "../moving.ts";
 import { noVolumes } from "../nodes.ts";
 import { CopyBlockedError, type NodeRun } from "./run.ts";
 import { transferStore, writeTransfer } from "./store-transfer.ts";
+
+/**
+ * How long a copy store stays after its transfer. A request that was listing its points has begun
+ * its restore by then.
+ */
+const TRANSFER_GRACE_MS = 10_000;
 
 /**
  * Moves recovery points off drained nodes, and off the node of their volumes. A key is the id of a

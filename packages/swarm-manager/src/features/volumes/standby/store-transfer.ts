@@ -7,11 +7,14 @@ import {
   type RecoveryPointStore,
   pointStoreOf,
 } from "../../../planner/volumes/copy-store-placement.ts";
-import { MOVE_STALL_TIMEOUT_MS, TRANSFER_PROGRESS_MS } from "../limits.ts";
+import { MOVE_STALL_TIMEOUT_MS } from "../limits.ts";
 import { permanentError } from "../moving.ts";
 import { checkNode } from "./check.ts";
 import { withStandby } from "./fields.ts";
 import { type NodeRun, withStallTimeout } from "./run.ts";
+
+/** How often the progress of a copy store's transfer is stored. */
+const TRANSFER_PROGRESS_MS = 5_000;
 
 type Attempt = StoreTransfer & { readonly to: VolumeStore };
 
