@@ -7,6 +7,7 @@ import {
   STANDBYS_SINCE,
   understoodVersion,
 } from "@waggle/swarm-state/internal";
+import { isNodeLost } from "../../rules/volume-advice.ts";
 import { LEFTOVERS_MAX } from "./limits.ts";
 import { groupIdOf, isMoving, isOverwrittenBy, type MovingVolume } from "./moving.ts";
 import { withStandby } from "./standby/fields.ts";
@@ -22,7 +23,7 @@ export function withoutMove(
   const version = understoodVersion(view);
   let ended: Volume = { ...volume, move: undefined };
   if (version >= LEFTOVERS_SINCE) {
-    const added = leftoverTypesOf(volume, hasArrived).map((type) => ({
+    const added = leftoverTypesOf(view, volume, hasArrived).map((type) => ({
       type,
       nodeId: move.toNodeId,
       moveId: move.id,
@@ -34,11 +35,18 @@ export function withoutMove(
   return withStandby(ended, { departures: [...(standby?.departures ?? []), { nodeId, sinceMs }] });
 }
 
-function leftoverTypesOf(volume: MovingVolume, hasArrived: boolean): VolumeLeftover["type"][] {
+function leftoverTypesOf(
+  view: View,
+  volume: MovingVolume,
+  hasArrived: boolean,
+): VolumeLeftover["type"][] {
   const { move } = volume;
-  // After a failure while overwriting, the staging volume may hold the only complete data.
-  const staging = hasArrived || !isOverwrittenBy(volume, move.id) ? (["staging"] as const) : [];
-  const copy = hasArrived ? [] : (["copy"] as const);
+  const isHalfDone = !hasArrived && isOverwrittenBy(volume, move.id);
+  // The staging volume may then hold the only complete data.
+  const staging = isHalfDone ? [] : (["staging"] as const);
+  // Deleting the copy ends the block. If the node was lost meanwhile, a user decides instead.
+  const isUndecided = isHalfDone && isNodeLost(view, move.toNodeId);
+  const copy = hasArrived || isUndecided ? [] : (["copy"] as const);
   switch (operationOf(volume).type) {
     case "move":
       // The volumes of a move share one store, which has the id of the first.

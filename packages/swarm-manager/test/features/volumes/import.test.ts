@@ -160,6 +160,20 @@ test("the next leader deletes what a failed import wrote, and the task starts ag
   expect(swarm.tasks().at(-1)?.status.state).toBe("running");
 });
 
+test("no task starts by itself on a node that was lost while an import overwrote its volume", async () => {
+  const { swarm, importWith } = await start();
+  const write = async () => {
+    await swarm.disconnect("a");
+    swarm.suspect("a", ["b"], "b");
+    return away();
+  };
+  await importWith({ write });
+  expect(swarm.node("a").status.state).toBe("down");
+  await swarm.connect("a", { engine });
+  await swarm.pass(MOVE_GIVE_UP_MS);
+  expect(await swarm.explain("service")).toContain("only a part of an import");
+});
+
 test("a late clean-up does not unblock data that another import has overwritten", async () => {
   const { swarm, importWith } = await start();
   const discard = vi.fn<VolumeAccess["discard"]>(away);
