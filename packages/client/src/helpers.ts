@@ -31,6 +31,11 @@ export function isNotFound(error: unknown): boolean {
   return isClientError(error) && error.status === 404;
 }
 
+/** A `catch` handler that turns a 404 into `undefined`, and throws all other errors. */
+export function ignoreNotFound(error: unknown): undefined {
+  if (!isNotFound(error)) throw error;
+}
+
 /** The `code` of anything that was thrown, `internal` if it has none. */
 export function codeOf(error: unknown): string {
   const { code } = (error ?? {}) as { readonly code?: unknown };

@@ -47,6 +47,7 @@ export { Multiplexer } from "./forward/multiplexer.ts";
 export {
   codeOf,
   type Environment,
+  ignoreNotFound,
   isNotFound,
   isOneOff,
   isUnanswered,

@@ -121,6 +121,11 @@ export class CliCommand extends Command {
     return this.subcommand("ls", description).alias("list").tableOption();
   }
 
+  /** Adds the subcommand `rm`, and returns it. */
+  removeCommand(description: string): CliCommand {
+    return this.subcommand("rm", description).alias("remove");
+  }
+
   /** Adds `--no-trunc` to a command that prints a table. */
   tableOption(): this {
     return this.option("--no-trunc", "do not truncate values to fit the terminal");

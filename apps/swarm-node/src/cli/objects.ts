@@ -76,9 +76,7 @@ export function addObjectCommands<T, Options>(
       io.out(kind.renderDetails?.(found, options) ?? renderJson(found));
     });
   const rm = group
-    .command("rm")
-    .alias("remove")
-    .description(kind.removal)
+    .removeCommand(kind.removal)
     .argument(`<${noun}...>`, kind.naming)
     .clientAction((client, names: string[], options: Options) =>
       removeEach(names, io, (name) => kind.remove(client, name, options)),

@@ -1,7 +1,7 @@
 // How commands read a project with the variables that the swarm stores for its stack.
 import { relative } from "node:path";
 import type { FullClient } from "@waggle/client";
-import { isNotFound } from "@waggle/client/internal";
+import { ignoreNotFound } from "@waggle/client/internal";
 import {
   findProject,
   isComposeError,
@@ -27,11 +27,8 @@ export interface StoredProject extends Project {
  * Fetches a stack's stored variables. A manager of an earlier release lacks the endpoint, and so
  * stores none.
  */
-export function fetchStoredVariables({ variables }: FullClient, stack: string): Promise<Values> {
-  return variables.values(stack).catch((error: unknown) => {
-    if (isNotFound(error)) return {};
-    throw error;
-  });
+export async function fetchStoredVariables(client: FullClient, stack: string): Promise<Values> {
+  return (await client.variables.values(stack).catch(ignoreNotFound)) ?? {};
 }
 
 /**

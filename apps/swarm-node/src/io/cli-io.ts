@@ -78,6 +78,24 @@ export function explainInterrupt({ signal }: CliIo, message: string): (cause: un
 }
 
 /**
+ * Asks before an operation that needs `--yes` without a terminal.
+ * @throws if there is no terminal, or the user declines.
+ */
+export async function confirmStart(
+  io: Pick<CliIo, "confirm">,
+  operation: string,
+  question: string,
+): Promise<void> {
+  if (io.confirm === undefined) {
+    throw new InvalidArgumentError(
+      `there is no terminal to confirm the ${operation}. Nothing changed. Add --yes to start it.`,
+    );
+  }
+  if (await io.confirm(question)) return;
+  throw new Error(`the ${operation} was not started. Nothing changed.`);
+}
+
+/**
  * The default data directory: a system directory for root, one in the home directory for other
  * users.
  * @throws InvalidArgumentError for a user without a home directory.

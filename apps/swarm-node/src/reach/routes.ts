@@ -1,7 +1,7 @@
 // Probes a route from the user's machine: its host name, port and certificate.
 import { isIPv6 } from "node:net";
 import type { Client, RouteJson } from "@waggle/client";
-import { isNotFound } from "@waggle/client/internal";
+import { ignoreNotFound } from "@waggle/client/internal";
 import { REACH_NODES_MAX } from "../limits.ts";
 import {
   lookUpHost,
@@ -24,12 +24,9 @@ export interface RouteProbeResult {
 /** The error codes for connecting to an IPv6 address from a machine without IPv6. */
 const NO_IPV6 = ["ENETUNREACH", "EHOSTUNREACH", "EADDRNOTAVAIL", "EAFNOSUPPORT"];
 
-export function listRoutes({ routes }: Client): Promise<RouteJson[]> {
-  return routes.list().catch((error: unknown) => {
-    // Managers of earlier releases have no routes.
-    if (isNotFound(error)) return [];
-    throw error;
-  });
+export async function listRoutes({ routes }: Client): Promise<RouteJson[]> {
+  // Managers of earlier releases have no routes.
+  return (await routes.list().catch(ignoreNotFound)) ?? [];
 }
 
 /**

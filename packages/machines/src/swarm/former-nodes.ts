@@ -1,5 +1,5 @@
 import type { Client, NodeJson, PinnedVolumeJson } from "@waggle/client";
-import { isNotFound, waitFor } from "@waggle/client/internal";
+import { ignoreNotFound, waitFor } from "@waggle/client/internal";
 import { sshAddressOf } from "@waggle/client/internal/machines";
 import { NODE_WAIT_MS } from "../limits.ts";
 import { type Session, withProgress } from "../session.ts";
@@ -25,12 +25,9 @@ export function wasOn(node: NodeJson, { id, url, hostname, addresses }: MachineI
   );
 }
 
-export function listVolumes({ volumes }: Pick<Client, "volumes">): Promise<PinnedVolumeJson[]> {
-  return volumes.list().catch((error: unknown) => {
-    // Managers of earlier releases have no volumes.
-    if (isNotFound(error)) return [];
-    throw error;
-  });
+export async function listVolumes(client: Pick<Client, "volumes">): Promise<PinnedVolumeJson[]> {
+  // Managers of earlier releases have no volumes.
+  return (await client.volumes.list().catch(ignoreNotFound)) ?? [];
 }
 
 /**

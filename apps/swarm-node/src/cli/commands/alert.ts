@@ -32,13 +32,10 @@ export function addAlertCommands(program: CliCommand, io: CliIo): void {
   alert
     .listCommand("list active alerts and delivery failures")
     .printAction(renderAlerts, (client) => client.alerts.inspect());
-  alert
-    .subcommand("rm", "remove the webhook and heartbeat URLs")
-    .alias("remove")
-    .clientAction(async (client) => {
-      await client.alerts.remove();
-      io.out("The swarm sends no alerts and no heartbeats.\n");
-    });
+  alert.removeCommand("remove the webhook and heartbeat URLs").clientAction(async (client) => {
+    await client.alerts.remove();
+    io.out("The swarm sends no alerts and no heartbeats.\n");
+  });
 }
 
 function renderUrls({ Webhook, Heartbeat }: AlertUrlsJson<string | number>): string {

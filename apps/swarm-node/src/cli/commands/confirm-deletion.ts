@@ -1,7 +1,7 @@
 // Confirmation prompts that list the data a command would delete, with its size. They appear only
 // in a terminal.
 import type { Client, VolumeRestores, PinnedVolumeJson, VolumeCopyJson } from "@waggle/client";
-import { isNotFound } from "@waggle/client/internal";
+import { ignoreNotFound } from "@waggle/client/internal";
 import type { CliIo } from "../../io/cli-io.ts";
 import { counted, oneLine, renderLines, sizeText } from "../../io/output.ts";
 import { copiesOf, nodeText } from "./volume-table.ts";
@@ -119,7 +119,8 @@ export async function confirmNodeRemoval(
 ): Promise<void> {
   if (!shouldPrompt(promptContext)) return;
   const { ID: nodeId } = await promptContext.client.nodes.inspect(node);
-  const volumes = await listVolumesWithSizes(promptContext).catch(emptyIfUnsupported);
+  // Managers of earlier releases have no volumes.
+  const volumes = (await listVolumesWithSizes(promptContext).catch(ignoreNotFound)) ?? [];
   const lines = volumes.flatMap((volume) => {
     if (volume.Node?.ID === nodeId) {
       return [
@@ -135,15 +136,6 @@ export async function confirmNodeRemoval(
   });
   const heading = "The swarm loses this data, which stays on the machine's disk:";
   await confirm(promptContext, { heading, lines, question: "Remove the node?" });
-}
-
-/**
- * Handles a failed listing of volumes. Managers of earlier releases lack the route, and have no
- * volumes.
- */
-export function emptyIfUnsupported(error: unknown): PinnedVolumeJson[] {
-  if (isNotFound(error)) return [];
-  throw error;
 }
 
 /** Describes the copies on the node that contain recovery points of the volume. */

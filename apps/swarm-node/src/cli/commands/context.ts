@@ -54,9 +54,7 @@ export function addContextCommands(program: CliCommand, io: CliIo): void {
       io.out(describeUse(name, io));
     });
   group
-    .command("rm")
-    .alias("remove")
-    .description("remove a context or some of its addresses; the machines are not changed")
+    .removeCommand("remove a context or some of its addresses; the machines are not changed")
     .argument("<context>", "name of a context", contextName)
     .argument("[address...]", "addresses to remove (default: the whole context)")
     .action((name: string, addresses: string[]) => remove(name, addresses, io));

@@ -74,11 +74,9 @@ export function addMachineCommands(program: CliCommand, io: CliIo): void {
       ),
     );
   group
-    .subcommand(
-      "rm",
+    .removeCommand(
       "drain and demote a machine, remove it from the swarm, and uninstall Waggle. Docker and its volumes are kept",
     )
-    .alias("remove")
     .argument("<machine>", MACHINE)
     .flag(
       "-f, --force",

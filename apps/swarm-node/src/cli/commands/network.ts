@@ -81,10 +81,8 @@ function addGrowIngress(group: CliCommand, io: CliIo): void {
   group
     .subcommand("grow-ingress", "enlarge the network behind routes and published ports")
     .option("--subnet <cidr>", "new IPv4 subnet, such as 10.61.0.0/18 (default: a free one)")
-    .action(async ({ subnet }: { readonly subnet?: string }, command: Command) => {
-      const { Subnet, Warnings } = await withClient(command, io, (client) =>
-        client.networks.growIngress({ subnet }),
-      );
+    .clientAction(async (client, { subnet }: { readonly subnet?: string }) => {
+      const { Subnet, Warnings } = await client.networks.growIngress({ subnet });
       printWarnings(Warnings, io);
       io.out(
         `The ingress network is now ${Subnet}. Running tasks stay in the retired one until they are replaced.\n`,

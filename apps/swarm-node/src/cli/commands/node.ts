@@ -1,5 +1,5 @@
 import type { Client, NodeJson, NodeSpecJson } from "@waggle/client";
-import { managerCountWarning } from "@waggle/client/internal";
+import { ignoreNotFound, managerCountWarning } from "@waggle/client/internal";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
 import { oneLine } from "../../io/output.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
@@ -12,12 +12,7 @@ import {
   resolveSelf,
 } from "../objects.ts";
 import { pairs } from "../service-options/values.ts";
-import {
-  confirmNodeRemoval,
-  emptyIfUnsupported,
-  pointLines,
-  YES_OPTION_HELP,
-} from "./confirm-deletion.ts";
+import { confirmNodeRemoval, pointLines, YES_OPTION_HELP } from "./confirm-deletion.ts";
 import { availabilityOption } from "./swarm.ts";
 import { fallBackToLocalTasks, printTasks, renderLocalTasks } from "./task-table.ts";
 
@@ -106,7 +101,8 @@ function withHostname(node: NodeJson): NodeJson {
 
 /** Removes a node. Without `force`, the managers refuse if it has pinned volumes, and list them. */
 async function removeNode(client: Client, name: string, force: boolean, io: CliIo): Promise<void> {
-  const volumes = await client.volumes.list().catch(emptyIfUnsupported);
+  // Managers of earlier releases have no volumes.
+  const volumes = (await client.volumes.list().catch(ignoreNotFound)) ?? [];
   const id = volumes.length === 0 ? name : (await client.nodes.inspect(name)).ID;
   await client.nodes.remove(id, { force });
   for (const line of volumes.flatMap((volume) => pointLines(volume, id))) {

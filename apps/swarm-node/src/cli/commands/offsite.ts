@@ -91,8 +91,7 @@ export function addOffsiteCommands(program: CliCommand, io: CliIo): void {
     .flag("-d, --detach", DETACH_HELP)
     .clientAction(run(true));
   offsite
-    .subcommand("rm", "stop making backups; those in the bucket stay")
-    .alias("remove")
+    .removeCommand("stop making backups; those in the bucket stay")
     .clientAction(async (client) => {
       await client.offsite.remove();
       io.out(`${NOT_SET} Those in the bucket stay.\n`);

@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
-import type { Client, ServiceJson, StackJson } from "@waggle/client";
-import { isNotFound, STACK_LABEL } from "@waggle/client/internal";
+import type { Client, ServiceJson } from "@waggle/client";
+import { ignoreNotFound, STACK_LABEL } from "@waggle/client/internal";
 import { messageOf } from "../../errors.ts";
 import { type CliIo, printWarnings } from "../../io/cli-io.ts";
 import { renderFindings } from "../../io/describe.ts";
@@ -67,12 +67,7 @@ async function sortByDependencies(
   const order: string[] = [];
   for (const name of new Set(services.flatMap(({ Spec }) => Spec.Labels[STACK_LABEL] ?? []))) {
     // A stack of `docker stack deploy` is only a label.
-    const stack = await client.stacks
-      .inspect(name)
-      .catch((error: unknown): StackJson | undefined => {
-        if (!isNotFound(error)) throw error;
-        return undefined;
-      });
+    const stack = await client.stacks.inspect(name).catch(ignoreNotFound);
     if (stack?.Revision.State === "deploying") {
       throw new Error(
         `revision ${stack.Revision.Number} of ${name} is being deployed. Nothing changed. Restart after it, or end it with \`swarm-node stack rollback ${name}\`.`,

@@ -104,8 +104,7 @@ function addRollbackCommand(stack: CliCommand, io: CliIo): void {
 
 function addRemoveCommand(stack: CliCommand, io: CliIo): void {
   const rm = stack
-    .subcommand("rm", "remove the services, networks, secrets and configs of stacks")
-    .alias("remove")
+    .removeCommand("remove the services, networks, secrets and configs of stacks")
     .argument("[stack...]", "stack names (default: the value of -p)")
     .flag(
       "-v, --volumes",

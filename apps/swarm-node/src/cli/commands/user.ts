@@ -85,9 +85,7 @@ function addChangeCommands(group: CliCommand, io: CliIo): void {
       await mentionVariables(client, name, stack, io);
     });
   group
-    .command("rm")
-    .alias("remove")
-    .description("remove a user, and close their connections")
+    .removeCommand("remove a user, and close their connections")
     .argument("<user>", NAME)
     .clientAction(async (client, name: string) => {
       await client.users.remove(name);

@@ -1,5 +1,5 @@
 import type { Client, FullClient, VolumeHistoryEntryJson } from "@waggle/client";
-import { isNotFound } from "@waggle/client/internal";
+import { ignoreNotFound } from "@waggle/client/internal";
 import { findEntry } from "./volume-history.ts";
 
 export const ALONE_OPTION_HELP =
@@ -7,9 +7,7 @@ export const ALONE_OPTION_HELP =
 
 /** The volumes of the other members, if the volume belongs to a member of a cluster. */
 async function listClusterVolumes({ volumes }: Client, name: string): Promise<readonly string[]> {
-  const volume = await volumes.inspect(name).catch((error: unknown) => {
-    if (!isNotFound(error)) throw error;
-  });
+  const volume = await volumes.inspect(name).catch(ignoreNotFound);
   return volume?.ClusterVolumes ?? [];
 }
 

@@ -1,7 +1,6 @@
-import { InvalidArgumentError } from "commander";
 import type { FullClient, PinnedVolumeJson, VolumeHistoryEntryJson } from "@waggle/client";
-import { isNotFound } from "@waggle/client/internal";
-import type { CliIo } from "../../io/cli-io.ts";
+import { ignoreNotFound } from "@waggle/client/internal";
+import { type CliIo, confirmStart } from "../../io/cli-io.ts";
 import { formatAge, renderLines } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 import { ALONE_OPTION_HELP } from "./volume-cluster.ts";
@@ -55,9 +54,7 @@ export async function confirmFailover(
   const all = await volumes.list();
   const { Node: node, Standby: standby } = all.find(({ Name }) => Name === name) ?? {};
   // Managers of earlier releases have no history.
-  const history = await volumes.history(name).catch((error: unknown) => {
-    if (!isNotFound(error)) throw error;
-  });
+  const history = await volumes.history(name).catch(ignoreNotFound);
   const copy = copyOf(name, all, history?.Entries ?? []);
   if (copy === undefined) {
     const reason =
@@ -81,14 +78,7 @@ export async function confirmFailover(
     ...(copy.Store === undefined ? [] : (history?.Warnings ?? [])),
   ];
   io.err(renderLines(lines.filter((line) => line !== false)));
-  if (!yes && io.confirm === undefined) {
-    throw new InvalidArgumentError(
-      "there is no terminal to confirm the failover. Nothing changed. Add --yes to start it.",
-    );
-  }
-  if (!yes && !(await io.confirm?.("Start from this copy?"))) {
-    throw new Error("the failover was not started. Nothing changed.");
-  }
+  if (!yes) await confirmStart(io, "failover", "Start from this copy?");
   return copy.Store;
 }
 

@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from "commander";
 import type { FullClient, PinnedVolumeJson } from "@waggle/client";
 import type { BucketOptions } from "../../bucket.ts";
-import type { CliIo } from "../../io/cli-io.ts";
+import { type CliIo, confirmStart } from "../../io/cli-io.ts";
 import { ago, renderLines } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
 import { NODE_NAME, resolveSelf } from "../objects.ts";
@@ -234,12 +234,5 @@ async function confirm(
   ];
   io.err(renderLines(lines.filter((line) => typeof line === "string")));
   if (yes || before.length === 0) return;
-  if (io.confirm === undefined) {
-    throw new InvalidArgumentError(
-      "there is no terminal to confirm the restore. Nothing changed. Add --yes to start it.",
-    );
-  }
-  if (!(await io.confirm("Restore this data?"))) {
-    throw new Error("the restore was not started. Nothing changed.");
-  }
+  await confirmStart(io, "restore", "Restore this data?");
 }

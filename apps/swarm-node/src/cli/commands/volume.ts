@@ -42,9 +42,7 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
       (await volumes.list({ all, size: true })).sort(byName),
     );
   volume
-    .command("rm")
-    .alias("remove")
-    .description("delete volumes that no service mounts, on all nodes")
+    .removeCommand("delete volumes that no service mounts, on all nodes")
     .argument("<volume...>", NAME)
     .option("--node <node>", `delete only the old copy on this node: ${NODE_NAME}`)
     .flag("-y, --yes", YES_OPTION_HELP)
