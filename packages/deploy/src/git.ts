@@ -1,5 +1,5 @@
-import { execFile } from "node:child_process";
-import { messageOf } from "@waggle/client/internal";
+import { execFile, type ExecFileException } from "node:child_process";
+import { promisify } from "node:util";
 import type { Deployment } from "./deployment.ts";
 
 /** The output of a `git` command. `problem` is the reason if it failed. */
@@ -9,7 +9,7 @@ export interface GitResult {
 }
 
 /** Runs `git` with the words of `command`. Never rejects. */
-export function runGit(
+export async function runGit(
   { env, signal }: Pick<Deployment, "env" | "signal">,
   command: string,
   { cwd, timeout }: { readonly cwd: string; readonly timeout: number },
@@ -22,17 +22,14 @@ export function runGit(
     timeout,
     killSignal: "SIGKILL",
   } as const;
-  const result = new Promise<GitResult>((resolve) => {
-    execFile("git", command.split(" "), options, (error, output, errors) => {
-      if (error === null) {
-        resolve({ output });
-        return;
-      }
-      const late = `git did not answer within ${timeout / 1_000} s`;
-      const [reason = ""] = (errors || error.message).split("\n");
-      resolve({ output, problem: error.killed === true ? late : reason });
-    });
-  });
-  // `execFile` throws some errors of the start instead of passing them to its callback.
-  return result.catch((error: unknown) => ({ output: "", problem: messageOf(error) }));
+  try {
+    const { stdout } = await promisify(execFile)("git", command.split(" "), options);
+    return { output: stdout };
+  } catch (error) {
+    // Some errors of the start have no output.
+    const { stdout = "", stderr = "", message, killed } = error as ExecFileException;
+    const late = `git did not answer within ${timeout / 1_000} s`;
+    const [reason = ""] = (stderr || message).split("\n");
+    return { output: stdout, problem: killed === true ? late : reason };
+  }
 }
