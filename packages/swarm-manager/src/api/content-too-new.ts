@@ -21,6 +21,21 @@ import type { CallerCall } from "./caller.ts";
 import { withValidTemplates } from "../control/validate/templates.ts";
 import { asksForFailover } from "../rules/failover.ts";
 
+type LabelFeature = readonly [since: number, path: string, isUsed: (spec: ServiceSpec) => boolean];
+
+/**
+ * The features that a service requests with labels. A leader of an earlier release would store the
+ * labels, without any effect.
+ */
+const LABEL_FEATURES: readonly LabelFeature[] = [
+  [ROUTES_SINCE, "endpoint.routes", (spec) => hasLabel(spec, isRouteLabel)],
+  [SCHEDULES_SINCE, "schedule", ({ labels }) => Object.hasOwn(labels, SCHEDULE_LABEL)],
+  [WILDCARDS_SINCE, "wildcards", (spec) => hasLabel(spec, isWildcardLabel)],
+  [ROUTE_CHECKS_SINCE, "routeChecks", (spec) => hasLabel(spec, isCheckLabel)],
+  [PROXY_OPTIONS_SINCE, "proxyOptions", usesProxyOptions],
+  [AUTO_FAILOVER_SINCE, "autoFailover", asksForFailover],
+];
+
 /**
  * The part of a write that a leader of an earlier release does not understand. Such a leader
  * ignores new fields, so the write must not be sent to it.
@@ -39,26 +54,11 @@ export function contentTooNew(
   }
   const { since = 1, request: schema } = WRITE_METHODS[name];
   checkParameters(schema, name, request);
-  if (understood < ROUTES_SINCE && hasLabel(name, request, isRouteLabel)) {
-    return { kind: "service", stateVersion: ROUTES_SINCE, path: "endpoint.routes" };
-  }
-  if (
-    understood < SCHEDULES_SINCE &&
-    hasLabel(name, request, (label) => label === SCHEDULE_LABEL)
-  ) {
-    return { kind: "service", stateVersion: SCHEDULES_SINCE, path: "schedule" };
-  }
-  if (understood < WILDCARDS_SINCE && hasLabel(name, request, isWildcardLabel)) {
-    return { kind: "service", stateVersion: WILDCARDS_SINCE, path: "wildcards" };
-  }
-  if (understood < ROUTE_CHECKS_SINCE && hasLabel(name, request, isCheckLabel)) {
-    return { kind: "service", stateVersion: ROUTE_CHECKS_SINCE, path: "routeChecks" };
-  }
-  if (understood < PROXY_OPTIONS_SINCE && specsOf(name, request).some(usesProxyOptions)) {
-    return { kind: "service", stateVersion: PROXY_OPTIONS_SINCE, path: "proxyOptions" };
-  }
-  if (understood < AUTO_FAILOVER_SINCE && specsOf(name, request).some(asksForFailover)) {
-    return { kind: "service", stateVersion: AUTO_FAILOVER_SINCE, path: "autoFailover" };
+  const specs = specsOf(name, request);
+  for (const [stateVersion, path, isUsed] of LABEL_FEATURES) {
+    if (understood < stateVersion && specs.some(isUsed)) {
+      return { kind: "service", stateVersion, path };
+    }
   }
   const stored = asStored(view, name, request);
   const content =
@@ -67,18 +67,11 @@ export function contentTooNew(
   return { kind: kindOf(name), ...content };
 }
 
-/**
- * Checks a request for the labels of a feature. A leader of an earlier release would store them,
- * without any effect.
- */
 function hasLabel(
-  name: ControlWrite,
-  request: unknown,
+  { labels }: ServiceSpec,
   isNew: (label: string, value: string) => boolean,
 ): boolean {
-  return specsOf(name, request).some(({ labels }) =>
-    Object.entries(labels).some((label) => isNew(...label)),
-  );
+  return Object.entries(labels).some((label) => isNew(...label));
 }
 
 function specsOf(name: ControlWrite, request: unknown): readonly ServiceSpec[] {
