@@ -2,7 +2,7 @@ import type { UsageJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, type Node, STACK_LABEL, type Task, type TaskUsage } from "@waggle/swarm-state";
-import { USAGE_POINTS_MAX, USAGE_STEP_MS } from "@waggle/swarm-state/internal";
+import { groupBy, USAGE_POINTS_MAX, USAGE_STEP_MS } from "@waggle/swarm-state/internal";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError, messageOf, unimplemented } from "../errors.ts";
 import type { ExchangeFor, ReplyFor } from "../http/endpoint-handler.ts";
@@ -10,7 +10,7 @@ import { json } from "../http/exchange.ts";
 import { booleanParameter } from "../http/query.ts";
 import { USAGE_NODES_MAX, USAGE_TASKS_MAX } from "../limits.ts";
 import { findId } from "../lookups/objects.ts";
-import { groupBy, isRunning, writeUsage } from "../objects/usage.ts";
+import { isRunning, writeUsage } from "../objects/usage.ts";
 import type { Router } from "../server/router.ts";
 
 /** The CPU and memory of tasks and services. Not part of Docker's API. */

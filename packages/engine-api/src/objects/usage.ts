@@ -1,6 +1,7 @@
 import type { MeasuredJson, ServiceUsageJson, TaskUsageJson } from "@waggle/client";
 import { hostnameOf, STACK_LABEL, taskName } from "@waggle/swarm-state";
 import type { Node, Task, TaskUsage, UsagePoint } from "@waggle/swarm-state";
+import { groupBy } from "@waggle/swarm-state/internal";
 
 type Measurements = Omit<TaskUsage, "taskId">;
 
@@ -47,19 +48,6 @@ export function writeUsage(
  */
 export function isRunning({ status }: Task): boolean {
   return status.state === "starting" || status.state === "running";
-}
-
-export function groupBy(
-  tasks: readonly Task[],
-  keyOf: (task: Task) => string,
-): ReadonlyMap<string, readonly [Task, ...Task[]]> {
-  const groups = new Map<string, [Task, ...Task[]]>();
-  for (const task of tasks) {
-    const group = groups.get(keyOf(task));
-    if (group === undefined) groups.set(keyOf(task), [task]);
-    else group.push(task);
-  }
-  return groups;
 }
 
 function writeSum(all: readonly Measurements[], withHistory: boolean): MeasuredJson {

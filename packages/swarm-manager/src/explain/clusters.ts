@@ -1,6 +1,5 @@
 import type { Annotations, Task, View } from "@waggle/swarm-state";
-import { localVolumesOf } from "@waggle/swarm-state/internal";
-import { groupBy } from "../internal/maps.ts";
+import { groupBy, localVolumesOf } from "@waggle/swarm-state/internal";
 import { clusterOfService } from "../planner/clusters/lookup.ts";
 import { clusterMembers, isMissing, type ClusterMember } from "../planner/clusters/members.ts";
 import { isAvailable, wasAssigned } from "../planner/task-predicates.ts";

@@ -27,15 +27,3 @@ export function getOrInsert<K, V>(
   map.set(key, value);
   return value;
 }
-
-/** Groups items by key, in their order. Node 20 has no `Map.groupBy`. */
-export function groupBy<K, T>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, [T, ...T[]]> {
-  const groups = new Map<K, [T, ...T[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
-}

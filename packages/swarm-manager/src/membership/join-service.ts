@@ -1,5 +1,5 @@
 import type { ManagerMembership, Node, SwarmStore, Transaction } from "@waggle/swarm-state";
-import { withDeadline } from "@waggle/swarm-state/internal";
+import { messageOf, withDeadline } from "@waggle/swarm-state/internal";
 import { issueCertificate, type NodeChain } from "../authority/issue.ts";
 import { securedCluster } from "../authority/secured-cluster.ts";
 import type { Clock } from "../clock.ts";
@@ -190,7 +190,7 @@ async function assertReachable(
   try {
     await channels.probe(address);
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = messageOf(cause);
     throw invalid(
       `the managers cannot reach the joining node at ${address}: ${reason}. Choose its --advertise-addr so that they can.`,
       { cause },

@@ -47,3 +47,15 @@ export function isRefusal(error: unknown): boolean {
     typeof error === "object" && error !== null && "outcome" in error && error.outcome === "refused"
   );
 }
+
+/** Groups items by key, in their order. Node 20 has no `Map.groupBy`. */
+export function groupBy<K, T>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, [T, ...T[]]> {
+  const groups = new Map<K, [T, ...T[]]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
+  }
+  return groups;
+}

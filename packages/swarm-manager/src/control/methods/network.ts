@@ -109,7 +109,7 @@ export function writeNewNetwork(
   if (tx.byName("network", spec.name) !== undefined) {
     throw new ControlError("already-exists", `network with name ${spec.name} already exists`);
   }
-  createNetwork(tx, id, spec, addresses);
+  tx.create<Network>(draftNetwork(tx, id, spec, addresses));
 }
 
 /**
@@ -120,12 +120,8 @@ export function requireIngress(tx: Transaction, newId: () => string): Network {
   const existing = findIngress(tx);
   if (existing !== undefined) return existing;
   const id = newId();
-  createNetwork(tx, id, DEFAULT_INGRESS);
+  tx.create<Network>(draftNetwork(tx, id, DEFAULT_INGRESS, 0));
   return requireObject(tx, "network", id);
-}
-
-function createNetwork(tx: Transaction, id: string, spec: NetworkSpec, addresses = 0): void {
-  tx.create<Network>(draftNetwork(tx, id, spec, addresses));
 }
 
 /**

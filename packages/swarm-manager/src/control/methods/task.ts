@@ -2,6 +2,7 @@ import { isStoreError, taskName } from "@waggle/swarm-state";
 import type { StateFork, SwarmStore, Task, View } from "@waggle/swarm-state";
 import { oneAtATime, shownDesiredState } from "@waggle/swarm-state/internal";
 import { type Clock, yieldToEventLoop } from "../../clock.ts";
+import { getOrInsert } from "../../internal/maps.ts";
 import { isInCurrentRun } from "../../planner/replicas.ts";
 import { isTaskDirty } from "../../planner/dirty-tasks.ts";
 import { isInNetwork } from "../../planner/task-networks.ts";
@@ -42,8 +43,7 @@ const listQueues = new WeakMap<SwarmStore, ReturnType<typeof oneAtATime>>();
  * others to `explain` and plans.
  */
 function enqueueListRead(store: SwarmStore, read: () => Promise<Task[]>): Promise<Task[]> {
-  const enqueue = listQueues.get(store) ?? oneAtATime();
-  listQueues.set(store, enqueue);
+  const enqueue = getOrInsert(listQueues, store, oneAtATime);
   return enqueue(read);
 }
 

@@ -1,3 +1,4 @@
+import { getOrInsert } from "../../internal/maps.ts";
 import { type NetworkItem, networksOf, reduceTo } from "./describe.ts";
 
 /**
@@ -29,8 +30,6 @@ export class FeedItem {
     // Not cached, since there can be as many combinations as nodes.
     if (common > 1) return reduceTo(this.item, networkIds);
     this.#inOneNetwork ??= new Map();
-    const known = this.#inOneNetwork.get(last) ?? reduceTo(this.item, networkIds);
-    this.#inOneNetwork.set(last, known);
-    return known;
+    return getOrInsert(this.#inOneNetwork, last, () => reduceTo(this.item, networkIds));
   }
 }

@@ -9,9 +9,9 @@ import type {
   ServiceSpec,
 } from "@waggle/swarm-state";
 import type { Stack, StackService, View } from "@waggle/swarm-state";
-import { followsCompose } from "@waggle/swarm-state/internal";
+import { followsCompose, groupBy } from "@waggle/swarm-state/internal";
 import { hash } from "../../addressing/choose-address.ts";
-import { getOrInsert, groupBy } from "../../internal/maps.ts";
+import { getOrInsert } from "../../internal/maps.ts";
 import { latestContentOf } from "../../planner/clusters/lookup.ts";
 import {
   joinGroups,

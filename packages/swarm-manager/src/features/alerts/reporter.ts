@@ -2,11 +2,11 @@ import type { Alerts, OpenAlert } from "@waggle/swarm-state";
 import {
   ALERTS_ID,
   CAUSE_CODES_SINCE,
+  groupBy,
   OPEN_ALERTS_MAX,
   understoodVersion,
   WAITING_MESSAGES_MAX,
 } from "@waggle/swarm-state/internal";
-import { groupBy } from "../../internal/maps.ts";
 import { followUpKey, isStillFiring, newCausesOf, problemKeyOf } from "./coverage.ts";
 import { PendingTransitions } from "./pending-transitions.ts";
 import {

@@ -1,5 +1,5 @@
 import type { Annotations, View, Volume } from "@waggle/swarm-state";
-import { groupBy } from "../../internal/maps.ts";
+import { groupBy } from "@waggle/swarm-state/internal";
 import { keptVolumesFor } from "../volumes/own-data.ts";
 import { pinnedVolumesOf } from "../volumes/pins.ts";
 import { allConsumersOf } from "../volumes/consumers.ts";

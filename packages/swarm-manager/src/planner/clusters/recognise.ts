@@ -3,11 +3,11 @@
 import type { ServiceSpec, StackService } from "@waggle/swarm-state";
 import {
   dataPathOf,
+  groupBy,
   IMAGE_LABEL,
   imageRepository,
   storedImageDigest,
 } from "@waggle/swarm-state/internal";
-import { groupBy } from "../../internal/maps.ts";
 import { CLUSTER_MEMBERS_MAX } from "../limits.ts";
 
 /** On a service of a stack: the name of its cluster, or `false` if it is in none. */

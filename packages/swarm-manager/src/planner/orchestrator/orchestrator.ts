@@ -1,6 +1,5 @@
 import { hasEnded, type Service, type StopCause, type Task, type View } from "@waggle/swarm-state";
-import { indexedView } from "@waggle/swarm-state/internal";
-import { groupBy } from "../../internal/maps.ts";
+import { groupBy, indexedView } from "@waggle/swarm-state/internal";
 import { isBetweenRuns } from "../../rules/schedules/runs.ts";
 import { modeOf } from "../modes/mode-of.ts";
 import type { Decision } from "../modes/mode.ts";

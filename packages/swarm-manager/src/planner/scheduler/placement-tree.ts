@@ -1,4 +1,4 @@
-import { groupBy } from "../../internal/maps.ts";
+import { groupBy } from "@waggle/swarm-state/internal";
 import { attributeOf } from "../constraints.ts";
 import { Heap } from "./heap.ts";
 import type { UsedNode } from "../node-usage.ts";

@@ -1,6 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { Route, RouteSecret, Secret, View } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
+import { getOrInsert } from "../../internal/maps.ts";
 import { expiryTimesOf } from "./certificate-expiry.ts";
 import { ROUTE_SECRET_BYTES_MAX } from "../limits.ts";
 
@@ -40,10 +41,8 @@ const chainExpiries = new WeakMap<object, number>();
 export function chainExpiryOf(view: View, reference: RouteSecret): number | undefined {
   const secret = view.get("secret", reference.id);
   if (secret === undefined) return undefined;
-  if (!chainExpiries.has(secret)) {
-    chainExpiries.set(secret, Math.min(...expiryTimesOf(textOf(view, reference))));
-  }
-  return chainExpiries.get(secret);
+  const findFirstExpiry = (): number => Math.min(...expiryTimesOf(textOf(view, reference)));
+  return getOrInsert(chainExpiries, secret, findFirstExpiry);
 }
 
 /**

@@ -1,7 +1,8 @@
 import { certificateOf, clusterOf, issuersOf, routesOf } from "@waggle/swarm-state";
 import type { Change, Route, Service, Site, SiteRoute, View } from "@waggle/swarm-state";
-import { lockRoute } from "@waggle/swarm-state/internal";
+import { groupBy, lockRoute } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
+import { getOrInsert } from "../../internal/maps.ts";
 import { isCertificateNeeded, isPrivateName } from "./certificate-names.ts";
 import { expectsTask, holdMsOf, isWantedOrMoving } from "./hold.ts";
 import { chainExpiryOf, ownCertificate, textOf } from "./secrets.ts";
@@ -19,12 +20,7 @@ export interface OwnedRoute {
 const grouped = new WeakMap<readonly Route[], ReadonlyMap<string, readonly Route[]>>();
 
 function byHost(routes: readonly Route[]): ReadonlyMap<string, readonly Route[]> {
-  const known = grouped.get(routes);
-  if (known !== undefined) return known;
-  const groups = new Map<string, readonly Route[]>();
-  for (const route of routes) groups.set(route.host, [...(groups.get(route.host) ?? []), route]);
-  grouped.set(routes, groups);
-  return groups;
+  return getOrInsert(grouped, routes, () => groupBy(routes, ({ host }) => host));
 }
 
 export function hasRoutes(view: View): boolean {
