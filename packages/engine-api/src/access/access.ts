@@ -68,10 +68,7 @@ export function requireOwnService(
   const stack = labels[STACK_LABEL];
   if (canAccessStack(caller, stack)) return;
   const owner = stack === undefined ? "no stack" : `stack ${stack}`;
-  throw new EngineApiError(
-    403,
-    `user ${caller?.name} may not ${what} service ${name}, which belongs to ${owner}. Nothing changed. An administrator can do this`,
-  );
+  throw notOwned(caller, `${what} service ${name}, which belongs to ${owner}`);
 }
 
 /**
@@ -81,10 +78,7 @@ export function requireOwnService(
  */
 export function requireOwnStack(caller: Caller | undefined, what: string, stack: string): void {
   if (canAccessStack(caller, stack)) return;
-  throw new EngineApiError(
-    403,
-    `user ${caller?.name} may not ${what} stack ${stack}. Nothing changed. An administrator can do this`,
-  );
+  throw notOwned(caller, `${what} stack ${stack}`);
 }
 
 /**
@@ -94,8 +88,10 @@ export function requireOwnStack(caller: Caller | undefined, what: string, stack:
 export function requireOwnVolume(caller: Caller | undefined, name: string): void {
   const stacks = Array.from(name.matchAll(/_/g), ({ index }) => name.slice(0, index));
   if (!isRestricted(caller) || stacks.some((stack) => canAccessStack(caller, stack))) return;
-  throw new EngineApiError(
-    403,
-    `user ${caller.name} may not import volume ${name}, which is outside of the user's stacks. Nothing changed. An administrator can do this`,
-  );
+  throw notOwned(caller, `import volume ${name}, which is outside of the user's stacks`);
+}
+
+function notOwned(caller: Caller | undefined, action: string): EngineApiError {
+  const message = `user ${caller?.name} may not ${action}. Nothing changed. An administrator can do this`;
+  return new EngineApiError(403, message);
 }

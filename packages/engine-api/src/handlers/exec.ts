@@ -2,7 +2,6 @@ import type { ExecJson } from "@waggle/client";
 import { type Task, taskName } from "@waggle/swarm-state";
 import { requireAccess } from "../access/access.ts";
 import { authorizeTaskAccess } from "../control/audit.ts";
-import { requireControl } from "../control/control.ts";
 import { forwardToEngine } from "../engine/forward.ts";
 import { readUpgradeBody } from "../engine/upgrade-body.ts";
 import { EngineApiError } from "../errors.ts";
@@ -10,11 +9,10 @@ import { type ExecInstance, ExecTable } from "../exec/exec-table.ts";
 import { runAttached, runDetached } from "../exec/run-exec.ts";
 import { collectJson, parseJson, readBytes, readJson } from "../http/body.ts";
 import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
-import { findAttachedNetworks } from "../lookups/objects.ts";
 import { taskHandler } from "../lookups/tasks.ts";
 import { execStart, readExecCommand, readTerminalSize } from "../objects/exec.ts";
-import { writeTask } from "../objects/task.ts";
 import type { Router } from "../server/router.ts";
+import { describeTask } from "./tasks.ts";
 
 type ExecHandler = (exchange: Exchange, instance: ExecInstance) => Promise<Reply> | Reply;
 
@@ -52,12 +50,7 @@ export function addExecHandlers(router: Router): void {
  * looks for a task. So the answer is the task, with a few fields of a container.
  */
 async function inspectTask({ ports }: Exchange, task: Task): Promise<Reply> {
-  const networks = await findAttachedNetworks(
-    requireControl(ports),
-    [task],
-    (one) => one.addresses,
-  );
-  const written = writeTask(task, networks);
+  const written = await describeTask(ports, task);
   const { image, tty, labels } = task.spec.container;
   return json({
     ...written,

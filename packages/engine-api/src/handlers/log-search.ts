@@ -1,7 +1,7 @@
 import type { PrunedLogsJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
 import type { FullControlApi } from "@waggle/swarm-manager";
-import { hostnameOf, type LogSearch, type Node, STACK_LABEL, type Task } from "@waggle/swarm-state";
+import { hostnameOf, type LogSearch, type Node, type Task } from "@waggle/swarm-state";
 import { LOG_SEARCH_TEXT_BYTES_MAX, logOriginOf, selectsLog } from "@waggle/swarm-state/internal";
 import { requireOwnService, requireOwnStack } from "../access/access.ts";
 import { requireControl } from "../control/control.ts";
@@ -16,7 +16,7 @@ import { openNodeLogs, searchNodes } from "../logs/node-search.ts";
 import { writeLogs } from "../logs/stream-logs.ts";
 import { findId } from "../lookups/objects.ts";
 import type { Router } from "../server/router.ts";
-import { tailParameter } from "./logs.ts";
+import { listStackTasks, tailParameter } from "./logs.ts";
 
 /**
  * Log search, including removed tasks. Docker's endpoints omit those, because their clients look up
@@ -104,14 +104,8 @@ async function selectTasks(
   control: FullControlApi,
   search: LogSearch,
 ): Promise<readonly Task[] | undefined> {
-  const { stack, names } = search;
-  if (names === undefined) {
-    const selection = { labels: [`${STACK_LABEL}=${stack}`] };
-    const tasks = await control.listTasks(selection);
-    return tasks.length > 0 || (await control.listServices(selection)).length > 0
-      ? tasks
-      : undefined;
-  }
+  const { stack = "", names } = search;
+  if (names === undefined) return listStackTasks(control, stack);
   const tasks = new Map<string, Task>();
   let hasService = false;
   for (const text of names.filter((name) => name !== "")) {

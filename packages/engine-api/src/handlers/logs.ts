@@ -1,4 +1,5 @@
 import { endpoints } from "@waggle/client/internal/endpoints";
+import type { FullControlApi } from "@waggle/swarm-manager";
 import { hasEnded, STACK_LABEL, type Task } from "@waggle/swarm-state";
 import { requireOwnService, requireOwnStack } from "../access/access.ts";
 import { requireControl } from "../control/control.ts";
@@ -53,13 +54,7 @@ async function streamStack(
   const { id: name } = exchange.params;
   requireOwnStack(exchange.caller, "read the logs of", name);
   const control = requireControl(exchange.ports);
-  const selection = { labels: [`${STACK_LABEL}=${name}`] };
-  const listTasks = async (): Promise<readonly Task[] | undefined> => {
-    const tasks = await control.listTasks(selection);
-    const exists = tasks.length > 0 || (await control.listServices(selection)).length > 0;
-    return exists ? tasks : undefined;
-  };
-  const first = await listTasks();
+  const first = await listStackTasks(control, name);
   if (first === undefined) throw new EngineApiError(404, `stack ${name} has no services`);
   const leftOut = new Set(
     first.length > STACK_LOG_TASKS_MAX ? first.filter(hasEnded).map(({ id }) => id) : [],
@@ -71,12 +66,23 @@ async function streamStack(
     );
   }
   const isIncluded = ({ id }: Task): boolean => !leftOut.has(id);
-  const listCurrentTasks = async () => (await listTasks())?.filter(isIncluded);
+  const listCurrentTasks = async () => (await listStackTasks(control, name))?.filter(isIncluded);
   return stream(
     exchange,
     { ...options, tty: false },
     { tasks: first.filter(isIncluded), listCurrentTasks },
   );
+}
+
+/** The tasks with the stack's label. `undefined` if neither a task nor a service has it. */
+export async function listStackTasks(
+  control: FullControlApi,
+  stack: string,
+): Promise<readonly Task[] | undefined> {
+  const selection = { labels: [`${STACK_LABEL}=${stack}`] };
+  const tasks = await control.listTasks(selection);
+  const exists = tasks.length > 0 || (await control.listServices(selection)).length > 0;
+  return exists ? tasks : undefined;
 }
 
 export function logParameters(query: URLSearchParams): Omit<LogStreamOptions, "tty"> {

@@ -1,5 +1,6 @@
+import type { TaskJson } from "@waggle/client";
 import type { FullControlApi, TaskSelection } from "@waggle/swarm-manager";
-import { TASK_STATES } from "@waggle/swarm-state";
+import { type Task, TASK_STATES } from "@waggle/swarm-state";
 import { requireControl } from "../control/control.ts";
 import {
   type Filters,
@@ -31,13 +32,15 @@ const stateNames = [...TASK_STATES, "allocated"];
 /** Tasks of services, including ended ones. */
 export function addTaskHandlers(router: Router): void {
   router.on("GET", "/tasks", "read", list);
-  router.on("GET", "/tasks/:id", "read", async (exchange) => {
-    const task = await findTask(exchange);
-    const control = requireControl(exchange.ports);
-    return json(
-      writeTask(task, await findAttachedNetworks(control, [task], (one) => one.addresses)),
-    );
-  });
+  router.on("GET", "/tasks/:id", "read", async (exchange) =>
+    json(await describeTask(exchange.ports, await findTask(exchange))),
+  );
+}
+
+/** Writes a task with the networks in which it has addresses. */
+export async function describeTask(ports: Exchange["ports"], task: Task): Promise<TaskJson> {
+  const control = requireControl(ports);
+  return writeTask(task, await findAttachedNetworks(control, [task], (one) => one.addresses));
 }
 
 async function list({ ports, query }: Exchange): Promise<Reply> {
