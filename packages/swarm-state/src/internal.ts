@@ -7,7 +7,13 @@ export { assert } from "./helpers/assert.ts";
 export { forwardAbort, onAbort, sleep, withDeadline } from "./helpers/abort.ts";
 export { Backoff, backoffMs, type BackoffRange } from "./helpers/backoff.ts";
 export { type PeriodicWork, runPeriodically } from "./helpers/periodic.ts";
-export { oneAtATime, orAborted, orTimeout, withResolvers } from "./helpers/promises.ts";
+export {
+  oneAtATime,
+  orAborted,
+  orTimeout,
+  singleFlight,
+  withResolvers,
+} from "./helpers/promises.ts";
 export { groupBy, messageOf } from "./helpers/values.ts";
 export type { QueuePosition, Reconciler } from "./swarm/work/reconciler.ts";
 export { type ReconcileFailure, WorkQueue } from "./swarm/work/work-queue.ts";

@@ -1,7 +1,7 @@
 import { type FileHandle, mkdir, open, readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Task } from "@waggle/swarm-state";
-import { logOriginOf, oneAtATime, orTimeout } from "@waggle/swarm-state/internal";
+import { logOriginOf, oneAtATime, orTimeout, singleFlight } from "@waggle/swarm-state/internal";
 import { createConcurrencyLimiter } from "../base/waits.ts";
 import type { AgentClock } from "../clock.ts";
 import { AgentError } from "../errors.ts";
@@ -69,13 +69,11 @@ export class RetainedLogStore {
 
   /** Stores a log durably, unless it is empty or is there already. */
   add(name: string, task: Task, content: Content, signal: AbortSignal): Promise<void> {
-    const added =
-      this.#writing.get(name + UNFINISHED) ??
+    return singleFlight(this.#writing, name + UNFINISHED, () =>
       this.#limitWrites(async () => {
         if (!signal.aborted) await this.#add(name, task, content);
-      }).finally(() => this.#writing.delete(name + UNFINISHED));
-    this.#writing.set(name + UNFINISHED, added);
-    return added;
+      }),
+    );
   }
 
   /** Deletes what is too old, or beyond the budget. */

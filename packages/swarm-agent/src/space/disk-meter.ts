@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { DiskReport, DiskSpace, NodeDisk, Task, TemplateNode } from "@waggle/swarm-state";
-import { orTimeout } from "@waggle/swarm-state/internal";
+import { orTimeout, singleFlight } from "@waggle/swarm-state/internal";
 import { type AgentClock, createSystemClock } from "../clock.ts";
 import { readRecords } from "../disks/disk-records.ts";
 import { RECORDS_FOLDER } from "../disks/known-disks.ts";
@@ -117,10 +117,7 @@ class Meter implements DiskMeter {
    */
   async #measure(disk: FoundDisk): Promise<NodeDisk[]> {
     const { mountPoint, isReadOnly } = disk;
-    const reading =
-      this.#reading.get(mountPoint) ??
-      this.#read(disk).finally(() => this.#reading.delete(mountPoint));
-    this.#reading.set(mountPoint, reading);
+    const reading = singleFlight(this.#reading, mountPoint, () => this.#read(disk));
     const diskSpace = await orTimeout(this.#options.clock, DISK_SPACE_TIMEOUT_MS, reading);
     if (diskSpace === undefined) return [];
     return [

@@ -1,6 +1,6 @@
 import { access, constants } from "node:fs/promises";
 import type { DiskReport, DiskUse } from "@waggle/swarm-state";
-import { orTimeout } from "@waggle/swarm-state/internal";
+import { orTimeout, singleFlight } from "@waggle/swarm-state/internal";
 import { createConcurrencyLimiter } from "../base/waits.ts";
 import type { AgentClock } from "../clock.ts";
 import { followLinks, isRemote, type DiskProbe } from "../disks/locate.ts";
@@ -41,10 +41,7 @@ export class DiskUsageScanner {
   async count(lists: readonly UsageSource[]): Promise<Omit<DiskReport, "disks">> {
     const warnings = new Set<string>();
     const waits = lists.map(async (list, at) => {
-      const counting =
-        this.#counting.get(at) ??
-        this.#countList(list, at).finally(() => this.#counting.delete(at));
-      this.#counting.set(at, counting);
+      const counting = singleFlight(this.#counting, at, () => this.#countList(list, at));
       try {
         if ((await orTimeout(this.#clock, COUNT_WAIT_MS, counting)) === "timeout") {
           warnings.add(STILL_COUNTING);

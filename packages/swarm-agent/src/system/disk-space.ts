@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { statfs } from "node:fs/promises";
 import { Socket } from "node:net";
 import { text } from "node:stream/consumers";
+import { singleFlight } from "@waggle/swarm-state/internal";
 import { DISK_TIMEOUT_MS } from "../limits.ts";
 
 /** `statfs` does not block on these file systems. */
@@ -51,13 +52,7 @@ const pending = new Map<string, Promise<FileSystemStats>>();
  *   a child process.
  */
 export function readDiskSpace(path: string, type?: string): Promise<FileSystemStats> {
-  const reading =
-    pending.get(path) ??
-    readStatfs(path, type)
-      .then(toDiskSpace)
-      .finally(() => pending.delete(path));
-  pending.set(path, reading);
-  return reading;
+  return singleFlight(pending, path, () => readStatfs(path, type).then(toDiskSpace));
 }
 
 /** Converts a `statfs` result, ignoring the placeholder limits that network file systems report. */

@@ -54,3 +54,18 @@ export function oneAtATime(): <T>(work: () => Promise<T>) => Promise<T> {
     return done;
   };
 }
+
+/**
+ * Starts `work`, unless work with this key is still running. In that case, returns the promise of
+ * the running work.
+ * @param running - The running work by key. An entry is removed when its work has ended.
+ */
+export function singleFlight<Key, T>(
+  running: Map<Key, Promise<T>>,
+  key: Key,
+  work: () => Promise<T>,
+): Promise<T> {
+  const done = running.get(key) ?? work().finally(() => running.delete(key));
+  running.set(key, done);
+  return done;
+}

@@ -1,4 +1,5 @@
 import type { BlobReference } from "@waggle/swarm-state";
+import { singleFlight } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
@@ -145,14 +146,4 @@ export class LocalBlobs implements BlobReplica {
     this.#times.set(digest, times);
     return times;
   }
-}
-
-function singleFlight(
-  running: Map<string, Promise<void>>,
-  digest: string,
-  work: () => Promise<void>,
-): Promise<void> {
-  const done = running.get(digest) ?? work().finally(() => running.delete(digest));
-  running.set(digest, done);
-  return done;
 }

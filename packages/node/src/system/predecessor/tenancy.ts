@@ -9,6 +9,7 @@ import {
   endAbandonedProcesses,
   findAbandonedNodes,
 } from "@waggle/swarm-agent/process";
+import { singleFlight } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../../base/context.ts";
 import { messageOf } from "../../base/errors.ts";
 import { engineSocketOf, type DataDirectoryHistory } from "../../base/setup.ts";
@@ -183,12 +184,7 @@ export class MachineTenancy implements DataDirectoryHistory {
   }
 
   #cleanUp(tenant: DataDirectoryOwner): Promise<void> {
-    const { nodeId } = tenant;
-    const cleaningUp =
-      this.#cleaningUp.get(nodeId) ??
-      this.#tryCleanUp(tenant).finally(() => this.#cleaningUp.delete(nodeId));
-    this.#cleaningUp.set(nodeId, cleaningUp);
-    return cleaningUp;
+    return singleFlight(this.#cleaningUp, tenant.nodeId, () => this.#tryCleanUp(tenant));
   }
 
   async #tryCleanUp(tenant: DataDirectoryOwner): Promise<void> {

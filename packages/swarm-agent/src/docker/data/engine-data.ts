@@ -1,5 +1,5 @@
 import { type NodeDataAccess, type DataFacts, TaskAccessError } from "@waggle/swarm-state";
-import { orTimeout } from "@waggle/swarm-state/internal";
+import { orTimeout, singleFlight } from "@waggle/swarm-state/internal";
 import { textOf } from "../../errors.ts";
 import { diskUsage } from "../../system/disk-usage.ts";
 import { isEmptyFolder } from "../../system/files.ts";
@@ -91,19 +91,14 @@ export class EngineData implements NodeDataAccess {
    */
   async #count(location: string, count: () => Promise<ScanResult>): Promise<ScanResult> {
     const { clock } = this.#deps;
-    const counting =
-      this.#counting.get(location) ??
-      count()
-        .catch((): ScanResult => ({}))
-        .then((result) => {
-          this.#counting.delete(location);
-          this.#lastCounts.delete(location);
-          this.#lastCounts.set(location, { ...result, endedAtMs: clock.now() });
-          const [oldest = ""] = this.#lastCounts.keys();
-          if (this.#lastCounts.size > MEASURED_PLACES_MAX) this.#lastCounts.delete(oldest);
-          return result;
-        });
-    this.#counting.set(location, counting);
+    const counting = singleFlight(this.#counting, location, async () => {
+      const result = await count().catch((): ScanResult => ({}));
+      this.#lastCounts.delete(location);
+      this.#lastCounts.set(location, { ...result, endedAtMs: clock.now() });
+      const [oldest = ""] = this.#lastCounts.keys();
+      if (this.#lastCounts.size > MEASURED_PLACES_MAX) this.#lastCounts.delete(oldest);
+      return result;
+    });
     const result = await orTimeout(clock, MEASURE_WAIT_MS, counting);
     if (result !== "timeout") return result;
     const { bytes, changedAtMs, endedAtMs = -Infinity } = this.#lastCounts.get(location) ?? {};
