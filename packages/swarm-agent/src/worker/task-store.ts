@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type { Task, TaskStatus } from "@waggle/swarm-state";
 import { type Schema, taskSchema, taskStatusSchema } from "@waggle/swarm-state/schema";
+import { Locks } from "../base/locks.ts";
 import { isTaskId } from "../base/task-id.ts";
 import { createConcurrencyLimiter } from "../base/waits.ts";
 import { AgentError, textOf } from "../errors.ts";
@@ -112,19 +113,9 @@ export async function openTaskStore(
  * each keeps a file open.
  */
 function createTaskQueues(): (taskId: string, work: () => Promise<void>) => Promise<void> {
-  const last = new Map<string, Promise<void>>();
+  const locks = new Locks();
   const limited = createConcurrencyLimiter(RECORDS_AT_ONCE_MAX);
-  return (taskId, work) => {
-    const before = last.get(taskId) ?? Promise.resolve();
-    const run = (): Promise<void> => limited(work);
-    const done = before.then(run, run);
-    last.set(taskId, done);
-    const leave = (): void => {
-      if (last.get(taskId) === done) last.delete(taskId);
-    };
-    done.then(leave, leave);
-    return done;
-  };
+  return (taskId, work) => locks.withLock(taskId, {}, () => limited(work));
 }
 
 async function loadAll(root: string, files: RecordFiles): Promise<LoadedTasks> {

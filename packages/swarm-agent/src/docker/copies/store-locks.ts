@@ -1,5 +1,5 @@
 import { TaskAccessError } from "@waggle/swarm-state";
-import { forwardAbort } from "@waggle/swarm-state/internal";
+import { Locks } from "../../base/locks.ts";
 import { rethrow } from "../volumes/engine-calls.ts";
 
 /**
@@ -24,51 +24,25 @@ const CANCELLED_KINDS: Readonly<Record<StoreUse["kind"], readonly StoreUse["kind
   unpack: ["change", "read", "check", "unpack"],
 };
 
-/** A call that holds the lock of a copy store, or waits for it. */
-interface Claim {
-  readonly kind: StoreUse["kind"];
-  readonly controller: AbortController;
-  /** Resolves when its work has ended. Never rejects. */
-  readonly ended: Promise<unknown>;
-}
-
 /** Serializes the operations on each copy store. */
-export class StoreLocks {
-  /** By the id of the store, oldest first. */
-  readonly #claims = new Map<string, readonly Claim[]>();
-
-  isLocked(storeId: string): boolean {
-    return this.#claims.has(storeId);
-  }
-
+export class StoreLocks extends Locks<StoreUse> {
   /** @throws TaskAccessError */
-  async withLock<T>(
+  override async withLock<T>(
     storeId: string,
-    { kind, signal }: StoreUse,
+    use: StoreUse,
     work: (signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    const earlier = this.#claims.get(storeId) ?? [];
-    const isRead = earlier.some((claim) => claim.kind === "read");
+    const { kind } = use;
+    const earlier = this.claimsOn(storeId);
+    const isRead = earlier.some(({ request }) => request.kind === "read");
     if (isRead && (kind === "change" || kind === "check")) {
       throw new TaskAccessError("unavailable", "a restore or an export is reading the copy", {
         reason: "store-is-read",
       });
     }
-    for (const claim of earlier) {
-      if (CANCELLED_KINDS[kind].includes(claim.kind)) claim.controller.abort();
+    for (const { request, controller } of earlier) {
+      if (CANCELLED_KINDS[kind].includes(request.kind)) controller.abort();
     }
-
-    const controller = new AbortController();
-    const stopForwarding = forwardAbort(signal, controller);
-    const result = Promise.resolve(earlier.at(-1)?.ended).then(() => work(controller.signal));
-    const claim = { kind, controller, ended: Promise.allSettled([result]) };
-    this.#claims.set(storeId, [...earlier, claim]);
-
-    await claim.ended;
-    stopForwarding();
-    const others = this.#claims.get(storeId)?.filter((other) => other !== claim) ?? [];
-    if (others.length > 0) this.#claims.set(storeId, others);
-    else this.#claims.delete(storeId);
-    return result.catch(rethrow);
+    return super.withLock(storeId, use, work).catch(rethrow);
   }
 }
