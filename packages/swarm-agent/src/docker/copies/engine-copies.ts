@@ -19,6 +19,7 @@ import {
   storeIdOf,
   storeVolumeName,
 } from "@waggle/swarm-state/internal";
+import { logFailure } from "../../base/log-failure.ts";
 import { isExecutorError, textOf } from "../../errors.ts";
 import { PROGRAM_TIMEOUT_MS } from "../../limits.ts";
 import { withPeriodicGc } from "../../system/periodic-gc.ts";
@@ -29,7 +30,6 @@ import { VOLUME_STAGE_KEPT_MS } from "../limits.ts";
 import type { DockerDependencies } from "../dependencies.ts";
 import { rethrow } from "../volumes/engine-calls.ts";
 import type { FolderVolumes } from "../volumes/folder-volumes.ts";
-import { logFailure } from "../volumes/log-failure.ts";
 import { setAside } from "../volumes/swap.ts";
 import { DeltaChain } from "./points/delta-chain.ts";
 import { isOlder, openSource } from "./source.ts";

@@ -2,6 +2,7 @@ import { TaskAccessError } from "@waggle/swarm-state";
 import type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "@waggle/swarm-state";
 import { orAborted, stagingVolumeName, validateArchiveStream } from "@waggle/swarm-state/internal";
 import { listAt, textAt } from "../../base/json.ts";
+import { logFailure } from "../../base/log-failure.ts";
 import type { AgentLogger } from "../../events.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { toTruncationError, readBody } from "../engine/connection.ts";
@@ -19,7 +20,6 @@ import {
 import type { FolderVolumes } from "./folder-volumes.ts";
 import { HELPER_FOLDER, HELPER_LABEL, HelperContainers } from "./helper-containers.ts";
 import { afterAllAttempts, type VolumeLocks } from "./locks.ts";
-import { logFailure } from "./log-failure.ts";
 import { unusedMarkOf } from "./required-volumes.ts";
 import { contentPathOf, readStagingVolume, STAGE_LABEL } from "./staging-volume.ts";
 import { syncFolder } from "./sync-folder.ts";

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { VolumeDeparture, VolumeFiles, VolumeStageOptions } from "@waggle/swarm-state";
 import { stagingVolumeName } from "@waggle/swarm-state/internal";
+import { logFailure } from "../../base/log-failure.ts";
 import type { AgentLogger } from "../../events.ts";
 import { syncFileSystem } from "../../system/sync.ts";
 import type { EngineClient } from "../engine/client.ts";
@@ -18,7 +19,6 @@ import { recordReleasedPin } from "./released-pins.ts";
 import { computeDigests } from "./digests.ts";
 import { isLater, removeVolume, rethrow, withCopyLabel } from "./engine-calls.ts";
 import { afterAllAttempts, type VolumeLocks } from "./locks.ts";
-import { logFailure } from "./log-failure.ts";
 import { checkDirectAccess } from "./direct-access.ts";
 import {
   contentPathOf,

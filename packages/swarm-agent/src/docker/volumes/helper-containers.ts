@@ -1,11 +1,11 @@
 import { Readable } from "node:stream";
 import { textAt } from "../../base/json.ts";
+import { logFailure } from "../../base/log-failure.ts";
 import type { AgentLogger } from "../../events.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { readBody } from "../engine/connection.ts";
 import { listContainers, removeContainer } from "../engine/containers.ts";
 import { isRefusal } from "../engine/errors.ts";
-import { logFailure } from "./log-failure.ts";
 
 /** Where a helper container mounts its volume. */
 export const HELPER_FOLDER = "volume";

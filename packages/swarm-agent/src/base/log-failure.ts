@@ -1,5 +1,5 @@
-import { textOf } from "../../errors.ts";
-import type { AgentLogger } from "../../events.ts";
+import { textOf } from "../errors.ts";
+import type { AgentLogger } from "../events.ts";
 
 /** For `.catch` of a clean-up, whose failure must not fail the call or hide its error. */
 export function logFailure(logger: AgentLogger, action: string): (error: unknown) => undefined {
