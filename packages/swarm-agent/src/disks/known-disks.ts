@@ -4,9 +4,9 @@
 import { resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { type PeriodicWork, runPeriodically } from "@waggle/swarm-state/internal";
+import { logFailure } from "../base/log-failure.ts";
 import { createConcurrencyLimiter } from "../base/waits.ts";
 import type { AgentClock } from "../clock.ts";
-import { textOf } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";
 import { isEmptyFolder } from "../system/files.ts";
 import { type DiskRecord, readRecords, recordFileOf, writeRecord } from "./disk-records.ts";
@@ -134,12 +134,7 @@ export class KnownDisks {
       if (before !== undefined && before.mountPoint !== record?.mountPoint) {
         await writeRecord(recordFileOf(folder, before.mountPoint), name, undefined);
       }
-    }).catch((error: unknown) => {
-      this.#options.logger.warn("could not record the disk of a task's data", {
-        name,
-        error: textOf(error),
-      });
-    });
+    }).catch(logFailure(this.#options.logger, "record the disk of a task's data", { name }));
   }
 }
 

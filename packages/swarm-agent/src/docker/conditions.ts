@@ -1,7 +1,7 @@
 import { access, constants, realpath } from "node:fs/promises";
 import type { NodeCondition } from "@waggle/swarm-state";
 import { runPeriodically } from "@waggle/swarm-state/internal";
-import { textOf } from "../errors.ts";
+import { logFailure } from "../base/log-failure.ts";
 import { DISK_CHECK_INTERVAL_MS } from "../limits.ts";
 import { checkDisk } from "../system/check-disk.ts";
 import { ignoreCodes, isAccessible } from "../system/files.ts";
@@ -98,7 +98,5 @@ export class EngineConditions {
 export async function pruneIfWanted({ pruneImages, images, logger }: Dependencies): Promise<void> {
   if (!pruneImages) return;
   logger.warn("the disk is full: removing unused images");
-  await images.prune().catch((error: unknown) => {
-    logger.warn("could not remove unused images", { error: textOf(error) });
-  });
+  await images.prune().catch(logFailure(logger, "remove unused images"));
 }

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { onAbort } from "@waggle/swarm-state/internal";
 import { number, optional, record, text } from "@waggle/swarm-state/schema";
+import { logFailure } from "../base/log-failure.ts";
 import type { AgentClock, AgentTimer } from "../clock.ts";
 import { textOf } from "../errors.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
@@ -144,8 +145,6 @@ export class IsolationDetector {
     const { files, logger } = this.#options;
     this.#saved = this.#saved
       .then(() => files.replace(this.#path, `${JSON.stringify({ ...FORMAT, ...last })}\n`))
-      .catch((error: unknown) => {
-        logger.warn("could not record the contact with the managers", { error: textOf(error) });
-      });
+      .catch(logFailure(logger, "record the contact with the managers"));
   }
 }

@@ -1,5 +1,6 @@
 import type { ContainerStatus, PortConfig, TaskAccess } from "@waggle/swarm-state";
 import { mayComplete, orAborted } from "@waggle/swarm-state/internal";
+import { logFailure } from "../../base/log-failure.ts";
 import { taskNameOf } from "../../base/templates.ts";
 import {
   ExecutorError,
@@ -432,12 +433,8 @@ export class ContainerController implements Controller {
     const { task, deps } = this.#preparation;
     // The removal of the task tries again, and reports a failure.
     await releaseSubpaths(task.id).catch(() => undefined);
-    await deps.files.remove(task.id).catch((error: unknown) => {
-      deps.logger.warn("could not delete the secrets and configs of an ended task", {
-        taskId: task.id,
-        error: textOf(error),
-      });
-    });
+    const action = "delete the secrets and configs of an ended task";
+    await deps.files.remove(task.id).catch(logFailure(deps.logger, action, { taskId: task.id }));
   }
 
   #assertUsable(): void {
