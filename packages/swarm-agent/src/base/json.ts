@@ -1,5 +1,14 @@
 // Responses are read field by field, because Engines omit different fields.
 
+/** Parses JSON. `undefined` if the text is not valid JSON. */
+export function tryParseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
 /** The value at `path`, or `undefined` if there is none. */
 export function at(value: unknown, ...path: readonly string[]): unknown {
   let current = value;

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
 import type { BlobReference } from "@waggle/swarm-state";
 import { BUNDLE_BYTES_MAX, BUNDLE_MEDIA_TYPE, isDigest } from "@waggle/swarm-state/internal";
 import { extract } from "tar-stream";
@@ -16,11 +17,8 @@ export async function readLayers(
   digest: string,
   content: AsyncIterable<Uint8Array>,
 ): Promise<readonly BlobReference[]> {
-  const parts: Uint8Array[] = [];
-  for await (const chunk of verifyBlob({ digest, size: BUNDLE_MANIFEST_BYTES_MAX }, content)) {
-    parts.push(chunk);
-  }
-  const manifest: unknown = JSON.parse(Buffer.concat(parts).toString());
+  const bytes = await buffer(verifyBlob({ digest, size: BUNDLE_MANIFEST_BYTES_MAX }, content));
+  const manifest: unknown = JSON.parse(bytes.toString());
   const layers = listAt(manifest, "layers").map((layer) => ({
     digest: textAt(layer, "digest"),
     size: numberAt(layer, "size"),

@@ -1,11 +1,11 @@
 // Records of data disks, one file per mount point. A user can delete that file to declare that the
 // disk is gone for good.
 import { createHash } from "node:crypto";
-import { mkdir, readdir, readFile, rm } from "node:fs/promises";
+import { mkdir, readdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { at, entriesAt, textAt } from "../base/json.ts";
+import { at, entriesAt, textAt, tryParseJson } from "../base/json.ts";
 import { PLACES_PER_DISK_MAX } from "../limits.ts";
-import { ignoreMissing, syncEntries, writeFileAtomically } from "../system/files.ts";
+import { ignoreMissing, readText, syncEntries, writeFileAtomically } from "../system/files.ts";
 import type { DiskLocation } from "./locate.ts";
 
 const SLUG_LENGTH_MAX = 24;
@@ -52,8 +52,8 @@ export async function writeRecord(
 }
 
 async function readDisk(file: string): Promise<[string, DiskRecord][]> {
-  const text = (await readFile(file, "utf8").catch(ignoreMissing)) ?? "";
-  const places = entriesAt(parse(text), "places").filter(
+  const text = await readText(file);
+  const places = entriesAt(tryParseJson(text), "places").filter(
     ([, json]) => textAt(json, "mountPoint") !== "",
   );
   return places.map(([place, json]) => [
@@ -66,12 +66,4 @@ async function readDisk(file: string): Promise<[string, DiskRecord][]> {
       hadFiles: at(json, "hadFiles") === true,
     },
   ]);
-}
-
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

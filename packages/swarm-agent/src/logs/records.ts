@@ -4,6 +4,7 @@
  *   {"log":"text\n","stream":"stdout","time":"2026-…Z"}   Docker's json-file. Without "\n", the line continues.
  *   {"s":"stdout","t":1798…,"m":"text"}                   processes. With "b" instead of "m", the text is in base64.
  */
+import { tryParseJson } from "../base/json.ts";
 import type { LogLine } from "../executor.ts";
 import { LOG_LINE_BYTES_MAX } from "../limits.ts";
 
@@ -22,12 +23,8 @@ export function encodeRecord({ stream, timestampMs, text }: LogLine): string {
 /** `undefined` if the record is damaged. */
 export function decodeRecord(json: string): LogRecord | undefined {
   if (!json.startsWith("{")) return undefined;
-  let fields;
-  try {
-    fields = JSON.parse(json) as Readonly<Record<string, unknown>>;
-  } catch {
-    return undefined;
-  }
+  const fields = tryParseJson(json) as Readonly<Record<string, unknown>> | undefined;
+  if (fields === undefined) return undefined;
   const { log, time, s, stream = s, t, m, b } = fields;
   const timestampMs = typeof time === "string" ? Date.parse(time) : new Date(Number(t)).getTime();
   if ((stream !== "stdout" && stream !== "stderr") || Number.isNaN(timestampMs)) return undefined;

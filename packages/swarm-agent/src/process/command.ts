@@ -2,7 +2,7 @@ import { constants } from "node:fs";
 import { access, stat } from "node:fs/promises";
 import { isAbsolute, join, resolve } from "node:path";
 import { startFailed, systemCodeOf } from "../errors.ts";
-import { isWithin } from "./paths.ts";
+import { isWithin } from "../system/mount-table.ts";
 
 /**
  * Finds the file of a command: in `path`, or relative to `cwd` if it contains a slash.

@@ -8,7 +8,6 @@ import {
   exitedInStart,
   failAs,
   startFailed,
-  textOf,
   unhealthy,
   unsupported,
 } from "../errors.ts";
@@ -316,16 +315,10 @@ class ProcessController implements Controller {
 
   async #observe(): Promise<ProcessState> {
     const { files, task } = this.#options;
-    let state: ProcessState;
-    let known: number | undefined;
-    try {
-      state = await observeProcess(files);
-      known = (await files.main())?.pid;
-    } catch (cause) {
-      // E.g. no free file descriptors. This says nothing about the process.
-      const message = `could not read the state of the process: ${textOf(cause)}`;
-      throw new ExecutorError("temporary", message, { cause });
-    }
+    // A failure, e.g. for lack of file descriptors, says nothing about the process.
+    const fail = failAs("temporary", "could not read the state of the process");
+    const state = await observeProcess(files).catch(fail);
+    const known = (await files.main().catch(fail))?.pid;
     if (known !== undefined) {
       const exitCode = state.kind === "ended" ? state.exitCode : undefined;
       this.#status = { containerId: task.id, pid: known, exitCode };

@@ -12,11 +12,6 @@ export interface ResolvedPath {
   readonly missing: readonly string[];
 }
 
-/** Whether `path` is `folder` or below it. Both must be absolute and normalised. */
-export function isWithin(path: string, folder: string): boolean {
-  return path === folder || path.startsWith(folder === "/" ? "/" : `${folder}/`);
-}
-
 /**
  * Resolves `path` as a process does whose root folder is `root`. The result is relative to that
  * root too.

@@ -1,3 +1,4 @@
+import { buffer } from "node:stream/consumers";
 import type { BlobReference } from "@waggle/swarm-state";
 import { isDigest } from "@waggle/swarm-state/internal";
 import * as z from "zod";
@@ -37,9 +38,8 @@ export async function listUploadedBlobs(
 }
 
 async function readBlobText(files: BlobFiles, digest: string): Promise<string> {
-  const parts: Uint8Array[] = [];
-  for await (const chunk of (await files.read(digest)).chunks) parts.push(chunk);
-  return Buffer.concat(parts).toString();
+  const { chunks } = await files.read(digest);
+  return (await buffer(chunks)).toString();
 }
 
 function parse(text: string): z.output<typeof manifestSchema> | undefined {

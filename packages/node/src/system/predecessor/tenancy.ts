@@ -9,7 +9,7 @@ import {
   endAbandonedProcesses,
   findAbandonedNodes,
 } from "@waggle/swarm-agent/process";
-import { singleFlight } from "@waggle/swarm-state/internal";
+import { oneAtATime, singleFlight } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../../base/context.ts";
 import { messageOf } from "../../base/errors.ts";
 import { engineSocketOf, type DataDirectoryHistory } from "../../base/setup.ts";
@@ -96,7 +96,7 @@ export class MachineTenancy implements DataDirectoryHistory {
   readonly #retries = new Map<string, NodeJS.Timeout>();
   #device: number | undefined;
   #saved: Promise<void> = Promise.resolve();
-  #lastRecord: Promise<void> = Promise.resolve();
+  readonly #serializeRecords = oneAtATime();
   /** The call of `recordTasks` that has not listed the tasks yet. */
   #nextRecord: Promise<void> | undefined;
   #hasWarned = false;
@@ -152,15 +152,14 @@ export class MachineTenancy implements DataDirectoryHistory {
 
   /** Records the node's process tasks. Calls during a write are batched into the next write. */
   recordTasks(nodeId: string): Promise<void> {
-    this.#nextRecord ??= this.#lastRecord.then(async () => {
+    this.#nextRecord ??= this.#serializeRecords(async () => {
       this.#nextRecord = undefined;
       const taskIds = await this.#heldTaskIds();
       // Skip the update if the node has left its swarm meanwhile.
       if (this.#tenants.has(nodeId)) this.#put({ nodeId, device: this.#device, taskIds });
       await this.#saved;
     });
-    this.#lastRecord = this.#nextRecord;
-    return this.#lastRecord;
+    return this.#nextRecord;
   }
 
   ownOverlay(nodeId: string): void {

@@ -1,6 +1,9 @@
 import { lstat, opendir } from "node:fs/promises";
 import { join } from "node:path";
-import { systemCodeOf } from "../../errors.ts";
+import { ignoreCodes } from "../../system/files.ts";
+
+/** Running tasks delete files during the search. */
+const unlessVanished = ignoreCodes("ENOENT");
 
 /**
  * The latest modification time of a folder and of all that is in it. A copy keeps these times, so
@@ -35,9 +38,4 @@ export async function findLastChange(
     return undefined;
   }
   return latestMs === 0 ? undefined : Math.floor(latestMs);
-}
-
-/** Running tasks delete files during the search. */
-function unlessVanished(error: unknown): void {
-  if (systemCodeOf(error) !== "ENOENT") throw error;
 }

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
 import { finished, pipeline } from "node:stream/promises";
 import type { ArtifactSource } from "../../artifacts.ts";
 import { at, listAt, numberAt, textAt } from "../../base/json.ts";
@@ -38,9 +39,7 @@ export async function openLoopbackRegistry(
   digest: string,
   signal: AbortSignal,
 ): Promise<LoopbackRegistry> {
-  const parts: Uint8Array[] = [];
-  for await (const chunk of await source.openBlob(digest, digest, signal)) parts.push(chunk);
-  const manifest = Buffer.concat(parts);
+  const manifest = await buffer(await source.openBlob(digest, digest, signal));
   const json: unknown = JSON.parse(manifest.toString());
   const blobs = [at(json, "config"), ...listAt(json, "layers")];
   const sizes = new Map(blobs.map((blob) => [textAt(blob, "digest"), numberAt(blob, "size")]));

@@ -5,7 +5,7 @@ import {
 } from "@waggle/swarm-state/internal";
 import type { ArtifactSource } from "../../artifacts.ts";
 import { listAt, textAt } from "../../base/json.ts";
-import { ExecutorError, textOf } from "../../errors.ts";
+import { ExecutorError, failAs, textOf } from "../../errors.ts";
 import type { EngineContext } from "../engine/client.ts";
 import { STORED_IMAGE_KEEP_MS } from "../limits.ts";
 import { imagePath, parseImageName } from "./image-name.ts";
@@ -13,6 +13,8 @@ import { pullImage, type PullOptions } from "./pull-image.ts";
 
 /** The errors for a damaged blob, in the classic image store and in that of containerd. */
 const DIGEST_MISMATCH = /verification failed for digest|unexpected commit digest/;
+
+const throwFetchError = failAs("temporary", "cannot get the image from the managers");
 
 export interface StoredImagesOptions extends EngineContext {
   readonly artifacts?: ArtifactSource | undefined;
@@ -145,9 +147,4 @@ function tagsOf(image: unknown): string[] {
 
 function isOwn(name: string): boolean {
   return name.startsWith(`${STORED_IMAGE_HOST}/`);
-}
-
-function throwFetchError(cause: unknown): never {
-  const message = `cannot get the image from the managers: ${textOf(cause)}`;
-  throw new ExecutorError("temporary", message, { cause });
 }

@@ -1,6 +1,7 @@
 import { chmod, constants, type FileHandle, mkdir, open, realpath } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { systemCodeOf } from "../../errors.ts";
+import { ignoreCodes } from "../../system/files.ts";
 
 /** Linux flag that opens only the path, without touching a device or pipe. */
 export const O_PATH = 0o10000000;
@@ -30,14 +31,14 @@ export async function openSubpath(
     for (const name of names.filter((each) => each !== "")) {
       const parent = handle;
       const path = `${pathOfHandle(parent)}/${name}`;
-      const isNew = creates && (await mkdir(path).then(() => true, unlessItExists));
+      const isNew = creates && (await mkdir(path).then(() => true, ignoreCodes("EEXIST")));
       handle = await open(path, O_PATH | constants.O_NOFOLLOW);
       await parent.close();
       const stats = await handle.stat();
       if (!stats.isDirectory() && !stats.isFile()) throw new Error("is no file or folder");
       // Use the mode that the Engine gives a missing bind source, regardless of this process's
       // umask.
-      if (isNew && stats.isDirectory()) await chmod(pathOfHandle(handle), 0o755);
+      if (isNew === true && stats.isDirectory()) await chmod(pathOfHandle(handle), 0o755);
     }
     return handle;
   } catch (cause) {
@@ -46,9 +47,4 @@ export async function openSubpath(
     if (code === undefined) throw cause;
     throw new Error(code === "ENOENT" ? "does not exist" : `cannot be opened (${code})`, { cause });
   }
-}
-
-function unlessItExists(error: unknown): false {
-  if (systemCodeOf(error) !== "EEXIST") throw error;
-  return false;
 }

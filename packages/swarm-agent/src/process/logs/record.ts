@@ -1,4 +1,5 @@
 import { isUtf8 } from "node:buffer";
+import { tryParseJson } from "../../base/json.ts";
 import type { LogLine } from "../../executor.ts";
 import { LOG_TEXT_BYTES_MAX } from "../limits.ts";
 
@@ -20,12 +21,7 @@ export function encodeLogRecord(line: LogLine): string {
 
 /** Parses a record. `undefined` if it is damaged. */
 export function decodeLogRecord(text: string): LogLine | undefined {
-  let record: unknown;
-  try {
-    record = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  const record = tryParseJson(text);
   if (typeof record !== "object" || record === null) return undefined;
   const { s, t, m, b } = record as Readonly<Record<string, unknown>>;
   if ((s !== "stdout" && s !== "stderr") || typeof t !== "number") return undefined;

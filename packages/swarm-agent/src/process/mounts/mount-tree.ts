@@ -1,8 +1,9 @@
 import { chmod, chown, mkdir, readdir, readlink, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { startFailed, textOf } from "../../errors.ts";
+import { isWithin } from "../../system/mount-table.ts";
 import { MIRRORED_ENTRIES_MAX } from "../limits.ts";
-import { isWithin, type ResolvedPath, resolveInRoot } from "../paths.ts";
+import { type ResolvedPath, resolveInRoot } from "../paths.ts";
 import { quote, type Shell } from "../shell.ts";
 
 /**
