@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { NodeContext } from "./base/context.ts";
-import { codeOf } from "./base/errors.ts";
+import { ignoreMissing } from "./base/errors.ts";
 import { removeIdentity } from "./base/identity/identity-file.ts";
 import type { Identity, ManagerKeys } from "./base/identity/identity.ts";
 import type { Disk } from "./base/platform.ts";
@@ -79,12 +79,7 @@ export async function listLogFolders(disk: Disk, directory: string): Promise<rea
 }
 
 async function listDirectory(disk: Disk, directory: string): Promise<readonly string[]> {
-  try {
-    return await disk.list(directory);
-  } catch (error) {
-    if (codeOf(error) === "ENOENT") return [];
-    throw error;
-  }
+  return (await disk.list(directory).catch(ignoreMissing)) ?? [];
 }
 
 /**

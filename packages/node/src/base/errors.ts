@@ -54,3 +54,8 @@ export function codeOf(error: unknown): string {
   }
   return "internal";
 }
+
+/** For `.catch`: the result is `undefined` if the file does not exist. Throws all other errors. */
+export function ignoreMissing(error: unknown): undefined {
+  if (codeOf(error) !== "ENOENT") throw error;
+}

@@ -4,7 +4,7 @@ import { createNodeVfs, type Vfs, type VfsFile } from "@waggle/raft-storage/file
 import { withPeriodicGc } from "@waggle/swarm-agent/internal";
 import type { BlobReference } from "@waggle/swarm-state";
 import { isDigest, oneAtATime } from "@waggle/swarm-state/internal";
-import { codeOf, NodeError } from "../../base/errors.ts";
+import { codeOf, ignoreMissing, NodeError } from "../../base/errors.ts";
 import type { Disk } from "../../base/platform.ts";
 import { BLOB_CHUNK_BYTES } from "../../protocols/blobs/limits.ts";
 import type { OpenBlob } from "../../protocols/blobs/messages.ts";
@@ -196,10 +196,6 @@ async function* verifyDigest(
     yield chunk;
   }
   if (`sha256:${hash.digest("hex")}` !== digest) throw mismatch(digest, size);
-}
-
-function ignoreMissing(error: unknown): undefined {
-  if (codeOf(error) !== "ENOENT") throw error;
 }
 
 function mismatch(digest: string, size: number): NodeError {
