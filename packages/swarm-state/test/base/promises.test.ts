@@ -1,6 +1,12 @@
 import { expect, test } from "vitest";
 import { onAbort } from "../../src/helpers/abort.ts";
-import { oneAtATime, orAborted, orTimeout, withResolvers } from "../../src/helpers/promises.ts";
+import {
+  oneAtATime,
+  orAborted,
+  orTimeout,
+  singleFlight,
+  withResolvers,
+} from "../../src/helpers/promises.ts";
 
 test("onAbort calls at once for an aborted signal, and never after its release", () => {
   const calls: string[] = [];
@@ -51,4 +57,16 @@ test("oneAtATime starts work only after earlier work has ended, also if that fai
   first.reject(new Error("bad"));
   await expect(failed).rejects.toThrow("bad");
   expect(await second).toBe(true);
+});
+
+test("singleFlight shares running work by key, and starts it again after it has failed", async () => {
+  const running = new Map<string, Promise<string>>();
+  const first = withResolvers<string>();
+  const failed = singleFlight(running, "a", () => first.promise);
+  expect(singleFlight(running, "a", () => Promise.resolve("unused"))).toBe(failed);
+  expect(await singleFlight(running, "b", () => Promise.resolve("other"))).toBe("other");
+  first.reject(new Error("bad"));
+  await expect(failed).rejects.toThrow("bad");
+  expect(await singleFlight(running, "a", () => Promise.resolve("again"))).toBe("again");
+  expect(running.size).toBe(0);
 });
