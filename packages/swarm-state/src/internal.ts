@@ -4,7 +4,7 @@
  * @packageDocumentation
  */
 export { assert } from "./helpers/assert.ts";
-export { forwardAbort, onAbort, sleep, withDeadline } from "./helpers/abort.ts";
+export { forwardAbort, onAbort, sleep, withDeadline, withScope } from "./helpers/abort.ts";
 export { Backoff, backoffMs, type BackoffRange } from "./helpers/backoff.ts";
 export { type PeriodicWork, runPeriodically } from "./helpers/periodic.ts";
 export {

@@ -1,25 +1,8 @@
-import { forwardAbort, onAbort } from "@waggle/swarm-state/internal";
+import { onAbort } from "@waggle/swarm-state/internal";
 
 /** Resolves when `signal` is aborted. Never rejects. */
 export function untilAborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => void onAbort(signal, resolve));
-}
-
-/**
- * Runs `work` with a controller that is aborted together with `parent`, and when `work` has ended.
- */
-export async function withScope<T>(
-  parent: AbortSignal,
-  work: (scope: AbortController) => Promise<T>,
-): Promise<T> {
-  const scope = new AbortController();
-  const release = forwardAbort(parent, scope);
-  try {
-    return await work(scope);
-  } finally {
-    release();
-    scope.abort();
-  }
 }
 
 /** Returns a function that runs at most `count` operations concurrently, in call order. */

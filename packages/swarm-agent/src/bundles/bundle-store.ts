@@ -6,9 +6,9 @@ import {
   isDigest,
   type PeriodicWork,
   runPeriodically,
+  withScope,
 } from "@waggle/swarm-state/internal";
 import type { ArtifactSource } from "../artifacts.ts";
-import { withScope } from "../base/waits.ts";
 import type { AgentClock } from "../clock.ts";
 import { ExecutorError, isExecutorError, textOf, unsupported } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";

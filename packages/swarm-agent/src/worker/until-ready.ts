@@ -1,6 +1,5 @@
 import type { Task } from "@waggle/swarm-state";
-import { followsCompose, orAborted, sleep } from "@waggle/swarm-state/internal";
-import { withScope } from "../base/waits.ts";
+import { followsCompose, orAborted, sleep, withScope } from "@waggle/swarm-state/internal";
 import { type AgentClock, monotonicMs } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
 import type { Controller, StepOptions, TaskExit } from "../executor.ts";

@@ -49,6 +49,23 @@ export function onAbort(signal: AbortSignal | undefined, call: () => void): () =
   return () => signal?.removeEventListener("abort", call);
 }
 
+/**
+ * Runs `work` with a controller that is aborted together with `parent`, and when `work` has ended.
+ */
+export async function withScope<T>(
+  parent: AbortSignal,
+  work: (scope: AbortController) => Promise<T>,
+): Promise<T> {
+  const scope = new AbortController();
+  const release = forwardAbort(parent, scope);
+  try {
+    return await work(scope);
+  } finally {
+    release();
+    scope.abort();
+  }
+}
+
 /** Runs `work` with a signal that is aborted after `delayMs`, or together with `parent`. */
 export async function withDeadline<T>(
   timers: Timers,

@@ -1,8 +1,7 @@
 import { Readable } from "node:stream";
 import { finished } from "node:stream/promises";
-import { followsCompose } from "@waggle/swarm-state/internal";
+import { followsCompose, withScope } from "@waggle/swarm-state/internal";
 import { taskNameOf } from "../../base/templates.ts";
-import { withScope } from "../../base/waits.ts";
 import { monotonicMs } from "../../clock.ts";
 import { ExecutorError } from "../../errors.ts";
 import { checkEarly } from "../../execution/early-checks.ts";

@@ -1,13 +1,14 @@
-import { type Change, TaskAccessError, type View, type Volume } from "@waggle/swarm-state";
+import { TaskAccessError } from "@waggle/swarm-state";
+import type { Change, SwarmStore, View, Volume } from "@waggle/swarm-state";
 import {
   blockOf,
-  forwardAbort,
   messageOf,
   operationOf,
   stagingVolumeName,
+  withScope,
 } from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
-import { consumersOf } from "../../planner/volumes/pins.ts";
+import { isMountedBy } from "../../planner/volumes/pins.ts";
 import { namedNode } from "../../rules/format.ts";
 import { runFailover } from "./failover/run.ts";
 import { withoutMove } from "./leftovers.ts";
@@ -38,11 +39,9 @@ type Context = Pick<LeaderContext, "store" | "clock" | "newId" | "logger" | "ope
 export function createVolumeReconciler(context: Context): LeaderReconciler {
   const { store, clock, newId, openVolumes: open = noVolumes } = context;
 
-  async function reconcile(id: string, signal: AbortSignal): Promise<undefined> {
+  async function reconcile(id: string, ended: AbortController): Promise<undefined> {
     const volumes = volumesOfGroup(store.view(), id);
     if (volumes.length === 0) return;
-    const ended = new AbortController();
-    const unlink = forwardAbort(signal, ended);
     const unsubscribe = store.subscribe(() => {
       const view = store.view();
       if (volumes.some((each) => view.get("volume", each.id)?.move?.id !== each.move.id)) {
@@ -50,11 +49,8 @@ export function createVolumeReconciler(context: Context): LeaderReconciler {
       }
     });
     try {
-      const attempt = new MoveAttempt(
-        { store, clock, newId, open },
-        await countAttempt(context, volumes),
-      );
-      await attempt.run(runPhases, ended.signal);
+      const counted = await countAttempt(store, volumes);
+      await new MoveAttempt({ store, clock, newId, open }, counted).run(runPhases, ended.signal);
     } catch (error) {
       if (!ended.signal.aborted) await noteFailure(context, volumes, error);
       // That write may have ended the operation. Otherwise the error makes the queue start another
@@ -62,7 +58,6 @@ export function createVolumeReconciler(context: Context): LeaderReconciler {
       if (!ended.signal.aborted) throw error;
     } finally {
       unsubscribe();
-      unlink();
     }
   }
 
@@ -74,12 +69,10 @@ export function createVolumeReconciler(context: Context): LeaderReconciler {
       return `move ${names.length === 0 ? "a volume" : `volume ${names.join(", ")}`}`;
     },
     concerns: (id, { services }, view) =>
-      volumesOfGroup(view, id)
-        .flatMap(({ name }) => consumersOf(view, name))
-        .some(({ serviceId }) => services.some((service) => service.id === serviceId)),
+      volumesOfGroup(view, id).some(({ name }) => isMountedBy(view, name, services)),
     allKeys: (view) => movingVolumes(view).map(({ move }) => groupIdOf(move)),
     keysOf: groupsBegunOrEnded,
-    reconcile,
+    reconcile: (id, signal) => withScope(signal, (ended) => reconcile(id, ended)),
   };
 }
 
@@ -107,17 +100,14 @@ function runPhases(attempt: MoveAttempt): Promise<void> {
 }
 
 function countAttempt(
-  { store }: Context,
+  store: SwarmStore,
   volumes: readonly MovingVolume[],
 ): Promise<MovingVolume[]> {
   return updateMoves(store, volumes, (tx, volume) => {
     const attempt = volume.move.attempt + 1;
-    const next = {
-      ...volume,
-      move: { ...volume.move, attempt, phase: "checking", copiedBytes: 0 },
-    } as const;
-    tx.update(next);
-    return next;
+    const move = { ...volume.move, attempt, phase: "checking", copiedBytes: 0 } as const;
+    tx.update({ ...volume, move });
+    return { ...volume, move };
   });
 }
 

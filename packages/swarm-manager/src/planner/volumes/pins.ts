@@ -62,6 +62,11 @@ export function consumersOf(view: View, name: string): readonly Task[] {
   );
 }
 
+/** Whether a task of one of these services obeys the pin of the volume. */
+export function isMountedBy(view: View, name: string, services: readonly Service[]): boolean {
+  return consumersOf(view, name).some((task) => services.some(({ id }) => id === task.serviceId));
+}
+
 /** When the task's container was seen started. `undefined` if it never was. */
 export function ranAtMs({ runningSinceMs, status }: Task): number | undefined {
   const hasRun = status.state === "running" || status.container !== undefined;

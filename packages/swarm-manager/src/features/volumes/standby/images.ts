@@ -2,7 +2,7 @@ import { executorFor, volumeNamed } from "@waggle/swarm-state";
 import type { ImageRequest, Node, Task, View } from "@waggle/swarm-state";
 import { artifactsOf, bundlesOf, imageRequestOf, withDeadline } from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
-import { consumersOf } from "../../../planner/volumes/pins.ts";
+import { consumersOf, isMountedBy } from "../../../planner/volumes/pins.ts";
 import { usableCopyOf } from "../../../rules/standby.ts";
 import { namedNode } from "../../../rules/format.ts";
 import {
@@ -60,8 +60,7 @@ export function createStandbyImageLoader({
     retry: { minMs: STANDBY_CHECK_MS, maxMs: IMAGE_PRELOAD_INTERVAL_MS },
     describe: (name, view) =>
       `load the images for a failover of volume ${name} on node ${namedNode(view, standbyNodeOf(view, name)?.id ?? "").name}`,
-    concerns: (name, { services }, view) =>
-      consumersOf(view, name).some(({ serviceId }) => services.some(({ id }) => id === serviceId)),
+    concerns: (name, { services }, view) => isMountedBy(view, name, services),
     allKeys: (view) => Array.from(view.listBy("volume", "state", "standby"), ({ name }) => name),
     // Every standby copy updates the volume object, and so triggers a check of its images.
     keysOf: ({ object }) =>

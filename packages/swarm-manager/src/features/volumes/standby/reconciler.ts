@@ -1,10 +1,10 @@
 import { STANDBY_EVERY_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Change, Node, Service, Stack, View, Volume } from "@waggle/swarm-state";
 import {
-  forwardAbort,
   type QueuePosition,
   STANDBYS_SINCE,
   understoodVersion,
+  withScope,
 } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
@@ -146,12 +146,14 @@ class StandbyReconciler implements LeaderReconciler {
     const hasStandby = volumes.some(({ standby }) => standby !== undefined);
     if (group.settings === undefined && !hasStandby) return undefined;
     this.#retries.set(name, retries);
-    return this.#run(group, retries, signal);
+    return withScope(signal, (ended) => this.#run(group, retries, ended));
   }
 
-  async #run(group: ConsistencyGroup, retries: RetryState, signal: AbortSignal): Promise<number> {
-    const ended = new AbortController();
-    const unlink = forwardAbort(signal, ended);
+  async #run(
+    group: ConsistencyGroup,
+    retries: RetryState,
+    ended: AbortController,
+  ): Promise<number> {
     for (const { name } of group.volumes) this.#runs.set(name, ended);
     try {
       return await maintainStandby(
@@ -159,8 +161,6 @@ class StandbyReconciler implements LeaderReconciler {
         retries,
       );
     } finally {
-      unlink();
-      ended.abort();
       for (const { name } of group.volumes) {
         if (this.#runs.get(name) === ended) this.#runs.delete(name);
       }

@@ -1,6 +1,6 @@
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { Change, Node, StoreTransfer, View, Volume } from "@waggle/swarm-state";
-import { conditionsOf, forwardAbort, storeVolumeName } from "@waggle/swarm-state/internal";
+import { conditionsOf, storeVolumeName, withScope } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
 import {
@@ -50,11 +50,8 @@ export function createCopyStoreMover({
       if (change.object.kind === "volume") return storeIdsOf(change.object);
       return affectsPlacement(change) ? allKeys(view) : [];
     },
-    reconcile: async (storeId, signal) => {
-      const ended = new AbortController();
-      const unlink = forwardAbort(signal, ended);
-      return placeStore({ ...context, open, ended }, storeId).finally(unlink);
-    },
+    reconcile: (storeId, signal) =>
+      withScope(signal, (ended) => placeStore({ ...context, open, ended }, storeId)),
   };
 }
 
