@@ -3,8 +3,8 @@
  * any release may change it.
  * @packageDocumentation
  */
-export { assert } from "./helpers/assert.ts";
 export { forwardAbort, onAbort, sleep, withDeadline, withScope } from "./helpers/abort.ts";
+export { assert } from "./helpers/assert.ts";
 export { Backoff, backoffMs, type BackoffRange } from "./helpers/backoff.ts";
 export { type PeriodicWork, runPeriodically } from "./helpers/periodic.ts";
 export {
@@ -14,10 +14,8 @@ export {
   singleFlight,
   withResolvers,
 } from "./helpers/promises.ts";
+export { FieldShapeError } from "./helpers/schema/schema.ts";
 export { groupBy, messageOf } from "./helpers/values.ts";
-export type { QueuePosition, Reconciler } from "./swarm/work/reconciler.ts";
-export { type ReconcileFailure, WorkQueue } from "./swarm/work/work-queue.ts";
-export { indexedView } from "./swarm/store/indexed-view.ts";
 export {
   ACCUSERS_MAX,
   BUNDLE_BYTES_MAX,
@@ -32,11 +30,23 @@ export {
   ROUTE_HOLD_MS_MAX,
   WAITING_MESSAGES_MAX,
 } from "./swarm/limits.ts";
-export { deploymentSourceSchema, KEPT_IMAGES_SINCE, SOURCES_SINCE } from "./swarm/objects/stack.ts";
-export { holdersOf, invitedUser, understoodVersion, userWithKey } from "./swarm/store/lookups.ts";
-export { ALERTS_ID, CAUSE_CODES_SINCE } from "./swarm/objects/alerts.ts";
-export { OFFSITE_ID, offsiteSettingsSchema } from "./swarm/objects/offsite.ts";
+export {
+  dataPathOf,
+  hostPathsOf,
+  pathOfPin,
+  pathsOverlap,
+  pinNamesOf,
+  READ_PATHS_LABEL,
+} from "./swarm/mounts/host-paths.ts";
+export {
+  EXTERNAL_VOLUME_LABEL,
+  externalSourcesOf,
+  isVolumeName,
+  localSourcesOf,
+  localVolumesOf,
+} from "./swarm/mounts/local-volumes.ts";
 export { addressesOf, holdsAddresses } from "./swarm/objects/address-holders.ts";
+export { ALERTS_ID, CAUSE_CODES_SINCE } from "./swarm/objects/alerts.ts";
 export {
   artifactIdOf,
   artifactsOf,
@@ -51,6 +61,7 @@ export { signingRoot } from "./swarm/objects/authority.ts";
 export { BUNDLE_MEDIA_TYPE, bundlesOf } from "./swarm/objects/bundle.ts";
 export { CAUSES_SINCE, RESTART_LOOPS_SINCE } from "./swarm/objects/causes.ts";
 export { directNetworkOf } from "./swarm/objects/client-address.ts";
+export { BACKUP_RECORDS_SINCE } from "./swarm/objects/cluster.ts";
 export {
   COMPOSE_LABEL,
   followsCompose,
@@ -59,27 +70,13 @@ export {
   PULL_POLICY_LABEL,
   restartConditionOf,
 } from "./swarm/objects/compose-rules.ts";
-export { EXPLICIT_SIGTERM } from "./swarm/objects/container-spec.ts";
+export { EXPLICIT_SIGTERM, IMAGE_COPY_SINCE } from "./swarm/objects/container-spec.ts";
 export { platformFor } from "./swarm/objects/engine-platform.ts";
 export { imageRepository } from "./swarm/objects/executors.ts";
+export { AUTO_FAILOVER_SINCE } from "./swarm/objects/failover.ts";
 export { HOST_PID_FEATURE, needsHostAccess } from "./swarm/objects/host-access.ts";
-export {
-  dataPathOf,
-  hostPathsOf,
-  pathOfPin,
-  pathsOverlap,
-  pinNamesOf,
-  READ_PATHS_LABEL,
-} from "./swarm/mounts/host-paths.ts";
 export { formatIpv4, macOf, parseIpv4 } from "./swarm/objects/ipv4.ts";
 export { formatIpv6, ipv6AddressOf, parseIpv6 } from "./swarm/objects/ipv6.ts";
-export {
-  EXTERNAL_VOLUME_LABEL,
-  externalSourcesOf,
-  isVolumeName,
-  localSourcesOf,
-  localVolumesOf,
-} from "./swarm/mounts/local-volumes.ts";
 export { CREATE_SUBPATH_LABEL } from "./swarm/objects/mount.ts";
 export { conditionConcerns, limitConditions } from "./swarm/objects/node-condition.ts";
 export { isReportedVolume } from "./swarm/objects/node-volumes.ts";
@@ -90,6 +87,7 @@ export {
   offersOverlay,
   routePortsOf,
 } from "./swarm/objects/node.ts";
+export { OFFSITE_ID, offsiteSettingsSchema } from "./swarm/objects/offsite.ts";
 export {
   firstTerminalSize,
   isOneOff,
@@ -98,85 +96,66 @@ export {
   ONE_OFF_SIZE_LABEL,
   ONE_OFFS_SINCE,
 } from "./swarm/objects/one-off.ts";
+export { portRanges, portSpan } from "./swarm/objects/port-ranges.ts";
 export { processFeaturesOf, whyNoProcess } from "./swarm/objects/process-features.ts";
 export { toStackService } from "./swarm/objects/revision.ts";
-export { isRouteLabel, readRouteLabels, renameRouteSecrets } from "./swarm/objects/route-labels.ts";
-export {
-  needsCertificate,
-  routedPortsOf,
-  ROUTES_SINCE,
-  secretsOfRoute,
-} from "./swarm/objects/route.ts";
 export { ROUTE_CHECKS_FEATURE, routeChecksOf } from "./swarm/objects/route-checks.ts";
 export type { RouteCheck } from "./swarm/objects/route-checks.ts";
-export { lockRoute, unlockRoute } from "./swarm/session/route-lock.ts";
+export { isRouteLabel, readRouteLabels, renameRouteSecrets } from "./swarm/objects/route-labels.ts";
 export {
   hasProxyOptions,
   isProtected,
+  isWildcard,
+  needsCertificate,
   PROXY_OPTIONS_FEATURE,
   PROXY_OPTIONS_SINCE,
-} from "./swarm/objects/route.ts";
-export {
-  isWildcard,
   ROUTE_CHECKS_SINCE,
+  routedPortsOf,
+  ROUTES_SINCE,
+  secretsOfRoute,
   wildcardOf,
   WILDCARDS_SINCE,
 } from "./swarm/objects/route.ts";
 export { SCHEDULES_SINCE } from "./swarm/objects/schedule.ts";
 export { isScaledToZero, openRunOf } from "./swarm/objects/service.ts";
+export {
+  isStackPattern,
+  matchesStack,
+  STACK_PATTERNS_SINCE,
+} from "./swarm/objects/stack-patterns.ts";
+export { deploymentSourceSchema, KEPT_IMAGES_SINCE, SOURCES_SINCE } from "./swarm/objects/stack.ts";
+export { MOMENTS_SINCE, POINTS_SINCE, STANDBYS_SINCE } from "./swarm/objects/standby.ts";
 export { targetPortsOf } from "./swarm/objects/target-ports.ts";
 export { annotationsOf, shownDesiredState } from "./swarm/objects/task.ts";
-export { BACKUP_RECORDS_SINCE } from "./swarm/objects/cluster.ts";
-export { AUTO_FAILOVER_SINCE } from "./swarm/objects/failover.ts";
-export {
-  LEASE_RENEWAL_MS,
-  VOLUME_LEASE_MS,
-  VOLUME_LEASES_FEATURE,
-  whyNoFence,
-} from "./swarm/ports/volume-leases.ts";
-export { MOMENTS_SINCE, POINTS_SINCE, STANDBYS_SINCE } from "./swarm/objects/standby.ts";
+export { ADDED_STACKS_SINCE } from "./swarm/objects/user.ts";
 export { blockOf, type VolumeBlock, withBlock } from "./swarm/objects/volume-block.ts";
 export {
   createMove,
-  type DataSource,
   dataSourceOf,
-  type FailoverOperation,
-  type MoveStart,
   operationOf,
-  type RestoreOperation,
   stagingVolumeName,
-  type VolumeOperation,
+} from "./swarm/objects/volume-operation.ts";
+export type {
+  DataSource,
+  FailoverOperation,
+  MoveStart,
+  RestoreOperation,
+  VolumeOperation,
 } from "./swarm/objects/volume-operation.ts";
 export {
   COPY_SURVEYS_SINCE,
   LEFTOVERS_SINCE,
   OWN_DATA_SINCE,
-  volumeId,
   VOLUME_GROUPS_SINCE,
+  volumeId,
   VOLUMES_SINCE,
 } from "./swarm/objects/volume.ts";
-export {
-  IDENTITY_IN_USE,
-  CERTIFICATE_NOT_ACCEPTED,
-  RESTART_RECORDED,
-} from "./swarm/session/messages.ts";
+export { COPY_BARRIERS, CopyBarriers } from "./swarm/ports/copy-barriers.ts";
+export { chooseCopyMethod, type CopyMethod } from "./swarm/ports/copy-methods.ts";
+export { LOG_SEARCH_TEXT_BYTES_MAX, logOriginOf, selectsLog } from "./swarm/ports/log-search.ts";
 export { deserializeError, serializeError } from "./swarm/ports/serialized-error.ts";
 export type { SerializedError } from "./swarm/ports/serialized-error.ts";
-export { isSameTrust } from "./swarm/session/trust.ts";
-export { mountedKey, storedKey } from "./swarm/store/tables/index-keys.ts";
-export {
-  findFullBlock,
-  findHostRoute,
-  findNetworkIn,
-  hasNodeAddressIn,
-} from "./swarm/store/subnet-lookups.ts";
-export { TAR_BLOCK_BYTES, tarChecksumOf } from "./swarm/tar/header.ts";
-export { validateArchiveStream } from "./swarm/tar/scanner.ts";
-export { isPaused, startsUnhealthy, taskReasonOf, wasInterrupted } from "./swarm/task-reason.ts";
-export { portRanges, portSpan } from "./swarm/objects/port-ranges.ts";
 export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./swarm/ports/task-usage.ts";
-export { COPY_BARRIERS, CopyBarriers } from "./swarm/ports/copy-barriers.ts";
-export { IMAGE_COPY_SINCE } from "./swarm/objects/container-spec.ts";
 export {
   copyVolumes,
   imageRequestOf,
@@ -184,12 +163,30 @@ export {
   storeIdOf,
   storeVolumeName,
 } from "./swarm/ports/volume-copies.ts";
-export { chooseCopyMethod, type CopyMethod } from "./swarm/ports/copy-methods.ts";
-export { LOG_SEARCH_TEXT_BYTES_MAX, logOriginOf, selectsLog } from "./swarm/ports/log-search.ts";
 export {
-  isStackPattern,
-  matchesStack,
-  STACK_PATTERNS_SINCE,
-} from "./swarm/objects/stack-patterns.ts";
-export { ADDED_STACKS_SINCE } from "./swarm/objects/user.ts";
-export { FieldShapeError } from "./helpers/schema/schema.ts";
+  LEASE_RENEWAL_MS,
+  VOLUME_LEASE_MS,
+  VOLUME_LEASES_FEATURE,
+  whyNoFence,
+} from "./swarm/ports/volume-leases.ts";
+export {
+  CERTIFICATE_NOT_ACCEPTED,
+  IDENTITY_IN_USE,
+  RESTART_RECORDED,
+} from "./swarm/session/messages.ts";
+export { lockRoute, unlockRoute } from "./swarm/session/route-lock.ts";
+export { isSameTrust } from "./swarm/session/trust.ts";
+export { indexedView } from "./swarm/store/indexed-view.ts";
+export { holdersOf, invitedUser, understoodVersion, userWithKey } from "./swarm/store/lookups.ts";
+export {
+  findFullBlock,
+  findHostRoute,
+  findNetworkIn,
+  hasNodeAddressIn,
+} from "./swarm/store/subnet-lookups.ts";
+export { mountedKey, storedKey } from "./swarm/store/tables/index-keys.ts";
+export { TAR_BLOCK_BYTES, tarChecksumOf } from "./swarm/tar/header.ts";
+export { validateArchiveStream } from "./swarm/tar/scanner.ts";
+export { isPaused, startsUnhealthy, taskReasonOf, wasInterrupted } from "./swarm/task-reason.ts";
+export type { QueuePosition, Reconciler } from "./swarm/work/reconciler.ts";
+export { type ReconcileFailure, WorkQueue } from "./swarm/work/work-queue.ts";
