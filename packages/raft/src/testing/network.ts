@@ -3,7 +3,7 @@ import type { PeerConnection } from "../network/connection.ts";
 import type { RaftTransport } from "../transport.ts";
 import type { Random, Scheduler } from "#simkit";
 import { TestClusterError } from "./errors.ts";
-import { type StreamEndpoint, openStream } from "./stream.ts";
+import { openStream } from "./stream.ts";
 
 /** Behaviour of a simulated network. */
 export interface TestNetworkOptions {
@@ -35,7 +35,7 @@ export class TestNetwork {
   readonly #resets = new Map<NodeId, number>();
   readonly #cut = new Set<Link>();
   readonly #slow = new Map<Link, readonly [number, number]>();
-  readonly #ends = new Map<NodeId, Set<StreamEndpoint>>();
+  readonly #ends = new Map<NodeId, Set<PeerConnection>>();
   readonly #frozen = new Set<NodeId>();
   #healed = new Set<() => void>();
 
@@ -175,7 +175,7 @@ export class TestNetwork {
     return near;
   }
 
-  #own(id: NodeId, end: StreamEndpoint): void {
+  #own(id: NodeId, end: PeerConnection): void {
     const ends = this.#ends.get(id) ?? new Set();
     this.#ends.set(id, ends.add(end));
     void end.closed.then(() => ends.delete(end));

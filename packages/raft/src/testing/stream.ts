@@ -5,16 +5,13 @@ import { TestClusterError } from "./errors.ts";
 /** Bytes in flight or unread in one direction before `send` waits, 256 KiB. */
 const WINDOW_BYTES = 262_144;
 
-/** One end of a simulated connection. */
-export type StreamEndpoint = PeerConnection;
-
 type Travel = (run: () => void) => void;
 
 /** Creates the two ends of a connection. Frames arrive in order. */
 export function openStream(
   protocol: string,
   travel: { readonly there: Travel; readonly back: Travel },
-): readonly [StreamEndpoint, StreamEndpoint] {
+): readonly [PeerConnection, PeerConnection] {
   const near = new StreamEnd(protocol, travel.there);
   const far = new StreamEnd(protocol, travel.back);
   near.join(far);

@@ -1,6 +1,6 @@
 // The five operations that a `VolumeMove` stores. Only this file knows their encoding.
 import type { DataOrigin } from "./data-origin.ts";
-import type { VolumeMove, VolumeRestore } from "./volume.ts";
+import type { Volume, VolumeMove, VolumeRestore } from "./volume.ts";
 
 /** A volume on a node, from which an operation reads. */
 export type DataSource = NonNullable<VolumeMove["source"]>;
@@ -34,10 +34,7 @@ export type VolumeOperation =
 /** The fields that all operations begin with. */
 export type MoveStart = Pick<VolumeMove, "id" | "groupId" | "toNodeId" | "replaces" | "isEarly">;
 
-interface Named<Move> {
-  readonly name: string;
-  readonly move?: Move;
-}
+type NamedMove = Pick<Volume, "name" | "move">;
 
 /**
  * Returns the name of a staging volume, which holds the new data of an operation until they replace
@@ -48,12 +45,9 @@ export function stagingVolumeName(moveId: string): string {
 }
 
 /** The volume's operation in progress, if it has one. */
-export function operationOf(volume: Required<Named<VolumeMove>>): VolumeOperation;
-export function operationOf(volume: Named<VolumeMove | undefined>): VolumeOperation | undefined;
-export function operationOf({
-  name,
-  move,
-}: Named<VolumeMove | undefined>): VolumeOperation | undefined {
+export function operationOf(volume: NamedMove & { readonly move: VolumeMove }): VolumeOperation;
+export function operationOf(volume: NamedMove): VolumeOperation | undefined;
+export function operationOf({ name, move }: NamedMove): VolumeOperation | undefined {
   if (move === undefined) return undefined;
   const { source, failover, restore, origin } = move;
   if (failover !== undefined) {
@@ -67,7 +61,7 @@ export function operationOf({
 }
 
 /** Where the volume's operation reads its data. `undefined` if it brings none. */
-export function dataSourceOf({ move }: Named<VolumeMove | undefined>): DataSource | undefined {
+export function dataSourceOf({ move }: NamedMove): DataSource | undefined {
   return move?.source;
 }
 

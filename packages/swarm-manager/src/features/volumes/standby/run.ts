@@ -8,7 +8,6 @@ import type { CopyCoordinator } from "./copy-coordinator.ts";
 
 /** One run of the reconciler for one group of volumes. A run makes at most one copy. */
 export interface StandbyRun extends MoveContext {
-  readonly newId: () => string;
   /** The clock for the timestamps of recovery points, which users compare with their own clocks. */
   readonly systemClock: Pick<Clock, "now">;
   /** The group as it was when the run began. */
