@@ -62,3 +62,4 @@ export { mapLimited } from "./map-limited.ts";
 export { type FirewalldZone, parseZones, sourceContains, zonesFor } from "./firewalld-zones.ts";
 export { isPublicAddress } from "./public-address.ts";
 export { waitFor, type WaitOptions } from "./wait-for.ts";
+export { measureBlob } from "./measure-blob.ts";

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { realpath } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import type { Source } from "@waggle/compose/stack";
+import { measureBlob } from "@waggle/client/internal";
 import {
   type ArchiveEntry,
   archiveEntryOf,
@@ -12,7 +13,7 @@ import {
 import { readIgnoreFile } from "./artifacts/dockerignore.ts";
 import type { BlobReference } from "./artifacts/names.ts";
 import type { ShipContext } from "./artifacts/ship-context.ts";
-import { ArtifactUpload, LAYER_TYPE, measure } from "./artifacts/upload.ts";
+import { ArtifactUpload, LAYER_TYPE } from "./artifacts/upload.ts";
 import { BUNDLE_BYTES_MAX, BUNDLE_FILES_MAX, NOTICE_PATHS_MAX } from "./limits.ts";
 
 const BUNDLE_MEDIA_TYPE = "application/vnd.waggle.bundle.v1+json";
@@ -87,9 +88,9 @@ async function hashLayer(
   { cache, signal }: ShipContext,
   { entries, fingerprint }: BundleLayer,
 ): Promise<BlobReference> {
-  if (fingerprint === undefined) return measure(streamArchive(entries), signal);
+  if (fingerprint === undefined) return measureBlob(streamArchive(entries), signal);
   const key = `folder ${fingerprint}`;
-  const blob = cache.get(key) ?? (await measure(streamArchive(entries), signal));
+  const blob = cache.get(key) ?? (await measureBlob(streamArchive(entries), signal));
   cache.set(key, blob);
   return blob;
 }

@@ -32,18 +32,6 @@ export const NOTICE_PATHS_MAX = 20;
 export const FOLDER_COMPARED_ENTRIES_MAX = 20_000;
 
 /**
- * The minimum size at which a layer is compressed and deduplicated. A link of 20 Mbit/s takes 26 ms
- * for these, which is less than one more request.
- */
-export const PACK_FROM_BYTES: number = 64 * 1024;
-
-/**
- * Bytes of an exported layer after which the manager's chunk index is prefetched. An image's
- * reported size may count compressed layers, and so hide a large change.
- */
-export const LARGE_LAYER_BYTES: number = 4 * 1024 * 1024;
-
-/**
  * The maximum number of images and bundles from which one upload reuses unchanged chunks. Managers
  * refuse more.
  */
@@ -67,9 +55,6 @@ export const DEPLOY_READ_TIMEOUT_MS = 10_000;
 /** How long a deployment waits for a leader or a manager, and how often it tries. */
 export const DEPLOY_OUTAGE_MS_MAX = 60_000;
 export const DEPLOY_RETRY_MS = 500;
-
-/** The last lines of a failed task that a deployment reports. */
-export const FAILURE_LOG_LINES = 20;
 
 /** The maximum file count and size of one bundle. Nodes refuse a larger one. */
 export const BUNDLE_FILES_MAX = 500_000;

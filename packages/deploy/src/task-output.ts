@@ -1,6 +1,9 @@
 import { messageOf } from "@waggle/client/internal";
 import type { Deployment } from "./deployment.ts";
-import { DEPLOY_READ_TIMEOUT_MS, FAILURE_LOG_LINES } from "./limits.ts";
+import { DEPLOY_READ_TIMEOUT_MS } from "./limits.ts";
+
+/** The last lines of a failed task that a deployment reports. */
+const FAILURE_LOG_LINES = 20;
 
 /** Dates, times and process ids, which differ between two runs that fail in the same way. */
 const STAMPS = /\d{4}[-/]\d\d[-/]\d\d|\d+:\d\d:\d\d(?:[.,]\d+)?|\d{10,}|\[\d+]/g;

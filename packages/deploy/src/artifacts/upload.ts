@@ -1,10 +1,15 @@
-import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
-import { PACK_FROM_BYTES } from "../limits.ts";
+import { measureBlob } from "@waggle/client/internal";
 import type { BlobReference } from "./names.ts";
 import type { LayerPacker } from "./layer-packer.ts";
 import { withProgress } from "./progress.ts";
 import type { ShipContext } from "./ship-context.ts";
+
+/**
+ * The minimum size at which a layer is compressed and deduplicated. A link of 20 Mbit/s takes 26 ms
+ * for these, which is less than one more request.
+ */
+const PACK_FROM_BYTES = 64 * 1024;
 
 const MANIFEST_TYPE = "application/vnd.oci.image.manifest.v1+json";
 
@@ -14,21 +19,6 @@ export const LAYER_TYPE = "application/vnd.oci.image.layer.v1.tar";
 /** A blob in a manifest. */
 export interface Descriptor extends BlobReference {
   readonly mediaType: string;
-}
-
-/** Reads `content` to its end, and returns its digest and size. */
-export async function measure(
-  content: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  signal?: AbortSignal,
-): Promise<BlobReference> {
-  const hash = createHash("sha256");
-  let size = 0;
-  for await (const chunk of content) {
-    signal?.throwIfAborted();
-    hash.update(chunk);
-    size += chunk.length;
-  }
-  return { digest: `sha256:${hash.digest("hex")}`, size };
 }
 
 /** An image or a bundle. */
@@ -94,13 +84,13 @@ export class ArtifactUpload {
     const text = JSON.stringify({
       schemaVersion: 2,
       mediaType: MANIFEST_TYPE,
-      config: { mediaType: config.mediaType, ...(await measure([config.content])) },
+      config: { mediaType: config.mediaType, ...(await measureBlob([config.content])) },
       layers: layers.map(({ mediaType, digest, size }) => ({ mediaType, digest, size })),
     });
-    const manifest = await measure([Buffer.from(text)]);
+    const manifest = await measureBlob([Buffer.from(text)]);
     if (dryRun || (await client.artifacts.has(manifest.digest, { signal }))) return manifest;
     const send = async (bytes: Uint8Array): Promise<void> => {
-      const blob = { ...(await measure([bytes])), content: Readable.from([bytes]) };
+      const blob = { ...(await measureBlob([bytes])), content: Readable.from([bytes]) };
       await client.artifacts.upload(blob, { signal });
     };
     // One after the other: a second connection over ssh takes longer than both.

@@ -9,8 +9,13 @@ import { createGunzip } from "node:zlib";
 import type { DigestCache } from "../artifacts/digest-cache.ts";
 import type { BlobReference } from "../artifacts/names.ts";
 import { type ArtifactUpload, type Descriptor, LAYER_TYPE } from "../artifacts/upload.ts";
-import { LARGE_LAYER_BYTES } from "../limits.ts";
 import { IncompleteImage } from "./complete-image.ts";
+
+/**
+ * Bytes of an exported layer after which the manager's chunk index is prefetched. An image's
+ * reported size may count compressed layers, and so hide a large change.
+ */
+const LARGE_LAYER_BYTES = 4 * 1024 * 1024;
 
 const GZIP = "1f8b";
 const ZSTD = "28b52ffd";

@@ -1,9 +1,9 @@
 // The manager's Engine pulls an image as the nodes would, with their certificates and proxies. Its
 // export goes to the store.
-import { createHash } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
+import { measureBlob } from "@waggle/client/internal";
 import type { BlobReference, ImageCopy } from "@waggle/swarm-state";
 import { IMAGE_MARKER_REPOSITORIES, isDigest } from "@waggle/swarm-state/internal";
 import { extract } from "tar-stream";
@@ -84,7 +84,7 @@ async function storeExport(options: CopyImageOptions, { RootFS }: EngineImage): 
     else if (isDigest(digest)) {
       files.set(name, { digest, size });
       await upload({ digest, size }, content);
-    } else files.set(name, await measure(content));
+    } else files.set(name, await measureBlob(content));
   }
   const [config, ...layers] = [listed?.Config ?? "", ...(listed?.Layers ?? [])].map(
     (name) => files.get(links.get(name) ?? name) ?? throwIncompleteExport(),
@@ -110,7 +110,7 @@ async function storeExport(options: CopyImageOptions, { RootFS }: EngineImage): 
       layers: layers.map((layer) => ({ mediaType: typeOf(layer), ...layer })),
     }),
   );
-  const manifest = await measure([bytes]);
+  const manifest = await measureBlob([bytes]);
   await upload(manifest, Readable.from([bytes]));
   await store.create(manifest.digest);
   return manifest.digest;
@@ -140,16 +140,6 @@ async function* readImageExport(options: CopyImageOptions): AsyncGenerator<Expor
 
 function textOf(content: AsyncIterable<Buffer>): Readable {
   return Readable.from(content, { objectMode: false }).setEncoding("utf8");
-}
-
-async function measure(content: AsyncIterable<Buffer> | Buffer[]): Promise<BlobReference> {
-  const hash = createHash("sha256");
-  let size = 0;
-  for await (const chunk of content) {
-    hash.update(chunk);
-    size += chunk.length;
-  }
-  return { digest: `sha256:${hash.digest("hex")}`, size };
 }
 
 function throwIncompleteExport(): never {
