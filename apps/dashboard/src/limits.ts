@@ -2,12 +2,6 @@
 export const SILENCE_MS_MAX = 5_000;
 /** Time without a leader after which the page looks for a manager that has one. */
 export const LEADERLESS_MS_MAX = 5_000;
-/** Delay between attempts to connect. */
-export const RECONNECT_DELAY_MS = 300;
-/** Time for a manager to prove that it knows the token. Then it counts as stopped. */
-export const PROOF_TIMEOUT_MS = 3_000;
-/** Time for which a task that has ended stays on its node, while it fades. */
-export const FADE_MS = 1_600;
 /** Tasks whose moves are animated at the same time. Others just appear. */
 export const MOVES_ANIMATED_MAX = 120;
 /**
@@ -26,8 +20,6 @@ export const CARD_SERVICES_MAX = 6;
 export const CARD_ROUTES_MAX = 3;
 /** Changes that are listed for a revision at first. The rest can be unfolded. */
 export const REVISION_CHANGES = 4;
-/** Time that a task must run after repeated restarts, until it counts as healthy. */
-export const STABLE_AFTER_MS = 30_000;
 /** Rows of a table, or lines of a preview, that are shown at first. A button shows more. */
 export const TABLE_ROWS = 50;
 /** Ended tasks that are kept per service. The oldest is dropped. */
@@ -47,12 +39,8 @@ export const LOG_LINES_SHOWN = 500;
 export const LAST_OUTPUT_LINES = 10;
 /** Characters of a line of a log. The rest is omitted. */
 export const LOG_LINE_LENGTH_MAX = 4_000;
-/** Shortest time between two reads of the same details, such as an explanation. */
-export const RELOAD_DELAY_MS = 1_000;
 /** How often the page reads what changes without an event, such as the use of memory. */
 export const REFRESH_MS = 5_000;
-/** How often the page asks for the sizes of volumes. The nodes count all their files for that. */
-export const VOLUME_SIZES_MS = 60_000;
 /** Share of a disk below which its free space is marked as low. */
 export const LOW_DISK_SHARE = 0.1;
 /** Nodes listed in a notice. Further nodes are shown as a count. */

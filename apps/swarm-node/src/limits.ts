@@ -61,9 +61,6 @@ export const PAGE_REDIRECTS_MAX = 3;
 /** The number of characters that `deploy` shows per log line of a failing task. */
 export const PAGE_LOG_CHARS_MAX = 400;
 
-/** The number of log lines that `deploy` shows for a failing task. */
-export const PAGE_LOG_LINES = 15;
-
 /**
  * The number of nodes on which `deploy` probes a port, and of addresses per host name that `deploy`
  * and `doctor` probe.

@@ -48,11 +48,6 @@ export const JSON_DEPTH_MAX = 64;
 /** Time for which a long list is written without serving other requests. */
 export const LIST_TURN_MS = 10;
 /**
- * Milliseconds for which requests are started and answered in one event-loop iteration. Others wait
- * for the next one.
- */
-export const REQUESTS_TURN_MS = 5;
-/**
  * How often `service logs --follow` looks for new tasks. It then reads their output from the start.
  */
 export const LOG_FOLLOW_INTERVAL_MS = 1_000;
@@ -80,8 +75,6 @@ export const LOG_UNKNOWN_BACKLOG_WAIT_MS = 1_000;
 export const LOG_READ_AHEAD_BYTES: number = 2 * 1024 * 1024;
 /** Bytes of output that are collected for one write to the client. */
 export const LOG_WRITE_BYTES: number = 64 * 1024;
-/** Time for which logs are written before yielding to the event loop. */
-export const LOG_TURN_MS = 5;
 /**
  * Swarm size up to which every log request queries all nodes for retained logs. In larger swarms,
  * only searches do.
@@ -122,8 +115,6 @@ export const EVENTS_PER_WRITE = 256;
  * forgotten.
  */
 export const EXECS_MAX = 1_024;
-/** Interval at which a command's client is checked for having disconnected. */
-export const EXEC_CLIENT_CHECK_MS = 1_000;
 /**
  * Shortest prefix of a task's id for `docker exec` and `docker cp`. A shorter one could be the name
  * of another object.

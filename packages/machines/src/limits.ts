@@ -16,28 +16,14 @@ export const DRAIN_WAIT_MS = 900_000;
 /** `machine add` checks the ports between the machine and this many other nodes. */
 export const CHECKED_PATHS_MAX = 5;
 
-/** Time for a machine to connect to a manager's port, before its join. */
-export const CONNECT_TIMEOUT_MS = 5_000;
-
 /** The maximum number of machines queried concurrently. */
 export const CONCURRENT_MACHINES_MAX = 8;
 
 /** The number of attempts at the sudo password. */
 export const PASSWORD_TRIES = 3;
 
-/** A Node.js download is aborted after this time without data. */
-export const DOWNLOAD_IDLE_TIMEOUT_MS = 30_000;
-
 /** The maximum size of a Node.js archive, and of the binary in it. */
 export const NODE_BYTES_MAX: number = 512 * 2 ** 20;
-
-/** Time for ufw or firewalld to list its rules, or to change them. */
-export const FIREWALL_TIMEOUT_MS = 300_000;
-
-/**
- * How long each step of an installation waits for another program that uses the package manager.
- */
-export const PACKAGE_LOCK_WAIT_MS = 600_000;
 
 /** Managers abort a join after this time. */
 export const JOIN_TIMEOUT_MS = 20_000;

@@ -18,6 +18,3 @@ export const PEERS_MAX = 15;
 
 /** The most members, current or former, whose addresses a process remembers. */
 export const CONTACTS_MAX = 256;
-
-/** A shorter secret, in bytes, causes a warning. */
-export const SECRET_BYTES_ADVISED = 16;

@@ -2,7 +2,10 @@ import { isIP } from "node:net";
 import type { RaftLogger, RaftNodeOptions } from "@waggle/raft";
 import { type Kinds, type ObjectStoreOptions, StoreError } from "@waggle/swarm-state/store";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
-import { PEERS_MAX, SECRET_BYTES_ADVISED } from "./limits.ts";
+import { PEERS_MAX } from "./limits.ts";
+
+/** A shorter secret, in bytes, causes a warning. */
+const SECRET_BYTES_ADVISED = 16;
 
 /** Options of {@link startStore}, in addition to those of the object store. */
 export interface StartStoreOptions<K extends Kinds>

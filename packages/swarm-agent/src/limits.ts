@@ -101,12 +101,6 @@ export const TERMINATE_TIMEOUT_MS = 15_000;
 /** Interval at which the disks of the agent and of a local Docker Engine are checked. */
 export const DISK_CHECK_INTERVAL_MS = 5_000;
 
-/**
- * While the disk is healthy, only one in this many checks writes a file. Writing every time would
- * dominate an idle node's load.
- */
-export const DISK_CHECKS_PER_WRITE = 6;
-
 /** A disk with less free space is full. It counts as full until it has twice as much. */
 export const DISK_FREE_BYTES_MIN: number = 1024 * 1024;
 
@@ -128,23 +122,11 @@ export const HEALTH_OUTPUT_CHARS_MAX = 200;
 /** Size of a task's record on disk. Larger files count as damaged. */
 export const TASK_RECORD_BYTES_MAX: number = 4 * 1024 * 1024;
 
-/** Networks and secrets of a complete set that are indexed in one event-loop iteration. */
-export const STORE_ITEMS_PER_SLICE = 5_000;
-
 /** How long a stop waits until networks and secrets are on the disk. */
 export const STORE_CLOSE_MS_MAX = 2_000;
 
-/**
- * Stored networks and secrets are split into files of about this size, so that encoding one is a
- * short pause.
- */
-export const JOURNAL_FILE_CHARS: number = 256 * 1024;
-
 /** A journal is rewritten when its changes exceed both this size and that of its items. */
 export const JOURNAL_CHANGES_CHARS_MIN: number = 1024 * 1024;
-
-/** A smaller change counts as this size, which limits the number of files. */
-export const JOURNAL_FILE_COST: number = 16 * 1024;
 
 /**
  * Task records that are written at the same time. Thousands of tasks can arrive in one message, but
@@ -216,18 +198,6 @@ export const ONE_OFF_KEPT_BYTES: number = 8 * 1024 * 1024;
 
 /** The limit of that replay buffer in chunks. */
 export const ONE_OFF_KEPT_PARTS = 10_000;
-
-/**
- * Bytes streamed between forced garbage collections. Each byte passes through several buffers, and
- * a small heap has only 8 MB to spare.
- */
-export const GC_INTERVAL_BYTES: number = 1024 * 1024;
-
-/**
- * Bytes between forced garbage collections in a thread that copies a volume. The size of its heap
- * is added, because a full collection takes longer in a large one.
- */
-export const THREAD_GC_INTERVAL_BYTES: number = 4 * 1024 * 1024;
 
 /** Paths and volumes that the node remembers of one disk. It forgets the oldest. */
 export const PLACES_PER_DISK_MAX = 2_000;

@@ -1,6 +1,5 @@
 // Applies the messages of the manager to the state in `swarm.ts`.
 import { shortenImages } from "@waggle/client/internal/images";
-import { FADE_MS } from "../limits.ts";
 import { animateMove } from "../parts/animate-move.ts";
 import type { NodeRow, Rows, TaskRow } from "@waggle/node/dashboard";
 import { announcement, report } from "./activity.ts";
@@ -20,6 +19,9 @@ import {
   tasksByNode,
   tasksByService,
 } from "./swarm.ts";
+
+/** Time for which a task that has ended stays on its node, while it fades. */
+const FADE_MS = 1_600;
 
 /** Tasks that have not ended, or are still fading out. */
 const tasks = new Map<string, TaskRow>();

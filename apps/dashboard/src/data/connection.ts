@@ -1,6 +1,6 @@
 import { batch, signal } from "@preact/signals";
 import { pageEndpoints } from "@waggle/node/internal/dashboard";
-import { LEADERLESS_MS_MAX, RECONNECT_DELAY_MS, SILENCE_MS_MAX } from "../limits.ts";
+import { LEADERLESS_MS_MAX, SILENCE_MS_MAX } from "../limits.ts";
 import type { LiveMessage } from "@waggle/node/dashboard";
 import { token } from "../router.ts";
 import { caller } from "./access.ts";
@@ -10,6 +10,9 @@ import { verifyManager, moveToAnotherManager } from "./failover.ts";
 import { gossip, loads, managerReports } from "./measurements.ts";
 import { readChunks, connection, RequestError, sendWithToken } from "./request.ts";
 import { server } from "./swarm.ts";
+
+/** Delay between attempts to connect. */
+const RECONNECT_DELAY_MS = 300;
 
 /** Why the manager refused the last stream. Empty if it did not. */
 export const refusal = signal("");

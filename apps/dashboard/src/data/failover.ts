@@ -1,10 +1,12 @@
 import { pageEndpoints } from "@waggle/node/internal/dashboard";
-import { PROOF_TIMEOUT_MS } from "../limits.ts";
 import type { Proof, Server } from "@waggle/node/dashboard";
 import { linkAt, token } from "../router.ts";
 import { pageUrl } from "./endpoints.ts";
 import { type OtherManager, otherManagers } from "./other-managers.ts";
 import { nodes, server } from "./swarm.ts";
+
+/** Time for a manager to prove that it knows the token. Then it counts as stopped. */
+const PROOF_TIMEOUT_MS = 3_000;
 
 const isHttps = location.protocol === "https:";
 let isLeaving = false;

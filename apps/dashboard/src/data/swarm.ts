@@ -1,10 +1,13 @@
 // The state of the swarm as the page knows it. `apply.ts` writes it.
 import { computed, signal } from "@preact/signals";
 import { compareNames } from "../format.ts";
-import { ENDED_TASKS_MAX, STABLE_AFTER_MS } from "../limits.ts";
+import { ENDED_TASKS_MAX } from "../limits.ts";
 import type { NodeRow, Server, ServiceRow, StackRow, TaskRow } from "@waggle/node/dashboard";
 import { nowMs } from "./clock.ts";
 import { TaskGroups } from "./task-groups.ts";
+
+/** Time that a task must run after repeated restarts, until it counts as healthy. */
+const STABLE_AFTER_MS = 30_000;
 
 export const server = signal<Server | undefined>(undefined);
 /** Whether the whole state has arrived once. */

@@ -1,9 +1,11 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { messageOf } from "../format.ts";
-import { RELOAD_DELAY_MS } from "../limits.ts";
 import type { JsonUrl } from "./endpoints.ts";
 import { connection, getJson, RequestError } from "./request.ts";
 import { leaderId } from "./swarm.ts";
+
+/** Shortest time between two reads of the same details, such as an explanation. */
+const RELOAD_DELAY_MS = 1_000;
 
 /** The error while the Engine API cannot respond. */
 export const NEEDS_LEADER = "This is shown when the swarm has a leader.";

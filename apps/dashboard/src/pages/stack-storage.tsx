@@ -8,9 +8,11 @@ import { apiUrl, pageUrl } from "../data/endpoints.ts";
 import { nodeDisplayStatus, nodeName, nodes } from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";
 import { compareNames, formatDuration } from "../format.ts";
-import { VOLUME_SIZES_MS } from "../limits.ts";
 import { Badge, ErrorText, NodeLink, Panel, ServiceLink, Unknown } from "../parts/basics.tsx";
 import { Table } from "../parts/table.tsx";
+
+/** How often the page asks for the sizes of volumes. The nodes count all their files for that. */
+const VOLUME_SIZES_MS = 60_000;
 
 type Pin = Storage["volumes"][number]["pin"];
 

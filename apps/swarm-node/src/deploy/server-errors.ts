@@ -3,13 +3,11 @@ import type { Client } from "@waggle/client";
 import { mapLimited } from "@waggle/client/internal";
 import { messageOf } from "../errors.ts";
 import { renderLines } from "../io/output.ts";
-import {
-  PAGE_LOG_CHARS_MAX,
-  PAGE_LOG_LINES,
-  REACH_RESPONSE_TIMEOUT_MS,
-  REACH_CONCURRENCY,
-} from "../limits.ts";
+import { PAGE_LOG_CHARS_MAX, REACH_RESPONSE_TIMEOUT_MS, REACH_CONCURRENCY } from "../limits.ts";
 import { type AddressResult, isServerError } from "./addresses.ts";
+
+/** The number of log lines that `deploy` shows for a failing task. */
+const PAGE_LOG_LINES = 15;
 
 /**
  * Warns of each server error. Some applications name the cause only on their page, and others only

@@ -5,11 +5,13 @@ import { empty, type Exchange, type Reply } from "../http/exchange.ts";
 import { createStreamWriter, abortSignalOnClose } from "../http/stream-writer.ts";
 import { acceptUpgrade } from "../http/upgrade-response.ts";
 import { escapeControlsInLines } from "../json/escape-controls.ts";
-import { EXEC_CLIENT_CHECK_MS } from "../limits.ts";
 import { encodeFrame, streamType } from "../logs/encode-lines.ts";
 import { accessTask } from "../lookups/tasks.ts";
 import type { ExecStart } from "../objects/exec.ts";
 import type { ExecInstance, ExecTable } from "./exec-table.ts";
+
+/** Interval at which a command's client is checked for having disconnected. */
+const EXEC_CLIENT_CHECK_MS = 1_000;
 
 /** Docker's exit code for a command that could not be started. */
 const NOT_STARTED = 126;

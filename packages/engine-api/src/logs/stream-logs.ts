@@ -10,11 +10,13 @@ import {
   LOG_FOLLOW_INTERVAL_MS,
   LOG_READ_AHEAD_BYTES,
   LOG_READERS_MAX,
-  LOG_TURN_MS,
 } from "../limits.ts";
 import type { LogLine, LogOptions, LogsPort } from "../ports.ts";
 import { createLineEncoder, encodeLogNotice, type LogFormat } from "./encode-lines.ts";
 import { LogMerge, type TaskLines } from "./merge.ts";
+
+/** Time for which logs are written before yielding to the event loop. */
+const LOG_TURN_MS = 5;
 
 export type LogStreamOptions = Omit<LogOptions, "signal" | "onBacklog" | "readAheadBytes"> &
   LogFormat;

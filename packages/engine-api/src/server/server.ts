@@ -15,17 +15,18 @@ import type { Exchange, Reply } from "../http/exchange.ts";
 import { sendError, sendReply } from "../http/send-reply.ts";
 import { createTimeSlicer } from "../http/time-slicer.ts";
 import { createUpgradeResponse } from "../http/upgrade-response.ts";
-import {
-  CONNECTIONS_CHECK_INTERVAL_MS,
-  HEADERS_TIMEOUT_MS,
-  REQUESTS_TURN_MS,
-  URL_LENGTH_MAX,
-} from "../limits.ts";
+import { CONNECTIONS_CHECK_INTERVAL_MS, HEADERS_TIMEOUT_MS, URL_LENGTH_MAX } from "../limits.ts";
 import type { EnginePorts, SystemInfo } from "../ports.ts";
 import { limitConnections } from "./connections.ts";
 import { serveHalfClosed } from "./half-close.ts";
 import type { HandlerFinder } from "./router.ts";
 import { runHandler } from "./run-handler.ts";
+
+/**
+ * Milliseconds for which requests are started and answered in one event-loop iteration. Others wait
+ * for the next one.
+ */
+const REQUESTS_TURN_MS = 5;
 
 /**
  * Time for which a client that has closed its side may get no data. Then its connection is closed.

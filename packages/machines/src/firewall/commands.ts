@@ -1,12 +1,14 @@
 // Runs ufw and firewall-cmd on a machine.
 import type { RemoteShell } from "../install/remote-shell.ts";
 import { markedValues } from "../install/machine-facts.ts";
-import { FIREWALL_TIMEOUT_MS } from "../limits.ts";
 import { type Session, withProgress } from "../session.ts";
 import { LINE_MARK } from "../setup-messages.ts";
 import { readFirewalld, SHOW_FIREWALLD } from "./firewalld.ts";
 import { type Firewall, sourceOf } from "./rules.ts";
 import { readUfw, SHOW_UFW } from "./ufw.ts";
+
+/** Time for ufw or firewalld to list its rules, or to change them. */
+const FIREWALL_TIMEOUT_MS = 300_000;
 
 const SHOW = String.raw`
 mark() { printf '\n%s\n' "$shown" | sed "2,\$s/^/${LINE_MARK}$1 /"; }

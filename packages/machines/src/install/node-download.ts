@@ -4,8 +4,11 @@ import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { messageOf, readEnvVariable, writeFileAtomically } from "@waggle/client/internal";
 import { MachineError } from "../errors.ts";
-import { DOWNLOAD_IDLE_TIMEOUT_MS, NODE_BYTES_MAX } from "../limits.ts";
+import { NODE_BYTES_MAX } from "../limits.ts";
 import { type Session, withProgress } from "../session.ts";
+
+/** A Node.js download is aborted after this time without data. */
+const DOWNLOAD_IDLE_TIMEOUT_MS = 30_000;
 
 export type Architecture = "x64" | "arm64";
 

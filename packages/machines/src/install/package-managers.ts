@@ -1,6 +1,10 @@
 // How each distribution installs the programs that a node needs.
-import { PACKAGE_LOCK_WAIT_MS } from "../limits.ts";
 import type { MachineFacts } from "./machine-facts.ts";
+
+/**
+ * How long each step of an installation waits for another program that uses the package manager.
+ */
+const PACKAGE_LOCK_WAIT_MS = 600_000;
 
 export interface PackageManager {
   /**

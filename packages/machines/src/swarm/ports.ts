@@ -2,10 +2,13 @@ import type { Client, NodeJson } from "@waggle/client";
 import { quote } from "@waggle/client/internal";
 import { MachineError } from "../errors.ts";
 import type { RemoteShell } from "../install/remote-shell.ts";
-import { CHECKED_PATHS_MAX, CONNECT_TIMEOUT_MS } from "../limits.ts";
+import { CHECKED_PATHS_MAX } from "../limits.ts";
 import { type Session, withProgress } from "../session.ts";
 import { nameOf } from "./inventory.ts";
 import { isManager, isReady } from "./roles.ts";
+
+/** Time for a machine to connect to a manager's port, before its join. */
+const CONNECT_TIMEOUT_MS = 5_000;
 
 /**
  * Sends probes between the node and some others, managers first. @throws if a port is blocked.

@@ -1,6 +1,13 @@
 import type { AgentClock } from "@waggle/swarm-agent";
 import type { Clock } from "./clock.ts";
-import { LARGE_SWARM_NODES, LARGE_SWARM_TICK_MS, TICK_MS } from "./limits.ts";
+import { TICK_MS } from "./limits.ts";
+
+/**
+ * The tick interval of a large swarm, and the node count above which it applies. There, wake-ups
+ * cost more in total, and each node matters less.
+ */
+const LARGE_SWARM_TICK_MS = 10_000;
+const LARGE_SWARM_NODES = 32;
 
 /** Timers for periodic checks. They do not keep the process alive. */
 export type Ticks = Pick<Clock, "setTimer">;

@@ -31,15 +31,6 @@ export const LOG_TRAILING_BYTES = 2 * 1024 * 1024;
  */
 export const LOG_MEMORY_BYTES = 4_000_000_000;
 
-/** Bytes of entries that are copied at a time when the log of an earlier release is encrypted. */
-export const LOG_COPY_BYTES = 4 * 1024 * 1024;
-
-/**
- * Bytes of a segment while the log of an earlier release is copied. Larger ones take longer to
- * prepare.
- */
-export const LOG_COPY_SEGMENT_BYTES = 1024 * 1024;
-
 /** Suspicions in the response to `GET /swarm/gossip`. */
 export const SUSPICIONS_SHOWN_MAX = 200;
 

@@ -1,14 +1,26 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import type * as V8 from "node:v8";
-import {
-  HEAP_BUSY_CPU_SHARE,
-  HEAP_BUSY_MS,
-  HEAP_LARGE_BYTES,
-  HEAP_YOUNG_BYTES_MAX,
-  OOM_SCORE_GAP,
-  OOM_SCORE_OF_NODE,
-  SMALL_MACHINE_BYTES,
-} from "../base/limits.ts";
+import { HEAP_LARGE_BYTES, HEAP_YOUNG_BYTES_MAX } from "../base/limits.ts";
+
+/** The heap is relaxed once the node has used this much CPU time above this share of a core. */
+const HEAP_BUSY_MS = 1_000;
+const HEAP_BUSY_CPU_SHARE = 0.1;
+
+/**
+ * Memory size of a machine or control group up to which the node always keeps its heap compact, and
+ * compiles less code.
+ */
+const SMALL_MACHINE_BYTES = 1_610_612_736;
+/**
+ * The node's `oom_score_adj`. With -1000, the kernel could not even end a node that has taken all
+ * memory.
+ */
+const OOM_SCORE_OF_NODE = -900;
+/**
+ * Least distance between the OOM scores of the node and its tasks. 500 counts as half of the
+ * memory.
+ */
+const OOM_SCORE_GAP = 500;
 
 /**
  * Interval at which a busy node on a larger machine chooses between a compact and a relaxed heap.

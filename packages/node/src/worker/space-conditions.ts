@@ -2,11 +2,18 @@ import type { DiskSpace, NodeCondition, NodeDisk } from "@waggle/swarm-state";
 import {
   SPACE_CHECKS_MISSED_MAX,
   SPACE_COUNTED_BYTES_MAX,
-  SPACE_FULL_BELOW,
-  SPACE_FULL_UNTIL,
-  SPACE_LOW_UNTIL,
   SPACE_NAME_LENGTH_MAX,
 } from "./limits.ts";
+
+/** The low-space warning clears when free space reaches this multiple of the warning threshold. */
+const SPACE_LOW_UNTIL = 1.25;
+/**
+ * A disk counts as full below this multiple of the warning threshold. Large writes fail before the
+ * last byte is used.
+ */
+const SPACE_FULL_BELOW = 0.05;
+/** A disk stops counting as full at this multiple of the warning threshold. */
+const SPACE_FULL_UNTIL = 0.25;
 
 const ADVICE = "`swarm-node df` shows what uses the disk space, and how to free it";
 

@@ -3,11 +3,14 @@ import { type Assignments, type Dependency, dependencyKey } from "@waggle/swarm-
 import { orTimeout, sleep } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
-import { STORE_CLOSE_MS_MAX, STORE_ITEMS_PER_SLICE } from "../limits.ts";
+import { STORE_CLOSE_MS_MAX } from "../limits.ts";
 import { nodeRecordFiles, type RecordFiles } from "../system/record-files.ts";
 import { memoryFilesOf } from "./memory-files.ts";
 import { forDisk, type SecretsOnDisk } from "./secrets-on-disk.ts";
 import { type Group, GROUPS, DependencyCache } from "./dependency-cache.ts";
+
+/** Networks and secrets of a complete set that are indexed in one event-loop iteration. */
+const STORE_ITEMS_PER_SLICE = 5_000;
 
 /**
  * Changes of networks and secrets during this time are written to memory together. `kill -9` loses

@@ -2,9 +2,18 @@ import { join } from "node:path";
 import { type Dependency, dependencyKey } from "@waggle/swarm-state";
 import { dependencySchema } from "@waggle/swarm-state/schema";
 import { AgentError } from "../errors.ts";
-import { JOURNAL_CHANGES_CHARS_MIN, JOURNAL_FILE_CHARS, JOURNAL_FILE_COST } from "../limits.ts";
+import { JOURNAL_CHANGES_CHARS_MIN } from "../limits.ts";
 import { ignoreMissing } from "../system/files.ts";
 import type { RecordFiles } from "../system/record-files.ts";
+
+/**
+ * Stored networks and secrets are split into files of about this size, so that encoding one is a
+ * short pause.
+ */
+const JOURNAL_FILE_CHARS = 256 * 1024;
+
+/** A smaller change counts as this size, which limits the number of files. */
+const JOURNAL_FILE_COST = 16 * 1024;
 
 const FORMAT = "waggle-dependencies";
 const VERSION = 1;

@@ -5,9 +5,11 @@ import { EngineClient } from "./engine/client.ts";
 import { listContainers, stopContainer } from "./engine/containers.ts";
 import { createDockerExecutor } from "./executor.ts";
 import { NODE_LABEL, TASK_LABEL } from "./labels.ts";
-import { ABANDONED_GRACE_SECONDS } from "./limits.ts";
 import { engineNetworkName } from "./networks/engine-networks.ts";
 import { type DockerExecutorOptions, SOCKET_PATH_DEFAULT } from "./options.ts";
+
+/** Time between the stop signal and SIGKILL for the containers of a node whose records are gone. */
+const ABANDONED_GRACE_SECONDS = 5;
 
 /**
  * Stops and removes the containers of a node that no agent will take over, with their secrets and

@@ -65,17 +65,8 @@ export const LOG_ATTRIBUTES_BYTES_MAX: number = 64 * 1024;
  */
 export const INSPECT_RETRY_MS = 1_000;
 
-/** Grace period of a container that runs although its task has ended. */
-export const STRAY_GRACE_SECONDS = 2;
-
 /** A pull is cancelled if it makes no progress for this long. */
 export const PULL_SILENCE_MS = 300_000;
-
-/**
- * Minimum age of unused images that are removed when the disk is full: one day. Only with the
- * option `pruneImages`.
- */
-export const PRUNE_AGE_HOURS = 24;
 
 /**
  * Bytes of existing log lines that are buffered while they are counted. A larger backlog is read
@@ -97,9 +88,6 @@ export const RESUMED_LINES_MAX = 10_000;
  * log with an error.
  */
 export const LOG_FRAME_BYTES_MAX: number = 4 * 1024 * 1024;
-
-/** Time between the stop signal and SIGKILL for the containers of a node whose records are gone. */
-export const ABANDONED_GRACE_SECONDS = 5;
 
 /**
  * Interval at which a task checks the proxy process that serves its Docker socket, and the process

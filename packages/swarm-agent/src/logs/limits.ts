@@ -76,6 +76,3 @@ export const SEARCH_STEP_MS_MAX = 20_000;
  * selects.
  */
 export const SEARCH_TAIL_MAX = 20_000;
-
-/** Estimated bytes per line, for the first read at the end of a log. */
-export const SEARCH_TAIL_LINE_BYTES = 2_048;

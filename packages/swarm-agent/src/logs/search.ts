@@ -3,8 +3,10 @@ import type { LogFinding, LogOrigin, LogSearch } from "@waggle/swarm-state";
 import { logSlicer } from "../execution/time-slicers.ts";
 import type { LogLine } from "../executor.ts";
 import { TailCounter } from "./tail-counter.ts";
-import { SEARCH_TAIL_LINE_BYTES } from "./limits.ts";
 import type { LineFilter } from "./scan.ts";
+
+/** Estimated bytes per line, for the first read at the end of a log. */
+const SEARCH_TAIL_LINE_BYTES = 2_048;
 
 /** The log of one task. */
 export interface LogSource {

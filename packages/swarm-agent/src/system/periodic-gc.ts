@@ -1,7 +1,17 @@
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { isMainThread } from "node:worker_threads";
-import { GC_INTERVAL_BYTES, THREAD_GC_INTERVAL_BYTES } from "../limits.ts";
+
+/**
+ * Bytes streamed between forced garbage collections. Each byte passes through several buffers, and
+ * a small heap has only 8 MB to spare.
+ */
+const GC_INTERVAL_BYTES = 1024 * 1024;
+/**
+ * Bytes between forced garbage collections in a thread that copies a volume. The size of its heap
+ * is added, because a full collection takes longer in a large one.
+ */
+const THREAD_GC_INTERVAL_BYTES = 4 * 1024 * 1024;
 
 let collect: ((options?: { type: "minor" }) => void) | undefined;
 let bytesLeft = GC_INTERVAL_BYTES;

@@ -2,8 +2,14 @@ import type { NodeCondition } from "@waggle/swarm-state";
 import { orTimeout, type PeriodicWork, runPeriodically } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
-import { DISK_CHECK_INTERVAL_MS, DISK_CHECKS_PER_WRITE, DISK_TIMEOUT_MS } from "../limits.ts";
+import { DISK_CHECK_INTERVAL_MS, DISK_TIMEOUT_MS } from "../limits.ts";
 import type { RecordFiles } from "../system/record-files.ts";
+
+/**
+ * While the disk is healthy, only one in this many checks writes a file. Writing every time would
+ * dominate an idle node's load.
+ */
+const DISK_CHECKS_PER_WRITE = 6;
 
 const TIMEOUT_STEP_MS = 250;
 

@@ -6,7 +6,7 @@ import type { LeaderContext, LeaderReconciler } from "../loop/reconcilers.ts";
 import type { CryptoPort } from "../ports/crypto.ts";
 import { AwaitedNodes } from "./awaited-nodes.ts";
 import { gossipKeysDueMs, rotateGossipKeys } from "./gossip-keys.ts";
-import { PROPAGATION_MS, SWITCH_MS_PER_NODE } from "./limits.ts";
+import { PROPAGATION_MS } from "./limits.ts";
 import { completeRotation } from "./root-rotation.ts";
 import { type SecuredCluster, securedCluster } from "./secured-cluster.ts";
 import { roundedSwarmSize } from "./node-trust.ts";
@@ -16,6 +16,11 @@ import {
   completeSwitch,
   createAuthority,
 } from "./upgrade.ts";
+
+/**
+ * Additional time per node of the swarm in which nodes move their sessions to TLS, in milliseconds.
+ */
+const SWITCH_MS_PER_NODE = 5;
 
 /**
  * How long a new leader postpones an overdue change of the gossip keys, in milliseconds. After an

@@ -25,10 +25,5 @@ export const GOSSIP_KEY_INTERVAL_MS_MIN = 3_000;
  */
 export const PROPAGATION_MS = 10_000;
 
-/**
- * Additional time per node of the swarm in which nodes move their sessions to TLS, in milliseconds.
- */
-export const SWITCH_MS_PER_NODE = 5;
-
 /** Characters of a certificate, key or certificate request in a call. */
 export const PEM_LENGTH_MAX = 65_536;

@@ -63,15 +63,6 @@ export const VXLAN_ID_MAX = 16_777_215;
 export const SUBNET_PREFIX_MIN = 8;
 export const SUBNET_PREFIX_MAX = 28;
 
-/**
- * Addresses of a new ingress network, a /18: enough for the most routes, each with a service and a
- * task, on 5,000 nodes.
- */
-export const INGRESS_ADDRESSES = 16_384;
-
-/** The share of a small address pool that the ingress network gets instead. */
-export const INGRESS_POOL_SHARE: number = 1 / 16;
-
 /** Allowed UDP ports for the overlay networks of a swarm, as in Docker. */
 export const DATA_PATH_PORT_MIN = 1_024;
 export const DATA_PATH_PORT_MAX = 49_151;
@@ -79,12 +70,6 @@ export const DATA_PATH_PORT_MAX = 49_151;
 /** Allowed values of a network's option for the MTU. */
 export const NETWORK_MTU_MIN = 576;
 export const NETWORK_MTU_MAX = 65_485;
-
-/**
- * Prefix length of the last part of each subnet, which the nodes' Engines use for their own
- * containers.
- */
-export const ENGINE_RANGE_BITS = 29;
 
 /** Tasks that one rebalance of a service moves. The rest needs another one. */
 export const MOVES_PER_REBALANCE_MAX = 200;

@@ -5,7 +5,10 @@ import { capacityOf } from "../addressing/choose-address.ts";
 import { ATTACHMENTS_PER_NODE_MAX } from "../control/limits.ts";
 import { type ExplainContext, problem, type TopicFinding } from "./context.ts";
 import type { Finding } from "./explanation.ts";
-import { CAPACITY_WARNING_SHARE, NODE_NETWORKS_MAX, NODE_TASKS_MAX } from "./limits.ts";
+import { NODE_NETWORKS_MAX, NODE_TASKS_MAX } from "./limits.ts";
+
+/** A limited resource is reported when this share of it is in use. */
+const CAPACITY_WARNING_SHARE = 0.8;
 
 /** The usage of a limited resource. */
 export interface Usage {

@@ -22,12 +22,6 @@ export const PROBLEMS_PER_SERVICE_MAX = 3;
 /** An expiring root certificate is reported when each of these numbers of days is left. */
 export const ROOT_WARNING_DAYS: readonly number[] = [180, 30, 7];
 
-/** An automatic route certificate is overdue when only this share of its lifetime is left. */
-export const OVERDUE_CERTIFICATE_SHARE = 0.1;
-
-/** A limited resource is reported when this share of it is in use. */
-export const CAPACITY_WARNING_SHARE = 0.8;
-
 /** The tasks that a node accepts: `TASKS_MAX` of `@waggle/swarm-agent`. */
 export const NODE_TASKS_MAX = 10_000;
 

@@ -97,9 +97,6 @@ export const HOLD_MS = 30_000;
 /** The longest hold. The hold restarts whenever a held node returns, up to this total. */
 export const HOLD_MS_MAX = 120_000;
 
-/** In a large overloaded swarm, the share of nodes whose tasks are replaced per interval. */
-export const OVERLOADED_RELEASE_SHARE = 0.02;
-
 /**
  * Up to this share of held nodes is no mass failure. They do not wait for other nodes that return,
  * or for short stalls.

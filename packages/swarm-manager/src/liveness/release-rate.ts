@@ -1,4 +1,7 @@
-import { FEW_HELD_SHARE_MAX, HOLD_MS, HOLD_MS_MAX, OVERLOADED_RELEASE_SHARE } from "./limits.ts";
+import { FEW_HELD_SHARE_MAX, HOLD_MS, HOLD_MS_MAX } from "./limits.ts";
+
+/** In a large overloaded swarm, the share of nodes whose tasks are replaced per interval. */
+const OVERLOADED_RELEASE_SHARE = 0.02;
 
 /** After the hold, time between the replacement of the tasks of one node and the next. */
 const RELEASE_INTERVAL_MS = 10_000;

@@ -1,5 +1,10 @@
 import type { Cluster } from "@waggle/swarm-state";
-import { BACKUP_GRACE_SHARE } from "./limits.ts";
+
+/**
+ * A backup is late only after this further share of its interval, because one run takes longer than
+ * another.
+ */
+const BACKUP_GRACE_SHARE = 0.1;
 
 /** Whether a backup is expected, and the last one is too old, or there is none. */
 export function isBackupLate({ spec, lastBackup }: Cluster, nowMs: number): boolean {

@@ -10,7 +10,10 @@ import type {
 import { VOLUME_LEASES_FEATURE } from "@waggle/swarm-state/internal";
 import { invalid } from "../errors.ts";
 import { parseDurationMs } from "./durations.ts";
-import { FAILOVER_AGE_INTERVALS, FAILOVER_AGE_MS_MIN, FAILOVER_PAUSE_MS } from "./limits.ts";
+import { FAILOVER_AGE_MS_MIN, FAILOVER_PAUSE_MS } from "./limits.ts";
+
+/** By default, an automatic failover accepts a copy that is this many intervals old. */
+const FAILOVER_AGE_INTERVALS = 3;
 
 export function asksForFailover({ labels }: Annotations): boolean {
   return labels[STANDBY_FAILOVER_LABEL] === "auto";

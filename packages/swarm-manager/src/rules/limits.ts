@@ -61,12 +61,6 @@ export const STANDBY_PAUSE_MS_MAX = 300_000;
  */
 export const SAME_CHANGE_MS = 1_000;
 
-/**
- * A backup is late only after this further share of its interval, because one run takes longer than
- * another.
- */
-export const BACKUP_GRACE_SHARE = 0.1;
-
 /** The shortest time for which a service can keep recovery points. */
 export const STANDBY_KEEP_MS_MIN = 60_000;
 
@@ -75,12 +69,6 @@ export const STANDBY_KEEP_MS_MAX: number = 366 * 86_400_000;
 
 /** How long a standby copy stays after no service wants it any more. */
 export const STANDBY_UNWANTED_MS: number = 7 * 86_400_000;
-
-/** The share of the ingress network's addresses from which users are told to enlarge it. */
-export const INGRESS_WARNING_SHARE = 0.8;
-
-/** By default, an automatic failover accepts a copy that is this many intervals old. */
-export const FAILOVER_AGE_INTERVALS = 3;
 
 /** The lowest default for the age of the copy in an automatic failover. */
 export const FAILOVER_AGE_MS_MIN = 300_000;

@@ -1,6 +1,5 @@
 import { describeValue, isBytes } from "../helpers/values.ts";
 import { StoreError } from "./errors.ts";
-import { CAPTURED_OBJECTS_PER_ENTRY } from "./limits.ts";
 import { SnapshotCapture } from "./capture.ts";
 import { compareKinds, type CoreChange, type CoreObject, type Model } from "./model.ts";
 import { SNAPSHOT_VERSION } from "./snapshot-format.ts";
@@ -8,6 +7,12 @@ import { readSnapshot, snapshotOf } from "./snapshot.ts";
 import { HashSum, type StateHash } from "./state-hash.ts";
 import type { Table } from "./table.ts";
 import { createTables, type PerKind } from "./tables.ts";
+
+/**
+ * Objects that the store collects for a new snapshot with each applied entry. Reading the snapshot
+ * collects the others.
+ */
+const CAPTURED_OBJECTS_PER_ENTRY = 100;
 
 /** The objects after all applied entries, with their snapshots. */
 export class CommittedState<O extends CoreObject, P extends object> {

@@ -27,12 +27,6 @@ export const TRANSACTIONS_IN_FLIGHT_MAX = 10_000;
  */
 export const SNAPSHOT_CHUNK_BYTES_MAX = 65_536;
 
-/**
- * Objects that the store collects for a new snapshot with each applied entry. Reading the snapshot
- * collects the others.
- */
-export const CAPTURED_OBJECTS_PER_ENTRY = 100;
-
 /** Objects in a snapshot. Beyond it `restore` rejects the snapshot as damaged. */
 export const SNAPSHOT_OBJECTS_MAX = 5_000_000;
 

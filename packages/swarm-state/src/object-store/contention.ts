@@ -1,8 +1,11 @@
 import { orTimeout, withResolvers } from "../helpers/promises.ts";
 import type { Entry } from "./formats.ts";
-import { STARVATION_ATTEMPTS, STARVATION_BACKOFF_MS } from "./limits.ts";
+import { STARVATION_BACKOFF_MS } from "./limits.ts";
 import type { StoreClock } from "./options.ts";
 import type { ObjectState } from "./state.ts";
+
+/** Failed attempts of a transaction after which other transactions back off in its favour. */
+const STARVATION_ATTEMPTS = 3;
 
 // Reduces retries under contention. This is only an optimization: `ConflictDetector` alone decides
 // which transactions commit.

@@ -25,9 +25,6 @@ export const TIMEOUT_MS_MAX = 86_400_000;
  */
 export const SLOTS = 16_384;
 
-/** Failed attempts of a transaction after which other transactions back off in its favour. */
-export const STARVATION_ATTEMPTS = 3;
-
 /**
  * Maximum backoff per failed attempt, so the total grows until it is long enough for a slow member.
  */

@@ -9,8 +9,13 @@ import type { Disk } from "../../base/platform.ts";
 import { BLOB_CHUNK_BYTES } from "../../protocols/blobs/limits.ts";
 import type { OpenBlob } from "../../protocols/blobs/messages.ts";
 import { BLOB_FOLDER } from "../../member-files.ts";
-import { BLOB_SYNC_BYTES } from "./limits.ts";
 import { BlobSpaceGuard } from "./blob-space-guard.ts";
+
+/**
+ * Bytes of a blob between two syncs. The Raft log may have to wait for all that the disk has not
+ * written yet.
+ */
+const BLOB_SYNC_BYTES = 16 * 1024 * 1024;
 
 /**
  * The blobs of a manager, as files that are named by their digests. A file gets its name when it is

@@ -2,12 +2,6 @@
 export const STORE_RESERVE_BYTES = 1_000_000_000;
 
 /**
- * Bytes of a blob between two syncs. The Raft log may have to wait for all that the disk has not
- * written yet.
- */
-export const BLOB_SYNC_BYTES: number = 16 * 1024 * 1024;
-
-/**
  * Minimum size of a blob that other managers replicate right after its upload. For smaller blobs,
  * the request costs more than it saves.
  */

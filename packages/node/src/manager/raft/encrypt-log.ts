@@ -3,10 +3,17 @@ import type { Entry } from "@waggle/raft-core";
 import type { RaftStore } from "@waggle/raft-storage";
 import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import { createLogKey } from "../../base/identity/identity.ts";
-import { LOG_COPY_BYTES, LOG_COPY_SEGMENT_BYTES } from "../limits.ts";
 import type { NodeContext } from "../../base/context.ts";
 import { deleteLogs, hadLog, logFolderOf, witnessFilePath } from "../../member-files.ts";
 import { openLog } from "./open-log.ts";
+
+/** Bytes of entries that are copied at a time when the log of an earlier release is encrypted. */
+const LOG_COPY_BYTES = 4 * 1024 * 1024;
+/**
+ * Bytes of a segment while the log of an earlier release is copied. Larger ones take longer to
+ * prepare.
+ */
+const LOG_COPY_SEGMENT_BYTES = 1024 * 1024;
 
 const ENCRYPTED_FOLDER = "raft-0";
 

@@ -7,12 +7,6 @@ export const PATH_LOOKUPS_MAX = 256;
 /** Paths that a node suspects or reports at the same time. Each is checked in every round. */
 export const PATH_SUSPECTS_MAX = 8;
 
-/** Rounds that must confirm a fault, without a success between them, before it is reported. */
-export const PATH_CONFIRMATIONS = 3;
-
-/** Rounds between two diagnoses of a reported fault. */
-export const PATH_REDIAGNOSIS_ROUNDS = 6;
-
 /** The probes of an overlay path are sent once before each of these waits. */
 export const PATH_PROBE_WAITS_MS: readonly number[] = [200, 400, 900];
 

@@ -1,12 +1,11 @@
 import type { NodeCondition } from "@waggle/swarm-state";
 import type { OverlayPath, UsedPaths } from "../../task-networks/overlay/used-paths.ts";
-import {
-  PATH_CONFIRMATIONS,
-  PATH_LOOKUPS_MAX,
-  PATH_NODES_PER_ROUND,
-  PATH_REDIAGNOSIS_ROUNDS,
-  PATH_SUSPECTS_MAX,
-} from "./limits.ts";
+import { PATH_LOOKUPS_MAX, PATH_NODES_PER_ROUND, PATH_SUSPECTS_MAX } from "./limits.ts";
+
+/** Rounds that must confirm a fault, without a success between them, before it is reported. */
+const PATH_CONFIRMATIONS = 3;
+/** Rounds between two diagnoses of a reported fault. */
+const PATH_REDIAGNOSIS_ROUNDS = 6;
 
 /**
  * - `blocked`: no packet of the network arrives.

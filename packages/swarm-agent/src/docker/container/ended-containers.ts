@@ -11,9 +11,11 @@ import {
 } from "../engine/containers.ts";
 import { toStepError } from "../engine/errors.ts";
 import { NODE_LABEL, TASK_LABEL } from "../labels.ts";
-import { STRAY_GRACE_SECONDS } from "../limits.ts";
 import type { DockerDependencies } from "../dependencies.ts";
 import { assertOwn } from "./create-container.ts";
+
+/** Grace period of a container that runs although its task has ended. */
+const STRAY_GRACE_SECONDS = 2;
 
 /**
  * Returns a function that stops a finished task's container if it is running. A user may have

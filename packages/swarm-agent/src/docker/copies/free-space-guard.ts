@@ -1,7 +1,13 @@
 import { TaskAccessError } from "@waggle/swarm-state";
 import { lacksSpace, systemCodeOf, textOf } from "../../errors.ts";
 import { type FileSystemStats, readDiskSpace } from "../../system/disk-space.ts";
-import { COPY_RESERVE_BYTES, COPY_SYNC_BYTES } from "./limits.ts";
+import { COPY_RESERVE_BYTES } from "./limits.ts";
+
+/**
+ * A node checks the free space, and syncs a copy store, after this many bytes. So it never delays
+ * other writers for long.
+ */
+const COPY_SYNC_BYTES = 32 * 1024 * 1024;
 
 /** A free inode counts as one block of a usual file system. */
 const BYTES_PER_INODE = 4_096;

@@ -35,22 +35,10 @@ export const COPY_PASSES_MAX = 3;
 export const COPY_KEEPALIVE_MS = 1_000;
 
 /**
- * A node checks the free space, and syncs a copy store, after this many bytes. So it never delays
- * other writers for long.
- */
-export const COPY_SYNC_BYTES: number = 32 * 1024 * 1024;
-
-/**
  * A standby copy leaves this much of a disk free, or a fifth of a smaller disk. A temporary file
  * leaves a tenth of that.
  */
 export const COPY_RESERVE_BYTES = 2_000_000_000;
-
-/**
- * Brotli quality for recovery points. They stay on disk, so they are compressed harder than network
- * transfers.
- */
-export const COPY_POINT_QUALITY = 4;
 
 /**
  * The search for a damaged block hashes at most this many bytes for each file. That takes about 20
@@ -66,12 +54,6 @@ export const POINT_NAMES_MAX = 100;
  * whichever is larger.
  */
 export const POINT_STEP_MS_MIN = 3_600_000;
-
-/** Average read rate of a copy store scrub: 86 GB a day. */
-export const CHECK_BYTES_PER_SECOND = 1_000_000;
-
-/** One scrub run starts no new file after this many bytes. */
-export const CHECK_PART_BYTES = 60_000_000;
 
 /** A smaller file counts as this large in a check, because it needs a read of its own. */
 export const CHECK_FILE_BYTES_MIN = 32_768;

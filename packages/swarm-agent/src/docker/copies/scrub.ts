@@ -3,12 +3,17 @@ import { Readable } from "node:stream";
 import { finished } from "node:stream/promises";
 import type { Progress } from "@waggle/swarm-state/internal";
 import { readText, writeFileAtomically } from "../../system/files.ts";
-import { CHECK_BYTES_PER_SECOND, CHECK_FILE_BYTES_MIN, CHECK_PART_BYTES } from "./limits.ts";
+import { CHECK_FILE_BYTES_MIN } from "./limits.ts";
 import { DeltaChain } from "./points/delta-chain.ts";
 import { checkedFrames } from "./points/delta.ts";
 import { isDamage } from "./records.ts";
 import { ignoreDiskFull, createFreeSpaceGuard } from "./free-space-guard.ts";
 import type { CopyStore } from "./copy-store.ts";
+
+/** Average read rate of a copy store scrub: 86 GB a day. */
+const CHECK_BYTES_PER_SECOND = 1_000_000;
+/** One scrub run starts no new file after this many bytes. */
+const CHECK_PART_BYTES = 60_000_000;
 
 /**
  * The progress of a copy store's scrub (integrity check). It is only a hint: if it is lost, the

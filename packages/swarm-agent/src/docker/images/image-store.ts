@@ -12,10 +12,15 @@ import { ExecutorError, textOf } from "../../errors.ts";
 import type { AgentLogger } from "../../events.ts";
 import type { StepOptions } from "../../executor.ts";
 import { EngineError, toStepError } from "../engine/errors.ts";
-import { PRUNE_AGE_HOURS } from "../limits.ts";
 import { type ImageName, imagePath, parseImageName } from "./image-name.ts";
 import { pullImage, type PullOptions } from "./pull-image.ts";
 import { engineImageName, StoredImages, type StoredImagesOptions } from "./stored-images.ts";
+
+/**
+ * Minimum age of unused images that are removed when the disk is full: one day. Only with the
+ * option `pruneImages`.
+ */
+const PRUNE_AGE_HOURS = 24;
 
 export type ImageStoreOptions = StoredImagesOptions & { readonly logger: AgentLogger };
 

@@ -10,7 +10,14 @@ import { chooseSubnet } from "../../addressing/choose-subnet.ts";
 import { formatSubnet, parseSubnet, type Subnet } from "../../addressing/ipv4.ts";
 import { requireCluster } from "./cluster.ts";
 import { invalid, precondition } from "../../errors.ts";
-import { INGRESS_ADDRESSES, INGRESS_POOL_SHARE } from "../limits.ts";
+
+/**
+ * Addresses of a new ingress network, a /18: enough for the most routes, each with a service and a
+ * task, on 5,000 nodes.
+ */
+const INGRESS_ADDRESSES = 16_384;
+/** The share of a small address pool that the ingress network gets instead. */
+const INGRESS_POOL_SHARE = 1 / 16;
 
 /**
  * The parts of the default pool that the ingress network prefers. A large subnet at the start of

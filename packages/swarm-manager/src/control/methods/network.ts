@@ -15,7 +15,7 @@ import { readParameters, requestId } from "../../requests.ts";
 import { requireObject } from "../../require.ts";
 import { findIngress, ingressNetworks } from "../../rules/endpoints/ingress.ts";
 import type { CoreReads, CoreWrites } from "../api.ts";
-import { ENGINE_RANGE_BITS, VXLAN_ID_MAX, VXLAN_ID_MIN } from "../limits.ts";
+import { VXLAN_ID_MAX, VXLAN_ID_MIN } from "../limits.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
 import { validateNetwork } from "../validate/network.ts";
 import { refuseAttached } from "./attachment.ts";
@@ -24,6 +24,12 @@ import { ipv6Fields } from "./network-ipv6.ts";
 import { subnetFor, subnetWarnings } from "./network-subnet.ts";
 import { byId, type Candidates } from "./read-list.ts";
 import { selectObjects } from "./select-objects.ts";
+
+/**
+ * Prefix length of the last part of each subnet, which the nodes' Engines use for their own
+ * containers.
+ */
+const ENGINE_RANGE_BITS = 29;
 
 export const DEFAULT_INGRESS: NetworkSpec = {
   name: "ingress",

@@ -9,15 +9,6 @@ export const ALERT_BURST_MAX = 10;
 /** The minimum time between two scans for problems. A scan covers only what has changed. */
 export const ALERT_SEARCH_MS = 5_000;
 
-/** After a long scan, the leader waits this many times its duration, but at most a minute. */
-export const ALERT_IDLE_FACTOR = 20;
-
-/**
- * The leader periodically scans all objects, to find what expires. It waits this time for each node
- * and task, but at least a minute.
- */
-export const ALERT_SWEEP_MS_PER_OBJECT = 10;
-
 /** Characters of a message's text. Rocket.Chat refuses more than 5,000. */
 export const ALERT_TEXT_MAX = 4_500;
 
@@ -50,6 +41,3 @@ export const WEBHOOK_BACKOFF: BackoffRange = { minMs: 5_000, maxMs: 60_000 };
 
 /** Time between two requests to the heartbeat URL. */
 export const HEARTBEAT_INTERVAL_MS = 60_000;
-
-/** An address pool with this many free subnets gets no alert. It bounds the search for them. */
-export const AMPLE_FREE_SUBNETS = 256;

@@ -23,9 +23,15 @@ import { explainFailingRoutes, failingRoutesOf } from "../routes/failing.ts";
 import { explainCertificates } from "../routes/views.ts";
 import { explainFailures } from "../stacks/explain.ts";
 import { causeCodesOfNode, causeCodesOfPaths, causeCodesOfService, isCrash } from "./causes.ts";
-import { ALERT_AFTER_MS, ALERT_LINE_MAX, ALERT_SWEEP_MS_PER_OBJECT } from "./limits.ts";
+import { ALERT_AFTER_MS, ALERT_LINE_MAX } from "./limits.ts";
 import { isLost, isRetired, lostNodeOfFinding, lostNodeOfStack } from "./lost-nodes.ts";
 import { swarmLimitFindings } from "./swarm-limits.ts";
+
+/**
+ * The leader periodically scans all objects, to find what expires. It waits this time for each node
+ * and task, but at least a minute.
+ */
+const ALERT_SWEEP_MS_PER_OBJECT = 10;
 
 /** The leader's context, extended with what alerts need. Every feature's reconciler receives it. */
 export interface AlertContext

@@ -14,11 +14,13 @@ import {
   ALERT_BURST_MAX,
   ALERT_CAUSES_MAX,
   ALERT_LINE_MAX,
-  ALERT_IDLE_FACTOR,
   ALERT_SEARCH_MS,
 } from "./limits.ts";
 import { buildAlertBody, type AlertChanges } from "./message.ts";
 import { type AlertContext, type Problem, ProblemScanner } from "./problems.ts";
+
+/** After a long scan, the leader waits this many times its duration, but at most a minute. */
+const ALERT_IDLE_FACTOR = 20;
 
 /**
  * The flapping window. A problem that returns within this time after it was resolved must then be

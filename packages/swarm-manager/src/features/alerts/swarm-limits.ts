@@ -9,7 +9,9 @@ import { rootExpiryFindings } from "../../explain/root-expiry.ts";
 import { CHOSEN_PORT_MAX, CHOSEN_PORT_MIN, ROUTES_MAX } from "../../rules/limits.ts";
 import { ARTIFACTS_MAX } from "../artifacts/limits.ts";
 import { USERS_MAX } from "../users/limits.ts";
-import { AMPLE_FREE_SUBNETS } from "./limits.ts";
+
+/** An address pool with this many free subnets gets no alert. It bounds the search for them. */
+const AMPLE_FREE_SUBNETS = 256;
 
 /** Reports expiring roots, and swarm-wide limits that are nearly reached. */
 export async function swarmLimitFindings(context: ExplainContext): Promise<TopicFinding[]> {

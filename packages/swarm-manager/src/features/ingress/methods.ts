@@ -11,7 +11,9 @@ import { requireObject } from "../../require.ts";
 import { findIngress } from "../../rules/endpoints/ingress.ts";
 import { nodeNames } from "../../rules/format.ts";
 import type { IngressWrites } from "./api.ts";
-import { INGRESS_GROWTH_FACTOR } from "./limits.ts";
+
+/** How many times larger the ingress network becomes, if the address pool has room. */
+const INGRESS_GROWTH_FACTOR = 4;
 
 export const ingressWrites: WriteMethods<IngressWrites> = {
   growIngress: {

@@ -2,13 +2,15 @@ import { routesOf, type Service, type View } from "@waggle/swarm-state";
 import { readRouteLabels } from "@waggle/swarm-state/internal";
 import { type ExplainContext, info, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
-import { OVERDUE_CERTIFICATE_SHARE } from "../../explain/limits.ts";
 import { type OwnCertificate, ownCertificateOf, routesOfHost } from "../../rules/routes/sites.ts";
 import { pluralize } from "../../rules/format.ts";
 import { describeCertificate, timeText } from "../https/describe.ts";
 import type { RouteCertificate, RouteView } from "./api.ts";
 import { explainFailingRoutes } from "./failing.ts";
 import { type ServingNodes, scanServingNodes } from "./serving-nodes.ts";
+
+/** An automatic route certificate is overdue when only this share of its lifetime is left. */
+const OVERDUE_CERTIFICATE_SHARE = 0.1;
 
 /**
  * How long before its expiry a user-supplied route certificate is reported as a problem: 14 days,

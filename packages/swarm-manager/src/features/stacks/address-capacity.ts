@@ -14,7 +14,12 @@ import { writeNewNetwork } from "../../control/methods/network.ts";
 import { precondition } from "../../errors.ts";
 import { usesIngress } from "../../rules/endpoints/allocate.ts";
 import { findIngress, GROW_INGRESS } from "../../rules/endpoints/ingress.ts";
-import { ADDRESS_HEADROOM_FACTOR } from "./limits.ts";
+
+/**
+ * A new network has this many times the addresses that its stack needs: an update can double the
+ * tasks, and stacks grow.
+ */
+const ADDRESS_HEADROOM_FACTOR = 3;
 
 /** What services need in one network, between two updates. */
 interface Demand {

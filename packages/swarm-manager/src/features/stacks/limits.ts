@@ -55,21 +55,6 @@ export const STEPS_PER_TRANSACTION_MAX = 20;
 /** Characters of specs in such a transaction, unless it has only one. */
 export const STEP_CHARACTERS_MAX = 100_000;
 
-/**
- * Bounds of the debounce delay before the leader reconciles a changed stack. One pass then handles
- * many changes.
- */
-export const RECONCILE_SPACING_MS: Readonly<Record<"min" | "max", number>> = {
-  min: 10,
-  max: 1_000,
-};
-
-/**
- * That delay is this many times as long as the last pass took, so a large stack cannot occupy the
- * leader.
- */
-export const RECONCILE_IDLE_FACTOR = 4;
-
 /** Time for the leader to accept a deployment. It may first ask nodes where the data is. */
 export const DEPLOY_REQUEST_TIMEOUT_MS = 20_000;
 
@@ -78,12 +63,6 @@ export const DEPLOY_REQUEST_TIMEOUT_MS = 20_000;
  * removal continues after that.
  */
 export const REMOVAL_WAIT_MS = 600_000;
-
-/**
- * A new network has this many times the addresses that its stack needs: an update can double the
- * tasks, and stacks grow.
- */
-export const ADDRESS_HEADROOM_FACTOR = 3;
 
 /**
  * A deployment waits this long for its recovery point while the standby has a problem. That is

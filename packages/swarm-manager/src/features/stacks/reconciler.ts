@@ -2,8 +2,18 @@ import { STACK_LABEL, type SwarmObject, type Transaction, type View } from "@wag
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
 import { FILE_KINDS, FILE_LABEL, findStack } from "../../rules/stack-members.ts";
 import { advanceDeployment } from "./advance.ts";
-import { RECONCILE_IDLE_FACTOR, RECONCILE_SPACING_MS } from "./limits.ts";
 import { continueRemoval, collectStackGarbage } from "./remove.ts";
+
+/**
+ * Bounds of the debounce delay before the leader reconciles a changed stack. One pass then handles
+ * many changes.
+ */
+const RECONCILE_SPACING_MS = { min: 10, max: 1_000 };
+/**
+ * That delay is this many times as long as the last pass took, so a large stack cannot occupy the
+ * leader.
+ */
+const RECONCILE_IDLE_FACTOR = 4;
 
 /**
  * A new leader lets no deadline end for this long, since tasks could not start while there was

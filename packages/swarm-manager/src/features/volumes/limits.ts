@@ -36,9 +36,6 @@ export const PLANNED_REPLICAS_MAX = 20;
  */
 export const PRECOPY_ROUNDS_MAX = 4;
 
-/** A pre-copy round that sends fewer bytes has converged, so the move stops the tasks. */
-export const PRECOPY_CONVERGED_BYTES = 1_048_576;
-
 /** Standby copies that one node sends at the same time. */
 export const CONCURRENT_STANDBY_COPIES_MAX = 4;
 

@@ -2,7 +2,9 @@
 import type { Network, View } from "@waggle/swarm-state";
 import { holdsAddresses } from "@waggle/swarm-state/internal";
 import { capacityOf } from "../../addressing/choose-address.ts";
-import { INGRESS_WARNING_SHARE } from "../limits.ts";
+
+/** The share of the ingress network's addresses from which users are told to enlarge it. */
+const INGRESS_WARNING_SHARE = 0.8;
 
 /** Advice for an ingress network that is full, or nearly so. */
 export const GROW_INGRESS =

@@ -1,6 +1,5 @@
 // The file format of a reverse delta, which rebuilds a recovery point from the next newer copy.
 import { createHash } from "node:crypto";
-import { COPY_POINT_QUALITY } from "../limits.ts";
 import type { FileRecord, Manifest, CopySummary } from "../manifest.ts";
 import {
   type BlocksRecord,
@@ -10,6 +9,12 @@ import {
   readRecords,
   writeRecords,
 } from "../records.ts";
+
+/**
+ * Brotli quality for recovery points. They stay on disk, so they are compressed harder than network
+ * transfers.
+ */
+const COPY_POINT_QUALITY = 4;
 
 /**
  * A data file that differs from the newer copy. Files are treated as padded with zeros. Each block

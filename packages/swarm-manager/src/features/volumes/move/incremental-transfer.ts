@@ -10,10 +10,13 @@ import {
   imageRequestOf,
   operationOf,
 } from "@waggle/swarm-state/internal";
-import { PRECOPY_ROUNDS_MAX, PRECOPY_CONVERGED_BYTES } from "../limits.ts";
+import { PRECOPY_ROUNDS_MAX } from "../limits.ts";
 import type { MoveAttempt } from "../move-attempt.ts";
 import { groupIdOf, type MovingVolume, stageOf } from "../moving.ts";
 import { copiedVolumesOf, pinDigestOf } from "../standby/fields.ts";
+
+/** A pre-copy round that sends fewer bytes has converged, so the move stops the tasks. */
+const PRECOPY_CONVERGED_BYTES = 1_048_576;
 
 type Nodes = Readonly<Record<"source" | "target", VolumeCopies>>;
 
