@@ -38,7 +38,7 @@ test.each([
   const move = { ...start, attempt: 0, phase: "checking", copiedBytes: 0, ...fields } as const;
   expect(createMove("data", start, operation)).toEqual(move);
   expect(operationOf({ ...volume, move })).toEqual(operation);
-  expect(() => volumeSchema.check({ ...volume, move })).not.toThrow();
+  expect(() => volumeSchema.check({ ...volume, move }, "")).not.toThrow();
 });
 
 test.each([
@@ -55,5 +55,5 @@ test.each([
   const blocked = { ...volume, partialImportId: storeId, newerNodeId: a, survey };
   expect(withBlock(blocked, block)).toEqual({ ...volume, ...fields });
   expect(blockOf({ ...volume, ...fields })).toEqual(block);
-  expect(() => volumeSchema.check({ ...volume, ...fields })).not.toThrow();
+  expect(() => volumeSchema.check({ ...volume, ...fields }, "")).not.toThrow();
 });
