@@ -4,7 +4,10 @@ import type { StateDifference } from "./state-machine.ts";
 
 /** Events of a node. @sealed */
 export type RaftNodeEvent =
-  /** This node's role or the known leader changed. `leader` is undefined if no leader is known. */
+  /**
+   * This node's role or the known leader changed, or that leader was elected again. `leader` is
+   * undefined if no leader is known.
+   */
   | {
       readonly type: "role";
       readonly role: Role;

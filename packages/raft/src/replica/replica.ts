@@ -298,7 +298,7 @@ export class Replica {
     if (ready.softState !== undefined) {
       this.reads.leaderChanged();
       this.leadership.changed(ready.softState);
-    }
+    } else if (ready.hardState !== undefined) this.leadership.noteTerm(ready.hardState.term);
     for (const request of ready.storage) {
       if (request.type === "storage-append") this.#write(request, ready.mustSync);
     }

@@ -53,7 +53,7 @@ export interface RaftPortStatus {
 
 /** Events of the Raft group. A manager uses the first five types and ignores the others. */
 export type RaftPortEvent =
-  /** This node's role or the known leader changed. */
+  /** This node's role or the known leader changed, or that leader was elected again. */
   | { readonly type: "role"; readonly role: string; readonly leader: number | undefined }
   /** This node is the leader and has applied all entries of earlier leaders. */
   | { readonly type: "leading" }

@@ -17,6 +17,8 @@ export class Leadership {
   /** The term in which this node is the leader. */
   #term: Term | undefined;
   #isEstablished = false;
+  /** The term of the last `role` event. */
+  #reportedTerm: Term | undefined;
 
   constructor(deps: LeadershipDependencies) {
     this.#deps = deps;
@@ -56,7 +58,14 @@ export class Leadership {
     this.#leader = leader;
     this.#term = role === "leader" ? term : undefined;
     this.#isEstablished = false;
+    this.#reportedTerm = term;
     events.emit({ type: "role", role, leader: this.leader, term });
+  }
+
+  /** Reports a leader that was elected again without this node noticing the election. */
+  noteTerm(term: Term): void {
+    if (this.#leader === NO_NODE || term === this.#reportedTerm) return;
+    this.changed({ role: this.#deps.core.status().role, leader: this.#leader });
   }
 
   /** Called with the term of the last applied entry. */
