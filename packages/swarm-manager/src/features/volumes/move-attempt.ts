@@ -7,13 +7,7 @@ import type {
   VolumeAccess,
   VolumeMove,
 } from "@waggle/swarm-state";
-import {
-  blockOf,
-  dataSourceOf,
-  forwardAbort,
-  sleep,
-  withBlock,
-} from "@waggle/swarm-state/internal";
+import { blockOf, dataSourceOf, sleep, withBlock } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../clock.ts";
 import { mayStillRun } from "../../planner/task-predicates.ts";
 import { consumersOf } from "../../planner/volumes/pins.ts";
@@ -51,7 +45,8 @@ export interface MoveContext {
 export class MoveAttempt {
   readonly volumes: readonly [MovingVolume, ...MovingVolume[]];
   readonly #context: MoveContext;
-  readonly #ended = new AbortController();
+  /** Aborting it ends all calls of this attempt to nodes. */
+  readonly #ended: AbortController;
   /** The bytes copied so far, by volume id. */
   readonly #copiedBytes = new Map<string, number>();
   #progressAtMs: number;
@@ -60,7 +55,8 @@ export class MoveAttempt {
    * The number of the attempt must be stored already: the target refuses lower ones, which a former
    * leader may send.
    */
-  constructor(context: MoveContext, volumes: readonly MovingVolume[]) {
+  constructor(context: MoveContext, volumes: readonly MovingVolume[], ended: AbortController) {
+    this.#ended = ended;
     this.#context = context;
     this.volumes = volumes as typeof this.volumes;
     this.#progressAtMs = context.clock.now();
@@ -71,18 +67,14 @@ export class MoveAttempt {
   }
 
   /** Runs the phases of the operation. @throws TaskAccessError, or an error of the state store. */
-  async run(phases: (attempt: MoveAttempt) => Promise<void>, signal: AbortSignal): Promise<void> {
-    signal.throwIfAborted();
-    const unlink = forwardAbort(signal, this.#ended);
+  async run(phases: (attempt: MoveAttempt) => Promise<void>): Promise<void> {
+    this.#ended.signal.throwIfAborted();
     this.#watch().catch((error: unknown) => this.#ended.abort(error));
     try {
       await phases(this);
     } catch (error) {
       this.#ended.signal.throwIfAborted();
       throw error;
-    } finally {
-      unlink();
-      this.#ended.abort();
     }
   }
 

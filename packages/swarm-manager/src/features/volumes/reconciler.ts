@@ -50,7 +50,9 @@ export function createVolumeReconciler(context: Context): LeaderReconciler {
     });
     try {
       const counted = await countAttempt(store, volumes);
-      await new MoveAttempt({ store, clock, newId, open }, counted).run(runPhases, ended.signal);
+      await withScope(ended.signal, (scope) =>
+        new MoveAttempt({ store, clock, newId, open }, counted, scope).run(runPhases),
+      );
     } catch (error) {
       if (!ended.signal.aborted) await noteFailure(context, volumes, error);
       // That write may have ended the operation. Otherwise the error makes the queue start another
