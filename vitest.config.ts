@@ -70,6 +70,8 @@ const END_TO_END = {
 const APP = "apps/swarm-node";
 /** The tests that start nodes on the data of earlier versions. */
 const STORED = "test/e2e/**/stored-*.test.ts";
+/** The tests of nodes with other products. */
+const INTEGRATIONS = "test/e2e/long/{buildx,firewalls,prometheus,traefik}.test.ts";
 
 /** The tests in a folder, and in those below it. */
 function project(name: string, base: string, folder: string, more: TestUserConfig) {
@@ -96,11 +98,12 @@ const appProjects = [
   // It takes longest by far, so it has two workers. With three, the tests slow each other down.
   project("e2e-long", APP, "test/e2e/long", {
     ...END_TO_END,
-    exclude: [STORED],
+    exclude: [STORED, INTEGRATIONS],
     maxWorkers: 2,
     sequence: { groupOrder: 3 },
   }),
   project("e2e-stored", APP, "test/e2e", { ...END_TO_END, include: [STORED] }),
+  project("e2e-integrations", APP, "test/e2e", { ...END_TO_END, include: [INTEGRATIONS] }),
   project("e2e-security", APP, "test/security", END_TO_END),
   project("e2e-browser", APP, "test/browser", END_TO_END),
   project("e2e-install", APP, "test/install", {

@@ -27,12 +27,12 @@ jobs:
           - { name: unit, node: 20, stages: unit long soak }
           - { name: e2e, node: 20, stages: e2e stored security browser docker-cli }
           - { name: e2e-long, node: 20, stages: e2e-long }
-          - { name: hosts, node: 20, stages: hosts old-engine }
+          - { name: hosts, node: 20, stages: hosts old-engine integrations }
           - { name: release, node: 20, stages: "install release bench bench:raft bench:routes" }
           - { name: runtimes, node: 20, stages: runtimes }
-          - { name: node-20, node: 20, stages: other-node other-node-cores }
-          - { name: node-22, node: 22, stages: other-node other-node-cores }
-          - { name: node-26, node: 26, stages: other-node other-node-cores other-node-e2e }
+          - { name: node-20, node: 20, stages: other-node other-node-rest }
+          - { name: node-22, node: 22, stages: other-node other-node-rest }
+          - { name: node-26, node: 26, stages: other-node other-node-rest other-node-e2e }
     runs-on: ubuntu-latest
     timeout-minutes: 45
     # The tests need root on Debian 12. Their Engines need a real file system, and the control groups of the machine.
