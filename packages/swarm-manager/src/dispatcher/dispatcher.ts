@@ -8,19 +8,14 @@ import {
   type SwarmStore,
   type Trust,
 } from "@waggle/swarm-state";
-import {
-  CERTIFICATE_NOT_ACCEPTED,
-  IDENTITY_IN_USE,
-  RESTART_RECORDED,
-} from "@waggle/swarm-state/internal";
+import { RESTART_RECORDED } from "@waggle/swarm-state/internal";
 import type { TimeSlicer } from "@waggle/swarm-state/turns";
-import { isKeyOfNode } from "../authority/node-key.ts";
-import { securedCluster, usesOnlyCertificates } from "../authority/secured-cluster.ts";
 import { roundedSwarmSize, trustOf } from "../authority/node-trust.ts";
 import { type Clock, createTimeSlicer } from "../clock.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { silentLogger, type Logger } from "../logger.ts";
+import { Admission, isAuthentic, isSameProcess } from "./admission.ts";
 import { AssignmentSource } from "./assignments.ts";
 import { LateSessionWatch } from "./late-sessions.ts";
 import type { LeaderPort } from "./leader-port.ts";
@@ -106,17 +101,13 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
   return new AgentDispatcher(options);
 }
 
-/** Whether two descriptions come from the same process. Earlier releases have no `runId`. */
-function isSameProcess(a: NodeDescription | undefined, b: NodeDescription | undefined): boolean {
-  return a?.runId === b?.runId && a?.address === b?.address;
-}
-
 class AgentDispatcher implements Dispatcher, SessionHooks {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly slicer: TimeSlicer;
   readonly #options: DispatcherOptions;
   readonly #sessionsMax: number;
+  readonly #admission: Admission;
   readonly #assignments: AssignmentSource;
   readonly #batcher: StatusBatcher;
   readonly #reporter: SessionReporter;
@@ -131,8 +122,6 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
   #stateVersion: number;
   #swarmSize = 0;
   #stopRepeating: (() => void) | undefined;
-  /** Why sessions are refused, between `shed` and `resume`. */
-  #shedReason: string | undefined;
   #stopped = false;
 
   constructor(options: DispatcherOptions) {
@@ -142,6 +131,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     this.logger = logger;
     this.slicer = createTimeSlicer(clock, SESSION_STEPS_PER_TURN_MAX);
     this.#sessionsMax = options.sessionsMax ?? SESSIONS_MAX;
+    this.#admission = new Admission({ ...options, logger });
     this.#assignments = new AssignmentSource(() => options.store.view());
     this.#batcher = new StatusBatcher(leader, clock, logger);
     this.#reporter = new SessionReporter({ managerId, leader, clock, stateVersion });
@@ -181,14 +171,14 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
   }
 
   shed(reason: string): void {
-    this.#shedReason = reason;
+    this.#admission.shed(reason);
     // Drop the sessions rather than refuse them: agents stagger their reconnects only after a lost
     // session.
     for (const session of [...this.#sessions.keys()]) session.drop();
   }
 
   resume(): void {
-    this.#shedReason = undefined;
+    this.#admission.resume();
   }
 
   async stop(): Promise<void> {
@@ -203,43 +193,11 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     this.#reporter.stop();
   }
 
-  async admit(session: Session, hello: SessionHello): Promise<void> {
-    if (session.peer !== undefined && session.peer.nodeId !== hello.nodeId) {
-      const fields = { nodeId: session.peer.nodeId, claimed: hello.nodeId };
-      this.logger.warn(fields, "session refused: a node pretends to be another one");
-      session.refuse(false, "the certificate belongs to another node");
-      return;
-    }
-    if (this.#shedReason !== undefined) {
-      session.refuse(false, this.#shedReason);
-      return;
-    }
-    try {
-      await this.#options.barrier();
-    } catch (error) {
-      this.logger.warn(
-        { error, nodeId: hello.nodeId },
-        "session refused: this manager cannot reach the leader",
-      );
-      session.refuse(false, "this manager cannot reach the leader");
-      return;
-    }
-    const holderAddress = await this.#findOtherHolder(session, hello);
-    if (!session.admitting || this.#stopped) return;
-    if (this.#options.store.view().get("node", hello.nodeId) === undefined) {
-      session.refuse(true, "node not found");
-      return;
-    }
-    if (!this.#isAuthentic(session)) {
-      session.refuse(false, CERTIFICATE_NOT_ACCEPTED);
-      return;
-    }
-    if (holderAddress !== undefined) {
-      const fields = { nodeId: hello.nodeId, holderAddress, from: session.channel.remote.host };
-      this.logger.warn(fields, "session refused: it comes from a copy of a running node");
-      session.refuse(true, IDENTITY_IN_USE + holderAddress);
-      return;
-    }
+  admit(session: Session, hello: SessionHello): Promise<void> {
+    return this.#admission.decide(session, hello, () => this.#open(session, hello));
+  }
+
+  #open(session: Session, hello: SessionHello): void {
     const before = this.#byNode.get(hello.nodeId);
     if (before !== undefined) this.#warnOfCopy(before, session);
     const assignments = this.#assignments.open(
@@ -321,19 +279,6 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
   }
 
   /**
-   * Returns the stored address of the node, if another process than that of the session runs as the
-   * node.
-   */
-  async #findOtherHolder(session: Session, hello: SessionHello): Promise<string | undefined> {
-    const { store, hasOtherHolder } = this.#options;
-    const node = store.view().get("node", hello.nodeId);
-    if (node?.description === undefined || !this.#isAuthentic(session)) return undefined;
-    if (isSameProcess(node.description, hello.description)) return undefined;
-    const isHeld = await hasOtherHolder?.(node, hello.description, session.channel.remote.host);
-    return isHeld === true ? node.description.address : undefined;
-  }
-
-  /**
    * Closes the session if the state describes a different process for this node, which may be
    * connected to another manager. When the agent reconnects, it is refused if that process still
    * runs. Otherwise its own description is stored again.
@@ -361,15 +306,8 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
    */
   #reauthenticate(session: Session | undefined): void {
     if (session === undefined) return;
-    if (this.#isAuthentic(session)) session.checkTrust();
+    if (isAuthentic(this.#options.store.view(), session)) session.checkTrust();
     else session.drop();
-  }
-
-  #isAuthentic({ peer }: Session): boolean {
-    const view = this.#options.store.view();
-    if (peer !== undefined) return !peer.isOutdated && isKeyOfNode(view, peer);
-    const cluster = securedCluster(view);
-    return cluster === undefined || !usesOnlyCertificates(cluster);
   }
 
   #warnOfCopy(before: Session, { nodeId, description, channel }: Session): void {
