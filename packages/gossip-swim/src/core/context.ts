@@ -99,6 +99,11 @@ export class Context {
     return this.#factorFrom(this.config.rareProbesFrom);
   }
 
+  /** Multiplier of the intervals of periodic work, for the cluster size and the slowdown together. */
+  get intervalFactor(): number {
+    return this.intervalScale * this.slowdown;
+  }
+
   /** Multiplier of the ack timeout for members that are not suspect; see `patientProbesFrom`. */
   get ackTimeoutScale(): number {
     return this.#factorFrom(this.config.patientProbesFrom);

@@ -30,6 +30,22 @@ test("one stall slows nothing down, but repeated stalls do, until they end", () 
   expect(node.core.member("a")?.isSlow).toBeUndefined();
 });
 
+test("the slowdown multiplies the longer probe interval of a large cluster", () => {
+  const pingsWith = (lateMs: number): number => {
+    const node = setup({ rareProbesFrom: 2, neighbourProbe: false });
+    for (let at = 0; at < 130; at += 1) node.receive("b", alive(`m${at}`));
+    let pings = 0;
+    for (let passedMs = 0; passedMs < 300_000; passedMs += 100 + lateMs) {
+      node.jump(lateMs);
+      const effects = node.pass(100);
+      answerPings(node, effects);
+      pings += sent(effects).filter((line) => line.includes("< ping")).length;
+    }
+    return pings;
+  };
+  expect(pingsWith(600)).toBeLessThan(0.75 * pingsWith(0));
+});
+
 test("a node opens no stream while acks show that its view is shared", () => {
   const node = setup();
   node.receive("b", alive("b", 1, { extensions: 1 }));

@@ -21,7 +21,8 @@ export function sendToDistributor(ctx: Context, name: string): void {
   if (distributor === undefined || distributor === roster.self) return;
   const part = rumours.remove(name);
   if (part === undefined) return;
-  const waitMs = WAIT_ROUNDS * config.probeIntervalMs * Math.max(ctx.slowdown, ctx.intervalScale);
+  const factor = ctx.slowdownWith(distributor) * ctx.intervalScale;
+  const waitMs = WAIT_ROUNDS * config.probeIntervalMs * factor;
   batched.handedOver.set(name, { part, untilMs: nowMs + waitMs });
   ctx.schedule({ kind: "batch-missing" }, waitMs);
   sendParts(ctx, roster.addressOf(distributor), [part]);

@@ -34,11 +34,11 @@ export class BatchDistributor {
   wake(): void {
     const { size, lowPrioritySize } = this.#ctx.batched.collected;
     if (size === 0 || this.#delivery !== undefined) return;
-    const { config, nowMs, slowdown, intervalScale } = this.#ctx;
+    const { config, nowMs, intervalFactor, intervalScale } = this.#ctx;
     // Each batch costs a packet for each member, so joins wait for longer in a larger cluster.
     const forJoins = (config.joinGossipRounds ?? 1) * Math.max(1, intervalScale / 2);
     const intervals = size > lowPrioritySize ? 1 : forJoins;
-    const gapMs = config.gossipIntervalMs * Math.max(intervals, slowdown, intervalScale);
+    const gapMs = config.gossipIntervalMs * Math.max(intervals, intervalFactor);
     const dueMs = Math.max(nowMs, this.#deliveredMs + gapMs);
     if (dueMs >= this.#dueMs) return;
     this.#dueMs = dueMs;

@@ -84,8 +84,7 @@ export class Prober {
   }
 
   #intervalMs(): number {
-    const { config, slowdown, intervalScale } = this.#ctx;
-    return Math.max(slowdown, intervalScale) * config.probeIntervalMs;
+    return this.#ctx.intervalFactor * this.#ctx.config.probeIntervalMs;
   }
 
   /** Ends the rounds and drops all probes without a verdict. */
@@ -154,7 +153,7 @@ export class Prober {
     const { config, roster, health, nowMs } = this.#ctx;
     if (!roster.isActive(slot)) return false;
     const timeoutScale = isUrgent || !roster.isAlive(slot) ? 1 : this.#ctx.ackTimeoutScale;
-    const factor = Math.max(this.#ctx.slowdownWith(slot), timeoutScale);
+    const factor = this.#ctx.slowdownWith(slot) * timeoutScale;
     const sequence = this.#nextSequence();
     const allowedMs = config.probeIntervalMs * Math.max(health.factor, factor);
     this.#probes.set(sequence, {
@@ -220,6 +219,9 @@ export class Prober {
     // Skip the TCP probe for a suspect: several members probe it concurrently, and their
     // connections would overwhelm a node that is merely slow.
     if (!roster.isAlive(slot)) return;
+    // In a large cluster that is short of CPU, so many acks are late that the handshakes would
+    // prolong the shortage.
+    if (this.#ctx.keepsSuspicionsLocal && this.#ctx.slowdownWith(slot) > 1) return;
     if (!config.streamProbe || !understands(versions, UNDERSTANDS_STREAM_PING)) return;
     const ping: PingMessage = { type: "ping", sequence, target, source: this.#ownSource() };
     const onAnswer = (answer: StreamMessage | undefined): boolean => {

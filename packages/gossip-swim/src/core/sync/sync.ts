@@ -70,10 +70,8 @@ export class Sync {
    */
   syncRound(generation: number): void {
     if (!this.#syncRound.isDue(generation)) return;
-    const { config, hooks, roster, order, random, slowdown, isViewShared } = this.#ctx;
-    this.#syncRound.set(
-      this.#withJitter(Math.max(slowdown, this.#ctx.intervalScale) * config.syncIntervalMs),
-    );
+    const { config, hooks, roster, order, random, isViewShared } = this.#ctx;
+    this.#syncRound.set(this.#withJitter(this.#ctx.intervalFactor * config.syncIntervalMs));
     this.metaFetches.retry();
     this.#ctx.isViewShared = false;
     // Skip exchanges that are unlikely to help: a stream with a TLS handshake costs as much as a
@@ -87,7 +85,7 @@ export class Sync {
     // Only whole states carry the application's data.
     const mayCompare = config.syncDigests && supportsExtensions && hooks.userState === undefined;
     if (mayCompare) this.#compare(roster.addressOf(peer));
-    else if (random.next() < 1 / intervalFactor(roster.size)) {
+    else if (random.next() < 1 / wholeStateRarity(roster.size)) {
       this.#request(roster.addressOf(peer), false);
     }
   }
@@ -186,6 +184,6 @@ export class Sync {
 }
 
 /** How much less often whole states are exchanged in a cluster of this size. */
-function intervalFactor(members: number): number {
+function wholeStateRarity(members: number): number {
   return members <= smallClusterMembersMax ? 1 : Math.ceil(Math.log2(members) - 5) + 1;
 }

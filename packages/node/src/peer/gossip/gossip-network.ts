@@ -34,7 +34,7 @@ function slowdownOf(driver: SwimDriver, nodeId: string): number {
  */
 function packetIntervalFactor(driver: SwimDriver): number {
   const { slowdown = 1, stretch } = driver.counts();
-  return Math.max(slowdown, stretch);
+  return slowdown * stretch;
 }
 
 /**
