@@ -8,6 +8,7 @@ import type { IdentityStore } from "../base/identity/identity-store.ts";
 import type { Identity } from "../base/identity/identity.ts";
 import { resolveLocalAddress } from "../peer/network/member-addresses.ts";
 import { METRICS_COLLECT_TIMEOUT_MS } from "./limits.ts";
+import { type IndexedUpdate, MemberIndex } from "./member-index.ts";
 import { type NodeNetworks, openNodeNetworks } from "./overlay/node-networks.ts";
 import { UsedPaths } from "./overlay/used-paths.ts";
 import { PublishedPorts } from "./published-ports.ts";
@@ -39,6 +40,7 @@ export class TaskTraffic {
   readonly paths: UsedPaths;
   readonly #context: NodeContext;
   readonly #identity: IdentityStore;
+  readonly #members = new MemberIndex();
   readonly #readiness: Readiness;
   #ports: PublishedPorts | undefined;
   #isWithdrawn = false;
@@ -56,6 +58,7 @@ export class TaskTraffic {
     this.#readiness = new Readiness({
       ...options,
       nodeId: identity.current.nodeId,
+      members: this.#members,
       onUpdate: (update) => this.#distribute(update),
       onNode: (nodeId, isLost) => this.relay?.routing.nodeChanged(nodeId, isLost),
       onHost: (host, isLost) => this.networks?.hostChanged(host, isLost),
@@ -80,7 +83,10 @@ export class TaskTraffic {
     }));
     this.#reportMissingWireGuard(networks);
     const hasOverlay = networks.drivers.length > 0;
-    const relay = (this.relay = await startNodeRelay(context, this.#identity, hasOverlay));
+    const relay = (this.relay = await startNodeRelay(context, this.#identity, {
+      hasOverlay,
+      members: this.#members,
+    }));
     const ports = (this.#ports = new PublishedPorts({
       overlay: networks,
       applyToRelay: (change) => relay.routing.apply(change),
@@ -152,7 +158,7 @@ export class TaskTraffic {
     this.#identity.subscribe(report);
   }
 
-  #distribute(update: NetworkUpdate): void {
+  #distribute(update: IndexedUpdate): void {
     const published = this.relay?.routing.update(update);
     if (published) this.#ports?.update(update, published);
   }

@@ -1,15 +1,14 @@
-import type { NetworkUpdate } from "@waggle/swarm-agent";
 import type { NetworkMember } from "@waggle/swarm-state";
-import { Multimap } from "../../base/multimap.ts";
+import { Counts } from "../../base/counts.ts";
+import type { IndexedUpdate, Members } from "../member-index.ts";
 
 export interface ReachabilityOptions {
+  readonly members: Members;
   /** Whether the node is lost now. `wasLost`: the last result. */
   readonly isLost: (nodeId: string, wasLost: boolean) => boolean;
   readonly onNode: (nodeId: string, isLost: boolean) => void;
   readonly onHost: (host: string, isLost: boolean) => void;
 }
-
-type MemberLocation = Pick<NetworkMember, "nodeId" | "host">;
 
 /**
  * Reports which nodes and hosts get no traffic. A host is lost while all nodes with members on it
@@ -17,12 +16,9 @@ type MemberLocation = Pick<NetworkMember, "nodeId" | "host">;
  */
 export class Reachability {
   readonly #options: ReachabilityOptions;
-  /** By member id. */
-  readonly #places = new Map<string, MemberLocation>();
-  readonly #placesOfNode = new Multimap<MemberLocation>();
-  readonly #nodesOfHost = new Multimap<string>();
-  /** The hosts of each node. A node that has moved has two while its updated members arrive. */
-  readonly #hostsOfNode = new Multimap<string>();
+  readonly #membersOnHost = new Counts();
+  /** Counts only the members of lost nodes. */
+  readonly #lostMembersOnHost = new Counts();
   readonly #lostNodes = new Set<string>();
   readonly #lostHosts = new Set<string>();
 
@@ -30,55 +26,53 @@ export class Reachability {
     this.#options = options;
   }
 
-  update({ complete, changed, removed }: NetworkUpdate): void {
-    const nodeIds = new Set<string>();
-    const set = (id: string, place: MemberLocation | undefined): void => {
-      const before = this.#places.get(id);
-      if (!complete && before?.nodeId === place?.nodeId && before?.host === place?.host) return;
-      for (const each of [before, place]) {
-        if (each === undefined) continue;
-        this.#placesOfNode.set(each.nodeId, each, each === place);
-        nodeIds.add(each.nodeId);
-      }
-      if (place === undefined) this.#places.delete(id);
-      else this.#places.set(id, place);
+  update({ complete, memberChanges }: IndexedUpdate): void {
+    if (complete) {
+      this.#membersOnHost.clear();
+      this.#lostMembersOnHost.clear();
+    }
+    const nodeIds = new Set(complete ? this.#lostNodes : []);
+    const hosts = new Set(complete ? this.#lostHosts : []);
+    const count = ({ nodeId, host }: NetworkMember, amount: 1 | -1): void => {
+      this.#membersOnHost.add(host, amount);
+      if (this.#lostNodes.has(nodeId)) this.#lostMembersOnHost.add(host, amount);
+      nodeIds.add(nodeId);
+      hosts.add(host);
     };
-    if (complete) for (const id of this.#places.keys()) set(id, undefined);
-    for (const key of removed) {
-      if (key.startsWith("member/")) set(key.slice("member/".length), undefined);
+    for (const { before, after } of memberChanges) {
+      if (before?.nodeId === after?.nodeId && before?.host === after?.host) continue;
+      if (before !== undefined) count(before, -1);
+      if (after !== undefined) count(after, 1);
     }
-    for (const item of changed) {
-      if (item.kind === "member") set(item.id, { nodeId: item.nodeId, host: item.host });
-    }
-    this.#decide(nodeIds);
+    this.#decide(nodeIds, hosts);
   }
 
   /** Call it when the node's state in gossip changes. */
   nodeChanged(nodeId: string): void {
     // Most nodes of a large swarm share no network with this one.
-    if (this.#placesOfNode.has(nodeId)) this.#decide([nodeId]);
+    if (this.#options.members.hasNode(nodeId)) this.#decide([nodeId]);
   }
 
   allChanged(): void {
-    this.#decide(new Set(Array.from(this.#places.values(), ({ nodeId }) => nodeId)));
+    this.#decide(this.#options.members.nodeIds());
   }
 
-  #decide(nodeIds: Iterable<string>): void {
-    const { onNode, onHost } = this.#options;
-    const concerned = new Set<string>();
+  /** Decides about these nodes, then about `hosts` and the hosts of the nodes that have changed. */
+  #decide(nodeIds: Iterable<string>, hosts = new Set<string>()): void {
+    const { members, onNode, onHost } = this.#options;
     for (const nodeId of nodeIds) {
-      const hosts = new Set(Array.from(this.#placesOfNode.get(nodeId), ({ host }) => host));
-      for (const host of [...this.#hostsOfNode.get(nodeId), ...hosts]) {
-        this.#hostsOfNode.set(nodeId, host, hosts.has(host));
-        this.#nodesOfHost.set(host, nodeId, hosts.has(host));
-        concerned.add(host);
+      const wasLost = this.#lostNodes.has(nodeId);
+      const isLost = members.hasNode(nodeId) && this.#options.isLost(nodeId, wasLost);
+      if (!toggle(this.#lostNodes, nodeId, isLost)) continue;
+      for (const { host } of members.ofNode(nodeId)) {
+        this.#lostMembersOnHost.add(host, isLost ? 1 : -1);
+        hosts.add(host);
       }
-      const isLost = hosts.size > 0 && this.#options.isLost(nodeId, this.#lostNodes.has(nodeId));
-      if (toggle(this.#lostNodes, nodeId, isLost)) onNode(nodeId, isLost);
+      onNode(nodeId, isLost);
     }
-    for (const host of concerned) {
-      const nodes = [...this.#nodesOfHost.get(host)];
-      const isLost = nodes.length > 0 && nodes.every((id) => this.#lostNodes.has(id));
+    for (const host of hosts) {
+      const lostMembers = this.#lostMembersOnHost.get(host);
+      const isLost = lostMembers > 0 && lostMembers === this.#membersOnHost.get(host);
       if (toggle(this.#lostHosts, host, isLost)) onHost(host, isLost);
     }
   }

@@ -3,6 +3,7 @@ import type { Agent, AgentEvent, NetworkUpdate } from "@waggle/swarm-agent";
 import type { NetworkMember } from "@waggle/swarm-state";
 import type { Clock } from "../../base/clock.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
+import { type IndexedUpdate, type MemberIndex, removedMemberIds } from "../member-index.ts";
 import { Reachability, type ReachabilityOptions } from "./reachability.ts";
 import { LostNodes } from "./lost-nodes.ts";
 import { decodeNotice, hashOfTask, isStartingNotice, type ReadinessNotice } from "./notice.ts";
@@ -23,7 +24,9 @@ export interface ReadinessOptions extends Pick<ReachabilityOptions, "onNode" | "
   readonly isResumed: boolean;
   /** The gossip network, which must not have discovered other nodes yet. */
   readonly gossip: Pick<GossipNetwork, "member" | "subscribeMembers" | "setMeta">;
-  readonly onUpdate: (update: NetworkUpdate) => void;
+  /** Readiness applies each update to this index before it calls `onUpdate`. */
+  readonly members: MemberIndex;
+  readonly onUpdate: (update: IndexedUpdate) => void;
   readonly clock: Pick<Clock, "awake" | "setTimer">;
   readonly random: () => number;
 }
@@ -42,6 +45,8 @@ export class Readiness {
    * The last notice of each node, unless it is empty. It stays while the node is offline or starts.
    */
   readonly #notices = new Map<string, ReadinessNotice>();
+  /** The number of notices after they were last pruned. */
+  #keptNotices = 0;
   /** Whether each task of this node has the state `running`. */
   readonly #ownTasks = new Map<string, boolean>();
   /** The running tasks of this node that have stopped serving. */
@@ -55,7 +60,14 @@ export class Readiness {
     const { gossip, clock } = options;
     this.#options = options;
     this.#isSearching = options.isResumed;
-    this.#members = new ReadyMembers({ ...options, runs: (member) => this.#runs(member) });
+    this.#members = new ReadyMembers({
+      members: options.members,
+      runs: (member) => this.#runs(member),
+      onUpdate: (update) => {
+        options.onUpdate(update);
+        this.#reachability.update(update);
+      },
+    });
     this.#reachability = new Reachability({
       ...options,
       isLost: (nodeId, wasLost) => this.#lost.isLost(nodeId, wasLost),
@@ -75,11 +87,10 @@ export class Readiness {
   /** Takes an update from the managers. */
   update(update: NetworkUpdate): void {
     this.#members.update(update);
-    this.#reachability.update(update);
-    const isOwn = (id: string): boolean => this.#ownTasks.has(id.replace("member/", ""));
+    const isOwn = (id: string): boolean => this.#ownTasks.has(id);
     if (
       update.complete ||
-      update.removed.some(isOwn) ||
+      removedMemberIds(update).some(isOwn) ||
       update.changed.some(({ id }) => isOwn(id))
     ) {
       this.#publisher.changed();
@@ -152,22 +163,28 @@ export class Readiness {
     this.#isSearching = false;
     if (type === "leave") this.#lost.left(nodeId);
     if (type === "update") this.#publisher.recordSender(nodeId);
-    if (type === "failed" || type === "leave") this.#forgetNotices();
     if ((type === "join" || type === "update") && !isStartingNotice(meta)) {
       const notice = decodeNotice(meta);
       if (notice.size > 0) this.#notices.set(nodeId, notice);
       else this.#notices.delete(nodeId);
-      this.#members.refresh(this.#members.idsOfNode(nodeId));
+      this.#members.refresh(Array.from(this.#options.members.ofNode(nodeId), ({ id }) => id));
+      this.#pruneNotices();
     }
     // After the notice, so that a node that returns gets no traffic for its ended tasks.
     this.#reachability.nodeChanged(nodeId);
   }
 
-  #forgetNotices(): void {
+  /**
+   * Drops the notices of nodes that neither gossip nor the managers know. Runs only when the
+   * notices have doubled, so that the mean cost of a gossip event is constant.
+   */
+  #pruneNotices(): void {
+    if (this.#notices.size <= 2 * this.#keptNotices) return;
+    const { members, gossip } = this.#options;
     for (const nodeId of this.#notices.keys()) {
-      if (!this.#members.hasNode(nodeId) && this.#options.gossip.member(nodeId) === undefined) {
-        this.#notices.delete(nodeId);
-      }
+      const isKnown = members.hasNode(nodeId) || gossip.member(nodeId) !== undefined;
+      if (!isKnown) this.#notices.delete(nodeId);
     }
+    this.#keptNotices = this.#notices.size;
   }
 }

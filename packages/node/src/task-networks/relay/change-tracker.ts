@@ -27,6 +27,7 @@ export class ChangeTracker<T extends { readonly id: string }> {
 
   /** The differences since the last call. */
   take(): Required<Changes<T>> {
+    if (this.#put.size + this.#removed.size === 0) return { put: [], remove: [] };
     const changes = { put: [...this.#put.values()], remove: [...this.#removed] };
     this.#put.clear();
     this.#removed.clear();

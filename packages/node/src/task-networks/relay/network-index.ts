@@ -1,28 +1,26 @@
 import { type NetworkMember, type NetworkService, portKey } from "@waggle/swarm-state";
+import { Counts } from "../../base/counts.ts";
 import { Multimap } from "../../base/multimap.ts";
+import type { MemberChange } from "../member-index.ts";
 
-/** The members and services of this node's networks, with the look-ups that the relay needs. */
+/** The services of this node's networks, with the look-ups that the relay needs. */
 export class NetworkIndex {
-  readonly members = new Map<string, NetworkMember>();
   readonly services = new Map<string, NetworkService>();
-  readonly membersOfService = new Multimap<NetworkMember>();
-  readonly membersOfNode = new Multimap<NetworkMember>();
+  /** The ids of each service's tasks. */
+  readonly tasksOfService = new Multimap<string>();
   readonly servicesOfNetwork = new Multimap<NetworkService>();
   /** By `portKey`. */
   readonly servicesOfPort = new Multimap<NetworkService>();
   /** Ids of the ingress network and of the retired ones. */
   readonly ingressIds = new Set<string>();
   /** Members without addresses, by network id, and by network id and service id. */
-  readonly #relayed = new Multimap<NetworkMember>();
+  readonly #relayed = new Counts();
   /** By network id and name in lower case. */
   readonly #named = new Multimap<NetworkService>();
 
-  /** `undefined` removes the member. */
-  setMember(id: string, member: NetworkMember | undefined): void {
-    const before = this.members.get(id);
+  memberChanged({ before, after }: MemberChange): void {
     if (before !== undefined) this.#indexMember(before, false);
-    if (member === undefined) this.members.delete(id);
-    else this.#indexMember(member, true);
+    if (after !== undefined) this.#indexMember(after, true);
   }
 
   /** `undefined` removes the service. */
@@ -35,12 +33,12 @@ export class NetworkIndex {
 
   /** Whether a task or node is in the network without an address. */
   hasRelayedMember(networkId: string): boolean {
-    return this.#relayed.has(networkId);
+    return this.#relayed.get(networkId) > 0;
   }
 
   /** Whether a task of the service is in the network without an address. */
   hasRelayedTask(networkId: string, serviceId: string): boolean {
-    return this.#relayed.has(`${networkId}/${serviceId}`);
+    return this.#relayed.get(`${networkId}/${serviceId}`) > 0;
   }
 
   /**
@@ -71,13 +69,11 @@ export class NetworkIndex {
     return found;
   }
 
-  #indexMember(member: NetworkMember, isIn: boolean): void {
-    if (isIn) this.members.set(member.id, member);
-    this.membersOfService.set(member.serviceId, member, isIn);
-    this.membersOfNode.set(member.nodeId, member, isIn);
-    for (const networkId of member.relayNetworkIds ?? []) {
-      this.#relayed.set(networkId, member, isIn);
-      this.#relayed.set(`${networkId}/${member.serviceId}`, member, isIn);
+  #indexMember({ id, serviceId, relayNetworkIds = [] }: NetworkMember, isIn: boolean): void {
+    if (serviceId !== "") this.tasksOfService.set(serviceId, id, isIn);
+    for (const networkId of relayNetworkIds) {
+      this.#relayed.add(networkId, isIn ? 1 : -1);
+      this.#relayed.add(`${networkId}/${serviceId}`, isIn ? 1 : -1);
     }
   }
 

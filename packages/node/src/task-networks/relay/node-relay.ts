@@ -1,6 +1,6 @@
 import type { Changes, Listener, Relay, RelayChange } from "@waggle/relay";
 import { ExecutorError } from "@waggle/swarm-agent";
-import type { Agent, LocalPort, NetworkUpdate, StepOptions, TaskRelay } from "@waggle/swarm-agent";
+import type { Agent, LocalPort, StepOptions, TaskRelay } from "@waggle/swarm-agent";
 import {
   hasEnded,
   type NodeDescription,
@@ -17,12 +17,14 @@ import { messageOf } from "../../base/errors.ts";
 import { FAILING_ROUTES_MAX, STACK_WAIT_MS_MAX, TRAFFIC_DRAIN_MS } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { HostNetworkPort } from "../../base/platform.ts";
+import { type IndexedUpdate, removedMemberIds } from "../member-index.ts";
 import { untilRequestsEnd } from "./drain.ts";
 import { type Destination, keyOf, type LocalPorts, type PortReservation } from "./local-ports.ts";
 import { PortConditions, RELAY_IS_FULL } from "./port-conditions.ts";
-import { type LocalTask, RelayState, type RelayStateOptions } from "./relay-state.ts";
+import { RelayState, type RelayStateOptions } from "./relay-state.ts";
 import { type NotReadyReason, runRouteCheck } from "./route-check.ts";
 import { routeListenerId, routeOfId } from "./sites.ts";
+import type { LocalTask } from "./targets.ts";
 import { type ServiceLocator, numbersOf, portVariables, serviceVariables } from "./variables.ts";
 
 /**
@@ -31,9 +33,11 @@ import { type ServiceLocator, numbersOf, portVariables, serviceVariables } from 
  */
 const STACK_QUIET_MS = 1_000;
 
+const NO_UPDATE: IndexedUpdate = { complete: false, changed: [], removed: [], memberChanges: [] };
+
 export interface NodeRelayOptions extends Pick<
   RelayStateOptions,
-  "nodeId" | "hasOverlay" | "host" | "routePorts"
+  "nodeId" | "hasOverlay" | "members" | "host" | "routePorts"
 > {
   readonly relay: Pick<
     Relay,
@@ -78,8 +82,8 @@ export class NodeRelay implements TaskRelay {
    * relay. The relay gets those immediately only if the update is complete, because the kernel may
    * still serve them.
    */
-  update(update: NetworkUpdate): Required<Changes<Listener>> {
-    const { ports, relay } = this.#options;
+  update(update: IndexedUpdate): Required<Changes<Listener>> {
+    const { members, ports, relay } = this.#options;
     const known = this.#state?.index.services;
     if (update.changed.some(({ kind, id }) => kind === "endpoint" && known?.has(id) !== true)) {
       this.#serviceAddedAtMs = this.#options.clock.awake();
@@ -87,11 +91,10 @@ export class NodeRelay implements TaskRelay {
     const state = (update.complete ? undefined : this.#state) ?? this.#newState();
     this.#state = state;
     state.update(update);
+    if (update.complete) for (const nodeId of this.#lost) state.setLost(nodeId, true);
     // A task is a member until it has ended.
-    const ids = update.complete
-      ? ports.taskIds
-      : update.removed.map((key) => key.replace("member/", ""));
-    const released = ids.filter((id) => !state.index.members.has(id) && ports.release(id));
+    const ids = update.complete ? ports.taskIds : removedMemberIds(update);
+    const released = ids.filter((id) => !members.has(id) && ports.release(id));
     if (update.complete || released.length > 0) state.setLinks(ports.links);
     const {
       published,
@@ -101,9 +104,8 @@ export class NodeRelay implements TaskRelay {
     const change = { ...ofTasks, ...ofSites };
     const wasDraining = this.#isDraining;
     const isDraining = (this.#isDraining =
-      this.#isLeaving || state.index.members.get(this.#options.nodeId)?.isDrained === true);
+      this.#isLeaving || members.get(this.#options.nodeId)?.isDrained === true);
     if (update.complete) {
-      for (const id of this.#lost) if (!state.index.membersOfNode.has(id)) this.#lost.delete(id);
       const listeners = [...change.listeners.put, ...published.put];
       const all = {
         listeners,
@@ -152,23 +154,22 @@ export class NodeRelay implements TaskRelay {
   serveIpv6(): Required<Changes<Listener>> | undefined {
     this.#servesIpv6 = true;
     this.#state?.serveIpv6();
-    return this.#state && this.update({ complete: false, changed: [], removed: [] });
+    return this.#state && this.update(NO_UPDATE);
   }
 
   /** While the node is leaving, the health check for load balancers fails. */
   setLeaving(isLeaving: boolean): void {
     this.#isLeaving = isLeaving;
-    if (this.#state !== undefined) this.update({ complete: false, changed: [], removed: [] });
+    if (this.#state !== undefined) this.update(NO_UPDATE);
   }
 
   /** Call it when gossip detects that a node failed or returned. */
   nodeChanged(nodeId: string, isGone: boolean): void {
     const state = this.#state;
     if (state === undefined || isGone === this.#lost.has(nodeId)) return;
-    if (isGone && !state.index.membersOfNode.has(nodeId)) return;
     if (isGone) this.#lost.add(nodeId);
     else this.#lost.delete(nodeId);
-    state.nodeChanged(nodeId);
+    state.setLost(nodeId, isGone);
     const { targets, peers } = state.take();
     void this.apply({ targets, peers });
   }
@@ -296,7 +297,6 @@ export class NodeRelay implements TaskRelay {
       ...this.#options,
       localPortOf: (taskId, port) => this.#options.ports.portOf(taskId, port),
       localTaskOf: (taskId) => this.#localTasks.get(taskId),
-      lost: this.#lost,
     });
     if (this.#servesIpv6) state.serveIpv6();
     return state;
@@ -307,7 +307,7 @@ export class NodeRelay implements TaskRelay {
    * tasks before the managers have sent their networks.
    */
   #stateWith({ id }: Task): RelayState {
-    if (this.#state?.index.members.has(id) === true) return this.#state;
+    if (this.#state !== undefined && this.#options.members.has(id)) return this.#state;
     throw new ExecutorError("temporary", "the task's networks are not available on this node yet");
   }
 
@@ -323,7 +323,7 @@ export class NodeRelay implements TaskRelay {
         });
       });
     // The task may have ended meanwhile.
-    if (this.#state?.index.members.has(task.id) !== true) ports.release(task.id);
+    if (!this.#options.members.has(task.id)) ports.release(task.id);
     const state = this.#stateWith(task);
     state.setLinks(ports.links);
     state.taskChanged(task.id);

@@ -10,7 +10,7 @@ import { RELAY_PORT } from "../limits.ts";
 import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import type { NodeContext } from "../../base/context.ts";
 import { openLocalPorts } from "./local-ports.ts";
-import { NodeRelay } from "./node-relay.ts";
+import { NodeRelay, type NodeRelayOptions } from "./node-relay.ts";
 
 const PORTS_FILE = "local-ports.json";
 
@@ -28,7 +28,7 @@ export interface RunningRelay {
 export async function startNodeRelay(
   context: NodeContext,
   identity: IdentityStore,
-  hasOverlay: boolean,
+  { hasOverlay, members }: Pick<NodeRelayOptions, "hasOverlay" | "members">,
 ): Promise<RunningRelay> {
   const { dataDirectory, program, platform, logger, conditions, routePorts } = context;
   const { nodeId, listenAddress } = identity.current;
@@ -50,6 +50,7 @@ export async function startNodeRelay(
   const routing = new NodeRelay({
     nodeId,
     hasOverlay,
+    members,
     host,
     routePorts: { http: routePorts?.http ?? 80, https: routePorts?.https ?? 443 },
     relay,

@@ -1,6 +1,8 @@
+import type { NetworkUpdate } from "@waggle/swarm-agent";
 import type { NetworkMember } from "@waggle/swarm-state";
 import { createRandom } from "@waggle/simkit";
 import { expect, test } from "vitest";
+import { MemberIndex } from "../../../src/task-networks/member-index.ts";
 import { Reachability } from "../../../src/task-networks/readiness/reachability.ts";
 
 /** A node's view of gossip and of the members of its networks, and what it derives from them. */
@@ -13,11 +15,14 @@ function setup() {
     if (isLost) lost.add(key);
     else lost.delete(key);
   };
+  const index = new MemberIndex();
   const reachability = new Reachability({
+    members: index,
     isLost: (id) => dead.has(id),
     onNode: mark,
     onHost: mark,
   });
+  const update = (fields: NetworkUpdate): void => reachability.update(index.apply(fields));
   return {
     lost: () => [...lost].sort(),
     gossip: (nodeId: string, state: "alive" | "dead") => {
@@ -29,13 +34,13 @@ function setup() {
       const rest = { addresses: [], serviceId: "", names: [], ready: true };
       const member: NetworkMember = { kind: "member", id, nodeId, host, ...rest };
       members.set(id, member);
-      reachability.update({ complete: false, changed: [member], removed: [] });
+      update({ complete: false, changed: [member], removed: [] });
     },
     remove: (id: string, by: "change" | "complete set") => {
       members.delete(id);
       if (by === "change") {
-        reachability.update({ complete: false, changed: [], removed: [`member/${id}`] });
-      } else reachability.update({ complete: true, changed: [...members.values()], removed: [] });
+        update({ complete: false, changed: [], removed: [`member/${id}`] });
+      } else update({ complete: true, changed: [...members.values()], removed: [] });
     },
   };
 }

@@ -1,6 +1,7 @@
 import type { NetworkMember } from "@waggle/swarm-state";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { MemberIndex } from "../../../src/task-networks/member-index.ts";
 import { ReadyMembers } from "../../../src/task-networks/readiness/ready-members.ts";
 
 const STATES = {
@@ -24,7 +25,9 @@ test("a report decides only about a task that the state wants to run, in any ord
     const states = new Map<string, keyof typeof STATES>();
     const reports = new Map<string, boolean | undefined>();
     const passed = new Map<string, boolean>();
+    const index = new MemberIndex();
     const members = new ReadyMembers({
+      members: index,
       runs: (member) => reports.get(member.id),
       onUpdate: ({ complete, changed, removed }) => {
         if (complete) passed.clear();
@@ -51,7 +54,9 @@ test("a report decides only about a task that the state wants to run, in any ord
       expect(passed).toEqual(
         new Map([...states].map(([each, state]) => [each, isReady(each, state)])),
       );
-      expect(members.idsOfNode("n")).toEqual(new Set(states.keys()));
+      expect(new Map(Array.from(index.ofNode("n"), (each) => [each.id, each.ready]))).toEqual(
+        passed,
+      );
     }
   });
   fc.assert(property);

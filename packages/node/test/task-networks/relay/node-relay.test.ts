@@ -4,6 +4,7 @@ import type { NodeCondition, Task, TaskStatus } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import type { Logger } from "../../../src/base/logger.ts";
 import { systemClock } from "../../../src/system/clock.ts";
+import { MemberIndex } from "../../../src/task-networks/member-index.ts";
 import type { LocalPorts } from "../../../src/task-networks/relay/local-ports.ts";
 import { NodeRelay } from "../../../src/task-networks/relay/node-relay.ts";
 import { PortConditions } from "../../../src/task-networks/relay/port-conditions.ts";
@@ -27,7 +28,9 @@ function setup(failure?: Error) {
     },
   };
   let conditions: readonly NodeCondition[] = [];
+  const members = new MemberIndex();
   const routing = new NodeRelay({
+    members,
     routePorts: { http: 80, https: 443 },
     clock: systemClock,
     nodeId: "n1",
@@ -38,8 +41,10 @@ function setup(failure?: Error) {
     conditions: { set: (_, list) => (conditions = list) },
     logger: { warn: () => undefined } as unknown as Logger,
   });
-  routing.update({ complete: true, changed: [service("web"), relayed("t1", "n1")], removed: [] });
-  return { routing, relay, changes, conditions: () => conditions };
+  routing.update(
+    members.apply({ complete: true, changed: [service("web"), relayed("t1", "n1")], removed: [] }),
+  );
+  return { routing, members, relay, changes, conditions: () => conditions };
 }
 
 const statusOf = (state: TaskStatus["state"], containerId: string): TaskStatus => ({
@@ -69,13 +74,15 @@ test("the relay learns the pid of a process, and its end, without the managers",
 });
 
 test("the relay drains while the node is drained or leaves", () => {
-  const { routing, changes } = setup();
+  const { routing, members, changes } = setup();
   const setDrained = (isDrained: boolean) =>
-    routing.update({
-      complete: false,
-      changed: [{ ...relayed("n1", "n1"), isDrained }],
-      removed: [],
-    });
+    routing.update(
+      members.apply({
+        complete: false,
+        changed: [{ ...relayed("n1", "n1"), isDrained }],
+        removed: [],
+      }),
+    );
   const steps = [
     () => setDrained(true),
     () => setDrained(false),

@@ -1,5 +1,11 @@
+import type { NetworkUpdate } from "@waggle/swarm-agent";
 import type { NetworkMember, NetworkService, Task } from "@waggle/swarm-state";
 import { defaultTaskSpec } from "@waggle/swarm-state";
+import { MemberIndex } from "../../../src/task-networks/member-index.ts";
+import {
+  RelayState,
+  type RelayStateOptions,
+} from "../../../src/task-networks/relay/relay-state.ts";
 
 export const TCP_3000 = { protocol: "tcp", port: 3000 } as const;
 
@@ -48,6 +54,16 @@ export function relayed(
 ): NetworkMember {
   const fields = { addresses: [], relayNetworkIds: ["ingress"], targetPorts: [TCP_3000] };
   return member(id, nodeId, { ...fields, ...change });
+}
+
+/** The relay state of the node `n1`, and a function that applies an update to it. */
+export function openRelayState(options: Pick<RelayStateOptions, "hasOverlay" | "localPortOf">) {
+  const members = new MemberIndex();
+  const routePorts = { http: 80, https: 443 };
+  const state = new RelayState({ ...options, nodeId: "n1", members, host: "::", routePorts });
+  const update = (fields: Partial<NetworkUpdate>): void =>
+    state.update(members.apply({ complete: false, changed: [], removed: [], ...fields }));
+  return { state, update };
 }
 
 /** A process of the service `self`. */

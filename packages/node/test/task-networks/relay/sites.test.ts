@@ -1,8 +1,8 @@
+import type { NetworkUpdate } from "@waggle/swarm-agent";
 import type { Site } from "@waggle/swarm-state";
 import { lockRoute } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
-import { RelayState } from "../../../src/task-networks/relay/relay-state.ts";
-import { member, relayed, service } from "./samples.ts";
+import { member, openRelayState, relayed, service } from "./samples.ts";
 
 const WEB = { ...service("web"), ports: [], routedPorts: [3000] };
 const MEMBERS = [member("n1", "n1"), member("t1", "n1"), member("t2", "n2")];
@@ -20,17 +20,9 @@ function site(id: string, tls: boolean): Site {
 }
 
 function open() {
-  const routePorts = { http: 80, https: 443 };
-  const options = {
-    nodeId: "n1",
-    hasOverlay: true,
-    host: "::",
-    routePorts,
-    lost: new Set<string>(),
-  };
-  const state = new RelayState({ ...options, localPortOf: () => undefined });
-  return (update: Partial<Parameters<RelayState["update"]>[0]>) => {
-    state.update({ changed: [], removed: [], ...update });
+  const { state, update } = openRelayState({ hasOverlay: true, localPortOf: () => undefined });
+  return (fields: Partial<NetworkUpdate>) => {
+    update(fields);
     return state.take();
   };
 }

@@ -12,7 +12,9 @@ test("asks for a relay of this release on this Node.js, so that another one is r
     logger: createSilentLogger(),
   };
   const identity = { current: { listenAddress: "127.0.0.1:2377" } };
-  const given = [context, identity, false] as unknown as Parameters<typeof startNodeRelay>;
+  const given = [context, identity, { hasOverlay: false }] as unknown as Parameters<
+    typeof startNodeRelay
+  >;
   await expect(startNodeRelay(...given)).rejects.toThrow("not opened");
   expect(openRelay).toHaveBeenCalledWith(
     expect.objectContaining({ version: `1.2.3 ${process.version}` }),
