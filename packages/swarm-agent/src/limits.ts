@@ -34,9 +34,7 @@ export const STATUSES_PER_REPORT_MAX = 500;
  */
 export const REPORTS_IN_FLIGHT_MAX = 4;
 
-/**
- * Longest delay between attempts, except in a swarm of hundreds: see `OUTAGE_SPREAD_MS_PER_NODE`.
- */
+/** Longest delay between attempts, unless they time out in a swarm of hundreds. */
 export const SESSION_BACKOFF_MS_MAX = 8_000;
 
 /**
@@ -144,15 +142,11 @@ export const LOG_LINE_BYTES_MAX: number = 1024 * 1024;
 export const GRACE_PERIOD_MS_MAX: number = 24 * 60 * 60 * 1000;
 
 /**
- * Time per node of the swarm over which agents spread their attempts during an outage. The leader
- * waits longer than that for them.
+ * Longest delay after attempts that timed out, per node of the swarm and in total. The leader waits
+ * longer than that for the next agent.
  */
-export const OUTAGE_SPREAD_MS_PER_NODE = 20;
-
-/**
- * Upper bound of the reconnect spread during an outage. A new leader waits 60 s for a single node.
- */
-export const OUTAGE_SPREAD_MS_MAX = 48_000;
+export const OVERLOAD_BACKOFF_MS_PER_NODE = 20;
+export const OVERLOAD_BACKOFF_MS_MAX = 48_000;
 
 /** Time after its last use for which a node keeps a bundle. */
 export const BUNDLE_KEPT_MS: number = 24 * 60 * 60 * 1000;

@@ -54,6 +54,11 @@ export interface TransportErrorDetails {
    * handshake.
    */
   readonly isHandshakeCutOff?: boolean;
+  /**
+   * With the reason `busy`: the milliseconds after which the listener expects to have room. It is
+   * not authenticated, and at most 8,000.
+   */
+  readonly retryAfterMs?: number;
   /** The original error. */
   readonly cause?: unknown;
 }
@@ -69,6 +74,7 @@ export class TransportError extends Error {
   readonly actual: number | undefined;
   readonly reason: string | undefined;
   readonly isHandshakeCutOff?: boolean | undefined;
+  readonly retryAfterMs?: number | undefined;
 
   constructor(code: TransportErrorCode, message: string, details: TransportErrorDetails = {}) {
     super(message, details.cause === undefined ? undefined : { cause: details.cause });
@@ -78,6 +84,7 @@ export class TransportError extends Error {
     this.actual = details.actual;
     this.reason = details.reason;
     this.isHandshakeCutOff = details.isHandshakeCutOff;
+    this.retryAfterMs = details.retryAfterMs;
     Object.defineProperty(this, brand, { value: true });
   }
 }

@@ -7,7 +7,7 @@ import { TICK_MS } from "./limits.ts";
  * cost more in total, and each node matters less.
  */
 const LARGE_SWARM_TICK_MS = 10_000;
-const LARGE_SWARM_NODES = 32;
+export const LARGE_SWARM_NODES = 32;
 
 /** Timers for periodic checks. They do not keep the process alive. */
 export type Ticks = Pick<Clock, "setTimer">;

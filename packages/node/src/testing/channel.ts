@@ -14,6 +14,7 @@ import type { Clock } from "../base/clock.ts";
 import { messageOf } from "../base/errors.ts";
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
+const RETRY_AFTER_MS = 1_000;
 
 /** A frame of a connection with certificates, as its sender has written it. */
 export interface SentFrame {
@@ -34,6 +35,8 @@ interface Handshake {
   readonly chain?: string;
   /** Simulates the secret that only the two sides share. */
   readonly binding?: string;
+  /** Whether the listener turns dialers of low priority away. */
+  readonly isBusy?: boolean;
   readonly refusal?: { readonly message: string; readonly reason?: string };
 }
 
@@ -67,7 +70,12 @@ export class CertificateChannels {
       connection.destroy(new TransportError("aborted", "the dial was aborted"));
     signal?.addEventListener("abort", abort, { once: true });
     try {
-      const secured = this.#secure(connection, await this.#receive(connection), options.authorize);
+      const shown = await this.#receive(connection);
+      if (shown.isBusy === true && options.priority === "low") {
+        const details = { reason: "busy", retryAfterMs: RETRY_AFTER_MS };
+        throw new TransportError("refused", "the peer is busy, or not ready yet", details);
+      }
+      const secured = this.#secure(connection, shown, options.authorize);
       await send(connection, { chain: this.#chain });
       const { refusal } = await this.#receive(connection);
       if (refusal === undefined) return secured;
@@ -95,7 +103,7 @@ export class CertificateChannels {
 
   async #accept(connection: Connection, options: TlsListenOptions): Promise<void> {
     const binding = `${this.#options.clock.awake()} ${(this.#accepted += 1)}`;
-    await send(connection, { chain: this.#chain, binding });
+    await send(connection, { chain: this.#chain, binding, isBusy: options.isReady?.() === false });
     const shown = await this.#receive(connection);
     let secured: TlsConnection;
     try {

@@ -1,9 +1,12 @@
 import { backoffMs } from "@waggle/swarm-state/internal";
 import {
-  OUTAGE_SPREAD_MS_MAX,
-  OUTAGE_SPREAD_MS_PER_NODE,
+  OVERLOAD_BACKOFF_MS_MAX,
+  OVERLOAD_BACKOFF_MS_PER_NODE,
   SESSION_BACKOFF_MS_MAX,
+  SESSION_NEXT_MANAGER_MS_MAX,
+  SMALL_SWARM_NODES_MAX,
 } from "../limits.ts";
+import type { SessionOutcome } from "./session.ts";
 
 /**
  * Time per node of the swarm over which agents spread their connections after the loss of a
@@ -12,10 +15,17 @@ import {
  */
 const RECONNECT_SPREAD_MS_PER_NODE = 1;
 /**
- * Time without a session after which the managers are probably down or overloaded. If they are not,
- * they have marked this node as down by now.
+ * The delay after a failed attempt per node of a large swarm, in milliseconds, so that all agents
+ * together dial less than 1,000 times a second. In total at most half of `SESSION_BACKOFF_MS_MAX`.
  */
-const OUTAGE_AFTER_MS = 15_000;
+const ATTEMPT_GAP_MS_PER_NODE = 2;
+/**
+ * A session that ends sooner counts as a failed attempt, so that a manager that accepts and then
+ * disconnects does not cause a busy loop.
+ */
+const SESSION_STABLE_MS = 1_000;
+/** An attempt that fails after this time suggests that the managers are overloaded. */
+const SLOW_ATTEMPT_MS = 5_000;
 
 /** Delay after the second failure in a row. It doubles with each further one. */
 const SESSION_BACKOFF_MS_MIN = 100;
@@ -35,14 +45,62 @@ export function reconnectDelayMs(
   return full * (0.5 + random() / 2);
 }
 
-/**
- * The extra reconnect delay of a large swarm in a long outage. If attempts arrived faster than
- * handshakes complete, all would time out, and the overload would persist.
- */
-export function outageDelayMs(absentMs: number, swarmSize: number, random: () => number): number {
-  const spreadMs = Math.min(swarmSize * OUTAGE_SPREAD_MS_PER_NODE, OUTAGE_SPREAD_MS_MAX);
-  if (absentMs < OUTAGE_AFTER_MS || spreadMs <= SESSION_BACKOFF_MS_MAX) return 0;
-  return random() * (spreadMs - SESSION_BACKOFF_MS_MAX);
+/** How an attempt to connect has ended. */
+interface EndedAttempt {
+  /** `undefined` if there was no manager to connect to. */
+  readonly outcome: SessionOutcome | undefined;
+  readonly durationMs: number;
+  readonly hasUntriedManagers: boolean;
+  readonly swarmSize: number;
+}
+
+/** Chooses the pauses between an agent's attempts to connect. */
+export class ReconnectPacer {
+  readonly #random: () => number;
+  /** Since the last stable session: all failures, and those that took long. */
+  #failures = 0;
+  #slowFailures = 0;
+
+  constructor(random: () => number) {
+    this.#random = random;
+  }
+
+  pauseMsAfter(attempt: EndedAttempt): number {
+    const { outcome, durationMs, hasUntriedManagers, swarmSize } = attempt;
+    const wasOpen = outcome?.kind === "lost" && outcome.opened;
+    const spreadMs = wasOpen ? reconnectSpreadMs(swarmSize, this.#random) : 0;
+    if (wasOpen && durationMs >= SESSION_STABLE_MS) {
+      this.#failures = 1;
+      this.#slowFailures = 0;
+      return spreadMs;
+    }
+    this.#failures += 1;
+    if (outcome?.kind === "refused" && outcome.fatal) return SESSION_BACKOFF_MS_MAX;
+    const isNextSoon = outcome !== undefined && !wasOpen && hasUntriedManagers;
+    const longestMs = isNextSoon ? SESSION_NEXT_MANAGER_MS_MAX : SESSION_BACKOFF_MS_MAX;
+    const delayMs = reconnectDelayMs(this.#failures, this.#random, longestMs);
+    // Anyone on the path can forge the manager's time, so it may do no more than a reset could.
+    const askedMs = outcome?.kind === "lost" ? outcome.retryAfterMs : undefined;
+    const isSlow = askedMs === undefined && durationMs >= SLOW_ATTEMPT_MS;
+    return Math.max(
+      spreadMs + delayMs,
+      Math.min(askedMs ?? 0, SESSION_BACKOFF_MS_MAX),
+      this.#largeSwarmGapMs(swarmSize, isSlow),
+    );
+  }
+
+  /**
+   * The shortest pause in a large swarm. It doubles with each slow failure, because managers of
+   * earlier releases turn nobody away. If attempts arrived faster than their handshakes complete,
+   * all would time out, and the overload would persist.
+   */
+  #largeSwarmGapMs(swarmSize: number, isSlow: boolean): number {
+    if (swarmSize <= SMALL_SWARM_NODES_MAX) return 0;
+    const minMs = Math.min(swarmSize * ATTEMPT_GAP_MS_PER_NODE, SESSION_BACKOFF_MS_MAX / 2);
+    const maxMs = Math.min(swarmSize * OVERLOAD_BACKOFF_MS_PER_NODE, OVERLOAD_BACKOFF_MS_MAX);
+    const fullMs = isSlow ? backoffMs(this.#slowFailures++, { minMs, maxMs }) : minMs;
+    return fullMs * (0.5 + this.#random() / 2);
+  }
 }
 
 /**

@@ -17,15 +17,9 @@ import {
 import { type AgentClock, monotonicMs } from "../clock.ts";
 import { textOf } from "../errors.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
-import {
-  ASSIGNED_DEPENDENCIES_MAX,
-  ASSIGNED_TASKS_MAX,
-  SESSION_BACKOFF_MS_MAX,
-  SESSION_NEXT_MANAGER_MS_MAX,
-  SMALL_SWARM_NODES_MAX,
-} from "../limits.ts";
+import { ASSIGNED_DEPENDENCIES_MAX, ASSIGNED_TASKS_MAX, SMALL_SWARM_NODES_MAX } from "../limits.ts";
 import { AppliedIndex } from "./applied-index.ts";
-import { outageDelayMs, reconnectDelayMs, reconnectSpreadMs } from "./backoff.ts";
+import { ReconnectPacer } from "./backoff.ts";
 import type { ManagerList } from "./manager-list.ts";
 import { runSession, type Session, type SessionMessage, type SessionOutcome } from "./session.ts";
 import type { DialManager } from "./session.ts";
@@ -35,15 +29,10 @@ import type { StatusReporter } from "./status-reporter.ts";
 /** Time to connect, and again for the reply to `hello`. After it the next manager is tried. */
 const SESSION_OPEN_TIMEOUT_MS = 5_000;
 /**
- * A session that ends sooner counts as a failed attempt, so that a manager that accepts and then
- * disconnects does not cause a busy loop.
+ * Additional time for both per node of the swarm, in milliseconds: all others may be connecting
+ * too, and a new attempt would need another handshake.
  */
-const SESSION_STABLE_MS = 1_000;
-/**
- * Additional time to connect per node of the swarm, in milliseconds: all others may wait for a
- * handshake too.
- */
-const DIAL_TIMEOUT_MS_PER_NODE = 5;
+const OPEN_TIMEOUT_MS_PER_NODE = 5;
 
 /**
  * Maximum interval between an agent's heartbeats. The agent replies to its manager's heartbeats, so
@@ -177,32 +166,18 @@ export class SessionLoop {
   async #loop(): Promise<void> {
     const { clock, random, managers } = this.#options;
     const { signal } = this.#stopped;
+    const pacer = new ReconnectPacer(random);
     const stopped = (): boolean => signal.aborted;
-    let failures = 0;
-    let fatal = false;
-    let longestMs = SESSION_BACKOFF_MS_MAX;
-    let absentSinceMs = monotonicMs(clock);
     while (!stopped()) {
-      const backoffMs = fatal
-        ? SESSION_BACKOFF_MS_MAX
-        : reconnectDelayMs(failures, random, longestMs);
-      const absentMs = monotonicMs(clock) - absentSinceMs;
-      const pauseMs = backoffMs + outageDelayMs(absentMs, this.#swarmSize(), random);
-      if (pauseMs > 0) await this.#wait(pauseMs);
-      if (stopped()) return;
       const startedAtMs = monotonicMs(clock);
       const outcome = await this.#attempt();
-      // Losing a stable session resets the exponential backoff. Only the random reconnect spread
-      // applies.
-      const wasOpen = outcome?.kind === "lost" && outcome.opened;
-      const stable = wasOpen && monotonicMs(clock) - startedAtMs >= SESSION_STABLE_MS;
-      if (stable) absentSinceMs = monotonicMs(clock);
-      failures = stable ? 1 : failures + 1;
-      fatal = outcome?.kind === "refused" && outcome.fatal;
-      const hasUntriedManagers = outcome !== undefined && !wasOpen && managers.hasUntried();
-      longestMs = hasUntriedManagers ? SESSION_NEXT_MANAGER_MS_MAX : SESSION_BACKOFF_MS_MAX;
-      const spreadMs = wasOpen ? reconnectSpreadMs(this.#swarmSize(), random) : 0;
-      if (spreadMs > 0) await this.#wait(spreadMs);
+      const pauseMs = pacer.pauseMsAfter({
+        outcome,
+        durationMs: monotonicMs(clock) - startedAtMs,
+        hasUntriedManagers: managers.hasUntried(),
+        swarmSize: this.#swarmSize(),
+      });
+      if (pauseMs > 0 && !stopped()) await this.#wait(pauseMs);
     }
   }
 
@@ -257,13 +232,15 @@ export class SessionLoop {
     const description = describe();
     const abandon = new AbortController();
     const release = forwardAbort(this.#stopped.signal, abandon);
-    const helloTimeoutMs = SESSION_OPEN_TIMEOUT_MS * (slowdown?.(manager.nodeId) ?? 1);
+    const helloTimeoutMs =
+      SESSION_OPEN_TIMEOUT_MS * (slowdown?.(manager.nodeId) ?? 1) +
+      this.#swarmSize() * OPEN_TIMEOUT_MS_PER_NODE;
     const outcome = runSession({
       manager,
       nodeId,
       description,
       dial,
-      dialTimeoutMs: helloTimeoutMs + this.#swarmSize() * DIAL_TIMEOUT_MS_PER_NODE,
+      dialTimeoutMs: helloTimeoutMs,
       helloTimeoutMs,
       heartbeatGapMs: () =>
         this.#swarmSize() > SMALL_SWARM_NODES_MAX ? HEARTBEAT_GAP_MS : SMALL_SWARM_HEARTBEAT_GAP_MS,

@@ -14,7 +14,13 @@ import { AgentError, textOf } from "../errors.ts";
 export type SessionMessage = Exclude<DispatcherMessage, { readonly type: "accepted" | "refused" }>;
 
 export type SessionOutcome =
-  | { readonly kind: "lost"; readonly opened: boolean; readonly reason: string }
+  | {
+      readonly kind: "lost";
+      readonly opened: boolean;
+      readonly reason: string;
+      /** The time after which a busy manager has asked the agent to return. */
+      readonly retryAfterMs?: number | undefined;
+    }
   | { readonly kind: "refused"; readonly fatal: boolean; readonly reason: string };
 
 export interface SessionOptions {
@@ -41,8 +47,14 @@ export async function runSession(options: SessionOptions): Promise<SessionOutcom
     const dialled = withDeadline(clock, dialTimeoutMs, (own) => dialWithin(options, own), signal);
     return await new Session(options, await dialled).run();
   } catch (error) {
-    return { kind: "lost", opened: false, reason: `${options.manager.address}: ${textOf(error)}` };
+    const reason = `${options.manager.address}: ${textOf(error)}`;
+    return { kind: "lost", opened: false, reason, retryAfterMs: retryAfterMsOf(error) };
   }
+}
+
+function retryAfterMsOf(error: unknown): number | undefined {
+  const value = error instanceof Error && "retryAfterMs" in error ? error.retryAfterMs : undefined;
+  return typeof value === "number" && value >= 0 ? value : undefined;
 }
 
 // Connects to the manager until `signal` is aborted, even if `dial` ignores it. A connection that
@@ -179,7 +191,10 @@ export interface SessionConnection {
   destroy(): void;
 }
 
-/** Opens a connection to a manager. Must reject if that fails or `signal` is aborted. */
+/**
+ * Opens a connection to a manager. Must reject if that fails or `signal` is aborted. If the error
+ * has `retryAfterMs`, the agent waits at least that long, up to 8 s.
+ */
 export type DialManager = (
   manager: ManagerPeer,
   options: { readonly signal: AbortSignal },

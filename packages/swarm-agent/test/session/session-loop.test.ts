@@ -186,26 +186,48 @@ test("a known return of a manager ends the pause before the next attempt", async
   expect(fake.dialled).toHaveLength(2);
 });
 
-test.each([
-  { size: 256, late: 35 },
-  { size: 2_048, late: 7 },
-  { size: 16_384, late: 6 },
-])(
-  "among $size nodes, an agent dials $late times in two minutes of a long outage",
-  async (each) => {
-    const { clock, fake, session } = await setup({ swarmSize: () => each.size, random: () => 0.5 });
-    const first = await session(0);
-    first.accept();
-    await clock.advance(2_000);
-    fake.broken.set(id("m0"), "refuse").set(id("m1"), "refuse");
-    first.cut();
-    const dialsIn = async (ms: number) => {
-      const before = fake.dialled.length;
-      await clock.advance(ms);
-      return fake.dialled.length - before;
-    };
-    // The node is not down yet, so it hurries.
-    expect(await dialsIn(15_000)).toBeGreaterThanOrEqual(8);
-    expect(await dialsIn(120_000)).toBe(each.late);
+/** An agent among `size` nodes loses its session, and all its dials then fail in the given way. */
+async function startOutage(size: number, how: "refuse" | "hang" | { retryAfterMs: number }) {
+  const { clock, fake, session } = await setup({ swarmSize: () => size, random: () => 0.5 });
+  const first = await session(0);
+  first.accept();
+  await clock.advance(2_000);
+  fake.broken.set(id("m0"), how).set(id("m1"), how);
+  first.cut();
+  const dialsIn = async (ms: number): Promise<number> => {
+    const before = fake.dialled.length;
+    await clock.advance(ms);
+    return fake.dialled.length - before;
+  };
+  return { fake, dialsIn };
+}
+
+test.each([256, 2_048, 16_384])(
+  "among %i nodes, an agent is back within 8 s after a long outage",
+  async (size) => {
+    const { fake, dialsIn } = await startOutage(size, "refuse");
+    await dialsIn(100_000);
+    fake.broken.clear();
+    await dialsIn(8_000);
+    expect(fake.sessions.length).toBeGreaterThan(1);
   },
 );
+
+test("2,048 agents together dial less than 1,000 times a second", async () => {
+  const { dialsIn } = await startOutage(2_048, "refuse");
+  expect(((await dialsIn(10_000)) * 2_048) / 10).toBeLessThan(1_000);
+});
+
+test("agents whose dials time out back off until managers of earlier releases keep up", async () => {
+  const { dialsIn } = await startOutage(2_048, "hang");
+  await dialsIn(90_000);
+  expect(((await dialsIn(460_000)) * 2_048) / 460).toBeLessThan(50);
+});
+
+test.each([
+  { retryAfterMs: 5_000, dials: 4 },
+  { retryAfterMs: 3_600_000, dials: 3 },
+])("a busy manager that asks for $retryAfterMs ms gets up to 8 s", async ({ dials, ...how }) => {
+  const { dialsIn } = await startOutage(64, how);
+  expect(await dialsIn(19_000)).toBe(dials);
+});

@@ -34,13 +34,13 @@ export interface FakeManagers {
   /** Node ids in the order in which they were dialled, failed attempts included. */
   readonly dialled: string[];
   /** Node ids that do not answer the dialler: `refuse` immediately, `hang` until it gives up. */
-  readonly broken: Map<string, "refuse" | "hang">;
+  readonly broken: Map<string, "refuse" | "hang" | { retryAfterMs: number }>;
 }
 
 export function createFakeManagers(): FakeManagers {
   const sessions: FakeSession[] = [];
   const dialled: string[] = [];
-  const broken = new Map<string, "refuse" | "hang">();
+  const broken: FakeManagers["broken"] = new Map();
   return {
     sessions,
     dialled,
@@ -49,6 +49,7 @@ export function createFakeManagers(): FakeManagers {
       dialled.push(manager.nodeId);
       const how = broken.get(manager.nodeId);
       if (how === "refuse") throw new Error("connection refused");
+      if (typeof how === "object") throw Object.assign(new Error("busy"), how);
       if (how === "hang") {
         await new Promise((_, reject) => {
           signal.addEventListener("abort", () => reject(new Error("aborted")), { once: true });

@@ -46,6 +46,8 @@ export class Admission {
       session.refuse(false, this.#shedReason);
       return;
     }
+    // The session reads nothing meanwhile, so it would not notice that the agent has given up.
+    void session.channel.closed.then(() => session.admitting && session.drop());
     try {
       await barrier();
     } catch (error) {

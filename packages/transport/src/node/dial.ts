@@ -40,10 +40,9 @@ export async function dialNode<C extends NodeConnection>(
         framed.destroy(
           new TransportError("protocol", "the peer sent a frame before the handshake"),
         ),
-      onGone: (error) =>
-        connected.reject(
-          error ?? new TransportError("broken", "the connection attempt failed", { address: to }),
-        ),
+      onGone: (
+        error = new TransportError("broken", "the connection attempt failed", { address: to }),
+      ) => connected.reject(layer.refusalIn?.(error, to) ?? error),
     },
   });
   const release = onAbort(signal, () => framed.destroy(abortError(signal, to)));

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import type { Address } from "../address.ts";
-import { TransportError } from "../errors.ts";
+import { isTransportError, TransportError } from "../errors.ts";
 import { FairQueue } from "../internal/fair-queue.ts";
 import { deliverConnection } from "../internal/callbacks.ts";
 import { requireType } from "../internal/argument-checks.ts";
@@ -117,8 +117,9 @@ class NodeListener<C extends NodeConnection> implements Listener, SocketReceiver
     let connection: C;
     try {
       connection = await this.#receive(socket);
-    } catch {
-      counters.handshakesFailed += 1;
+    } catch (error) {
+      const isTurnedAway = isTransportError(error) && error.retryAfterMs !== undefined;
+      counters[isTurnedAway ? "connectionsRefused" : "handshakesFailed"] += 1;
       socket.destroy();
       return;
     } finally {

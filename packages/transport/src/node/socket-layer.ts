@@ -26,6 +26,8 @@ export interface DialLayer<C extends NodeConnection> {
     /** Timeout for this event after the connect, in milliseconds. */
     readonly timeoutMs: number;
   };
+  /** Returns the listener's refusal, if this error of the security handshake stands for one. */
+  refusalIn?(error: Error, to: Address): Error | undefined;
   /**
    * Checks the listener.
    * @throws TransportError if it is not the right one; nothing was sent to it then.

@@ -1,11 +1,14 @@
 import type { Socket } from "node:net";
 import { createServer, type Server, type TLSSocket } from "node:tls";
-import { TransportError } from "../errors.ts";
-import { FairQueue } from "../internal/fair-queue.ts";
+import { isTransportError, TransportError } from "../errors.ts";
 import { readFirstByte, TLS_HANDSHAKE_BYTE } from "../internal/first-byte.ts";
 import type { ResolvedCredentials } from "./credentials.ts";
+import { closedByPeer, HandshakeLimiter } from "./handshake-limiter.ts";
+import { HeldHello } from "./held-hello.ts";
 import { HANDSHAKE_SLOT_MS_MAX } from "./limits.ts";
+import { LowPriorityGate, RETRY_AFTER_MS_MIN } from "./low-priority-gate.ts";
 import type { TlsSettings } from "./options.ts";
+import { busyError, encodeRetryAlert, priorityIn } from "./priority.ts";
 
 /**
  * The name of this transport in the TLS handshake (ALPN). The protocol of the application follows
@@ -22,12 +25,14 @@ export class TlsAcceptor {
    * handshakes at the same time.
    */
   readonly #certificateLimiter: HandshakeLimiter;
+  readonly #lowPriority = new LowPriorityGate();
   readonly #timeoutMs: number;
   readonly #pending = new Map<string, (socket: TLSSocket) => void>();
 
   constructor(credentials: ResolvedCredentials, settings: TlsSettings) {
-    this.#limiter = new HandshakeLimiter(settings.concurrentHandshakesMax);
-    this.#certificateLimiter = new HandshakeLimiter(settings.concurrentHandshakesMax);
+    const { concurrentHandshakesMax } = settings;
+    this.#limiter = new HandshakeLimiter(concurrentHandshakesMax, HANDSHAKE_SLOT_MS_MAX);
+    this.#certificateLimiter = new HandshakeLimiter(concurrentHandshakesMax, HANDSHAKE_SLOT_MS_MAX);
     this.#timeoutMs = settings.node.handshakeTimeoutMs;
     // This server does not listen. It gets the sockets of the TCP listeners.
     this.#server = createServer({
@@ -54,33 +59,46 @@ export class TlsAcceptor {
    * Waits for a handshake slot, then performs the handshake. If it rejects, the caller destroys the
    * socket.
    */
-  async secure(socket: Socket): Promise<TLSSocket> {
+  async secure(socket: Socket, isReady: () => boolean): Promise<TLSSocket> {
     if ((await readFirstByte(socket, this.#timeoutMs)) !== TLS_HANDSHAKE_BYTE) {
       throw new TransportError("protocol", "the peer does not use TLS");
     }
-    const source = socket.remoteAddress ?? "";
-    const releaseSlot = await this.#limiter.next(source);
-    const secured = await this.#handshake(socket).finally(releaseSlot);
+    const hello = await HeldHello.read(socket);
+    const priority = priorityIn(hello.bytes);
+    if (priority !== "low") return this.#secureInTurn(socket, hello, priority === "high");
+    try {
+      if (!isReady()) throw busyError(RETRY_AFTER_MS_MIN);
+      return await this.#lowPriority.pass(socket, () => this.#secureInTurn(socket, hello, false));
+    } catch (error) {
+      const retryAfterMs = isTransportError(error) ? error.retryAfterMs : undefined;
+      if (retryAfterMs !== undefined) socket.write(encodeRetryAlert(retryAfterMs));
+      throw error;
+    }
+  }
+
+  async #secureInTurn(socket: Socket, hello: HeldHello, isUrgent: boolean): Promise<TLSSocket> {
+    const releaseSlot = await this.#limiter.acquire(socket, { isUrgent });
+    const secured = await this.#handshake(socket, hello).finally(releaseSlot);
     // OpenSSL refuses other names, but accepts a peer that offers none.
     if (secured.alpnProtocol !== ALPN_NAME) {
       throw new TransportError("protocol", `the peer did not offer ${ALPN_NAME}`);
     }
     // The slot is released only after the caller's work in this event-loop iteration.
-    const releaseCertificateSlot = await this.#certificateLimiter.next(source);
+    const releaseCertificateSlot = await this.#certificateLimiter.acquire(secured, { isUrgent });
     releaseCertificateSlot();
-    if (secured.destroyed) throw new TransportError("broken", "the peer closed the connection");
+    if (secured.destroyed) throw closedByPeer();
     return secured;
   }
 
-  #handshake(socket: Socket): Promise<TLSSocket> {
+  #handshake(socket: Socket, hello: HeldHello): Promise<TLSSocket> {
     const endpoints = endpointsOf(socket);
     return new Promise((resolve, reject) => {
       const fail = (): void => {
         this.#pending.delete(endpoints);
         reject(new TransportError("broken", "the TLS handshake failed"));
       };
-      if (socket.destroyed) {
-        fail();
+      if (!hello.putBack()) {
+        reject(closedByPeer());
         return;
       }
       socket.once("close", fail);
@@ -98,42 +116,4 @@ export class TlsAcceptor {
 function endpointsOf(socket: Socket): string {
   const { localAddress, localPort, remoteAddress, remotePort } = socket;
   return [localAddress, localPort, remoteAddress, remotePort].join(" ");
-}
-
-/**
- * Limits how many handshakes are computed at the same time. The others wait, and are served
- * round-robin by IP address.
- */
-class HandshakeLimiter {
-  readonly #waiting = new FairQueue<() => void>();
-  #free: number;
-
-  constructor(concurrentMax: number) {
-    this.#free = concurrentMax;
-  }
-
-  /**
-   * Acquires a slot, and resolves to a function that releases it. It is released automatically
-   * after {@link HANDSHAKE_SLOT_MS_MAX}.
-   */
-  async next(source: string): Promise<() => void> {
-    if (this.#free > 0) this.#free -= 1;
-    else await new Promise<void>((resolve) => this.#waiting.add(source, resolve));
-    let ended = false;
-    const end = (): void => {
-      if (ended) return;
-      ended = true;
-      clearTimeout(timer);
-      // Let pending events run before the next handshake gets the slot.
-      setImmediate(() => this.#pass());
-    };
-    const timer = setTimeout(end, HANDSHAKE_SLOT_MS_MAX);
-    return end;
-  }
-
-  #pass(): void {
-    const resolve = this.#waiting.takeNext();
-    if (resolve === undefined) this.#free += 1;
-    else resolve();
-  }
 }

@@ -7,4 +7,5 @@ export type { TlsConnection } from "./connection.ts";
 export type { TlsCredentials } from "./credentials.ts";
 export type { TlsDialOptions, TlsListenOptions, TlsTransportOptions } from "./options.ts";
 export { type AuthorizePeer, requireValidCertificate, type TlsPeer } from "./peer.ts";
+export type { DialPriority } from "./priority.ts";
 export { createTlsTransport, type TlsTransport, type TlsTransportStats } from "./transport.ts";

@@ -25,6 +25,24 @@ export const CONCURRENT_HANDSHAKES_MAX_DEFAULT = 8;
  */
 export const HANDSHAKE_SLOT_MS_MAX = 20;
 
+/** Handshakes with dialers of low priority that are in progress at the same time. */
+export const LOW_PRIORITY_HANDSHAKES_MAX = 32;
+
+/** Time after which such a handshake no longer counts as in progress, in milliseconds. */
+export const LOW_PRIORITY_SLOT_MS_MAX = 500;
+
+/**
+ * Dialers of low priority that wait for their handshake, for about 2 s at most. Further ones are
+ * told when to try again.
+ */
+export const LOW_PRIORITY_WAITING_MAX = 128;
+
+/** The longest `retryAfterMs` that a listener can send, or anyone who forges its answer. */
+export const RETRY_AFTER_MS_MAX = 8_000;
+
+/** Bytes that a dialer may send before its handshake begins. Then the connection is closed. */
+export const CLIENT_HELLO_BYTES_MAX: number = 32 * 1024;
+
 /**
  * Default for how long a dialer waits for the listener's TLS handshake, in milliseconds: a listener
  * that thousands of peers dial at once takes tens of seconds for them. Then `dial` fails with

@@ -11,6 +11,7 @@ import {
   PENDING_HANDSHAKES_MAX_DEFAULT,
 } from "./limits.ts";
 import type { AuthorizePeer } from "./peer.ts";
+import type { DialPriority } from "./priority.ts";
 
 /**
  * Options of {@link createTlsTransport}: those of TCP, and more. `connectionsMax` is 8,192 by
@@ -43,6 +44,11 @@ export interface TlsTransportOptions extends NodeTransportOptions {
 export interface TlsDialOptions extends DialOptions {
   /** Authorizes the listener before anything is sent to it. Default: the transport's. */
   readonly authorize?: AuthorizePeer;
+  /**
+   * `high` does not wait behind other dialers. With `low`, a busy listener refuses the dial before
+   * the handshake, with `retryAfterMs` in the error. Default: the dial waits for its turn.
+   */
+  readonly priority?: DialPriority | undefined;
 }
 
 /** Options of `listen`. */
@@ -50,6 +56,8 @@ export interface TlsListenOptions extends Omit<ListenOptions, "onConnection"> {
   readonly onConnection: (connection: TlsConnection) => void;
   /** Authorizes dialers. Default: the transport's. */
   readonly authorize?: AuthorizePeer;
+  /** While it returns false, dialers of low priority are told to try again. Default: ready. */
+  readonly isReady?: () => boolean;
 }
 
 /** Options with all defaults filled in, without credentials. */

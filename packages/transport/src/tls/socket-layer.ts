@@ -4,6 +4,7 @@ import type { Address } from "../address.ts";
 import { isTransportError, TransportError } from "../errors.ts";
 import { warn } from "../internal/callbacks.ts";
 import { requireType } from "../internal/argument-checks.ts";
+import { invalid } from "../internal/failures.ts";
 import { KEEP_ALIVE_DELAY_MS } from "../node/limits.ts";
 import type {
   CreateConnection,
@@ -16,6 +17,7 @@ import { TlsNodeConnection } from "./connection.ts";
 import type { ResolvedCredentials } from "./credentials.ts";
 import type { TlsDialOptions, TlsListenOptions, TlsSettings } from "./options.ts";
 import { type AuthorizePeer, runAuthorize, readPeer, refusalOf, type TlsPeer } from "./peer.ts";
+import { busyError, PRIORITY_NAMES, retryAfterMsIn } from "./priority.ts";
 
 /** TLS between TCP and frames. */
 export class TlsSocketLayer implements SocketLayer<TlsNodeConnection> {
@@ -41,15 +43,18 @@ export class TlsSocketLayer implements SocketLayer<TlsNodeConnection> {
   }
 
   dialer(options: TlsDialOptions): DialLayer<TlsNodeConnection> {
-    const { protocol, authorize = this.#authorize } = options;
+    const { protocol, priority, authorize = this.#authorize } = options;
     requireType(authorize, "authorize", "function");
+    if (priority !== undefined && !Object.hasOwn(PRIORITY_NAMES, priority)) {
+      throw invalid('priority must be "high" or "low"');
+    }
     const { context, roots } = this.#credentials;
     return {
       connect: (tcpOptions) => {
         const socket = connect({
           ...tcpOptions,
           secureContext: context,
-          ALPNProtocols: [ALPN_NAME],
+          ALPNProtocols: priority ? [ALPN_NAME, PRIORITY_NAMES[priority]] : [ALPN_NAME],
           // Certificates name nodes, not hosts. `identify` checks them.
           servername: "",
           checkServerIdentity: () => undefined,
@@ -62,6 +67,10 @@ export class TlsSocketLayer implements SocketLayer<TlsNodeConnection> {
         return socket;
       },
       security: { event: "secureConnect", timeoutMs: this.#settings.answerTimeoutMs },
+      refusalIn: (error, to) => {
+        const retryAfterMs = priority === "low" ? retryAfterMsIn(error) : undefined;
+        return retryAfterMs === undefined ? undefined : busyError(retryAfterMs, to);
+      },
       identify: (socket, to) => {
         const secured = tlsSocket(socket);
         if (secured.alpnProtocol !== ALPN_NAME) {
@@ -78,14 +87,15 @@ export class TlsSocketLayer implements SocketLayer<TlsNodeConnection> {
   }
 
   listener(
-    options: Pick<TlsListenOptions, "address" | "authorize">,
+    options: Pick<TlsListenOptions, "address" | "authorize" | "isReady">,
   ): ListenLayer<TlsNodeConnection> {
-    const { authorize = this.#authorize } = options;
+    const { authorize = this.#authorize, isReady = () => true } = options;
     requireType(authorize, "authorize", "function");
+    requireType(isReady, "isReady", "function");
     const acceptor = (this.#acceptor ??= new TlsAcceptor(this.#credentials, this.#settings));
     return {
       kind: "tls",
-      secure: (socket) => acceptor.secure(socket),
+      secure: (socket) => acceptor.secure(socket, isReady),
       identify: (socket): CreateConnection<TlsNodeConnection> => {
         const peer = readPeer(tlsSocket(socket), this.#credentials.roots);
         return (framed, settings, protocol) => {

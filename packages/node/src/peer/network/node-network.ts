@@ -7,13 +7,14 @@ import {
   FRAME_BYTES_MAX_DEFAULT,
   isTransportError,
 } from "@waggle/transport";
-import type { TlsConnection, TlsPeer } from "@waggle/transport/tls";
+import type { DialPriority, TlsConnection, TlsPeer } from "@waggle/transport/tls";
 import { isUnspecified } from "../../base/addresses.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { NodeContext } from "../../base/context.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import { dialsWithSharedKeys, type Identity } from "../../base/identity/identity.ts";
 import type { Random } from "../../base/platform.ts";
+import { LARGE_SWARM_NODES } from "../../base/ticks.ts";
 import { DIAL_TIMEOUT_MS } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import { exchangeGossipProofs } from "./key-proof.ts";
@@ -77,6 +78,7 @@ export class NodeNetwork {
   readonly #interceptors = new Set<(data: Uint8Array) => boolean>();
   #identity: NetworkIdentity = {};
   #joinSecrets: Cluster["joinSecrets"] | undefined;
+  #isReadyForSessions = (): boolean => true;
   #datagramHandler: DatagramHandler | undefined;
   #refusalHandler: ((reason: string) => void) | undefined;
 
@@ -87,6 +89,7 @@ export class NodeNetwork {
     this.#logger = logger;
     this.#port = new NodePort(platform.network, {
       authorize: (peer, protocol) => this.#authorizeDialer(peer, protocol),
+      isReady: () => this.#handlers.has(PROTOCOLS.session.name) && this.#isReadyForSessions(),
       onTls: (connection) => void this.#acceptTls(connection),
       onSealed: (connection) => this.#acceptShared(connection),
       onDatagram: ({ from, data }) => {
@@ -131,6 +134,11 @@ export class NodeNetwork {
   /** Removes the handler. Existing connections stay open. */
   stopServing(protocol: ProtocolName): void {
     this.#handlers.delete(protocol);
+  }
+
+  /** While `isReady` returns false, agents of a large swarm are turned away before the handshake. */
+  admitSessionsWhile(isReady: () => boolean): void {
+    this.#isReadyForSessions = isReady;
   }
 
   onDatagram(handler: DatagramHandler): void {
@@ -243,7 +251,8 @@ export class NodeNetwork {
       throw refuse("wrong-node", `another node than ${nodeId} answers at its address`);
     };
     try {
-      const connection = await this.#port.tls.dial(to, { protocol, signal, authorize });
+      const priority = this.#priorityOf(protocol);
+      const connection = await this.#port.tls.dial(to, { protocol, signal, authorize, priority });
       await this.#establish(connection, "dialer", allowed);
       return connection;
     } catch (error) {
@@ -258,6 +267,13 @@ export class NodeNetwork {
       }
       throw error;
     }
+  }
+
+  /** A small swarm can afford each handshake, after which an agent learns why it is refused. */
+  #priorityOf(protocol: ProtocolName): DialPriority | undefined {
+    if (ruleOf(protocol)?.isUrgent === true) return "high";
+    const isLarge = (this.#identity.trust?.swarmSize ?? 0) > LARGE_SWARM_NODES;
+    return isLarge && protocol === PROTOCOLS.session.name ? "low" : undefined;
   }
 
   #authorizeDialer(tlsPeer: TlsPeer, protocol: string): string {

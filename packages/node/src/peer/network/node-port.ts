@@ -18,6 +18,7 @@ import { sealedKeysOf } from "./shared-keys.ts";
 /** Receivers of everything that arrives at the port. */
 export interface PortReceivers {
   readonly authorize: AuthorizePeer;
+  readonly isReady: () => boolean;
   readonly onTls: (connection: TlsConnection) => void;
   readonly onSealed: (connection: Connection) => void;
   readonly onDatagram: (datagram: Datagram) => void;
@@ -67,11 +68,11 @@ export class NodePort {
 
   /** Accepts TLS from now on, and sealed connections only if `alsoSealed` is set. */
   listenWithTls(address: Address, { alsoSealed }: { readonly alsoSealed: boolean }): Promise<void> {
-    const { authorize, onTls, onSealed } = this.#receivers;
+    const { authorize, isReady, onTls, onSealed } = this.#receivers;
     return this.#serialize(async () => {
       const frameBytesMax = UNAUTHENTICATED_FRAME_BYTES_MAX;
       if (!this.#acceptsTls) {
-        await this.tls.listen({ address, authorize, frameBytesMax, onConnection: onTls });
+        await this.tls.listen({ address, authorize, isReady, frameBytesMax, onConnection: onTls });
       }
       this.#acceptsTls = true;
       if (alsoSealed) {

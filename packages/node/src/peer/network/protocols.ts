@@ -26,12 +26,19 @@ export interface ProtocolRule {
    * `swarm-node ca finish`.
    */
   readonly issuesCertificates?: boolean;
+  /** Whether its dials need not wait behind those of thousands of agents. */
+  readonly isUrgent?: boolean;
 }
 
 const MANAGERS = ["manager"] as const;
 const MEMBERS = ["manager", "worker"] as const;
 const MEMBER_KEYS = ["node", "manager"] as const;
-const BETWEEN_MANAGERS = { dialers: MANAGERS, listeners: MANAGERS, sharedKeys: MANAGERS } as const;
+const BETWEEN_MANAGERS = {
+  dialers: MANAGERS,
+  listeners: MANAGERS,
+  sharedKeys: MANAGERS,
+  isUrgent: true,
+} as const;
 const FROM_MANAGERS = { dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MANAGERS } as const;
 const TO_MANAGERS = {
   dialers: [...MEMBERS, "outdated"],

@@ -1,0 +1,91 @@
+import type { Socket } from "node:net";
+import { TransportError } from "../errors.ts";
+import { FairQueue } from "../internal/fair-queue.ts";
+import { withResolvers } from "../internal/with-resolvers.ts";
+
+/** A socket that waits for a slot. */
+interface Waiter {
+  readonly admit: () => void;
+  readonly reject: (error: TransportError) => void;
+}
+
+/**
+ * Limits how many handshakes run at the same time. The others wait, and are served round-robin by
+ * IP address. Urgent ones have their own queue, which gets every second slot: any peer can claim to
+ * be urgent, so it must not starve the others.
+ */
+export class HandshakeLimiter {
+  readonly #ordinary = new FairQueue<Waiter>();
+  readonly #urgent = new FairQueue<Waiter>();
+  readonly #slotMs: number;
+  #free: number;
+  #isUrgentNext = true;
+
+  /** @param slotMs - The time after which a slot is released automatically. */
+  constructor(concurrentMax: number, slotMs: number) {
+    this.#free = concurrentMax;
+    this.#slotMs = slotMs;
+  }
+
+  get waiting(): number {
+    return this.#ordinary.size + this.#urgent.size;
+  }
+
+  /**
+   * Acquires a slot, and resolves to a function that releases it.
+   * @throws TransportError `broken` if the socket closes first.
+   */
+  async acquire(
+    socket: Socket,
+    { isUrgent = false }: { isUrgent?: boolean } = {},
+  ): Promise<() => void> {
+    if (socket.destroyed) throw closedByPeer();
+    if (this.#free > 0) this.#free -= 1;
+    else await this.#wait(socket, isUrgent ? this.#urgent : this.#ordinary);
+    let ended = false;
+    const end = (): void => {
+      if (ended) return;
+      ended = true;
+      clearTimeout(timer);
+      // Let pending events run before the next handshake gets the slot.
+      setImmediate(() => this.#pass());
+    };
+    const timer = setTimeout(end, this.#slotMs);
+    return end;
+  }
+
+  /**
+   * Makes room for `source` by rejecting a waiter of an address that has far more. Returns whether
+   * there was one.
+   */
+  evictFor(source: string, createError: () => TransportError): boolean {
+    const waiter = this.#ordinary.takeSurplus(source);
+    waiter?.reject(createError());
+    return waiter !== undefined;
+  }
+
+  async #wait(socket: Socket, queue: FairQueue<Waiter>): Promise<void> {
+    const { promise, resolve, reject } = withResolvers<undefined>();
+    const waiter = { admit: () => resolve(undefined), reject };
+    const onClose = (): void => {
+      queue.delete(waiter);
+      reject(closedByPeer());
+    };
+    queue.add(socket.remoteAddress ?? "", waiter);
+    socket.once("close", onClose);
+    await promise.finally(() => socket.off("close", onClose));
+  }
+
+  #pass(): void {
+    const waiter = this.#isUrgentNext
+      ? (this.#urgent.takeNext() ?? this.#ordinary.takeNext())
+      : (this.#ordinary.takeNext() ?? this.#urgent.takeNext());
+    this.#isUrgentNext = !this.#isUrgentNext;
+    if (waiter === undefined) this.#free += 1;
+    else waiter.admit();
+  }
+}
+
+export function closedByPeer(): TransportError {
+  return new TransportError("broken", "the peer closed the connection");
+}
