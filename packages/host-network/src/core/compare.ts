@@ -18,17 +18,22 @@ export function* compare(found: readonly Resource[], wanted: ResourceSet): Steps
   }
   // The remaining resources are not wanted.
   for (const before of present.values()) changes.push({ before, after: undefined });
-  return withDroppedResources(changes, wanted);
+  return yield* withDroppedResources(changes, wanted);
+}
+
+/** Takes the changes that turn the last applied resources into the wanted ones. */
+export function* takeChanges(wanted: ResourceSet): Steps<ResourceChange[]> {
+  return yield* withDroppedResources(yield* wanted.takeChanges(), wanted);
 }
 
 /**
  * Adds resources that the kernel drops as a side effect: a bridge loses its neighbours when its MAC
  * address changes, and a new tunnel has no forwarding entries.
  */
-export function withDroppedResources(
+function* withDroppedResources(
   changes: readonly ResourceChange[],
   wanted: ResourceSet,
-): ResourceChange[] {
+): Steps<ResourceChange[]> {
   const remade = new Set<string>();
   for (const { before, after } of changes) {
     if (before === undefined || differsInMtu(before, after)) continue;
@@ -37,8 +42,10 @@ export function withDroppedResources(
   if (remade.size === 0) return [...changes];
   const isLost = (resource: Resource | undefined): boolean =>
     (resource?.kind === "neighbour" || resource?.kind === "path") && remade.has(resource.device);
-  const lost = [...wanted].flatMap(([, after]) =>
-    isLost(after) ? [{ before: undefined, after }] : [],
-  );
-  return [...changes.filter(({ before, after }) => !isLost(after ?? before)), ...lost];
+  const all = changes.filter(({ before, after }) => !isLost(after ?? before));
+  for (const [, after] of wanted) {
+    if (isLost(after)) all.push({ before: undefined, after });
+    yield;
+  }
+  return all;
 }

@@ -1,9 +1,9 @@
 import { IPV6_MTU_MIN } from "../limits.ts";
-import type { NetworkService, OverlayNetwork } from "../types.ts";
+import type { OverlayNetwork } from "../types.ts";
 import { bridgeName, type HostConfig } from "./config.ts";
 import { mappingOf } from "./ipv6.ts";
 import { mtuOf } from "./mtu.ts";
-import { balancerResources, element, type Resource, type ServiceContext } from "./resource.ts";
+import { element, type Resource } from "./resource.ts";
 
 /**
  * The source of a bridge's neighbour solicitations. Its automatic link-local address can be used
@@ -58,27 +58,4 @@ export function ipv6MemberResources(
     { kind: "neighbour", device: bridgeName(config, network.vxlanId), address: own, mac },
     ...(isLost ? [element("lost6", own)] : []),
   ];
-}
-
-/** The resources for a service's virtual IPs in networks with IPv6. */
-export function ipv6VipResources(service: NetworkService, context: ServiceContext): Resource[] {
-  const { config, networks, targets } = context;
-  return service.addresses.flatMap(({ networkId, virtualIp }): Resource[] => {
-    const network = networks.get(networkId);
-    const mapping = network && mappingOf(network);
-    if (network === undefined || mapping === undefined || virtualIp === undefined) return [];
-    const bridge = bridgeName(config, network.vxlanId);
-    const vip = mapping.toIpv6(virtualIp);
-    return [
-      // Unlike in IPv4, the virtual IP is not added to the bridge, because Docker removes all IPv6
-      // addresses that it does not know.
-      { kind: "proxy", device: bridge, address: vip },
-      element("vip_addresses6", vip),
-      ...balancerResources(`vip6-${virtualIp}`, targets(networkId, `vip-${virtualIp}`), {
-        entries: [["vips6", `${bridge} . ${vip}`]],
-        target: (address, index) =>
-          element("vip_targets6", `${vip} . ${index}`, mapping.toIpv6(address)),
-      }),
-    ];
-  });
 }

@@ -1,27 +1,26 @@
-import type { NetworkService } from "../types.ts";
-import { addressesIn, type ServiceDirectory, membersOf } from "./directory.ts";
+import type { Member, NetworkService, OverlayNetwork } from "../types.ts";
+import { addressesIn } from "./directory.ts";
 import { element, type Resource } from "./resource.ts";
 
 /**
- * The resources that make sibling services see each other's virtual IPs as source addresses.
- * Includes members that are not ready, since they already open connections.
+ * The resources of a member that make sibling services see each other's virtual IPs as source
+ * addresses. It needs them before it is ready, since it already opens connections.
  */
-export function siblingResources(service: NetworkService, directory: ServiceDirectory): Resource[] {
-  const { id, addresses, siblingGroup, callsFromVirtualIp = false } = service;
+export function siblingResources(
+  member: Member,
+  { addresses, siblingGroup, callsFromVirtualIp = false }: NetworkService,
+  networks: ReadonlyMap<string, OverlayNetwork>,
+): Resource[] {
   if (siblingGroup === undefined) return [];
-  const members = membersOf(directory, directory.model.membersByService.get(id));
-  const local = members.filter(({ host }) => host === undefined);
   return addresses.flatMap(({ networkId, virtualIp }) => {
-    const network = directory.model.networks.get(networkId);
+    const network = networks.get(networkId);
     if (network === undefined || network.routingOnly === true) return [];
-    const callers = callsFromVirtualIp && virtualIp !== undefined ? members : [];
-    return [
-      ...addressesIn(networkId, local).map((address) =>
-        element("sibling_groups", address, String(siblingGroup)),
-      ),
-      ...addressesIn(networkId, callers).map((address) =>
-        element("sibling_sources", `${address} . ${siblingGroup}`, virtualIp),
-      ),
-    ];
+    const isCaller = callsFromVirtualIp && virtualIp !== undefined;
+    return addressesIn(networkId, [member]).flatMap((address) => [
+      ...(member.host === undefined
+        ? [element("sibling_groups", address, String(siblingGroup))]
+        : []),
+      ...(isCaller ? [element("sibling_sources", `${address} . ${siblingGroup}`, virtualIp)] : []),
+    ]);
   });
 }

@@ -31,24 +31,6 @@ export function servingMembers(directory: ServiceDirectory, serviceId: string): 
   return ready.length > 0 ? ready : members.filter((member) => isStandby(directory, member));
 }
 
-/**
- * The addresses at which a port that is published through this network reaches members. For a
- * routing-only network, any other such network will do.
- */
-export function publishedAddresses(
-  { networks }: NetworkModel,
-  networkId: string,
-  members: readonly Member[],
-): string[] {
-  const isRouting = (id: string): boolean => networks.get(id)?.routingOnly === true;
-  return members.flatMap(({ addresses }) => {
-    const found =
-      addresses.find((each) => each.networkId === networkId) ??
-      addresses.find((each) => isRouting(networkId) && isRouting(each.networkId));
-    return found?.address ?? [];
-  });
-}
-
 /** The addresses of members in one network. */
 export function addressesIn(networkId: string, members: readonly Member[]): string[] {
   return members.flatMap(({ addresses }) =>

@@ -1,65 +1,86 @@
-import type { Member } from "../types.ts";
+import type { Member, NetworkService, OverlayNetwork } from "../types.ts";
+import { Balancer, type TargetOrders, targetOrdersOf } from "./balancer.ts";
 import type { HostConfig } from "./config.ts";
+import { frontendsOf, type ServiceContext } from "./derive-services.ts";
 import { siblingResources } from "./derive-siblings.ts";
-import { memberResources, networkResources, serviceResources } from "./derive.ts";
-import { addressesIn, publishedAddresses, servingMembers } from "./directory.ts";
-import type { AffectedIds, NetworkModel } from "./model.ts";
+import { isShared, memberResources, networkResources } from "./derive.ts";
+import { isEqual } from "./is-equal.ts";
+import { type AffectedIds, type NetworkModel, nothingAffected } from "./model.ts";
 import { ResourceSet } from "./resource-set.ts";
-import type { Resource, ServiceContext } from "./resource.ts";
+import type { Resource } from "./resource.ts";
+import { ServiceBalancers } from "./service-balancers.ts";
 import type { Steps } from "./steps.ts";
 
 /**
  * Computes the resources of this host from the desired state, and updates only what a change
  * affects.
+ *
+ * The resources of members and load balancers are not stored. Instead, this class keeps the state
+ * of its last update, from which it derives what a change removes.
  */
 export class HostResources {
-  readonly resources: ResourceSet = new ResourceSet();
-  readonly #config: HostConfig;
+  readonly resources: ResourceSet = new ResourceSet(() => this.#derivedResources());
   readonly #model: NetworkModel;
+  readonly #context: ServiceContext;
+  readonly #networks = new Map<string, OverlayNetwork>();
+  readonly #members = new Map<string, Member>();
+  readonly #services = new Map<string, NetworkService>();
   readonly #lostHosts = new Set<string>();
-  readonly #takenAt: ServiceContext["takenAt"];
-  #adopted: Arrangements = new Map();
+  readonly #balancers = new Map<string | undefined, ServiceBalancers>();
+  readonly #uncommitted = new Set<ServiceBalancers>();
+  /** The indexes that targets had in an earlier process, or before their service changed. */
+  #preferred: TargetOrders = new Map();
 
   constructor(config: HostConfig, model: NetworkModel, takenAt: ServiceContext["takenAt"]) {
-    this.#config = config;
     this.#model = model;
-    this.#takenAt = takenAt;
+    this.#context = { config, networks: this.#networks, takenAt };
   }
 
   /** Updates the resources that a change of the model affects. */
   *update({ networks, members, services }: AffectedIds): Steps<void> {
     const model = this.#model;
+    // Most changes only turn members ready or not ready, which concerns only the balancers.
+    const isContextSame = networks.size + services.size === 0;
+    const changed: string[] = [];
+    for (const id of members) {
+      const isSame =
+        isContextSame && differsInReadiness(this.#members.get(id), model.members.get(id));
+      if (!isSame) changed.push(id);
+      yield;
+    }
+    // Everything old is removed first, because an address or port can pass to another owner.
+    const replaced: Balancer[] = [];
+    for (const id of services) replaced.push(...(yield* this.#removeBalancers(id)));
+    yield* this.#updateTargets("remove", members);
+    yield* this.#updateMembers("remove", changed);
+    for (const id of members) copyItem(id, model.members, this.#members);
+    for (const id of services) copyItem(id, model.services, this.#services);
     for (const id of networks) {
+      copyItem(id, model.networks, this.#networks);
       const network = model.networks.get(id);
-      const wanted = network === undefined ? [] : networkResources(network, this.#config);
+      const wanted = network === undefined ? [] : networkResources(network, this.#context.config);
       this.resources.replace(`network ${id}`, wanted);
       yield;
     }
-    for (const id of members) {
-      const member = model.members.get(id);
-      const wanted =
-        member === undefined
-          ? []
-          : memberResources(member, model.networks, {
-              config: this.#config,
-              isLost: this.#isLost(member),
-            });
-      this.resources.replace(`member ${id}`, wanted);
-      yield;
-    }
-    for (const id of services) {
-      this.updateService(id);
-      yield;
-    }
+    yield* this.#updateMembers("add", changed);
+    yield* this.#updateTargets("add", members);
+    yield* this.#commitTargets();
+    for (const id of services) yield* this.#addService(id);
+    for (const { id } of replaced) this.#preferred.delete(id);
   }
 
   /**
    * Marks a host as lost or reachable. Members on a lost host get no new connections, and their
    * existing ones are reset.
    */
-  setLost(host: string, isLost: boolean): Steps<void> {
+  *setLost(host: string, isLost: boolean): Steps<void> {
+    const members = this.#model.membersByHost.get(host);
+    yield* this.#updateTargets("remove", members);
+    yield* this.#updateMembers("remove", members);
     this.noteLost(host, isLost);
-    return this.update(this.#model.affectedByHost(host));
+    yield* this.#updateMembers("add", members);
+    yield* this.#updateTargets("add", members);
+    yield* this.#commitTargets();
   }
 
   /** Like `setLost`, for a model that has no members yet. */
@@ -70,7 +91,7 @@ export class HostResources {
 
   /** Adopts the load balancer indexes that an earlier process assigned to members. */
   adopt(found: Iterable<Resource>): void {
-    this.#adopted = arrangementsOf(found);
+    this.#preferred = targetOrdersOf(found);
   }
 
   isReady(member: Member): boolean {
@@ -78,34 +99,85 @@ export class HostResources {
   }
 
   /** Updates a service after a change outside of the model, e.g. of its reserved ports. */
-  updateService(id: string): void {
-    const service = this.#model.services.get(id);
-    if (service === undefined) {
-      this.resources.replace(`service ${id}`, []);
-      return;
+  updateService(id: string): Steps<void> {
+    return this.update({ ...nothingAffected(), services: new Set([id]) });
+  }
+
+  *#updateMembers(action: "add" | "remove", ids: Iterable<string>): Steps<void> {
+    const { resources } = this;
+    for (const id of ids) {
+      const member = this.#members.get(id);
+      if (member === undefined) continue;
+      for (const resource of this.#resourcesOf(member)) {
+        if (isShared(resource, member)) {
+          resources[action === "add" ? "retain" : "release"](resource);
+        } else resources[action === "add" ? "noteAdded" : "noteRemoved"](resource);
+      }
+      yield;
     }
-    const previous = arrangementsOf(this.resources.of(`service ${id}`));
-    const directory = { model: this.#model, isReady: (member: Member) => this.isReady(member) };
-    const serving = servingMembers(directory, id);
-    const ready = serving.filter(directory.isReady);
-    // Fallback members get no external traffic: none through a published port, or a virtual IP of a
-    // routing-only network.
-    const addressesFor = (networkId: string, balancer: string): string[] => {
-      if (!balancer.startsWith("vip-")) return publishedAddresses(this.#model, networkId, ready);
-      const isInner = this.#model.networks.get(networkId)?.routingOnly !== true;
-      return addressesIn(networkId, isInner ? serving : ready);
-    };
-    const wanted = serviceResources(service, {
-      config: this.#config,
-      networks: this.#model.networks,
-      takenAt: this.#takenAt,
-      targets: (networkId, balancer) =>
-        arrange(
-          previous.get(balancer) ?? this.#adopted.get(balancer) ?? [],
-          new Set(addressesFor(networkId, balancer)),
-        ),
-    });
-    this.resources.replace(`service ${id}`, [...wanted, ...siblingResources(service, directory)]);
+  }
+
+  *#updateTargets(action: "add" | "remove", ids: Iterable<string>): Steps<void> {
+    for (const id of ids) {
+      const member = this.#members.get(id);
+      const balancers = this.#balancers.get(member?.serviceId);
+      if (member === undefined || balancers === undefined || this.#isLost(member)) continue;
+      balancers.update(action, member);
+      this.#uncommitted.add(balancers);
+      yield;
+    }
+  }
+
+  *#commitTargets(): Steps<void> {
+    for (const balancers of this.#uncommitted) yield* balancers.commit(this.#preferred);
+    this.#uncommitted.clear();
+  }
+
+  *#removeBalancers(serviceId: string): Steps<readonly Balancer[]> {
+    const { balancers = [] } = this.#balancers.get(serviceId) ?? {};
+    for (const balancer of balancers) {
+      this.#preferred.set(balancer.id, balancer.targets);
+      for (const resource of balancer) {
+        this.resources.noteRemoved(resource);
+        yield;
+      }
+    }
+    this.#balancers.delete(serviceId);
+    return balancers;
+  }
+
+  *#addService(id: string): Steps<void> {
+    const service = this.#services.get(id);
+    const frontends = service === undefined ? [] : frontendsOf(service, this.#context);
+    this.resources.replace(
+      `service ${id}`,
+      frontends.flatMap(({ resources }) => resources),
+    );
+    yield;
+    if (frontends.length === 0) return;
+    const balancers = new ServiceBalancers(
+      frontends.map(({ balancer }) => new Balancer(balancer, this.resources)),
+    );
+    this.#balancers.set(id, balancers);
+    yield* this.#updateTargets("add", this.#model.membersByService.get(id));
+    yield* this.#commitTargets();
+  }
+
+  *#derivedResources(): Generator<Resource> {
+    for (const member of this.#members.values()) {
+      yield* this.#resourcesOf(member).filter((resource) => !isShared(resource, member));
+    }
+    for (const { balancers } of this.#balancers.values()) {
+      for (const balancer of balancers) yield* balancer;
+    }
+  }
+
+  #resourcesOf(member: Member): Resource[] {
+    const { config } = this.#context;
+    const own = memberResources(member, this.#networks, { config, isLost: this.#isLost(member) });
+    const service = this.#services.get(member.serviceId ?? "");
+    if (service !== undefined) own.push(...siblingResources(member, service, this.#networks));
+    return own;
   }
 
   #isLost({ host }: Member): boolean {
@@ -113,32 +185,15 @@ export class HostResources {
   }
 }
 
-/**
- * Assigns the numbers from 0 to the items of `wanted`, without gaps. Items keep their number if
- * possible, so that adding or removing one changes one or two numbers, however many there are.
- */
-function arrange(previous: readonly string[], wanted: ReadonlySet<string>): string[] {
-  const kept = previous.slice(0, wanted.size).map((item) => (wanted.has(item) ? item : undefined));
-  const placed = new Set(kept);
-  const rest = [...wanted].filter((item) => !placed.has(item)).values();
-  return Array.from(wanted, (_, index) => kept[index] ?? rest.next().value ?? "");
+/** Whether two versions of a member differ at most in whether they get connections. */
+function differsInReadiness(before: Member | undefined, after: Member | undefined): boolean {
+  if (before === undefined || after === undefined) return false;
+  const same = { ready: false, standby: false };
+  return isEqual({ ...before, ...same }, { ...after, ...same });
 }
 
-/** The addresses of members by load balancer, ordered by their indexes in it. */
-type Arrangements = ReadonlyMap<string, readonly string[]>;
-
-/** Reads the members' load balancer indexes from existing resources. */
-function arrangementsOf(resources: Iterable<Resource>): Arrangements {
-  const arrangements = new Map<string, string[]>();
-  for (const resource of resources) {
-    if (resource.kind !== "element") continue;
-    const kind = /^(vip|tcp|udp)_targets$/.exec(resource.set)?.[1];
-    if (kind === undefined) continue;
-    const [end, index] = resource.key.split(" . ");
-    const balancer = `${kind}-${end}`;
-    const members = arrangements.get(balancer) ?? [];
-    members[Number(index)] = resource.value.replace(/ \. .*/, "");
-    arrangements.set(balancer, members);
-  }
-  return arrangements;
+function copyItem<T>(id: string, from: ReadonlyMap<string, T>, to: Map<string, T>): void {
+  const item = from.get(id);
+  if (item === undefined) to.delete(id);
+  else to.set(id, item);
 }

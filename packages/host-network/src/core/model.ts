@@ -15,7 +15,10 @@ import { isEqual } from "./is-equal.ts";
 import { Multimap } from "./multimap.ts";
 import type { Steps } from "./steps.ts";
 
-/** Ids of everything that a change affects, directly or through references. */
+/**
+ * Ids of everything that a change affects, directly or through references. A change of a member
+ * does not affect its service.
+ */
 export interface AffectedIds {
   readonly networks: Set<string>;
   readonly members: Set<string>;
@@ -93,26 +96,10 @@ export class NetworkModel {
     };
   }
 
-  /** Everything that depends on whether a host is reachable. */
-  affectedByHost(host: string): AffectedIds {
-    const members = new Set(this.membersByHost.get(host));
-    const services = new Set<string>();
-    for (const id of members) {
-      const serviceId = this.members.get(id)?.serviceId;
-      if (serviceId !== undefined) services.add(serviceId);
-    }
-    return { networks: new Set(), members, services };
-  }
-
   #indexNetwork(network: OverlayNetwork, isThere: boolean, affected: AffectedIds): void {
     this.#claim(claimsOfNetwork(network), { kind: "network", id: network.id }, isThere);
     affected.networks.add(network.id);
-    for (const id of this.membersByNetwork.get(network.id)) {
-      affected.members.add(id);
-      // Its service may publish its ports through another routing-only network.
-      const serviceId = network.routingOnly === true ? this.members.get(id)?.serviceId : undefined;
-      if (serviceId !== undefined) affected.services.add(serviceId);
-    }
+    for (const id of this.membersByNetwork.get(network.id)) affected.members.add(id);
     for (const id of this.servicesByNetwork.get(network.id)) affected.services.add(id);
   }
 
@@ -126,10 +113,8 @@ export class NetworkModel {
     }
     if (host !== undefined) this.membersByHost[update](host, id);
     if (member.groupId !== undefined) this.membersByGroup[update](member.groupId, id);
+    if (serviceId !== undefined) this.membersByService[update](serviceId, id);
     affected.members.add(id);
-    if (serviceId === undefined) return;
-    this.membersByService[update](serviceId, id);
-    affected.services.add(serviceId);
   }
 
   #indexService(service: NetworkService, isThere: boolean, affected: AffectedIds): void {
@@ -143,6 +128,8 @@ export class NetworkModel {
       for (const name of names) this.servicesByName[update](nameKey(networkId, name), id);
     }
     affected.services.add(id);
+    if (service.siblingGroup === undefined) return;
+    for (const memberId of this.membersByService.get(id)) affected.members.add(memberId);
   }
 
   #claim(claims: readonly string[], owner: Owner, isThere: boolean): void {
@@ -178,7 +165,8 @@ function* replace<T extends Item>(
   index: (item: T, isThere: boolean) => void,
 ): Steps<void> {
   // If a change contains an item twice, the last version counts.
-  const last = new Map(put.map((item) => [item.id, item]));
+  // Items are copied, because the caller may change and pass them again.
+  const last = new Map(put.map((item) => [item.id, { ...item }]));
   for (const id of new Set([...remove, ...last.keys()])) {
     const [before, after] = [items.get(id), last.get(id)];
     if (before !== undefined) index(before, false);

@@ -1,5 +1,3 @@
-import type { OverlayNetwork, PublishedPort } from "../types.ts";
-import type { HostConfig } from "./config.ts";
 import type { Ipv4Set } from "./table.ts";
 
 /**
@@ -135,28 +133,6 @@ export function isSame(left: Resource | undefined, right: Resource | undefined):
   return left.kind === right.kind && contentOf(left) === contentOf(right);
 }
 
-/**
- * The resources of a load balancer. Without targets there are none, and connections are refused.
- */
-export function balancerResources(
-  chain: string,
-  targets: readonly string[],
-  {
-    entries,
-    target,
-  }: {
-    readonly entries: readonly (readonly [TableSet, string])[];
-    readonly target: (address: string, index: number) => Resource;
-  },
-): Resource[] {
-  if (targets.length === 0) return [];
-  return [
-    { kind: "balancer", chain, targets: targets.length },
-    ...entries.map(([set, key]) => element(set, key, `goto ${chain}`)),
-    ...targets.map(target),
-  ];
-}
-
 export function element(set: TableSet, key: string, value = ""): Resource {
   return { kind: "element", set, key, value };
 }
@@ -170,20 +146,4 @@ export function differsInMtu(before: Resource | undefined, after: Resource | und
   return (
     "mtu" in before && before.mtu !== after.mtu && isSame(before, { ...after, mtu: before.mtu })
   );
-}
-
-/** What the resources of a service depend on. */
-export interface ServiceContext {
-  readonly config: HostConfig;
-  readonly networks: ReadonlyMap<string, OverlayNetwork>;
-  /**
-   * Returns the addresses of the members that get a load balancer's connections, ordered by their
-   * indexes in it.
-   */
-  readonly targets: (networkId: string, balancer: string) => readonly string[];
-  /**
-   * The addresses at which other programs listen on the port; `0.0.0.0` and `::` stand for all of
-   * their family. Their traffic is not redirected.
-   */
-  readonly takenAt: (port: PublishedPort) => readonly string[];
 }

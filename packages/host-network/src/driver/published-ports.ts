@@ -34,6 +34,8 @@ export class PublishedPorts {
   /** Services whose ports may not be reserved yet. */
   readonly #unchecked = new Set<string>();
   #checksShared = false;
+  /** Whether a service has changed since the last `release`. */
+  #mayHoldUnused = false;
 
   constructor(model: NetworkModel, deps: PublishedPortsDependencies) {
     this.#model = model;
@@ -70,6 +72,7 @@ export class PublishedPorts {
     const [ids, checksShared] = [[...this.#unchecked], this.#checksShared];
     this.#unchecked.clear();
     this.#checksShared = false;
+    this.#mayHoldUnused ||= ids.length > 0;
     this.#forgetUnwanted();
     let listeners: Promise<Multimap | undefined> | undefined;
     for (const serviceId of ids) {
@@ -91,12 +94,14 @@ export class PublishedPorts {
         const addresses = [...found].filter((address) => withIpv6 || !isIpv6(address)).sort();
         this.#share({ serviceId, port, addresses });
       }
-      if (missing.length > 0) wanted.updateService(serviceId);
+      if (missing.length > 0) await runInSlices(wanted.updateService(serviceId));
     }
   }
 
   /** Releases ports that no service publishes any more, after redirection has ended. */
   async release(): Promise<void> {
+    if (!this.#mayHoldUnused) return;
+    this.#mayHoldUnused = false;
     await this.#reservations.keepOnly(
       [...this.#model.services.keys()].flatMap((id) => this.#portsOf(id)),
     );

@@ -1,4 +1,4 @@
-import { compare, withDroppedResources } from "../core/compare.ts";
+import { compare, takeChanges } from "../core/compare.ts";
 import { isIpv6 } from "../core/ipv6.ts";
 import { planOf } from "../core/plan.ts";
 import type { Link } from "../core/read-links.ts";
@@ -196,7 +196,7 @@ export class Reconciler {
     const failures = await this.#prepareHost();
     const changes = this.#isStale
       ? await this.#compare()
-      : withDroppedResources(await runInSlices(resources.takeChanges()), resources);
+      : await runInSlices(takeChanges(resources));
     const plan = await runInSlices(planOf(changes, config.table));
     this.#wereRulesMissing ||= this.#isStale ? changes.length > 0 : changes.some(isNewUdpPort);
     failures.push(...(await kernel.execute(plan)));

@@ -55,7 +55,7 @@ test("a published port reaches members in all routing-only networks, in both fam
   }));
   const ports = [{ protocol: "tcp", publishedPort: 80, targetPort: 8, networkId: "n1" }] as const;
   const targets = () =>
-    [...wanted.resources.of("service web")].flatMap((each) =>
+    [...wanted.resources].flatMap(([, each]) =>
       each.kind === "element" && each.set.startsWith("tcp_targets") ? each.value : [],
     );
   apply({

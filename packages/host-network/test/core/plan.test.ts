@@ -99,10 +99,10 @@ test("a virtual IP is guarded before the host has it, and leads to members once 
     "add rule ip waggle vip-10.20.0.5 ct mark set ct mark | 0x10000000 meta priority set numgen inc mod 1 dnat to ip daddr . meta priority map @vip_targets",
     "add chain ip waggle tcp-8080",
     "add rule ip waggle tcp-8080 ct mark set ct mark | 0x10000000 meta priority set numgen inc mod 1 dnat ip to tcp dport . meta priority map @tcp_targets",
-    "add element ip waggle vips { wgl-4097 . 10.20.0.5 : goto vip-10.20.0.5, lo . 10.20.0.5 : goto vip-10.20.0.5 }",
     "add element ip waggle vip_targets { 10.20.0.5 . 0 : 10.20.0.11 }",
-    "add element ip waggle ports { tcp . 8080 : goto tcp-8080 }",
+    "add element ip waggle vips { wgl-4097 . 10.20.0.5 : goto vip-10.20.0.5, lo . 10.20.0.5 : goto vip-10.20.0.5 }",
     "add element ip waggle tcp_targets { 8080 . 0 : 10.20.0.11 . 80 }",
+    "add element ip waggle ports { tcp . 8080 : goto tcp-8080 }",
   ]);
 });
 
@@ -115,8 +115,8 @@ test("one member less of many costs a few lines", () => {
   expect(plan).toEqual({
     ...nothing,
     table: [
-      "delete element ip waggle vip_targets { 10.20.0.5 . 2, 10.20.0.5 . 8 }",
-      "delete element ip waggle tcp_targets { 8080 . 2, 8080 . 8 }",
+      "delete element ip waggle vip_targets { 10.20.0.5 . 8, 10.20.0.5 . 2 }",
+      "delete element ip waggle tcp_targets { 8080 . 8, 8080 . 2 }",
       "flush chain ip waggle vip-10.20.0.5",
       `add rule ip waggle vip-10.20.0.5 ${rule} meta priority set numgen inc mod 8 dnat to ip daddr . meta priority map @vip_targets`,
       "flush chain ip waggle tcp-8080",

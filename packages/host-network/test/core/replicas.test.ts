@@ -49,7 +49,7 @@ function setup(members: readonly Member[], { hasVirtualIp = true } = {}) {
     return answer.kind === "addresses" ? answer.addresses.join() : answer.kind;
   };
   const targets = (): string[] =>
-    [...wanted.resources.of("service db")].flatMap((each) =>
+    [...wanted.resources].flatMap(([, each]) =>
       each.kind === "element" && each.set.endsWith("_targets") ? [each.value] : [],
     );
   return { directory, lookUp, targets, wanted };

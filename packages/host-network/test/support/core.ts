@@ -1,4 +1,4 @@
-import { withDroppedResources } from "../../src/core/compare.ts";
+import { takeChanges } from "../../src/core/compare.ts";
 import type { HostConfig } from "../../src/core/config.ts";
 import { HostResources } from "../../src/core/host-resources.ts";
 import { NetworkModel } from "../../src/core/model.ts";
@@ -26,12 +26,7 @@ export function createCore(): {
   const model = new NetworkModel();
   const wanted = new HostResources(config, model, () => []);
   const plan = (): CommandPlan =>
-    finish(
-      planOf(
-        withDroppedResources(finish(wanted.resources.takeChanges()), wanted.resources),
-        config.table,
-      ),
-    );
+    finish(planOf(finish(takeChanges(wanted.resources)), config.table));
   return {
     model,
     wanted,
