@@ -124,6 +124,9 @@ importers:
       '@waggle/gossip-swim':
         specifier: workspace:^
         version: link:../packages/gossip-swim
+      '@waggle/host-network':
+        specifier: workspace:^
+        version: link:../packages/host-network
       '@waggle/local-swarm':
         specifier: workspace:^
         version: link:../packages/local-swarm

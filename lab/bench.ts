@@ -3,7 +3,8 @@
 //   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,
 //     deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,points,pauses,logs,locks,
 //     forward,objects,leases,small,idle,workers,thousand,memory,failover] [--rounds 5]
-//     [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--quick] [--json]
+//     [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--networks]
+//     [--replicas COUNT] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -47,7 +48,7 @@ import { parseOrExit } from "./support/arguments.ts";
 interface Part {
   readonly measure: (options: PartOptions) => Promise<Report>;
   /** Returns why this machine cannot run the part, or undefined if it can. */
-  readonly missing?: () => string | undefined;
+  readonly missing?: (options: PartOptions) => string | undefined;
   /**
    * It takes more than 20 minutes, or another part includes it. It runs only if `--only` names it.
    */
@@ -85,18 +86,20 @@ const parts = new Map<string, Part>([
   ["thousand", { measure: measureThousand, missing: missingForThousand, isLong: true }],
   ["memory", { measure: measureMemory, missing: missingForMemory, isLong: true }],
 ]);
-const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--rounds COUNT] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--quick] [--json]`;
+const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--rounds COUNT] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--networks] [--replicas COUNT] [--quick] [--json]`;
 const usualParts = [...parts].flatMap(([name, { isLong }]) => (isLong === true ? [] : [name]));
 
 function parse() {
   const { values } = parseArgs({
     options: {
       only: { type: "string", default: usualParts.join(",") },
-      rounds: { type: "string", default: "5" },
+      rounds: { type: "string" },
       agents: { type: "string" },
       killed: { type: "string" },
       rest: { type: "string" },
       megabytes: { type: "string" },
+      networks: { type: "boolean", default: false },
+      replicas: { type: "string" },
       quick: { type: "boolean", default: false },
       json: { type: "boolean", default: false },
     },
@@ -104,14 +107,19 @@ function parse() {
   const only = values.only.split(",");
   const unknown = only.find((name) => !parts.has(name));
   if (unknown !== undefined) throw new RangeError(`--only does not know "${unknown}"`);
-  const rounds = countOf("--rounds", values.rounds);
-  const optional = (name: "agents" | "killed" | "rest" | "megabytes"): number | undefined =>
+  const rounds = countOf("--rounds", values.rounds ?? "5");
+  const optional = (
+    name: "agents" | "killed" | "rest" | "megabytes" | "replicas",
+  ): number | undefined =>
     values[name] === undefined ? undefined : countOf(`--${name}`, values[name]);
   const sizes = {
     agents: optional("agents"),
     killed: optional("killed"),
     restSeconds: optional("rest"),
     megabytes: optional("megabytes"),
+    replicas: optional("replicas"),
+    hasNetworks: values.networks,
+    restarts: values.rounds === undefined ? undefined : rounds,
   };
   return { only, rounds, sizes, quick: values.quick, json: values.json };
 }
@@ -126,11 +134,12 @@ const { json, only, quick, rounds, sizes } = parseOrExit(USAGE, parse);
 const say = (text: string): void => {
   if (!json) console.log(text);
 };
+const options = { ...sizes, rounds, isQuick: quick, say };
 const reports: Report[] = [];
 for (const [name, { measure, missing }] of parts) {
   if (!only.includes(name)) continue;
-  const reason = missing?.();
-  if (reason === undefined) reports.push(await measure({ ...sizes, rounds, isQuick: quick, say }));
+  const reason = missing?.(options);
+  if (reason === undefined) reports.push(await measure(options));
   else console.error(`skipped ${name}: ${reason}`);
 }
 if (json) {

@@ -23,6 +23,7 @@ export const labPathImports: Readonly<Record<string, string>> = {
   "bench/fleet-agent.ts": "packages/node/src/testing/",
   "bench/fleet-node.ts": "packages/node/src/",
   "bench/idle/crowd.ts": "packages/node/src/",
+  "bench/thousand/dry-platform.ts": "packages/node/src/",
   // The app is published as a bundle, and exports nothing.
   "support/interrupt.ts": "apps/swarm-node/src/processes/abort-with-npm",
   // This test watches the private tables of the API's fields, to find those that the comparison

@@ -52,6 +52,12 @@ export interface PartOptions {
   readonly agents?: number | undefined;
   /** The workers that `workers` and `thousand` lose. Default: a tenth. */
   readonly killed?: number | undefined;
+  /** Whether the service of `thousand` has an overlay network, a published port and a route. */
+  readonly hasNetworks?: boolean;
+  /** The replicas of that service. Default: one for each worker. */
+  readonly replicas?: number | undefined;
+  /** How often `thousand` restarts all managers: `rounds` if the user gave it. Default: 1. */
+  readonly restarts?: number | undefined;
   /**
    * For how long `workers` (default: 120) and `thousand` (default: 600) measure a swarm at rest.
    */

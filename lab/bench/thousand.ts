@@ -1,96 +1,134 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { waitUntil } from "@waggle/local-swarm/testing";
 import { missingForHosts } from "@waggle/test-hosts";
-import { residentKib, statusOf } from "../support/processes.ts";
-import { type PartOptions, type Report, seconds } from "./figures.ts";
+import type { PartOptions, Report } from "./figures.ts";
+import { type Costs, sum } from "./thousand/cost.ts";
 import { failManagers } from "./thousand/fail-managers.ts";
+import { availableMemory, guard } from "./thousand/guard.ts";
+import { startLargeService, startWeb, updateServices } from "./thousand/services.ts";
+import { Steps, type Work } from "./thousand/steps.ts";
 import { CrowdedSwarm } from "./thousand/swarm.ts";
 import { watchDowns } from "./watch-downs.ts";
 import { takeNotes } from "./workers/notes.ts";
 import { MANAGERS, WAIT } from "./workers/watched-swarm.ts";
 
-export function missingForThousand(): string | undefined {
-  return missingForHosts({ engines: false, programs: { curl: "curl" } });
+interface Script {
+  readonly swarm: CrowdedSwarm;
+  readonly steps: Steps;
+  /** Runs a step, and notes the false verdicts and elections so far. */
+  readonly step: (name: string, work: Work) => Promise<Costs>;
+  readonly replicas: number;
+}
+
+export function missingForThousand({ hasNetworks = false }: PartOptions): string | undefined {
+  const programs = {
+    ...{ curl: "curl", ss: "iproute2" },
+    ...(hasNetworks && { nft: "nftables", conntrack: "conntrack" }),
+  };
+  return missingForHosts({ engines: hasNetworks, programs });
 }
 
 /**
  * Whole nodes, many in each process, join, start all their tasks at once, rest, and lose some of
- * their number. Then the managers fail.
+ * their number. Then the managers fail. With networks, a rolling update follows the rest.
  */
 export async function measureThousand(options: PartOptions): Promise<Report> {
-  const { agents, isQuick, say, restSeconds = isQuick ? 60 : 600 } = options;
-  const count = agents ?? (isQuick ? 20 : 1_000);
+  const { agents, isQuick, hasNetworks = false, say } = options;
+  const workers = agents ?? (isQuick ? 20 : 1_000);
+  const killed = options.killed ?? Math.ceil(workers / 10);
   await using opened = new AsyncDisposableStack();
-  say(`starting ${MANAGERS} managers and ${count} workers`);
-  const swarm = await CrowdedSwarm.start(count, options.killed ?? Math.ceil(count / 10), opened);
+  say(`starting ${MANAGERS} managers and ${workers} workers`);
+  const swarm = await CrowdedSwarm.start({ workers, killed, hasNetworks }, opened);
+  const { figures, rows, note } = takeNotes(say);
+  await Promise.race([runSteps(swarm, new Steps(swarm, note), options), guard(swarm, opened)]);
+  const title = `${workers} whole nodes${hasNetworks ? " with networks" : ""}:`;
+  return { rows: [title, ...rows], json: { thousand: figures } };
+}
+
+async function runSteps(swarm: CrowdedSwarm, steps: Steps, options: PartOptions): Promise<void> {
+  const { isQuick, hasNetworks = false, say, restSeconds = isQuick ? 10 : 600 } = options;
+  const workers = swarm.living.length - swarm.wholeHosts.length;
+  const { replicas = workers } = options;
   const downs = watchDowns(swarm.api);
   const firstTerm = await swarm.term();
-
-  const { figures, rows, note } = takeNotes(say);
-  /** Notes when each wait ends, then the cost of the whole step and the false verdicts so far. */
-  const step = async (name: string, waits: Record<string, Promise<unknown>>, killed = 0) => {
-    const startedMs = performance.now();
-    const cost = watchCost(swarm);
-    await Promise.all(
-      Object.entries(waits).map(async ([what, wait]) => {
-        await wait;
-        note(`${name}: ${what}`, seconds(performance.now() - startedMs));
-      }),
-    );
-    for (const [who, figure] of Object.entries(cost())) note(`${name}: ${who}`, figure);
+  let killed = 0;
+  const step: Script["step"] = async (name, work) => {
+    const costs = await steps.run(name, work);
     const metric = await swarm.metrics();
     const dead = Math.max(...metric("swim_failed_total")) - killed;
     const verdicts = `${dead} dead in gossip, ${downs() - killed} down`;
     const accused = sum(metric("swim_accused_total"));
-    note(`${name}: false verdicts so far`, `${verdicts}; ${accused} accusations`);
-    note(`${name}: healthy tasks replaced so far`, String(await swarm.replacedOnLiving()));
-    note(`${name}: elections so far`, String((await swarm.term()) - firstTerm));
+    steps.note(`${name}: false verdicts so far`, `${verdicts}; ${accused} accusations`);
+    steps.note(`${name}: elections so far`, String((await swarm.term()) - firstTerm));
+    return costs;
   };
+  const script = { swarm, steps, step, replicas };
 
-  const joined = swarm.join(say);
-  await step("join", {
-    "all are ready": joined,
-    "all know each other": joined.then(() => swarm.untilKnown("alive", MANAGERS + count)),
+  await step("join", async (reached) => {
+    await swarm.join((text) => say(`${text}; ${availableMemory()}`));
+    reached("all are ready");
+    await swarm.untilKnown("alive", MANAGERS + swarm.living.length);
+    reached("all know each other");
   });
-  note("join: failed attempts", String(swarm.joinAttempts - count));
-  await step("service", { "a replica runs on each": swarm.runService(count) });
-  await step("rest", { time: sleep(restSeconds * 1_000) });
+  steps.note("join: failed attempts", String(swarm.joinAttempts - workers));
+  if (hasNetworks) await startWithNetworks(script);
+  else {
+    await step("service", async (reached) => {
+      await swarm.runService(replicas, replicas);
+      reached("all replicas run");
+    });
+  }
+  const atRest = await step("rest", () => sleep(restSeconds * 1_000));
+  if (hasNetworks) await update(script, atRest);
+
   const downsBefore = downs();
-  const killed = await swarm.kill();
-  // Lists of all nodes and tasks would take the CPU that gossip needs.
-  const allDown = waitUntil(
-    "the verdicts",
-    () => downs() >= downsBefore + killed || undefined,
-    WAIT,
-  ).then(() => swarm.untilReady());
-  const afterKill = {
-    "all are down": allDown,
-    "all nodes know it": swarm.untilKnown("dead", killed),
-    "all replicas run again": allDown.then(() => swarm.untilRunning(count)),
-  };
-  await step(`${killed} are killed`, afterKill, killed);
-  await failManagers(swarm, restSeconds, note);
-  return { rows: [`${count} whole nodes:`, ...rows], json: { thousand: figures } };
-}
-
-/** The function describes the CPU time since this call, and the resident memory now. */
-function watchCost({ pids, living: workers }: CrowdedSwarm): () => Record<string, string> {
-  const startedMs = performance.now();
-  const watch = (all: readonly number[], nodes: number): (() => string) => {
-    const cpuMs = (): number => sum(all.map((pid) => statusOf(pid)!.cpuMs));
-    const beforeMs = cpuMs();
-    return () => {
-      const usedMs = (cpuMs() - beforeMs) / nodes;
-      const percent = (100 * usedMs) / (performance.now() - startedMs);
-      const megabytes = (sum(all.map((pid) => residentKib(pid)!)) * 1024) / 1e6 / nodes;
-      return `${usedMs.toFixed(0)} ms of CPU, ${percent.toFixed(3)} % of a core, ${megabytes.toFixed(1)} MB`;
+  killed = await swarm.kill();
+  await step(`${killed} are killed`, async (reached) => {
+    const replace = async (): Promise<void> => {
+      // Lists of all nodes and tasks would take the CPU that gossip needs.
+      await waitUntil("the verdicts", () => downs() >= downsBefore + killed || undefined, WAIT);
+      await swarm.untilReady();
+      reached("all are down");
+      await swarm.untilRunning(replicas);
+      reached("all replicas run again");
     };
-  };
-  const worker = watch(pids.workers, workers.length);
-  const manager = watch(pids.managers, MANAGERS);
-  return () => ({ "each worker": worker(), "each manager": manager() });
+    const known = swarm.untilKnown("dead", killed).then(() => reached("all nodes know it"));
+    await Promise.all([replace(), known]);
+    await swarm.untilQuiet();
+  });
+  await failManagers(swarm, steps, { restSeconds, rounds: options.restarts ?? 1 });
 }
 
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
+async function startWithNetworks({ swarm, steps, step, replicas }: Script): Promise<void> {
+  await step("ingress", async (reached) => {
+    steps.takeTallies = await startWeb(swarm);
+    reached("requests are answered");
+    await swarm.untilQuiet();
+    reached("all have their rules");
+  });
+  await step("service", async (reached) => {
+    await startLargeService(swarm, replicas);
+    reached("all replicas run");
+    await swarm.untilQuiet();
+    reached("all have their rules");
+  });
+}
+
+async function update({ swarm, steps, step, replicas }: Script, atRest: Costs): Promise<void> {
+  const bytesBefore = sum(await swarm.sessionBytes());
+  let replaced = replicas;
+  const costs = await step("update", async (reached) => {
+    replaced += await updateServices(swarm, () => reached("all replicas are new"));
+    await swarm.untilQuiet();
+  });
+  const note = (what: string, figure: string): void =>
+    steps.note(`one of ${replaced} replaced tasks: ${what}`, figure);
+  for (const [who, { cpuMs, elapsedMs }] of Object.entries(costs)) {
+    const restMs = (atRest[who]!.cpuMs / atRest[who]!.elapsedMs) * elapsedMs;
+    const [all, extra] = [cpuMs / replaced, (cpuMs - restMs) / replaced];
+    note(who, `${all.toFixed(2)} ms of CPU, ${extra.toFixed(2)} ms more than at rest`);
+  }
+  const sessions = await swarm.sessionBytes();
+  const bytes = (sum(sessions) - bytesBefore) / sessions.length / replaced;
+  note("sent to each worker", `${bytes.toFixed(0)} B`);
 }

@@ -1,28 +1,64 @@
 /**
  * Runs many whole nodes in this process, until its input ends. Prints a line when all have started,
- * and their warnings to stderr. Node number `n` has the folder `n`, the name `NAME-n`, and the
- * ports `PORT + n` and `METRICS_PORT + n`.
+ * a `CrowdReport` for each line of input, and warnings to stderr. Node number `n` has the folder
+ * `n` and the name `NAME-n`.
  *
- *   nodes.ts FOLDER NAME ADDRESS PORT METRICS_PORT COUNT
+ *   nodes.ts FOLDER NAME CROWD_NUMBER COUNT [networks]
  */
 import { join } from "node:path";
-import { startNode } from "@waggle/node";
+import { monitorEventLoopDelay } from "node:perf_hooks";
+import { createInterface } from "node:readline";
+import { startNode, systemPlatform } from "@waggle/node";
+import { addressOf, METRICS_PORT } from "./addresses.ts";
+import { dryPlatform } from "./dry-platform.ts";
 
-const [folder = "", name = "", address = "", port, metricsPort, count] = process.argv.slice(2);
-process.stdin.resume().on("close", () => process.exit());
+export interface CrowdReport {
+  /** Since a node last had commands for its kernel. */
+  readonly quietMs: number;
+  /** The longest stall of the event loop since the last `reset`. */
+  readonly stallMs: number;
+}
+
+const [folder = "", name = "", crowd, count, mode] = process.argv.slice(2);
+const usesOverlay = mode === "networks";
+const stalls = monitorEventLoopDelay({ resolution: 100 });
+let commandsAtMs = 0;
+createInterface({ input: process.stdin })
+  .on("line", (line) => {
+    const quietMs = performance.now() - commandsAtMs;
+    console.log(JSON.stringify({ quietMs, stallMs: stalls.max / 1e6 } satisfies CrowdReport));
+    if (line === "reset") stalls.reset();
+  })
+  .on("close", () => process.exit());
+
+const warnings = new Map<string, number>();
+/** All nodes tend to have the same warning, so only the 1st, 10th, 100th and so on are printed. */
+function warnOf(hostname: string) {
+  return (message: string, fields = {}): void => {
+    const times = (warnings.get(message) ?? 0) + 1;
+    warnings.set(message, times);
+    if (!Number.isInteger(Math.log10(times))) return;
+    console.error(new Date().toISOString(), hostname, `${times}×`, message, JSON.stringify(fields));
+  };
+}
+
 const ignore = (): void => undefined;
-for (let at = 0; at < Number(count); at += 1) {
-  const hostname = `${name}-${at}`;
-  const warn = (message: string, fields = {}): void =>
-    console.error(new Date().toISOString(), hostname, message, JSON.stringify(fields));
+const onCommands = (): void => void (commandsAtMs = performance.now());
+for (let number = 0; number < Number(count); number += 1) {
+  const [hostname, address] = [`${name}-${number}`, addressOf(Number(crowd), number)];
+  const warn = warnOf(hostname);
+  const platform = usesOverlay
+    ? dryPlatform({ number, hostname, address, onCommands })
+    : systemPlatform;
+  const addresses = () => [{ interfaceName: "eth0", address }];
   await startNode({
-    hostname,
-    dataDirectory: join(folder, String(at)),
-    listenAddress: `${address}:${Number(port) + at}`,
-    metricsAddress: `${address}:${Number(metricsPort) + at}`,
-    // The nodes share one network namespace.
-    usesOverlay: false,
+    ...{ hostname, usesOverlay, labels: { crowd: "true" } },
+    dataDirectory: join(folder, String(number)),
+    listenAddress: `${address}:2377`,
+    metricsAddress: `${address}:${METRICS_PORT}`,
+    platform: { ...platform, network: { ...platform.network, addresses } },
     logger: { debug: ignore, info: ignore, warn, error: warn },
   });
 }
+stalls.enable();
 console.log("started");

@@ -3,6 +3,10 @@ import { type Machine, processSpec, waitUntil } from "@waggle/local-swarm/testin
 
 export const MANAGERS = 3;
 export const WAIT = { timeoutMs: 900_000, pollMs: 1_000 };
+/** The name of the service that has many replicas. */
+export const SERVICE = "sleeper";
+/** Nodes whose metrics one `curl` reads. */
+const SCRAPE_NODES_MAX = 100;
 
 export interface WatchedNode {
   readonly hostname: string;
@@ -18,6 +22,7 @@ export abstract class WatchedSwarm {
   readonly managers: readonly Machine[];
   /** A join that fails is repeated. */
   joinAttempts = 0;
+  readonly #replacedIds = new Set<string>();
 
   protected constructor(managers: readonly Machine[]) {
     this.managers = managers;
@@ -40,15 +45,15 @@ export abstract class WatchedSwarm {
     return waitUntil("a join", attempt, WAIT);
   }
 
-  /** Runs a service with one replica for each worker, and starts `atOnce` of them at a time. */
-  async runService(atOnce: number): Promise<void> {
+  /** Runs a service on the workers, and starts `atOnce` of its replicas at a time. */
+  async runService(atOnce: number, total = this.living.length): Promise<void> {
     const constraint = ["node.role==worker"];
     await this.api.services.create(
-      processSpec("sleeper", ["sleep", "86400"], { replicas: 0, constraint }),
+      processSpec(SERVICE, ["sleep", "86400"], { replicas: 0, constraint }),
     );
-    for (let replicas = 0; replicas < this.living.length;) {
-      replicas = Math.min(replicas + atOnce, this.living.length);
-      await this.api.services.scale("sleeper", replicas);
+    for (let replicas = 0; replicas < total;) {
+      replicas = Math.min(replicas + atOnce, total);
+      await this.api.services.scale(SERVICE, replicas);
       await this.untilRunning(replicas);
     }
   }
@@ -88,10 +93,14 @@ export abstract class WatchedSwarm {
   }
 
   /** Waits until so many replicas run on living workers. */
-  async untilRunning(replicas: number): Promise<true> {
+  async untilRunning(replicas: number, service = SERVICE): Promise<true> {
     const ids = await this.#livingIds();
     const look = async (): Promise<true | undefined> => {
-      const running = (await this.api.tasks.list()).filter(
+      // The count is much cheaper than the list, but includes tasks of dead workers.
+      const [counted] = await this.api.services.list({ filters: { name: service }, status: true });
+      if ((counted?.ServiceStatus?.RunningTasks ?? 0) < replicas) return;
+      const filters = { service, "desired-state": "running" };
+      const running = (await this.api.tasks.list({ filters })).filter(
         ({ Status, NodeID }) => Status.State === "running" && ids.has(NodeID ?? ""),
       );
       return running.length === replicas || undefined;
@@ -99,13 +108,20 @@ export abstract class WatchedSwarm {
     return waitUntil(`${replicas} replicas to run`, look, WAIT);
   }
 
-  /** The number of tasks that the leader has given up, although their worker lives. */
+  /**
+   * The number of tasks that the leader has given up so far, although their worker lives. Tasks
+   * that a forced update has outdated since the last call do not count.
+   */
   async replacedOnLiving(): Promise<number> {
     const ids = await this.#livingIds();
     const tasks = await waitUntil("the list of tasks", () => this.api.tasks.list(), WAIT);
-    return tasks.filter(
-      ({ DesiredState, NodeID }) => DesiredState !== "running" && ids.has(NodeID ?? ""),
-    ).length;
+    const services = await waitUntil("the list of services", () => this.api.services.list(), WAIT);
+    const updates = new Map(services.map(({ ID, Spec }) => [ID, Spec.TaskTemplate.ForceUpdate]));
+    for (const { ID, DesiredState, NodeID = "", ServiceID, Spec } of tasks) {
+      const isCurrent = Spec.ForceUpdate === updates.get(ServiceID);
+      if (isCurrent && DesiredState !== "running" && ids.has(NodeID)) this.#replacedIds.add(ID);
+    }
+    return this.#replacedIds.size;
   }
 
   async #livingIds(): Promise<Set<string>> {
@@ -126,7 +142,8 @@ export abstract class WatchedSwarm {
       behind = behind.filter((_, at) => known[at]! < count);
       return behind.length === 0 || undefined;
     };
-    return waitUntil(`all nodes to know ${count} ${state} members`, look, { ...WAIT, pollMs: 200 });
+    const pollMs = Math.max(200, behind.length / 2);
+    return waitUntil(`all nodes to know ${count} ${state} members`, look, { ...WAIT, pollMs });
   }
 
   /**
@@ -135,7 +152,13 @@ export abstract class WatchedSwarm {
   async metrics(nodes = this.#nodes()): Promise<(name: string) => number[]> {
     const urls = nodes.map(({ metricsUrl }) => metricsUrl);
     const script = 'curl -sS --fail-early "$@" | grep -E "^waggle_(swim|raft|dispatcher)_"';
-    const text = await this.managers[0]!.host.run(["sh", "-c", script, "sh", ...urls], WAIT);
+    // A busy process takes long for each answer, so several requests are under way.
+    const scrapes: Promise<string>[] = [];
+    for (let at = 0; at < urls.length; at += SCRAPE_NODES_MAX) {
+      const some = urls.slice(at, at + SCRAPE_NODES_MAX);
+      scrapes.push(this.managers[0]!.host.run(["sh", "-c", script, "sh", ...some], WAIT));
+    }
+    const text = (await Promise.all(scrapes)).join("\n");
     return (name) => {
       const lines = text.matchAll(new RegExp(`^waggle_${name} (.*)$`, "gm"));
       const values = Array.from(lines, ([, value]) => Number(value));
