@@ -1,6 +1,7 @@
 import type { Task, TaskStatus } from "@waggle/swarm-state";
 import type { AgentClock } from "../clock.ts";
-import { textOfExit } from "../errors.ts";
+import { textOf, textOfExit } from "../errors.ts";
+import type { AgentLogger } from "../events.ts";
 import type { Controller, StepOptions, TaskExit } from "../executor.ts";
 import type { Transition } from "./status-tracker.ts";
 import type { Step } from "./step.ts";
@@ -10,6 +11,7 @@ import { type NotReady, untilReady } from "./until-ready.ts";
 /** What the steps of a task wait for and notify, besides its controller. */
 export interface StepHooks {
   readonly clock: AgentClock;
+  readonly logger?: AgentLogger | undefined;
   readonly onServing?: StepOptions["onServing"];
   readonly whyNotReady?: ((task: Task) => Promise<NotReady | undefined>) | undefined;
   /** As `Executor.missingDiskOf`. */
@@ -64,7 +66,11 @@ export async function executeStep(
     case "wait":
       // Lets the executor record the task's disks, which an earlier release that started the task
       // did not do.
-      missingDiskOf?.(current(), { signal }).catch(() => undefined);
+      missingDiskOf?.(current(), { signal }).catch((error: unknown) => {
+        if (signal.aborted) return;
+        const fields = { taskId: task().id, error: textOf(error) };
+        context.logger?.warn("could not record the disks of a running task", fields);
+      });
       return exited(await (await controller()).wait({ signal, onServing, onVolumes, onPaused }));
     case "shutdown":
       onServing?.(false);

@@ -286,6 +286,7 @@ export class Worker {
     const tasks = { clock, executors, node, runners: () => this.#allRunners() };
     const isNew = taskStateRank(status.state) < taskStateRank("starting");
     const session = isOneOff(task.service) && isNew ? new OneOffSession(task) : undefined;
+    const executorOf = (current: Task) => executors.find((each) => each.supports(current));
     const runner = new TaskRunner({
       task,
       status,
@@ -293,15 +294,13 @@ export class Worker {
       clock,
       resolve: (current) => controllerFor(executors, current, { files }),
       conditions,
+      logger: this.#options.logger,
       whyNotReady: this.#options.whyNotReady,
       admit: this.#options.admit,
       missingDiskOf: async (current, options) =>
-        executors.find((each) => each.supports(current))?.missingDiskOf?.(current, options),
+        executorOf(current)?.missingDiskOf?.(current, options),
       beforeStart: async (current, options) => {
-        await session?.untilAttached(
-          executors.find((each) => each.supports(task)),
-          options,
-        );
+        await session?.untilAttached(executorOf(task), options);
         await untilEarlierWritersEnd(tasks, current, options);
       },
       persist: (next) => records.putStatus(task.id, next),

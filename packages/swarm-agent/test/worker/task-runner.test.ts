@@ -1,8 +1,9 @@
 import { withResolvers } from "@waggle/swarm-state/internal";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { Task, TaskStatus } from "@waggle/swarm-state";
 import { ExecutorError } from "../../src/errors.ts";
 import type { Controller, TaskExit } from "../../src/executor.ts";
+import type { StepHooks } from "../../src/worker/execute-step.ts";
 import { TaskRunner } from "../../src/worker/task-runner.ts";
 import { createManualClock, type ManualClock, settle } from "../support/clock.ts";
 import { createScriptedController } from "../support/controllers.ts";
@@ -19,6 +20,7 @@ function setup(
   controller: Controller | ExecutorError,
   task: Task = testTask(),
   status: TaskStatus = task.status,
+  hooks: Partial<StepHooks> = {},
 ): Setup {
   const clock = createManualClock();
   const seen: string[] = [];
@@ -26,6 +28,7 @@ function setup(
   const text = ({ state, message, error, container }: TaskStatus): string =>
     [state, message, error, container?.pid].filter((part) => part !== "" && part).join(" | ");
   const runner = new TaskRunner({
+    ...hooks,
     task,
     status,
     clock,
@@ -55,6 +58,19 @@ test("the message of a running task shows a pause", async () => {
   expect(seen.slice(4)).toEqual(
     ["started", "paused", "started"].map((it) => `running | ${it} | 42`),
   );
+});
+
+test("a running task whose disks cannot be recorded keeps running, with a warning", async () => {
+  const task = testTask();
+  const logger = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() };
+  const hooks = { logger, missingDiskOf: () => Promise.reject(new Error("no access")) };
+  const running = { ...task.status, state: "running" } as const;
+  const { runner } = setup(createScriptedController(), task, running, hooks);
+  await settle();
+  expect(runner.status().state).toBe("running");
+  expect(logger.warn.mock.calls).toEqual([
+    ["could not record the disks of a running task", { taskId: task.id, error: "no access" }],
+  ]);
 });
 
 test("from assigned to complete", async () => {

@@ -12,7 +12,10 @@ import { findIngress } from "../../rules/endpoints/ingress.ts";
 import { nodeNames } from "../../rules/format.ts";
 import type { IngressWrites } from "./api.ts";
 
-/** How many times larger the ingress network becomes, if the address pool has room. */
+/**
+ * `grow-ingress` asks the address pool for a subnet with this many times the current number of
+ * addresses. If the pool has none that large, the new subnet is smaller.
+ */
 const INGRESS_GROWTH_FACTOR = 4;
 
 export const ingressWrites: WriteMethods<IngressWrites> = {

@@ -147,7 +147,7 @@ function aftermathOf(view: View, volume: MovingVolume, isFinal: boolean): string
       return `. The old data may be gone. Node ${target} keeps volume ${stagingVolumeName(move.id)}, which has the upload or the old data`;
   }
   if (isInPlace(volume)) return blockOf(volume) === undefined ? ". The old data are unchanged" : "";
-  // A target that cannot be reached keeps its copy for now. But its volume may also be an older
-  // one, so this does not advise deleting it.
+  // A target that cannot be reached keeps its copy until the cleaner reaches the node. But its
+  // volume may also be an older one, so this does not advise deleting it.
   return isFinal ? "" : `. An incomplete copy may have stayed on node ${target}`;
 }

@@ -3,7 +3,7 @@ import type { Network, View } from "@waggle/swarm-state";
 import { holdsAddresses } from "@waggle/swarm-state/internal";
 import { capacityOf } from "../../addressing/choose-address.ts";
 
-/** The share of the ingress network's addresses from which users are told to enlarge it. */
+/** Users get a warning when at least this fraction of the ingress network's addresses is in use. */
 const INGRESS_WARNING_SHARE = 0.8;
 
 /** Advice for an ingress network that is full, or nearly so. */
