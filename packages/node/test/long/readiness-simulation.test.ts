@@ -1,6 +1,7 @@
 // Readiness by gossip. Host 1 is the only manager, and the service has one task on each other host.
-import { defaultTaskSpec, type RestartPolicy } from "@waggle/swarm-state";
-import { expect, test } from "vitest";
+import { DEFAULT_UPDATE_CONFIG, defaultTaskSpec, type RestartPolicy } from "@waggle/swarm-state";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { NoticePublisher } from "../../src/task-networks/readiness/notice-publisher.ts";
 import { replicas, type Scenario, startScenario } from "../simulation/scenario.ts";
 
 const WORKERS = [2, 3, 4];
@@ -54,6 +55,29 @@ function killTask(run: Scenario, number: number): void {
   const { tasks } = run.host(number);
   tasks.kill(tasks.running()[0]!);
 }
+
+test("with managers, starts and rolling updates cause no notice", async () => {
+  const received = vi.spyOn(NoticePublisher.prototype, "recordSender");
+  onTestFinished(() => received.mockRestore());
+  const run = await startServing();
+  const { serviceId: id } = run.tasks()[0]!;
+  for (const order of ["stop-first", "start-first"] as const) {
+    const before = run.processes();
+    const { version, spec: old } = run.host(1).manager!.store.view().get("service", id)!;
+    const task = { ...old.task, forceUpdate: old.task.forceUpdate + 1 };
+    const update = { ...DEFAULT_UPDATE_CONFIG, parallelism: 3, order };
+    const spec = { ...old, ...replicas(6), task, update };
+    await run.settle(run.control.updateService({ id, version, spec }));
+    await run.advance(30_000);
+    expect(run.processes().filter((each) => !before.includes(each))).toHaveLength(6);
+  }
+  expect(received).not.toHaveBeenCalled();
+
+  run.host(1).crash("power");
+  killTask(run, 2);
+  await run.advance(1_000);
+  expect(received).toHaveBeenCalled();
+});
 
 test("without managers, a task that dies gets no traffic after 0.1 s, and gets it again when it is restarted", async () => {
   const run = await startServing({ delayMs: 2_000 });
