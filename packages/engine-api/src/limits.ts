@@ -64,8 +64,8 @@ export const LOG_ORDER_WAIT_MS = 100;
 /** Time for which the existing lines of a service wait for a task whose node does not respond. */
 export const LOG_BACKLOG_WAIT_MS = 5_000;
 /**
- * Time for which a followed log waits for a task whose node does not report its line count. The
- * task may have no lines.
+ * Time for which a followed log waits for a task whose node does not report its line count, after
+ * the last report of another task. The task may have no lines.
  */
 export const LOG_UNKNOWN_BACKLOG_WAIT_MS = 1_000;
 /**

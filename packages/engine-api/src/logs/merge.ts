@@ -37,6 +37,7 @@ export class LogMerge<T extends Pick<Task, "id"> = Task> {
    */
   #linesToSkip: number | undefined;
   #backlogs: TaskLog<T>[] = [];
+  #lastReportAtMs = -Infinity;
   #isClosed = false;
   #hasChanged = false;
   #wake: () => void = () => undefined;
@@ -54,6 +55,7 @@ export class LogMerge<T extends Pick<Task, "id"> = Task> {
     if (this.#linesToSkip === undefined) this.#backlogs.push(log);
     const onBacklog = (lines: number): void => {
       log.backlog = lines;
+      this.#lastReportAtMs = this.#now();
       this.notify();
     };
     try {
@@ -143,16 +145,17 @@ export class LogMerge<T extends Pick<Task, "id"> = Task> {
   /** How long the first line has to wait for earlier ones of other tasks. */
   #waitMs(first: TaskLog<T>, nowMs: number): number {
     const { isFollowing } = this.#options;
+    const progress = { nowMs, isFollowing, lastReportAtMs: this.#lastReportAtMs };
     if (this.#linesToSkip === undefined) {
       const missing = this.#backlogs.filter((log) => !log.hasReported);
-      const waits = missing.map((log) => log.holdsBackForMs(first.arrivedAtMs, nowMs, isFollowing));
+      const waits = missing.map((log) => log.holdsBackForMs(first.arrivedAtMs, progress));
       const longest = Math.max(0, ...waits);
       if (longest > 0) return longest;
       this.#linesToSkip = this.#countSurplus();
     }
     let waitMs = 0;
     for (const log of this.#empty) {
-      waitMs = Math.max(waitMs, log.holdsBackForMs(first.arrivedAtMs, nowMs, isFollowing));
+      waitMs = Math.max(waitMs, log.holdsBackForMs(first.arrivedAtMs, progress));
     }
     return waitMs;
   }

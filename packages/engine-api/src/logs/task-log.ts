@@ -1,6 +1,14 @@
 import { LOG_BACKLOG_WAIT_MS, LOG_ORDER_WAIT_MS, LOG_UNKNOWN_BACKLOG_WAIT_MS } from "../limits.ts";
 import type { LogLine } from "../ports.ts";
 
+/** The state of the merge that decides how long a task's log delays the others. */
+interface MergeProgress {
+  readonly nowMs: number;
+  readonly isFollowing: boolean;
+  /** When any task last reported its line count. */
+  readonly lastReportAtMs: number;
+}
+
 /** The next lines of one task in a merged log. */
 export class TaskLog<T> {
   readonly task: T;
@@ -68,13 +76,15 @@ export class TaskLog<T> {
    * How long a line of another task still has to wait because an earlier one of this task may come.
    * `lineAtMs`: when that line arrived.
    */
-  holdsBackForMs(lineAtMs: number, nowMs: number, isFollowing: boolean): number {
+  holdsBackForMs(lineAtMs: number, { nowMs, isFollowing, lastReportAtMs }: MergeProgress): number {
     if (isFollowing && (this.#isLive || this.#taken >= (this.backlog ?? Infinity))) {
       return lineAtMs + LOG_ORDER_WAIT_MS - nowMs;
     }
     const isUnknown = isFollowing && this.backlog === undefined;
     const waitMs = isUnknown ? LOG_UNKNOWN_BACKLOG_WAIT_MS : LOG_BACKLOG_WAIT_MS;
-    const leftMs = this.#emptySinceMs + waitMs - nowMs;
+    // The nodes are dialed one after the other. While others still report, this one may be next.
+    const sinceMs = Math.max(this.#emptySinceMs, isUnknown ? lastReportAtMs : -Infinity);
+    const leftMs = sinceMs + waitMs - nowMs;
     if (leftMs <= 0) this.#isLive = true;
     return leftMs;
   }

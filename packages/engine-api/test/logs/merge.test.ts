@@ -187,6 +187,32 @@ describe("a merge of logs", () => {
     expect(await take()).toEqual(["loud:b"]);
   });
 
+  it("while following, the tail waits as long as further tasks report their line counts", async () => {
+    const { merge, add, take, pass } = setup({ isFollowing: true, tail: 1 });
+    add("first", 1).push(line("a", 1));
+    const dials = ["second", "third"].map((name, at) => {
+      const source = createSource();
+      let report: (lines: number) => void = () => undefined;
+      void merge.read(taskOf(name), (onBacklog) => {
+        report = onBacklog;
+        return source.lines();
+      });
+      return (): void => {
+        report(1);
+        source.push(line("b", 2 + at));
+      };
+    });
+    for (const connect of dials) {
+      await take();
+      pass(LOG_UNKNOWN_BACKLOG_WAIT_MS - 1);
+      expect(await take()).toEqual([]);
+      connect();
+    }
+    await take();
+    pass(LOG_ORDER_WAIT_MS);
+    expect(await take()).toEqual(["third:b"]);
+  });
+
   it("ends its readers when it is closed", async () => {
     const { merge, failures } = setup();
     const source = createSource();

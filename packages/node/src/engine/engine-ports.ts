@@ -1,13 +1,13 @@
 import type { EnginePorts, LogLine, LogOptions } from "@waggle/engine-api";
 import type { RouteStats } from "@waggle/relay";
 import { hasEnded, type Task, taskStateRank } from "@waggle/swarm-state";
-import { oneAtATime, sleep } from "@waggle/swarm-state/internal";
 import type { Clock } from "../base/clock.ts";
 import { NodeError } from "../base/errors.ts";
 import { engineSocketOf } from "../base/setup.ts";
 import { fetchDiskReport } from "../protocols/data/calls.ts";
 import { dialNode } from "../peer/network/dial.ts";
 import { readTaskLogs, ignoreAbsentTask } from "../protocols/logs/client.ts";
+import { createDialPacer, type DialPacer } from "../protocols/logs/dial-pacer.ts";
 import { followResumed } from "../protocols/logs/resume.ts";
 import { createUsageClient } from "../protocols/usage/calls.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
@@ -16,12 +16,6 @@ import type { NodeState } from "../membership/node-state.ts";
 import type { NodeContext } from "../base/context.ts";
 import { routeOfId } from "../task-networks/relay/sites.ts";
 import { createSwarmPort } from "./swarm-port.ts";
-
-/**
- * Delay between the connections of a log search. Simultaneous handshakes with all nodes would stall
- * the manager.
- */
-const LOG_SEARCH_DIAL_GAP_MS = 3;
 
 /** Connects the Engine API to this node. */
 export function createEnginePorts(context: NodeContext, state: NodeState): EnginePorts {
@@ -95,10 +89,10 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
 
 function createLogsPort({ platform }: NodeContext, state: NodeState): EnginePorts["logs"] {
   const { clock } = platform;
-  const inTurn = oneAtATime();
+  const untilTurn = createDialPacer(clock);
   return {
     taskLogs: (task, options) =>
-      ignoreAbsentTask(taskLogs(clock, state, task, options), () => {
+      ignoreAbsentTask(taskLogs({ clock, state, untilTurn }, task, options), () => {
         const isNew =
           !options.follow && taskStateRank(task.status.state) <= taskStateRank("assigned");
         const view = state.member?.manager?.store.view();
@@ -106,7 +100,7 @@ function createLogsPort({ platform }: NodeContext, state: NodeState): EnginePort
       }),
     ofNode: async (node) => {
       const { connectLogs } = await platform.load(import("../protocols/logs/search-calls.ts"));
-      await inTurn(() => sleep(clock, LOG_SEARCH_DIAL_GAP_MS));
+      await untilTurn();
       return connectLogs(networkOf(state), node);
     },
   };
@@ -124,14 +118,20 @@ function networkOf({ member }: NodeState): NodeNetwork {
   return member.network;
 }
 
+interface LogsContext {
+  readonly clock: Clock;
+  readonly state: NodeState;
+  readonly untilTurn: DialPacer;
+}
+
 /** Reads the output of a task from the node that runs it. */
 function taskLogs(
-  clock: Clock,
-  state: NodeState,
+  context: LogsContext,
   task: Task,
   options: LogOptions,
 ): AsyncIterable<readonly LogLine[]> {
-  if (!options.follow) return openTaskLogs(state, task, options);
+  const { clock, state } = context;
+  if (!options.follow) return openTaskLogs(context, task, options);
   let isResumed = false;
   const view = () => state.member?.manager?.store.view();
   // A task that was removed counts as ended.
@@ -140,7 +140,7 @@ function taskLogs(
     clock,
     open: (sinceMs) => {
       const resumed = { ...options, sinceMs, tail: undefined, onBacklog: undefined };
-      const log = openTaskLogs(state, task, isResumed ? resumed : options);
+      const log = openTaskLogs(context, task, isResumed ? resumed : options);
       isResumed = true;
       return log;
     },
@@ -157,7 +157,7 @@ function taskLogs(
 
 /** @throws NodeError `unavailable` if the node is down or not in the swarm. */
 function openTaskLogs(
-  state: NodeState,
+  { state, untilTurn }: LogsContext,
   task: Task,
   options: LogOptions,
 ): AsyncIterable<readonly LogLine[]> {
@@ -170,7 +170,10 @@ function openTaskLogs(
     throw new NodeError("unavailable", `node ${task.nodeId} is not available: it is down`);
   }
   return readTaskLogs(
-    (signal) => dialNode(member.network, node, PROTOCOLS.logs.name, { signal }),
+    async (signal) => {
+      await untilTurn(signal);
+      return dialNode(member.network, node, PROTOCOLS.logs.name, { signal });
+    },
     {
       taskId: task.id,
       stdout: options.stdout,
