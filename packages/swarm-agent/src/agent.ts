@@ -122,10 +122,8 @@ class NodeAgent implements Agent {
       random: options.random ?? Math.random,
       emit: (event) => this.#emit(event),
       onContact: () => this.#isolation.recordContact(),
-      onAssignments: (assignments) => {
-        this.#dependencies.apply(assignments);
-        this.#worker?.apply(assignments);
-      },
+      createReader: () => this.#dependencies.createReader(),
+      onAssignments: (assignments) => this.#worker?.apply(assignments),
     });
   }
 
@@ -140,6 +138,7 @@ class NodeAgent implements Agent {
     const { tasks, damaged } = await store.load();
     const { signal } = this.#stopped;
     await this.#isolation.open(signal);
+    await this.#dependencies.open();
     if (this.#isStopping()) return;
     for (const record of damaged) this.#logger.warn("ignored a damaged task record", record);
     const records = new RecordWriter({

@@ -66,8 +66,6 @@ export class ContactPolicy {
     worker?.expectNoOthers();
     worker?.giveUpAll();
     await worker?.stopAll();
-    if (this.isRemoved && !signal.aborted) {
-      dependencies.apply({ type: "assignments", mode: "complete", tasks: [] });
-    }
+    if (this.isRemoved && !signal.aborted) dependencies.removeAll();
   }
 }

@@ -15,7 +15,13 @@ test("an agent opens a session, gets assignments and reports statuses", async ()
   const { agent, clock, events, session } = await setup();
   const first = await session(0);
   expect(first.received).toEqual([
-    { type: "hello", nodeId: id("node1"), description, offersHeartbeats: true },
+    {
+      type: "hello",
+      nodeId: id("node1"),
+      description,
+      offersHeartbeats: true,
+      readsMemberStates: true,
+    },
   ]);
   first.accept([testTask()], [peer("m1"), peer("m2")]);
   await untilState(agent, id("task1"), "running");

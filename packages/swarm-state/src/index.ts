@@ -307,7 +307,12 @@ export {
   encodeDispatcherMessage,
 } from "./swarm/session/codec.ts";
 export { dependencyKey } from "./swarm/session/dependencies.ts";
-export type { Dependency, NetworkMember, NetworkService } from "./swarm/session/dependencies.ts";
+export type {
+  Dependency,
+  MemberState,
+  NetworkMember,
+  NetworkService,
+} from "./swarm/session/dependencies.ts";
 export { isSessionCodecError, SessionCodecError } from "./swarm/session/errors.ts";
 export type { SessionCodecErrorCode } from "./swarm/session/errors.ts";
 export type {
@@ -323,6 +328,7 @@ export type {
   SessionBye,
   SessionHello,
   SessionRefused,
+  StaleBuckets,
   StatusAcknowledged,
   StatusReport,
   TrustChanged,

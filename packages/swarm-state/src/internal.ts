@@ -174,6 +174,14 @@ export {
   IDENTITY_IN_USE,
   RESTART_RECORDED,
 } from "./swarm/session/messages.ts";
+export { stateOfMember } from "./swarm/session/dependencies.ts";
+export {
+  hashItem,
+  inBuckets,
+  type ItemHash,
+  NetworkDigest,
+  type NetworkItem,
+} from "./swarm/session/network-digest.ts";
 export { lockRoute, unlockRoute } from "./swarm/session/route-lock.ts";
 export { isSameTrust } from "./swarm/session/trust.ts";
 export { indexedView } from "./swarm/store/indexed-view.ts";

@@ -1,8 +1,14 @@
 import type { Assignments, Dependency } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
 import type { FileContents } from "../executor.ts";
-import { DependencyStore, type DependencyStoreOptions } from "./dependency-store.ts";
-import { FileContentStore } from "./file-contents.ts";
+import { AssignmentReader } from "./assignment-reader.ts";
+import {
+  DependencyStore,
+  type DependencyStoreOptions,
+  ITEMS_PER_SLICE,
+} from "./dependency-store.ts";
+import { FileContentStore, isFile } from "./file-contents.ts";
+import { HeldDependencies } from "./held-dependencies.ts";
 import { createNetworkTracker } from "./network-tracker.ts";
 import type { NetworkTracker, NetworkTrackerOptions } from "./network-tracker.ts";
 
@@ -18,6 +24,9 @@ export class Dependencies {
   readonly #files: FileContentStore;
   readonly #networks: NetworkTracker;
   readonly #store: DependencyStore;
+  readonly #held = new HeldDependencies();
+  /** What the last process left in memory, until `restore` takes it. */
+  #inMemory: readonly Dependency[] | undefined;
   /** Aborted when stored items are no longer wanted. */
   readonly #settled = new AbortController();
   #restored: Promise<void> = Promise.resolve();
@@ -34,13 +43,20 @@ export class Dependencies {
   }
 
   /**
-   * Applies the dependencies in an assignment message. Call it before the tasks of the same message
-   * are started.
+   * Reads what the last process left in memory, so that the first session needs only what has
+   * changed since. Never rejects.
    */
-  apply(assignments: Assignments): void {
-    if (assignments.mode === "complete") this.#settled.abort();
-    this.#store.apply(assignments, "managers");
-    this.#use(assignments);
+  async open(): Promise<void> {
+    this.#inMemory = await this.#store.load("memory");
+    for (const [at, item] of (this.#inMemory ?? []).entries()) {
+      this.#held.put(item);
+      if ((at + 1) % ITEMS_PER_SLICE === 0) await sleep(this.#options.clock, 0);
+    }
+  }
+
+  /** Returns the reader for a new session. It applies the dependencies in each message. */
+  createReader(): AssignmentReader {
+    return new AssignmentReader(this.#held, (changes) => this.#apply(changes));
   }
 
   /**
@@ -53,7 +69,7 @@ export class Dependencies {
       if (place === "memory") {
         await sleep(this.#options.clock, RESTORE_AFTER_MS, this.#settled.signal);
       }
-      const dependencies = this.#isSettled() ? undefined : await this.#store.load(place);
+      const dependencies = await this.#takeStored(place);
       if (dependencies === undefined || this.#isSettled()) return;
       this.#settled.abort();
       const fields = { place, items: dependencies.length };
@@ -67,7 +83,14 @@ export class Dependencies {
   /** Deletes the stored copies. The active dependencies are unaffected. */
   deleteStored(): void {
     this.#settled.abort();
+    this.#held.clear();
     this.#store.apply(NOTHING, "managers");
+  }
+
+  /** Removes all dependencies from the node. */
+  removeAll(): void {
+    this.#held.clear();
+    this.#apply(NOTHING);
   }
 
   /** Applies any change of the `secretsOnDisk` policy. Call it periodically. */
@@ -83,6 +106,19 @@ export class Dependencies {
   close(options: { readonly keepsMemory: boolean }): Promise<void> {
     this.#settled.abort();
     return this.#store.close(options);
+  }
+
+  async #takeStored(place: "memory" | "disk"): Promise<readonly Dependency[] | undefined> {
+    const inMemory = this.#inMemory;
+    this.#inMemory = undefined;
+    if (this.#isSettled()) return undefined;
+    return place === "memory" ? inMemory : this.#store.load(place);
+  }
+
+  #apply(changes: Assignments): void {
+    if (changes.mode === "complete") this.#settled.abort();
+    this.#store.apply(changes, "managers");
+    this.#use(changes);
   }
 
   #isSettled(): boolean {
@@ -110,7 +146,3 @@ export class Dependencies {
 }
 
 const NOTHING = { type: "assignments", mode: "complete", tasks: [] } as const;
-
-function isFile(item: Dependency): item is Extract<Dependency, { kind: "secret" | "config" }> {
-  return item.kind === "secret" || item.kind === "config";
-}

@@ -10,7 +10,7 @@ import { forDisk, type SecretsOnDisk } from "./secrets-on-disk.ts";
 import { type Group, GROUPS, DependencyCache } from "./dependency-cache.ts";
 
 /** Networks and secrets of a complete set that are indexed in one event-loop iteration. */
-const STORE_ITEMS_PER_SLICE = 5_000;
+export const ITEMS_PER_SLICE = 5_000;
 
 /**
  * Changes of networks and secrets during this time are written to memory together. `kill -9` loses
@@ -122,7 +122,7 @@ export class DependencyStore {
     let count = 0;
     for (const item of dependencies) {
       items[groupOf(item.kind)].set(dependencyKey(item), item);
-      if (++count % STORE_ITEMS_PER_SLICE === 0) await sleep(this.#options.clock, 0);
+      if (++count % ITEMS_PER_SLICE === 0) await sleep(this.#options.clock, 0);
     }
     Object.assign(this.#items, items);
     this.#hasItems = true;

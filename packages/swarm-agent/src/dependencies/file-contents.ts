@@ -1,9 +1,13 @@
-import type { FileContent, Secret, Config } from "@waggle/swarm-state";
+import type { Config, Dependency, FileContent, Secret } from "@waggle/swarm-state";
 import { forwardAbort, sleep } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import { ExecutorError } from "../errors.ts";
 import type { FileContents, StepOptions } from "../executor.ts";
 import { FILE_CONTENT_WAIT_MS } from "../limits.ts";
+
+export function isFile(item: Dependency): item is Secret | Config {
+  return item.kind === "secret" || item.kind === "config";
+}
 
 /** The secrets and configs of the node's tasks. */
 export class FileContentStore implements FileContents {

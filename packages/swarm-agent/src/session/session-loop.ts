@@ -1,10 +1,8 @@
 import type {
   Assignments,
-  Dependency,
   ManagerPeer,
   NodeDescription,
   SessionAccepted,
-  Task,
   Trust,
 } from "@waggle/swarm-state";
 import {
@@ -17,7 +15,7 @@ import {
 import { type AgentClock, monotonicMs } from "../clock.ts";
 import { textOf } from "../errors.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
-import { ASSIGNED_DEPENDENCIES_MAX, ASSIGNED_TASKS_MAX, SMALL_SWARM_NODES_MAX } from "../limits.ts";
+import { SMALL_SWARM_NODES_MAX } from "../limits.ts";
 import { AppliedIndex } from "./applied-index.ts";
 import { ReconnectPacer } from "./backoff.ts";
 import type { ManagerList } from "./manager-list.ts";
@@ -57,6 +55,7 @@ export interface SessionLoopOptions {
   readonly random: () => number;
   readonly logger: AgentLogger;
   readonly emit: (event: AgentEvent) => void;
+  readonly createReader: () => AssignmentReader;
   readonly onAssignments: (assignments: Assignments) => void;
   /** Called with each message that only a manager with a quorum sends. */
   readonly onContact?: () => void;
@@ -67,9 +66,11 @@ export interface SessionLoopOptions {
   readonly seemsDead?: ((managerId: string) => boolean) | undefined;
 }
 
-interface PartialSet {
-  readonly tasks: readonly Task[];
-  readonly dependencies: readonly Dependency[];
+/** Reads the assignments of one session. */
+interface AssignmentReader {
+  readonly networkDigest: string | undefined;
+  /** Returns what takes effect, if anything. Throws to end the session. */
+  read(message: Assignments): Assignments | undefined;
 }
 
 /** A session with one manager, from dialling to its end. */
@@ -77,6 +78,7 @@ interface Attempt {
   readonly manager: ManagerPeer;
   /** The description in its `hello`, as JSON. */
   readonly describedAs: string;
+  readonly reader: AssignmentReader;
   readonly abandon: AbortController;
   readonly outcome: Promise<SessionOutcome>;
 }
@@ -99,8 +101,6 @@ export class SessionLoop {
   #hasFullAssignments = false;
   #hasTrust = false;
   #hasHeartbeats = false;
-  /** The received part of a complete set, while more messages follow. */
-  #partial: PartialSet | undefined;
   #describedAs = "";
   #descriptions: PeriodicWork | undefined;
   #running: Promise<void> | undefined;
@@ -230,6 +230,7 @@ export class SessionLoop {
   #begin(manager: ManagerPeer): Attempt {
     const { nodeId, dial, clock, describe, slowdown } = this.#options;
     const description = describe();
+    const reader = this.#options.createReader();
     const abandon = new AbortController();
     const release = forwardAbort(this.#stopped.signal, abandon);
     const helloTimeoutMs =
@@ -239,6 +240,7 @@ export class SessionLoop {
       manager,
       nodeId,
       description,
+      networkDigest: reader.networkDigest,
       dial,
       dialTimeoutMs: helloTimeoutMs,
       helloTimeoutMs,
@@ -247,9 +249,9 @@ export class SessionLoop {
       clock,
       signal: abandon.signal,
       onOpened: (session, accepted) => this.#opened(attempt, session, accepted),
-      onMessage: (session, message) => this.#handleMessage(manager, session, message),
+      onMessage: (session, message) => this.#handleMessage(attempt, session, message),
     }).finally(release);
-    const attempt = { manager, describedAs: JSON.stringify(description), abandon, outcome };
+    const attempt = { manager, describedAs: JSON.stringify(description), reader, abandon, outcome };
     return attempt;
   }
 
@@ -302,10 +304,10 @@ export class SessionLoop {
     }
   }
 
-  #handleMessage(manager: ManagerPeer, session: Session, message: SessionMessage): void {
+  #handleMessage({ manager, reader }: Attempt, session: Session, message: SessionMessage): void {
     switch (message.type) {
       case "assignments":
-        this.#assigned(session, message);
+        this.#assigned(session, reader.read(message));
         return;
       case "status-acknowledged":
         this.#options.reporter.acknowledged(message.sequence);
@@ -322,35 +324,16 @@ export class SessionLoop {
     }
   }
 
-  #assigned(session: Session, message: Assignments): void {
-    if (message.mode === "incremental") {
-      // Changes must come after a complete set, and not between its messages.
-      if (this.#hasFullAssignments && this.#partial === undefined) this.#apply(message);
-      else session.abandon("incremental assignments before the complete set");
-      return;
-    }
-    const tasks = [...(this.#partial?.tasks ?? []), ...message.tasks];
-    const dependencies = [...(this.#partial?.dependencies ?? []), ...(message.dependencies ?? [])];
-    if (tasks.length > ASSIGNED_TASKS_MAX || dependencies.length > ASSIGNED_DEPENDENCIES_MAX) {
-      session.abandon(
-        `a complete set of more than ${ASSIGNED_TASKS_MAX} tasks or ${ASSIGNED_DEPENDENCIES_MAX} dependencies`,
-      );
-      return;
-    }
-    this.#partial = message.more === true ? { tasks, dependencies } : undefined;
-    if (message.more === true) return;
-    this.#apply({ ...message, tasks, dependencies });
+  #assigned(session: Session, assignments: Assignments | undefined): void {
+    if (assignments === undefined) return;
+    this.#applied.observe(assignments);
+    this.#options.onAssignments(assignments);
     if (this.#hasFullAssignments) return;
     this.#hasFullAssignments = true;
     this.#options.reporter.attach({
       send: (report) => session.send(report),
       stalled: () => session.abandon("status reports are not acknowledged"),
     });
-  }
-
-  #apply(assignments: Assignments): void {
-    this.#applied.observe(assignments);
-    this.#options.onAssignments(assignments);
   }
 
   #updateManagers(managers: readonly ManagerPeer[]): void {
@@ -362,7 +345,6 @@ export class SessionLoop {
     this.#session = undefined;
     this.#hasFullAssignments = false;
     this.#hasTrust = false;
-    this.#partial = undefined;
     this.#heartbeats.stop();
     this.#options.reporter.detach();
     this.#descriptions?.stop();

@@ -27,6 +27,7 @@ export interface SessionOptions {
   readonly manager: ManagerPeer;
   readonly nodeId: string;
   readonly description: NodeDescription;
+  readonly networkDigest: string | undefined;
   readonly dial: DialManager;
   readonly dialTimeoutMs: number;
   /** Time for the reply to `hello`. */
@@ -90,10 +91,17 @@ export class Session {
   }
 
   async run(): Promise<SessionOutcome> {
-    const { clock, signal, nodeId, description, helloTimeoutMs } = this.#options;
+    const { clock, signal, nodeId, description, networkDigest, helloTimeoutMs } = this.#options;
     const release = onAbort(signal, () => this.abandon("the agent ended the session"));
     this.#helloTimer = clock.setTimer(helloTimeoutMs, () => this.abandon("no reply to hello"));
-    this.send({ type: "hello", nodeId, description, offersHeartbeats: true });
+    this.send({
+      type: "hello",
+      nodeId,
+      description,
+      networkDigest,
+      offersHeartbeats: true,
+      readsMemberStates: true,
+    });
     try {
       for await (const frame of this.#connection.frames) {
         if (this.#outcome !== undefined) break;

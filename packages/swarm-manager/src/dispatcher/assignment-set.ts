@@ -2,7 +2,8 @@ import type {
   Assignments,
   Dependency,
   Node,
-  NodeDescription,
+  SessionHello,
+  StaleBuckets,
   Task,
   View,
 } from "@waggle/swarm-state";
@@ -15,18 +16,20 @@ import { NodeNetworks } from "./networks/node-networks.ts";
 import { RelayNetworks, relayNetworksOfNode } from "./networks/relay-networks.ts";
 import { type FileUseListener, NodeFiles } from "./node-files.ts";
 import { NodeTasks } from "./node-tasks.ts";
+import { moreUrgent, type Urgency } from "./urgency.ts";
 
-/** When the next message must be sent. `never`: there is nothing to send. */
-export type Urgency = "never" | "soon" | "now";
+/**
+ * What the agent of a session has and supports. The state may still have the description of an
+ * earlier agent.
+ */
+export type AgentFacts = Partial<
+  Pick<SessionHello, "description" | "networkDigest" | "readsMemberStates">
+>;
 
 /** Options of {@link AssignmentSet}. */
 export interface AssignmentSetOptions {
   readonly nodeId: string;
-  /**
-   * What the agent of this session supports. The state may still have the description of an earlier
-   * agent.
-   */
-  readonly description?: NodeDescription | undefined;
+  readonly agent: AgentFacts;
   readonly view: () => View;
   readonly networks: NetworkDirectory;
   /** Called when there is something to send, or when it becomes urgent. */
@@ -50,12 +53,15 @@ export class AssignmentSet {
    */
   #remainingMessages: readonly (() => Assignments)[] = [];
   #urgency: Urgency = "now";
+  /** The digest in the agent's `hello`. It is valid only for the first complete set. */
+  #digest: string | undefined;
 
   constructor(options: AssignmentSetOptions) {
     this.#options = options;
+    this.#digest = options.agent.networkDigest;
     this.#files = new NodeFiles(options.onFileUse);
     this.#networks = new NodeNetworks(options.networks, {
-      networkChanged: (isUrgent) => this.#raiseUrgency(isUrgent ? "now" : "soon"),
+      networkChanged: (urgency) => this.#raiseUrgency(urgency),
     });
   }
 
@@ -136,21 +142,28 @@ export class AssignmentSet {
     this.#needsCompleteSet = false;
     this.#relayNetworks.restart(this.#view().tasksOfNode(this.#options.nodeId));
     const networkIds = this.#networkIds();
-    const messages = this.#networks.restart(networkIds);
+    const { messages, staleBuckets } = this.#networks.restart(networkIds).missingFrom(this.#digest);
+    this.#digest = undefined;
     const ofNode = this.#view().tasksOfNode(this.#options.nodeId);
     const tasks = this.#tasks.restart(ofNode, networkIds);
-    return [...messages.map((message) => () => message), () => this.#endOfSet(tasks)];
+    return [...messages.map((message) => () => message), () => this.#endOfSet(tasks, staleBuckets)];
   }
 
   /**
    * Builds the last message of a complete set. Reads secrets only now: their tasks may have ended
    * since the first message of the set.
    */
-  #endOfSet(tasks: readonly Task[]): Assignments {
+  #endOfSet(tasks: readonly Task[], staleBuckets: StaleBuckets | undefined): Assignments {
     const view = this.#view();
     const files = this.#files.restart(view, view.tasksOfNode(this.#options.nodeId));
     const dependencies = files.length > 0 ? { dependencies: files } : {};
-    return { type: "assignments", mode: "complete", tasks, ...dependencies };
+    return {
+      type: "assignments",
+      mode: "complete",
+      tasks,
+      ...dependencies,
+      ...(staleBuckets && { staleBuckets }),
+    };
   }
 
   /**
@@ -158,7 +171,8 @@ export class AssignmentSet {
    * the tasks.
    */
   #changes(): Assignments | undefined {
-    const { items, removed } = this.#networks.takeChanges();
+    const allowsStates = this.#options.agent.readsMemberStates === true;
+    const { items, states, removed } = this.#networks.takeChanges({ allowsStates });
     const dependencies: Dependency[] = [...items, ...this.#files.takeNew(this.#view())];
     const hasAllDependencies = !this.#networks.hasChanges && !this.#files.hasNew;
     const { tasks, removedTaskIds } = hasAllDependencies
@@ -168,13 +182,16 @@ export class AssignmentSet {
     const removedDependencies = hasTasks
       ? removed
       : [...removed, ...this.#files.takeUnused(), ...this.#networks.takeLeft()];
-    if (!hasTasks && dependencies.length + removedDependencies.length === 0) return undefined;
+    if (!hasTasks && dependencies.length + states.length + removedDependencies.length === 0) {
+      return undefined;
+    }
     return {
       type: "assignments",
       mode: "incremental",
       tasks,
       removedTaskIds,
       ...(dependencies.length > 0 && { dependencies }),
+      ...(states.length > 0 && { memberStates: states }),
       ...(removedDependencies.length > 0 && { removedDependencies }),
     };
   }
@@ -207,7 +224,7 @@ export class AssignmentSet {
    * receiving one.
    */
   #servesRoutes({ spec, description: stored }: Node): boolean {
-    const { description = stored } = this.#options;
+    const { description = stored } = this.#options.agent;
     return routePortsOf({ spec, description }) !== undefined && hasRoutes(this.#view());
   }
 
@@ -216,7 +233,7 @@ export class AssignmentSet {
    * an encrypted network in clear text.
    */
   #canJoin(networkId: string): boolean {
-    const { description } = this.#options;
+    const { description } = this.#options.agent;
     return (
       description === undefined || canJoin(description, this.#view().get("network", networkId))
     );
@@ -226,8 +243,8 @@ export class AssignmentSet {
     return this.#options.view();
   }
 
-  #raiseUrgency(urgency: "soon" | "now"): void {
-    if (this.#urgency === urgency || this.#urgency === "now") return;
+  #raiseUrgency(urgency: Urgency): void {
+    if (moreUrgent(this.#urgency, urgency) === this.#urgency) return;
     this.#urgency = urgency;
     this.#options.onChange();
   }

@@ -1,7 +1,7 @@
 import { dependencyKey } from "@waggle/swarm-state";
-import type { NodeDescription, Change, ChangeEvent, View } from "@waggle/swarm-state";
+import type { Change, ChangeEvent, View } from "@waggle/swarm-state";
 import { addTo, deleteFrom } from "../internal/maps.ts";
-import { AssignmentSet } from "./assignment-set.ts";
+import { type AgentFacts, AssignmentSet } from "./assignment-set.ts";
 import { hasRoutes } from "../rules/routes/sites.ts";
 import { NetworkDirectory } from "./networks/network-directory.ts";
 import { hasManyReplicas } from "./node-tasks.ts";
@@ -25,13 +25,13 @@ export class AssignmentSource {
   }
 
   /**
-   * Tracks the assignments of a node. `onChange` is called after log entries that change them. With
-   * the `description` of its agent, networks that this agent does not support are left out.
+   * Tracks the assignments of a node. `onChange` is called after log entries that change them. What
+   * its agent has already, or does not support, is left out.
    */
-  open(nodeId: string, onChange: () => void, description?: NodeDescription): AssignmentSet {
+  open(nodeId: string, onChange: () => void, agent: AgentFacts = {}): AssignmentSet {
     const set: AssignmentSet = new AssignmentSet({
       nodeId,
-      description,
+      agent,
       view: this.#view,
       networks: this.#networks,
       onChange: () => this.#changed.add(onChange),

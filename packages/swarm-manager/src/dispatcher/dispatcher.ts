@@ -200,11 +200,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
   #open(session: Session, hello: SessionHello): void {
     const before = this.#byNode.get(hello.nodeId);
     if (before !== undefined) this.#warnOfCopy(before, session);
-    const assignments = this.#assignments.open(
-      hello.nodeId,
-      () => session.flush(),
-      hello.description,
-    );
+    const assignments = this.#assignments.open(hello.nodeId, () => session.flush(), hello);
     const { index } = this.#options.store.view();
     const wantsHeartbeats = hello.offersHeartbeats;
     if (wantsHeartbeats === true) this.#lateSessions.add(session);

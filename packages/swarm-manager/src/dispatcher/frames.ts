@@ -46,7 +46,13 @@ function splitInHalf(message: DispatcherMessage): readonly DispatcherMessage[] |
       ]
     : [
         { ...message, ...first },
-        { ...message, ...second, removedTaskIds: [], removedDependencies: undefined },
+        {
+          ...message,
+          ...second,
+          removedTaskIds: [],
+          removedDependencies: undefined,
+          memberStates: undefined,
+        },
       ];
 }
 

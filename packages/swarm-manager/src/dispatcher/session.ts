@@ -22,6 +22,7 @@ import {
 } from "./limits.ts";
 import type { PendingReport } from "./status-batcher.ts";
 import type { SessionChannel, SessionPeer } from "./session-channel.ts";
+import type { Urgency } from "./urgency.ts";
 
 /**
  * Time to send one message to a slow agent. After it the session is closed; the agent reconnects
@@ -38,6 +39,8 @@ const ASSIGNMENTS_BATCH_MS = 100;
  * connections, and other nodes must stop using it.
  */
 const URGENT_ASSIGNMENTS_BATCH_MS = 20;
+/** Time for which changes that no connection depends on wait for others. */
+const HARMLESS_CHANGES_WAIT_MS = 1_000;
 
 /** What a session needs from its dispatcher. */
 export interface SessionHooks {
@@ -82,6 +85,8 @@ export class Session {
   #refusalSent = false;
   /** When assignments were last sent. */
   #assignmentsSentMs = -Infinity;
+  /** Since when only harmless changes have been waiting. */
+  #harmlessSinceMs: number | undefined;
   #batchTimer: { readonly dueMs: number; readonly cancel: () => void } | undefined;
   #state: "new" | "admitting" | "open" | "ended" = "new";
   #isLost = false;
@@ -311,12 +316,14 @@ export class Session {
     const assignments = this.#assignments;
     const urgency = assignments?.urgency() ?? "never";
     if (assignments === undefined || urgency === "never") return undefined;
-    const batchMs = urgency === "now" ? URGENT_ASSIGNMENTS_BATCH_MS : ASSIGNMENTS_BATCH_MS;
-    const dueMs = this.#assignmentsSentMs + batchMs;
+    const dueMs = this.#dueMs(urgency);
     if (dueMs > this.#hooks.clock.now()) {
       this.#flushAt(dueMs);
       return undefined;
     }
+    this.#batchTimer?.cancel();
+    this.#batchTimer = undefined;
+    this.#harmlessSinceMs = undefined;
     const message = assignments.take();
     // The interval starts only when everything was sent: remaining changes follow immediately, as
     // does the first change after a complete set.
@@ -326,13 +333,22 @@ export class Session {
     return message;
   }
 
+  #dueMs(urgency: Urgency): number {
+    if (urgency === "now") return this.#assignmentsSentMs + URGENT_ASSIGNMENTS_BATCH_MS;
+    if (urgency === "soon") return this.#assignmentsSentMs + ASSIGNMENTS_BATCH_MS;
+    this.#harmlessSinceMs ??= this.#hooks.clock.now();
+    return this.#harmlessSinceMs + HARMLESS_CHANGES_WAIT_MS;
+  }
+
   #flushAt(dueMs: number): void {
     if (this.#batchTimer !== undefined && this.#batchTimer.dueMs <= dueMs) return;
     this.#batchTimer?.cancel();
     const { clock } = this.#hooks;
     const cancel = clock.setTimer(dueMs - clock.now(), () => {
       this.#batchTimer = undefined;
+      // The changes are due now, even if the timer was early or the clock was set back.
       this.#assignmentsSentMs = -Infinity;
+      this.#harmlessSinceMs = -Infinity;
       this.flush();
     });
     this.#batchTimer = { dueMs, cancel };

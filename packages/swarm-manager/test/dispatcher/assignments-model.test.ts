@@ -252,7 +252,9 @@ test("an agent's assignments match the state after any changes, restores and los
         for (const [at, name] of NODES.entries()) tx.create(networkNode(name, at + 1, "front"));
       });
       const created = new Set<string>();
-      const agents = NODES.map((name) => new ModelAgent(source, idOf(name)));
+      const agents = NODES.map(
+        (name, at) => new ModelAgent(source, idOf(name), { resumes: at > 0 }),
+      );
       for (const each of steps) {
         if (each.type === "write") {
           const write = (tx: Transaction): void =>

@@ -16,7 +16,7 @@ test("a node that is too far behind gets a complete set; one that reads in time 
   for (const node of [slow!, quick!]) node.restart(networkIds);
   const feed = directory.follow(idOf("front"), follower);
   for (let at = 0; at <= NETWORK_CHANGES_KEPT_MAX; at++) {
-    feed.change(`member/${idOf("a")}`, undefined);
+    feed.change({ key: `member/${idOf("a")}`, isOnlyState: false }, undefined);
     if (at % 1_000 === 0) expect(quick!.catchUp()).toBe(true);
   }
   expect([slow!.catchUp(), quick!.catchUp()]).toEqual([false, true]);
@@ -26,7 +26,8 @@ test("a node that is too far behind gets a complete set; one that reads in time 
 
 test("a small network keeps few changes, and a large one keeps those of all its items", () => {
   const [small, large] = [new NetworkFeed("small"), new NetworkFeed("large")];
-  for (let at = 0; at <= NETWORK_CHANGES_KEPT_MIN; at++) small.change(`member/${at}`, undefined);
+  const changeOf = (at: number) => ({ key: `member/${at}`, isOnlyState: false });
+  for (let at = 0; at <= NETWORK_CHANGES_KEPT_MIN; at++) small.change(changeOf(at), undefined);
   expect(small.changesSince(0)).toBeUndefined();
   const member = new FeedItem({
     kind: "member",
@@ -34,7 +35,7 @@ test("a small network keeps few changes, and a large one keeps those of all its 
     ...{ addresses: [], names: [], ready: true },
   });
   for (const participant of [member, undefined]) {
-    for (let at = 0; at < 5_000; at++) large.change(`member/${at}`, participant);
+    for (let at = 0; at < 5_000; at++) large.change(changeOf(at), participant);
   }
   expect(large.changesSince(0)).toHaveLength(10_000);
 });

@@ -85,11 +85,9 @@ test("only an agent with WireGuard gets an encrypted network, whatever the state
   const node = nodeWith("n1", { wireGuardKey: KEY });
   const { swarm } = await setup({ encrypted: true }, node);
   const sentTo = ({ description }: ObjectDraft<Node>): string => {
-    const set = new AssignmentSource(() => swarm.store.view()).open(
-      node.id,
-      () => undefined,
-      description,
-    );
+    const set = new AssignmentSource(() => swarm.store.view()).open(node.id, () => undefined, {
+      description: description!,
+    });
     const messages = [];
     for (let next = set.take(); next !== undefined; next = set.take()) messages.push(next);
     return JSON.stringify(messages);

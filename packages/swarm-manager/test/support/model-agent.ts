@@ -1,7 +1,10 @@
-import type { Assignments, Dependency, SwarmStore, Task } from "@waggle/swarm-state";
+import type { Assignments, Dependency, StaleBuckets, SwarmStore, Task } from "@waggle/swarm-state";
 import { dependencyKey } from "@waggle/swarm-state";
+import { hashItem, inBuckets, NetworkDigest, stateOfMember } from "@waggle/swarm-state/internal";
 import type { AssignmentSet } from "../../src/dispatcher/assignment-set.ts";
 import type { AssignmentSource } from "../../src/dispatcher/assignments.ts";
+
+const isNetworkItem = (item: Dependency) => item.kind !== "secret" && item.kind !== "config";
 
 /** What an agent knows after the messages that it was sent. */
 export class ModelAgent {
@@ -11,6 +14,8 @@ export class ModelAgent {
   readonly #open: () => AssignmentSet;
   /** Whether a complete set has begun, and not ended. */
   #isPartial = false;
+  /** What it had before the complete set began, and has not got again. */
+  #outdated = new Map<string, Dependency>();
   /** Tasks that came in this session. */
   readonly #received = new Set<string>();
   /** Ids of networks that were not there when a new task came that has an address in them. */
@@ -18,8 +23,10 @@ export class ModelAgent {
   /** How often the manager had something to tell. */
   notified = 0;
 
-  constructor(source: AssignmentSource, nodeId: string) {
-    this.#open = () => source.open(nodeId, () => (this.notified += 1));
+  /** `resumes`: it sends a digest and reads states, unlike the agents of earlier releases. */
+  constructor(source: AssignmentSource, nodeId: string, { resumes = false } = {}) {
+    const hello = () => (resumes ? { networkDigest: this.#digest(), readsMemberStates: true } : {});
+    this.#open = () => source.open(nodeId, () => (this.notified += 1), hello());
     this.#set = this.#open();
   }
 
@@ -55,15 +62,37 @@ export class ModelAgent {
     if (message.mode === "complete") {
       if (!this.#isPartial) {
         this.tasks.clear();
-        this.dependencies.clear();
+        this.#outdated = new Map(this.dependencies);
       }
       this.#isPartial = message.more === true;
+      for (const item of message.dependencies ?? []) this.#outdated.delete(dependencyKey(item));
+      if (!this.#isPartial) this.#removeOutdated(message.staleBuckets);
     }
     for (const item of message.dependencies ?? []) this.dependencies.set(dependencyKey(item), item);
     for (const task of message.tasks) this.#receive(task);
     if (message.mode === "complete") return;
     for (const id of message.removedTaskIds) this.tasks.delete(id);
     for (const key of message.removedDependencies ?? []) this.dependencies.delete(key);
+    for (const state of message.memberStates ?? []) {
+      const member = this.dependencies.get(`member/${state.id}`);
+      if (member?.kind !== "member") throw new Error("a state of an unknown member");
+      this.dependencies.set(dependencyKey(member), { ...member, ...stateOfMember(state) });
+    }
+  }
+
+  #removeOutdated(staleBuckets: StaleBuckets | undefined): void {
+    for (const [key, item] of this.#outdated) {
+      const isKept = staleBuckets && isNetworkItem(item) && !inBuckets(staleBuckets)(item.id);
+      if (isKept !== true) this.dependencies.delete(key);
+    }
+  }
+
+  #digest(): string | undefined {
+    const digest = new NetworkDigest();
+    for (const item of this.dependencies.values()) {
+      if (isNetworkItem(item)) digest.add(hashItem(item));
+    }
+    return digest.encode();
   }
 
   #receive(task: Task): void {

@@ -129,3 +129,9 @@ export const WAITING_MESSAGES_MAX = 20;
 
 /** Retained off-site backups, and also those that wait for their deletion. */
 export const OFFSITE_RECORDS_MAX = 1_000;
+
+/**
+ * Buckets in the digest with which an agent resumes a session, 16 bytes each. A changed item is
+ * resent together with the others in its bucket.
+ */
+export const DIGEST_BUCKETS_MAX = 512;

@@ -1,6 +1,5 @@
 import {
   CLIENT_ADDRESS_LABEL,
-  type Network,
   type NetworkAddress,
   type NetworkMember,
   type NetworkService,
@@ -8,7 +7,6 @@ import {
   type NodeDescription,
   routesOf,
   type Service,
-  type Site,
   type SwarmObject,
   type Task,
   taskHostname,
@@ -20,6 +18,7 @@ import {
   followsCompose,
   holdsAddresses,
   isOneOff,
+  type NetworkItem,
   routedPortsOf,
   targetPortsOf,
 } from "@waggle/swarm-state/internal";
@@ -31,12 +30,6 @@ import { relayNetworksOfNode } from "./relay-networks.ts";
 import { siblingFieldsOf } from "./siblings.ts";
 
 /**
- * What agents get for a network: the network itself, its members and its services. Deeply frozen,
- * so that it is encoded once.
- */
-export type NetworkItem = Network | NetworkMember | NetworkService | Site;
-
-/**
  * The id of a pseudo-network through which sites (the virtual hosts of routes) are distributed.
  * Every node that serves routes follows it.
  */
@@ -46,6 +39,7 @@ const NONE: readonly never[] = Object.freeze([]);
 
 /**
  * Converts a node, service or network to what agents get for it. Undefined if it is in no network.
+ * Items are deeply frozen, so that each is encoded once.
  */
 export function describeObject(
   view: View,

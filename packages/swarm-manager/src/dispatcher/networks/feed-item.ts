@@ -1,5 +1,6 @@
+import type { NetworkItem } from "@waggle/swarm-state/internal";
 import { getOrInsert } from "../../internal/maps.ts";
-import { type NetworkItem, networksOf, reduceTo } from "./describe.ts";
+import { networksOf, reduceTo } from "./describe.ts";
 
 /**
  * An item of one or more networks. A node gets only what concerns its own networks. Nodes that need

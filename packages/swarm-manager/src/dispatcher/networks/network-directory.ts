@@ -1,5 +1,4 @@
 import {
-  type AssignmentsComplete,
   type Change,
   type Dependency,
   dependencyKey,
@@ -9,12 +8,15 @@ import {
   type SwarmObject,
   type View,
 } from "@waggle/swarm-state";
-import { chunksOf } from "../../internal/chunks.ts";
+import type { NetworkItem } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { describeSite, hostsOfChange, routedHosts } from "../../rules/routes/sites.ts";
-import { DEPENDENCIES_PER_MESSAGE_MAX, NETWORK_CONTENTS_KEPT_MAX } from "../limits.ts";
-import { describeAttachments, describeObject, type NetworkItem, SITES } from "./describe.ts";
+import { NETWORK_CONTENTS_KEPT_MAX } from "../limits.ts";
+import { moreUrgent, type Urgency } from "../urgency.ts";
+import { describeAttachments, describeObject, SITES } from "./describe.ts";
 import { ImpairedTasks } from "./impaired-tasks.ts";
+import { compareItems, urgencyOf } from "./item-change.ts";
+import { NetworkContents } from "./network-contents.ts";
 import { NetworkFeed, type NetworkFollower } from "./network-feed.ts";
 import { FeedItem } from "./feed-item.ts";
 import { servicesOfNewRevision } from "./siblings.ts";
@@ -37,10 +39,10 @@ export class NetworkDirectory {
   readonly #participants = new Map<string, FeedItem>();
   /** Keys of the attachments of each node that has some, by node id. */
   readonly #attachments = new Map<string, readonly string[]>();
-  /** Feeds with changes for their followers, and whether these are urgent. */
-  readonly #changed = new Map<NetworkFeed, boolean>();
+  /** Feeds with changes for their followers, and how urgent these are. */
+  readonly #changed = new Map<NetworkFeed, Urgency>();
   /** Cached results of `contentsOf`. */
-  readonly #contents = new Map<string, readonly AssignmentsComplete[]>();
+  readonly #contents = new Map<string, NetworkContents>();
   readonly #impaired = new ImpairedTasks();
 
   constructor(view: () => View) {
@@ -68,22 +70,15 @@ export class NetworkDirectory {
     return this.#participants.get(key);
   }
 
-  /**
-   * The contents of these networks as the first messages of a complete set. All of the networks
-   * must be followed. Nodes in the same networks get the same message objects, which are encoded
-   * once.
-   */
-  contentsOf(networkIds: ReadonlySet<string>): readonly AssignmentsComplete[] {
+  /** The current contents of these networks. All of them must be followed. */
+  contentsOf(networkIds: ReadonlySet<string>): NetworkContents {
     const key = [...networkIds].sort().join();
     const known = this.#contents.get(key);
     if (known !== undefined) return known;
-    const parts = chunksOf(this.#itemsIn(networkIds), DEPENDENCIES_PER_MESSAGE_MAX);
-    const messages = Array.from(parts, (dependencies): AssignmentsComplete =>
-      Object.freeze({ type: "assignments", mode: "complete", tasks: [], dependencies, more: true }),
-    );
+    const contents = new NetworkContents(this.#itemsIn(networkIds));
     if (this.#contents.size >= NETWORK_CONTENTS_KEPT_MAX) this.#contents.clear();
-    this.#contents.set(key, messages);
-    return messages;
+    this.#contents.set(key, contents);
+    return contents;
   }
 
   /** Processes the changes of one log entry after the store has applied it. */
@@ -106,8 +101,8 @@ export class NetworkDirectory {
     }
     if (this.#feeds.has(SITES)) this.#refreshSites(changes);
     for (const task of this.#impaired.takeOutdated(this.#view())) this.#refresh(task);
-    for (const [feed, isUrgent] of this.#changed) {
-      for (const follower of feed.followers) follower.networkChanged(isUrgent);
+    for (const [feed, urgency] of this.#changed) {
+      for (const follower of feed.followers) follower.networkChanged(urgency);
     }
     this.#changed.clear();
   }
@@ -151,7 +146,7 @@ export class NetworkDirectory {
         participant = new FeedItem(item);
         if (this.#isFollowed(participant)) this.#participants.set(key, participant);
       }
-      if (participant.networkIds.includes(networkId)) feed.participants.set(key, participant);
+      if (participant.networkIds.includes(networkId)) feed.set(key, participant);
     };
     const network = view.get("network", networkId);
     add(network);
@@ -181,7 +176,7 @@ export class NetworkDirectory {
   #addTo(feed: NetworkFeed, item: NetworkItem): void {
     const participant = new FeedItem(item);
     this.#participants.set(dependencyKey(item), participant);
-    feed.participants.set(dependencyKey(item), participant);
+    feed.set(dependencyKey(item), participant);
   }
 
   #refreshSites(changes: readonly Change[]): void {
@@ -237,15 +232,19 @@ export class NetworkDirectory {
     else this.#participants.delete(key);
     this.#contents.clear();
 
-    const isUrgent = isReady(before) && !isReady(after);
+    const change = compareItems(before?.item, after?.item);
+    const recorded = { key, isOnlyState: change.isOnlyState };
     for (const networkId of new Set([
       ...(before?.networkIds ?? []),
       ...(after?.networkIds ?? []),
     ])) {
       const feed = this.#feeds.get(networkId);
       if (feed === undefined) continue;
-      feed.change(key, after?.networkIds.includes(networkId) === true ? after : undefined);
-      this.#changed.set(feed, isUrgent || this.#changed.get(feed) === true);
+      this.#changed.set(
+        feed,
+        moreUrgent(urgencyOf(change, feed), this.#changed.get(feed) ?? "never"),
+      );
+      feed.change(recorded, after?.networkIds.includes(networkId) === true ? after : undefined);
     }
   }
 
@@ -258,9 +257,4 @@ export class NetworkDirectory {
 function keyOf({ kind, id }: SwarmObject): string | undefined {
   const itemKind = ITEM_KINDS[kind];
   return itemKind && dependencyKey({ kind: itemKind, id });
-}
-
-/** Whether the item is a network member that accepts connections. */
-function isReady(participant: FeedItem | undefined): boolean {
-  return participant?.item.kind === "member" && participant.item.ready;
 }

@@ -1,8 +1,16 @@
-import type { AssignmentsComplete } from "@waggle/swarm-state";
+import type { MemberState } from "@waggle/swarm-state";
+import { type NetworkItem, stateOfMember } from "@waggle/swarm-state/internal";
 import { DEPENDENCIES_PER_MESSAGE_MAX } from "../limits.ts";
-import type { NetworkItem } from "./describe.ts";
+import type { NetworkContents } from "./network-contents.ts";
 import type { NetworkDirectory } from "./network-directory.ts";
 import type { NetworkFeed, NetworkFollower } from "./network-feed.ts";
+
+/** The changes of a node's networks for one message. */
+export interface NetworkChanges {
+  readonly items: readonly NetworkItem[];
+  readonly states: readonly MemberState[];
+  readonly removed: readonly string[];
+}
 
 /**
  * Tracks the networks of one node, and what changed in them since the last message to its agent.
@@ -13,8 +21,8 @@ export class NodeNetworks {
   /** The node's networks, each with the position up to which its changes were read. */
   readonly #positions = new Map<NetworkFeed, number>();
   #networkIds: ReadonlySet<string> = new Set();
-  /** Keys of items that may differ from what the agent has. */
-  readonly #changed = new Set<string>();
+  /** What may differ from what the agent has, by the key of the item. */
+  readonly #changed = new Map<string, "item" | "state">();
   /** Keys of networks that the node has left. */
   readonly #left = new Set<string>();
   #isComplete = false;
@@ -49,11 +57,8 @@ export class NodeNetworks {
     return false;
   }
 
-  /**
-   * Starts again with these networks. Returns their contents as the first messages of a complete
-   * set.
-   */
-  restart(networkIds: ReadonlySet<string>): readonly AssignmentsComplete[] {
+  /** Starts again with these networks, and returns their contents. */
+  restart(networkIds: ReadonlySet<string>): NetworkContents {
     this.#changed.clear();
     this.#left.clear();
     this.#isComplete = true;
@@ -75,12 +80,12 @@ export class NodeNetworks {
     this.catchUp();
     for (const feed of [...this.#positions.keys()]) {
       if (networkIds.has(feed.networkId)) continue;
-      for (const key of feed.participants.keys()) this.#changed.add(key);
+      for (const key of feed.participants.keys()) this.#changed.set(key, "item");
       this.#positions.delete(feed);
       this.#directory.unfollow(feed, this.#follower);
     }
     for (const networkId of added) {
-      for (const key of this.#follow(networkId).participants.keys()) this.#changed.add(key);
+      for (const key of this.#follow(networkId).participants.keys()) this.#changed.set(key, "item");
     }
     this.#networkIds = networkIds;
     return true;
@@ -93,9 +98,12 @@ export class NodeNetworks {
   catchUp(): boolean {
     for (const [feed, position] of this.#positions) {
       if (position === feed.position) continue;
-      const keys = feed.changesSince(position);
-      if (keys === undefined) this.#isComplete = false;
-      for (const key of keys ?? []) this.#changed.add(key);
+      const changes = feed.changesSince(position);
+      if (changes === undefined) this.#isComplete = false;
+      for (const { key, isOnlyState } of changes ?? []) {
+        if (!isOnlyState) this.#changed.set(key, "item");
+        else if (!this.#changed.has(key)) this.#changed.set(key, "state");
+      }
       this.#positions.set(feed, feed.position);
     }
     return this.#isComplete;
@@ -105,10 +113,10 @@ export class NodeNetworks {
    * The changes for one message. Removals come first, because a new item may have the address of a
    * removed one. Networks that the node has left are returned by {@link takeLeft}.
    */
-  takeChanges(): { readonly items: readonly NetworkItem[]; readonly removed: readonly string[] } {
+  takeChanges({ allowsStates }: { readonly allowsStates: boolean }): NetworkChanges {
     const removed: string[] = [];
     const present = new Map<string, NetworkItem>();
-    for (const key of this.#changed) {
+    for (const key of this.#changed.keys()) {
       const item = this.#directory.find(key)?.within(this.#networkIds);
       if (item !== undefined) present.set(key, item);
       else if (key.startsWith("network/")) {
@@ -119,12 +127,19 @@ export class NodeNetworks {
         this.#changed.delete(key);
       }
     }
-    const items = [...present].slice(0, DEPENDENCIES_PER_MESSAGE_MAX - removed.length);
-    for (const [key] of items) {
+    const items: NetworkItem[] = [];
+    const states: MemberState[] = [];
+    for (const [key, item] of [...present].slice(
+      0,
+      DEPENDENCIES_PER_MESSAGE_MAX - removed.length,
+    )) {
+      const isOnlyState = item.kind === "member" && this.#changed.get(key) === "state";
+      if (isOnlyState && allowsStates) states.push(stateOfMember(item));
+      else items.push(item);
       this.#changed.delete(key);
       this.#left.delete(key);
     }
-    return { items: items.map(([, item]) => item), removed };
+    return { items, states, removed };
   }
 
   /**

@@ -1,6 +1,6 @@
 import { list, optional, record, variants } from "../../helpers/schema/composites.ts";
 import { flag, integer, oneOf } from "../../helpers/schema/scalars.ts";
-import type { Schema } from "../../helpers/schema/schema.ts";
+import type { Fields, Schema } from "../../helpers/schema/schema.ts";
 import { LIST_ITEMS_MAX } from "../limits.ts";
 import {
   count,
@@ -81,6 +81,23 @@ export interface NetworkMember {
   readonly relayPort?: number | undefined;
 }
 
+/** The fields of a member that change when its task starts or stops. An absent one is removed. */
+export type MemberState = Pick<
+  NetworkMember,
+  "id" | "ready" | "isStarting" | "isStandby" | "aliases"
+>;
+
+/** Returns exactly the fields of a {@link MemberState}, also the absent ones. */
+export function stateOfMember({
+  id,
+  ready,
+  isStarting,
+  isStandby,
+  aliases,
+}: MemberState): MemberState {
+  return { id, ready, isStarting, isStandby, aliases };
+}
+
 /** A service in one of this node's networks. */
 export interface NetworkService {
   readonly kind: "endpoint";
@@ -115,21 +132,28 @@ export interface NetworkService {
  */
 export type Dependency = Secret | Config | Network | NetworkMember | NetworkService | Site;
 
+const stateFields: Fields<MemberState> = {
+  id: objectId,
+  ready: flag,
+  isStarting: optional(flag),
+  isStandby: optional(flag),
+  aliases: optional(longTexts),
+};
+
+/** Schema of {@link MemberState}. */
+export const memberStateSchema: Schema<MemberState> = record<MemberState>(stateFields);
+
 const memberSchema = record<NetworkMember>({
   kind: oneOf(["member"]),
-  id: objectId,
+  ...stateFields,
   nodeId: objectId,
   host: shortText,
   hostKey: optional(wireGuardKey),
   addresses: list(networkAddressSchema, LIST_ITEMS_MAX),
   serviceId: shortText,
   names: longTexts,
-  aliases: optional(longTexts),
   resolvers: optional(longTexts),
-  ready: flag,
-  isStarting: optional(flag),
   replica: optional(shortText),
-  isStandby: optional(flag),
   isDrained: optional(flag),
   overlayMtu: optional(count),
   directNetworkId: optional(objectId),

@@ -1,12 +1,12 @@
 import { list, optional, record, variants } from "../../helpers/schema/composites.ts";
-import { flag, number, oneOf } from "../../helpers/schema/scalars.ts";
+import { flag, integer, number, oneOf } from "../../helpers/schema/scalars.ts";
 import type { Fields, Schema } from "../../helpers/schema/schema.ts";
-import { SESSION_ITEMS_MAX } from "../limits.ts";
+import { DIGEST_BUCKETS_MAX, SESSION_ITEMS_MAX } from "../limits.ts";
 import { count, longText, objectId, shortText } from "../objects/fields.ts";
 import type { ObjectMeta } from "../objects/meta.ts";
 import { nodeDescriptionSchema } from "../objects/node.ts";
 import { type Task, taskSchema, taskStatusSchema } from "../objects/task.ts";
-import { dependencySchema } from "./dependencies.ts";
+import { dependencySchema, memberStateSchema } from "./dependencies.ts";
 import type {
   AgentMessage,
   Assignments,
@@ -20,6 +20,7 @@ import type {
   SessionBye,
   SessionHello,
   SessionRefused,
+  StaleBuckets,
   StatusAcknowledged,
   StatusReport,
   TrustChanged,
@@ -48,6 +49,11 @@ const storedTask: Schema<Task> = {
   },
 };
 
+const staleBuckets = record<StaleBuckets>({
+  count: integer(1, DIGEST_BUCKETS_MAX),
+  indexes: list(count, DIGEST_BUCKETS_MAX),
+});
+
 const assignmentFields = {
   type: oneOf(["assignments"]),
   tasks: list(storedTask, SESSION_ITEMS_MAX),
@@ -61,6 +67,8 @@ export const agentMessageSchema: Schema<AgentMessage> = variants<AgentMessage, "
       nodeId: objectId,
       description: nodeDescriptionSchema,
       offersHeartbeats: optional(flag),
+      networkDigest: optional(longText),
+      readsMemberStates: optional(flag),
     }),
   },
   status: {
@@ -106,6 +114,7 @@ export const dispatcherMessageSchema: Schema<DispatcherMessage> = variants<
           ...assignmentFields,
           mode: oneOf(["complete"]),
           more: optional(flag),
+          staleBuckets: optional(staleBuckets),
         }),
       },
       incremental: {
@@ -113,6 +122,7 @@ export const dispatcherMessageSchema: Schema<DispatcherMessage> = variants<
           ...assignmentFields,
           mode: oneOf(["incremental"]),
           removedTaskIds: list(objectId, SESSION_ITEMS_MAX),
+          memberStates: optional(list(memberStateSchema, SESSION_ITEMS_MAX)),
           removedDependencies: optional(list(shortText, SESSION_ITEMS_MAX)),
         }),
       },

@@ -1,6 +1,6 @@
 import type { NodeDescription } from "../objects/node.ts";
 import type { Task, TaskStatus } from "../objects/task.ts";
-import type { Dependency } from "./dependencies.ts";
+import type { Dependency, MemberState } from "./dependencies.ts";
 import type { Trust } from "./trust.ts";
 
 /** First message of a session, agent → manager. */
@@ -10,6 +10,13 @@ export interface SessionHello {
   readonly description: NodeDescription;
   /** Whether the agent sends heartbeats if the manager wants them. Absent from earlier releases. */
   readonly offersHeartbeats?: boolean | undefined;
+  /**
+   * A digest of the networks, members, services and sites that the agent has. The manager may leave
+   * out what is up to date.
+   */
+  readonly networkDigest?: string | undefined;
+  /** Whether the agent applies `memberStates`. Absent from earlier releases. */
+  readonly readsMemberStates?: boolean | undefined;
 }
 
 /** New task statuses, agent → manager. Repeated until acknowledged. */
@@ -99,6 +106,18 @@ export interface AssignmentsComplete {
   readonly dependencies?: readonly Dependency[] | undefined;
   /** Whether more messages of this set follow. */
   readonly more?: boolean | undefined;
+  /**
+   * In the last message of a set that responds to `networkDigest`: of the items that the digest
+   * covers, the set has only those in these buckets. The agent keeps the others.
+   */
+  readonly staleBuckets?: StaleBuckets | undefined;
+}
+
+/** The buckets of `SessionHello.networkDigest` that differ from the manager's. */
+export interface StaleBuckets {
+  /** The number of all buckets. */
+  readonly count: number;
+  readonly indexes: readonly number[];
 }
 
 /** Changes since the previous assignments: new and changed tasks, and ids of removed ones. */
@@ -109,6 +128,8 @@ export interface AssignmentsIncremental {
   readonly removedTaskIds: readonly string[];
   /** New and changed dependencies. They take effect before the tasks of the same message. */
   readonly dependencies?: readonly Dependency[] | undefined;
+  /** New states of members that the agent has, and that are otherwise unchanged. */
+  readonly memberStates?: readonly MemberState[] | undefined;
   /** Keys (`dependencyKey`) of dependencies that no task of the node needs any more. */
   readonly removedDependencies?: readonly string[] | undefined;
 }

@@ -1,0 +1,60 @@
+import type { AssignmentsComplete, StaleBuckets } from "@waggle/swarm-state";
+import {
+  hashItem,
+  inBuckets,
+  type ItemHash,
+  NetworkDigest,
+  type NetworkItem,
+} from "@waggle/swarm-state/internal";
+import { chunksOf } from "../../internal/chunks.ts";
+import { getOrInsert } from "../../internal/maps.ts";
+import { DEPENDENCIES_PER_MESSAGE_MAX } from "../limits.ts";
+
+/** Items are frozen, and outlive the contents that they are part of. */
+const hashes = new WeakMap<NetworkItem, ItemHash>();
+
+/** The first messages of a complete set, and what its last message must say about them. */
+export interface NetworkMessages {
+  readonly messages: readonly AssignmentsComplete[];
+  readonly staleBuckets?: StaleBuckets;
+}
+
+/** All items of some networks at one moment, shared by the nodes that are in exactly these. */
+export class NetworkContents {
+  readonly #items: readonly NetworkItem[];
+  #messages: readonly AssignmentsComplete[] | undefined;
+  #digest: NetworkDigest | undefined;
+
+  constructor(items: readonly NetworkItem[]) {
+    this.#items = items;
+  }
+
+  /**
+   * What an agent with this digest lacks. Agents that need everything get the same message objects,
+   * which are encoded once.
+   */
+  missingFrom(digest: string | undefined): NetworkMessages {
+    const staleBuckets = digest === undefined ? undefined : this.#ownDigest().compare(digest);
+    if (staleBuckets === undefined || staleBuckets.indexes.length === staleBuckets.count) {
+      this.#messages ??= messagesOf(this.#items);
+      return { messages: this.#messages };
+    }
+    const isStale = inBuckets(staleBuckets);
+    return { messages: messagesOf(this.#items.filter(({ id }) => isStale(id))), staleBuckets };
+  }
+
+  #ownDigest(): NetworkDigest {
+    if (this.#digest !== undefined) return this.#digest;
+    this.#digest = new NetworkDigest();
+    for (const item of this.#items) {
+      this.#digest.add(getOrInsert(hashes, item, () => hashItem(item)));
+    }
+    return this.#digest;
+  }
+}
+
+function messagesOf(items: readonly NetworkItem[]): AssignmentsComplete[] {
+  return Array.from(chunksOf(items, DEPENDENCIES_PER_MESSAGE_MAX), (dependencies) =>
+    Object.freeze({ type: "assignments", mode: "complete", tasks: [], dependencies, more: true }),
+  );
+}
