@@ -27,7 +27,7 @@ import { secretsOnDisk, startAgent } from "../worker/worker.ts";
 import type { NodeContext } from "../base/context.ts";
 import { AddressWatch } from "./address/watch.ts";
 import { leaveGossip } from "./leave-gossip.ts";
-import { SMALL_SWARM_NODES_MAX } from "./limits.ts";
+import { ALL_SEEDS_NEW_NODES_MAX, ALL_SEEDS_RESTART_NODES_MAX } from "./limits.ts";
 import { ManagerRole } from "./manager-role.ts";
 import { createRenewer, untilCertified } from "./member-certificate.ts";
 import { PeerAddresses } from "./peer-addresses.ts";
@@ -91,9 +91,8 @@ export class Member {
       logger,
       platform.clock,
     );
-    const isLarge = (options.identity.trust?.swarmSize ?? 0) > SMALL_SWARM_NODES_MAX;
     this.#peers = new PeerAddresses({
-      isNewcomer: isLarge && options.isResumed !== true,
+      triesOneSeed: triesOneSeed(options),
       nodeId: options.identity.nodeId,
       given: context.peerAddresses ?? [],
       managers: () => this.knownManagers(),
@@ -347,4 +346,10 @@ export class Member {
   #otherManagers(): AuthorityClient[] {
     return remoteManagers(this.network, this.#peers.managers(), this.#stopped.signal);
   }
+}
+
+function triesOneSeed({ identity, isResumed }: StartMemberOptions): boolean {
+  const size = identity.trust?.swarmSize ?? 0;
+  if (isResumed !== true) return size > ALL_SEEDS_NEW_NODES_MAX;
+  return identity.manager === undefined && size > ALL_SEEDS_RESTART_NODES_MAX;
 }

@@ -10,8 +10,8 @@ interface Sources {
   readonly managers: () => readonly ManagerPeer[];
   /** Other nodes from the swarm's state, which only managers have. */
   readonly nodes: () => readonly { readonly id: string; readonly address: string }[];
-  /** Whether this node has just joined a large swarm. */
-  readonly isNewcomer: boolean;
+  /** Whether this node is a worker of a large swarm, or has just joined one. */
+  readonly triesOneSeed: boolean;
   /** The address that a node announces in gossip. */
   readonly announcedBy: (nodeId: string) => Address | undefined;
 }
@@ -23,7 +23,7 @@ export class PeerAddresses {
 
   constructor(sources: Sources) {
     this.#sources = sources;
-    this.#triesOneSeed = sources.isNewcomer;
+    this.#triesOneSeed = sources.triesOneSeed;
   }
 
   /** The other managers. */
@@ -50,9 +50,9 @@ export class PeerAddresses {
    * through a worker, or through the addresses that the user gave. Without managers, a worker needs
    * the `stored` ones.
    *
-   * Each seed costs both sides a TLS handshake and the list of all members. So a new node of a
-   * large swarm tries one first. All try the same one, which then knows each node that has joined
-   * just before.
+   * Each seed costs both sides a TLS handshake and the list of all members. So a node of a large
+   * swarm tries one first. All try the same one, which then knows each node that has joined just
+   * before.
    */
   seeds(stored: readonly Address[]): readonly Address[] {
     const { nodeId: ownId, given, managers, nodes } = this.#sources;

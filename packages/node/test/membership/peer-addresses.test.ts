@@ -3,19 +3,19 @@ import { PeerAddresses } from "../../src/membership/peer-addresses.ts";
 
 const HOSTS = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
 
-function seedsOf(isNewcomer: boolean): () => string[] {
+function seedsOf(triesOneSeed: boolean): () => string[] {
   const peers = new PeerAddresses({
     nodeId: "worker",
     given: [],
     managers: () => HOSTS.map((host) => ({ nodeId: host, address: `${host}:2377` })),
     nodes: () => [],
     announcedBy: () => undefined,
-    isNewcomer,
+    triesOneSeed,
   });
   return () => peers.seeds([]).map(({ host }) => host);
 }
 
-it("a new node of a large swarm asks one manager for the members, and all if that fails", () => {
+it("a worker of a large swarm asks one manager for the members, and all if that fails", () => {
   const seeds = seedsOf(true);
   expect(seeds()).toEqual(["10.0.0.1"]);
   expect(seeds()).toEqual(HOSTS);
