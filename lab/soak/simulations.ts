@@ -1,4 +1,8 @@
 import {
+  runEndpointsSeed,
+  traceEndpointsSeed,
+} from "../../packages/node/test/simulation/endpoints-simulation.ts";
+import {
   runFailoverSeed,
   traceFailoverSeed,
 } from "../../packages/node/test/simulation/failover/failover-simulation.ts";
@@ -58,6 +62,7 @@ export type SimulationName =
   | "gossip"
   | "swarm"
   | "shortage"
+  | "endpoints"
   | "history"
   | "failover";
 
@@ -82,6 +87,7 @@ export const simulations: Readonly<Record<SimulationName, Simulation>> = {
   gossip: { run: runSwimSeed, trace: traceSwimSeed },
   swarm: { run: runSwarmSeed, trace: traceSwarmSeed },
   shortage: { run: runShortageSeed, trace: traceShortageSeed },
+  endpoints: { run: runEndpointsSeed, trace: traceEndpointsSeed },
   history: { run: runHistorySeed, trace: traceHistorySeed },
   failover: { run: runFailoverSeed, trace: traceFailoverSeed },
 };
@@ -97,6 +103,7 @@ export const simulationNames: readonly SimulationName[] = [
   "gossip",
   "swarm",
   "shortage",
+  "endpoints",
   "history",
   "failover",
 ];

@@ -66,8 +66,13 @@ export class SimulatedDisk {
   }
 
   powerLoss(): void {
-    this.#memory.clear();
+    this.clearMemory();
     this.#files = this.#files.reboot(this.#optionsFor());
+  }
+
+  /** Removes the files that the node keeps in memory for its next process. */
+  clearMemory(): void {
+    this.#memory.clear();
   }
 
   /** Removes all files. No process may use the disk. */
