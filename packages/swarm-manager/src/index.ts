@@ -163,6 +163,7 @@ export type {
 export type {
   GossipPort,
   GossipState,
+  PortState,
   GossipSilence,
   /** @deprecated Use `GossipSilence`. */
   GossipSilence as Silence,

@@ -28,7 +28,13 @@ import { conditionFindings } from "./conditions.ts";
 import { type ExplainContext, info, problem, rankFindings } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
-import { downText, heldFinding, explainFailureDetection } from "./outage.ts";
+import {
+  downText,
+  awaitsRecovery,
+  heldFinding,
+  recoveryFinding,
+  explainFailureDetection,
+} from "./outage.ts";
 import { createFeasibilityCheck } from "./placement.ts";
 import { explainNodePoints } from "./recovery-points.ts";
 import { explainNodeStandbys } from "./standby.ts";
@@ -152,6 +158,9 @@ function* explainLiveness(
     const details = ["it keeps its tasks until it is marked as down"];
     const advice = [`Check the network between it and the managers, in both directions. ${doctor}`];
     yield problem("node-suspected", text, { details, advice });
+    if (awaitsRecovery(node) && node.spec.availability !== "drain") {
+      yield recoveryFinding(context, node);
+    }
   }
   yield* explainRestart(view, node);
   if (status.state === "disconnected") return;

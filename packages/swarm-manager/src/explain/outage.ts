@@ -1,5 +1,6 @@
 import type { Node, NodeOutage, View } from "@waggle/swarm-state";
-import { HOLD_MS } from "../liveness/limits.ts";
+import { HOLD_MS, RECOVERY_DELAY_MS_MAX } from "../liveness/limits.ts";
+import { RECOVERING_MESSAGE } from "../liveness/reachability.ts";
 import { releaseRateOf } from "../liveness/release-rate.ts";
 import { DOWN_MESSAGES } from "../planner/causes.ts";
 import { isReplacementDeferred } from "../planner/task-predicates.ts";
@@ -17,11 +18,30 @@ const CAUSES: Readonly<Record<keyof typeof DOWN_MESSAGES, string>> = {
   notRestarted: "it did not return from a restart in time",
 };
 
+/** Whether the node has no working session, and keeps its tasks because the swarm is recovering. */
+export function awaitsRecovery({ status }: Node): boolean {
+  return status.state === "unknown" && status.message === RECOVERING_MESSAGE;
+}
+
+/** Why such a node keeps its tasks. */
+export function recoveryFinding({ view }: ExplainContext, { id }: Node): Finding {
+  const node = namedNode(view, id);
+  const text = `Node ${node.name} does not answer, but its tasks are not replaced yet, because the swarm is recovering: many nodes reconnect or answer late.`;
+  const drain = `swarm-node node update --availability drain ${nodeArgument(view, id)}`;
+  return problem("replacement-held", text, {
+    details: [
+      `it gets ${durationText(HOLD_MS)} more than usual, or up to ${durationText(RECOVERY_DELAY_MS_MAX)} while it seems to run`,
+    ],
+    advice: ["Check the load of the nodes and managers.", `Replace its tasks now: \`${drain}\`.`],
+    related: [node],
+  });
+}
+
 /** Why the tasks of a node that is down are not replaced yet. */
 export function heldFinding(context: ExplainContext, { id, outage }: Node): Finding {
   const { view } = context;
   const node = namedNode(view, id);
-  const text = `Node ${node.name} is down, but its tasks are not replaced yet, because many nodes have failed or answer late.`;
+  const text = `Node ${node.name} is down, but its tasks are not replaced yet, because many nodes have failed.`;
   const drain = `swarm-node node update --availability drain ${nodeArgument(view, id)}`;
   return problem("replacement-held", text, {
     details: [
@@ -39,26 +59,21 @@ export function heldFinding(context: ExplainContext, { id, outage }: Node): Find
 
 /**
  * Describes when the replacement rate limiter releases a node that is held since `sinceMs`. A
- * range, because only the leader knows the load.
+ * range, because only the leader knows whether nodes return.
  */
 function releaseText({ view, nowMs }: ExplainContext, sinceMs: number): string {
   const nodes = [...view.list("node")];
   const times = nodes.filter(isReplacementDeferred).map(({ outage }) => outage?.atMs ?? sinceMs);
   const ahead = times.filter((atMs) => atMs < sinceMs).length;
   const lastPosition = times.filter((atMs) => atMs <= sinceMs).length;
-  const fast = releaseRateOf(times.length, nodes.length, false);
-  const slow = releaseRateOf(times.length, nodes.length, true);
-  const firstMs = Math.max(
-    0,
-    sinceMs + HOLD_MS - nowMs,
-    (ahead + 1 - fast.burst) * fast.intervalMs,
-  );
-  const lastMs = (holdMs: number, intervalMs: number): number =>
+  const { burst, intervalMs, holdMsMax } = releaseRateOf(times.length, nodes.length);
+  const firstMs = Math.max(0, sinceMs + HOLD_MS - nowMs, (ahead + 1 - burst) * intervalMs);
+  const lastMs = (holdMs: number): number =>
     Math.max(0, sinceMs + holdMs - nowMs) + lastPosition * intervalMs;
   const text = (ms: number): string => durationText(Math.ceil(ms / 1_000) * 1_000);
-  const usual = text(lastMs(HOLD_MS, fast.intervalMs));
-  const latest = text(lastMs(slow.holdMsMax, slow.intervalMs));
-  const later = latest === usual ? "" : `, or in up to ${latest} while nodes return or answer late`;
+  const usual = text(lastMs(HOLD_MS));
+  const latest = text(lastMs(holdMsMax));
+  const later = latest === usual ? "" : `, or in up to ${latest} while nodes return`;
   return `its tasks move in about ${text(firstMs)} to ${usual}${later}; a new leader begins the wait again`;
 }
 

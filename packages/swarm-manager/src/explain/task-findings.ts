@@ -33,7 +33,14 @@ import { type ExplainContext, info, problem, rankFindings, type LazyFinding } fr
 import { leftByRollback, repeatedByDeployment } from "./deployed-jobs.ts";
 import { missingDiskFinding } from "./missing-disk.ts";
 import type { Explanation, Finding } from "./explanation.ts";
-import { heldFinding, outageAt, outageDetails, explainFailureDetection } from "./outage.ts";
+import {
+  awaitsRecovery,
+  heldFinding,
+  recoveryFinding,
+  outageAt,
+  outageDetails,
+  explainFailureDetection,
+} from "./outage.ts";
 import { explainPending } from "./placement.ts";
 import { restartFindings, withFirstFailure } from "./restarts.ts";
 import { volumeFindings } from "./volumes.ts";
@@ -71,6 +78,8 @@ export function lazyTaskFindings(
     add(`stopped/${task.stopCause}`, () => explainStopped(view, task, history));
   } else if (node !== undefined && isReplacementDeferred(node)) {
     add(`held/${node.id}`, () => heldFinding(context, node));
+  } else if (node !== undefined && awaitsRecovery(node)) {
+    add(`held/${node.id}`, () => recoveryFinding(context, node));
   } else if (isUnassigned(task)) {
     add(`pending/${task.specVersion}/${task.nodeId}`, () => explainPending(context, task));
   } else if (state !== "running") {

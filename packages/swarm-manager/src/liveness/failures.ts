@@ -2,13 +2,7 @@ import type { Node, Transaction } from "@waggle/swarm-state";
 import { wasShutDown } from "../planner/causes.ts";
 import { isReplacementDeferred } from "../planner/task-predicates.ts";
 import { type NodeFacts, seemsFailed } from "./decide.ts";
-import {
-  FAILED_SHARE_MAX,
-  REPLACED_NODES_MIN,
-  REPLACED_SHARE_MAX,
-  SLOW_SHARE_MAX,
-} from "./limits.ts";
-import type { NodeRecord } from "./node-record.ts";
+import { FAILED_SHARE_MAX, REPLACED_NODES_MIN, REPLACED_SHARE_MAX } from "./limits.ts";
 
 /** Nodes that fail within this time count as failed simultaneously. */
 const MASS_FAILURE_WINDOW_MS = 10_000;
@@ -17,10 +11,7 @@ const MASS_FAILURE_WINDOW_MS = 10_000;
  * time, and stay down.
  */
 const GRADUAL_FAILURE_WINDOW_MS = 300_000;
-/**
- * The time in which replacements are counted for their rate, and for which a node that has
- * responded late counts as slow.
- */
+/** The time in which replacements are counted for their rate. */
 const RATE_WINDOW_MS = 60_000;
 
 /**
@@ -44,16 +35,4 @@ export function replacementsLeft(tx: Transaction, factsOf: (node: Node) => NodeF
   if (areMany(atOnce, 2) || areMany(atOnce + earlier, 3)) return 0;
   const share = Math.ceil((healthy + atOnce + earlier) * REPLACED_SHARE_MAX);
   return Math.max(REPLACED_NODES_MIN, share) - replaced;
-}
-
-/**
- * Whether many nodes have just responded late. Silent nodes are then likely to respond too, and
- * replacements would add load.
- */
-export function isOverloaded(records: ReadonlyMap<string, NodeRecord>, nowMs: number): boolean {
-  let slow = 0;
-  for (const { answeredLateAtMs = -Infinity } of records.values()) {
-    if (nowMs - answeredLateAtMs < RATE_WINDOW_MS) slow++;
-  }
-  return slow >= Math.max(2, records.size * SLOW_SHARE_MAX);
 }

@@ -1,7 +1,7 @@
 import type { Clock } from "../clock.ts";
 import type { NodeFacts } from "./decide.ts";
 import type { GossipPort } from "../ports/gossip.ts";
-import { SHORT_STALL_MS_MAX, SHORT_STALLS_DELAY_MS_MAX } from "./limits.ts";
+import { SHORT_STALL_MS_MAX } from "./limits.ts";
 import type { LivenessOptions } from "./options.ts";
 
 /**
@@ -61,17 +61,17 @@ export class LeaderHealth {
 
   /**
    * Until when this node's apparent failure may be caused by the leader itself. Check again then.
+   * Short stalls and silences count only until `deadlineMs`.
    */
   unreliableUntilMs(
     { sessionOpenedAtMs = -Infinity, sessionLostAtMs }: NodeFacts,
-    overdueSinceMs: number,
+    deadlineMs: number,
   ): number {
     const nowMs = this.#clock.now();
     const heardAtMs = nowMs - (this.#gossip.silence?.().currentMs ?? 0);
     // A node that crashes closes its session before the silence. So the crash of the only other
     // node casts no doubt on the leader.
     const missedAtMs = sessionLostAtMs ?? nowMs;
-    const deadlineMs = overdueSinceMs + SHORT_STALLS_DELAY_MS_MAX;
     const doubtfulMs = nowMs < deadlineMs ? GOSSIP_SILENCE_MS : SHORT_STALL_MS_MAX;
     if (missedAtMs - Math.max(heardAtMs, sessionOpenedAtMs) >= doubtfulMs) {
       if (this.#silenceNoticedAtMs < heardAtMs) this.#silenceNoticedAtMs = nowMs;

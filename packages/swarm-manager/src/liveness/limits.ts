@@ -43,26 +43,17 @@ export const REPORT_DELAY_MS_MAX = 30_000;
 /** Time without a session after which a node gets no new tasks. */
 export const NO_SESSION_MS = 10_000;
 
-/**
- * Added to `NO_SESSION_MS` for each node of the swarm, because each change of a node's state is a
- * write.
- */
-export const NO_SESSION_MS_PER_NODE = 5;
+/** The swarm is recovering if this many nodes may be alive, but have no working session. */
+export const AWAITED_NODES_MIN = 11;
 
-/** If more nodes than this wait for a session, the managers are the likely cause. */
-export const RECONNECTING_NODES_MIN = 10;
+/** It is also recovering if this many have answered late within `RECOVERY_WINDOW_MS`. */
+export const SLOW_NODES_MIN = 2;
 
-/** In a large swarm, the waiting nodes must also exceed this share of all nodes. */
-export const RECONNECTING_SHARE_MIN = 0.05;
+/** A recovery ends when no node has returned or answered late for this time. */
+export const RECOVERY_WINDOW_MS = 60_000;
 
-/** Reconnecting nodes keep their tasks until none of them has opened a session for this time. */
-export const RECONNECTION_PAUSE_MS = 30_000;
-
-/**
- * Added to `RECONNECTION_PAUSE_MS` for each node of the swarm, because agents wait longer in a
- * large one.
- */
-export const RECONNECTION_PAUSE_MS_PER_NODE = 30;
+/** A recovery postpones the verdict on a node by at most this time, even if it seems to run. */
+export const RECOVERY_DELAY_MS_MAX = 600_000;
 
 /**
  * A stall or a silence of gossip up to this length is short. A busy leader has one after the other,
@@ -86,12 +77,9 @@ export const REPLACED_SHARE_MAX = 0.1;
 export const REPLACED_NODES_MIN = 5;
 
 /**
- * If at least two nodes and this share of all are slow, the swarm is overloaded. Silent nodes then
- * keep their tasks.
+ * The shortest time for which tasks are held, and the time for which a recovery spares a node
+ * without a sign of life.
  */
-export const SLOW_SHARE_MAX = 0.1;
-
-/** The shortest time for which tasks are held. */
 export const HOLD_MS = 30_000;
 
 /** The longest hold. The hold restarts whenever a held node returns, up to this total. */

@@ -14,11 +14,15 @@ import { silentLogger, type Logger } from "../logger.ts";
 import { ifStorable, wasShutDown } from "../planner/causes.ts";
 import { ReplacementRateLimiter } from "./replacement-rate-limiter.ts";
 import { decideNodeLiveness, type NodeFacts, type LivenessDecision } from "./decide.ts";
-import { isOverloaded, replacementsLeft } from "./failures.ts";
+import { replacementsLeft } from "./failures.ts";
 import type { GossipPort } from "../ports/gossip.ts";
-import { NODES_PER_SLICE_MAX, PROBE_AFTER_SILENCE_MS } from "./limits.ts";
+import {
+  NODES_PER_SLICE_MAX,
+  PROBE_AFTER_SILENCE_MS,
+  SHORT_STALLS_DELAY_MS_MAX,
+} from "./limits.ts";
 import { NodeRecord } from "./node-record.ts";
-import { accusersOf, currentSuspicion } from "./outage.ts";
+import { accusersOf, addAccusers, currentSuspicion } from "./outage.ts";
 import {
   resolveLivenessOptions,
   scaleTimeouts,
@@ -26,9 +30,15 @@ import {
   type LivenessOptions,
 } from "./options.ts";
 import { LeaderHealth } from "./leader-health.ts";
-import { isBackInReach, OUT_OF_REACH_MESSAGE, outOfReachAtMs } from "./reachability.ts";
-import { ReconnectStormDetector } from "./reconnect-storm.ts";
-import { SessionOwners } from "./session-owners.ts";
+import { PortProbes } from "./port-probes.ts";
+import {
+  isBackInReach,
+  OUT_OF_REACH_MESSAGE,
+  outOfReachAtMs,
+  RECOVERING_MESSAGE,
+} from "./reachability.ts";
+import { SwarmRecovery } from "./recovery.ts";
+import { isManager, SessionOwners } from "./session-owners.ts";
 import { WriteQueue } from "./write-queue.ts";
 
 /** Options of {@link createNodeMonitor}. */
@@ -53,6 +63,8 @@ export interface NodeMonitorOptions {
  */
 export interface NodeMonitor extends SessionObserver {
   sessionsLate(report: LateSessions): void;
+  /** Whether so many nodes reconnect or answer late that silent ones get more time. */
+  isRecovering(): boolean;
   /** Call it when this manager becomes the leader. Knowledge from an earlier term is dropped. */
   start(): void;
   /** Call it when this manager is no longer the leader. */
@@ -67,11 +79,6 @@ export function createNodeMonitor(options: NodeMonitorOptions): NodeMonitor {
   return new Monitor(options);
 }
 
-/** Whether the node is a manager: a member of the Raft group, or about to be recorded as one. */
-function isManager(node: Node | undefined): boolean {
-  return node !== undefined && (node.manager !== undefined || node.spec.role === "manager");
-}
-
 type DownDecision = Extract<LivenessDecision, { type: "down" }>;
 
 class Monitor implements NodeMonitor {
@@ -83,7 +90,8 @@ class Monitor implements NodeMonitor {
   readonly #rateLimiter: ReplacementRateLimiter;
   readonly #records = new Map<string, NodeRecord>();
   readonly #sessionOwners: SessionOwners;
-  readonly #reconnection: ReconnectStormDetector;
+  readonly #recovery: SwarmRecovery;
+  readonly #ports: PortProbes;
   readonly #writes: WriteQueue;
   /** Nodes that wait for their check, because there were too many for one event-loop iteration. */
   readonly #uncheckedIds = new Set<string>();
@@ -105,13 +113,21 @@ class Monitor implements NodeMonitor {
       clock,
       logger,
       leaderHealth: this.#leaderHealth,
-      isOverloaded: () => isOverloaded(this.#records, clock.now()),
       swarmSize: () => this.#records.size,
     });
     const records = this.#records;
     const onChanged = (nodeIds: readonly string[]): void => void this.#checkInSlices(nodeIds);
     this.#sessionOwners = new SessionOwners({ clock, gossip, records, isInContact, onChanged });
-    this.#reconnection = new ReconnectStormDetector(clock, records, onChanged);
+    this.#recovery = new SwarmRecovery(clock, records, onChanged);
+    this.#ports = new PortProbes({
+      ...{ clock, gossip, records },
+      isRecovering: () => this.isRecovering(),
+      hasSessionsOfOthers: (nodeId) => this.#sessionOwners.has(nodeId),
+      onChanged: (nodeId) => {
+        this.#sessionOwners.review(nodeId);
+        this.#check(nodeId);
+      },
+    });
     const isLeading = (): boolean => this.#unsubscribe !== undefined;
     const write = this.#markAll.bind(this);
     this.#writes = new WriteQueue({ store, clock, logger, isLeading, write });
@@ -137,8 +153,12 @@ class Monitor implements NodeMonitor {
     this.#rateLimiter.stop();
     this.#records.clear();
     this.#sessionOwners.stop();
-    this.#reconnection.stop();
+    this.#recovery.stop();
     this.#uncheckedIds.clear();
+  }
+
+  isRecovering(): boolean {
+    return this.#recovery.isRecovering;
   }
 
   sessionOpened(session: Pick<SessionOpened, "managerId" | "nodeId" | "sessionId">): void {
@@ -171,11 +191,13 @@ class Monitor implements NodeMonitor {
     this.#requireManager(managerId);
     this.#sessionOwners.heard(managerId);
     for (const { nodeId, sessionId, silentMs } of sessions) {
-      this.#records.get(nodeId)?.late(sessionId, silentMs, this.#clock.now());
-      // In a large swarm, the verdict of gossip may take longer than the silence.
-      if (silentMs >= PROBE_AFTER_SILENCE_MS && this.#gossip.stateOf(nodeId) === "alive") {
-        this.#gossip.probeNow(nodeId);
+      if (this.#records.get(nodeId)?.late(sessionId, silentMs) === true) {
+        this.#recovery.answeredLate(nodeId);
       }
+      // In a large swarm, the verdict of gossip may take longer than the silence. During a
+      // recovery, the probe would cause a suspicion, whose refutation is news for all nodes.
+      if (silentMs < PROBE_AFTER_SILENCE_MS || this.isRecovering()) continue;
+      if (this.#gossip.stateOf(nodeId) === "alive") this.#gossip.probeNow(nodeId);
     }
     void this.#checkInSlices(sessions.map(({ nodeId }) => nodeId));
   }
@@ -267,7 +289,7 @@ class Monitor implements NodeMonitor {
   #forget(nodeId: string): void {
     this.#records.get(nodeId)?.cancelTimer();
     this.#records.delete(nodeId);
-    this.#reconnection.note(nodeId, undefined);
+    this.#recovery.note(nodeId, undefined);
     this.#rateLimiter.stored(nodeId, undefined);
   }
 
@@ -278,7 +300,7 @@ class Monitor implements NodeMonitor {
 
   #factsOf(node: Node): NodeFacts {
     const facts = this.#recordOf(node.id).facts(node, this.#leadingSinceMs, this.#sessionOwners);
-    return this.#gossip.isPortClosed === undefined ? { ...facts, heardAtMs: undefined } : facts;
+    return this.#ports.isSupported ? facts : { ...facts, heardAtMs: undefined };
   }
 
   #decide(node: Node, facts: NodeFacts): LivenessDecision {
@@ -288,10 +310,13 @@ class Monitor implements NodeMonitor {
     // Without a goodbye or a closed port, the news that it has left may be stale.
     const hasEnded = facts.bye || facts.heardAtMs === undefined;
     if (verdict.type === "keep" || (wasShutDown(verdict) && hasEnded)) return verdict;
-    let wakeAtMs = this.#reconnection.postpone(node.id, facts);
+    const record = this.#recordOf(node.id);
+    const sinceMs = (record.overdueSinceMs ??= nowMs);
+    let wakeAtMs = this.#recovery.postpone(node.id, facts, sinceMs);
     if (wakeAtMs <= nowMs) {
-      const sinceMs = (this.#recordOf(node.id).overdueSinceMs ??= nowMs);
-      wakeAtMs = this.#leaderHealth.unreliableUntilMs(facts, sinceMs);
+      // A recovery has allowed for short stalls already.
+      const deadlineMs = this.isRecovering() ? nowMs : sinceMs + SHORT_STALLS_DELAY_MS_MAX;
+      wakeAtMs = this.#leaderHealth.unreliableUntilMs(facts, deadlineMs);
     }
     return wakeAtMs > nowMs ? { type: "keep", wakeAtMs } : verdict;
   }
@@ -306,8 +331,8 @@ class Monitor implements NodeMonitor {
     this.#recordOf(nodeId).stored(node);
     this.#rateLimiter.stored(nodeId, node);
     const facts = this.#factsOf(node);
-    if (facts.state === "ready" || facts.state === "unknown") void this.#probePort(nodeId);
-    this.#reconnection.note(nodeId, facts);
+    void this.#ports.update(nodeId, facts);
+    this.#recovery.note(nodeId, facts);
     const next = this.#plan(node, facts);
     if (next !== undefined && !(next === "ready" && isOpening)) this.#writes.add(nodeId);
   }
@@ -318,64 +343,42 @@ class Monitor implements NodeMonitor {
     record.cancelTimer();
     const verdict = this.#decide(node, facts);
     if (verdict.type === "down") return verdict;
-    const unknownAtMs = outOfReachAtMs(facts, this.#records.size);
+    const unknownAtMs = outOfReachAtMs(facts, this.#recovery.spares(node.id, facts));
     if (unknownAtMs <= this.#clock.now()) return "unknown";
     const atMs = Math.min(unknownAtMs, verdict.wakeAtMs ?? Infinity);
     if (atMs < Infinity) {
       record.cancelTimer = this.#leaderHealth.setTimerAt(atMs, () => this.#check(node.id));
     }
-    return isBackInReach(facts) ? "ready" : undefined;
-  }
-
-  /**
-   * Finds out whether the process of a missing node has ended. A manager may have its session with
-   * itself, and nothing reports that end.
-   */
-  async #probePort(nodeId: string): Promise<void> {
-    const record = this.#recordOf(nodeId);
-    if (record.port !== "unknown" || (record.hasSession && !this.#sessionOwners.has(nodeId))) {
-      return;
-    }
-    if (this.#gossip.stateOf(nodeId) === "alive") return;
-    record.port = "asked";
-    const isClosed = (await this.#gossip.isPortClosed?.(nodeId)) === true;
-    // The node may have returned meanwhile, or this leadership has ended.
-    if (this.#records.get(nodeId)?.port !== "asked") return;
-    record.port = isClosed ? "closed" : "unknown";
-    if (!isClosed) return;
-    this.#sessionOwners.review(nodeId);
-    this.#check(nodeId);
+    if (isBackInReach(facts)) return "ready";
+    // The stored message tells `explain` why the node keeps its tasks.
+    const isPostponed = record.overdueSinceMs !== undefined && this.isRecovering();
+    return isPostponed && node.status.message === OUT_OF_REACH_MESSAGE ? "unknown" : undefined;
   }
 
   #markAll(tx: Transaction, nodeIds: readonly string[]): void {
     if (this.#unsubscribe === undefined) return;
     let left: number | undefined;
-    const holdsSilent = isOverloaded(this.#records, this.#clock.now());
-    const mayReplace = (nodeId: string): boolean => {
+    const mayReplace = (): boolean => {
       left ??= replacementsLeft(tx, (node) => this.#factsOf(node));
-      return (!holdsSilent || this.#recordOf(nodeId).port === "closed") && left-- > 0;
+      return left-- > 0;
     };
     for (const id of nodeIds) this.#mark(tx, id, mayReplace);
   }
 
-  #mark(tx: Transaction, nodeId: string, mayReplace: (nodeId: string) => boolean): void {
+  #mark(tx: Transaction, nodeId: string, mayReplace: () => boolean): void {
     const node = tx.get("node", nodeId);
     if (node === undefined) return;
     const accusers = accusersOf(currentSuspicion(this.#gossip, nodeId));
-    if (node.status.state === "down" && node.outage !== undefined) {
-      if (node.outage.declaredBy === undefined && accusers.declaredBy !== undefined) {
-        tx.update({ ...node, outage: { ...node.outage, ...accusers } });
-      }
+    if (node.status.state === "down") {
+      addAccusers(tx, node, accusers);
       return;
     }
     // Decide again: the node may have come back in the meantime.
     const verdict = this.#plan(node, this.#factsOf(node));
     if (verdict === "ready") markReady(tx, nodeId);
     if (verdict === "unknown") {
-      tx.update({
-        ...node,
-        status: { ...node.status, state: verdict, message: OUT_OF_REACH_MESSAGE },
-      });
+      const message = this.isRecovering() ? RECOVERING_MESSAGE : OUT_OF_REACH_MESSAGE;
+      tx.update({ ...node, status: { ...node.status, state: verdict, message } });
     }
     if (typeof verdict !== "object") return;
     const { message } = verdict;
@@ -388,7 +391,7 @@ class Monitor implements NodeMonitor {
       message,
       sessionLostAtMs: this.#factsOf(node).sessionLostAtMs,
       ...accusers,
-      ...(!wasShutDown({ message }) && !mayReplace(nodeId) && { isHeld: true }),
+      ...(!wasShutDown({ message }) && !mayReplace() && { isHeld: true }),
     });
     tx.update({ ...node, status: { ...node.status, state: "down", message }, outage });
   }

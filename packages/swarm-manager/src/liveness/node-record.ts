@@ -1,6 +1,6 @@
 import type { Node } from "@waggle/swarm-state";
 import type { NodeFacts } from "./decide.ts";
-import type { GossipState } from "../ports/gossip.ts";
+import type { GossipState, PortState } from "../ports/gossip.ts";
 import { SESSIONS_PER_NODE_MAX } from "./limits.ts";
 import { isRestartExpected } from "../rules/node-restart.ts";
 
@@ -9,6 +9,19 @@ interface OpenSession {
   /** How long the session has been silent. 0 unless its manager reports it as late. */
   silentMs: number;
 }
+
+interface ProbedPort {
+  /** The result of the last probe. */
+  state: PortState | "unknown";
+  isPending: boolean;
+  askedAtMs: number;
+}
+
+const unprobedPort = (): ProbedPort => ({
+  state: "unknown",
+  isPending: false,
+  askedAtMs: -Infinity,
+});
 
 interface Reports {
   isReporting(managerId: string): boolean;
@@ -29,12 +42,12 @@ export class NodeRecord {
   #gossipSinceMs: number;
   #suspectedAtMs: number | undefined;
   #restartingSinceMs: number | undefined;
-  /** The result of probing the node's port since it was last heard from. */
-  port: "unknown" | "asked" | "closed" = "unknown";
-  /** When a late session last responded. */
-  answeredLateAtMs: number | undefined;
-  /** Since when the node would be down, if the leader had not been stalled or cut off itself. */
+  /** The probes of the node's port since it was last heard from. */
+  port: ProbedPort = unprobedPort();
+  /** Since when the node would be down, if neither the leader nor the swarm were in trouble. */
   overdueSinceMs: number | undefined;
+  /** When a recovery last saw a sign of life since then. */
+  seemedAliveAtMs: number | undefined;
   /** Cancels the timer for the next decision. */
   cancelTimer: () => void = () => undefined;
 
@@ -47,9 +60,8 @@ export class NodeRecord {
   opened(sessionId: string, managerId: string, nowMs: number): void {
     if (!this.#sessions.has(sessionId)) this.#openedAtMs = nowMs;
     this.#sessions.set(sessionId, { managerId, silentMs: 0 });
-    this.port = "unknown";
+    this.#answered();
     this.#lostAtMs = undefined;
-    this.overdueSinceMs = undefined;
     this.#bye = false;
     const oldest = this.#sessions.keys().next().value;
     if (this.#sessions.size > SESSIONS_PER_NODE_MAX && oldest !== undefined) {
@@ -65,13 +77,23 @@ export class NodeRecord {
     return [...this.#sessions.values()].some((session) => session.managerId === managerId);
   }
 
-  late(sessionId: string, silentMs: number, nowMs: number): void {
+  /** Records the silence of a late session. Returns whether that session has now answered. */
+  late(sessionId: string, silentMs: number): boolean {
     const session = this.#sessions.get(sessionId);
-    if (session === undefined) return;
+    if (session === undefined) return false;
     session.silentMs = silentMs;
-    if (silentMs > 0) return;
-    this.answeredLateAtMs = nowMs;
+    if (silentMs === 0) this.#answered();
+    return silentMs === 0;
+  }
+
+  forgetPort(): void {
+    this.port = unprobedPort();
+  }
+
+  #answered(): void {
+    this.forgetPort();
     this.overdueSinceMs = undefined;
+    this.seemedAliveAtMs = undefined;
   }
 
   /**
@@ -82,6 +104,8 @@ export class NodeRecord {
     const known = this.#sessions.delete(sessionId);
     this.#heardAtMs = Math.max(this.#heardAtMs, heardAtMs);
     if (this.#sessions.size > 0) return;
+    // The process may just have ended, so the next probe must not wait.
+    this.port.askedAtMs = -Infinity;
     if (reason === "bye") this.#bye = true;
     if (known || reason === "bye") this.#lostAtMs ??= nowMs;
   }
@@ -109,7 +133,7 @@ export class NodeRecord {
     this.#hasHeard = true;
     if (gossip === "alive") {
       this.#heardAtMs = nowMs;
-      this.port = "unknown";
+      this.forgetPort();
     }
     this.#gossip = gossip;
     this.#gossipSinceMs = nowMs;
@@ -134,7 +158,7 @@ export class NodeRecord {
       described: node.description !== undefined,
       sessionOpen: this.hasSession,
       sessionSilentMs: silences.length > 0 ? Math.min(...silences) : undefined,
-      heardAtMs: this.port === "closed" ? undefined : this.#heardAtMs,
+      heardAtMs: this.port.state === "closed" ? undefined : this.#heardAtMs,
       reportedAtMs: Math.max(...sessions.map(({ managerId }) => reports.reportedAtMs(managerId))),
       sessionOpenedAtMs: this.#openedAtMs,
       sessionLostAtMs: this.#lostAtMs,

@@ -11,7 +11,6 @@ interface RateLimiterOptions {
   readonly store: SwarmStore;
   readonly clock: Clock;
   readonly leaderHealth: LeaderHealth;
-  readonly isOverloaded: () => boolean;
   readonly swarmSize: () => number;
   readonly logger: Logger;
 }
@@ -69,12 +68,8 @@ export class ReplacementRateLimiter {
    * so a failed write is repeated.
    */
   #advance(): void {
-    const { clock, leaderHealth, isOverloaded, swarmSize } = this.#options;
-    const { holdMsMax, intervalMs, burst } = releaseRateOf(
-      this.#mostHeld,
-      swarmSize(),
-      isOverloaded(),
-    );
+    const { clock, leaderHealth, swarmSize } = this.#options;
+    const { holdMsMax, intervalMs, burst } = releaseRateOf(this.#mostHeld, swarmSize());
     const nowMs = clock.now();
     const dueIds: string[] = [];
     let wakeAtMs = nowMs + intervalMs;

@@ -1,3 +1,4 @@
+import type { Node } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
 import { getOrInsert } from "../internal/maps.ts";
 import type { GossipPort } from "../ports/gossip.ts";
@@ -33,6 +34,11 @@ interface SessionOwnersOptions {
 }
 
 const NONE: ReadonlySet<string> = new Set();
+
+/** Whether the node is a manager: a member of the Raft group, or about to be recorded as one. */
+export function isManager(node: Node | undefined): boolean {
+  return node !== undefined && (node.manager !== undefined || node.spec.role === "manager");
+}
 
 /**
  * The managers that have or had sessions. One that fails or is cut off cannot report the end of its
@@ -94,8 +100,7 @@ export class SessionOwners {
     owner.isPunctual = true;
     owner.punctualAtMs = owner.reportedAtMs;
     this.#watch(managerId, owner);
-    const record = this.#options.records.get(managerId);
-    if (record !== undefined) record.port = "unknown";
+    this.#options.records.get(managerId)?.forgetPort();
     this.review(managerId);
     if (wasSilent) this.#options.onChanged(this.#nodesAt(managerId));
   }
@@ -108,7 +113,7 @@ export class SessionOwners {
     const state = gossip.stateOf(nodeId);
     const isSilent = !this.isReporting(nodeId);
     const isGone = state === "dead" || state === "left" || owner.misses >= MANAGER_MISSES_MAX;
-    if (records.get(nodeId)?.port === "closed" || (isGone && isSilent)) {
+    if (records.get(nodeId)?.port.state === "closed" || (isGone && isSilent)) {
       owner.suspended = new Map([...(owner.suspended ?? []), ...this.#close(nodeId, owner, NONE)]);
     } else this.#reopen(nodeId, owner);
   }

@@ -35,6 +35,7 @@ export interface LeadershipOptions extends Pick<
 export interface Leadership {
   begin(): void;
   end(): void;
+  isRecovering(): boolean;
   /** Lists the failing background work. Empty unless this manager is the leader. */
   failingWork(selection?: WorkSelection): readonly FailingWork[];
 }
@@ -72,6 +73,7 @@ export function createLeadership(options: LeadershipOptions): Leadership {
       store.stopLeading();
       void planners.stop();
     },
+    isRecovering: () => monitor.isRecovering(),
     failingWork: (selection) => reconcilers?.failingWork(selection) ?? [],
   };
 }

@@ -60,6 +60,11 @@ export interface Manager {
    * this is the leader.
    */
   failingWork(): readonly FailingWork[];
+  /**
+   * Whether so many nodes reconnect or answer late that silent ones get more time. False unless
+   * this is the leader.
+   */
+  isRecovering(): boolean;
   /** The members of the Raft group with their nodes. */
   managers(): readonly KnownManager[];
   /**
@@ -118,6 +123,7 @@ export function createManager(options: ManagerOptions): Manager {
     isMember: () => isRaftMember(raft, self.raftId),
     isRemoved: () => end === "removed",
     sessions: () => dispatcher.nodes().length,
+    isRecovering: () => leadership.isRecovering(),
     failingWork: () => leadership.failingWork(),
     managers: () => peers.all(),
     stop: async () => {

@@ -40,6 +40,9 @@ export interface GossipSilence {
   readonly longEndedAgoMs?: number;
 }
 
+/** What a connection to a node's port shows. `open`: it is accepted. `closed`: it is refused. */
+export type PortState = "open" | "closed" | "unreachable";
+
 /** The gossip network as the node monitor needs it. */
 export interface GossipPort {
   stateOf(nodeId: string): GossipState;
@@ -54,6 +57,11 @@ export interface GossipPort {
    * slow. Must not reject. Default: the end of its session shows that.
    */
   isPortClosed?(nodeId: string): Promise<boolean>;
+  /**
+   * Like `isPortClosed`, which it replaces, but also tells a slow node from a lost machine. Must not
+   * reject. Default: a port that is not closed is unreachable.
+   */
+  probePort?(nodeId: string): Promise<PortState>;
   /** The open or last suspicion of the node. Default: none is known. */
   suspicionOf?(nodeId: string): Suspicion | undefined;
   /**

@@ -471,8 +471,20 @@ describe("a node", () => {
     expect(await swarm.explain("node", "b")).toContain("so it gets no new tasks");
     await swarm.pass(14_000, 2);
     expect(await swarm.explain("node", "b")).toContain(
-      "its tasks move in about 20 s to 40 s, or in up to 3 min while nodes return or answer late",
+      "its tasks move in about 20 s to 40 s, or in up to 2 min while nodes return",
     );
+  });
+
+  it("keeps its tasks because the swarm is recovering", async () => {
+    const swarm = await StagedSwarm.start();
+    await swarm.deploy(spec(3));
+    const others = Array.from({ length: 11 }, (_, at) => `w${at}x`);
+    for (const name of others) await swarm.join(name);
+    for (const name of ["b", ...others]) await swarm.disconnect(name);
+    await swarm.pass(31_000, 4);
+    const text = /replacement-held: .*Node b does not answer, .* the swarm is recovering/;
+    expect(await swarm.explain("node", "b")).toMatch(text);
+    expect(await swarm.explain("service")).toMatch(text);
   });
 
   it("is suspected, but still has its session", async () => {

@@ -177,7 +177,7 @@ describe("the whole table", () => {
 
   test("a node that cannot get its tasks gets no new ones, and has a deadline", () => {
     const getsTasks = (row: NodeFacts) =>
-      row.state === "ready" ? outOfReachAtMs(row, 0) > START + 10_000 : isBackInReach(row);
+      row.state === "ready" ? outOfReachAtMs(row, false) > START + 10_000 : isBackInReach(row);
     expect(unreachable.find(getsTasks)).toBeUndefined();
     expect(unreachable.find((row) => at(row, 60_001).type === "keep")).toBeUndefined();
     const hasNoTimer = (row: NodeFacts) => {

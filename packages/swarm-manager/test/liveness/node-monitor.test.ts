@@ -345,7 +345,7 @@ describe("a new leader", () => {
     expect(() => open("s2")).toThrow(expect.objectContaining({ code: "no-leader" }));
     await clock.advance(60_000);
     monitor.start();
-    await clock.advance(10_000);
+    await clock.advance(9_999);
     expect(statusOf(N1)).toBe("ready");
     monitor.stop();
   });

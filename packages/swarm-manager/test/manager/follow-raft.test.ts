@@ -15,6 +15,7 @@ function setup() {
     raft,
     peers,
     leadership: {
+      isRecovering: () => false,
       failingWork: () => [],
       begin: () => done.push("begin"),
       end: () => done.push("end"),

@@ -18,7 +18,12 @@ export const PRIORITY_NAMES: Readonly<Record<DialPriority, string>> = {
  * The alerts for a retry after 1, 2, 4 and 8 s. TLS 1.3 has retired them, so no handshake sends
  * them. Unassigned numbers would not do, because Node reports them as a reset.
  */
-const RETRY_ALERTS = [21, 30, 41, 60];
+const RETRY_ALERTS = [
+  { number: 21, codeSuffix: "_ALERT_DECRYPTION_FAILED" },
+  { number: 30, codeSuffix: "_ALERT_DECOMPRESSION_FAILURE" },
+  { number: 41, codeSuffix: "_ALERT_NO_CERTIFICATE" },
+  { number: 60, codeSuffix: "_ALERT_EXPORT_RESTRICTION" },
+];
 /** A TLS record with a fatal alert, without the alert's number. */
 const ALERT_HEADER = [21, 3, 3, 0, 2, 2];
 
@@ -37,11 +42,12 @@ export function busyError(retryAfterMs: number, address?: Address): TransportErr
 /** Encodes a time from 1 to 8 s, which it rounds up. */
 export function encodeRetryAlert(retryAfterMs: number): Uint8Array {
   const at = Math.ceil(Math.log2(retryAfterMs / 1_000));
-  return Uint8Array.of(...ALERT_HEADER, ...RETRY_ALERTS.slice(at, at + 1));
+  return Uint8Array.of(...ALERT_HEADER, RETRY_ALERTS[at]?.number ?? 0);
 }
 
-/** Returns the time of such an alert. OpenSSL gives its number only in the error's message. */
-export function retryAfterMsIn(error: Error): number | undefined {
-  const at = RETRY_ALERTS.indexOf(Number(/SSL alert number (\d+)/.exec(error.message)?.[1]));
+/** Returns the time of the alert that has caused this error, if it is one of those. */
+export function retryAfterMsIn({ cause }: Error): number | undefined {
+  const code = cause instanceof Error && "code" in cause ? String(cause.code) : "";
+  const at = RETRY_ALERTS.findIndex(({ codeSuffix }) => code.endsWith(codeSuffix));
   return at < 0 ? undefined : 1_000 * 2 ** at;
 }

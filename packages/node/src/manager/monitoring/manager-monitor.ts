@@ -76,7 +76,10 @@ export interface PreparedMonitor {
   /** For the Raft node. */
   readonly raftMetrics: MetricsRegistry;
   readonly onPlannerRun: (run: PlannerRun) => void;
-  start(raft: RaftNode, manager: Pick<Manager, "sessions" | "failingWork">): ManagerMonitor;
+  start(
+    raft: RaftNode,
+    manager: Pick<Manager, "sessions" | "failingWork" | "isRecovering">,
+  ): ManagerMonitor;
 }
 
 /**
@@ -135,6 +138,9 @@ export function prepareMonitor(options: ManagerMonitorOptions): PreparedMonitor 
         ),
         gauge("dispatcher_sessions", "Agents that have their session with this manager", () =>
           manager.sessions(),
+        ),
+        gauge("swarm_recovering", "1 on the leader while many nodes reconnect or answer late", () =>
+          Number(manager.isRecovering()),
         ),
       ],
       raftReport,

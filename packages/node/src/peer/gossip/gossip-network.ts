@@ -6,7 +6,7 @@ import {
   profileConfig,
 } from "@waggle/gossip-swim";
 import { createSwimDriver, type SwimDriver } from "@waggle/gossip-swim/driver";
-import type { GossipPort, GossipSilence, Suspicion } from "@waggle/swarm-manager";
+import type { GossipPort, GossipSilence, PortState, Suspicion } from "@waggle/swarm-manager";
 import { onAbort, runPeriodically } from "@waggle/swarm-state/internal";
 import type { Address } from "@waggle/transport";
 import { codeOf, messageOf } from "../../base/errors.ts";
@@ -216,7 +216,7 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
       if (driver.status() === "running") driver.update({ meta });
     },
     probeNow: (id) => void driver.probeNow(id),
-    isPortClosed: (id) => isPortClosed(platform, driver.member(id)),
+    probePort: (id) => probePort(platform, driver.member(id)),
     ...suspicions,
     silence,
     slowdown: (id) => slowdownOf(driver, id),
@@ -234,9 +234,12 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
   };
 }
 
-async function isPortClosed({ network }: Platform, member: Member | undefined): Promise<boolean> {
-  const error = member && (await network.probe(member.address).then(() => undefined, codeOf));
-  return error === "ECONNREFUSED";
+async function probePort({ network }: Platform, member: Member | undefined): Promise<PortState> {
+  if (member === undefined) return "unreachable";
+  return network.probe(member.address).then(
+    () => "open",
+    (error: unknown) => (codeOf(error) === "ECONNREFUSED" ? "closed" : "unreachable"),
+  );
 }
 
 function membersOf(

@@ -136,7 +136,7 @@ export class NodeNetwork {
     this.#handlers.delete(protocol);
   }
 
-  /** While `isReady` returns false, agents of a large swarm are turned away before the handshake. */
+  /** While `isReady` returns false, agents of a large swarm get no handshake. */
   admitSessionsWhile(isReady: () => boolean): void {
     this.#isReadyForSessions = isReady;
   }
