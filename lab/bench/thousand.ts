@@ -62,24 +62,23 @@ async function runSteps(swarm: CrowdedSwarm, steps: Steps, options: PartOptions)
     steps.note(`${name}: elections so far`, String((await swarm.term()) - firstTerm));
     return costs;
   };
-  const script = { swarm, steps, step, replicas };
 
+  if (hasNetworks) steps.takeTallies = await startWeb(swarm);
   await step("join", async (reached) => {
     await swarm.join((text) => say(`${text}; ${availableMemory()}`));
     reached("all are ready");
     await swarm.untilKnown("alive", MANAGERS + swarm.living.length);
     reached("all know each other");
+    await swarm.untilQuiet();
   });
   steps.note("join: failed attempts", String(swarm.joinAttempts - workers));
-  if (hasNetworks) await startWithNetworks(script);
-  else {
-    await step("service", async (reached) => {
-      await swarm.runService(replicas, replicas);
-      reached("all replicas run");
-    });
-  }
+  await step("service", async (reached) => {
+    await (hasNetworks ? startLargeService(swarm, replicas) : swarm.runService(replicas, replicas));
+    reached("all replicas run");
+    await swarm.untilQuiet();
+  });
   const atRest = await step("rest", () => sleep(restSeconds * 1_000));
-  if (hasNetworks) await update(script, atRest);
+  if (hasNetworks) await update({ swarm, steps, step, replicas }, atRest);
 
   const downsBefore = downs();
   killed = await swarm.kill();
@@ -97,21 +96,6 @@ async function runSteps(swarm: CrowdedSwarm, steps: Steps, options: PartOptions)
     await swarm.untilQuiet();
   });
   await failManagers(swarm, steps, { restSeconds, rounds: options.restarts ?? 1 });
-}
-
-async function startWithNetworks({ swarm, steps, step, replicas }: Script): Promise<void> {
-  await step("ingress", async (reached) => {
-    steps.takeTallies = await startWeb(swarm);
-    reached("requests are answered");
-    await swarm.untilQuiet();
-    reached("all have their rules");
-  });
-  await step("service", async (reached) => {
-    await startLargeService(swarm, replicas);
-    reached("all replicas run");
-    await swarm.untilQuiet();
-    reached("all have their rules");
-  });
 }
 
 async function update({ swarm, steps, step, replicas }: Script, atRest: Costs): Promise<void> {

@@ -11,6 +11,7 @@ import { createInterface } from "node:readline";
 import { startNode, systemPlatform } from "@waggle/node";
 import { addressOf, METRICS_PORT } from "./addresses.ts";
 import { dryPlatform } from "./dry-platform.ts";
+import { takingTurns } from "./turns.ts";
 
 export interface CrowdReport {
   /** Since a node last had commands for its kernel. */
@@ -48,7 +49,7 @@ for (let number = 0; number < Number(count); number += 1) {
   const [hostname, address] = [`${name}-${number}`, addressOf(Number(crowd), number)];
   const warn = warnOf(hostname);
   const platform = usesOverlay
-    ? dryPlatform({ number, hostname, address, onCommands })
+    ? takingTurns(dryPlatform({ number, hostname, address, onCommands }))
     : systemPlatform;
   const addresses = () => [{ interfaceName: "eth0", address }];
   await startNode({

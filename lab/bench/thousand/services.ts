@@ -14,8 +14,8 @@ const WEB = { name: "web", port: 8080, replicas: 4 };
 /** The service in the crowds, whose tasks run no program. */
 const LARGE = { name: SERVICE, port: 8081, image: "none" };
 const SERVER = "echo ok >/www/index.html; trap exit TERM; httpd -f -h /www & wait";
-/** The share of the large service's replicas that an update replaces at a time. */
-const UPDATE_SHARE = 0.05;
+/** The share of the large service's replicas that start at a time, also in an update. */
+const STEP_SHARE = 0.05;
 /** For how long an update watches each new task. */
 const MONITOR_NS = 1e9;
 
@@ -32,7 +32,7 @@ interface ServiceOptions {
 /** Returns the requests since its previous call, by their kind. */
 export type TakeTallies = () => Promise<Readonly<Record<string, Tally>>>;
 
-/** Starts the service on the whole hosts, which puts all nodes into the ingress network. */
+/** Starts the service on the whole hosts, and the requests to it. */
 export async function startWeb(swarm: CrowdedSwarm): Promise<TakeTallies> {
   const { api, visitor } = swarm;
   const hosts = swarm.wholeHosts.map(({ host }) => host);
@@ -62,12 +62,21 @@ export async function startWeb(swarm: CrowdedSwarm): Promise<TakeTallies> {
   return take;
 }
 
-/** Starts all replicas of the large service at once, in the crowds. */
+/**
+ * Starts the large service in the crowds, in steps. Each task is work for every worker, and all
+ * workers share this machine's cores.
+ */
 export async function startLargeService(swarm: CrowdedSwarm, replicas: number): Promise<void> {
-  const parallelism = Math.ceil(replicas * UPDATE_SHARE);
+  const parallelism = Math.ceil(replicas * STEP_SHARE);
   const where = ["engine.labels.crowd==true"];
-  const spec = specOf({ ...LARGE, replicas, where, parallelism });
+  const spec = specOf({ ...LARGE, replicas: 0, where, parallelism });
   await swarm.api.services.create(spec, WAIT);
+  for (let started = 0; started < replicas;) {
+    started = Math.min(started + parallelism, replicas);
+    await swarm.api.services.scale(SERVICE, started, WAIT);
+    const look = async () => (await swarm.countRunning()) >= started || undefined;
+    await waitUntil(`${started} replicas to run`, look, { ...WAIT, pollMs: 500 });
+  }
   await swarm.untilRunning(replicas);
 }
 

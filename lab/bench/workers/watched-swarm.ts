@@ -92,13 +92,17 @@ export abstract class WatchedSwarm {
     return Math.max(...(await this.#ofManagers("raft_term")));
   }
 
+  /** Much cheaper than a list of tasks, but includes those of dead workers. */
+  async countRunning(service = SERVICE): Promise<number> {
+    const [found] = await this.api.services.list({ filters: { name: service }, status: true });
+    return found?.ServiceStatus?.RunningTasks ?? 0;
+  }
+
   /** Waits until so many replicas run on living workers. */
   async untilRunning(replicas: number, service = SERVICE): Promise<true> {
     const ids = await this.#livingIds();
     const look = async (): Promise<true | undefined> => {
-      // The count is much cheaper than the list, but includes tasks of dead workers.
-      const [counted] = await this.api.services.list({ filters: { name: service }, status: true });
-      if ((counted?.ServiceStatus?.RunningTasks ?? 0) < replicas) return;
+      if ((await this.countRunning(service)) < replicas) return;
       const filters = { service, "desired-state": "running" };
       const running = (await this.api.tasks.list({ filters })).filter(
         ({ Status, NodeID }) => Status.State === "running" && ids.has(NodeID ?? ""),
