@@ -54,7 +54,7 @@ export class TaskTraffic {
   ) {
     this.#context = context;
     this.#identity = identity;
-    this.paths = new UsedPaths(identity.current.nodeId);
+    this.paths = new UsedPaths(identity.current.nodeId, this.#members);
     this.#readiness = new Readiness({
       ...options,
       nodeId: identity.current.nodeId,

@@ -2,6 +2,7 @@ import type { Network, NetworkMember } from "@waggle/swarm-state";
 import { expect, test, vi } from "vitest";
 import { PATH_NODES_PER_ROUND, PATH_SUSPECTS_MAX } from "../../../src/protocols/paths/limits.ts";
 import { PathMonitor, type PathProbes } from "../../../src/protocols/paths/path-monitor.ts";
+import { MemberIndex } from "../../../src/task-networks/member-index.ts";
 import { UsedPaths } from "../../../src/task-networks/overlay/used-paths.ts";
 
 const NETWORKS = ["back", "secret", "ingress"];
@@ -30,8 +31,11 @@ function setup(nodeCount = 2, networkIds = ["back"]) {
     member(`n${at}`, `n${at}`),
     member(`t${at}`, `n${at}`, networkIds),
   ]);
-  const paths = new UsedPaths("n0");
-  paths.update({ complete: true, changed: [...networks, ...members.flat()], removed: [] });
+  const index = new MemberIndex();
+  const paths = new UsedPaths("n0", index);
+  paths.update(
+    index.apply({ complete: true, changed: [...networks, ...members.flat()], removed: [] }),
+  );
   const ping = vi.fn<PathProbes["ping"]>().mockResolvedValue(false);
   const diagnose = vi.fn<PathProbes["diagnose"]>().mockResolvedValue("blocked");
   const isAlive = vi.fn(() => true);
@@ -48,7 +52,7 @@ function setup(nodeCount = 2, networkIds = ["back"]) {
     return (await monitor.runRound()).map(({ subject }) => subject);
   };
   const remove = (id: string) =>
-    paths.update({ complete: false, changed: [], removed: [`member/${id}`] });
+    index.apply({ complete: false, changed: [], removed: [`member/${id}`] });
   return { ping, diagnose, isAlive, run, remove };
 }
 

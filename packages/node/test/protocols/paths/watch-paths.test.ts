@@ -1,11 +1,12 @@
 import { expect, test, vi } from "vitest";
 import { silentLogger } from "../../../src/base/logger.ts";
 import { watchPaths, type WatchPathsOptions } from "../../../src/protocols/paths/watch-paths.ts";
+import { MemberIndex } from "../../../src/task-networks/member-index.ts";
 import { UsedPaths } from "../../../src/task-networks/overlay/used-paths.ts";
 
 test("a round that throws is logged, and does not end the watch", async () => {
   const stopped = new AbortController();
-  const paths = new UsedPaths("n0");
+  const paths = new UsedPaths("n0", new MemberIndex());
   vi.spyOn(paths, "nodeIds").mockImplementationOnce(() => {
     throw new Error("broken");
   });
