@@ -58,8 +58,8 @@ export interface GossipPort {
    */
   isPortClosed?(nodeId: string): Promise<boolean>;
   /**
-   * Like `isPortClosed`, which it replaces, but also tells a slow node from a lost machine. Must not
-   * reject. Default: a port that is not closed is unreachable.
+   * Like `isPortClosed`, which it replaces, but also tells a slow node from a lost machine. Must
+   * not reject. Default: a port that is not closed is unreachable.
    */
   probePort?(nodeId: string): Promise<PortState>;
   /** The open or last suspicion of the node. Default: none is known. */

@@ -85,8 +85,9 @@ describe("while many nodes answer late", () => {
       // Gossip is slow: it misses the lost node only when the leader asks for a probe.
       if (gossip.probed.includes(lost)) gossip.say(lost, "suspect");
       if (ms === 12_000) gossip.say(frozen, "suspect");
-      for (const id of failed)
+      for (const id of failed) {
         if (stateOf(id) === "down" && !downAtMs.has(id)) downAtMs.set(id, ms);
+      }
     }
     expect(failed.map((id) => Math.round(downAtMs.get(id)! / 2_000) * 2)).toEqual([2, 44, 614]);
     expect(gossip.probed).not.toContain(frozen);
