@@ -190,6 +190,12 @@ export const FAILURES_NAMED_MAX = 3;
  */
 export const CONNTRACK_AT_ONCE_MAX = 4;
 
+/**
+ * Connections of a host up to which one `conntrack` lists all TCP connections. With more, one
+ * process for each state lists only those.
+ */
+export const CONNTRACK_LISTED_MAX = 10_000;
+
 /** Time for which a long computation blocks the event loop, in milliseconds. */
 export const SLICE_MS = 10;
 

@@ -2,16 +2,22 @@ import type { Changes, Member, NetworkChange, NetworkService, OverlayNetwork } f
 import { invalid } from "./check-values.ts";
 import type { Steps } from "./steps.ts";
 
-/** Values that must be unique: addresses in a network, VXLAN ids and published ports. */
-export function claimsOfNetwork({ id, vxlanId, address }: OverlayNetwork): string[] {
-  return [`VXLAN id ${vxlanId}`, addressClaim(id, address)];
+/** A value that must be unique: an address in a network, a VXLAN id or a published port. */
+export interface Claim {
+  /** Only for an address. */
+  readonly networkId?: string;
+  readonly value: string;
 }
 
-export function claimsOfMember({ addresses }: Member): string[] {
+export function claimsOfNetwork({ id, vxlanId, address }: OverlayNetwork): Claim[] {
+  return [{ value: `VXLAN id ${vxlanId}` }, addressClaim(id, address)];
+}
+
+export function claimsOfMember({ addresses }: Member): Claim[] {
   return addresses.map(({ networkId, address }) => addressClaim(networkId, address));
 }
 
-export function claimsOfService({ addresses, ports }: NetworkService): string[] {
+export function claimsOfService({ addresses, ports }: NetworkService): Claim[] {
   return [
     ...addresses.flatMap(({ networkId, virtualIp }) =>
       virtualIp === undefined ? [] : [addressClaim(networkId, virtualIp)],
@@ -20,12 +26,16 @@ export function claimsOfService({ addresses, ports }: NetworkService): string[] 
   ];
 }
 
-export function addressClaim(networkId: string, address: string): string {
-  return `address ${address} of network ${networkId}`;
+export function addressClaim(networkId: string, address: string): Claim {
+  return { networkId, value: address };
 }
 
-export function portClaim(protocol: string, port: number): string {
-  return `published port ${port}/${protocol}`;
+export function portClaim(protocol: string, port: number): Claim {
+  return { value: `published port ${port}/${protocol}` };
+}
+
+function describe({ networkId, value }: Claim): string {
+  return networkId === undefined ? value : `address ${value} of network ${networkId}`;
 }
 
 /** The object that uses a unique value. */
@@ -34,12 +44,33 @@ export interface Owner {
   readonly id: string;
 }
 
+/** The owners of unique values. A map for each network saves a combined key for each address. */
+export class ClaimOwners {
+  readonly #byNetwork = new Map<string | undefined, Map<string, Owner>>();
+
+  get({ networkId, value }: Claim): Owner | undefined {
+    return this.#byNetwork.get(networkId)?.get(value);
+  }
+
+  set({ networkId, value }: Claim, owner: Owner): void {
+    const owners = this.#byNetwork.get(networkId);
+    if (owners === undefined) this.#byNetwork.set(networkId, new Map([[value, owner]]));
+    else owners.set(value, owner);
+  }
+
+  delete({ networkId, value }: Claim): void {
+    const owners = this.#byNetwork.get(networkId);
+    owners?.delete(value);
+    if (owners?.size === 0) this.#byNetwork.delete(networkId);
+  }
+}
+
 /** The desired state before a change. */
 export interface ClaimHolder {
   readonly networks: ReadonlyMap<string, OverlayNetwork>;
   readonly members: ReadonlyMap<string, Member>;
   readonly services: ReadonlyMap<string, NetworkService>;
-  readonly claims: ReadonlyMap<string, Owner>;
+  readonly claims: ClaimOwners;
 }
 
 /**
@@ -47,43 +78,50 @@ export interface ClaimHolder {
  *   frees can be used again.
  */
 export function* checkClaims(holder: ClaimHolder, change: NetworkChange): Steps<void> {
-  const released = new Set<string>();
-  yield* release(released, holder.networks, change.networks, claimsOfNetwork);
-  yield* release(released, holder.members, change.members, claimsOfMember);
-  yield* release(released, holder.services, change.services, claimsOfService);
-  const taken = new Map<string, Owner>();
-  function* take<T extends { readonly id: string }>(
-    kind: Owner["kind"],
-    { put = [] }: Changes<T> = {},
-    claimsOf: (item: T) => string[],
-  ): Steps<void> {
-    // If a change contains an item twice, the last version counts.
-    for (const [id, item] of new Map(put.map((each) => [each.id, each]))) {
-      for (const claim of claimsOf(item)) {
-        const other =
-          taken.get(claim) ?? (released.has(claim) ? undefined : holder.claims.get(claim));
-        if (other !== undefined) {
-          throw invalid(`${kind} ${id}: ${other.kind} ${other.id} has the ${claim}`, "conflict");
-        }
-        taken.set(claim, { kind, id });
+  const replaced = {
+    network: idsIn(change.networks),
+    member: idsIn(change.members),
+    service: idsIn(change.services),
+  };
+  const taken = new ClaimOwners();
+  const ownerOf = (claim: Claim): Owner | undefined => {
+    const old = holder.claims.get(claim);
+    return old === undefined || replaced[old.kind].has(old.id) ? taken.get(claim) : old;
+  };
+  for (const [owner, claims] of claimsIn(change)) {
+    for (const claim of claims) {
+      const other = ownerOf(claim);
+      if (other !== undefined) {
+        const message = `${owner.kind} ${owner.id}: ${other.kind} ${other.id} has the ${describe(claim)}`;
+        throw invalid(message, "conflict");
       }
-      yield;
+      taken.set(claim, owner);
     }
-  }
-  yield* take("network", change.networks, claimsOfNetwork);
-  yield* take("member", change.members, claimsOfMember);
-  yield* take("service", change.services, claimsOfService);
-}
-
-function* release<T extends { readonly id: string }>(
-  released: Set<string>,
-  items: ReadonlyMap<string, T>,
-  { put = [], remove = [] }: Changes<T> = {},
-  claimsOf: (item: T) => string[],
-): Steps<void> {
-  for (const id of [...remove, ...put.map((item) => item.id)]) {
-    const old = items.get(id);
-    if (old !== undefined) for (const claim of claimsOf(old)) released.add(claim);
     yield;
   }
+}
+
+function* claimsIn({ networks, members, services }: NetworkChange): Generator<[Owner, Claim[]]> {
+  for (const item of lastVersions(networks)) {
+    yield [{ kind: "network", id: item.id }, claimsOfNetwork(item)];
+  }
+  for (const item of lastVersions(members)) {
+    yield [{ kind: "member", id: item.id }, claimsOfMember(item)];
+  }
+  for (const item of lastVersions(services)) {
+    yield [{ kind: "service", id: item.id }, claimsOfService(item)];
+  }
+}
+
+/** If a change contains an item twice, the last version counts. */
+function lastVersions<T extends { readonly id: string }>({
+  put = [],
+}: Changes<T> = {}): Iterable<T> {
+  return put.length < 2 ? put : new Map(put.map((item) => [item.id, item])).values();
+}
+
+function idsIn({ put = [], remove = [] }: Changes<{ readonly id: string }> = {}): Set<string> {
+  const ids = new Set(remove);
+  for (const { id } of put) ids.add(id);
+  return ids;
 }

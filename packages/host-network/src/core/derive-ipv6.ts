@@ -4,6 +4,7 @@ import { bridgeName, type HostConfig } from "./config.ts";
 import { mappingOf } from "./ipv6.ts";
 import { mtuOf } from "./mtu.ts";
 import { element, type Resource } from "./resource.ts";
+import { USED_SENTINELS } from "./table.ts";
 
 /**
  * The source of a bridge's neighbour solicitations. Its automatic link-local address can be used
@@ -41,6 +42,7 @@ export function ipv6NetworkResources(network: OverlayNetwork, config: HostConfig
     element("gateway_addresses6", gateway),
     element("gateway_bridges6", `${bridge} . ${gateway}`),
     network.internal ? element("internal6", bridge) : element("outbound6", mapping.subnet),
+    element("used6", USED_SENTINELS.ip6),
   ];
 }
 

@@ -5,6 +5,7 @@ import { pathResources, tunnelResources } from "./derive-tunnels.ts";
 import { macOf } from "./ipv4.ts";
 import { mtuOf } from "./mtu.ts";
 import { element, type Resource } from "./resource.ts";
+import { USED_SENTINELS } from "./table.ts";
 
 /** The resources of a network without members and services. */
 export function networkResources(network: OverlayNetwork, config: HostConfig): Resource[] {
@@ -24,6 +25,7 @@ export function networkResources(network: OverlayNetwork, config: HostConfig): R
     element("vips", `${bridge} . ${address}`, "jump names"),
     element("vips", `lo . ${address}`, "jump names"),
     internal ? element("internal", bridge) : element("outbound", subnet),
+    element("used", USED_SENTINELS.ip),
     ...ipv6NetworkResources(network, config),
   ];
 }

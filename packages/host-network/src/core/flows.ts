@@ -5,6 +5,7 @@ import { contains, parseIpv4, parseSubnet } from "./ipv4.ts";
 import { mappingOf, parseIpv6 } from "./ipv6.ts";
 import type { NetworkModel } from "./model.ts";
 import type { Steps } from "./steps.ts";
+import type { Family } from "./table.ts";
 
 /** An entry of the kernel's connection tracking. */
 export interface Flow {
@@ -19,18 +20,20 @@ export interface Flow {
   /** Where the packets go after translation. */
   readonly target: string;
   readonly isTranslated: boolean;
+  /** The state of a TCP connection, such as `SYN_SENT`. */
+  readonly state?: string | undefined;
   /** Whether the client has sent again after a response. */
   readonly isStream: boolean;
 }
 
 const ENTRY =
-  /^.*?src=(\S+) dst=(\S+) sport=(\d+) dport=(\d+) (?:.*?zone-orig=(\d+) )?.*?src=(\S+) dst=\S+ sport=(\d+) (.*)$/gm;
+  /^.*?(?:([A-Z_]+) )?src=(\S+) dst=(\S+) sport=(\d+) dport=(\d+) (?:.*?zone-orig=(\d+) )?.*?src=(\S+) dst=\S+ sport=(\d+) (.*)$/gm;
 
 /** Parses the output of `conntrack -L`. */
 export function* readFlows(listing: string): Steps<Flow[]> {
   const flows: Flow[] = [];
   for (const match of listing.matchAll(ENTRY)) {
-    const [, client = "", destination = "", ...rest] = match;
+    const [, state, client = "", destination = "", ...rest] = match;
     const [clientPort, port, zone = "0", target = "", targetPort, flags = ""] = rest;
     flows.push({
       key: [client, clientPort, destination, port].join(" . "),
@@ -40,6 +43,7 @@ export function* readFlows(listing: string): Steps<Flow[]> {
       destination,
       port: Number(port),
       target,
+      state,
       isTranslated: target !== destination || targetPort !== port,
       isStream: flags.includes("[ASSURED]"),
     });
@@ -75,8 +79,13 @@ export function* findStaleFlows(flows: readonly Flow[], context: FlowContext): S
     const owner = model.claims.get(addressClaim(networkId, ipv4));
     return owner?.kind === kind ? owner.id : undefined;
   };
-  const isServingFallback = (member: Member, serviceId: string): boolean =>
-    member.standby === true && servingMembers(context, serviceId).includes(member);
+  const serving = new Map<string, ReadonlySet<Member>>();
+  const isServingFallback = (member: Member, serviceId: string): boolean => {
+    if (member.standby !== true) return false;
+    const members = serving.get(serviceId) ?? new Set(servingMembers(context, serviceId));
+    serving.set(serviceId, members);
+    return members.has(member);
+  };
   const streams: Flow[] = [];
   const others: Flow[] = [];
   const gone = new Set<string>();
@@ -115,6 +124,40 @@ export function* flowsOf(
     yield;
   }
   return found;
+}
+
+/** The addresses in the networks to which these flows were translated. */
+export function* translatedTargets(flows: readonly Flow[], model: NetworkModel): Steps<string[]> {
+  const locate = createLocator(model);
+  const targets = new Set<string>();
+  for (const { target, isTranslated } of flows) {
+    if (isTranslated && !targets.has(target) && locate(target).networkId !== "")
+      targets.add(target);
+    yield;
+  }
+  return [...targets];
+}
+
+/** The addresses that belong to these IPv4 addresses of members in a family. */
+export function addressesInFamily(
+  family: Family,
+  addresses: Iterable<string>,
+  model: NetworkModel,
+): string[] {
+  if (family === "ip") return [...addresses];
+  const locate = createLocator(model);
+  return [...addresses].flatMap((address) => {
+    const network = model.networks.get(locate(address).networkId);
+    return (network && mappingOf(network)?.toIpv6(address)) ?? [];
+  });
+}
+
+/** The IPv4 addresses among these that nothing has at present. */
+export function unclaimed(addresses: Iterable<string>, model: NetworkModel): string[] {
+  const locate = createLocator(model);
+  return [...addresses].filter(
+    (address) => model.claims.get(addressClaim(locate(address).networkId, address)) === undefined,
+  );
 }
 
 /**

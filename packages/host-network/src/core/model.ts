@@ -8,7 +8,7 @@ import type {
   OverlayNetwork,
 } from "../types.ts";
 import { checkMember, checkNetwork, checkService, invalid } from "./check-values.ts";
-import type { Owner } from "./claims.ts";
+import { type Claim, ClaimOwners, type Owner } from "./claims.ts";
 import { checkClaims, claimsOfMember, claimsOfNetwork, claimsOfService } from "./claims.ts";
 import { checkReferences } from "./check-references.ts";
 import { isEqual } from "./is-equal.ts";
@@ -35,16 +35,17 @@ export class NetworkModel {
   readonly members: Map<string, Member> = new Map<string, Member>();
   readonly services: Map<string, NetworkService> = new Map<string, NetworkService>();
   /** Users of unique values; see `claims.ts`. */
-  readonly claims: Map<string, Owner> = new Map<string, Owner>();
+  readonly claims: ClaimOwners = new ClaimOwners();
   readonly membersByNetwork: Multimap = new Multimap();
   readonly servicesByNetwork: Multimap = new Multimap();
   readonly membersByService: Multimap = new Multimap();
   readonly membersByHost: Multimap = new Multimap();
   readonly membersByGroup: Multimap = new Multimap();
-  /** Members by `NETWORK NAME`, with the name in lower case. */
-  readonly membersByName: Multimap = new Multimap();
+  /** Services by {@link nameKey}. */
   readonly servicesByName: Multimap = new Multimap();
 
+  /** Members of all networks by their names in lower case. */
+  readonly #membersByName = new Multimap();
   readonly #mustBeSupported: (network: OverlayNetwork) => void;
 
   constructor(mustBeSupported: (network: OverlayNetwork) => void = () => undefined) {
@@ -96,6 +97,13 @@ export class NetworkModel {
     };
   }
 
+  /** The ids of the members that have a DNS name in a network. */
+  membersNamed(networkId: string, name: string): Set<string> {
+    const inNetwork = this.membersByNetwork.get(networkId);
+    const named = [...this.#membersByName.get(name.toLowerCase())];
+    return new Set(named.filter((id) => inNetwork.has(id)));
+  }
+
   #indexNetwork(network: OverlayNetwork, isThere: boolean, affected: AffectedIds): void {
     this.#claim(claimsOfNetwork(network), { kind: "network", id: network.id }, isThere);
     affected.networks.add(network.id);
@@ -107,10 +115,8 @@ export class NetworkModel {
     const { id, host, addresses, names, serviceId } = member;
     const update = isThere ? "add" : "delete";
     this.#claim(claimsOfMember(member), { kind: "member", id }, isThere);
-    for (const { networkId } of addresses) {
-      this.membersByNetwork[update](networkId, id);
-      for (const name of names) this.membersByName[update](nameKey(networkId, name), id);
-    }
+    for (const { networkId } of addresses) this.membersByNetwork[update](networkId, id);
+    for (const name of names) this.#membersByName[update](name.toLowerCase(), id);
     if (host !== undefined) this.membersByHost[update](host, id);
     if (member.groupId !== undefined) this.membersByGroup[update](member.groupId, id);
     if (serviceId !== undefined) this.membersByService[update](serviceId, id);
@@ -132,7 +138,7 @@ export class NetworkModel {
     for (const memberId of this.membersByService.get(id)) affected.members.add(memberId);
   }
 
-  #claim(claims: readonly string[], owner: Owner, isThere: boolean): void {
+  #claim(claims: readonly Claim[], owner: Owner, isThere: boolean): void {
     for (const claim of claims) {
       const holder = this.claims.get(claim);
       if (isThere) this.claims.set(claim, owner);

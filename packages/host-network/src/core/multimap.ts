@@ -1,21 +1,24 @@
 /** A map from a key to a set of values. Keys without values use no memory. */
 export class Multimap {
-  readonly #sets = new Map<string, Set<string>>();
+  /** Most keys have a single value, which is stored without a set. */
+  readonly #values = new Map<string, string | Set<string>>();
 
   get(key: string): ReadonlySet<string> {
-    return this.#sets.get(key) ?? none;
+    const values = this.#values.get(key) ?? none;
+    return typeof values === "string" ? new Set([values]) : values;
   }
 
   add(key: string, value: string): void {
-    const set = this.#sets.get(key);
-    if (set === undefined) this.#sets.set(key, new Set([value]));
-    else set.add(value);
+    const values = this.#values.get(key) ?? value;
+    if (typeof values !== "string") values.add(value);
+    else this.#values.set(key, values === value ? value : new Set([values, value]));
   }
 
   delete(key: string, value: string): void {
-    const set = this.#sets.get(key);
-    set?.delete(value);
-    if (set?.size === 0) this.#sets.delete(key);
+    const values = this.#values.get(key);
+    if (typeof values === "object") values.delete(value);
+    const isEmpty = typeof values === "object" ? values.size === 0 : values === value;
+    if (isEmpty) this.#values.delete(key);
   }
 }
 

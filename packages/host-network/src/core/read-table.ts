@@ -1,5 +1,6 @@
 import { element, type Resource, type TableSet } from "./resource.ts";
 import type { Steps } from "./steps.ts";
+import { familyOf, USED_SENTINELS, USED_SET } from "./table.ts";
 
 /** A key or value, or a part of it, in the output of `nft -j`. */
 type Value = string | number | null | readonly Value[] | Fields;
@@ -42,7 +43,8 @@ export function* readTable(listing: string, staticChains: readonly string[]): St
   for (const { set, map, chain, rule } of nftables) {
     const { name = "", elem = [] } = set ?? map ?? {};
     for (const listed of elem) {
-      resources.push(elementOf(name as TableSet, listed));
+      const found = elementOf(name as TableSet, listed);
+      if (!isAddedByRule(found)) resources.push(found);
       yield;
     }
     if (chain !== undefined && !isStatic.has(chain.name)) balancers.set(chain.name, []);
@@ -57,6 +59,11 @@ export function* readTable(listing: string, staticChains: readonly string[]): St
     resources.push({ kind: "balancer", chain, targets });
   }
   return { resources, staticRules: staticRules.join("\n") };
+}
+
+function isAddedByRule(resource: Resource): boolean {
+  if (resource.kind !== "element" || !resource.set.startsWith(USED_SET)) return false;
+  return resource.key !== USED_SENTINELS[familyOf(resource.set)];
 }
 
 function elementOf(set: TableSet, listed: Value): Resource {

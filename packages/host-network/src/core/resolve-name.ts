@@ -124,7 +124,7 @@ function addressesOf(
   if (tasksOf.length > 0) {
     return tasksOf.flatMap((id) => addressesIn(networkId, servingMembers(directory, id)));
   }
-  const members = membersOf(directory, model.membersByName.get(nameKey(networkId, name)));
+  const members = membersOf(directory, model.membersNamed(networkId, name));
   if (members.length === 0) return undefined;
   // A member can be found before it is ready, but does not compete with the one that it will
   // replace.
@@ -152,7 +152,7 @@ function addressesForReplica(
   const { serviceId = "", replica } = self;
   const key = nameKey(networkId, name);
   const services = directory.model.servicesByName.get(key);
-  const members = directory.model.membersByName.get(key);
+  const members = directory.model.membersNamed(networkId, name);
   const own = addressesIn(networkId, [self]);
   if (own.length === 0 || !(services.has(serviceId) || members.has(self.id))) return undefined;
   const replicas = servingMembers(directory, serviceId).filter(

@@ -16,6 +16,15 @@ export const UDP_FLOW_MARK = "0x20000000";
  */
 const NUMBER = "meta priority";
 
+/** The set to which a rule adds the members that get connections; see `used-members.ts`. */
+export const USED_SET = "used";
+
+/**
+ * The only elements of {@link USED_SET} that are resources. They are missing after the set was
+ * flushed, so that a comparison notices that.
+ */
+export const USED_SENTINELS = { ip: "0.0.0.0 . tcp", ip6: ":: . tcp" } as const;
+
 /** IPv4 or IPv6, as nftables names them. */
 export type Family = "ip" | "ip6";
 
@@ -63,6 +72,8 @@ export const SETS = [
   // siblings see.
   "map sibling_groups { type ipv4_addr : classid; }",
   "map sibling_sources { type ipv4_addr . classid : ipv4_addr; }",
+  // Members to which this host has translated a connection, with its protocol.
+  "set used { type ipv4_addr . inet_proto; flags dynamic; }",
   // Members on lost hosts.
   "set lost { type ipv4_addr; }",
   // Interfaces between which packets must not be forwarded, because this host did not do so before.
@@ -97,6 +108,15 @@ const SHOW_VIRTUAL_IP_TO_SIBLINGS = `meta l4proto tcp ${NUMBER} set ip daddr map
  */
 export function resetPriority(): string {
   return `ct mark & ${CONNECTION_MARK} == ${CONNECTION_MARK} ${NUMBER} set none`;
+}
+
+/** Rules that add the target of a new connection to {@link USED_SET}. */
+export function noteUsedMembers(family: Family): string[] {
+  const six = family === "ip6" ? "6" : "";
+  const add = `add @${USED_SET}${six} { ${family} daddr . meta l4proto }`;
+  return ["tcp", "udp"].map(
+    (protocol) => `meta l4proto ${protocol} ct status dnat oifname @overlays${six} ${add}`,
+  );
 }
 
 /**
@@ -150,6 +170,7 @@ function translatingChains({ dnsPort }: TableOptions): TableDefinition["chains"]
     postrouting: [
       "type nat hook postrouting priority 90; policy accept;",
       resetPriority(),
+      ...noteUsedMembers("ip"),
       `meta l4proto udp ct mark & ${CONNECTION_MARK} == ${CONNECTION_MARK} ct mark set ct mark | ${UDP_FLOW_MARK}`,
       SHOW_VIRTUAL_IP_TO_SIBLINGS,
       KEEP_SOURCE_OF_REPLICAS,
@@ -238,6 +259,8 @@ export function tableCommands(definition: TableDefinition): string[] {
     ...definition.sets.map((set) => `add ${set.replace(/^(\w+) /, `$1 ${table} `)}`),
     ...chains.map(([name, lines]) => `add chain ${table} ${name} ${hookOf(lines)}`.trimEnd()),
     ...chains.map(([name]) => `flush chain ${table} ${name}`),
+    // The set lacks the connections that began while its rules were missing.
+    `flush set ${table} ${USED_SET}${definition.family === "ip6" ? "6" : ""}`,
     ...chains.flatMap(([name, lines]) =>
       lines
         .filter((line) => !line.startsWith("type "))

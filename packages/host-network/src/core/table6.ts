@@ -1,6 +1,6 @@
 import { wireGuardPrefix } from "./encryption.ts";
 import type { TableDefinition, TableOptions } from "./table.ts";
-import { CONNECTION_MARK, frameRules, resetPriority, SETS } from "./table.ts";
+import { CONNECTION_MARK, frameRules, noteUsedMembers, resetPriority, SETS } from "./table.ts";
 
 /** The sets of `table.ts`, for IPv6. Source addresses are kept only for IPv4. */
 const SETS6 = SETS.filter((set) => !/^\w+ (direct|replicas|sibling_\w+) /.test(set)).map((set) =>
@@ -50,6 +50,7 @@ export function ipv6Table(
     postrouting: [
       "type nat hook postrouting priority 90; policy accept;",
       resetPriority(),
+      ...noteUsedMembers("ip6"),
       `ct mark & ${CONNECTION_MARK} == ${CONNECTION_MARK} snat to oifname map @gateways6`,
       'oifname != "lo" oifname != @overlays6 ip6 saddr @outbound6 masquerade',
     ],

@@ -41,7 +41,7 @@ import { redirectInside } from "./redirect.ts";
 import { setReturnPath } from "./return-path.ts";
 import { ChangeBatcher } from "./change-batcher.ts";
 import { runInSlices } from "./run-in-slices.ts";
-import { FlowCleaner } from "./stale-flows.ts";
+import { type FlowChange, FlowCleaner } from "./stale-flows.ts";
 
 /** Implements {@link HostNetwork}: keeps the desired state and applies it to the kernel. */
 export class HostNetworkDriver implements HostNetwork {
@@ -89,7 +89,13 @@ export class HostNetworkDriver implements HostNetwork {
     const directory = { model: this.#model, isReady };
     this.#names = new NameServer(directory, forwarder);
     this.#fallbackDns = deps.standIn && new FallbackDnsServer(deps.standIn, directory, deps);
-    this.#flows = new FlowCleaner({ ...deps, table: config.table, model: this.#model, isReady });
+    this.#flows = new FlowCleaner({
+      ...deps,
+      ...directory,
+      table: config.table,
+      changeTable: (commands) =>
+        this.#kernel.changeTable(commands).catch((error: unknown) => [String(error)]),
+    });
     this.#driftMonitor = new DriftMonitor({
       ...deps,
       table: config.table,
@@ -183,7 +189,7 @@ export class HostNetworkDriver implements HostNetwork {
         return this.#wanted.setLost(host, true);
       });
     } finally {
-      if (gone.size > 0) await this.#flows.clean(gone, true);
+      await this.#cleanFlows({ lost: gone });
     }
   }
 
@@ -249,10 +255,16 @@ export class HostNetworkDriver implements HostNetwork {
       if (!isHostNetworkError(error) || error.code !== "incomplete") throw error;
     });
     await this.#flows.cut(ended);
-    const isUnbalanced = this.#reconciler.takeUnbalancedFlows();
-    if (isUnbalanced || gone.size + leaving.size > 0) await this.#flows.clean(gone);
+    await this.#cleanFlows({ leaving, removed: gone });
     await this.#memberMtus.alignIfChanged();
     await applied;
+  }
+
+  /** Cleans the flows of these members, and all others if rules were missing. */
+  async #cleanFlows(members: Omit<FlowChange, "isUnbalanced">): Promise<void> {
+    const isUnbalanced = this.#reconciler.takeUnbalancedFlows();
+    const hasMembers = Object.values(members).some(({ size }) => size > 0);
+    if (isUnbalanced || hasMembers) await this.#flows.clean({ ...members, isUnbalanced });
   }
 
   async #derive(change: () => Steps<void> | Promise<Steps<void>>): Promise<void> {
@@ -341,7 +353,7 @@ export class HostNetworkDriver implements HostNetwork {
         } else if (scope !== "none") links = await this.#reconciler.setUpPorts().catch(ignore);
       })
       .catch(ignore);
-    if (this.#reconciler.takeUnbalancedFlows()) await this.#flows.clean(new Set()).catch(ignore);
+    await this.#cleanFlows({}).catch(ignore);
     if (scope === "all") await this.#memberMtus.align();
     else await this.#memberMtus.alignIfChanged(links);
   }

@@ -63,7 +63,7 @@ export class Kernel {
     failures.push(...(await this.#changeLinks(plan.links.filter(isPossible))));
     failures.push(...(await runLines(this.#bridge, plan.paths.filter(isPossible))));
     failures.push(...(await this.#writeSettings(plan.settings)));
-    const refused = await this.#changeTable(plan.table);
+    const refused = await this.changeTable(plan.table);
     // Without its nftables rules, a virtual IP would lead to services of this host.
     failures.push(...(refused.length > 0 ? refused : await runLines(this.#ip, plan.virtualIps)));
     failures.push(...(await runLines(this.#bridge, plan.oldPaths)));
@@ -124,7 +124,7 @@ export class Kernel {
     for (const { family, table } of this.#tables) {
       const held = `${family} ${table}_hold`;
       this.#heldTables.add(held);
-      await this.#changeTable([
+      await this.changeTable([
         `add table ${held} { flags owner; }`,
         `add chain ${held} hold { type nat hook prerouting priority 0; policy accept; }`,
         `flush chain ${held} hold`,
@@ -142,7 +142,7 @@ export class Kernel {
       isDevice(link) ? [`link del ${link.name}`] : [],
     );
     const failures = await runLines(this.#ip, links);
-    await this.#changeTable(Array.from(this.#heldTables, (held) => `delete table ${held}`));
+    await this.changeTable(Array.from(this.#heldTables, (held) => `delete table ${held}`));
     this.#heldTables.clear();
     const tables = this.#tables.flatMap((each) =>
       [each.table, flowTable(each.table), wakeTable(each.table)].map((table) => ({
@@ -153,6 +153,17 @@ export class Kernel {
     const failure = await this.#load(tables.flatMap(removalCommands));
     if (failure === undefined) this.hasIpv6Table = false;
     return failure === undefined ? failures : [...failures, `nft: ${failure}`];
+  }
+
+  /** Runs commands of nftables in one transaction. Returns the errors. */
+  async changeTable(commands: readonly string[]): Promise<string[]> {
+    if (commands.length === 0) return [];
+    const line = commands.join("; ");
+    const failure =
+      line.length > COPROCESS_TRANSACTION_CHARS_MAX
+        ? await this.#load(commands)
+        : errorIn((await this.#nft.send([line])).output);
+    return failure === undefined ? [] : [`nft: ${failure}`];
   }
 
   async close(): Promise<void> {
@@ -241,16 +252,6 @@ export class Kernel {
       }
     }
     return failures;
-  }
-
-  async #changeTable(commands: readonly string[]): Promise<string[]> {
-    if (commands.length === 0) return [];
-    const line = commands.join("; ");
-    const failure =
-      line.length > COPROCESS_TRANSACTION_CHARS_MAX
-        ? await this.#load(commands)
-        : errorIn((await this.#nft.send([line])).output);
-    return failure === undefined ? [] : [`nft: ${failure}`];
   }
 
   /** Runs commands in one transaction. Returns the error, if any. */

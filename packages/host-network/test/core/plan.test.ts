@@ -61,6 +61,7 @@ test("a network is a bridge with a tunnel that floods nothing", () => {
       "add element ip waggle gateway_bridges { wgl-4097 . 10.20.0.251 }",
       "add element ip waggle vips { wgl-4097 . 10.20.0.251 : jump names, lo . 10.20.0.251 : jump names }",
       "add element ip waggle outbound { 10.20.0.0/24 }",
+      "add element ip waggle used { 0.0.0.0 . tcp }",
     ],
   });
 });

@@ -27,12 +27,19 @@ interface Kernel {
   readonly tcp?: string;
   readonly udp?: string;
   readonly moved?: string;
+  readonly connections?: number;
   readonly hasZones?: boolean;
 }
 
-function cleanerOf(run: HostSystem["run"], model: FlowCleanerDependencies["model"]): FlowCleaner {
+function cleanerOf(
+  run: HostSystem["run"],
+  model: FlowCleanerDependencies["model"],
+  connections = 1_000_000,
+): FlowCleaner {
+  const readSetting: HostSystem["readSetting"] = () => Promise.resolve(String(connections));
   return new FlowCleaner({
-    system: { run } as HostSystem,
+    system: { run, readSetting } as HostSystem,
+    changeTable: () => Promise.resolve([]),
     table: "t",
     logger: { info: () => undefined, warn: () => undefined },
     model,
@@ -62,7 +69,10 @@ async function clean(kernel: Kernel, removed: readonly string[] = []): Promise<s
     changes.push(...(input === "" ? [call] : (input.match(/^\w+ element .* zones .*/gm) ?? [])));
     return result();
   };
-  await cleanerOf(run, model).clean(new Set(removed));
+  await cleanerOf(run, model, kernel.connections).clean({
+    leaving: new Set(["10.20.0.12"]),
+    removed: new Set(removed),
+  });
   // Calls of conntrack run at the same time, in any order.
   const isCall = (change: string): boolean => change.startsWith("-");
   return [...changes.filter(isCall).sort(), ...changes.filter((change) => !isCall(change))];
@@ -72,6 +82,13 @@ test("unanswered and reset connections to a member that is gone are deleted, tho
   const flows = tcp("10.20.0.11", 1) + tcp("10.20.0.13", 2);
   expect(await clean({ tcp: flows }, ["10.20.0.13", "10.20.0.14"])).toEqual([
     "-D -p tcp --state CLOSE -f ipv4 --reply-src 10.20.0.13",
+    "-D -p tcp --state SYN_SENT -f ipv4 --reply-src 10.20.0.13",
+  ]);
+});
+
+test("a listing of all TCP connections is filtered by state", async () => {
+  const flows = tcp("10.20.0.13", 1) + tcp("10.20.0.14", 2).replace("SYN_SENT", "ESTABLISHED");
+  expect(await clean({ tcp: flows, connections: 2 }, ["10.20.0.13", "10.20.0.14"])).toEqual([
     "-D -p tcp --state SYN_SENT -f ipv4 --reply-src 10.20.0.13",
   ]);
 });
@@ -94,9 +111,9 @@ test("hosts that are lost while flows are read share the next reading", async ()
   };
   const { model } = createCore();
   const cleaner = cleanerOf(run, model);
-  const first = cleaner.clean(new Set(["10.20.0.100"]), true);
+  const first = cleaner.clean({ lost: new Set(["10.20.0.100"]) });
   await setImmediate();
-  const lose = (at: number) => cleaner.clean(new Set([`10.20.0.${101 + at}`]), true);
+  const lose = (at: number) => cleaner.clean({ lost: new Set([`10.20.0.${101 + at}`]) });
   await Promise.all([first, ...Array.from({ length: 100 }, (_, at) => lose(at))]);
   expect(calls.filter((call) => call.includes("ESTABLISHED"))).toHaveLength(2);
   expect(calls).toContain("-D -p tcp --state SYN_SENT -f ipv4 --reply-src 10.20.0.150");

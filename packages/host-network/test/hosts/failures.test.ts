@@ -32,6 +32,26 @@ describe("when members and hosts are lost", { tags: ["hosts"] }, () => {
     throw new Error(`no connection leads to task ${task}`);
   }
 
+  test("no program starts for a task to which the host has sent no connection", async () => {
+    const [, second] = webState(lab, 1).members;
+    const apply = (members: object) => lab.agents[1]!.call("apply", { members });
+    await lab.agents[1]!.call("takePrograms");
+    await apply({ put: [{ ...second, ready: false }] });
+    await apply({ remove: ["web.2"] });
+    await apply({ put: [second] });
+    expect(await lab.agents[1]!.call("takePrograms")).toEqual([]);
+  });
+
+  test("datagrams leave a task after another program has emptied the set of used members", async () => {
+    const connection = await openTo(tasks[1]!, "udp", 2);
+    const [, second] = webState(lab, 1).members;
+    await lab.hosts[0]!.run("nft flush set ip waggle used".split(" "));
+    await lab.agents[1]!.call("compare");
+    await lab.agents[1]!.call("apply", { members: { put: [{ ...second, ready: false }] } });
+    expect(await tasks[1]!.call("ask", connection)).toMatch(/^web.[13] /);
+    await lab.agents[1]!.call("apply", { members: { put: [second] } });
+  });
+
   test("a task that is no longer ready keeps its connections and gets no new ones", async () => {
     const connection = await openTo(tasks[1]!, "tcp", 2);
     const [, second] = webState(lab, 1).members;

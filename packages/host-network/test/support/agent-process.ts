@@ -14,6 +14,7 @@ let runComparison: () => void = () => undefined;
 const timers = new Set<() => void>();
 const system = createHostSystem();
 let broken: string | undefined;
+const programs: string[] = [];
 
 answerCalls({
   start: async (underlayAddress: string, resolvers: string[], namesFile?: string) => {
@@ -25,10 +26,12 @@ answerCalls({
       }),
       system: {
         ...system,
-        run: (program, ...rest) =>
-          program === broken
+        run: (program, ...rest) => {
+          programs.push(program);
+          return program === broken
             ? Promise.resolve({ exitCode: 1, output: "", errors: "it is broken" })
-            : system.run(program, ...rest),
+            : system.run(program, ...rest);
+        },
       },
       clock: {
         // Only `compare` and `runTimers` repair, so that tests can look at the damage before.
@@ -67,6 +70,8 @@ answerCalls({
     await network.apply({});
     return due.length > 0;
   },
+  /** The programs that were run since the last call. */
+  takePrograms: () => programs.splice(0),
   /** What was logged since the last call. */
   takeMessages: () => messages.splice(0),
   /** As if a minute had passed; resolves when what follows from it is done. */
