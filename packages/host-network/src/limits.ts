@@ -94,6 +94,12 @@ export const NAMES_SAVE_INTERVAL_MS = 1_000;
  */
 export const NAMES_SAVED_PER_SECOND = 2_000;
 
+/**
+ * Changed members and services that one save appends to the names for the fallback DNS server. With
+ * more, it writes all names anew.
+ */
+export const NAMES_APPENDED_MAX = 1_000;
+
 /** How often the fallback DNS server checks whether the next process has taken over. */
 export const FALLBACK_DNS_POLL_MS = 1_000;
 

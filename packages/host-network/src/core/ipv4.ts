@@ -4,18 +4,17 @@ export interface Subnet {
   readonly prefixLength: number;
 }
 
+/** From 0 to 255, without leading zeros: some programs read them as octal. */
+const BYTE = String.raw`(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)`;
+const IPV4 = new RegExp(String.raw`^${BYTE}\.${BYTE}\.${BYTE}\.${BYTE}$`);
+
+const HEX_BYTES = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
+
 /** The address as an unsigned 32-bit number, or `undefined` if `text` is not an IPv4 address. */
 export function parseIpv4(text: string): number | undefined {
-  const parts = text.split(".");
-  if (parts.length !== 4) return undefined;
-  let address = 0;
-  for (const part of parts) {
-    const byte = Number(part);
-    // Refuse leading zeros: some programs read them as octal.
-    if (!(byte <= 255) || String(byte) !== part) return undefined;
-    address = address * 256 + byte;
-  }
-  return address;
+  const [, a, b, c, d] = IPV4.exec(text) ?? [];
+  if (d === undefined) return undefined;
+  return ((Number(a) * 256 + Number(b)) * 256 + Number(c)) * 256 + Number(d);
 }
 
 export function formatIpv4(address: number): string {
@@ -51,8 +50,9 @@ export function overlap(left: Subnet, right: Subnet): boolean {
 
 /** The MAC address that Docker derives from an IPv4 address. */
 export function macOf(address: string): string {
-  const bytes = address.split(".").map((part) => Number(part).toString(16).padStart(2, "0"));
-  return ["02", "42", ...bytes].join(":");
+  const number = parseIpv4(address) ?? 0;
+  const hex = (shift: number): string => HEX_BYTES[(number >>> shift) & 255] ?? "";
+  return `02:42:${hex(24)}:${hex(16)}:${hex(8)}:${hex(0)}`;
 }
 
 function sizeOf(prefixLength: number): number {

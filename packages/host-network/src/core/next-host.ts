@@ -8,13 +8,16 @@ import type { NetworkModel } from "./model.ts";
  */
 export function nextHostAddress(model: NetworkModel, network: OverlayNetwork): string | undefined {
   const own = parseIpv4(network.address) ?? 0;
-  const others = [...model.membersByNetwork.get(network.id)].flatMap((id) => {
+  let next: { readonly address: string; readonly distance: number } | undefined;
+  for (const id of model.membersByNetwork.get(network.id)) {
     const member = model.members.get(id);
-    if (member?.isHost !== true || member.host === undefined) return [];
+    if (member?.isHost !== true || member.host === undefined) continue;
     const address = member.addresses.find(({ networkId }) => networkId === network.id)?.address;
-    return address === undefined ? [] : [{ address, distance: distance(own, address) }];
-  });
-  return others.sort((left, right) => left.distance - right.distance)[0]?.address;
+    if (address === undefined) continue;
+    const other = { address, distance: distance(own, address) };
+    if (next === undefined || other.distance < next.distance) next = other;
+  }
+  return next?.address;
 }
 
 function distance(own: number, address: string): number {

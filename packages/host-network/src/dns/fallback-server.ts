@@ -3,9 +3,9 @@ import { existsSync } from "node:fs";
 import { readFile, readdir, readlink, rm } from "node:fs/promises";
 import type { HostNetworkClock } from "../clock.ts";
 import type { ServiceDirectory } from "../core/directory.ts";
-import { NAMES_SAVED_PER_SECOND, NAMES_SAVE_INTERVAL_MS } from "../limits.ts";
+import type { AffectedIds } from "../core/model.ts";
 import type { HostNetworkLogger, FallbackDnsOptions } from "../options.ts";
-import { writeNames } from "./names-file.ts";
+import { NamesSaver } from "./names-saver.ts";
 
 /**
  * A shell script that runs the program when stdin closes, which also happens if this process is
@@ -40,14 +40,9 @@ export function startFallbackDns({ command, file }: FallbackDnsOptions): void {
  */
 export class FallbackDnsServer {
   readonly #options: FallbackDnsOptions;
-  readonly #directory: ServiceDirectory;
+  readonly #saver: NamesSaver;
   readonly #deps: FallbackDnsDependencies;
   #shell: ChildProcess | undefined;
-  #port = 0;
-  #isSaved = false;
-  #saving: Promise<void> = Promise.resolve();
-  /** Set while the last save is too recent for another one. */
-  #cancelPause: (() => void) | undefined;
 
   constructor(
     options: FallbackDnsOptions,
@@ -55,13 +50,14 @@ export class FallbackDnsServer {
     deps: FallbackDnsDependencies,
   ) {
     this.#options = options;
-    this.#directory = directory;
+    const onError = (error: unknown): void => this.#warn(error);
+    this.#saver = new NamesSaver(options.file, { directory, clock: deps.clock, onError });
     this.#deps = deps;
   }
 
   /** Schedules a save of the names. Call it after each change of the directory. */
-  noteChange(): void {
-    this.#isSaved = false;
+  noteChange(ids: AffectedIds): void {
+    this.#saver.noteChange(ids);
   }
 
   /**
@@ -69,57 +65,25 @@ export class FallbackDnsServer {
    * to this process's server. Never rejects.
    */
   async update(port: number): Promise<void> {
-    this.#port = port;
-    this.#saveSoon();
-    this.#shell ??= await this.#startShell().catch((error: unknown) => this.#warn(error));
+    this.#saver.saveSoon({ port, resolvers: this.#deps.resolvers });
+    this.#shell ??= await this.#startShell(port).catch((error: unknown) => this.#warn(error));
   }
 
   /** With `keep`, starts the fallback server. Otherwise stops any running one. Never rejects. */
   async close({ keep }: { readonly keep: boolean }): Promise<void> {
-    this.#cancelPause?.();
-    this.#cancelPause = undefined;
-    if (keep && this.#port !== 0 && !this.#isSaved) this.#save();
-    await this.#saving;
+    await this.#saver.stop({ keep });
     this.#shell?.stdin?.end(keep ? "" : "\n");
     this.#shell = undefined;
-    this.#port = 0;
-    this.#isSaved = false;
     if (!keep) await rm(this.#options.file, { force: true }).catch(() => undefined);
   }
 
-  #saveSoon(): void {
-    if (this.#isSaved || this.#cancelPause !== undefined) return;
-    this.#save();
-    const { members, services } = this.#directory.model;
-    const ofSizeMs = ((members.size + services.size) * 1000) / NAMES_SAVED_PER_SECOND;
-    const pauseMs = Math.max(ofSizeMs, NAMES_SAVE_INTERVAL_MS);
-    this.#cancelPause = this.#deps.clock.setTimer(pauseMs, () => {
-      this.#cancelPause = undefined;
-      this.#saveSoon();
-    });
-  }
-
-  #save(): void {
-    this.#isSaved = true;
-    const settings = { port: this.#port, resolvers: this.#deps.resolvers };
-    this.#saving = this.#saving
-      .then(() => writeNames(this.#options.file, this.#directory, settings))
-      .catch((error: unknown) => {
-        this.#cancelPause?.();
-        this.#cancelPause = undefined;
-        // The next update tries again.
-        this.#isSaved = false;
-        this.#warn(error);
-      });
-  }
-
-  async #startShell(): Promise<ChildProcess> {
+  async #startShell(port: number): Promise<ChildProcess> {
     const { command, file } = this.#options;
     const args = ["-c", WHEN_INPUT_ENDS, "sh", ...command, file, String(SOCKET_FD)];
     const shell = spawn("sh", args, {
       cwd: "/",
       detached: true,
-      stdio: ["pipe", "ignore", "ignore", await findUdpSocket(this.#port)],
+      stdio: ["pipe", "ignore", "ignore", await findUdpSocket(port)],
     });
     const forget = (): void => {
       if (this.#shell === shell) this.#shell = undefined;

@@ -5,12 +5,11 @@ import { bridgeName } from "../core/config.ts";
 import { obstaclesOf } from "../core/failures.ts";
 import { HostResources } from "../core/host-resources.ts";
 import { mappingOf } from "../core/ipv6.ts";
-import { NetworkModel } from "../core/model.ts";
+import { NetworkModel, nothingAffected } from "../core/model.ts";
 import { mtuOf } from "../core/mtu.ts";
 import { nextHostAddress } from "../core/next-host.ts";
 import type { RepairScope } from "../core/read-events.ts";
 import type { Link } from "../core/read-links.ts";
-import type { Steps } from "../core/steps.ts";
 import { ipv4Table } from "../core/table.ts";
 import { Forwarder } from "../dns/forwarder.ts";
 import { followHostResolvers } from "../dns/host-resolvers.ts";
@@ -186,7 +185,7 @@ export class HostNetworkDriver implements HostNetwork {
     try {
       await this.#derive(() => {
         gone = this.#servedAddresses(this.#model.membersByHost.get(host));
-        return this.#wanted.setLost(host, true);
+        return this.#setLost(host, true);
       });
     } finally {
       await this.#cleanFlows({ lost: gone });
@@ -199,7 +198,7 @@ export class HostNetworkDriver implements HostNetwork {
       this.#wanted.noteLost(host, false);
       return;
     }
-    await this.#derive(() => this.#wanted.setLost(host, false));
+    await this.#derive(() => this.#setLost(host, false));
   }
 
   close({ keep }: { readonly keep: boolean }): Promise<void> {
@@ -248,7 +247,8 @@ export class HostNetworkDriver implements HostNetwork {
       for (const network of networks) this.#reconciler.prepareFor(network);
       this.#memberMtus.note(networks);
       this.#ports.check(affected.services);
-      return this.#wanted.update(affected);
+      await runInSlices(this.#wanted.update(affected));
+      this.#fallbackDns?.noteChange(affected);
     });
     // If some commands failed, the others are in effect and need the same further steps.
     await applied.catch((error: unknown) => {
@@ -267,12 +267,16 @@ export class HostNetworkDriver implements HostNetwork {
     if (isUnbalanced || hasMembers) await this.#flows.clean({ ...members, isUnbalanced });
   }
 
-  async #derive(change: () => Steps<void> | Promise<Steps<void>>): Promise<void> {
+  async #setLost(host: string, isLost: boolean): Promise<void> {
+    await runInSlices(this.#wanted.setLost(host, isLost));
+    const members = new Set(this.#model.membersByHost.get(host));
+    this.#fallbackDns?.noteChange({ ...nothingAffected(), members });
+  }
+
+  /** Queues a change of the desired resources. Resolves when the kernel has them. */
+  async #derive(change: () => Promise<void>): Promise<void> {
     this.#mustBeOpen();
-    await this.#batcher.request(async () => {
-      await runInSlices(await change());
-      this.#fallbackDns?.noteChange();
-    });
+    await this.#batcher.request(change);
   }
 
   async #round(): Promise<void> {

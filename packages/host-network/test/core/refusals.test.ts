@@ -42,6 +42,10 @@ test.for<[NetworkChange, string]>([
     "host must be an IP address, not h2",
   ],
   [
+    { members: { put: [{ ...member, id: "b", addresses: [], host: "10.-1.0.1" }] } },
+    "host must be an IP address, not 10.-1.0.1",
+  ],
+  [
     { members: { put: [{ ...member, id: "b", addresses: [], names: ["a..b"] }] } },
     '"a..b" is not a valid DNS name',
   ],
