@@ -1,37 +1,53 @@
-import type { Changes, HostNetwork, NetworkChange, NetworkState } from "@waggle/host-network";
+import type { Changes, HostNetwork, Member, NetworkChange } from "@waggle/host-network";
+import type { NetworkService, NetworkState, OverlayNetwork } from "@waggle/host-network";
 
-/** Combines two changes into one with the same result. */
-export function mergeChanges(first: NetworkChange, second: NetworkChange): NetworkChange {
-  return {
-    networks: mergeItems(first.networks, second.networks),
-    members: mergeItems(first.members, second.members),
-    services: mergeItems(first.services, second.services),
-  };
+/** Combines changes into one with the same result. Adding one costs only its own size. */
+export class MergedChange {
+  readonly #networks = new MergedItems<OverlayNetwork>();
+  readonly #members = new MergedItems<Member>();
+  readonly #services = new MergedItems<NetworkService>();
+
+  get isEmpty(): boolean {
+    return this.#networks.size + this.#members.size + this.#services.size === 0;
+  }
+
+  add({ networks, members, services }: NetworkChange): void {
+    this.#networks.add(networks);
+    this.#members.add(members);
+    this.#services.add(services);
+  }
+
+  toChange(): NetworkChange {
+    return {
+      networks: this.#networks.toChanges(),
+      members: this.#members.toChanges(),
+      services: this.#services.toChanges(),
+    };
+  }
 }
 
-export function isEmpty({ networks, members, services }: NetworkChange): boolean {
-  return [networks, members, services].every(
-    ({ put = [], remove = [] } = {}) => put.length + remove.length === 0,
-  );
-}
+class MergedItems<T extends { readonly id: string }> {
+  readonly #put = new Map<string, T>();
+  readonly #remove = new Set<string>();
 
-function mergeItems<T extends { readonly id: string }>(
-  first: Changes<T> = {},
-  second: Changes<T> = {},
-): Changes<T> {
-  const put = new Map<string, T>();
-  const remove = new Set<string>();
-  for (const changes of [first, second]) {
-    for (const id of changes.remove ?? []) {
-      put.delete(id);
-      remove.add(id);
+  get size(): number {
+    return this.#put.size + this.#remove.size;
+  }
+
+  add({ put = [], remove = [] }: Changes<T> = {}): void {
+    for (const id of remove) {
+      this.#put.delete(id);
+      this.#remove.add(id);
     }
-    for (const item of changes.put ?? []) {
-      put.set(item.id, item);
-      remove.delete(item.id);
+    for (const item of put) {
+      this.#put.set(item.id, item);
+      this.#remove.delete(item.id);
     }
   }
-  return { put: [...put.values()], remove: [...remove] };
+
+  toChanges(): Changes<T> {
+    return { put: [...this.#put.values()], remove: [...this.#remove] };
+  }
 }
 
 /**
@@ -43,7 +59,7 @@ export class ChangeQueue {
   readonly #onError: (error: unknown) => void;
   /** The complete state to apply before `#change`. */
   #state: NetworkState | undefined;
-  #change: NetworkChange = {};
+  #change = new MergedChange();
   #applied: Promise<void> = Promise.resolve();
 
   constructor(host: Pick<HostNetwork, "apply" | "replaceAll">, onError: (error: unknown) => void) {
@@ -58,12 +74,12 @@ export class ChangeQueue {
 
   replaceAll(state: NetworkState): void {
     this.#state = state;
-    this.#change = {};
+    this.#change = new MergedChange();
     this.#start();
   }
 
   apply(change: NetworkChange): void {
-    this.#change = mergeChanges(this.#change, change);
+    this.#change.add(change);
     this.#start();
   }
 
@@ -74,8 +90,8 @@ export class ChangeQueue {
   async #applyAll(): Promise<void> {
     const [state, change] = [this.#state, this.#change];
     this.#state = undefined;
-    this.#change = {};
+    this.#change = new MergedChange();
     if (state !== undefined) await this.#host.replaceAll(state).catch(this.#onError);
-    if (!isEmpty(change)) await this.#host.apply(change).catch(this.#onError);
+    if (!change.isEmpty) await this.#host.apply(change.toChange()).catch(this.#onError);
   }
 }

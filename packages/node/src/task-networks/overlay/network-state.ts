@@ -215,7 +215,7 @@ function toMember(member: NetworkMember, ownNodeId: string): Member {
     host: nodeId === ownNodeId ? undefined : host,
     ...(hostKey !== undefined && { hostKey }),
     addresses,
-    names: [...names, ...aliases],
+    names: aliases.length === 0 ? names : [...names, ...aliases],
     ...(resolvers !== undefined && { resolvers }),
     ready,
     ...(member.replica !== undefined && { replica: member.replica }),

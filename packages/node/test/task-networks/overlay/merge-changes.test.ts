@@ -1,9 +1,15 @@
-import type { Member } from "@waggle/host-network";
+import type { Member, NetworkChange } from "@waggle/host-network";
 import { describe, expect, it } from "vitest";
-import { isEmpty, mergeChanges } from "../../../src/task-networks/overlay/change-queue.ts";
+import { MergedChange } from "../../../src/task-networks/overlay/change-queue.ts";
 
 function member(id: string, address = "10.0.0.2"): Member {
   return { id, host: undefined, addresses: [{ networkId: "n", address }], names: [], ready: true };
+}
+
+function mergeChanges(...changes: NetworkChange[]): MergedChange {
+  const merged = new MergedChange();
+  for (const change of changes) merged.add(change);
+  return merged;
 }
 
 describe("merged changes", () => {
@@ -12,14 +18,14 @@ describe("merged changes", () => {
       { members: { put: [member("a"), member("b")], remove: ["c"] } },
       { members: { put: [member("c"), member("a", "10.0.0.9")], remove: ["b"] } },
     );
-    expect(merged.members).toEqual({
+    expect(merged.toChange().members).toEqual({
       put: [member("a", "10.0.0.9"), member("c")],
       remove: ["b"],
     });
   });
 
   it("are empty if both are", () => {
-    expect(isEmpty(mergeChanges({}, { networks: {} }))).toBe(true);
-    expect(isEmpty(mergeChanges({}, { networks: { remove: ["n"] } }))).toBe(false);
+    expect(mergeChanges({}, { networks: {} }).isEmpty).toBe(true);
+    expect(mergeChanges({}, { networks: { remove: ["n"] } }).isEmpty).toBe(false);
   });
 });
