@@ -5,6 +5,7 @@ import type { PartOptions, Report } from "./figures.ts";
 import { measureFleetChanges, measureRealChanges } from "./networks/endpoint-changes.ts";
 import { measureNames } from "./networks/names.ts";
 import { measurePublishedPort, startWebServer } from "./networks/published-port.ts";
+import { measureReplacedTask } from "./networks/replaced-task.ts";
 
 export function missingForNetworks(): string | undefined {
   const programs = {
@@ -19,8 +20,9 @@ export function missingForNetworks(): string | undefined {
   return missingForHosts({ engines: false, programs });
 }
 
-/** Measures published ports, DNS, and how fast nodes follow a change of endpoints. */
+/** Measures published ports, DNS, and the time and CPU that a change of endpoints takes. */
 export async function measureNetworks(options: PartOptions): Promise<Report> {
+  const replacedTask = await measureReplacedTask(options);
   options.say("starting five nodes with overlay networks");
   const size = { managers: 3, workers: 2, clients: ["outside"] };
   await using swarm = await HostSwarm.create({ ...size, engines: [], program: installNode });
@@ -30,6 +32,7 @@ export async function measureNetworks(options: PartOptions): Promise<Report> {
     await measurePublishedPort(swarm, server, options),
     await measureNames(swarm, server, options),
     await measureRealChanges(swarm, options),
+    replacedTask,
   ];
   const networks = Object.assign({}, ...reports.map(({ json }) => json)) as unknown;
   return { rows: reports.flatMap(({ rows }) => rows), json: { networks } };
