@@ -131,8 +131,9 @@ export function* translatedTargets(flows: readonly Flow[], model: NetworkModel):
   const locate = createLocator(model);
   const targets = new Set<string>();
   for (const { target, isTranslated } of flows) {
-    if (isTranslated && !targets.has(target) && locate(target).networkId !== "")
+    if (isTranslated && !targets.has(target) && locate(target).networkId !== "") {
       targets.add(target);
+    }
     yield;
   }
   return [...targets];

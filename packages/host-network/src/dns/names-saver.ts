@@ -11,9 +11,9 @@ export interface NamesSaverDependencies {
 }
 
 /**
- * Keeps the file of the fallback DNS server up to date. It appends changes, and writes the file anew
- * when they outnumber its items. So on average, a change costs the same however many items there
- * are.
+ * Keeps the file of the fallback DNS server up to date. It appends changes, and writes the file
+ * anew when they outnumber its items. So on average, a change costs the same however many items
+ * there are.
  */
 export class NamesSaver {
   readonly #file: string;

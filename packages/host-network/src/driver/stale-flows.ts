@@ -129,8 +129,9 @@ export class FlowCleaner {
     const members = protocol === "udp" ? [...pass.leaving, ...pass.removed] : pass.removed;
     const isUsed = await used.hasAny(protocol, addressesInFamily(family, members, model));
     // Another member may have the address already, and its own flows.
-    if (isUsed)
+    if (isUsed) {
       await used.forget(protocol, addressesInFamily(family, unclaimed(pass.removed, model), model));
+    }
     return isUsed || pass.isUnbalanced;
   }
 
