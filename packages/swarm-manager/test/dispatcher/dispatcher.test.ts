@@ -94,6 +94,16 @@ describe("a session", () => {
     expect(summary(channel.take())).toEqual(["accepted", ["complete", "a running"]]);
   });
 
+  test("is not opened for an agent that has given up meanwhile", async () => {
+    let pass: () => void = () => undefined;
+    rig.barrier = () => new Promise((resolve) => (pass = resolve));
+    (await rig.connect()).cut();
+    await settle();
+    pass();
+    await settle();
+    expect(rig.calls).toEqual([]);
+  });
+
   test("replaces the node's older session, and the node stays ready", async () => {
     const first = await rig.connected();
     const second = await rig.connected();

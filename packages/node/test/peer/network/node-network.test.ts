@@ -87,6 +87,20 @@ describe("when keys change", () => {
 });
 
 describe("a node's network", () => {
+  it("turns away only the agents of a large swarm until it is ready for sessions", async () => {
+    const [manager, inSmall] = [await open(asManager), await open(asWorker)];
+    const inLarge = await open({ ...asWorker, trust: { ...TRUST, swarmSize: 64 } });
+    const dial = () => inLarge.dial(manager.address, PROTOCOLS.session.name);
+    await expect(dial()).rejects.toMatchObject({ reason: "busy" });
+    let hasLeader = false;
+    manager.serve(PROTOCOLS.session.name, () => undefined);
+    manager.admitSessionsWhile(() => hasLeader);
+    await expect(dial()).rejects.toMatchObject({ reason: "busy" });
+    await inSmall.dial(manager.address, PROTOCOLS.session.name);
+    hasLeader = true;
+    await dial();
+  });
+
   it("passes a connection to the server of its protocol, with the node that dialled", async () => {
     const [manager, worker] = [await open(asManager), await open(asWorker)];
     const accepted = withResolvers<unknown>();
