@@ -99,7 +99,7 @@ export class Context {
     return this.#factorFrom(this.config.rareProbesFrom);
   }
 
-  /** Multiplier of the intervals of periodic work, for the cluster size and the slowdown together. */
+  /** Multiplier of the intervals of periodic work, for both cluster size and slowdown. */
   get intervalFactor(): number {
     return this.intervalScale * this.slowdown;
   }
