@@ -4,7 +4,7 @@
 //     deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,points,pauses,logs,locks,
 //     forward,objects,leases,small,idle,workers,thousand,memory,failover] [--rounds 5]
 //     [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--networks]
-//     [--replicas COUNT] [--quick] [--json]
+//     [--replicas COUNT] [--computing COUNT] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -86,7 +86,7 @@ const parts = new Map<string, Part>([
   ["thousand", { measure: measureThousand, missing: missingForThousand, isLong: true }],
   ["memory", { measure: measureMemory, missing: missingForMemory, isLong: true }],
 ]);
-const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--rounds COUNT] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--networks] [--replicas COUNT] [--quick] [--json]`;
+const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--rounds COUNT] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]`;
 const usualParts = [...parts].flatMap(([name, { isLong }]) => (isLong === true ? [] : [name]));
 
 function parse() {
@@ -100,6 +100,7 @@ function parse() {
       megabytes: { type: "string" },
       networks: { type: "boolean", default: false },
       replicas: { type: "string" },
+      computing: { type: "string" },
       quick: { type: "boolean", default: false },
       json: { type: "boolean", default: false },
     },
@@ -109,7 +110,7 @@ function parse() {
   if (unknown !== undefined) throw new RangeError(`--only does not know "${unknown}"`);
   const rounds = countOf("--rounds", values.rounds ?? "5");
   const optional = (
-    name: "agents" | "killed" | "rest" | "megabytes" | "replicas",
+    name: "agents" | "killed" | "rest" | "megabytes" | "replicas" | "computing",
   ): number | undefined =>
     values[name] === undefined ? undefined : countOf(`--${name}`, values[name]);
   const sizes = {
@@ -118,6 +119,7 @@ function parse() {
     restSeconds: optional("rest"),
     megabytes: optional("megabytes"),
     replicas: optional("replicas"),
+    computing: optional("computing"),
     hasNetworks: values.networks,
     restarts: values.rounds === undefined ? undefined : rounds,
   };

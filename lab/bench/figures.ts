@@ -56,6 +56,8 @@ export interface PartOptions {
   readonly hasNetworks?: boolean;
   /** The replicas of that service. Default: one for each worker. */
   readonly replicas?: number | undefined;
+  /** With networks, the workers of `thousand` that compute kernel rules. Default: all. */
+  readonly computing?: number | undefined;
   /** How often `thousand` restarts all managers: `rounds` if the user gave it. Default: 1. */
   readonly restarts?: number | undefined;
   /**

@@ -10,7 +10,7 @@ const JOINING = 32;
 const JOIN_ATTEMPTS = 5;
 
 /** Agents encode their records as usual. They never restart here, so nothing is kept. */
-const NO_DISK: NonNullable<AgentOptions["recordFiles"]> = {
+export const NO_DISK: NonNullable<AgentOptions["recordFiles"]> = {
   makeFolder: () => Promise.resolve(),
   list: () => Promise.resolve([]),
   read: (path) => Promise.reject(Object.assign(new Error(`no file ${path}`), { code: "ENOENT" })),

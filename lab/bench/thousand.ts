@@ -36,9 +36,10 @@ export async function measureThousand(options: PartOptions): Promise<Report> {
   const { agents, isQuick, hasNetworks = false, say } = options;
   const workers = agents ?? (isQuick ? 20 : 1_000);
   const killed = options.killed ?? Math.ceil(workers / 10);
+  const { computing = workers } = options;
   await using opened = new AsyncDisposableStack();
   say(`starting ${MANAGERS} managers and ${workers} workers`);
-  const swarm = await CrowdedSwarm.start({ workers, killed, hasNetworks }, opened);
+  const swarm = await CrowdedSwarm.start({ workers, killed, hasNetworks, computing }, opened);
   const { figures, rows, note } = takeNotes(say);
   await Promise.race([runSteps(swarm, new Steps(swarm, note), options), guard(swarm, opened)]);
   const title = `${workers} whole nodes${hasNetworks ? " with networks" : ""}:`;

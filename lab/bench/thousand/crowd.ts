@@ -33,7 +33,8 @@ export interface CrowdOptions {
   /** From 1. */
   readonly number: number;
   readonly count: number;
-  readonly hasNetworks: boolean;
+  /** The nodes that compute kernel rules. `undefined`: none has overlay networks. */
+  readonly computing: number | undefined;
 }
 
 export function crowdName(number: number): string {
@@ -42,7 +43,7 @@ export function crowdName(number: number): string {
 
 /** Resolves when all nodes run, without a swarm. They end with the host. */
 export async function startCrowd(hosts: Hosts, options: CrowdOptions): Promise<Crowd> {
-  const { number, count, hasNetworks } = options;
+  const { number, count, computing } = options;
   const host = hosts.get(crowdName(number));
   const { directory, name } = host;
   for (const each of hosts.all) {
@@ -52,7 +53,9 @@ export async function startCrowd(hosts: Hosts, options: CrowdOptions): Promise<C
   }
   const [command, ...args] = host.command([
     ...[process.execPath, ...NODE_FLAGS, resolve(import.meta.dirname, "nodes.ts")],
-    ...[directory, name, String(number), String(count), ...(hasNetworks ? ["networks"] : [])],
+    ...[directory, name, number, count, ...(computing === undefined ? [] : [computing])].map(
+      String,
+    ),
   ]);
   const child = spawn(command, args, { stdio: ["pipe", "pipe", "inherit"] });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();

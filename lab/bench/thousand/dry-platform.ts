@@ -1,9 +1,15 @@
-import { createHostNetwork, type HostNetworkClock, type HostSystem } from "@waggle/host-network";
+import {
+  createHostNetwork,
+  type HostNetwork,
+  type HostNetworkClock,
+  type HostSystem,
+} from "@waggle/host-network";
 import { type Platform, systemPlatform } from "@waggle/node";
 import type { Relay } from "@waggle/relay";
 import { createRandom } from "@waggle/simkit";
 import { RELAY_PORT } from "../../../packages/node/src/task-networks/limits.ts";
 import { SimulatedTasks } from "../../../packages/node/src/testing/tasks.ts";
+import { NO_DISK } from "../fleet-agent.ts";
 
 /** Timers of host networks from this length on only compare with the kernel, or retry a port. */
 const REPAIR_TIMER_MS_MIN = 5_000;
@@ -13,8 +19,10 @@ export interface DryOptions {
   readonly number: number;
   readonly hostname: string;
   readonly address: string;
-  /** Called for each batch of commands for the kernel. */
-  readonly onCommands: () => void;
+  /** If false, the node discards the members and services before it computes kernel rules. */
+  readonly computesRules: boolean;
+  /** Called for each change of the networks, and each batch of commands for the kernel. */
+  readonly onWork: () => void;
 }
 
 /**
@@ -30,6 +38,8 @@ export function dryPlatform(options: DryOptions): Platform {
   const call = <T>(work: () => T): Promise<T> => Promise.resolve().then(work);
   return {
     ...systemPlatform,
+    // Thousands of copies of the networks would fill the memory, and keep the managers' disk busy.
+    disk: { ...systemPlatform.disk, records: NO_DISK, memory: NO_DISK },
     executors: {
       create: (_context, { networks }) => tasks.executors({ networks, call }),
       removeContainers: done,
@@ -42,7 +52,7 @@ export function dryPlatform(options: DryOptions): Platform {
           table: `node${number}`,
           system: drySystem(options),
           clock: clockWithoutRepairs,
-        }),
+        }).then((host) => (options.computesRules ? host : withoutMembers(host, options))),
       routes: () => ({}),
       startNameStandIn: ignore,
       openRelay: () => Promise.resolve(dryRelay),
@@ -51,8 +61,20 @@ export function dryPlatform(options: DryOptions): Platform {
   };
 }
 
+/** Passes on only the networks, which tasks need to start. */
+function withoutMembers(host: HostNetwork, { onWork }: DryOptions): HostNetwork {
+  const [apply, replaceAll] = [host.apply.bind(host), host.replaceAll.bind(host)];
+  host.apply = async ({ networks: { put = [], remove = [] } = {} }) => {
+    onWork();
+    if (put.length + remove.length > 0) await apply({ networks: { put, remove } });
+  };
+  host.replaceAll = ({ networks }) => replaceAll({ networks, members: [], services: [] });
+  host.hostLost = host.hostReturned = done;
+  return host;
+}
+
 /** A host whose programs accept every command, and whose kernel stays empty. */
-function drySystem({ address, onCommands }: DryOptions): HostSystem {
+function drySystem({ address, onWork }: DryOptions): HostSystem {
   const outputOf = (command: string): string => {
     if (command === "ip -j addr show") {
       return JSON.stringify([{ ifname: "eth0", mtu: 1_500, addr_info: [{ local: address }] }]);
@@ -67,7 +89,7 @@ function drySystem({ address, onCommands }: DryOptions): HostSystem {
     start: (program, _args, { onOutput }) => {
       let lines = 0;
       const write = (text: string): void => {
-        onCommands();
+        onWork();
         for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) lines += 1;
         // The last command of each batch asks for this output.
         const end =

@@ -21,7 +21,7 @@ export async function guard(swarm: CrowdedSwarm, opened: AsyncDisposableStack): 
         if (end !== null) reject(new Error(`the crowd ${host.name} has ended with ${end}`));
       }
       if (freemem() >= AVAILABLE_BYTES_MIN) return;
-      reject(new Error(`only ${availableMemory()}: use fewer --agents or --replicas`));
+      reject(new Error(`only ${availableMemory()}: use fewer --agents, --replicas or --computing`));
       for (const { process } of swarm.crowds) process.kill("SIGKILL");
     }, CHECK_MS);
     opened.defer(() => clearInterval(timer));

@@ -3,7 +3,9 @@
  * a `CrowdReport` for each line of input, and warnings to stderr. Node number `n` has the folder
  * `n` and the name `NAME-n`.
  *
- *   nodes.ts FOLDER NAME CROWD_NUMBER COUNT [networks]
+ *   nodes.ts FOLDER NAME CROWD_NUMBER COUNT [COMPUTING]
+ *
+ * With `COMPUTING`, the nodes have overlay networks, and so many of them compute kernel rules.
  */
 import { join } from "node:path";
 import { monitorEventLoopDelay } from "node:perf_hooks";
@@ -11,22 +13,24 @@ import { createInterface } from "node:readline";
 import { startNode, systemPlatform } from "@waggle/node";
 import { addressOf, METRICS_PORT } from "./addresses.ts";
 import { dryPlatform } from "./dry-platform.ts";
+import { shareMembers } from "./share-members.ts";
 import { takingTurns } from "./turns.ts";
 
 export interface CrowdReport {
-  /** Since a node last had commands for its kernel. */
+  /** Since a node last worked on its networks. */
   readonly quietMs: number;
   /** The longest stall of the event loop since the last `reset`. */
   readonly stallMs: number;
 }
 
-const [folder = "", name = "", crowd, count, mode] = process.argv.slice(2);
-const usesOverlay = mode === "networks";
+const [folder = "", name = "", crowd, count, computing] = process.argv.slice(2);
+const usesOverlay = computing !== undefined;
+if (usesOverlay) shareMembers();
 const stalls = monitorEventLoopDelay({ resolution: 100 });
-let commandsAtMs = 0;
+let workedAtMs = 0;
 createInterface({ input: process.stdin })
   .on("line", (line) => {
-    const quietMs = performance.now() - commandsAtMs;
+    const quietMs = performance.now() - workedAtMs;
     console.log(JSON.stringify({ quietMs, stallMs: stalls.max / 1e6 } satisfies CrowdReport));
     if (line === "reset") stalls.reset();
   })
@@ -44,12 +48,13 @@ function warnOf(hostname: string) {
 }
 
 const ignore = (): void => undefined;
-const onCommands = (): void => void (commandsAtMs = performance.now());
+const onWork = (): void => void (workedAtMs = performance.now());
 for (let number = 0; number < Number(count); number += 1) {
   const [hostname, address] = [`${name}-${number}`, addressOf(Number(crowd), number)];
   const warn = warnOf(hostname);
+  const computesRules = number < Number(computing);
   const platform = usesOverlay
-    ? takingTurns(dryPlatform({ number, hostname, address, onCommands }))
+    ? takingTurns(dryPlatform({ number, hostname, address, computesRules, onWork }))
     : systemPlatform;
   const addresses = () => [{ interfaceName: "eth0", address }];
   await startNode({

@@ -19,7 +19,7 @@ const CROWD_NODES_MAX = 300;
 const JOINING = 4;
 /** With networks, the workers that have their own kernel rules, Engine and relay. */
 const WHOLE_HOSTS = 2;
-/** The crowds have computed all rules when they have had no command for so long. */
+/** The crowds have computed all rules when they have had no such work for so long. */
 const QUIET_MS = 2_000;
 
 export interface CrowdedSwarmOptions {
@@ -27,6 +27,8 @@ export interface CrowdedSwarmOptions {
   readonly workers: number;
   readonly killed: number;
   readonly hasNetworks: boolean;
+  /** With networks, about so many of the workers compute kernel rules. */
+  readonly computing: number;
 }
 
 /**
@@ -54,7 +56,7 @@ export class CrowdedSwarm extends WatchedSwarm {
    * are removed with `opened`.
    */
   static async start(
-    { workers, killed, hasNetworks }: CrowdedSwarmOptions,
+    { workers, killed, hasNetworks, computing }: CrowdedSwarmOptions,
     opened: AsyncDisposableStack,
   ): Promise<CrowdedSwarm> {
     const staying = workers - killed;
@@ -80,7 +82,12 @@ export class CrowdedSwarm extends WatchedSwarm {
     });
     opened.use(swarm);
     const crowds = await Promise.all(
-      counts.map((count, at) => startCrowd(swarm.hosts, { number: at + 1, count, hasNetworks })),
+      counts.map((count, at) =>
+        startCrowd(swarm.hosts, {
+          ...{ number: at + 1, count },
+          computing: hasNetworks ? Math.round((count * computing) / workers) : undefined,
+        }),
+      ),
     );
     await swarm.start();
     return new CrowdedSwarm(swarm, crowds, nodeIds);
