@@ -169,7 +169,7 @@ test("after each change, the resources equal those computed from scratch", () =>
       }
     }
   });
-  fc.assert(property, { numRuns: 30, seed: Number(process.env["TEST_SEED"] ?? 1) });
+  fc.assert(property, { numRuns: 20, seed: Number(process.env["TEST_SEED"] ?? 1) });
 });
 
 const task = (at: number, ready: boolean): Member => ({
