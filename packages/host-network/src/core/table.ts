@@ -269,9 +269,16 @@ export function tableCommands(definition: TableDefinition): string[] {
   ];
 }
 
-/** The rule of a load balancer: round-robin over the members of a virtual IP or port. */
+/**
+ * A load balancer with more targets chooses at random. Round-robin starts again with each change of
+ * their number, so during a long update, all quiet hosts would choose the same few.
+ */
+const ROUND_ROBIN_TARGETS_MAX = 32;
+
+/** The rule of a load balancer, which chooses among the members of a virtual IP or port. */
 export function balancerRule(chain: string, targets: number): string {
-  const choose = `ct mark set ct mark | ${CONNECTION_MARK} ${NUMBER} set numgen inc mod ${targets}`;
+  const mode = targets > ROUND_ROBIN_TARGETS_MAX ? "random" : "inc";
+  const choose = `ct mark set ct mark | ${CONNECTION_MARK} ${NUMBER} set numgen ${mode} mod ${targets}`;
   const family = familyOf(chain);
   const [, kind = "", six = ""] = /^([a-z]+)(6?)-/.exec(chain) ?? [];
   return kind === "vip"

@@ -26,3 +26,8 @@ test.for([
   const { resources } = finish(readTable(JSON.stringify({ nftables: [{ set }] }), []));
   expect(resources).toMatchObject([{ key: `fd::1 . ${number}` }]);
 });
+
+test("a large load balancer has no counter, which each change of its size would reset", () => {
+  expect(balancerRule("tcp-80", 32)).toContain("numgen inc mod 32 ");
+  expect(balancerRule("tcp-80", 33)).toContain("numgen random mod 33 ");
+});
