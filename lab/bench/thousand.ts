@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { waitUntil } from "@waggle/local-swarm/testing";
+import { messageOf } from "@waggle/node/internal";
 import { missingForHosts } from "@waggle/test-hosts";
 import type { PartOptions, Report } from "./figures.ts";
 import { type Costs, sum } from "./thousand/cost.ts";
@@ -11,6 +12,9 @@ import { CrowdedSwarm } from "./thousand/swarm.ts";
 import { watchDowns } from "./watch-downs.ts";
 import { takeNotes } from "./workers/notes.ts";
 import { MANAGERS, WAIT } from "./workers/watched-swarm.ts";
+
+/** A node that has missed a rumour learns of it at its next sync, which can be minutes away. */
+const GOSSIP_WAIT_MS = 120_000;
 
 interface Script {
   readonly swarm: CrowdedSwarm;
@@ -64,12 +68,15 @@ async function runSteps(swarm: CrowdedSwarm, steps: Steps, options: PartOptions)
     return costs;
   };
 
+  const noteMissed = (error: unknown): void =>
+    steps.note(`missed: ${messageOf(error)}`, "the run continues");
   if (hasNetworks) steps.takeTallies = await startWeb(swarm);
   await step("join", async (reached) => {
     await swarm.join((text) => say(`${text}; ${availableMemory()}`));
     reached("all are ready");
-    await swarm.untilKnown("alive", MANAGERS + swarm.living.length);
-    reached("all know each other");
+    await swarm
+      .untilKnown("alive", MANAGERS + swarm.living.length, GOSSIP_WAIT_MS)
+      .then(() => reached("all know each other"), noteMissed);
     await swarm.untilQuiet();
   });
   steps.note("join: failed attempts", String(swarm.joinAttempts - workers));
@@ -92,7 +99,9 @@ async function runSteps(swarm: CrowdedSwarm, steps: Steps, options: PartOptions)
       await swarm.untilRunning(replicas);
       reached("all replicas run again");
     };
-    const known = swarm.untilKnown("dead", killed).then(() => reached("all nodes know it"));
+    const known = swarm
+      .untilKnown("dead", killed, GOSSIP_WAIT_MS)
+      .then(() => reached("all nodes know it"), noteMissed);
     await Promise.all([replace(), known]);
     await swarm.untilQuiet();
   });
@@ -100,7 +109,7 @@ async function runSteps(swarm: CrowdedSwarm, steps: Steps, options: PartOptions)
 }
 
 async function update({ swarm, steps, step, replicas }: Script, atRest: Costs): Promise<void> {
-  const bytesBefore = sum(await swarm.sessionBytes());
+  const before = await swarm.sentInSessions();
   let replaced = replicas;
   const costs = await step("update", async (reached) => {
     replaced += await updateServices(swarm, () => reached("all replicas are new"));
@@ -113,7 +122,11 @@ async function update({ swarm, steps, step, replicas }: Script, atRest: Costs): 
     const [all, extra] = [cpuMs / replaced, (cpuMs - restMs) / replaced];
     note(who, `${all.toFixed(2)} ms of CPU, ${extra.toFixed(2)} ms more than at rest`);
   }
-  const sessions = await swarm.sessionBytes();
-  const bytes = (sum(sessions) - bytesBefore) / sessions.length / replaced;
-  note("sent to each worker", `${bytes.toFixed(0)} B`);
+  const after = await swarm.sentInSessions();
+  const sent = (unit: keyof typeof after): number =>
+    (sum(after[unit]) - sum(before[unit])) / after[unit].length / replaced;
+  note(
+    "sent to each worker",
+    `${sent("bytes").toFixed(0)} B, ${sent("packets").toFixed(2)} packets`,
+  );
 }

@@ -36,7 +36,7 @@ export async function failManagers(
       await Promise.all(swarm.managers.filter(({ node }) => node.isRunning).map(kill));
       await Promise.all(swarm.managers.map(({ node }) => node.start()));
     });
-    const kilobytes = (await swarm.sessionBytes()).map((bytes) => bytes / 1e3);
+    const kilobytes = (await swarm.sentInSessions()).bytes.map((bytes) => bytes / 1e3);
     const [usual, most] = [median(kilobytes), Math.max(...kilobytes)];
     const figure = `median ${usual.toFixed(1)} kB, at most ${most.toFixed(1)} kB`;
     steps.note(`${name}: sent in each new session`, figure);

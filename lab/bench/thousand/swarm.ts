@@ -124,14 +124,16 @@ export class CrowdedSwarm extends WatchedSwarm {
   }
 
   /**
-   * The bytes that the managers have sent on each open connection of a worker in a crowd, with TLS.
+   * What the managers have sent on each open connection of a worker in a crowd, with TLS.
    * Nearly all of these connections are sessions.
    */
-  async sessionBytes(): Promise<number[]> {
+  async sentInSessions(): Promise<{ bytes: number[]; packets: number[] }> {
     const sources = this.crowds.map(({ host }) => `dst ${host.address}`).join(" or ");
     const command = ["ss", "-Htin", "state", "established", `sport = :2377 and ( ${sources} )`];
     const lists = await Promise.all(this.managers.map(({ host }) => host.run(command, WAIT)));
-    return Array.from(lists.join("").matchAll(/bytes_acked:(\d+)/g), ([, bytes]) => Number(bytes));
+    const read = (field: RegExp): number[] =>
+      Array.from(lists.join("").matchAll(field), ([, value]) => Number(value));
+    return { bytes: read(/bytes_acked:(\d+)/g), packets: read(/data_segs_out:(\d+)/g) };
   }
 
   /** Cuts the last process of workers off, and kills it. Returns the number of its nodes. */

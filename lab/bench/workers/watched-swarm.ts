@@ -136,7 +136,7 @@ export abstract class WatchedSwarm {
   }
 
   /** Waits until each living node has at least so many members in this state in its gossip. */
-  untilKnown(state: "alive" | "dead", count: number): Promise<true> {
+  untilKnown(state: "alive" | "dead", count: number, timeoutMs = WAIT.timeoutMs): Promise<true> {
     const name = `swim_members_${state}`;
     let behind = this.#nodes();
     const look = async (): Promise<true | undefined> => {
@@ -147,7 +147,7 @@ export abstract class WatchedSwarm {
       return behind.length === 0 || undefined;
     };
     const pollMs = Math.max(200, behind.length / 2);
-    return waitUntil(`all nodes to know ${count} ${state} members`, look, { ...WAIT, pollMs });
+    return waitUntil(`all nodes to know ${count} ${state} members`, look, { timeoutMs, pollMs });
   }
 
   /**
