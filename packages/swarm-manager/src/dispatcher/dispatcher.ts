@@ -219,6 +219,10 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     return this.#batcher.add(report);
   }
 
+  sessionCount(): number {
+    return this.#byNode.size;
+  }
+
   heard(session: Session): void {
     this.#lateSessions.heard(session);
   }

@@ -39,6 +39,11 @@ const ASSIGNMENTS_BATCH_MS = 100;
  * connections, and other nodes must stop using it.
  */
 const URGENT_ASSIGNMENTS_BATCH_MS = 20;
+/**
+ * The minimum time between two messages for changes of networks grows by this for each session of
+ * the manager, up to `HARMLESS_CHANGES_WAIT_MS`. So it sends about 700 of them a second in all.
+ */
+const SHARED_BATCH_MS_PER_SESSION = 1.5;
 /** Time for which changes that no connection depends on wait for others. */
 const HARMLESS_CHANGES_WAIT_MS = 1_000;
 
@@ -51,6 +56,8 @@ export interface SessionHooks {
   admit(session: Session, hello: SessionHello): Promise<void>;
   /** Forwards statuses; resolves when the queue has capacity for more. */
   report(report: PendingReport): Promise<void>;
+  /** The number of open sessions on this manager. */
+  sessionCount(): number;
   /** Called for each message of the agent. */
   heard(session: Session): void;
   trustOf(session: Session): Trust | undefined;
@@ -336,6 +343,13 @@ export class Session {
   #dueMs(urgency: Urgency): number {
     if (urgency === "now") return this.#assignmentsSentMs + URGENT_ASSIGNMENTS_BATCH_MS;
     if (urgency === "soon") return this.#assignmentsSentMs + ASSIGNMENTS_BATCH_MS;
+    if (urgency === "shared") {
+      const batchMs = Math.min(
+        this.#hooks.sessionCount() * SHARED_BATCH_MS_PER_SESSION,
+        HARMLESS_CHANGES_WAIT_MS,
+      );
+      return this.#assignmentsSentMs + Math.max(batchMs, ASSIGNMENTS_BATCH_MS);
+    }
     this.#harmlessSinceMs ??= this.#hooks.clock.now();
     return this.#harmlessSinceMs + HARMLESS_CHANGES_WAIT_MS;
   }

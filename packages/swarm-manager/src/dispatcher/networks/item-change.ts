@@ -27,13 +27,13 @@ export function compareItems(
 
 /** How soon the followers of a feed need a change that it does not have yet. */
 export function urgencyOf({ before, after, isOnlyState }: ItemChange, feed: NetworkFeed): Urgency {
-  if (before?.kind !== "member") return "soon";
-  if (after?.kind !== "member") return before.ready ? "now" : "soon";
+  if (before?.kind !== "member") return "shared";
+  if (after?.kind !== "member") return before.ready ? "now" : "shared";
   if (before.ready && !after.ready) return "now";
-  if (!isOnlyState) return "soon";
+  if (!isOnlyState) return "shared";
   const changesTraffic = before.ready !== after.ready || before.isStandby !== after.isStandby;
   // A node has no service, and no other node takes its place.
   const hasEnough =
     after.serviceId !== "" && feed.readyCountOf(after.serviceId) >= ENOUGH_READY_TASKS;
-  return changesTraffic && !hasEnough ? "soon" : "later";
+  return changesTraffic && !hasEnough ? "shared" : "later";
 }

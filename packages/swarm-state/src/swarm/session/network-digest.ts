@@ -15,18 +15,33 @@ export type NetworkItem = Exclude<Dependency, Secret | Config>;
 const ITEMS_PER_BUCKET = 4;
 const CHARS_PER_BUCKET = 16;
 
+const FNV_OFFSET = 0x811c9dc5 | 0;
+const FNV_PRIME = 0x01000193;
+const SECOND_PRIME = 0x27d4eb2f;
+
+interface Sum {
+  high: number;
+  low: number;
+}
+
 /** The hash of an item's id, and the two halves of the hash of its contents. */
 export type ItemHash = readonly [id: number, high: number, low: number];
 
 /** Hashes an item as JSON represents it. The order of keys does not matter. */
 export function hashItem(item: NetworkItem): ItemHash {
-  return [hashText(item.id, 0), hashValue(item, 1), hashValue(item, 2)];
+  const sum = { high: 0, low: 0 };
+  addValue(sum, item, FNV_OFFSET);
+  return [hashId(item.id), sum.high, sum.low];
+}
+
+function hashId(id: string): number {
+  return hashText(id, FNV_OFFSET) >>> 0;
 }
 
 /** Returns a function that tells whether the item with an id is in one of these buckets. */
 export function inBuckets({ count, indexes }: StaleBuckets): (id: string) => boolean {
   const stale = new Set(indexes);
-  return (id) => stale.size > 0 && stale.has(hashText(id, 0) % count);
+  return (id) => stale.size > 0 && stale.has(hashId(id) % count);
 }
 
 /** The digest of a set of items. Adding or removing one takes constant time. */
@@ -82,24 +97,43 @@ function addAt(sums: Uint32Array, at: number, value: number): void {
   sums[at] = (sums[at] ?? 0) + value;
 }
 
-function hashValue(value: unknown, seed: number): number {
-  if (typeof value === "string") return hashText(value, seed);
-  if (typeof value !== "object" || value === null) return hashText(String(value), ~seed);
-  let sum = seed;
-  // The key or index seeds the hash of its value, so that values cannot change places unnoticed.
-  for (const key of Object.keys(value)) {
-    const field = (value as Readonly<Record<string, unknown>>)[key];
-    if (field !== undefined) sum = (sum + hashValue(field, hashText(key, seed))) | 0;
+/**
+ * Adds a hash of each scalar in `value` to the two halves of `sum`. `path` is a hash of the keys
+ * that lead to the value, so that values cannot change places unnoticed.
+ */
+function addValue(sum: Sum, value: unknown, path: number): void {
+  if (typeof value === "string") addText(sum, value, path);
+  else if (typeof value !== "object" || value === null) addText(sum, String(value), ~path);
+  else if (Array.isArray(value)) {
+    addText(sum, "[]", ~path);
+    for (let at = 0; at < value.length; at += 1) addValue(sum, value[at], mix(path + at + 1));
+  } else {
+    addText(sum, "{}", ~path);
+    for (const key in value) {
+      const field = (value as Readonly<Record<string, unknown>>)[key];
+      if (field !== undefined) addValue(sum, field, hashText(key, path));
+    }
   }
-  return mix(sum);
+}
+
+/** Runs FNV-1a with two different primes. */
+function addText(sum: Sum, text: string, seed: number): void {
+  let high = seed;
+  let low = ~seed;
+  for (let at = 0; at < text.length; at += 1) {
+    const unit = text.charCodeAt(at);
+    high = Math.imul(high ^ unit, FNV_PRIME);
+    low = Math.imul(low ^ unit, SECOND_PRIME);
+  }
+  sum.high = (sum.high + mix(high)) | 0;
+  sum.low = (sum.low + mix(low)) | 0;
 }
 
 /** FNV-1a over UTF-16 units. */
 function hashText(text: string, seed: number): number {
-  let hash = mix(seed ^ 0x811c9dc5);
-  for (let at = 0; at < text.length; at += 1) {
-    hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
-  }
+  let hash = seed;
+  for (let at = 0; at < text.length; at += 1)
+    hash = Math.imul(hash ^ text.charCodeAt(at), FNV_PRIME);
   return mix(hash);
 }
 
@@ -107,5 +141,5 @@ function hashText(text: string, seed: number): number {
 function mix(value: number): number {
   let mixed = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
-  return (mixed ^ (mixed >>> 16)) >>> 0;
+  return mixed ^ (mixed >>> 16);
 }
