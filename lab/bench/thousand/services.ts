@@ -15,7 +15,7 @@ const WEB = { name: "web", port: 8080, replicas: 4 };
 const LARGE = { name: SERVICE, port: 8081, image: "none" };
 const SERVER = "echo ok >/www/index.html; trap exit TERM; httpd -f -h /www & wait";
 /** The share of the large service's replicas that start at a time, also in an update. */
-const STEP_SHARE = 0.05;
+const STEP_SHARE = 0.02;
 /** For how long an update watches each new task. */
 const MONITOR_NS = 1e9;
 

@@ -307,6 +307,8 @@ export class SessionLoop {
   #handleMessage({ manager, reader }: Attempt, session: Session, message: SessionMessage): void {
     switch (message.type) {
       case "assignments":
+        // Changes come only from a quorum, and a heartbeat may wait behind many of them.
+        this.#options.onContact?.();
         this.#assigned(session, reader.read(message));
         return;
       case "status-acknowledged":

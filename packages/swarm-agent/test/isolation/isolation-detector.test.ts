@@ -32,6 +32,18 @@ test("an agent is alone ten seconds after the last heartbeat, until the next one
   ]);
 });
 
+test("an agent whose heartbeats wait behind changes is not alone", async () => {
+  const { agent, clock, session } = await setup();
+  const first = await session(0);
+  first.send(ACCEPTED);
+  first.send({ type: "assignments", mode: "complete", tasks: [] });
+  for (let change = 0; change < 5; change++) {
+    await clock.advance(5_000);
+    first.send({ type: "assignments", mode: "incremental", tasks: [], removedTaskIds: [] });
+  }
+  expect(agent.aloneSinceMs()).toBeUndefined();
+});
+
 test("with a manager that sends no heartbeats, an agent is alone only if a report gets no answer", async () => {
   const { agent, clock, session } = await setup();
   const first = await session(0);

@@ -266,6 +266,13 @@ describe("networks", () => {
     expect(agents.map(({ notified }) => notified)).toEqual([1, 0]);
   });
 
+  test("do not send a node again because it has joined another network", async () => {
+    const agent = connect("n1");
+    const both = addresses(2, "ingress", "back");
+    await change(store, ["node", idOf("n2")], (each) => ({ ...each, addresses: both }));
+    expect(agent.read()).toEqual([]);
+  });
+
   test("move an address from its old owner to the new one in one message", async () => {
     await create(store, networkTask("b", "n1", { last: 11, networks: ["ingress"] }));
     const agent = connect("n2");

@@ -1,6 +1,7 @@
 import { DEFAULT_NODE_RESTART_MS } from "@waggle/swarm-state";
 import type { Clock } from "../../base/clock.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
+import type { Members } from "../member-index.ts";
 import type { Reachability } from "./reachability.ts";
 import { isStartingNotice } from "./notice.ts";
 
@@ -14,7 +15,8 @@ export interface LostNodesOptions {
   readonly gossip: Pick<GossipNetwork, "member">;
   readonly clock: Pick<Clock, "setTimer">;
   /** Learns when `isLost` may have changed. */
-  readonly reachability: Pick<Reachability, "nodeChanged" | "allChanged">;
+  readonly reachability: Pick<Reachability, "nodeChanged">;
+  readonly members: Pick<Members, "hasNode">;
 }
 
 /**
@@ -25,6 +27,8 @@ export interface LostNodesOptions {
 export class LostNodes {
   readonly #options: LostNodesOptions;
   #hasManagers = true;
+  /** The nodes that were last seen as not alive. Only for them does it matter if managers exist. */
+  readonly #absent = new Set<string>();
   #cancelTimer: (() => void) | undefined;
   /**
    * Nodes that have just left, and may only restart. With the function that cancels their timer.
@@ -37,6 +41,8 @@ export class LostNodes {
 
   isLost(nodeId: string, wasLost: boolean): boolean {
     const member = this.#options.gossip.member(nodeId);
+    if (member?.state === "alive") this.#absent.delete(nodeId);
+    else this.#absent.add(nodeId);
     if (member === undefined) return !this.#hasManagers;
     if (member.state === "left" && !this.#hasManagers && !this.#restarting.has(nodeId)) return true;
     // A lost node stays lost while it is starting: its machine may have rebooted, so its tasks may
@@ -46,7 +52,8 @@ export class LostNodes {
 
   /** Call it when a node has left the gossip. */
   left(nodeId: string): void {
-    const { clock, reachability } = this.#options;
+    const { clock, reachability, members } = this.#options;
+    for (const id of this.#absent) if (!members.hasNode(id)) this.#absent.delete(id);
     const giveUp = (): void => {
       this.#restarting.delete(nodeId);
       reachability.nodeChanged(nodeId);
@@ -59,7 +66,7 @@ export class LostNodes {
     const follow = (): void => {
       if (this.#hasManagers !== isIsolated) return;
       this.#hasManagers = !isIsolated;
-      this.#options.reachability.allChanged();
+      for (const nodeId of [...this.#absent]) this.#options.reachability.nodeChanged(nodeId);
     };
     this.#cancelTimer?.();
     // A node that has just started needs a moment to learn of the others. It never learns of the

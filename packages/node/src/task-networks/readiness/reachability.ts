@@ -33,10 +33,11 @@ export class Reachability {
     }
     const nodeIds = new Set(complete ? this.#lostNodes : []);
     const hosts = new Set(complete ? this.#lostHosts : []);
-    const count = ({ nodeId, host }: NetworkMember, amount: 1 | -1): void => {
+    const count = ({ id, nodeId, host }: NetworkMember, amount: 1 | -1): void => {
       this.#membersOnHost.add(host, amount);
       if (this.#lostNodes.has(nodeId)) this.#lostMembersOnHost.add(host, amount);
-      nodeIds.add(nodeId);
+      // While the node itself is a member, its tasks do not affect whether it is lost.
+      if (id === nodeId || !this.#options.members.has(nodeId)) nodeIds.add(nodeId);
       hosts.add(host);
     };
     for (const { before, after } of memberChanges) {
@@ -51,10 +52,6 @@ export class Reachability {
   nodeChanged(nodeId: string): void {
     // Most nodes of a large swarm share no network with this one.
     if (this.#options.members.hasNode(nodeId)) this.#decide([nodeId]);
-  }
-
-  allChanged(): void {
-    this.#decide(this.#options.members.nodeIds());
   }
 
   /** Decides about these nodes, then about `hosts` and the hosts of the nodes that have changed. */

@@ -57,7 +57,7 @@ export class Readiness {
   readonly #cleanups: (() => void)[] = [];
 
   constructor(options: ReadinessOptions) {
-    const { gossip, clock } = options;
+    const { gossip } = options;
     this.#options = options;
     this.#isSearching = options.isResumed;
     this.#members = new ReadyMembers({
@@ -72,7 +72,7 @@ export class Readiness {
       ...options,
       isLost: (nodeId, wasLost) => this.#lost.isLost(nodeId, wasLost),
     });
-    this.#lost = new LostNodes({ gossip, clock, reachability: this.#reachability });
+    this.#lost = new LostNodes({ ...options, reachability: this.#reachability });
     this.#publisher = new NoticePublisher({
       ...options,
       tasks: () => this.#agent?.tasks() ?? [],

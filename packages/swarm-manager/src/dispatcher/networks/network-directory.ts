@@ -240,6 +240,11 @@ export class NetworkDirectory {
     ])) {
       const feed = this.#feeds.get(networkId);
       if (feed === undefined) continue;
+      // A node that joins another network looks the same in this one.
+      if (!change.isOnlyState && looksSameIn(networkId, before, after)) {
+        feed.set(key, after);
+        continue;
+      }
       this.#changed.set(
         feed,
         moreUrgent(urgencyOf(change, feed), this.#changed.get(feed) ?? "never"),
@@ -257,4 +262,9 @@ export class NetworkDirectory {
 function keyOf({ kind, id }: SwarmObject): string | undefined {
   const itemKind = ITEM_KINDS[kind];
   return itemKind && dependencyKey({ kind: itemKind, id });
+}
+
+function looksSameIn(networkId: string, a: FeedItem | undefined, b: FeedItem | undefined): boolean {
+  const only = new Set([networkId]);
+  return deepEqual(a?.within(only), b?.within(only));
 }
