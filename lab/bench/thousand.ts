@@ -115,6 +115,8 @@ async function update({ swarm, steps, step, replicas }: Script, atRest: Costs): 
     replaced += await updateServices(swarm, () => reached("all replicas are new"));
     await swarm.untilQuiet();
   });
+  const errors = (await swarm.api.tasks.list(WAIT)).flatMap(({ Status }) => Status.Err ?? []);
+  steps.note("update: failed tasks", [errors.length, ...new Set(errors)].join("; "));
   const note = (what: string, figure: string): void =>
     steps.note(`one of ${replaced} replaced tasks: ${what}`, figure);
   for (const [who, { cpuMs, elapsedMs }] of Object.entries(costs)) {

@@ -54,7 +54,7 @@ for (let number = 0; number < Number(count); number += 1) {
   const warn = warnOf(hostname);
   const computesRules = number < Number(computing);
   const platform = usesOverlay
-    ? takingTurns(dryPlatform({ number, hostname, address, computesRules, onWork }))
+    ? takingTurns(dryPlatform({ number, hostname, address, computesRules, onWork }), computesRules)
     : systemPlatform;
   const addresses = () => [{ interfaceName: "eth0", address }];
   await startNode({

@@ -128,7 +128,7 @@ function specOf(service: ServiceOptions): ServiceSpecJson {
       Placement: { Constraints: where },
     },
     Mode: { Replicated: { Replicas: replicas } },
-    UpdateConfig: { Parallelism: parallelism, Monitor: MONITOR_NS },
+    UpdateConfig: { Parallelism: parallelism, Monitor: MONITOR_NS, FailureAction: "continue" },
     EndpointSpec: { Ports: [{ PublishedPort: port, TargetPort: 80 }] },
   };
 }

@@ -3,7 +3,7 @@ import type { HostNetwork } from "@waggle/host-network";
 import type { Platform } from "@waggle/node";
 
 /** A frame of this size takes about a millisecond to process. Heartbeats are much smaller. */
-const LARGE_FRAME_BYTES = 4_096;
+const LARGE_FRAME_BYTES = 16_384;
 
 let lastTurn: Promise<void> = Promise.resolve();
 
@@ -15,8 +15,8 @@ function takeTurn(): Promise<void> {
   return (lastTurn = lastTurn.then(() => setImmediate()));
 }
 
-/** The node takes a turn for each large frame that it receives, and each change of its kernel. */
-export function takingTurns(platform: Platform): Platform {
+/** The node takes a turn for each large frame that it receives, and to compute kernel rules. */
+export function takingTurns(platform: Platform, computesRules: boolean): Platform {
   const { network, hostNetwork } = platform;
   const createTransports: typeof network.createTransports = (options) => {
     const { plain, tls } = network.createTransports(options);
@@ -33,7 +33,9 @@ export function takingTurns(platform: Platform): Platform {
   return {
     ...platform,
     network: { ...network, createTransports },
-    hostNetwork: { ...hostNetwork, open: (options) => hostNetwork.open(options).then(withTurns) },
+    hostNetwork: computesRules
+      ? { ...hostNetwork, open: (options) => hostNetwork.open(options).then(withTurns) }
+      : hostNetwork,
   };
 }
 

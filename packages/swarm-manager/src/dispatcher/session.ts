@@ -22,30 +22,13 @@ import {
 } from "./limits.ts";
 import type { PendingReport } from "./status-batcher.ts";
 import type { SessionChannel, SessionPeer } from "./session-channel.ts";
-import type { Urgency } from "./urgency.ts";
+import { batchMsOf, HARMLESS_CHANGES_WAIT_MS, type Urgency } from "./urgency.ts";
 
 /**
  * Time to send one message to a slow agent. After it the session is closed; the agent reconnects
  * and gets a complete set.
  */
 const SEND_TIMEOUT_MS = 10_000;
-/**
- * Minimum time between two messages with changed assignments in one session. After a longer pause
- * the next one is sent immediately.
- */
-const ASSIGNMENTS_BATCH_MS = 100;
-/**
- * The minimum time between two messages for urgent changes: an address no longer accepts
- * connections, and other nodes must stop using it.
- */
-const URGENT_ASSIGNMENTS_BATCH_MS = 20;
-/**
- * The minimum time between two messages for changes of networks grows by this for each session of
- * the manager, up to `HARMLESS_CHANGES_WAIT_MS`. So it sends about 700 of them a second in all.
- */
-const SHARED_BATCH_MS_PER_SESSION = 1.5;
-/** Time for which changes that no connection depends on wait for others. */
-const HARMLESS_CHANGES_WAIT_MS = 1_000;
 
 /** What a session needs from its dispatcher. */
 export interface SessionHooks {
@@ -340,15 +323,9 @@ export class Session {
     return message;
   }
 
-  #dueMs(urgency: Urgency): number {
-    if (urgency === "now") return this.#assignmentsSentMs + URGENT_ASSIGNMENTS_BATCH_MS;
-    if (urgency === "soon") return this.#assignmentsSentMs + ASSIGNMENTS_BATCH_MS;
-    if (urgency === "shared") {
-      const batchMs = Math.min(
-        this.#hooks.sessionCount() * SHARED_BATCH_MS_PER_SESSION,
-        HARMLESS_CHANGES_WAIT_MS,
-      );
-      return this.#assignmentsSentMs + Math.max(batchMs, ASSIGNMENTS_BATCH_MS);
+  #dueMs(urgency: Exclude<Urgency, "never">): number {
+    if (urgency !== "later") {
+      return this.#assignmentsSentMs + batchMsOf(urgency, this.#hooks.sessionCount());
     }
     this.#harmlessSinceMs ??= this.#hooks.clock.now();
     return this.#harmlessSinceMs + HARMLESS_CHANGES_WAIT_MS;

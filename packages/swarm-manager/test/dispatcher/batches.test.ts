@@ -1,5 +1,6 @@
 import type { TaskState } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
+import { batchMsOf } from "../../src/dispatcher/urgency.ts";
 import { settle } from "../support/manual-clock.ts";
 import { addresses, network, networkTask } from "../support/network-samples.ts";
 import { change, create } from "../support/open-store.ts";
@@ -56,4 +57,13 @@ test("the end of a task is sent immediately, with what was waiting", async () =>
   ]);
   await clock.advance(1_000);
   expect(take()).toEqual([]);
+});
+
+test("the messages of a manager have a bounded rate, and a stop arrives early in the drain", () => {
+  for (const sessions of [10, 100, 600]) {
+    expect((1_000 * sessions) / batchMsOf("shared", sessions)).toBeLessThan(700);
+    expect((1_000 * sessions) / batchMsOf("stop", sessions)).toBeLessThan(1_400);
+  }
+  expect([25, 20_000].map((sessions) => batchMsOf("stop", sessions))).toEqual([20, 500]);
+  expect(batchMsOf("now", 20_000)).toBe(20);
 });

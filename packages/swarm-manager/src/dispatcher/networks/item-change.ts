@@ -29,7 +29,7 @@ export function compareItems(
 export function urgencyOf({ before, after, isOnlyState }: ItemChange, feed: NetworkFeed): Urgency {
   if (before?.kind !== "member") return "shared";
   if (after?.kind !== "member") return before.ready ? "now" : "shared";
-  if (before.ready && !after.ready) return "now";
+  if (before.ready && !after.ready) return "stop";
   if (!isOnlyState) return "shared";
   const changesTraffic = before.ready !== after.ready || before.isStandby !== after.isStandby;
   // A node has no service, and no other node takes its place.
