@@ -132,8 +132,9 @@ function addText(sum: Sum, text: string, seed: number): void {
 /** FNV-1a over UTF-16 units. */
 function hashText(text: string, seed: number): number {
   let hash = seed;
-  for (let at = 0; at < text.length; at += 1)
+  for (let at = 0; at < text.length; at += 1) {
     hash = Math.imul(hash ^ text.charCodeAt(at), FNV_PRIME);
+  }
   return mix(hash);
 }
 
