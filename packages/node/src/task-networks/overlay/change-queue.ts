@@ -61,6 +61,8 @@ export class ChangeQueue {
   #state: NetworkState | undefined;
   #change = new MergedChange();
   #applied: Promise<void> = Promise.resolve();
+  /** Whether a round is planned that will take the next changes too. */
+  #hasNextRound = false;
 
   constructor(host: Pick<HostNetwork, "apply" | "replaceAll">, onError: (error: unknown) => void) {
     this.#host = host;
@@ -84,10 +86,13 @@ export class ChangeQueue {
   }
 
   #start(): void {
+    if (this.#hasNextRound) return;
+    this.#hasNextRound = true;
     this.#applied = this.#applied.then(() => this.#applyAll());
   }
 
   async #applyAll(): Promise<void> {
+    this.#hasNextRound = false;
     const [state, change] = [this.#state, this.#change];
     this.#state = undefined;
     this.#change = new MergedChange();
