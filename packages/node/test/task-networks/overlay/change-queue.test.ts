@@ -62,9 +62,8 @@ it("a task waits for two rounds at most, however fast changes arrive", async () 
   const apply = () => new Promise<void>((resolve) => rounds.push(resolve));
   const queue = new ChangeQueue({ apply, replaceAll: apply }, () => undefined);
   const finishRound = async (): Promise<void> => {
-    rounds.shift()?.();
-    await new Promise(setImmediate);
     for (let at = 0; at < 10; at++) queue.apply({ members: { remove: [`m${at}`] } });
+    rounds.shift()?.();
     await new Promise(setImmediate);
   };
   for (let round = 0; round < 5; round++) await finishRound();
