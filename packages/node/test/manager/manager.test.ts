@@ -33,7 +33,10 @@ async function startFirst(
   const dataDirectory = await mkdtemp(join(tmpdir(), "waggle-manager-"));
   onTestFinished(() => rm(dataDirectory, { recursive: true, force: true }));
   const served: Served = new Map();
-  const network: Pick<NodeNetwork, "serve" | "stopServing" | "setJoinSecrets"> = {
+  const network: Pick<
+    NodeNetwork,
+    "serve" | "stopServing" | "setJoinSecrets" | "admitSessionsWhile"
+  > = {
     serve: (protocol, handler) =>
       served.set(protocol, (connection) => handler(connection, undefined)),
     stopServing: (protocol) => {
@@ -41,6 +44,7 @@ async function startFirst(
       served.delete(protocol);
     },
     setJoinSecrets: () => undefined,
+    admitSessionsWhile: () => undefined,
   };
   const swarmSecret = createSwarmSecret();
   const self = { nodeId: nodeId(1), raftId: 1, address: "127.0.0.1:1" };
