@@ -1,13 +1,10 @@
 // Services change while messages are lost, sessions end and leaders change. Afterwards, the rules
 // that each node has kept up to date must equal those that it computes from scratch.
 import { isDeepStrictEqual } from "node:util";
-import { createRandom, type Random } from "@waggle/simkit";
-import {
-  createSimulatedSwarm,
-  type SimulatedHost,
-  type SimulatedSwarm,
-} from "../../src/testing/index.ts";
+import { createRandom } from "@waggle/simkit";
+import { createSimulatedSwarm, type SimulatedHost } from "../../src/testing/index.ts";
 import { findDifference } from "./convergence.ts";
+import { RandomRun } from "./random-run.ts";
 import type { SwarmOutcome } from "./swarm-simulation.ts";
 
 const MANAGERS = 3;
@@ -16,26 +13,16 @@ const NETWORKS = ["front", "back"];
 const SERVICES = ["web", "api", "db"];
 const CONVERGENCE_MS = 240_000;
 
-class Run {
-  readonly coverage = new Map<string, number>();
-  readonly #swarm: SimulatedSwarm;
-  readonly #random: Random;
-
-  constructor(swarm: SimulatedSwarm, random: Random) {
-    this.#swarm = swarm;
-    this.#random = random;
-  }
-
+class Run extends RandomRun {
   async go(): Promise<void> {
-    const [swarm, random] = [this.#swarm, this.#random];
+    const { swarm, random } = this;
     for (const Name of NETWORKS) {
       await swarm.settle(swarm.host(1).client.networks.create({ Name, Driver: "overlay" }));
     }
     for (const name of SERVICES) await swarm.settle(this.#deploy(name));
     for (let step = 0; step < STEPS; step += 1) {
       const [name, act] = random.pick(this.#actions());
-      this.coverage.set(name, (this.coverage.get(name) ?? 0) + 1);
-      swarm.record("run", name);
+      this.count(name);
       // A command may fail, or never end if its manager is killed.
       Promise.resolve(act()).catch((error: unknown) => swarm.record("run", String(error)));
       await swarm.advance(random.chance(0.5) ? random.range(0, 200) : random.range(0, 4_000));
@@ -47,7 +34,7 @@ class Run {
   }
 
   #actions(): (readonly [string, () => unknown])[] {
-    const [swarm, random] = [this.#swarm, this.#random];
+    const { swarm, random } = this;
     const [host, other] = [random.pick(swarm.hosts), random.pick(swarm.hosts)];
     const service = random.pick(SERVICES);
     return [
@@ -75,12 +62,12 @@ class Run {
   }
 
   #services() {
-    return (this.#swarm.leader ?? this.#swarm.host(1)).client.services;
+    return (this.swarm.leader ?? this.swarm.host(1)).client.services;
   }
 
   /** Creates the service, or replaces its spec. */
   async #deploy(Name: string): Promise<void> {
-    const [random, services] = [this.#random, this.#services()];
+    const [random, services] = [this.random, this.#services()];
     const Networks = NETWORKS.filter(() => random.chance(0.6)).map((Target) => ({ Target }));
     const PublishedPort = 8_000 + SERVICES.indexOf(Name);
     const spec = {
@@ -104,13 +91,13 @@ class Run {
   async #restart(host: SimulatedHost): Promise<void> {
     if (!host.isRunning) return;
     host.crash("process");
-    await this.#swarm.sleep(this.#random.range(0, 1_500));
+    await this.swarm.sleep(this.random.range(0, 1_500));
     if (!host.isStarted) await host.start();
   }
 
   /** Until all tasks run, and nothing has been written for a while. */
   async #converge(): Promise<void> {
-    const swarm = this.#swarm;
+    const { swarm } = this;
     const indexOf = () => swarm.leader?.manager?.store.view().index;
     const endMs = swarm.nowMs + CONVERGENCE_MS;
     for (;;) {
@@ -123,13 +110,13 @@ class Run {
   }
 
   async #compareWithFresh(): Promise<void> {
-    for (const host of this.#swarm.hosts) {
+    for (const host of this.swarm.hosts) {
       const kept = rulesOf(host);
       host.crash("process");
       host.disk.clearMemory();
       host.tables.clear();
       host.tables.routes.clear();
-      await this.#swarm.settle(host.start());
+      await this.swarm.settle(host.start());
       await this.#converge();
       const fresh = rulesOf(host);
       for (const key of new Set([...kept.keys(), ...fresh.keys()])) {

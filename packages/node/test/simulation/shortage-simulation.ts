@@ -1,9 +1,10 @@
 // Slow nodes keep their tasks, and failed ones lose them in time. Users change nothing here, so
 // each move has a known cause.
-import { createRandom, type Random } from "@waggle/simkit";
-import { createSimulatedSwarm, type SimulatedSwarm } from "../../src/testing/index.ts";
+import { createRandom } from "@waggle/simkit";
+import { createSimulatedSwarm } from "../../src/testing/index.ts";
 import { findDifference } from "./convergence.ts";
 import { checkCuts, chooseCuts } from "./lasting-cuts.ts";
+import { RandomRun } from "./random-run.ts";
 import { beginShortage } from "./shortage.ts";
 import { StateChecker } from "./state-checker.ts";
 import type { SwarmOutcome } from "./swarm-simulation.ts";
@@ -19,18 +20,9 @@ const AFTERMATH_MS = 15_000;
 /** By the kind of failure. */
 const REPLACED_WITHIN_MS = { process: 3_500, power: 15_000 };
 
-class Run {
-  readonly coverage = new Map<string, number>();
-  readonly #swarm: SimulatedSwarm;
-  readonly #random: Random;
-
-  constructor(swarm: SimulatedSwarm, random: Random) {
-    this.#swarm = swarm;
-    this.#random = random;
-  }
-
+class Run extends RandomRun {
   async go(managers: number): Promise<void> {
-    const [swarm, random] = [this.#swarm, this.#random];
+    const { swarm, random } = this;
     const Mode = { Replicated: { Replicas: swarm.hosts.length } };
     const TaskTemplate = { ContainerSpec: { Image: "nginx" } };
     const EndpointSpec = { Ports: [{ TargetPort: 80, PublishedPort: 8080 }] };
@@ -50,13 +42,13 @@ class Run {
   }
 
   async #cutForLong(managers: number): Promise<void> {
-    const [swarm, random] = [this.#swarm, this.#random];
+    const { swarm, random } = this;
     const cuts = chooseCuts(swarm, managers, random);
-    this.#count(cuts.kind);
+    this.count(cuts.kind);
     const slow = random.chance(0.5)
       ? swarm.hosts.slice(managers).filter(() => random.chance(0.5))
       : [];
-    if (slow.length > 0) this.#count("cut during a shortage");
+    if (slow.length > 0) this.count("cut during a shortage");
     // Workers that must change their manager need several round trips for that.
     const end = beginShortage(swarm, slow, random.range(300, cuts.lost.length > 0 ? 1_000 : 4_000));
     await checkCuts(swarm, cuts);
@@ -66,9 +58,9 @@ class Run {
   }
 
   async #loseWorker(kind: "process" | "power"): Promise<void> {
-    const swarm = this.#swarm;
+    const { swarm } = this;
     const host = swarm.hosts.at(-1)!;
-    this.#count(`loss of a ${kind}`);
+    this.count(`loss of a ${kind}`);
     // Its manager must not see the end of the connection.
     if (kind === "power") swarm.cutOff(host);
     else host.crash(kind);
@@ -82,22 +74,22 @@ class Run {
   }
 
   async #starve(hasPartition: boolean): Promise<void> {
-    const [swarm, random] = [this.#swarm, this.#random];
+    const { swarm, random } = this;
     const { hosts, network } = swarm;
     const some = () => random.shuffle(hosts).slice(random.integer(hosts.length));
     const slow = some();
     const lagMs = random.range(300, 4_000);
-    this.#count(slow.includes(swarm.leader!) ? "shortage with the leader" : "shortage");
+    this.count(slow.includes(swarm.leader!) ? "shortage with the leader" : "shortage");
     swarm.record("run", `${slow.map(({ name }) => name).join()} are ${lagMs.toFixed(0)} ms late`);
     const end = beginShortage(swarm, slow, lagMs);
     if (random.chance(0.3)) {
-      this.#count("packet loss");
+      this.count("packet loss");
       const share = random.range(0.01, 0.2);
       for (const to of some()) for (const from of hosts) network.lose(from, to, share);
     }
     await swarm.advance(random.range(5_000, 40_000));
     if (hasPartition) {
-      this.#count("partition");
+      this.count("partition");
       const side = some();
       for (const a of hosts) {
         for (const b of hosts) if (side.includes(a) !== side.includes(b)) network.cut(a, b);
@@ -111,22 +103,17 @@ class Run {
 
   /** Until all tasks run, and get their traffic. */
   async #converge(): Promise<void> {
-    const endMs = this.#swarm.nowMs + CONVERGENCE_MS;
+    const endMs = this.swarm.nowMs + CONVERGENCE_MS;
     for (;;) {
-      await this.#swarm.advance(1_000);
-      const difference = findDifference(this.#swarm);
+      await this.swarm.advance(1_000);
+      const difference = findDifference(this.swarm);
       if (difference === undefined) return;
-      if (this.#swarm.nowMs > endMs) throw new Error(`not converged: ${difference}`);
+      if (this.swarm.nowMs > endMs) throw new Error(`not converged: ${difference}`);
     }
   }
 
   #running(): string[] {
-    return this.#swarm.hosts.flatMap(({ tasks }) => tasks.running());
-  }
-
-  #count(what: string): void {
-    this.coverage.set(what, (this.coverage.get(what) ?? 0) + 1);
-    this.#swarm.record("run", what);
+    return this.swarm.hosts.flatMap(({ tasks }) => tasks.running());
   }
 }
 
