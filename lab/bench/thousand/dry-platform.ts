@@ -8,6 +8,7 @@ import { type Platform, systemPlatform } from "@waggle/node";
 import type { Relay } from "@waggle/relay";
 import { createRandom } from "@waggle/simkit";
 import { RELAY_PORT } from "../../../packages/node/src/task-networks/limits.ts";
+import { idleRelay } from "../../../packages/node/src/testing/host-network.ts";
 import { SimulatedTasks } from "../../../packages/node/src/testing/tasks.ts";
 import { NO_DISK } from "../fleet-agent.ts";
 
@@ -111,16 +112,11 @@ const clockWithoutRepairs: HostNetworkClock = {
 };
 
 const dryRelay: Relay = {
-  ...{ peerPort: RELAY_PORT, problems: [], portOf: () => undefined, subscribe: () => ignore },
-  ...{ apply: done, replaceAll: done, setCredentials: done, close: done },
-  stats: () =>
-    Promise.resolve({
-      processes: 0,
-      connectionsTotal: 0,
-      connectionsFailedTotal: 0,
-      connectionsOpen: 0,
-      targetFailuresTotal: 0,
-    }),
+  ...idleRelay,
+  peerPort: RELAY_PORT,
+  apply: done,
+  replaceAll: done,
+  close: done,
 };
 
 function setTimer(delayMs: number, run: () => void): () => void {

@@ -125,8 +125,8 @@ function done(): Promise<void> {
   return Promise.resolve();
 }
 
-/** All simulated hosts have overlay networks, so no traffic needs a relay. */
-const idleRelay: Omit<Relay, "apply" | "replaceAll" | "close"> = {
+/** A relay without traffic. All simulated hosts have overlay networks, so they need no other. */
+export const idleRelay: Omit<Relay, "apply" | "replaceAll" | "close"> = {
   peerPort: undefined,
   problems: [],
   portOf: () => undefined,
