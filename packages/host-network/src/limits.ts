@@ -96,7 +96,7 @@ export const NAMES_SAVED_PER_SECOND = 2_000;
 
 /**
  * Changed members and services that one save appends to the names for the fallback DNS server. With
- * more, it writes all names anew.
+ * more, it rewrites the whole file.
  */
 export const NAMES_APPENDED_MAX = 1_000;
 

@@ -44,7 +44,7 @@ export class HostResources {
     const changed: string[] = [];
     for (const id of members) {
       const isSame =
-        isContextSame && differsInReadiness(this.#members.get(id), model.members.get(id));
+        isContextSame && differsOnlyInReadiness(this.#members.get(id), model.members.get(id));
       if (!isSame) changed.push(id);
       yield;
     }
@@ -186,7 +186,7 @@ export class HostResources {
 }
 
 /** Whether two versions of a member differ at most in whether they get connections. */
-function differsInReadiness(before: Member | undefined, after: Member | undefined): boolean {
+function differsOnlyInReadiness(before: Member | undefined, after: Member | undefined): boolean {
   if (before === undefined || after === undefined) return false;
   const same = { ready: false, standby: false };
   return isEqual({ ...before, ...same }, { ...after, ...same });

@@ -11,16 +11,16 @@ export interface NamesSaverDependencies {
 }
 
 /**
- * Keeps the file of the fallback DNS server up to date. It appends changes, and writes the file
- * anew when they outnumber its items. So on average, a change costs the same however many items
- * there are.
+ * Keeps the file of the fallback DNS server up to date. It appends changes, and rewrites the file
+ * when they outnumber its items. So on average, a change costs the same however many items there
+ * are.
  */
 export class NamesSaver {
   readonly #file: string;
   readonly #deps: NamesSaverDependencies;
   #settings: NameSettings | undefined;
   #unsaved = nothingAffected();
-  /** The number of items that were appended. Infinite if the file must be written anew. */
+  /** The number of items that were appended. Infinite if the file must be rewritten. */
   #appended = Infinity;
   #saving: Promise<void> = Promise.resolve();
   /** Set while the last save is too recent for another one. */

@@ -65,7 +65,7 @@ test("changes are appended, until the saver stops", async () => {
   expect(await firstMembers()).toEqual([{ ...member("b"), ready: false }, member("ç")]);
 });
 
-test("the file is written anew when it has many changes", async () => {
+test("the file is rewritten when it has many changes", async () => {
   const { change, untilSaved, firstMembers } = await setup();
   const put = Array.from({ length: NAMES_APPENDED_MAX }, (_, at) => member(String(at)));
   change({ put });
@@ -84,7 +84,7 @@ test("a change that was written in part is skipped", async () => {
   expect((await readNames(file)).members).toEqual([member("a"), member("b")]);
 });
 
-test("a deleted file is written anew", async () => {
+test("a deleted file is written again", async () => {
   const { file, errors, change, untilSaved } = await setup();
   await rm(file);
   change({ remove: ["a"] });
