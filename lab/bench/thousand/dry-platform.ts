@@ -11,6 +11,7 @@ import { RELAY_PORT } from "../../../packages/node/src/task-networks/limits.ts";
 import { idleRelay } from "../../../packages/node/src/testing/host-network.ts";
 import { SimulatedTasks } from "../../../packages/node/src/testing/tasks.ts";
 import { NO_DISK } from "../fleet-agent.ts";
+import { writingInTurns } from "./turns.ts";
 
 /** Timers of host networks from this length on only compare with the kernel, or retry a port. */
 const REPAIR_TIMER_MS_MIN = 5_000;
@@ -37,10 +38,11 @@ export function dryPlatform(options: DryOptions): Platform {
     ...{ isTroubled: () => false, onProgram: ignore },
   });
   const call = <T>(work: () => T): Promise<T> => Promise.resolve().then(work);
+  // Thousands of copies of the networks would fill the memory, and keep the managers' disk busy.
+  const files = writingInTurns(NO_DISK);
   return {
     ...systemPlatform,
-    // Thousands of copies of the networks would fill the memory, and keep the managers' disk busy.
-    disk: { ...systemPlatform.disk, records: NO_DISK, memory: NO_DISK },
+    disk: { ...systemPlatform.disk, records: files, memory: files },
     executors: {
       create: (_context, { networks }) => tasks.executors({ networks, call }),
       removeContainers: done,
@@ -74,7 +76,10 @@ function withoutMembers(host: HostNetwork, { onWork }: DryOptions): HostNetwork 
   return host;
 }
 
-/** A host whose programs accept every command, and whose kernel stays empty. */
+/**
+ * A host whose programs accept every command, and whose kernel stays empty. They answer within the
+ * same turn of the event loop, because the next turn waits for the whole crowd.
+ */
 function drySystem({ address, onWork }: DryOptions): HostSystem {
   const outputOf = (command: string): string => {
     if (command === "ip -j addr show") {
@@ -85,7 +90,7 @@ function drySystem({ address, onWork }: DryOptions): HostSystem {
   return {
     run: (program, args) => {
       const output = outputOf([program, ...args].join(" "));
-      return new Promise((resolve) => setImmediate(resolve, { exitCode: 0, output, errors: "" }));
+      return Promise.resolve({ exitCode: 0, output, errors: "" });
     },
     start: (program, _args, { onOutput }) => {
       let lines = 0;
@@ -97,7 +102,7 @@ function drySystem({ address, onWork }: DryOptions): HostSystem {
           program === "nft"
             ? "payload expression, \n"
             : `end-of-lines\nCommand failed -:${lines}\n`;
-        setImmediate(onOutput, end);
+        queueMicrotask(() => onOutput(end));
       };
       return { write, close: ignore };
     },

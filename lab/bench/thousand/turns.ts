@@ -1,19 +1,25 @@
 import { setImmediate } from "node:timers/promises";
 import type { HostNetwork } from "@waggle/host-network";
 import type { Platform } from "@waggle/node";
+import type { RecordFiles } from "@waggle/swarm-agent";
 
-/** A frame of this size takes about a millisecond to process. Heartbeats are much smaller. */
-const LARGE_FRAME_BYTES = 16_384;
-
-let lastTurn: Promise<void> = Promise.resolve();
+/** A frame or file of this size takes about a millisecond. Heartbeats are much smaller. */
+const LARGE_BYTES = 16_384;
 
 /**
- * Lets one caller continue in each turn of the event loop. A change of a network reaches all nodes
- * of a crowd at once. Without turns, none of them would answer a probe until all have processed it.
+ * Returns a function that lets one caller continue in each turn of the event loop. A change of a
+ * network reaches all nodes of a crowd at once. Without turns, none of them would answer a probe
+ * until all have processed it.
  */
-function takeTurn(): Promise<void> {
-  return (lastTurn = lastTurn.then(() => setImmediate()));
+function createQueue(): () => Promise<void> {
+  let lastTurn: Promise<void> = Promise.resolve();
+  return () => (lastTurn = lastTurn.then(() => setImmediate()));
 }
+
+// In a shared queue, a node would compute its rules only after the frames of hundreds of others.
+const turnToRead = createQueue();
+const turnToWrite = createQueue();
+const turnToCompute = createQueue();
 
 /** The node takes a turn for each large frame that it receives, and to compute kernel rules. */
 export function takingTurns(platform: Platform, computesRules: boolean): Platform {
@@ -41,14 +47,25 @@ export function takingTurns(platform: Platform, computesRules: boolean): Platfor
 
 async function* inTurns(frames: AsyncIterable<Uint8Array>): AsyncIterator<Uint8Array> {
   for await (const frame of frames) {
-    if (frame.length >= LARGE_FRAME_BYTES) await takeTurn();
+    if (frame.length >= LARGE_BYTES) await turnToRead();
     yield frame;
   }
 }
 
+/** The node takes a turn for each large file that it writes. */
+export function writingInTurns(files: RecordFiles): RecordFiles {
+  return {
+    ...files,
+    replace: async (path, text) => {
+      if (text.length >= LARGE_BYTES) await turnToWrite();
+      return files.replace(path, text);
+    },
+  };
+}
+
 function withTurns(host: HostNetwork): HostNetwork {
   const [apply, replaceAll] = [host.apply.bind(host), host.replaceAll.bind(host)];
-  host.apply = (change) => takeTurn().then(() => apply(change));
-  host.replaceAll = (state) => takeTurn().then(() => replaceAll(state));
+  host.apply = (change) => turnToCompute().then(() => apply(change));
+  host.replaceAll = (state) => turnToCompute().then(() => replaceAll(state));
   return host;
 }
