@@ -1,5 +1,5 @@
 import type { Task, TaskStatus } from "@waggle/swarm-state";
-import { localVolumesOf, restartConditionOf } from "@waggle/swarm-state/internal";
+import { localVolumesOf, restartConditionOf, wasInterrupted } from "@waggle/swarm-state/internal";
 
 /**
  * Which tasks start again after a reboot, while no manager can be reached:
@@ -53,16 +53,17 @@ function riskOf(task: Task): string | undefined {
  */
 export function allowsRestart(
   task: Task,
-  { state, timestampMs, localRestarts }: TaskStatus,
+  status: TaskStatus,
   earlierEndsMs: readonly number[],
 ): boolean {
+  const { state, timestampMs, localRestarts: { count = 0, interruptions = 0 } = {} } = status;
   const { restart } = task.spec;
   const { restarts = 0 } = task;
   if (state !== "failed" && state !== "rejected" && state !== "complete") return false;
   if (restart.condition === "none") return false;
   if (restartConditionOf(task) === "on-failure" && state === "complete") return false;
-  if (restart.maxAttempts === 0) return true;
-  if (restart.windowMs === 0) return restarts + (localRestarts?.count ?? 0) < restart.maxAttempts;
+  if (restart.maxAttempts === 0 || wasInterrupted({ status })) return true;
+  if (restart.windowMs === 0) return restarts + count - interruptions < restart.maxAttempts;
   const oldestMs = earlierEndsMs.at(-restart.maxAttempts) ?? -Infinity;
   // Restart delays are not part of the window.
   return timestampMs - oldestMs - restart.maxAttempts * restart.delayMs >= restart.windowMs;

@@ -1,5 +1,5 @@
 import { hasEnded, type Task, type TaskStatus } from "@waggle/swarm-state";
-import { sleep } from "@waggle/swarm-state/internal";
+import { sleep, wasInterrupted } from "@waggle/swarm-state/internal";
 import type { IsolationDetector } from "../isolation/isolation-detector.ts";
 import { allowsRestart, type ResumeTasks, whyWaiting } from "../isolation/restart-rules.ts";
 import type { AgentClock } from "../clock.ts";
@@ -116,6 +116,8 @@ export class Restarter {
     const { executors, files, clock, logger, runAgain } = this.#options;
     const { timestampMs: endedAtMs, appliedAtMs, error, localRestarts, volumes } = runner.status();
     const count = (localRestarts?.count ?? 0) + 1;
+    const isInterruption = wasInterrupted({ status: runner.status() });
+    const interruptions = (localRestarts?.interruptions ?? 0) + Number(isInterruption);
     const status: TaskStatus = {
       state: "ready",
       timestampMs: clock.now(),
@@ -123,7 +125,7 @@ export class Restarter {
       message: "prepared",
       error: "",
       container: undefined,
-      localRestarts: { count, endedAtMs, error },
+      localRestarts: { count, endedAtMs, error, ...(interruptions > 0 && { interruptions }) },
       ...(volumes && { volumes }),
     };
     const task: Task = { ...runner.task(), status };
@@ -148,7 +150,7 @@ export class Restarter {
       const endsMs = [...(this.#endsMs.get(task.id) ?? []), endedAtMs];
       // The restart policy considers only this many exits.
       if (endsMs.length > task.spec.restart.maxAttempts) endsMs.shift();
-      this.#endsMs.set(task.id, endsMs);
+      if (!isInterruption) this.#endsMs.set(task.id, endsMs);
       runAgain(runner, status);
     } catch (cause) {
       // Deletes its secrets again.

@@ -26,6 +26,18 @@ test("attempts by the managers and by the node add up", () => {
   expect(allows({ maxAttempts: 3 }, "failed", [0, 1, 2], 1)).toBe(false);
 });
 
+test("an interruption needs no attempt, and uses up none", () => {
+  const plain = testTask();
+  const restart = { condition: "any", delayMs: 5, maxAttempts: 1, windowMs: 0 } as const;
+  const task = { ...plain, spec: { ...plain.spec, restart } };
+  const localRestarts = { count: 2, interruptions: 2, endedAtMs: 0, error: "" };
+  const failed = { ...task.status, state: "failed", localRestarts } as const;
+  expect(allowsRestart(task, failed, [])).toBe(true);
+  const spent = { ...task, restarts: 1 };
+  expect(allowsRestart(spent, failed, [])).toBe(false);
+  expect(allowsRestart(spent, { ...failed, reason: "interrupted" }, [])).toBe(true);
+});
+
 test("with a window, only recent attempts count, and delays are not part of it", () => {
   const policy = { maxAttempts: 2, windowMs: 100 };
   expect(allows(policy, "failed", [0, 10])).toBe(true);

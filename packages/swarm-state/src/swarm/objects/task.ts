@@ -57,6 +57,8 @@ export interface ContainerStatus {
 /** The restarts that a node performed on its own while it could not reach a manager. */
 export interface LocalRestarts {
   readonly count: number;
+  /** Those of them that followed an interruption, and so use up no attempt of the policy. */
+  readonly interruptions?: number | undefined;
   /** When the task ended before the last restart, by the node's clock. */
   readonly endedAtMs: number;
   /** Why it ended then. Empty if it completed. */
@@ -283,7 +285,14 @@ export const taskStatusSchema: Schema<TaskStatus> = record<TaskStatus>({
   ),
   // These fields need no new state version: managers that do not know them keep them unchanged.
   ports: optional(list(portSchema, LIST_ITEMS_MAX)),
-  localRestarts: optional(record<LocalRestarts>({ count, endedAtMs: number(), error: longText })),
+  localRestarts: optional(
+    record<LocalRestarts>({
+      count,
+      interruptions: optional(count),
+      endedAtMs: number(),
+      error: longText,
+    }),
+  ),
   volumes: optional(keptVolumes),
   // Any string is valid, because a node of a later release may report one that this release does
   // not know.
