@@ -19,7 +19,7 @@ export interface EventRequest {
  * As in Docker, these filters match the start of the id or name of any object: `service=web` finds
  * `web.1.…` too.
  */
-const NAME_FILTERS = [...SWARM_EVENT_TYPES, "container", "volume", "plugin", "daemon"];
+const NAME_FILTERS = [...SWARM_EVENT_TYPES, "container", "plugin", "daemon"];
 
 /** @throws EngineApiError 400 */
 export function readEventRequest(query: URLSearchParams): EventRequest {
@@ -50,7 +50,7 @@ export function readEventRequest(query: URLSearchParams): EventRequest {
   const wantsLocal =
     inScope("local") &&
     !has("task") &&
-    hasType((type) => type === "network" || !SWARM_EVENT_TYPES.includes(type));
+    hasType((type) => ["network", "volume"].includes(type) || !SWARM_EVENT_TYPES.includes(type));
   return { sinceUs, untilUs, filters, kinds, wantsLocal };
 }
 

@@ -10,8 +10,9 @@ import {
   type SwarmObject,
   type Task,
   type UserAction,
+  type Volume,
 } from "@waggle/swarm-state";
-import { isOneOff } from "@waggle/swarm-state/internal";
+import { isOneOff, operationOf } from "@waggle/swarm-state/internal";
 import { EVENT_ERROR_LENGTH_MAX } from "../limits.ts";
 
 type Attributes = Record<string, string>;
@@ -42,17 +43,40 @@ export const SWARM_EVENT_TYPES: readonly string[] = [
   "stack",
   "user",
   "variables",
+  "volume",
 ];
 
 /** The event for a change of the state. `undefined` if the change has none. */
 export function eventOf(change: Change, timeUs: number, user?: string): SwarmEvent | undefined {
   const { object } = change;
+  if (object.kind === "volume") return failoverEventOf(change, timeUs, user);
   const attributes = attributesOf(object, change.type === "delete" ? undefined : change.previous);
   if (attributes === undefined) return undefined;
   const action = change.type === "delete" ? "remove" : change.type;
   if (user !== undefined) attributes["user"] = user;
   const stack = object.kind === "task" ? object.service.labels[STACK_LABEL] : undefined;
   return { timeUs, type: object.kind, action, id: object.id, attributes, stack };
+}
+
+/** The start and the end of a failover are the only events of a volume. */
+function failoverEventOf(change: Change, timeUs: number, user?: string): SwarmEvent | undefined {
+  if (change.type === "delete") return undefined;
+  const [volume, before] = [change.object as Volume, change.previous as Volume | undefined];
+  const moving = [volume, before].find((each) => each && operationOf(each)?.type === "failover");
+  const operation = moving && operationOf(moving);
+  if (moving?.move === undefined || operation?.type !== "failover") return undefined;
+  if (before?.move?.id === volume.move?.id) return undefined;
+  const hasArrived = volume.sinceMs !== moving.sinceMs;
+  const attributes = {
+    name: volume.name,
+    state: moving === volume ? "started" : hasArrived ? "completed" : "failed",
+    automatic: String(operation.fencedAtMs !== undefined),
+    "from.id": moving.nodeId,
+    "node.id": moving.move.toNodeId,
+    copytime: new Date(operation.atMs).toISOString(),
+    ...(user !== undefined && { user }),
+  };
+  return { timeUs, type: "volume", action: "failover", id: volume.name, attributes };
 }
 
 /** The event for what a user did without a change of the state. */

@@ -18,6 +18,11 @@ const UPDATES: Readonly<Record<string, string>> = {
   rollback_started: "is being rolled back",
   rollback_paused: "has a paused rollback",
 };
+const FAILOVERS: Readonly<Record<string, string>> = {
+  started: "is failing over to its standby copy",
+  completed: "has failed over to its standby copy",
+  failed: "could not fail over",
+};
 
 /**
  * Formats the swarm's events for one page. Task events are omitted, because the page derives them
@@ -44,6 +49,7 @@ export class RecentChanges {
       const isProblem =
         state === "failed" ||
         failed !== undefined ||
+        event.action === "failover" ||
         node === "down" ||
         update?.endsWith("paused") === true;
       if (changes.unshift({ timeUs, text, user, kind, id, isProblem }) === RECENT_CHANGES_MAX) {
@@ -56,6 +62,7 @@ export class RecentChanges {
 
 function textOf({ type, action, attributes }: SwarmEvent): string | undefined {
   const { name = "", user } = attributes;
+  if (action === "failover") return `Volume ${name} ${FAILOVERS[attributes["state"] ?? ""]}`;
   const done = DONE[action];
   if (done === undefined) {
     return action === "exec"

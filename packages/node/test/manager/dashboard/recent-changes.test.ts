@@ -24,6 +24,8 @@ test.each([
   ["variables create", {}, "a: the stored variables were changed", false],
   ["stack update", { revision: "3", state: "deployed" }, "a: revision 3 is deployed", false],
   ["stack update", { failed: "2" }, "a: revision 2 failed, and is being rolled back", true],
+  ["volume failover", { state: "started" }, "Volume a is failing over to its standby copy", true],
+  ["volume failover", { state: "failed" }, "Volume a could not fail over", true],
   ["user exec", { "task.name": "web.1.abc" }, "A command ran in web.1", false],
 ])("%s with %j is put into words", (kind, attributes, text, isProblem) => {
   const { recent, add } = record();
