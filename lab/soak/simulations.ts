@@ -3,6 +3,10 @@ import {
   traceEndpointsSeed,
 } from "../../packages/node/test/simulation/endpoints-simulation.ts";
 import {
+  runFenceSeed,
+  traceFenceSeed,
+} from "../../packages/node/test/simulation/fence/fence-simulation.ts";
+import {
   runFailoverSeed,
   traceFailoverSeed,
 } from "../../packages/node/test/simulation/failover/failover-simulation.ts";
@@ -64,6 +68,7 @@ export type SimulationName =
   | "shortage"
   | "endpoints"
   | "history"
+  | "fence"
   | "failover";
 
 /**
@@ -89,6 +94,7 @@ export const simulations: Readonly<Record<SimulationName, Simulation>> = {
   shortage: { run: runShortageSeed, trace: traceShortageSeed },
   endpoints: { run: runEndpointsSeed, trace: traceEndpointsSeed },
   history: { run: runHistorySeed, trace: traceHistorySeed },
+  fence: { run: runFenceSeed, trace: traceFenceSeed },
   failover: { run: runFailoverSeed, trace: traceFailoverSeed },
 };
 
@@ -105,5 +111,6 @@ export const simulationNames: readonly SimulationName[] = [
   "shortage",
   "endpoints",
   "history",
+  "fence",
   "failover",
 ];

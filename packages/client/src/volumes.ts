@@ -283,6 +283,14 @@ async function waitForMove(
   // A restore may target the volume's current node, so the node does not reveal a cancellation. An
   // unchanged `Since` does.
   const isUnchanged = move?.Restore === true && volume.Since === begun.Since;
+  const { InProgress, HasFailedOver } = volume.Standby?.AutoFailover ?? {};
+  const isNewFailover = InProgress === true || (HasFailedOver && volume.Since !== begun.Since);
+  if (move !== undefined && move.Failover !== true && isNewFailover === true) {
+    throw new ClientError(
+      "refused",
+      `volume ${name} has not arrived: its node was lost, so it starts from its standby copy instead.`,
+    );
+  }
   if (volume.Failure === undefined && !isElsewhere && !isUnchanged) return volume;
   const stays =
     volume.Node === undefined || !isElsewhere

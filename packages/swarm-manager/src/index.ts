@@ -217,7 +217,7 @@ export type {
   VolumeWrites,
 } from "./features/volumes/api.ts";
 export type { IngressWrites } from "./features/ingress/api.ts";
-export type { StandbyStatus } from "./rules/standby.ts";
+export type { FailoverObstacle, FailoverStatus, StandbyStatus } from "./rules/standby.ts";
 export type { NewInvitation, UserReads, UserWrites } from "./features/users/api.ts";
 export type { LeasePort, OpenData, OpenVolumes } from "./ports/volumes.ts";
 export * from "./deprecated.ts";

@@ -84,7 +84,7 @@ export type { DataOrigin, SetAsideData } from "./swarm/objects/data-origin.ts";
 export { ENGINE_PLATFORM_FEATURE } from "./swarm/objects/engine-platform.ts";
 export { executorFor, type ExecutorName, PROCESS_IMAGE } from "./swarm/objects/executors.ts";
 export { STANDBY_FAILOVER_LABEL, STANDBY_MAX_AGE_LABEL } from "./swarm/objects/failover.ts";
-export type { AutomaticFailover, VolumeLease } from "./swarm/objects/failover.ts";
+export type { AutomaticFailover, VolumeLease, VolumeOutage } from "./swarm/objects/failover.ts";
 export { isObjectId, type Labels } from "./swarm/objects/fields.ts";
 export type { Config, FileContent, Secret } from "./swarm/objects/file-content.ts";
 export type { GenericResource } from "./swarm/objects/generic-resource.ts";

@@ -188,7 +188,7 @@ function Machine({ node, rows, copies, warning, risks }: MachineProps) {
               <span class="muted">never: {WITHOUT_BACKUP[row.kind]}</span>
             ),
         }}
-        noteOf={({ standby }) => standby?.problem}
+        noteOf={({ standby }) => standby?.problem ?? standby?.failover?.obstacle?.text}
       />
       {copies.length > 0 && (
         <p class="muted">
@@ -211,9 +211,9 @@ function lossOf(row: DataRow, risks: Risks) {
 
 function failoverOf({ standby }: DataRow) {
   if (standby === undefined) return undefined;
-  const { settings, hasFence, copy, ageMs = Infinity } = standby;
-  if (settings?.failover === undefined) return copy && "manual";
-  const isReady =
-    hasFence === true && copy?.isDamaged !== true && ageMs <= settings.failover.maxAgeMs;
-  return isReady ? "automatic" : <span class="badge warn">automatic, not ready</span>;
+  const { failover, copy } = standby;
+  if (failover === undefined) return copy && "manual";
+  if (failover.state === "armed") return "automatic";
+  const text = failover.state === "failing-over" ? "failing over" : "automatic, not armed";
+  return <span class="badge warn">{text}</span>;
 }

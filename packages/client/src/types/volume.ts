@@ -49,11 +49,22 @@ export interface VolumeStandbyJson {
   /** How old the copy may be. Absent in the state `kept`. */
   readonly EveryMs?: number | undefined;
   readonly MaxPauseMs?: number | undefined;
-  /**
-   * Present if the volume should fail over by itself. `Armed`: its node holds a lease, so that a
-   * failover can fence it.
-   */
-  readonly AutoFailover?: { readonly MaxAgeMs: number; readonly Armed: boolean } | undefined;
+  /** Present if the volume should fail over by itself. */
+  readonly AutoFailover?:
+    | {
+        readonly MaxAgeMs: number;
+        /** Whether its services would run again without a command, if its node were lost now. */
+        readonly Armed: boolean;
+        /** Why it is not armed, with advice. */
+        readonly Reason?: string | undefined;
+        /** Whether its node holds a lease, so that a failover can fence it. */
+        readonly HasFence?: boolean | undefined;
+        /** Whether its node is lost, and the leader is failing it over. */
+        readonly InProgress?: boolean | undefined;
+        /** Whether it came to its node by an automatic failover. */
+        readonly HasFailedOver?: boolean | undefined;
+      }
+    | undefined;
   /** The copy that a failover would use. */
   readonly Copy?: StandbyCopyJson | undefined;
   /** How long recovery points are kept. */

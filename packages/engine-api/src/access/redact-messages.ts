@@ -33,7 +33,9 @@ const PUBLIC_CAUSES: ReadonlySet<Finding["cause"]> = new Set([
   "cluster-shares-node",
   "standby",
   "auto-failover",
+  "failing-over",
   "failed-over",
+  "job-undone",
   "points-moving",
   "points-stay",
 ] as const);

@@ -2,7 +2,7 @@
 import { STANDBY_FAILOVER_LABEL, STANDBY_MAX_AGE_LABEL } from "@waggle/swarm-state";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { ALERT_URLS, AlertReceiver } from "../simulation/alert-receiver.ts";
-import { Site, type SiteOptions } from "../simulation/failover/site.ts";
+import { Site, type SiteOptions } from "../simulation/fence/site.ts";
 import { serviceOf, volume } from "../simulation/shop.ts";
 import { DATA_DIRECTORY } from "../../src/testing/host.ts";
 
@@ -76,12 +76,6 @@ describe("a volume fails over", () => {
       await swarm.settle(site.control.removeVolume!({ name, nodeId: home.nodeId }));
     }
     await site.untilArmed();
-  });
-
-  test("later if its node still reaches the standby", async () => {
-    const site = await armed();
-    site.swarm.network.cut(site.home, site.swarm.host(1));
-    expect(await untilFailedOver(site)).toBeGreaterThan(120_000);
   });
 
   test("after ten minutes if its machine was shut down", async () => {
@@ -172,7 +166,7 @@ describe("nothing stops", () => {
     [2, "its loss would stop"],
   ])("with two machines and the volume on host %i", async (home, reason) => {
     const site = await Site.start({ workers: 1, home });
-    expect(await explained(site)).toMatch(new RegExp(`problem: .* cannot fail over .*${reason}`));
+    expect(await explained(site)).toMatch(new RegExp(`problem: .* is not armed.*${reason}`));
     site.standby.crash("power");
     await site.swarm.advance(60_000);
     expectUndisturbed(site);

@@ -50,6 +50,7 @@ test("without a third node, points go to the volume's node, and return after the
   const shop = await Bookshop.start(1, 2, { every: "1h" });
   const { home, standby } = shop;
   await shop.deploy({ every: "1h", migratesTo: "later" });
+  await shop.run.timeUntil(() => shop.volume()?.standby?.requestedAtMs === undefined);
   const headers = async () =>
     (await shop.history()).map(({ id, atMs, name }) => ({ id, atMs, name }));
   const before = await headers();

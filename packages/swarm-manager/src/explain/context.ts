@@ -29,11 +29,12 @@ export function problem(cause: FindingCause, text: string, parts: FindingOptions
 const EFFECTS: ReadonlySet<FindingCause> = new Set(["deploying", "route"] as const);
 
 /**
- * Sorts and limits findings: problems first, causes before their effects, and gossip suspicions
- * last.
+ * Sorts and limits findings: a failover in progress, then problems, with causes before their
+ * effects, and gossip suspicions last.
  */
 export function rankFindings(findings: readonly Finding[]): readonly Finding[] {
   const rank = ({ severity, cause }: Finding): number => {
+    if (cause === "failing-over") return -1;
     if (severity === "problem") return EFFECTS.has(cause) ? 1 : 0;
     return cause === "node-votes" ? 4 : cause === "route" ? 3 : 2;
   };

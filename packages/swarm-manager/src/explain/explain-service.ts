@@ -13,6 +13,7 @@ import { explainClosedPorts } from "./conditions.ts";
 import { explainClusters } from "./clusters.ts";
 import { type ExplainContext, info, problem, rankFindings, type LazyFinding } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
+import { explainStackFailovers } from "./failover.ts";
 import { FINDINGS_MAX, RELATED_OBJECTS_MAX } from "./limits.ts";
 import { explainOneOffs } from "./one-offs.ts";
 import { createFeasibilityCheck, RejectedNodes } from "./placement.ts";
@@ -41,7 +42,8 @@ export async function explainService(
 ): Promise<Explanation> {
   const findings = rankFindings([
     ...(await explainServicePaths(context, [service])),
-    ...(await findingsOfService(context, service)),
+    ...explainStackFailovers(context, service),
+    ...(await findingsOfService(context, service)).filter(({ cause }) => cause !== "failing-over"),
     ...explainClusters(context.view, [service.spec]),
   ]);
   const summary = summaryOf(context.view, service);

@@ -1,27 +1,90 @@
-import type { AutomaticFailover, View, Volume } from "@waggle/swarm-state";
-import { consistencyGroupOf } from "../planner/volumes/consumers.ts";
-import { setupBlocker } from "../planner/volumes/failover-obstacles.ts";
+import type { AutomaticFailover, Service, Task, View, Volume } from "@waggle/swarm-state";
+import { operationOf } from "@waggle/swarm-state/internal";
+import { protectedVolumesOf } from "../planner/failover/protected-volumes.ts";
+import { failoverStatusOf } from "../planner/failover/status.ts";
+import { hasCompleted } from "../planner/restart-policy.ts";
 import { exactTimeText } from "../rules/exact-time.ts";
-import { recentFailoverOf } from "../rules/failover.ts";
+import { isFailingOver, recentFailoverOf } from "../rules/failover.ts";
 import { durationText, namedNode, nodeArgument } from "../rules/format.ts";
 import { FAILOVER_PAUSE_MS } from "../rules/limits.ts";
-import { usableCopyOf } from "../rules/standby.ts";
 import { isNodeLost } from "../rules/volume-advice.ts";
-import { type ExplainContext, info, problem } from "./context.ts";
+import { type ExplainContext, info, problem, type TopicFinding } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
 /** Says whether a volume would fail over by itself, or what its last failover has set aside. */
-export function explainFailover({ view, nowMs }: ExplainContext, volume: Volume): Finding[] {
+export function explainFailover(context: ExplainContext, volume: Volume): Finding[] {
+  const { view, nowMs } = context;
   const recent = recentFailoverOf(view, volume, nowMs);
   if (recent !== undefined) return [failedOver(view, volume, recent)];
-  if (volume.standby?.settings?.failover === undefined || volume.move !== undefined) return [];
-  return [isNodeLost(view, volume.nodeId) ? whileLost(volume) : readiness(view, volume)];
+  if (isFailingOver(view, volume)) return [failingOver(context, volume)];
+  const protection = protectionOf(context, volume);
+  return protection === undefined ? [] : [protection.finding];
+}
+
+/** The failovers in progress of the volumes of a service's stack. */
+export function explainStackFailovers(context: ExplainContext, service: Service): Finding[] {
+  return protectedVolumesOf(context.view, service)
+    .filter((volume) => isFailingOver(context.view, volume))
+    .map((volume) => failingOver(context, volume));
+}
+
+/** Explains that a task which has given up during an outage needs no command. */
+export function restartsAfterOutage(view: View, task: Task): Finding | undefined {
+  const service = view.get("service", task.serviceId);
+  if (service === undefined || task.jobIteration !== undefined || hasCompleted(task)) {
+    return undefined;
+  }
+  const away = protectedVolumesOf(view, service).find(({ standby }) => {
+    const { sinceMs = Infinity, endedAtMs } = standby?.outage ?? {};
+    return endedAtMs === undefined && sinceMs <= task.status.appliedAtMs;
+  });
+  return away && info("not-restarted", `It starts again when volume ${away.name} is back in use.`);
+}
+
+/** The finding of a volume that is not failing over now. Its topic is the code of its obstacle. */
+export function protectionOf(
+  { view, nowMs }: ExplainContext,
+  volume: Volume,
+): TopicFinding | undefined {
+  const { name, nodeId, standby } = volume;
+  const { state, obstacle } = failoverStatusOf(view, volume, nowMs) ?? {};
+  const about = (topic: string, finding: Finding) => ({ topic, finding, causeCodes: [volume.id] });
+  if (state === "armed") {
+    const to = namedNode(view, standby?.copy?.nodeId ?? "").name;
+    return about(
+      state,
+      info("auto-failover", `Volume ${name} fails over by itself to node ${to}.`),
+    );
+  }
+  if (obstacle === undefined) return undefined;
+  const { code, text, isExpected } = obstacle;
+  if (isNodeLost(view, nodeId) && isExpected !== true) {
+    const advice = [`Start its node, or run \`swarm-node volume failover ${name}\`.`];
+    const refusal = `Volume ${name} has not failed over. ${text}`;
+    return about(code, problem("auto-failover", refusal, { advice }));
+  }
+  const finding = isExpected === true ? info : problem;
+  const subject = `The automatic failover of volume ${name} is not armed.`;
+  return about(code, finding("auto-failover", `${subject} ${text}`));
+}
+
+export function failingOver({ view }: ExplainContext, volume: Volume): Finding {
+  const { name, nodeId, move, standby } = volume;
+  const from = namedNode(view, nodeId);
+  const to = namedNode(view, move?.toNodeId ?? standby?.lease?.standbyId ?? "");
+  const step =
+    operationOf(volume)?.type === "failover"
+      ? `node ${to.name} is checking the copy`
+      : `the leader waits until the lease of ${from.name} has run out`;
+  const failure = move?.problem && `the last attempt failed: ${move.problem.message}`;
+  const text = `Volume ${name} is failing over by itself from node ${from.name} to ${to.name}. No command is needed.`;
+  return problem("failing-over", text, { details: [failure ?? step], related: [from, to] });
 }
 
 /** It does not name the lost node as related, because it would then hide in that node's alert. */
 function failedOver(
   view: View,
-  { name, nodeId }: Volume,
+  { name, nodeId, restoredFrom }: Volume,
   { fromNodeId, copyAtMs, fencedAtMs }: AutomaticFailover,
 ): Finding {
   const [from, to] = [namedNode(view, fromNodeId).name, namedNode(view, nodeId).name];
@@ -33,35 +96,8 @@ function failedOver(
     `When ${from} is back, save them with \`swarm-node volume export ${old} -o later.tar\`, and run \`swarm-node volume rm ${old}\`. If it is gone, remove the node.`,
     `Until then, or until ${exactTimeText(fencedAtMs + FAILOVER_PAUSE_MS)}, the volume does not fail over again by itself.`,
   ];
-  return problem("failed-over", text, { advice, atMs: fencedAtMs });
-}
-
-function whileLost({ name, standby, failure }: Volume): Finding {
-  const { state = "offered", problem: refusal } = standby?.lease ?? {};
-  let reason = refusal;
-  if (state === "offered") reason = "Its node held no lease, and may still be writing.";
-  if (state === "expired") reason = `The attempt has failed: ${failure ?? "it was cancelled"}.`;
-  if (reason === undefined) {
-    return info(
-      "auto-failover",
-      `Volume ${name} fails over when the lease of its node has run out.`,
-    );
-  }
-  const advice = [`Start its node, or run \`swarm-node volume failover ${name}\`.`];
-  return problem("auto-failover", `Volume ${name} has not failed over. ${reason}`, { advice });
-}
-
-function readiness(view: View, volume: Volume): Finding {
-  const { name, standby: { lease } = {} } = volume;
-  const copy = usableCopyOf(view, volume);
-  const obstacle = copy && setupBlocker(view, consistencyGroupOf(view, volume), copy.nodeId);
-  const isReady = lease?.state === "held" && obstacle === undefined;
-  const text = isReady
-    ? `Volume ${name} fails over by itself to node ${namedNode(view, lease.standbyId).name}.`
-    : `Volume ${name} cannot fail over by itself now.`;
-  const reason = obstacle ?? lease?.problem;
-  if (reason !== undefined) return problem("auto-failover", `${text} ${reason}`);
-  // The finding of the standby reports a missing copy.
-  const details = isReady ? [] : ["it needs a standby copy, and both nodes must run"];
-  return info("auto-failover", text, { details });
+  const details = restoredFrom
+    ? [`revision ${restoredFrom.revision} had last run on the copy`]
+    : [];
+  return problem("failed-over", text, { details, advice, atMs: fencedAtMs });
 }

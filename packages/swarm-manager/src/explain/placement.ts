@@ -1,6 +1,7 @@
 import type { Node, Service, Task } from "@waggle/swarm-state";
 import { AddressAllocator } from "../planner/address-allocator.ts";
-import { createNodeFilters, type FilteredTask } from "../planner/node-filters.ts";
+import { claimedRoom, isClaimant } from "../planner/failover/claims.ts";
+import { createNodeFilters, dependsOnLoad, type FilteredTask } from "../planner/node-filters.ts";
 import { countTask, emptyUsage, type NodeFilter, type UsedNode } from "../planner/node-usage.ts";
 import { isLive } from "../planner/task-predicates.ts";
 import { networksOf } from "../planner/task-networks.ts";
@@ -24,6 +25,7 @@ export function createFeasibilityCheck(
   const filters = createNodeFilters(task, service, allocator);
   const networkIds = networksOf(task.spec, service);
   const named = service?.spec ?? { name: task.serviceId, labels: {} };
+  const claims = dependsOnLoad(task) && !isClaimant(view, task) ? claimedRoom(view) : [];
   return (node) => {
     const usage: UsedNode = { ...emptyUsage(), node };
     // A node that is down stops its replaced tasks when it returns. Nobody has to free their
@@ -33,22 +35,19 @@ export function createFeasibilityCheck(
       if (!isDown || isLive(other)) countTask(usage, other, 1);
     }
     let unmet: readonly NodeFilter[] = filters.unmet(usage);
+    const claim = unmet.length === 0 ? claims.find(({ nodeId }) => nodeId === node.id) : undefined;
+    if (claim !== undefined && task.slot !== 0) {
+      for (const each of claims) if (each.nodeId === node.id) countTask(usage, each, 1);
+      const { name } = claim.service;
+      const text = `its room is kept for ${name}, which needs its volume there`;
+      if (!filters.passes(usage)) return [{ text, remedy: `make room for it beside ${name}` }];
+    }
     // As in the scheduler, a network counts as full after an attempt to get an address has failed.
     if (unmet.length === 0 && allocator.take(task.serviceId, node, networkIds) === undefined) {
       unmet = filters.unmet(usage);
     }
     return unmet.flatMap((filter) => obstaclesOf(filter, { view, task, service: named, usage }));
   };
-}
-
-/** Whether placement depends on a node's other tasks. For most tasks, those need not be read. */
-function dependsOnLoad({
-  spec: { reservations, placement },
-  hostPorts = [],
-}: FilteredTask): boolean {
-  const { nanoCpus, memoryBytes, generic = [] } = reservations;
-  const counts = [nanoCpus, memoryBytes, generic.length, hostPorts.length];
-  return counts.some((count) => count > 0) || placement.maxReplicasPerNode > 0;
 }
 
 /** Nodes that cannot run a task, by their first obstacle. */

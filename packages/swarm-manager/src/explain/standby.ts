@@ -1,7 +1,7 @@
 import { type Service, type Volume, volumeNamed } from "@waggle/swarm-state";
 import { localSourcesOf, localVolumesOf } from "@waggle/swarm-state/internal";
 import { NAMED_VOLUMES_MAX } from "../rules/limits.ts";
-import { standbyOf, standbySettingsOf, type StandbyStatus } from "../rules/standby.ts";
+import { copyStatusOf, standbySettingsOf, type StandbyStatus } from "../rules/standby.ts";
 import { copyText, isNodeLost } from "../rules/volume-advice.ts";
 import { exactTimeText } from "../rules/exact-time.ts";
 import { pluralize, durationText, abbreviateList, namedNode } from "../rules/format.ts";
@@ -59,7 +59,7 @@ export function explainNodeStandbys(context: ExplainContext, nodeId: string): Fi
 function standbyFindings(context: ExplainContext, volumes: Iterable<Volume>): Finding[] {
   const groups = new Map<string, { status: StandbyStatus; members: [Volume, ...Volume[]] }>();
   for (const volume of volumes) {
-    const status = standbyOf(context.view, volume, context.nowMs);
+    const status = copyStatusOf(context.view, volume, context.nowMs);
     if (status === undefined) continue;
     const key = `${volume.nodeId}/${status.copy?.storeId}/${status.problem}`;
     const group = groups.get(key);

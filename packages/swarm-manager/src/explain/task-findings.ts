@@ -31,6 +31,7 @@ import { howToChange, howToRunAgain } from "./advice.ts";
 import { impairedFinding } from "./conditions.ts";
 import { type ExplainContext, info, problem, rankFindings, type LazyFinding } from "./context.ts";
 import { leftByRollback, repeatedByDeployment } from "./deployed-jobs.ts";
+import { restartsAfterOutage } from "./failover.ts";
 import { missingDiskFinding } from "./missing-disk.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import {
@@ -95,7 +96,11 @@ export function lazyTaskFindings(
   if (isFinal) {
     add(
       "not-restarted",
-      () => repeatedByDeployment(view, task) ?? rolledBack ?? explainNotRestarted(task),
+      () =>
+        repeatedByDeployment(view, task) ??
+        rolledBack ??
+        restartsAfterOutage(view, task) ??
+        explainNotRestarted(task),
     );
   }
   if (isLive(task)) topics.push(...restartFindings(context, task, history));

@@ -7,6 +7,7 @@ import { conflictingCopies } from "../planner/volumes/copies.ts";
 import { blockedReasonOf, placeText } from "../planner/volumes/filters.ts";
 import { pinnedVolumesOf, ranAtMs, VolumePins, wantsPins } from "../planner/volumes/pins.ts";
 import { leftCopiesOf } from "../planner/volumes/released.ts";
+import { isFailingOver } from "../rules/failover.ts";
 import { isPinUnconfirmed, copyScanLines } from "../rules/newer-copies.ts";
 import {
   failoverAdvice,
@@ -18,6 +19,7 @@ import { namedNode, namedTask, nodeArgument, nodeNames, sizeText } from "../rule
 import { howToChange, howToRunAgain, isOfStack } from "./advice.ts";
 import { type ExplainContext, info, problem, type LazyFinding } from "./context.ts";
 import type { Finding } from "./explanation.ts";
+import { failingOver } from "./failover.ts";
 import { FINDINGS_MAX } from "./limits.ts";
 import type { PlacementObstacle } from "./obstacles.ts";
 
@@ -33,6 +35,12 @@ export function explainVolumeWait(
   findObstacles: (node: Node) => readonly PlacementObstacle[],
 ): Finding | undefined {
   const volumes = pinnedVolumesOf(view, task);
+  const failing = volumes.find((volume) => isFailingOver(view, volume));
+  if (failing !== undefined) {
+    const text = `It waits until volume ${failing.name} has failed over.`;
+    const parts = { atMs: task.createdAtMs, related: [namedNode(view, failing.nodeId)] };
+    return problem("waits-for-volume", text, parts);
+  }
   for (const { name, move } of volumes) {
     if (move !== undefined && move.isEarly !== true) return explainMove(view, name, move);
   }
@@ -280,14 +288,16 @@ export async function explainDataLeftBehind(
 }
 
 /** The volumes that are pinned to the node. */
-export function explainNodeVolumes(
-  { view, nowMs }: ExplainContext,
-  node: Node,
-): readonly Finding[] {
+export function explainNodeVolumes(context: ExplainContext, node: Node): readonly Finding[] {
+  const { view, nowMs } = context;
   const isAway = node.status.state === "down" || node.spec.availability === "drain";
   const findings: Finding[] = [];
   for (const volume of view.listBy("volume", "node", node.id)) {
     if (findings.length === FINDINGS_MAX) break;
+    if (isFailingOver(view, volume)) {
+      findings.push(failingOver(context, volume));
+      continue;
+    }
     const text = `${subjectOf(volume.name)} is pinned to it, so tasks with that volume run nowhere else.`;
     findings.push(
       isAway

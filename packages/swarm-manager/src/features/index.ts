@@ -28,8 +28,8 @@ import type { JobReads, JobWrites } from "./schedules/api.ts";
 import { jobReads, jobWrites } from "./schedules/methods.ts";
 import { createScheduleReconciler } from "./schedules/reconciler.ts";
 import type { StackReads, StackWrites } from "./stacks/api.ts";
-import { createDependentRestarter } from "./stacks/data/restart-dependents.ts";
 import { stackReads, stackWrites } from "./stacks/methods.ts";
+import { createRecoveryReconciler } from "./stacks/recovery/reconciler.ts";
 import { createStackReconciler } from "./stacks/reconciler.ts";
 import type { UserReads, UserWrites } from "./users/api.ts";
 import { userReads, userWrites } from "./users/methods.ts";
@@ -58,6 +58,7 @@ import { createStandbyImageLoader } from "./volumes/standby/images.ts";
 import { createStandbyReconciler } from "./volumes/standby/reconciler.ts";
 import { createCopyStoreMover } from "./volumes/standby/store-mover.ts";
 import { createFailoverReconcilers } from "./volumes/failover/reconciler.ts";
+import type { LeaseContext } from "./volumes/failover/exchange.ts";
 
 /** The reads that the features add to the control API. */
 export interface FeatureReads
@@ -101,7 +102,7 @@ const FEATURES = [
   { writes: since(13, volumeFailovers), reconciler: createStandbyReconciler },
   { reconciler: createVolumeCleaner },
   { reconciler: createFailoverReconcilers },
-  { reconciler: createDependentRestarter },
+  { reconciler: createRecoveryReconciler },
   { reconciler: createCopyStoreMover },
   { reconciler: createStandbyImageLoader },
   { reconciler: createVolumeLocationVerifier },
@@ -130,7 +131,7 @@ export const FEATURE_WRITES: WriteMethods<FeatureWrites> = mergeTables(
 );
 
 /** Creates the reconcilers of all features, for one leadership. */
-export function createFeatureReconcilers(context: AlertContext): LeaderReconciler[] {
+export function createFeatureReconcilers(context: AlertContext & LeaseContext): LeaderReconciler[] {
   return FEATURES.flatMap(({ reconciler }) => reconciler?.(context) ?? []);
 }
 

@@ -1,4 +1,5 @@
 import type { ChangeEvent, Node, SwarmStore, Transaction } from "@waggle/swarm-state";
+import { LEASE_RENEWAL_MS } from "@waggle/swarm-state/internal";
 import { type Clock, yieldToEventLoop } from "../clock.ts";
 import { ControlError } from "../errors.ts";
 import { markReady, type SessionObserver } from "../dispatcher/leader-service.ts";
@@ -12,6 +13,7 @@ import { deepEqual } from "../internal/deep-equal.ts";
 import { getOrInsert } from "../internal/maps.ts";
 import { silentLogger, type Logger } from "../logger.ts";
 import { ifStorable, wasShutDown } from "../planner/causes.ts";
+import { servesBehindBrokenLink } from "../rules/failover.ts";
 import { ReplacementRateLimiter } from "./replacement-rate-limiter.ts";
 import { decideNodeLiveness, type NodeFacts, type LivenessDecision } from "./decide.ts";
 import { replacementsLeft } from "./failures.ts";
@@ -310,6 +312,9 @@ class Monitor implements NodeMonitor {
     // Without a goodbye or a closed port, the news that it has left may be stale.
     const hasEnded = facts.bye || facts.heardAtMs === undefined;
     if (verdict.type === "keep" || (wasShutDown(verdict) && hasEnded)) return verdict;
+    if (servesBehindBrokenLink(this.#store.view(), node.id)) {
+      return { type: "keep", wakeAtMs: nowMs + LEASE_RENEWAL_MS };
+    }
     const record = this.#recordOf(node.id);
     const sinceMs = (record.overdueSinceMs ??= nowMs);
     let wakeAtMs = this.#recovery.postpone(node.id, facts, sinceMs);

@@ -77,6 +77,16 @@ export function createNodeFilters(
   };
 }
 
+/** Whether placement depends on a node's other tasks. For most tasks, those need not be read. */
+export function dependsOnLoad({
+  spec: { reservations, placement },
+  hostPorts = [],
+}: FilteredTask): boolean {
+  const { nanoCpus, memoryBytes, generic = [] } = reservations;
+  const counts = [nanoCpus, memoryBytes, generic.length, hostPorts.length];
+  return counts.some((count) => count > 0) || placement.maxReplicasPerNode > 0;
+}
+
 /**
  * Whether a pending task is blocked only by other tasks on a node, through a host port or the
  * per-node replica limit. These filters run after those for resources and placement, so the node

@@ -1,6 +1,6 @@
 import { hasEnded, type Node, portKey, type Task, type TaskReason } from "@waggle/swarm-state";
 import { addCount } from "../internal/maps.ts";
-import { countUnits, type UsedUnits } from "./generic-resources.ts";
+import { countUnits, hasUnits, type UsedUnits } from "./generic-resources.ts";
 import { FAULTY_NODE_WINDOW_MS } from "./limits.ts";
 import { isLive, wasAssigned } from "./task-predicates.ts";
 
@@ -74,6 +74,13 @@ export function countTask(usage: NodeUsage, task: Task, times: 1 | -1): void {
   if (!isLive(task) && task.mayStay !== true) return;
   usage.liveTasks += times;
   addCount(usage.liveByService, task.serviceId, times);
+}
+
+/** Whether the node has all resources that the usage reserves. */
+export function hasEnough(node: Node, { nanoCpus, memoryBytes, generic }: NodeUsage): boolean {
+  const total = node.description?.resources;
+  if (total === undefined) return true;
+  return nanoCpus <= total.nanoCpus && memoryBytes <= total.memoryBytes && hasUnits(node, generic);
 }
 
 /** A copy of the usage, as it will be when the task has ended. */

@@ -37,6 +37,11 @@ export function hasSucceeded(task: Task): boolean {
   return task.status.state === "complete" && restartConditionOf(task) !== "any";
 }
 
+/** Whether the task exited with 0 without having been told to stop, and so has done its work. */
+export function hasCompleted(task: Task): boolean {
+  return hasSucceeded(task) && task.stopCause === undefined;
+}
+
 /**
  * Whether the task of a Compose service has done its work. As under Compose, that is a successful
  * update.
@@ -72,6 +77,15 @@ export function isFinished(task: Task, siblings: readonly Task[]): boolean {
   return countRestarts(task, siblings) >= policy.maxAttempts;
 }
 
+/**
+ * When the leader learned of the task's last start, or 0. A node without managers restarts a task
+ * in place, and reports that later.
+ */
+export function lastStartOf({ runningSinceMs = 0, status }: Task): number {
+  const wasRestarted = status.localRestarts !== undefined && status.state === "running";
+  return wasRestarted ? status.appliedAtMs : runningSinceMs;
+}
+
 /** The value of `Task.restarts` for the task that replaces `old`. */
 export function restartsAfter(old: Task, siblings: readonly Task[]): number | undefined {
   const { maxAttempts, windowMs } = old.spec.restart;
@@ -86,7 +100,8 @@ export function restartsAfter(old: Task, siblings: readonly Task[]): number | un
  */
 function countRestarts(task: Task, siblings: readonly Task[]): number {
   const { windowMs, delayMs } = task.spec.restart;
-  const local = task.status.localRestarts?.count ?? 0;
+  const { count: byNode = 0, interruptions = 0 } = task.status.localRestarts ?? {};
+  const local = byNode - interruptions;
   if (windowMs === 0 && task.restarts !== undefined) return task.restarts + local;
   const earlier = siblings
     .filter(

@@ -7,7 +7,7 @@ import type {
   View,
   Volume,
 } from "@waggle/swarm-state";
-import { VOLUME_LEASES_FEATURE } from "@waggle/swarm-state/internal";
+import { dataSourceOf, operationOf, VOLUME_LEASES_FEATURE } from "@waggle/swarm-state/internal";
 import { invalid } from "../errors.ts";
 import { parseDurationMs } from "./durations.ts";
 import { FAILOVER_AGE_MS_MIN, FAILOVER_PAUSE_MS } from "./limits.ts";
@@ -55,10 +55,40 @@ export const LACKS_LEASES =
 export const IN_CLUSTER =
   "is a member of a cluster, which may lose confirmed writes if one member starts from an earlier copy. Remove `failover: auto`.";
 
-/** Whether the other managers have no quorum without this node. */
-export function isNeededForQuorum(view: View, nodeId: string): boolean {
-  return (
-    view.get("node", nodeId)?.spec.role === "manager" && view.countBy("node", "role", "manager") < 3
+/**
+ * Whether the leader is failing the volume over by itself, or only waits for the end of its lease.
+ */
+export function isFailingOver(view: View, volume: Volume): boolean {
+  const operation = operationOf(volume);
+  if (operation?.type === "failover") return operation.fencedAtMs !== undefined;
+  const lease = volume.standby?.lease;
+  const isDown = view.get("node", volume.nodeId)?.status.state === "down";
+  return isDown && hasFence(volume) && lease?.problem === undefined && !isBeingReplaced(volume);
+}
+
+/** Whether the volume's operation reads from its node, or writes to it. */
+export function needsOwnNode(volume: Volume): boolean {
+  return volume.move?.toNodeId === volume.nodeId || dataSourceOf(volume)?.nodeId === volume.nodeId;
+}
+
+/** Whether a move starts the volume elsewhere without the help of its node, as a failover does. */
+export function isBeingReplaced(volume: Volume): boolean {
+  return volume.move !== undefined && !needsOwnNode(volume);
+}
+
+/** Whether the volume's node enforces a lease that no failover has used yet. */
+export function hasFence({ standby }: Volume): boolean {
+  return standby?.lease?.state === "held" || standby?.lease?.state === "revoked";
+}
+
+/**
+ * Whether the node serves a volume behind a broken link to the leader. It must not count as down,
+ * or the other nodes would stop sending requests to it. A user's failover overrides that.
+ */
+export function servesBehindBrokenLink(view: View, nodeId: string): boolean {
+  return [...view.listBy("volume", "node", nodeId)].some(
+    (volume) =>
+      volume.standby?.lease?.isLinkBroken === true && operationOf(volume)?.type !== "failover",
   );
 }
 

@@ -11,6 +11,12 @@ export const DEMOTION_WAIT_MS = 600_000;
 export const LOST_TASK_WAIT_MS = 30_000;
 
 /**
+ * For this time after an outage, a failure may still be its effect: a database replays its log, or
+ * a client's connection times out.
+ */
+export const OUTAGE_AFTERMATH_MS = 120_000;
+
+/**
  * If machines or their Engines interrupt this many tasks of one replica, that is a problem: the
  * task may be the cause.
  */

@@ -1,5 +1,12 @@
 import { STACK_LABEL } from "@waggle/swarm-state";
-import type { Deployment, ObjectOf, RevisionSpec, Stack, View } from "@waggle/swarm-state";
+import type {
+  Deployment,
+  ObjectOf,
+  RevisionSpec,
+  Stack,
+  StackService,
+  View,
+} from "@waggle/swarm-state";
 import { isOneOff } from "@waggle/swarm-state/internal";
 import { ControlError } from "../errors.ts";
 import { requireObject } from "../require.ts";
@@ -60,4 +67,15 @@ export function lastGoodOf(deployments: readonly Deployment[]): Deployment | und
 
 export function contentOf(view: View, { revisionId }: Deployment): RevisionSpec {
   return requireObject(view, "revision", revisionId).spec;
+}
+
+/** The direct and indirect dependencies of a service. */
+export function dependenciesOf(services: readonly StackService[], name: string): Set<string> {
+  const found = new Set([name]);
+  // Each service is listed after its dependencies.
+  for (const { spec, dependsOn } of services.toReversed()) {
+    if (found.has(spec.name)) for (const { service } of dependsOn) found.add(service);
+  }
+  found.delete(name);
+  return found;
 }

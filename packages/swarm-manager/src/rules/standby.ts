@@ -37,6 +37,28 @@ const STANDBY_PAUSE_MS = 5_000;
 /** How long recovery points that were deleted because of a full disk are reported as a problem. */
 const POINTS_GIVEN_UP_MS = 86_400_000;
 
+/** Whether a volume would fail over by itself, for users. */
+export interface FailoverStatus {
+  /**
+   * - `armed`: if the volume's node is lost now, its services run again without a command.
+   * - `not-armed`: they would not, or the node is lost and the volume stays.
+   * - `failing-over`: the node is lost, and the leader is at work.
+   */
+  readonly state: "armed" | "not-armed" | "failing-over";
+  /** Why it is not armed. */
+  readonly obstacle?: FailoverObstacle | undefined;
+}
+
+/** Why a failover would not give a running site. */
+export interface FailoverObstacle {
+  /** Stays the same while the cause does. Later releases may add values. */
+  readonly code: string;
+  /** Whole sentences, with advice. */
+  readonly text: string;
+  /** Whether it needs no alert: it ends by itself, a user wants it, or another alert covers it. */
+  readonly isExpected?: boolean | undefined;
+}
+
 /** The standby of a volume, for users. */
 export interface StandbyStatus {
   /**
@@ -58,6 +80,8 @@ export interface StandbyStatus {
   readonly points?: (StandbyPoints & { readonly nodeId: string }) | undefined;
   /** Whether the volume's node holds a lease, so that a failover would fence it. */
   readonly hasFence?: boolean | undefined;
+  /** Present if the volume should fail over by itself. */
+  readonly failover?: FailoverStatus | undefined;
   /** A description of the problem, with advice. Always set in the states `late` and `missing`. */
   readonly problem?: string | undefined;
 }
@@ -127,10 +151,11 @@ export function isReleasable(view: View, volume: Volume): boolean {
 }
 
 /**
- * Returns a volume's standby status, or `undefined` if the volume has no standby copy, and needs
- * none. To list the volumes with a standby, use the key `standby` of the index `state`.
+ * Returns a volume's standby status without `failover`, or `undefined` if the volume has no standby
+ * copy, and needs none. To list the volumes with a standby, use the key `standby` of the index
+ * `state`.
  */
-export function standbyOf(view: View, volume: Volume, nowMs: number): StandbyStatus | undefined {
+export function copyStatusOf(view: View, volume: Volume, nowMs: number): StandbyStatus | undefined {
   const ofCopy = statusOfCopy(view, volume, nowMs);
   const { nodeId = "", points, isLost } = volume.standby?.copy ?? {};
   if (ofCopy === undefined) return undefined;

@@ -1,5 +1,6 @@
 import { clusterOf, type StandbyCopy, type View, type Volume } from "@waggle/swarm-state";
 import { blockOf, pathOfPin } from "@waggle/swarm-state/internal";
+import { isFailingOver } from "./failover.ts";
 import { NAMED_VOLUMES_MAX } from "./limits.ts";
 import { newerCopiesOf, copyScanChoices } from "./newer-copies.ts";
 import { isReleasable, usableCopyOf } from "./standby.ts";
@@ -37,6 +38,7 @@ export function recoveryOptions(view: View, volume: Volume, nowMs?: number): str
         `Use the data as they are: \`swarm-node volume move ${name} ${nodeArgument(view, nodeId)} --no-copy\`.`,
       ];
     case undefined:
+      if (isFailingOver(view, volume)) return ["Wait until it has failed over by itself."];
       return [
         ...failoverAdvice(view, volume, nowMs),
         moveAdvice(view, volume),
@@ -80,7 +82,7 @@ export function mayHaveNewerCopy(volume: Volume): boolean {
  */
 export function failoverAdvice(view: View, volume: Volume, nowMs?: number): string[] {
   const copy = isNodeLost(view, volume.nodeId) ? usableCopyOf(view, volume) : undefined;
-  if (copy === undefined) return [];
+  if (copy === undefined || isFailingOver(view, volume)) return [];
   const names = [...view.listBy("volume", "standby", copy.storeId)]
     .filter(({ standby }) => standby?.copy?.storeId === copy.storeId)
     .map(({ name }) => name)

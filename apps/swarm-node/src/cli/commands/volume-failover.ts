@@ -66,7 +66,9 @@ export async function confirmFailover(
   const services = [...new Set(group.flatMap(({ Services }) => Services))].join(", ");
   const [to, time] = [copy.Node.Hostname, Time.replace("T", " ").slice(0, 19)];
   const isElsewhere = node !== undefined && node.ID !== copy.Node.ID;
-  const hasFence = standby?.AutoFailover?.Armed === true && copy.Store === undefined;
+  // Managers of earlier releases report a fence as `Armed`.
+  const { Armed = false, HasFence = Armed } = standby?.AutoFailover ?? {};
+  const hasFence = HasFence && copy.Store === undefined;
   const lines = [
     `The standby copy of ${name} is on node ${to}. It is from ${time} UTC, ${formatAge(AgeMs)} ago.`,
     others.length > 0 && `These volumes are in the same copy, and come too: ${others.join(", ")}.`,

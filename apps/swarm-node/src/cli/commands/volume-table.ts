@@ -130,6 +130,7 @@ function standbyText({ Standby: standby, OtherStores: [other] = [] }: PinnedVolu
   if (standby?.Copy === undefined) return standby?.State ?? "";
   const copy = `${nodeText(standby.Copy.Node)}, ${formatAge(standby.Copy.AgeMs)} old`;
   if (standby.AutoFailover === undefined) return copy;
+  if (standby.AutoFailover.InProgress === true) return `${copy}, failing over`;
   return `${copy}, failover ${standby.AutoFailover.Armed ? "armed" : "not armed"}`;
 }
 
@@ -167,6 +168,7 @@ export function statusOf(volume: PinnedVolumeJson): string {
           ? "pinned"
           : `pinned; node: ${node.State}`;
   const state = pin + newerDataText(volume);
+  if (volume.Standby?.AutoFailover?.InProgress === true) return `${state}; fails over by itself`;
   if (failure !== undefined) return `${state}; last move failed: ${failure}`;
   if (volume.Standby?.Copy !== undefined && ["down", "removed"].includes(node?.State ?? "")) {
     return `${state}; to start from the standby copy: swarm-node volume failover ${volume.Name}`;
@@ -175,6 +177,6 @@ export function statusOf(volume: PinnedVolumeJson): string {
   if (stuck?.Problem !== undefined) {
     return `${state}; ${stuck.Service} does not run: ${stuck.Problem}`;
   }
-  const problem = volume.Standby?.Problem;
+  const problem = volume.Standby?.Problem ?? volume.Standby?.AutoFailover?.Reason;
   return problem === undefined ? state : `${state}; standby: ${problem}`;
 }

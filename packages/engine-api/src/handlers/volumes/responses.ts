@@ -13,7 +13,7 @@ import type {
   VolumeHistory,
   VolumeView,
 } from "@waggle/swarm-manager";
-import { hostnameOf, type VolumeMove } from "@waggle/swarm-state";
+import { hostnameOf, type Volume, type VolumeMove } from "@waggle/swarm-state";
 import { blockOf, operationOf, storeVolumeName } from "@waggle/swarm-state/internal";
 import { toOptionalTime, toTime } from "../../json/times.ts";
 import { escapeControls } from "../../json/escape-controls.ts";
@@ -44,7 +44,7 @@ export async function writeVolumes(
       Stack: owner === "" ? undefined : owner,
       Target: replica && escapeControls(replica.target),
       Unpinned: isUnpinned,
-      Standby: standby && writeStandby(standby, nodeOf),
+      Standby: standby && writeStandby(standby, volume, nodeOf),
       OtherStores: otherStores?.map((store) => ({
         Name: storeVolumeName(store.storeId),
         Node: nodeOf(store.nodeId),
@@ -107,14 +107,22 @@ function writeCopy(copy: VolumeCopyView, nodeOf: (id: string) => VolumeNodeJson)
 }
 
 function writeStandby(
-  { state, settings, copy, ageMs = 0, points, problem, hasFence = false }: StandbyStatus,
+  { state, settings, copy, ageMs = 0, points, problem, hasFence = false, failover }: StandbyStatus,
+  { standby }: Volume,
   nodeOf: (id: string) => VolumeNodeJson,
 ): VolumeStandbyJson {
   return {
     State: state,
     EveryMs: settings?.everyMs,
     MaxPauseMs: settings?.maxPauseMs,
-    AutoFailover: settings?.failover && { MaxAgeMs: settings.failover.maxAgeMs, Armed: hasFence },
+    AutoFailover: settings?.failover && {
+      MaxAgeMs: settings.failover.maxAgeMs,
+      Armed: failover?.state === "armed",
+      HasFence: hasFence,
+      InProgress: failover?.state === "failing-over" || undefined,
+      HasFailedOver: standby?.lastFailover && true,
+      Reason: failover?.obstacle && escapeControls(failover.obstacle.text),
+    },
     Copy: copy && {
       ID: copy.storeId,
       Node: nodeOf(copy.nodeId),

@@ -1,6 +1,6 @@
 // What the loss of a node would cost. It comes from this manager's state, so it needs no quorum.
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { offsiteOf, offsiteProblem, standbyOf } from "@waggle/swarm-manager/internal";
+import { createStandbyReader, offsiteOf, offsiteProblem } from "@waggle/swarm-manager/internal";
 import {
   type Caller,
   clusterOf,
@@ -41,9 +41,11 @@ export async function readRisks(
 
 async function* dataRows(store: Pick<SwarmStore, "view">): AsyncGenerator<DataRow[]> {
   for await (const volumes of inBatches((after) => store.view().list("volume", after))) {
+    const view = store.view();
+    const standbyOf = createStandbyReader(view, Date.now());
     yield volumes
       .filter(({ nodeId }) => nodeId !== "")
-      .map((each) => pinnedRow(store.view(), each));
+      .map((each) => ({ ...pinnedRow(view, each), standby: standbyOf(each) }));
   }
   for await (const nodes of inBatches((after) => store.view().list("node", after))) {
     for (const node of nodes) {
@@ -57,7 +59,7 @@ function pinnedRow(view: View, volume: Volume): DataRow {
   const { name, nodeId, createdAtMs } = volume;
   const volumeKind = offsiteOf(view)?.settings.exclude.includes(name) ? "excluded" : "volume";
   const kind = pathOfPin(name) === undefined ? volumeKind : "path";
-  return { name, nodeId, kind, createdAtMs, standby: standbyOf(view, volume, Date.now()) };
+  return { name, nodeId, kind, createdAtMs };
 }
 
 /** The local volumes that services use without a pin, such as those of global services. */

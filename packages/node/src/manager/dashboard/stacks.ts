@@ -1,7 +1,7 @@
 // What the page of a stack shows besides the live stream. It comes from this manager's state, so it
 // needs no quorum.
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { revisionChanges, standbyOf } from "@waggle/swarm-manager/internal";
+import { createStandbyReader, revisionChanges } from "@waggle/swarm-manager/internal";
 import {
   type Service,
   STACK_LABEL,
@@ -51,10 +51,11 @@ export async function readStorage(store: Store, serviceId: string): Promise<Stor
   const view = store.view();
   const files = (kind: "secrets" | "configs"): UsedObject[] =>
     usedBy(services, ({ spec }) => spec.task.container[kind]?.map(({ name }) => name) ?? []);
+  const standbyOf = createStandbyReader(view, Date.now());
   const volumes = usedBy(services, (service) => volumesOf(view, service)).map((used) => {
     const volume = volumeNamed(view, used.name);
     const pin = volume && { nodeId: volume.nodeId, move: volume.move, failure: volume.failure };
-    return { ...used, pin, standby: volume && standbyOf(view, volume, Date.now()) };
+    return { ...used, pin, standby: volume && standbyOf(volume) };
   });
   return { volumes, secrets: files("secrets"), configs: files("configs") };
 }

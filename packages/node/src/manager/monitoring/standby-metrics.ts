@@ -1,5 +1,5 @@
 import type { StandbyStatus } from "@waggle/swarm-manager";
-import { standbyOf } from "@waggle/swarm-manager/internal";
+import { copyStatusOf } from "@waggle/swarm-manager/internal";
 import { hostnameOf, type SwarmStore } from "@waggle/swarm-state";
 import {
   type MetricFamily,
@@ -13,7 +13,7 @@ export function standbyMetrics(store: Pick<SwarmStore, "view">, now: () => numbe
   const perVolume = (read: (status: StandbyStatus) => number | undefined, withNode = false) =>
     function* (): Generator<MetricSample> {
       for (const volume of [...store.view().listBy("volume", "state", "standby")]) {
-        const status = standbyOf(store.view(), volume, now());
+        const status = copyStatusOf(store.view(), volume, now());
         const value = status && read(status);
         const node = withNode ? store.view().get("node", status?.copy?.nodeId ?? "") : undefined;
         const labels = { volume: volume.name, ...(node && { node: hostnameOf(node) }) };

@@ -50,6 +50,7 @@ export const LEASE_CALLS = {
       grants: grantsSchema,
       lost: z.array(text).readonly(),
       renewals: renewalsSchema,
+      awaitsCopy: flag.optional(),
     }),
   },
 };

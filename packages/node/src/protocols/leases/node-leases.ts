@@ -19,6 +19,9 @@ import { LeaseRenewer } from "./renewer.ts";
 /** How long a node that stops waits for the leader to learn of it. */
 const STOP_NOTICE_TIMEOUT_MS = 8_000;
 
+/** How long a node that shuts down waits for a last copy of its volumes. */
+const LAST_COPY_TIMEOUT_MS = 20_000;
+
 /** The interval at which a task that waits for its lease, or a node that stops, looks again. */
 const LEASE_POLL_MS = 200;
 
@@ -48,6 +51,7 @@ export class NodeLeases {
   #lastReport: (LeaseReport & { readonly timer: LeaseTimer | undefined }) | undefined;
   #stopping: LeaseReport["stopping"];
   #isStopNoticed = false;
+  #awaitsCopy = false;
   #isClosed = false;
   #cancelTick: (() => void) | undefined;
 
@@ -90,22 +94,27 @@ export class NodeLeases {
 
   /**
    * Announces a planned stop, so that it causes no failover. Before a restart, the leader takes the
-   * leases back, so that the tasks can continue without this process.
+   * leases back, so that the tasks can continue without this process. Before a shutdown, it copies
+   * the volumes once more.
    */
   async announceStop(kind: NonNullable<LeaseReport["stopping"]>): Promise<void> {
-    const { platform, logger } = this.#options;
+    const { logger } = this.#options;
     this.#stopping = kind;
     // An update that is on its way could still grant a lease.
     await this.#inTurn(() => Promise.resolve((this.#lastReport = undefined)));
     if (this.#holder.grants.length === 0) return;
     void this.#holder.renewAtStandbys();
-    for (let ms = 0; !this.#isStopNoticed && ms < STOP_NOTICE_TIMEOUT_MS; ms += LEASE_POLL_MS) {
-      await sleep(platform.clock, LEASE_POLL_MS);
+    const fields = { volumes: this.#holder.grants.map(({ volume }) => volume) };
+    if (!(await this.#until(() => this.#isStopNoticed, STOP_NOTICE_TIMEOUT_MS))) {
+      logger.warn(
+        "no leader has noticed the stop; tasks are fenced unless this node returns soon",
+        fields,
+      );
+    } else if (this.#awaitsCopy) {
+      logger.info("waiting for a last standby copy", fields);
+      const isCopied = await this.#until(() => !this.#awaitsCopy, LAST_COPY_TIMEOUT_MS);
+      if (!isCopied) logger.warn("shutting down without a last standby copy", fields);
     }
-    if (this.#isStopNoticed) return;
-    logger.warn("no leader has noticed the stop; tasks are fenced unless this node returns soon", {
-      volumes: this.#holder.grants.map(({ volume }) => volume),
-    });
   }
 
   /** Stops the renewals. The fences must stay unless all tasks have ended. */
@@ -117,6 +126,13 @@ export class NodeLeases {
       await this.#holder.kernel.close();
       await this.#saving;
     });
+  }
+
+  async #until(isTrue: () => boolean, timeoutMs: number): Promise<boolean> {
+    for (let ms = 0; !isTrue() && ms < timeoutMs; ms += LEASE_POLL_MS) {
+      await sleep(this.#options.platform.clock, LEASE_POLL_MS);
+    }
+    return isTrue();
   }
 
   #serve(): void {
@@ -169,6 +185,7 @@ export class NodeLeases {
     const isSaved = this.#diskError === undefined && isDeepStrictEqual(leases, this.#stored);
     if (!isSaved) this.#saving ??= this.#save(leases);
     this.#isStopNoticed = report.stopping !== undefined;
+    this.#awaitsCopy = update.awaitsCopy === true;
     if (this.#cancelTick === undefined) this.#tick();
   }
 

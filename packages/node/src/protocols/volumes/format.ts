@@ -18,6 +18,7 @@ export const pointRecord = {
       stackId: objectId,
       revision: z.number().int().nonnegative(),
       isDeployed: z.boolean(),
+      hasJobs: z.boolean().optional(),
       undone: z.array(z.number().int().nonnegative()).readonly().optional(),
     })
     .optional(),

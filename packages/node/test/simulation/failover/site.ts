@@ -1,139 +1,167 @@
-import { STANDBY_EVERY_LABEL, STANDBY_FAILOVER_LABEL, volumeNamed } from "@waggle/swarm-state";
-import type { Labels, ServiceSpec, Task, Volume } from "@waggle/swarm-state";
+import type { DeployRequest, Finding } from "@waggle/swarm-manager";
+import { type NodeSpec, type Volume, volumeNamed } from "@waggle/swarm-state";
 import { createSimulatedSwarm } from "../../../src/testing/index.ts";
 import type {
   SimulatedHost,
   SimulatedSwarm,
   SimulatedSwarmOptions,
 } from "../../../src/testing/index.ts";
-import { inNetwork, networkSpec } from "../service-specs.ts";
-import { serviceOf, volume } from "../shop.ts";
+import { SHOP } from "../shop.ts";
+import { Application, type Role } from "./application.ts";
+import { FILES, ROWS, type Settings, specOf } from "./stack.ts";
 
 // Nodes load this code on demand, and virtual time must not pass meanwhile.
 await import("../../../src/protocols/volumes/client.ts");
+await import("../../../src/membership/backup/create-backup.ts");
+await import("../../../../swarm-manager/src/features/stacks/explain.ts");
+await import("@waggle/swarm-manager/internal");
 
-const NAMES = ["data", "log"];
-const WRITE_MS = 100;
+export const STEP_MS = 500;
 
 export interface SiteOptions extends SimulatedSwarmOptions {
+  readonly settings: Settings;
   /** The number of the host that gets the volumes. Default: the last. */
   readonly home?: number;
-  readonly labels?: Labels;
 }
 
-/**
- * A database with automatic failover, and a client beside each of its tasks. A task confirms a
- * write if its response passes the fence of its host.
- */
+/** A swarm that runs the stack, as its users and its operator see it. */
 export class Site {
   swarm!: SimulatedSwarm;
-  /** The host that had the volumes first. */
-  home!: SimulatedHost;
-  /** The hosts on which tasks have started, in order. */
-  readonly starts: SimulatedHost[] = [];
-  /** The first breach of the rule: no task confirms a write after one has started elsewhere. */
-  violation: string | undefined;
-  /** The number of writes that a fence has kept from being confirmed. */
-  fencedWrites = 0;
-  readonly #running = new Map<string, { host: SimulatedHost; task: Task; order: number }>();
+  readonly settings: Settings;
+  readonly application: Application;
+  /** What has happened, for the report of a violation. */
+  readonly transcript: string[] = [];
+  /** The last revision that was submitted. */
+  version = 1;
+  readonly #brokenLinks = new Set<string>();
 
-  static async start({ home, labels, ...options }: SiteOptions): Promise<Site> {
-    const site = new Site();
-    const swarm = await createSimulatedSwarm({
+  private constructor(settings: Settings) {
+    this.settings = settings;
+    this.application = new Application(settings, (a, b) => this.isLinked(a, b));
+  }
+
+  static async start({ settings, home, ...options }: SiteOptions): Promise<Site> {
+    const site = new Site(settings);
+    const swarm: SimulatedSwarm = await createSimulatedSwarm({
       ...options,
-      onProgram: (host, { type, task }) => {
-        if (type !== "start") site.#running.delete(task.id);
-        else site.#running.set(task.id, { host, task, order: site.starts.push(host) });
-        site.#write();
-      },
+      onProgram: (host, event) => site.application.onProgram(host, event, swarm.nowMs),
     });
     site.swarm = swarm;
-    site.home = swarm.host(home ?? swarm.hosts.length);
-    await site.#deploy({
-      [STANDBY_EVERY_LABEL]: "30s",
-      [STANDBY_FAILOVER_LABEL]: "auto",
-      ...labels,
-    });
-    for (const { fences } of swarm.hosts) fences.onChange = () => site.#write();
-    site.#keepWriting();
+    site.#keepWorking();
+    const others = swarm.hosts.filter(({ number }) => number !== (home ?? swarm.hosts.length));
+    const { web, worker, ...withVolumes } = settings;
+    for (const host of others) await swarm.settle(site.setAvailability(host, "pause"));
+    await swarm.settle(site.deploy({ spec: specOf(withVolumes, 1) }));
+    for (const host of others) await swarm.settle(site.setAvailability(host, "active"));
+    if (web ?? worker) await swarm.settle(site.deploy({ spec: specOf(settings, 1) }));
     return site;
   }
 
   get control() {
-    return this.swarm.leader!.manager!.control;
+    const control = this.swarm.leader?.manager?.control;
+    if (control === undefined) throw new Error("there is no leader");
+    return control;
   }
 
   get view() {
     return this.swarm.leader?.manager?.store.view();
   }
 
-  get volume(): Volume | undefined {
-    return this.view && volumeNamed(this.view, "data");
+  get roles(): Role[] {
+    return (["db", "web", "worker", "files"] as const).filter((role) => this.settings[role]);
   }
 
-  get standby(): SimulatedHost {
-    return this.swarm.hosts.find(({ nodeId }) => nodeId === this.volume?.standby?.copy?.nodeId)!;
+  get volumeNames(): string[] {
+    return this.settings.files ? [ROWS, FILES] : [ROWS];
   }
 
-  /** The numbers of the hosts whose tasks answer now. */
-  get answering(): number[] {
-    return [...this.#running.values()].flatMap(({ host, task }) =>
-      host.fences.letsPass(task) ? host.number : [],
+  get deployment() {
+    return this.view?.byName("stack", SHOP)?.deployment;
+  }
+
+  get home(): SimulatedHost {
+    return this.hostOf(this.volume()?.nodeId)!;
+  }
+
+  get standby(): SimulatedHost | undefined {
+    return this.hostOf(this.volume()?.standby?.copy?.nodeId);
+  }
+
+  volume(name = ROWS): Volume | undefined {
+    return this.view && volumeNamed(this.view, name);
+  }
+
+  hostOf(id: string | undefined): SimulatedHost | undefined {
+    return this.swarm.hosts.find(({ nodeId }) => nodeId === id);
+  }
+
+  say(text: string): void {
+    this.transcript.push(`${(this.swarm.nowMs / 1_000).toFixed(1)} ${text}`);
+    this.swarm.record("user", text);
+  }
+
+  breakLink(from: SimulatedHost, to: SimulatedHost): void {
+    this.swarm.network.cut(from, to);
+    this.#brokenLinks.add(`${from.number} ${to.number}`).add(`${to.number} ${from.number}`);
+  }
+
+  cutOff(host: SimulatedHost): void {
+    for (const other of this.swarm.hosts.filter((each) => each !== host)) {
+      this.breakLink(host, other);
+      this.breakLink(other, host);
+    }
+  }
+
+  isLinked(a: SimulatedHost, b: SimulatedHost): boolean {
+    return !this.#brokenLinks.has(`${a.number} ${b.number}`);
+  }
+
+  heal(): void {
+    this.swarm.network.heal();
+    this.#brokenLinks.clear();
+  }
+
+  /** Whether `volume ls` shows `failover armed` for all volumes. */
+  async isArmed(): Promise<boolean> {
+    const volumes = await this.swarm.leader?.client.volumes.list().catch(() => undefined);
+    return this.volumeNames.every((name) =>
+      volumes?.some(({ Name, Standby }) => Name === name && Standby?.AutoFailover?.Armed),
     );
   }
 
-  async update(change: (spec: ServiceSpec) => ServiceSpec): Promise<void> {
-    const { id, version, spec } = this.view!.byName("service", "db")!;
-    await this.swarm.settle(this.control.updateService({ id, version, spec: change(spec) }));
+  /** The findings of `explain stack`. */
+  async explain(): Promise<readonly Finding[]> {
+    return (await this.control.explainStack(SHOP)).findings;
   }
 
-  /** Returns the virtual time until `isTrue`. */
-  async until(what: string, isTrue: () => unknown, timeoutMs = 300_000): Promise<number> {
-    for (let ms = 0; ms <= timeoutMs; ms += WRITE_MS) {
-      if (isTrue()) return ms;
-      await this.swarm.advance(WRITE_MS);
-    }
-    throw new Error(`waited in vain for ${what}: ${JSON.stringify(this.volume)}`);
+  async setAvailability({ nodeId = "" }: SimulatedHost, availability: NodeSpec["availability"]) {
+    const { id, version, spec } = this.view!.get("node", nodeId)!;
+    await this.control.updateNode({ id, version, spec: { ...spec, availability } });
   }
 
-  untilArmed(): Promise<number> {
-    const isHeld = (name: string) =>
-      this.view && volumeNamed(this.view, name)?.standby?.lease?.state === "held";
-    return this.until("the leases", () => NAMES.every(isHeld));
-  }
-
-  async #deploy(labels: Labels): Promise<void> {
-    const { swarm, control } = this;
-    const setOthers = async (availability: "pause" | "active"): Promise<void> => {
-      for (const { nodeId = "" } of swarm.hosts.filter((host) => host !== this.home)) {
-        const { id, version, spec } = this.view!.get("node", nodeId)!;
-        await swarm.settle(control.updateNode({ id, version, spec: { ...spec, availability } }));
-      }
+  /** Resolves to the last deployment when it has ended. That may be an automatic rollback. */
+  async deploy(request: Omit<DeployRequest, "name">) {
+    const { number } = await this.control.deployStack({ name: SHOP, ...request });
+    const hasEnded = () => {
+      const { number: latest = 0, state } = this.deployment ?? {};
+      return latest >= number && state !== "deploying";
     };
-    await setOthers("pause");
-    const network = await swarm.settle(control.createNetwork({ spec: networkSpec("back") }));
-    const { spec } = serviceOf("db", { image: "postgres", mounts: NAMES.map(volume) });
-    await swarm.settle(control.createService({ spec: inNetwork(spec, network) }));
-    await this.until("the volume", () => this.volume?.isCreated);
-    await setOthers("active");
-    await this.update((current) => ({ ...current, labels: { ...current.labels, ...labels } }));
-    await this.until("the copy", () => this.volume?.standby?.copy);
+    while (!hasEnded()) await this.swarm.sleep(STEP_MS);
+    return this.deployment!;
   }
 
-  #keepWriting(): void {
-    this.#write();
-    this.swarm.setTimer(WRITE_MS, () => this.#keepWriting());
-  }
-
-  #write(): void {
-    const nowMs = Math.floor(this.swarm.nowMs);
-    for (const { host, task, order } of this.#running.values()) {
-      for (const name of NAMES) host.tasks.volumes.contents.set(name, String(nowMs));
-      const successor = this.starts.slice(order).find((other) => other !== host);
-      if (!host.fences.letsPass(task)) this.fencedWrites += 1;
-      else if (successor !== undefined) {
-        this.violation ??= `${host.name} confirms a write at ${nowMs} ms, after a task has started on ${successor.name}`;
-      }
+  /** Lets time pass until `isTrue`. Returns whether that came in time. */
+  async until(seconds: number, isTrue: () => unknown): Promise<boolean> {
+    const endMs = this.swarm.nowMs + seconds * 1_000;
+    while (!(await this.swarm.settle(Promise.resolve(isTrue())))) {
+      if (this.swarm.nowMs >= endMs) return false;
+      await this.swarm.advance(STEP_MS);
     }
+    return true;
+  }
+
+  #keepWorking(): void {
+    this.application.step(this.swarm.nowMs);
+    this.swarm.setTimer(STEP_MS, () => this.#keepWorking());
   }
 }

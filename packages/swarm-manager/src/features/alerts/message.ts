@@ -1,4 +1,5 @@
 import { clusterOf, type OpenAlert, type Transaction } from "@waggle/swarm-state";
+import { isFailingOver } from "../../rules/failover.ts";
 import { usableCopyOf } from "../../rules/standby.ts";
 import { isNodeLost } from "../../rules/volume-advice.ts";
 import { pluralize, durationText, abbreviateList } from "../../rules/format.ts";
@@ -106,7 +107,7 @@ function* failoverLines(tx: Transaction, nodeIds: ReadonlySet<string>): Generato
   const namedStoreIds = new Set<string>();
   for (const nodeId of nodeIds) {
     for (const volume of tx.listBy("volume", "node", nodeId)) {
-      const copy = usableCopyOf(tx, volume);
+      const copy = isFailingOver(tx, volume) ? undefined : usableCopyOf(tx, volume);
       if (copy === undefined || isNodeLost(tx, copy.nodeId) || namedStoreIds.has(copy.storeId)) {
         continue;
       }

@@ -13,6 +13,7 @@ import { findingsOfNode } from "../../explain/explain-node.ts";
 import { findingsOfService } from "../../explain/explain-service.ts";
 import type { Finding, FindingCause } from "../../explain/explanation.ts";
 import { failingWorkFinding } from "../../explain/failing-work.ts";
+import { protectionOf } from "../../explain/failover.ts";
 import { withFork } from "../../explain/fork.ts";
 import { ingressFindings } from "../../explain/ingress.ts";
 import { stateFindings } from "../../explain/state-check.ts";
@@ -21,7 +22,7 @@ import { isLive } from "../../planner/task-predicates.ts";
 import { namedNode } from "../../rules/format.ts";
 import { explainFailingRoutes, failingRoutesOf } from "../routes/failing.ts";
 import { explainCertificates } from "../routes/views.ts";
-import { explainFailures } from "../stacks/explain.ts";
+import { explainFailures, explainUndoneJobs } from "../stacks/explain.ts";
 import { causeCodesOfNode, causeCodesOfPaths, causeCodesOfService, isCrash } from "./causes.ts";
 import { ALERT_AFTER_MS, ALERT_LINE_MAX } from "./limits.ts";
 import { isLost, isRetired, lostNodeOfFinding, lostNodeOfStack } from "./lost-nodes.ts";
@@ -74,10 +75,12 @@ const TASK_CAUSES: ReadonlySet<FindingCause> = new Set([
   ...(["waits-for-volume", "waits-for-old-task"] as const),
 ]);
 
-/** A node reports these causes, so its services need no alerts for them. */
-const NODE_CAUSES: ReadonlySet<FindingCause> = new Set([
+/** A node or a volume reports these causes, so its services need no alerts for them. */
+const REPORTED_CAUSES: ReadonlySet<FindingCause> = new Set([
   "node-condition",
   "port-not-open",
+  "auto-failover",
+  "failing-over",
 ] as const);
 
 /**
@@ -151,6 +154,7 @@ export class ProblemScanner {
       return [
         ...this.#found.values(),
         work,
+        await failoverProblems(context),
         backupProblems(context),
         offsiteProblems(context),
         ingressProblems(context),
@@ -198,11 +202,17 @@ async function problemsOf(
       ...about(`node ${namedNode(view, id).name}`, nodeCapacityFindings(view, object)),
     ];
   }
-  const key = `${name}/deployment`;
-  const subject = `stack ${object.name}`;
-  const findings = explainFailures(view, object).filter(isProblem);
   const causeCodes = [`revision-${object.deployment.number}`];
-  return findings.map((finding) => ({ key, subject, finding, causeCodes }));
+  return about(`stack ${object.name}`, [
+    ...explainFailures(view, object)
+      .filter(isProblem)
+      .map((finding) => ({ topic: "deployment", finding, causeCodes })),
+    ...explainUndoneJobs(view, object).map((finding) => ({
+      topic: finding.cause,
+      finding,
+      causeCodes: [],
+    })),
+  ]);
 }
 
 /**
@@ -258,7 +268,7 @@ async function problemsOfService(context: ExplainContext, service: Service): Pro
     };
   };
   return findings
-    .filter((finding) => isProblem(finding) && !NODE_CAUSES.has(finding.cause))
+    .filter((finding) => isProblem(finding) && !REPORTED_CAUSES.has(finding.cause))
     .map(problemOf);
 }
 
@@ -279,6 +289,19 @@ function problemsOfWork(view: View, work: FailingWork): Problem[] {
   return [
     { key: `work/${reconciler}/failing`, subject, finding, causeCodes: [work.code], lostNodeId },
   ];
+}
+
+/** One cause can disarm the failover of many volumes, so they share one alert. */
+async function failoverProblems(context: ExplainContext): Promise<Problem[]> {
+  const problems: Problem[] = [];
+  for (const volume of context.view.listBy("volume", "state", "standby")) {
+    const protection = protectionOf(context, volume);
+    await context.pause();
+    if (protection === undefined || !isProblem(protection.finding)) continue;
+    const { topic, ...rest } = protection;
+    problems.push({ key: `swarm/failover/${topic}`, subject: "automatic failover", ...rest });
+  }
+  return problems;
 }
 
 function backupProblems(context: ExplainContext): Problem[] {

@@ -1,10 +1,12 @@
 import type {
+  DeploymentFailure,
   Revision,
   Service,
   ServiceProgress,
   Stack,
   StackService,
   Transaction,
+  View,
 } from "@waggle/swarm-state";
 import { KEPT_IMAGES_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { DEFAULT_INGRESS } from "../../control/methods/network.ts";
@@ -13,6 +15,8 @@ import { requireObject } from "../../require.ts";
 import { contentOf, deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
 import { durationText } from "../../rules/format.ts";
 import { guardTransaction } from "../users/access/guard.ts";
+import { requestCopiesAfter } from "./data/early-copies.ts";
+import { undoneJobsOf } from "./data/undone-jobs.ts";
 import { nextRecoveryPointStep } from "./data-steps.ts";
 import { beginDeployment, jobRunsOf, type DeploymentIntent } from "./deployments.ts";
 import { awaitedJobs, cancelJobs, givenUpAtMs } from "./earlier-jobs.ts";
@@ -53,6 +57,13 @@ export function advanceDeployment(
   const times = { nowMs: tx.nowMs, beganAtMs, timeoutMs, graceUntilMs };
   const first = nextRecoveryPointStep(context, stack, times);
   if (first?.type === "wait") return first.untilMs;
+  // A rollback whose data have not arrived has stopped services, which must start again.
+  const hasStoppedServices = first?.type === "fail" && stack.deployment.data?.stopped !== undefined;
+  const failure = hasStoppedServices ? first.failure : lostJobFailure(tx, stack);
+  if (failure !== undefined) {
+    tx.update(finishDeployment({ ...context, tx }, stack, { type: "end", failure }));
+    return tx.nowMs;
+  }
   if (first !== undefined) {
     const change =
       first.type === "record"
@@ -73,10 +84,18 @@ export function advanceDeployment(
   let ending: EndStep | undefined;
   for (const step of nextStepBatch(steps)) ending ??= tryStep(context, step);
   const advanced = { ...stack, progress: [...rollout.progress.values()] };
-  tx.update(
-    ending === undefined ? advanced : finishDeployment({ ...context, tx }, advanced, ending),
-  );
+  const after = ending ? finishDeployment({ ...context, tx }, advanced, ending) : advanced;
+  tx.update(after);
+  requestCopiesAfter(tx, stack, after);
   return wakeAtMs;
+}
+
+/** The failure of a deployment whose new services would run on data from before its own jobs. */
+function lostJobFailure(view: View, stack: Stack): DeploymentFailure | undefined {
+  const { number } = stack.deployment;
+  const lost = undoneJobsOf(view, stack).find(({ revision }) => revision === number);
+  const message = `volume ${lost?.volume} has gone back to data from before this job`;
+  return lost && { service: lost.job, message };
 }
 
 /** As many steps as fit into one transaction. */
@@ -221,13 +240,16 @@ type Target = Pick<DeploymentIntent, "revisionId" | "source" | "rollbackTo" | "k
  */
 function rollbackAfter(context: WriteContext, stack: Stack): Target | undefined {
   const { tx, rollout } = context;
-  if (rollout.isRollback) {
+  const { data } = stack.deployment;
+  if (rollout.isRollback && (data === undefined || data.phase === "done")) {
     const { source, rollbackTo } = stack.deployment;
     const switched = switchImages(rollout, stack);
     return switched && { source, rollbackTo, ...writePartialRollback(context, switched) };
   }
   const good = lastGoodOf(stack.history);
   if (good === undefined) return undefined;
+  // The data are still those of the deployment that was to be replaced.
+  if (rollout.isRollback && good.number !== data?.replaces) return undefined;
   const { revisionId, source, number: rollbackTo } = good;
   const mixed = keepImages(rollout, stack, contentOf(tx, good));
   return { revisionId, source, rollbackTo, ...(mixed && writePartialRollback(context, mixed)) };

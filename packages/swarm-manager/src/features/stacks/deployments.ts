@@ -7,7 +7,7 @@ import {
 } from "@waggle/swarm-state";
 import { MOMENTS_SINCE, SOURCES_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { runsImmediately } from "../../control/methods/service.ts";
-import { isUntouched } from "../../rules/revision-runs.ts";
+import { deploymentOfRun, isUntouched } from "../../rules/revision-runs.ts";
 import { cancelJobs } from "./earlier-jobs.ts";
 import { initialProgress } from "./initial-progress.ts";
 import { DEPLOYMENTS_KEPT } from "./limits.ts";
@@ -69,8 +69,8 @@ export function jobRunsOf(view: View, stack: Stack): readonly number[] | undefin
   const { rollbackTo } = stack.deployment;
   if (rollbackTo !== undefined) return all.find(({ number }) => number === rollbackTo)?.jobsRanIn;
   const numbers = contentOf(view, stack.deployment).services.flatMap(({ spec }) => {
-    const job = runsImmediately(spec) ? view.byName("service", spec.name)?.jobStatus : undefined;
-    return (job && all.findLast(({ createdAtMs }) => createdAtMs <= job.startedAtMs)?.number) ?? [];
+    const job = runsImmediately(spec) ? view.byName("service", spec.name) : undefined;
+    return (job && deploymentOfRun(stack, job)) ?? [];
   });
   return numbers.length === 0 ? undefined : [...new Set(numbers)];
 }

@@ -16,6 +16,7 @@ import { findStack, lastGoodOf, membersOf } from "../../rules/stack-members.ts";
 import { pluralize, namedTask } from "../../rules/format.ts";
 import { explainRoutes } from "../routes/views.ts";
 import type { StackServiceStatus } from "./api.ts";
+import { undoneJobsOf } from "./data/undone-jobs.ts";
 import { stackView } from "./status.ts";
 
 export async function explainStack(
@@ -24,7 +25,11 @@ export async function explainStack(
 ): Promise<Omit<Explanation, "kind">> {
   const { view } = context;
   const { id, name, deployment, services, isRemoving } = stackView(view, stack);
-  const findings = [...explainFailures(view, stack), ...explainKeptImages(stack)];
+  const findings = [
+    ...explainFailures(view, stack),
+    ...explainUndoneJobs(view, stack),
+    ...explainKeptImages(stack),
+  ];
   findings.push(...(await explainServicePaths(context, membersOf(view, "service", name))));
   const open = services.filter(({ state }) => state !== "ready");
   for (const status of open.slice(0, FINDINGS_MAX)) {
@@ -68,7 +73,8 @@ async function explainOpenService(
   const causes = (own?.findings ?? []).filter(
     ({ cause }) =>
       !["node-votes", "standby", "cluster-member-missing", "cluster-shares-node"].includes(cause) &&
-      !["points-moving", "points-stay", "auto-failover", "failed-over"].includes(cause) &&
+      !["points-moving", "points-stay"].includes(cause) &&
+      !["auto-failover", "failing-over", "failed-over"].includes(cause) &&
       cause !== "path-blocked" &&
       !(hasFailed && cause === "update-paused"),
   );
@@ -119,6 +125,15 @@ export function explainFailures(view: View, { name, deployment, history }: Stack
   });
 }
 
+/** The jobs whose effects the running services need, and the data may lack. */
+export function explainUndoneJobs(view: View, stack: Stack): Finding[] {
+  return undoneJobsOf(view, stack).map(({ job, revision, volume }) => {
+    const text = `Volume ${volume} has gone back to data from before the job ${job} of revision ${revision}, so the services may run without its migration.`;
+    const advice = ["Run `swarm-node deploy` again. It runs that job."];
+    return problem("job-undone", text, { advice });
+  });
+}
+
 function explainKeptImages({ deployment: { keptImages = [] } }: Stack, only?: string): Finding[] {
   const advice = ["Keep that image in the Compose file when you deploy again."];
   return keptImages
@@ -127,13 +142,15 @@ function explainKeptImages({ deployment: { keptImages = [] } }: Stack, only?: st
 }
 
 /**
- * What a deployment in progress has to do with the service, or why a rollback has left it its
- * image.
+ * What a deployment in progress has to do with the service. Otherwise the undone jobs of its stack,
+ * and why a rollback has left it its image.
  */
 export function explainDeployment(view: View, { spec }: Service): Finding[] {
   const stack = findStack(view, spec.labels[STACK_LABEL] ?? "");
   if (stack === undefined) return [];
-  if (stack.deployment.state !== "deploying") return explainKeptImages(stack, spec.name);
+  if (stack.deployment.state !== "deploying") {
+    return [...explainUndoneJobs(view, stack), ...explainKeptImages(stack, spec.name)];
+  }
   const status = stackView(view, stack).services.find(({ name }) => name === spec.name);
   if (status === undefined || status.state === "ready") return [];
   const { state, message } = status;

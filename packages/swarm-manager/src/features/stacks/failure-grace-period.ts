@@ -10,6 +10,7 @@ import {
 import { isJob } from "../../control/methods/service.ts";
 import { hasHealthCheck } from "../../planner/clusters/members.ts";
 import { hadToLeaveNode } from "../../planner/restart-policy.ts";
+import { dependenciesOf } from "../../rules/stack-members.ts";
 import { FAILING_DEPENDENT_MS_MAX, FAILING_MS_MAX, UNHEALTHY_UPDATE_MS_MAX } from "./limits.ts";
 import type { Rollout } from "./rollout.ts";
 
@@ -37,7 +38,8 @@ export function failureGracePeriodOf(
 ): FailureGracePeriod {
   const failure = rollout.taskSummary(name)?.failures.at(-1);
   if (failure === undefined || !mayHaveMissedDependency(failure)) return { ms: FAILING_MS_MAX };
-  const needed = dependenciesOf(rollout, name);
+  const { services } = rollout.content;
+  const needed = dependenciesOf(services, name);
   const isStarting = (other: string): boolean =>
     rollout.hasNewTasks(other) && !isJobIn(rollout, other);
   const starting = [...needed].filter(isStarting);
@@ -51,7 +53,7 @@ export function failureGracePeriodOf(
     return other !== name && (spec === undefined || !hasHealthCheck(spec));
   });
   const awaits = unchecked.find(
-    (other) => rollout.isFirstStart(other) && !dependenciesOf(rollout, other).has(name),
+    (other) => rollout.isFirstStart(other) && !dependenciesOf(services, other).has(name),
   );
   if (awaits !== undefined && !wasKilled(failure)) return { ms: timeoutMs, awaits };
   const isDoubtful = (other: string): boolean =>
@@ -94,16 +96,6 @@ function wasDependencyInterrupted(
   return [...view.tasksOfService(view.byName("service", needed)?.id ?? "")].some(
     (task) => task.updatedAtMs >= sinceMs && (wasInterrupted(task) || hadToLeaveNode(task)),
   );
-}
-
-/** Lists the direct and indirect dependencies of a service. */
-function dependenciesOf({ services }: Rollout, name: string): Set<string> {
-  const found = new Set([name]);
-  for (const each of found) {
-    for (const { service } of services.get(each)?.dependsOn ?? []) found.add(service);
-  }
-  found.delete(name);
-  return found;
 }
 
 function isJobIn({ services }: Rollout, name: string): boolean {

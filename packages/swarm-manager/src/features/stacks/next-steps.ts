@@ -12,6 +12,7 @@ import { durationText } from "../../rules/format.ts";
 import { awaitedMember, toleratesLostReplicas } from "./cluster-rollout.ts";
 import { Handover, surplusServices } from "./handover.ts";
 import { failureGracePeriodOf } from "./failure-grace-period.ts";
+import { outageUntilMs } from "./recovery/outages.ts";
 import type { Rollout } from "./rollout.ts";
 import { assessService, type DeploymentTimes } from "./service-health.ts";
 
@@ -172,6 +173,10 @@ function stepsOfUpdating(
   if (verdict.type === "resume") return immediately([{ type: "resume", service }]);
   if (verdict.type === "replace") return immediately([{ ...verdict, name }]);
   if (verdict.type === "failed") {
+    // No other revision is left to try, and the service starts again after the outage.
+    const excusedUntilMs = rollout.isRollback && !isUpdate ? outageUntilMs(view, service) : 0;
+    const waitUntilMs = Math.min(excusedUntilMs, progress.sinceMs + times.timeoutMs);
+    if (times.nowMs < waitUntilMs) return { steps: [], wakeAtMs: waitUntilMs };
     const { message, taskId } = verdict;
     return record(name, { state: "failed", failure: { service: name, message, taskId } });
   }

@@ -21,8 +21,9 @@ import { deepEqual } from "../../internal/deep-equal.ts";
 import { isLive, isUnassigned } from "../../planner/task-predicates.ts";
 import { requireObject } from "../../require.ts";
 import { isScheduled } from "../../rules/schedules/labels.ts";
+import { undoneRunOf } from "./data/undone-jobs.ts";
 import { JOB_TASKS_CANCELLED_MAX } from "./limits.ts";
-import type { MemberKind } from "../../rules/stack-members.ts";
+import { findStack, type MemberKind } from "../../rules/stack-members.ts";
 import type { Rollout } from "./rollout.ts";
 
 /** The context of a deployment's writes. `rollout` reads from `tx`. */
@@ -117,6 +118,11 @@ export function restartReason(rollout: Rollout, wanted: StackService): string | 
   if (isScheduled(spec)) return undefined;
   const summary = rollout.taskSummary(spec.name);
   if ((summary?.lastAttempt ?? summary?.lost[0]) !== undefined) return "its last run failed";
+  const stack = findStack(rollout.view, rollout.name);
+  const undone = stack && undoneRunOf(rollout.view, stack, rollout.content, wanted);
+  if (undone !== undefined) {
+    return `volume ${undone.volume} has gone back to data from before its last run`;
+  }
   const keepsRunning = spec.task.restart.condition === "any" && !mayComplete(spec) && !isJob(spec);
   if (keepsRunning && (summary?.completed ?? 0) > 0) {
     return "it has ended, and is now to keep running";

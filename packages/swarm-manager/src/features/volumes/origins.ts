@@ -3,7 +3,7 @@ import { STACK_LABEL } from "@waggle/swarm-state";
 import type { DataOrigin, Stack, Transaction, View, Volume } from "@waggle/swarm-state";
 import { MOMENTS_SINCE, operationOf, understoodVersion } from "@waggle/swarm-state/internal";
 import { allConsumersOf } from "../../planner/volumes/consumers.ts";
-import { runsOf } from "../../rules/revision-runs.ts";
+import { hasBegunJobs, hasRunJobs, runsOf } from "../../rules/revision-runs.ts";
 import { deploymentsOf, findStack } from "../../rules/stack-members.ts";
 import { asideIdOf } from "./history.ts";
 import { ASIDES_RECORDED_MAX } from "./limits.ts";
@@ -28,16 +28,20 @@ export function currentOrigin(view: View, group: readonly Volume[]): DataOrigin 
     stackId: stack.id,
     revision: run.number,
     isDeployed: run.state === "deployed",
+    ...(run === stack.deployment &&
+      state !== "deployed" &&
+      hasRunJobs(view, stack) && { hasJobs: true }),
     undone: [...new Set(undone)],
   };
 }
 
-/** Whether the data may lack the effects of this deployment of their stack. */
+/** Whether the data may lack the effects of the jobs of this deployment of their stack. */
 export function mayLackDeployment(
-  { revision, isDeployed, undone = [] }: DataOrigin,
+  { revision, isDeployed, hasJobs = false, undone = [] }: DataOrigin,
   number: number,
 ): boolean {
-  return number > revision || (number === revision && !isDeployed) || undone.includes(number);
+  const isComplete = isDeployed || hasJobs;
+  return number > revision || (number === revision && !isComplete) || undone.includes(number);
 }
 
 /** The origin for a move, if all managers can store it. */
@@ -51,9 +55,11 @@ export function withOriginRecords(tx: Transaction, volume: MovingVolume): Moving
   const operation = operationOf(volume);
   const goesBack = operation.type === "restore" || operation.type === "failover";
   if (!goesBack || understoodVersion(tx) < MOMENTS_SINCE) return volume;
+  const replacedAtMs =
+    operation.type === "failover" ? (operation.fencedAtMs ?? tx.nowMs) : tx.nowMs;
   const restored = {
     ...volume,
-    restoredFrom: operation.origin && withUndone(tx, operation.origin),
+    restoredFrom: operation.origin && withUndone(tx, operation.origin, replacedAtMs),
   };
   // On another node, only an old copy is set aside. An earlier import may have left half its data.
   if (!isOverwrittenBy(volume, move.id)) return restored;
@@ -62,14 +68,20 @@ export function withOriginRecords(tx: Transaction, volume: MovingVolume): Moving
   return { ...restored, asides: [...asides, aside].slice(-ASIDES_RECORDED_MAX) };
 }
 
-/** Adds the deployments since the origin, and forgets those that no kept one refers to. */
-function withUndone(view: View, origin: DataOrigin): DataOrigin | undefined {
+/**
+ * Adds the deployments since the origin, and forgets those that no kept one refers to.
+ * @param replacedAtMs From when no job could write to the replaced data.
+ */
+function withUndone(view: View, origin: DataOrigin, replacedAtMs: number): DataOrigin | undefined {
   const stack = view.get("stack", origin.stackId);
   if (stack === undefined) return undefined;
-  const known = deploymentsOf(stack).flatMap(({ number, jobsRanIn = [] }) => [
-    number,
-    ...jobsRanIn,
-  ]);
+  const { state, rollbackTo } = stack.deployment;
+  // The jobs of a deployment in progress may still come, and then run on the new data.
+  const isAhead =
+    state === "deploying" && rollbackTo === undefined && !hasBegunJobs(view, stack, replacedAtMs);
+  const known = (isAhead ? stack.history : deploymentsOf(stack)).flatMap(
+    ({ number, jobsRanIn = [] }) => [number, ...jobsRanIn],
+  );
   return {
     ...origin,
     undone: [...new Set(known)].filter((number) => mayLackDeployment(origin, number)),

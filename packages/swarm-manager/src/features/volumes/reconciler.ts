@@ -2,14 +2,16 @@ import { TaskAccessError } from "@waggle/swarm-state";
 import type { Change, SwarmStore, View, Volume } from "@waggle/swarm-state";
 import {
   blockOf,
+  dataSourceOf,
   messageOf,
   operationOf,
   stagingVolumeName,
   withScope,
 } from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
-import { isMountedBy } from "../../planner/volumes/pins.ts";
+import { isBlockedByMove, isMountedBy } from "../../planner/volumes/pins.ts";
 import { namedNode } from "../../rules/format.ts";
+import { isNodeLost } from "../../rules/volume-advice.ts";
 import { runFailover } from "./failover/run.ts";
 import { withoutMove } from "./leftovers.ts";
 import { MOVE_ERROR_CHARS_MAX, MOVE_GIVE_UP_MS } from "./limits.ts";
@@ -29,6 +31,9 @@ import { runRestore } from "./restore/run.ts";
 
 /** Pause between two attempts to move a volume. */
 const MOVE_RETRY_MS = 3_000;
+
+/** How long the attempts of an operation may fail while it `keepsTasksDown`. */
+const URGENT_GIVE_UP_MS = 20_000;
 
 type Context = Pick<LeaderContext, "store" | "clock" | "newId" | "logger" | "openVolumes">;
 
@@ -115,19 +120,39 @@ function countAttempt(
 
 /** Stores the error, and ends the operation unless another attempt may help. Never rejects. */
 async function noteFailure(
-  { store, logger }: Context,
+  { store, clock, logger }: Context,
   volumes: readonly MovingVolume[],
   error: unknown,
 ): Promise<void> {
   const message = messageOf(error).slice(0, MOVE_ERROR_CHARS_MAX);
   const isFinal = error instanceof TaskAccessError && error.code !== "unavailable";
+  const view = store.view();
+  const isInTheWay = volumes.some(({ id }) =>
+    keepsTasksDown(view, view.get("volume", id), clock.now()),
+  );
   await updateMoves(store, volumes, (tx, volume) => {
     const { sinceMs = tx.nowMs } = volume.move.problem ?? {};
-    const isLate = tx.nowMs - sinceMs >= MOVE_GIVE_UP_MS;
+    const isLate = tx.nowMs - sinceMs >= MOVE_GIVE_UP_MS || isInTheWay;
     const failure = message + aftermathOf(tx, volume, isFinal);
     if (isFinal || isLate) tx.update({ ...withoutMove(tx, volume), failure });
     else tx.update({ ...volume, move: { ...volume.move, problem: { message, sinceMs } } });
   }).catch((cause: unknown) => logger.warn({ error: cause }, "could not store why a move failed"));
+}
+
+/**
+ * Whether the operation keeps tasks stopped for another node's fault, although they could run on
+ * their own node. A failover gives up then, and so does any operation of a volume that must survive
+ * a lost machine.
+ */
+function keepsTasksDown(view: View, volume: Volume | undefined, nowMs: number): boolean {
+  if (volume?.move === undefined || !isBlockedByMove(volume) || blockOf(volume)) return false;
+  const { nodeId, move, standby } = volume;
+  const isUrgent =
+    operationOf(volume)?.type === "failover" || standby?.settings?.failover !== undefined;
+  if (!isUrgent || view.get("node", nodeId)?.status.state !== "ready") return false;
+  const needed = [move.toNodeId, dataSourceOf(volume)?.nodeId ?? ""];
+  const failingMs = nowMs - (move.problem?.sinceMs ?? nowMs);
+  return needed.some((id) => isNodeLost(view, id)) || failingMs >= URGENT_GIVE_UP_MS;
 }
 
 /** What an operation that fails has done to its target. */

@@ -2,7 +2,7 @@ import type { Task, Transaction } from "@waggle/swarm-state";
 import { isOneOff } from "@waggle/swarm-state/internal";
 import { draftTask } from "../../planner/new-task.ts";
 import { readReplica, replicaOf } from "../../planner/replicas.ts";
-import { endedByItself } from "../../planner/restart-policy.ts";
+import { hasCompleted } from "../../planner/restart-policy.ts";
 import { consumersOf } from "../../planner/volumes/pins.ts";
 
 /**
@@ -14,9 +14,7 @@ export function restartConsumers(tx: Transaction, name: string, newId: () => str
   for (const task of consumersOf(tx, name)) {
     const service = tx.get("service", task.serviceId);
     if (service?.spec.mode.type !== "replicated" || service.spec.mode.replicas === 0) continue;
-    const hasCompleted =
-      task.status.state === "complete" && endedByItself(task) && task.stopCause === undefined;
-    if (hasCompleted || isOneOff(task.service)) continue;
+    if (hasCompleted(task) || isOneOff(task.service)) continue;
     const replica = readReplica(tx, service, replicaOf(task));
     if (replica.finished?.id !== task.id) continue;
     const context = { view: tx, service, newId, nowMs: tx.nowMs };

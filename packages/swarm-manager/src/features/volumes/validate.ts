@@ -2,6 +2,7 @@ import { PIN_VOLUMES_LABEL, STACK_LABEL, volumeNamed } from "@waggle/swarm-state
 import type { Node, View, Volume, VolumeRestore } from "@waggle/swarm-state";
 import { blockOf, operationOf } from "@waggle/swarm-state/internal";
 import { ControlError, precondition } from "../../errors.ts";
+import { whyNoRoom } from "../../planner/failover/room.ts";
 import { hasPlatform, meetsConstraints } from "../../planner/placement.ts";
 import { isLive, mayStillRun } from "../../planner/task-predicates.ts";
 import { blockedReasonOf, offersVolumes } from "../../planner/volumes/filters.ts";
@@ -86,6 +87,15 @@ export function validateTarget(
       );
     }
   }
+}
+
+/**
+ * Checks that the node has the resources and host ports for the tasks of these volumes.
+ * @throws ControlError `failed-precondition`
+ */
+export function validateRoom(view: View, volumes: readonly Volume[], node: Node): void {
+  const lack = whyNoRoom(view, volumes, node);
+  if (lack !== undefined) throw precondition(`${lack} Nothing changed.`);
 }
 
 /**

@@ -1,6 +1,7 @@
 import { hasEnded, replicaKey, STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Labels, Node, Service, Task, View, Volume } from "@waggle/swarm-state";
 import { mountedKey, pathOfPin, taskReasonOf } from "@waggle/swarm-state/internal";
+import { createStandbyReader } from "../../planner/failover/status.ts";
 import { byAge, type ReplicaName } from "../../planner/replicas.ts";
 import { isLive } from "../../planner/task-predicates.ts";
 import { copiesOf, wouldReport } from "../../planner/volumes/copies.ts";
@@ -8,7 +9,6 @@ import { keptVolumesFor } from "../../planner/volumes/own-data.ts";
 import { consumersOf, unpinnedVolume } from "../../planner/volumes/pins.ts";
 import { createGroupNamer } from "../../planner/volumes/consumers.ts";
 import { NAMED_VOLUMES_MAX } from "../../rules/limits.ts";
-import { standbyOf } from "../../rules/standby.ts";
 import { untrackedStoresOf } from "../../rules/copy-stores.ts";
 import type { VolumeListRequest, VolumeView, WaitingTask } from "./api.ts";
 import type { MeasureContext } from "./measure.ts";
@@ -21,27 +21,38 @@ export async function listVolumes(
 ): Promise<VolumeView[]> {
   const isOfStack = (name: string): boolean =>
     view.byName("service", name)?.spec.labels[STACK_LABEL] === stack;
-  const groupNameOf = createGroupNamer(view);
+  const readers = createReaders(context, view);
   const pinned = Array.from(view.list("volume"), (volume) =>
-    volumeView(context, view, volume, groupNameOf),
+    volumeView(context, view, volume, readers),
   );
   const listed = [...pinned.filter(isWorthListing), ...unpinnedVolumes(view, { all })];
   const views = listed.filter(({ services }) => stack === undefined || services.some(isOfStack));
   return withSizes ? withMeasuredCopies(context, view, views) : views;
 }
 
+/** The volumes of one list share them, so that each service is read only once. */
+interface VolumeReaders {
+  readonly groupNameOf: (volume: Volume) => string;
+  readonly standbyOf: (volume: Volume) => VolumeView["standby"];
+}
+
+function createReaders({ clock }: MeasureContext, view: View): VolumeReaders {
+  const standbyOf = createStandbyReader(view, clock?.now() ?? Date.now());
+  return { groupNameOf: createGroupNamer(view), standbyOf };
+}
+
 export function volumeView(
-  { clock }: MeasureContext,
+  context: MeasureContext,
   view: View,
   volume: Volume,
-  groupNameOf: (volume: Volume) => string = createGroupNamer(view),
+  { groupNameOf, standbyOf }: VolumeReaders = createReaders(context, view),
 ): VolumeView {
   const services = servicesOf(view, volume.name);
   const otherStores = [...(volume.standby?.earlier ?? []), ...untrackedStoresOf(view, volume.name)];
   return {
     volume,
     group: volume.nodeId === "" ? undefined : groupNameOf(volume),
-    standby: standbyOf(view, volume, clock?.now() ?? Date.now()),
+    standby: standbyOf(volume),
     waiting: waitingTasksOf(view, volume),
     labels: labelsOf(services, volume.name),
     otherStores: otherStores.length === 0 ? undefined : otherStores,

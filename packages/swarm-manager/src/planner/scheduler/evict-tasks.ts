@@ -1,8 +1,7 @@
 import { hasEnded, type Node, type View } from "@waggle/swarm-state";
 import { missingCapability } from "../capabilities.ts";
-import { hasUnits } from "../generic-resources.ts";
 import { canJoin } from "../network-needs.ts";
-import { countTask, emptyUsage, type NodeUsage, type UsedNode } from "../node-usage.ts";
+import { countTask, emptyUsage, hasEnough, type UsedNode } from "../node-usage.ts";
 import type { PlanBuilder } from "../plan-builder.ts";
 import { shutDown } from "../replica-tasks.ts";
 import { byAge } from "../replicas.ts";
@@ -55,10 +54,4 @@ function evictFromNetworks(view: View, out: PlanBuilder, node: Node): boolean {
     isAnyStopped = true;
   }
   return isAnyStopped;
-}
-
-function hasEnough(node: Node, { nanoCpus, memoryBytes, generic }: NodeUsage): boolean {
-  const total = node.description?.resources;
-  if (total === undefined) return true;
-  return nanoCpus <= total.nanoCpus && memoryBytes <= total.memoryBytes && hasUnits(node, generic);
 }

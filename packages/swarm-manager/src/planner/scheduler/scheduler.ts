@@ -21,6 +21,7 @@ import { PinWriter, requiredFieldsOf } from "../volumes/pin-writer.ts";
 import { VolumePins } from "../volumes/pins.ts";
 import { DueGroups } from "./due-groups.ts";
 import { evictTasks } from "./evict-tasks.ts";
+import { inPlacementOrder } from "./placement-order.ts";
 import { groupsOfNewTasks, withAssignments } from "./new-tasks.ts";
 import { createPlacementTree, type NodeChooser } from "./placement-tree.ts";
 import { PlanBudget } from "./plan-budget.ts";
@@ -44,7 +45,8 @@ import { WaitingTasks } from "./waiting-tasks.ts";
  * A task that fits on no node stays `pending`, with the reasons in `status.error`. It is tried
  * again whenever a node, its load or a service changes. The oldest services come first, unless so
  * many wait that they are served round-robin; see `DueGroups`. A task that is stopped before it got
- * a node becomes `shutdown`.
+ * a node becomes `shutdown`. Tasks whose volumes have a standby come before all others, which leave
+ * them their room; see `claimedRoom`.
  *
  * While no task waits, new tasks get their node before they are written; see `groupsOfNewTasks`.
  *
@@ -201,9 +203,7 @@ interface UnschedulableGroup {
 function placeGroups(context: PlacementContext, groups: readonly WaitingGroup[]): void {
   const budget = new PlanBudget(context.out, NEW_TASKS_PER_PLAN_MAX);
   const unschedulableGroups: UnschedulableGroup[] = [];
-  for (const group of groups) {
-    const sample = group.oldest();
-    if (sample === undefined) continue;
+  for (const { group, sample } of inPlacementOrder(context, groups)) {
     if (!budget.isLeftFor(sample)) return;
     const unschedulable = placeGroup(context, group, { sample, budget });
     if (unschedulable !== undefined) unschedulableGroups.push(unschedulable);

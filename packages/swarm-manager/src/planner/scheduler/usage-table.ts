@@ -14,6 +14,8 @@ export class UsageTable {
   readonly #counted = new Map<string, Task>();
   /** Tasks that the current plan assigns, counted in advance. */
   readonly #planned: Task[] = [];
+  /** Stand-ins for which the current plan keeps room. */
+  readonly #reserved: Task[] = [];
   #byLoad = new LoadOrder();
   #isComplete = false;
   readonly #onEnd: (task: Task) => void;
@@ -83,6 +85,12 @@ export class UsageTable {
     this.#planned.push(task);
   }
 
+  /** Keeps room for a task that does not exist yet, until {@link endPlan}. */
+  reserve(task: Task): void {
+    this.#add(task, 1);
+    this.#reserved.push(task);
+  }
+
   /** The tasks that the current plan has assigned so far. */
   get planned(): readonly Task[] {
     return this.#planned;
@@ -90,6 +98,7 @@ export class UsageTable {
 
   endPlan(): void {
     for (const task of this.#planned.splice(0)) this.#add(task, -1);
+    for (const task of this.#reserved.splice(0)) this.#add(task, -1);
   }
 
   #clear(): void {
@@ -97,6 +106,7 @@ export class UsageTable {
     this.#byLoad = new LoadOrder();
     this.#counted.clear();
     this.#planned.length = 0;
+    this.#reserved.length = 0;
     this.#isComplete = false;
   }
 

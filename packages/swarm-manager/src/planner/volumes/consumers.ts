@@ -12,7 +12,7 @@ type PlannedService = Pick<Service, "id" | "spec">;
  * The tasks that each service would create, by the names of their volumes. It is valid for one
  * view.
  */
-type FutureConsumersCache = Map<ServiceSpec, ReadonlyMap<string, readonly VolumeUser[]>>;
+export type FutureConsumersCache = Map<ServiceSpec, ReadonlyMap<string, readonly VolumeUser[]>>;
 
 /**
  * The live tasks that mount the volume, and those that its services would create: later runs, and

@@ -40,8 +40,8 @@ const STOP_CAUSES = [
  * - `job-restarted`: it belongs to an earlier run of its job
  * - `job-completed`: another task of its replica has completed, or the run of its scheduled job is
  *   over
- * - `volume`: its volume is moved, replaced or released (unpinned), or that of a service in its
- *   `depends_on` has failed over
+ * - `volume`: its volume is moved, replaced or released (unpinned), or a service in its
+ *   `depends_on` has come back from an outage
  */
 export type StopCause = (typeof STOP_CAUSES)[number];
 

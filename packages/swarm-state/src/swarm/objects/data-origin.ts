@@ -14,6 +14,8 @@ export interface DataOrigin {
   readonly revision: number;
   /** Whether that deployment had succeeded. Otherwise the data may lack its migration. */
   readonly isDeployed: boolean;
+  /** Whether that deployment had not succeeded, but all its jobs had. */
+  readonly hasJobs?: boolean | undefined;
   /** The deployments whose effects a restore or a failover has taken out of the data. */
   readonly undone?: readonly number[] | undefined;
 }
@@ -31,6 +33,8 @@ export const dataOriginSchema: Schema<DataOrigin> = record<DataOrigin>({
   stackId: objectId,
   revision: count,
   isDeployed: flag,
+  // Needs no new state version: without it, the jobs count as undone.
+  hasJobs: optional(flag),
   undone: optional(list(count, LIST_ITEMS_MAX)),
 });
 

@@ -1,5 +1,5 @@
 import { optional, record } from "../../helpers/schema/composites.ts";
-import { number, oneOf } from "../../helpers/schema/scalars.ts";
+import { flag, number, oneOf } from "../../helpers/schema/scalars.ts";
 import type { Schema } from "../../helpers/schema/schema.ts";
 import { longText, objectId } from "./fields.ts";
 
@@ -32,6 +32,20 @@ export interface VolumeLease {
   readonly state: (typeof LEASE_STATES)[number];
   /** What is wrong with the lease, or why the volume does not fail over, with advice. */
   readonly problem?: string | undefined;
+  /** Whether the volume's node is alive, but the leader does not reach it. */
+  readonly isLinkBroken?: boolean | undefined;
+}
+
+/** A period in which a volume's tasks may not have answered, through no fault of their own. */
+export interface VolumeOutage {
+  readonly sinceMs: number;
+  /** Absent while it lasts. */
+  readonly endedAtMs?: number | undefined;
+  /**
+   * Whether the volume's node was cut off or lost, or a task was interrupted. Otherwise a
+   * command has stopped the tasks.
+   */
+  readonly isUnplanned?: boolean | undefined;
 }
 
 /** An automatic failover. The writes between its two times stayed on the former node. */
@@ -48,6 +62,14 @@ export const volumeLeaseSchema: Schema<VolumeLease> = record<VolumeLease>({
   standbyId: objectId,
   state: oneOf(LEASE_STATES),
   problem: optional(longText),
+  // Needs no new state version: a leader that does not know it marks the node as down.
+  isLinkBroken: optional(flag),
+});
+
+export const volumeOutageSchema: Schema<VolumeOutage> = record<VolumeOutage>({
+  sinceMs: number(),
+  endedAtMs: optional(number()),
+  isUnplanned: optional(flag),
 });
 
 export const automaticFailoverSchema: Schema<AutomaticFailover> = record<AutomaticFailover>({

@@ -3,8 +3,13 @@ import { list, optional, record } from "../../helpers/schema/composites.ts";
 import { flag, number } from "../../helpers/schema/scalars.ts";
 import type { Schema } from "../../helpers/schema/schema.ts";
 import type { TaskAccessErrorReason } from "../ports/task-access.ts";
-import { AUTO_FAILOVER_SINCE, automaticFailoverSchema, volumeLeaseSchema } from "./failover.ts";
-import type { AutomaticFailover, VolumeLease } from "./failover.ts";
+import {
+  AUTO_FAILOVER_SINCE,
+  automaticFailoverSchema,
+  volumeLeaseSchema,
+  volumeOutageSchema,
+} from "./failover.ts";
+import type { AutomaticFailover, VolumeLease, VolumeOutage } from "./failover.ts";
 import { count, longText, objectId, shortText } from "./fields.ts";
 
 /**
@@ -176,6 +181,10 @@ export interface VolumeStandby {
   readonly lease?: VolumeLease | undefined;
   /** Present if an automatic failover has written the current pin. */
   readonly lastFailover?: AutomaticFailover | undefined;
+  /** The last outage of a volume that asks for automatic failover. */
+  readonly outage?: VolumeOutage | undefined;
+  /** Present while a copy that begins after this time is wanted ahead of its schedule. */
+  readonly requestedAtMs?: number | undefined;
   /** Retired copy stores, oldest first. */
   readonly earlier?: readonly RetiredCopyStore[] | undefined;
   readonly transfers?: readonly StoreTransfer[] | undefined;
@@ -256,6 +265,9 @@ export const standbySchema: Schema<VolumeStandby> = record<VolumeStandby>({
   ),
   lease: optional(volumeLeaseSchema, { since: AUTO_FAILOVER_SINCE }),
   lastFailover: optional(automaticFailoverSchema, { since: AUTO_FAILOVER_SINCE }),
+  // These two need no new state version: a leader that does not know them keeps them unchanged.
+  outage: optional(volumeOutageSchema),
+  requestedAtMs: optional(number()),
   earlier: optional(list(retiredCopyStoreSchema, LIST_ITEMS_MAX), since),
   transfers: optional(list(transferSchema, LIST_ITEMS_MAX), { since: MOMENTS_SINCE }),
   obsolete: optional(list(record(storeFields), LIST_ITEMS_MAX)),

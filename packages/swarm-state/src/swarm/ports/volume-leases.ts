@@ -76,6 +76,8 @@ export interface LeaseUpdate {
   /** The volumes whose tasks must end. Volumes that are in neither list need no lease. */
   readonly lost: readonly string[];
   readonly renewals: readonly LeaseRenewalOrder[];
+  /** Whether a node that is shutting down should wait for a last copy of its volumes. */
+  readonly awaitsCopy?: boolean | undefined;
 }
 
 /** The leases of one node, as the leader reaches them. Each call has a deadline. */

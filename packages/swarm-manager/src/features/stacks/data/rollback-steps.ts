@@ -3,7 +3,7 @@
 // the other.
 import { volumeNamed } from "@waggle/swarm-state";
 import type { DeploymentData, Transaction, View, Volume } from "@waggle/swarm-state";
-import { MOMENTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
+import { MOMENTS_SINCE, operationOf, understoodVersion } from "@waggle/swarm-state/internal";
 import { runsOf } from "../../../rules/revision-runs.ts";
 import { requireStack } from "../../../rules/stack-members.ts";
 import { beginRestore, restorationOf } from "../../volumes/restore/begin.ts";
@@ -70,12 +70,18 @@ function failureOf(
   beganAtMs: number,
 ): string | undefined {
   const failed = volumes.find(
-    ({ failure, sinceMs }) => failure !== undefined || sinceMs < beganAtMs,
+    (volume) => volume.failure !== undefined || volume.sinceMs < beganAtMs || hasFailedOver(volume),
   );
   if (failed === undefined) return undefined;
+  const cause = hasFailedOver(failed) ? "its node was lost" : "that was cancelled";
   const services =
     phase === "staging"
       ? "No service was changed"
-      : "The services that differ are stopped. Roll back again, or deploy";
-  return `volume ${failed.name} was not restored: ${failed.failure ?? "that was cancelled"}. ${services}`;
+      : "The services that it has stopped start again with the next revision";
+  return `volume ${failed.name} was not restored: ${failed.failure ?? cause}. ${services}`;
+}
+
+/** The arrival of restored data would have deleted the record of an earlier failover. */
+function hasFailedOver(volume: Volume): boolean {
+  return operationOf(volume)?.type === "failover" || volume.standby?.lastFailover !== undefined;
 }

@@ -1,10 +1,11 @@
 import { volumeNamed } from "@waggle/swarm-state";
 import type { Transaction, View, Volume, VolumeStore } from "@waggle/swarm-state";
-import { dataSourceOf, POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
+import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { precondition } from "../../../errors.ts";
 import { isAvailable } from "../../../planner/task-predicates.ts";
 import { consistencyGroupOf } from "../../../planner/volumes/consumers.ts";
 import { requireObject } from "../../../require.ts";
+import { needsOwnNode } from "../../../rules/failover.ts";
 import { usableCopyOf } from "../../../rules/standby.ts";
 import { isNodeLost, nodeStateText } from "../../../rules/volume-advice.ts";
 import { exactTimeText } from "../../../rules/exact-time.ts";
@@ -12,7 +13,7 @@ import { shellQuote } from "../../../rules/format.ts";
 import type { HistoryEntry, VolumeFailoverRequest, VolumeHistory } from "../api.ts";
 import { requireMoveCapacity, requireNotMoving } from "../move/begin.ts";
 import { storableOrigin } from "../origins.ts";
-import { notPinnedError, validateTarget } from "../validate.ts";
+import { notPinnedError, validateRoom, validateTarget } from "../validate.ts";
 import { beginOperation, cancelCompanions } from "../writes.ts";
 
 /** The copy that a failover uses, and the volumes in it. */
@@ -41,10 +42,10 @@ export function beginFailover(
   { history, newId, fencedAtMs }: FailoverContext,
 ): void {
   const named = volumeNamed(tx, request.name);
-  const hasLostSource = (volume: Volume): boolean =>
-    dataSourceOf(volume)?.nodeId === volume.nodeId && isNodeLost(tx, volume.nodeId);
-  // A move cannot end without its source.
-  if (named !== undefined && hasLostSource(named)) cancelCompanions(tx, named);
+  // Such an operation cannot end, so the failover takes its place.
+  const needsLostNode = (volume: Volume): boolean =>
+    needsOwnNode(volume) && isNodeLost(tx, volume.nodeId);
+  if (named !== undefined && needsLostNode(named)) cancelCompanions(tx, named);
   else requireNotMoving(tx, named);
   const { nodeId, storeId, atMs, names, isRecorded, hasPoints } = chooseCopy(tx, request, history);
   const node = requireObject(tx, "node", nodeId);
@@ -56,14 +57,15 @@ export function beginFailover(
   requireMoveCapacity(tx);
   const point = history.entries.find((each) => each.storeId === storeId && each.isWholeCopy);
   const groupId = newId();
-  const group = named === undefined ? [] : consistencyGroupOf(tx, named).map(({ name }) => name);
-  for (const name of new Set([...group, ...names])) {
+  const group = named === undefined ? [] : consistencyGroupOf(tx, named);
+  validateRoom(tx, group, node);
+  for (const name of new Set([...group.map((each) => each.name), ...names])) {
     const volume = volumeNamed(tx, name);
     const isCopied = names.includes(name);
     // Skip a volume that is on the target node already. The exception is an untracked copy, which
     // may replace the empty volume that a deployment created there.
     if (volume?.nodeId === nodeId && (isRecorded || !isCopied)) continue;
-    if (volume !== undefined && !hasLostSource(volume)) requireNotMoving(tx, volume);
+    if (volume !== undefined && !needsLostNode(volume)) requireNotMoving(tx, volume);
     if (volume?.isCreated === true && !isCopied) {
       throw precondition(
         `a service that mounts volume ${request.name} also has ${name}, which is not in the standby copy. Nothing changed.` +

@@ -1,33 +1,22 @@
-import type { Node, View, Volume } from "@waggle/swarm-state";
+import type { Node, View } from "@waggle/swarm-state";
 import { LEASE_RENEWAL_MS } from "@waggle/swarm-state/internal";
-import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
+import type { LeaderReconciler } from "../../../loop/reconcilers.ts";
 import { volumesOf } from "../../../planner/volumes/consumers.ts";
 import type { LeasePort } from "../../../ports/volumes.ts";
 import { offersLeases } from "../../../rules/failover.ts";
 import { namedNode } from "../../../rules/format.ts";
 import type { LeaseContacts } from "./contacts.ts";
-import { concernsLeases, recordReport, renewalsOf, updateFor, writeLease } from "./lease-state.ts";
-
-export interface LeaseContext extends LeaderContext {
-  /** Resolves when a quorum has confirmed the leader. */
-  readonly barrier: () => Promise<void>;
-}
+import { createExchange, type LeaseContext } from "./exchange.ts";
+import { concernsLeases, renewalsOf, volumesOn, writeLease } from "./lease-state.ts";
 
 /** Grants and renews leases, and tells the standbys which to renew. A key is the id of a node. */
 export function createLeaseReconciler(
-  { store, clock, barrier, newId }: LeaseContext,
+  context: LeaseContext,
   port: LeasePort,
   contacts: LeaseContacts,
 ): LeaderReconciler {
-  async function exchange(node: Node): Promise<void> {
-    const access = port.open(node);
-    const isHolder = volumesOn(store.view(), node.id).some(({ standby }) => standby?.lease);
-    const report = await access.report({ isHolder });
-    contacts.note(node.id, report);
-    await store.update((tx) => recordReport(tx, node.id, report, newId));
-    await barrier();
-    await access.update(updateFor(store.view(), node.id, report));
-  }
+  const { store, clock } = context;
+  const exchange = createExchange(context, port, contacts);
 
   async function reconcile(nodeId: string): Promise<number | undefined> {
     const view = store.view();
@@ -39,10 +28,16 @@ export function createLeaseReconciler(
       await store.update((tx) => {
         for (const volume of volumesOn(tx, nodeId)) writeLease(tx, volume, undefined);
       });
+      contacts.stopAsking(nodeId);
       return undefined;
     }
-    const hasLeftovers = node.status.state !== "down" && (hasLeases || contacts.hadLeases(nodeId));
-    if (!hasLeftovers && !isInvolved(view, nodeId)) return undefined;
+    const { held = [], renewed = [] } = contacts.lastReportOf(nodeId) ?? {};
+    const hasLeftovers =
+      node.status.state !== "down" && (hasLeases || held.length + renewed.length > 0);
+    if (!hasLeftovers && !isInvolved(view, nodeId)) {
+      contacts.stopAsking(nodeId);
+      return undefined;
+    }
     await exchange(node).catch((error: unknown) => {
       if (store.view().get("node", nodeId)?.status.state === "ready") throw error;
     });
@@ -74,8 +69,4 @@ function keysOfNode(view: View, { id, description }: Node): string[] {
 
 function isInvolved(view: View, nodeId: string): boolean {
   return volumesOn(view, nodeId).length + renewalsOf(view, nodeId).length > 0;
-}
-
-function volumesOn(view: View, nodeId: string): Volume[] {
-  return [...view.listBy("volume", "node", nodeId)].filter(concernsLeases);
 }

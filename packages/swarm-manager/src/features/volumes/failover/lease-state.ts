@@ -9,35 +9,32 @@ import type {
   Volume,
   VolumeLease,
 } from "@waggle/swarm-state";
-import { dataSourceOf } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
-import { consistencyGroupOf } from "../../../planner/volumes/consumers.ts";
-import { setupBlocker } from "../../../planner/volumes/failover-obstacles.ts";
-import { recentFailoverOf } from "../../../rules/failover.ts";
+import { failoverObstacleOf } from "../../../planner/failover/obstacles.ts";
+import type { FutureConsumersCache } from "../../../planner/volumes/consumers.ts";
+import { hasFence, isBeingReplaced } from "../../../rules/failover.ts";
 import { namedNode } from "../../../rules/format.ts";
-import { usableCopyOf } from "../../../rules/standby.ts";
 import { isNodeLost } from "../../../rules/volume-advice.ts";
 import { MOVE_ERROR_CHARS_MAX } from "../limits.ts";
 import { withStandby } from "../standby/fields.ts";
+import type { LeaseContacts } from "./contacts.ts";
 
 /** Whether the volume has a lease, or asks for one. */
 export function concernsLeases({ standby }: Volume): boolean {
   return (standby?.lease ?? standby?.settings?.failover) !== undefined;
 }
 
-/** Whether a move gives the volume other data than those of its node, as a failover does. */
-export function isBeingReplaced(volume: Volume): boolean {
-  return volume.move !== undefined && dataSourceOf(volume)?.nodeId !== volume.nodeId;
+export function volumesOn(view: View, nodeId: string): Volume[] {
+  return [...view.listBy("volume", "node", nodeId)].filter(concernsLeases);
 }
 
 /**
  * Whether a move must wait until the volume's lost node is fenced. Without the standby's node, that
  * cannot be proven, and the user's command decides.
  */
-export function awaitsFence(view: View, { nodeId, standby }: Volume): boolean {
-  const lease = standby?.lease;
-  if (lease?.state !== "held" && lease?.state !== "revoked") return false;
-  return isNodeLost(view, nodeId) && !isNodeLost(view, lease.standbyId);
+export function awaitsFence(view: View, volume: Volume): boolean {
+  const { standbyId = "" } = volume.standby?.lease ?? {};
+  return hasFence(volume) && isNodeLost(view, volume.nodeId) && !isNodeLost(view, standbyId);
 }
 
 export function writeLease(tx: Transaction, volume: Volume, lease: VolumeLease | undefined): void {
@@ -52,46 +49,74 @@ export function recordReport(
   tx: Transaction,
   nodeId: string,
   report: LeaseReport,
-  newId: () => string,
+  { newId, contacts }: { readonly newId: () => string; readonly contacts: LeaseContacts },
 ): void {
-  for (const volume of [...tx.listBy("volume", "node", nodeId)].filter(concernsLeases)) {
+  const cache: FutureConsumersCache = new Map();
+  for (const volume of volumesOn(tx, nodeId)) {
     const lease = volume.standby?.lease;
     const isOver = lease !== undefined && isRevoked(lease);
     if (isOver && isBeingReplaced(volume)) continue;
-    const standbyId = report.stopping === "restart" ? undefined : standbyFor(tx, volume, tx.nowMs);
+    const standbyId = report.stopping === "restart" ? undefined : standbyFor(tx, volume, cache);
     if (standbyId === undefined) writeLease(tx, volume, undefined);
     else if (lease?.standbyId !== standbyId || isOver) {
       writeLease(tx, volume, { id: newId(), standbyId, state: "offered" });
-    } else writeLease(tx, volume, confirmed(tx, lease, report));
+    } else writeLease(tx, volume, confirmed(tx, lease, report, contacts));
   }
 }
 
 /** The node to which the volume could fail over now. Without one, a lease would only do harm. */
-function standbyFor(view: View, volume: Volume, nowMs: number): string | undefined {
-  const copy = usableCopyOf(view, volume);
-  if (volume.standby?.settings?.failover === undefined || copy === undefined) return undefined;
-  const group = consistencyGroupOf(view, volume);
-  const isPossible =
-    !isNodeLost(view, copy.nodeId) &&
-    !group.some((each) => recentFailoverOf(view, each, nowMs)) &&
-    setupBlocker(view, group, copy.nodeId) === undefined;
-  return isPossible ? copy.nodeId : undefined;
+function standbyFor(
+  tx: Transaction,
+  volume: Volume,
+  cache: FutureConsumersCache,
+): string | undefined {
+  if (volume.standby?.settings?.failover === undefined) return undefined;
+  return failoverObstacleOf(tx, volume, tx.nowMs, cache) ? undefined : volume.standby.copy?.nodeId;
 }
 
-function confirmed(view: View, lease: VolumeLease, { held, error }: LeaseReport): VolumeLease {
-  const status = held.find(({ id }) => id === lease.id);
+function confirmed(
+  view: View,
+  { id, standbyId }: VolumeLease,
+  { held, error }: LeaseReport,
+  contacts: LeaseContacts,
+): VolumeLease {
+  const status = held.find((each) => each.id === id);
   const state = status?.isEnforced === true ? "held" : "offered";
+  const standby = `node ${namedNode(view, standbyId).name}`;
   let problem: string | undefined;
   if (error !== undefined) {
     problem = `Its node cannot store or enforce the lease: ${error.slice(0, MOVE_ERROR_CHARS_MAX)}. Check its disk, and that its kernel has nftables for bridges.`;
   } else if (status?.reachesStandby === false) {
-    problem = `Its node does not reach node ${namedNode(view, lease.standbyId).name}, so a loss of the managers would stop its tasks. Run \`swarm-node doctor network\`.`;
+    problem = `Its node does not reach ${standby}, so a loss of the managers would stop its tasks. Run \`swarm-node doctor network\`.`;
+  } else if (contacts.outOfReachMs(standbyId) !== undefined) {
+    problem = `The leader does not reach ${standby}, which has the copy. Run \`swarm-node doctor network\`.`;
   }
-  return { ...lease, state, problem };
+  return { id, standbyId, state, problem };
+}
+
+/**
+ * Records whether a holder that does not answer the leader is alive. Returns the leases for which
+ * that is news.
+ * @param isAlive Whether gossip says so.
+ */
+export function recordBrokenLinks(
+  tx: Transaction,
+  nodeId: string,
+  { isAlive, contacts }: { readonly isAlive: boolean; readonly contacts: LeaseContacts },
+): VolumeLease[] {
+  return volumesOn(tx, nodeId).flatMap((volume) => {
+    const lease = volume.standby?.lease;
+    if (lease?.state !== "held") return [];
+    const silence = contacts.silenceOf(nodeId, lease);
+    const isBroken = silence?.isSilent === false && (isAlive || silence.reachesOnlyStandby);
+    writeLease(tx, volume, { ...lease, isLinkBroken: isBroken || undefined });
+    return isBroken && lease.isLinkBroken !== true ? lease : [];
+  });
 }
 
 /** The response to a node's report. A quorum must have confirmed `view` after that report. */
-export function updateFor(view: View, nodeId: string, { ticket, held }: LeaseReport): LeaseUpdate {
+export function updateFor(view: View, nodeId: string, report: LeaseReport): LeaseUpdate {
+  const { ticket, held, stopping } = report;
   const grants = [...view.listBy("volume", "node", nodeId)].flatMap(({ name, standby }) => {
     const lease = standby?.lease;
     if (lease === undefined || isRevoked(lease)) return [];
@@ -99,7 +124,10 @@ export function updateFor(view: View, nodeId: string, { ticket, held }: LeaseRep
     return { id: lease.id, volume: name, standby: { nodeId: lease.standbyId, address } };
   });
   const lost = held.filter((each) => isLost(view, nodeId, each)).map(({ volume }) => volume);
-  return { ticket, grants, lost, renewals: renewalsOf(view, nodeId) };
+  const isCopyDue = ({ standby }: Volume): boolean =>
+    standby?.requestedAtMs !== undefined && standby.problem === undefined;
+  const awaitsCopy = stopping === "shutdown" && volumesOn(view, nodeId).some(isCopyDue);
+  return { ticket, grants, lost, renewals: renewalsOf(view, nodeId), awaitsCopy };
 }
 
 /** The leases for which this node has the standby copy. */

@@ -1,16 +1,20 @@
 import { volumeNamed } from "@waggle/swarm-state";
 import type { Transaction, View, Volume, VolumeLease } from "@waggle/swarm-state";
+import { ControlError } from "../../../errors.ts";
 import type { LeaderReconciler } from "../../../loop/reconcilers.ts";
+import { failoverObstacleOf } from "../../../planner/failover/obstacles.ts";
 import { consistencyGroupOf, volumesOf } from "../../../planner/volumes/consumers.ts";
+import { hasFence, isBeingReplaced } from "../../../rules/failover.ts";
 import { durationText } from "../../../rules/format.ts";
 import { isNodeLost } from "../../../rules/volume-advice.ts";
+import type { VolumeHistory } from "../api.ts";
 import { beginFailover } from "./begin.ts";
 import { fetchHistory } from "../history.ts";
 import { LeaseContacts } from "./contacts.ts";
-import { createLeaseReconciler, type LeaseContext } from "./lease-reconciler.ts";
-import { isBeingReplaced, writeLease } from "./lease-state.ts";
+import type { LeaseContext } from "./exchange.ts";
+import { createLeaseReconciler } from "./lease-reconciler.ts";
+import { writeLease } from "./lease-state.ts";
 import { REBOOT_SILENCE_MS } from "./limits.ts";
-import { failoverBlocker } from "./refusals.ts";
 
 /** The interval at which the leader considers the failover of a volume whose node is down. */
 const FAILOVER_CHECK_MS = 500;
@@ -47,6 +51,7 @@ function createFailoverReconciler(
     const planned = nextStep(store.view(), name, contacts, clock.now());
     if (planned === undefined) return undefined;
     const history = planned.failsOver ? await fetchHistory(context, store.view(), name) : undefined;
+    if (history !== undefined) requireRecordedCopy(store.view(), name, history);
     await store.update((tx) => {
       // The holder may have reported meanwhile.
       const step = nextStep(tx, name, contacts, tx.nowMs);
@@ -73,6 +78,13 @@ function createFailoverReconciler(
   };
 }
 
+/** Only the node of the copy knows which revision has run on it. */
+function requireRecordedCopy(view: View, name: string, { entries, warnings }: VolumeHistory): void {
+  const { storeId } = volumeNamed(view, name)?.standby?.copy ?? {};
+  if (warnings.length === 0 || entries.some((entry) => entry.storeId === storeId)) return;
+  throw new ControlError("unavailable", warnings.join(" "));
+}
+
 function nextStep(
   view: View,
   name: string,
@@ -97,15 +109,19 @@ function nextStep(
     return wait("The leader does not reach the node of its copy.");
   }
 
-  const heardAtMs = nowMs - Math.min(...silences.map(({ ms }) => ms));
-  const refusal = isManual ? undefined : failoverBlocker(view, group, heardAtMs);
-  if (refusal !== undefined) return wait(refusal);
+  // Until the leader's last renewal, the lease shows that the copy was fresh enough.
+  const lostAtMs = nowMs - Math.min(...silences.map(({ sinceRenewalMs }) => sinceRenewalMs));
+  const obstacle = isManual ? undefined : failoverObstacleOf(view, volume, lostAtMs);
+  if (obstacle !== undefined) return wait(obstacle.text);
   if (group.every(({ standby }) => standby?.lease?.state === "revoked")) {
     if (!silences.every(({ hasRunOut }) => hasRunOut)) return wait();
     return { group, change: { state: "expired", problem: undefined }, failsOver: !isManual };
   }
   if (isManual || silences.every(({ isOverdue }) => isOverdue)) {
     return { group, change: { state: "revoked", problem: undefined } };
+  }
+  if (silences.some(({ reachesOnlyStandby }) => reachesOnlyStandby)) {
+    return wait("Its node still reaches the node of its copy, and may be serving.");
   }
   return silences.some(({ mayBeRebooting }) => mayBeRebooting)
     ? wait(`Its machine may be rebooting, and has ${durationText(REBOOT_SILENCE_MS)} to return.`)
@@ -117,9 +133,4 @@ function writeStep(tx: Transaction, { group, change }: Step): void {
     const lease = volume.standby?.lease;
     if (lease !== undefined) writeLease(tx, volume, { ...lease, ...change });
   }
-}
-
-/** Whether the volume's node enforces a lease that no failover has used yet. */
-function hasFence({ standby }: Volume): boolean {
-  return standby?.lease?.state === "held" || standby?.lease?.state === "revoked";
 }

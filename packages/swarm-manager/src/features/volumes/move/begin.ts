@@ -22,7 +22,7 @@ import type { VolumeMoveRequest } from "../api.ts";
 import { withoutMove } from "../leftovers.ts";
 import { MOVES_MAX } from "../limits.ts";
 import { isInPlace } from "../moving.ts";
-import { notPinnedError, validateSource, validateTarget } from "../validate.ts";
+import { notPinnedError, validateRoom, validateSource, validateTarget } from "../validate.ts";
 import { beginOperation, cancelCompanions } from "../writes.ts";
 
 /** Stores the move of a volume, and of those that must come with it. @throws ControlError */
@@ -44,6 +44,9 @@ export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: ()
 
   const id = uploadId ?? newId();
   const companions = companionsFor(tx, request);
+  if (stored !== undefined && operation.type === "move") {
+    validateRoom(tx, [stored, ...companions], target);
+  }
   const version = understoodVersion(tx);
   const isGroup = companions.length > 0 && version >= VOLUME_GROUPS_SINCE;
   const copiesWhileTasksRun = operation.type === "move" && version >= STANDBYS_SINCE;

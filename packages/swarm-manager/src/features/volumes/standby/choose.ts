@@ -1,5 +1,6 @@
 import type { Node, View, Volume } from "@waggle/swarm-state";
 import { homeOfMember, otherMembersOf } from "../../../planner/clusters/data.ts";
+import { whyNoStart } from "../../../planner/failover/room.ts";
 import { isAvailable } from "../../../planner/task-predicates.ts";
 import { canHostStandby, whyNoTransfer } from "../../../planner/volumes/copy-store-placement.ts";
 import { requireObject } from "../../../require.ts";
@@ -65,7 +66,7 @@ export async function chooseTarget(
   const lacksPoints =
     run.group.settings?.keepMs !== undefined && offersCopies(node) && !offersPoints(node);
   const hasFailed = lacksPoints || isUnfit(volume, node) || (await isGone(run, volume, node));
-  if (!hasFailed) return (await findWorkerTarget(run, volume, node, failedNodeIds)) ?? current;
+  if (!hasFailed) return (await findBetterTarget(run, volume, node, failedNodeIds)) ?? current;
   // Moves the node to the end of the set.
   failedNodeIds.delete(node.id);
   failedNodeIds.add(node.id);
@@ -77,26 +78,35 @@ export async function chooseTarget(
 }
 
 /**
- * A copy store on a worker, in place of one on a manager. With automatic failover, the standby's
- * node must renew the lease when the managers are lost.
+ * A copy store on a node that suits an automatic failover better: one with room for the tasks, or a
+ * worker, which can renew the lease when the managers are lost.
  */
-async function findWorkerTarget(
+async function findBetterTarget(
   run: StandbyRun,
   volume: Volume,
   current: Node,
   failedNodeIds: ReadonlySet<string>,
 ): Promise<StandbyTarget | undefined> {
-  if (run.group.settings?.failover === undefined || current.spec.role === "worker") {
-    return undefined;
-  }
-  const workers = candidatesOf(run, []).filter(
-    (node) => node.spec.role === "worker" && offersLeases(node) && !failedNodeIds.has(node.id),
+  if (run.group.settings?.failover === undefined) return undefined;
+  // A node that restarts or is paused keeps its copy.
+  const isFull = isAvailable(current) && !hasRoom(run, current);
+  if (!isFull && current.spec.role === "worker") return undefined;
+  const better = candidatesOf(run, []).filter(
+    (node) =>
+      (isFull || node.spec.role === "worker") &&
+      offersLeases(node) &&
+      !failedNodeIds.has(node.id) &&
+      hasRoom(run, node),
   );
-  if (workers.length === 0) return undefined;
-  return findTarget(run, volume, workers).catch((error: unknown) => {
+  if (better.length === 0) return undefined;
+  return findTarget(run, volume, better).catch((error: unknown) => {
     if (error instanceof CopyBlockedError) return undefined;
     throw error;
   });
+}
+
+function hasRoom({ store, group }: StandbyRun, node: Node): boolean {
+  return whyNoStart(store.view(), group, node) === undefined;
 }
 
 /**
@@ -191,9 +201,11 @@ async function findTarget(
 /**
  * Lists the candidate nodes for a standby copy, best first. Prefers nodes that have not failed,
  * then those that support recovery points, those without another member of the same cluster,
- * managers (workers, with automatic failover), and finally nodes with few standby copies.
+ * managers (workers, with automatic failover), and finally nodes with few standby copies. Among the
+ * best, an automatic failover prefers those with room for its tasks.
  */
-function candidatesOf({ store, group }: StandbyRun, failedNodeIds: readonly string[]): Node[] {
+function candidatesOf(run: StandbyRun, failedNodeIds: readonly string[]): Node[] {
+  const { store, group } = run;
   const view = store.view();
   const failureRank = ({ id }: Node): number => failedNodeIds.indexOf(id);
   const failsOver = group.settings?.failover !== undefined;
@@ -206,7 +218,7 @@ function candidatesOf({ store, group }: StandbyRun, failedNodeIds: readonly stri
     group.created.map(({ name }) => name),
   ).map(homeOfMember);
   const standbysOn = ({ id }: Node): number => view.countBy("volume", "standby", id);
-  return [...view.list("node")]
+  const best = [...view.list("node")]
     .filter((node) => isAvailable(node) && offersCopies(node) && canHostStandby(node, group))
     .sort(
       (a, b) =>
@@ -218,4 +230,7 @@ function candidatesOf({ store, group }: StandbyRun, failedNodeIds: readonly stri
         standbysOn(a) - standbysOn(b),
     )
     .slice(0, STANDBY_CANDIDATES_MAX);
+  const full = failsOver ? best.filter((node) => !hasRoom(run, node)) : [];
+  const roomRank = (node: Node): number => Number(full.includes(node));
+  return best.sort((a, b) => failureRank(a) - failureRank(b) || roomRank(a) - roomRank(b));
 }

@@ -35,7 +35,15 @@ export const NO_STANDBY: VolumeStandby = {
   problem: undefined,
   lease: undefined,
   lastFailover: undefined,
+  outage: undefined,
+  requestedAtMs: undefined,
 };
+
+/** Asks for a copy ahead of its schedule, if the volume gets copies. */
+export function requestCopy(tx: Transaction, volume: Volume): void {
+  if (volume.standby?.settings === undefined) return;
+  tx.update(withStandby(volume, { requestedAtMs: tx.nowMs }));
+}
 
 /**
  * A digest of the pins of these volumes. A copy store is valid for one such digest, recorded in

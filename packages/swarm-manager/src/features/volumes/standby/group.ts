@@ -9,6 +9,7 @@ import {
 import { blockedReasonOf } from "../../../planner/volumes/filters.ts";
 import { allConsumersOf, volumesOf } from "../../../planner/volumes/consumers.ts";
 import { wantedPointsFor } from "../../../rules/deployment-points.ts";
+import { isFailingOver } from "../../../rules/failover.ts";
 import { standbySettingsOf, usableCopyOf } from "../../../rules/standby.ts";
 import { isNodeLost, nodeStateText, recoveryOptions } from "../../../rules/volume-advice.ts";
 import { nodeNames } from "../../../rules/format.ts";
@@ -116,6 +117,6 @@ export function whyNoSource(view: View, { volumes }: ConsistencyGroup): string |
 }
 
 export function failoverAdvice(view: View, volume: Volume): string {
-  if (usableCopyOf(view, volume) === undefined) return "";
+  if (usableCopyOf(view, volume) === undefined || isFailingOver(view, volume)) return "";
   return ` To start from the standby copy, run \`swarm-node volume failover ${volume.name}\`.`;
 }

@@ -31,9 +31,13 @@ export async function maintainStandby(run: StandbyRun, retries: RetryState): Pro
 
   const [volume] = group.created;
   const point = awaitedPoint(run);
+  const isRequested = group.created.some(
+    ({ standby }) => standby?.requestedAtMs !== undefined && standby.problem === undefined,
+  );
+  const isUrgent = point !== undefined || (isRequested && group.settings !== undefined);
   let areStoresWhole = true;
-  // A deployment must not wait for a check.
-  if (retries.checkStoresAtMs <= clock.now() && point === undefined) {
+  // A deployment or a shutdown must not wait for a check.
+  if (retries.checkStoresAtMs <= clock.now() && !isUrgent) {
     await recordExpiry(run);
     areStoresWhole = await checkStores(run);
     retries.checkStoresAtMs = clock.now() + STANDBY_CHECK_MS;
@@ -47,7 +51,7 @@ export async function maintainStandby(run: StandbyRun, retries: RetryState): Pro
     const obstacle = whyNoSource(store.view(), group);
     if (obstacle !== undefined) throw new CopyBlockedError(obstacle);
 
-    const goodCopy = areStoresWhole && point === undefined ? goodCopyOf(run, volume) : undefined;
+    const goodCopy = areStoresWhole && !isUrgent ? goodCopyOf(run, volume) : undefined;
     const dueAtMs = goodCopy === undefined ? 0 : nextCopyAtMs(goodCopy, settings);
     const startAtMs = Math.max(dueAtMs, retries.retryAtMs);
     if (startAtMs > clock.now()) {

@@ -82,7 +82,9 @@ class StandbyReconciler implements LeaderReconciler {
     const previous = change.type === "update" ? change.previous : undefined;
     if (object.kind === "volume") {
       this.#interruptForVolume(object, previous as Volume | undefined);
-      return changesOnlyStandby(change) ? [] : [object.name];
+      const { requestedAtMs } = (previous as Volume | undefined)?.standby ?? {};
+      const hasNewRequest = (object.standby?.requestedAtMs ?? 0) > (requestedAtMs ?? 0);
+      return changesOnlyStandby(change) && !hasNewRequest ? [] : [object.name];
     }
     if (object.kind === "service") {
       return keysOfService(view, object, previous as Service | undefined);

@@ -29,7 +29,11 @@ export async function recordSettings(run: StandbyRun): Promise<void> {
   const { store, clock, group } = run;
   const { settings, askedBy } = group;
   if (settings !== undefined) {
-    await writeStandbys(run, () => ({ settings, askedBy }));
+    await writeStandbys(run, () => ({
+      settings,
+      askedBy,
+      ...(!settings.failover && { outage: undefined }),
+    }));
     return;
   }
   // Managers of earlier releases do not know `standby.earlier`, so the copy is not retired until
@@ -46,7 +50,7 @@ export async function recordSettings(run: StandbyRun): Promise<void> {
           ...NO_STANDBY,
           earlier: withCopyAsEarlier(store.view(), volume, clock.now() + STANDBY_UNWANTED_MS),
         }
-      : { settings: undefined, problem: undefined },
+      : { settings: undefined, problem: undefined, outage: undefined, requestedAtMs: undefined },
   );
 }
 
@@ -119,13 +123,16 @@ export async function recordCopy(
   await writeStandbys(run, (volume) => {
     const { name, sinceMs, standby } = volume;
     const copied = volumes.find((each) => each.name === name);
-    if (copied === undefined) return { problem: undefined };
+    // A request that has come since this run read its group needs another copy.
+    const served = run.group.volumes.find((each) => each.name === name)?.standby?.requestedAtMs;
+    const requestedAtMs = standby?.requestedAtMs === served ? undefined : standby?.requestedAtMs;
+    if (copied === undefined) return { problem: undefined, requestedAtMs };
     const source = { sinceMs, identity: copied.identity };
     const earlier =
       standby?.copy?.storeId === storeId
         ? standby.earlier
         : withCopyAsEarlier(run.store.view(), volume);
-    return { problem: undefined, copy: { ...copy, source }, earlier };
+    return { problem: undefined, requestedAtMs, copy: { ...copy, source }, earlier };
   });
 }
 
