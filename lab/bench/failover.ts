@@ -2,18 +2,46 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { HostSwarm, type Machine, waitUntil } from "@waggle/local-swarm/testing";
 import {
+  STACK_LABEL,
   STANDBY_EVERY_LABEL,
   STANDBY_FAILOVER_LABEL,
   STANDBY_MAX_PAUSE_LABEL,
 } from "@waggle/swarm-state";
 import { findPostgres, type Host, loadPostgresImage, missingForHosts } from "@waggle/test-hosts";
 import { installNode } from "./built-node.ts";
-import { type PartOptions, type Report, row, seconds } from "./figures.ts";
+import { type PartOptions, type Report, row, seconds, summary, textRow } from "./figures.ts";
 import { startOn } from "./start-on.ts";
 import { SCALE_MB } from "./volumes/postgres.ts";
 
 const WAIT = { timeoutMs: 600_000, pollMs: 250 };
-const INSERT = "insert into orders default values returning pg_postmaster_start_time()";
+const EVERY_MS = 30_000;
+const STACK = { [STACK_LABEL]: "shop" };
+const IMAGE = "waggle-postgres:1";
+const TABLE = "create table orders (client text)";
+
+const insertFor = (client: string): string =>
+  `insert into orders (client) values ('${client}') returning pg_postmaster_start_time()`;
+
+/**
+ * Each request stores a row, and is answered with the start time of the database. As many servers
+ * do, it exits when it loses its connection, or gets none.
+ */
+const WEB_SERVER = `mkdir -p /tmp/www/cgi-bin
+cat >/tmp/www/cgi-bin/order <<END
+#!/bin/sh
+printf 'Content-Type: text/plain\\n\\n'
+PATH=$PATH PGCONNECT_TIMEOUT=2 psql -XAtq -h db -U postgres -c "${insertFor("web")}"
+END
+chmod +x /tmp/www/cgi-bin/order
+psql -h db -c 'select 1' && httpd -h /tmp/www && exec psql -h db -c 'select pg_sleep(1e9)'`;
+
+interface Outcome {
+  readonly awayMs: number;
+  readonly gapMs: number;
+  /** The confirmed writes that the new database lacks, and the time that they span. */
+  readonly asideWrites: number;
+  readonly asideMs: number;
+}
 
 /** Begins a fault, and resolves to a function that ends it. */
 type Fault = (swarm: HostSwarm, machine: Machine) => Promise<() => unknown>;
@@ -39,7 +67,8 @@ export function missingForFailover(): string | undefined {
 }
 
 /**
- * Measures the automatic failover of PostgreSQL among three managers, with a client on each side.
+ * Measures the automatic failover of PostgreSQL among three managers, until a web server in front
+ * of it answers again. Another client writes beside the old database.
  * @throws if the old database confirms a write after the new one has started.
  */
 export async function measureFailover(options: PartOptions): Promise<Report> {
@@ -47,73 +76,101 @@ export async function measureFailover(options: PartOptions): Promise<Report> {
   await using swarm = await HostSwarm.create({ managers: 3, workers: 0, program: installNode });
   await Promise.all([swarm.start(), loadPostgresImage(swarm.hosts.all)]);
   say(`a database of ${megabytes} MB`);
-  await createDatabase(swarm.machines[0]!, megabytes);
-  const figures = Object.keys(FAULTS).map((name) => ({
-    name,
-    awayMs: [] as number[],
-    gapMs: [] as number[],
-  }));
+  await createSite(swarm.machines[0]!, megabytes);
+  const figures = Object.keys(FAULTS).map((name) => ({ name, outcomes: [] as Outcome[] }));
   for (let round = 1; round <= rounds; round++) {
-    for (const { name, awayMs, gapMs } of figures) {
-      const result = await loseHome(swarm, FAULTS[name]!);
+    for (const { name, outcomes } of figures) {
+      // The faults are spread over the time between two copies.
+      const delayMs = isQuick ? 0 : ((round - 0.5) / rounds) * EVERY_MS;
+      const outcome = await loseHome(swarm, FAULTS[name]!, { client: `${name} ${round}`, delayMs });
+      const { awayMs, gapMs, asideWrites, asideMs } = outcome;
       say(
-        `${name} ${round}: ${seconds(result.awayMs)}, with ${seconds(result.gapMs)} between the writers`,
+        `${name} ${round}: ${seconds(awayMs)}, with ${seconds(gapMs)} between the writers;` +
+          ` ${asideWrites} writes of ${seconds(asideMs)} were set aside`,
       );
-      awayMs.push(result.awayMs);
-      gapMs.push(result.gapMs);
+      outcomes.push(outcome);
     }
   }
-  const rows = figures.flatMap(({ name, awayMs, gapMs }) => [
-    row(`${name} → first write of the new database`, awayMs),
-    row(`${name}: last old write → new container`, gapMs),
-  ]);
-  return { rows, json: { failover: figures } };
+  return { rows: figures.flatMap(rowsOf), json: { failover: figures } };
 }
 
-async function createDatabase({ host, node }: Machine, megabytes: number): Promise<void> {
+function rowsOf({ name, outcomes }: { name: string; outcomes: readonly Outcome[] }): string[] {
+  const all = (key: keyof Outcome): number[] => outcomes.map((outcome) => outcome[key]);
+  const { median, worst } = summary(all("asideWrites"));
+  return [
+    row(`${name} → first good answer of the web server`, all("awayMs")),
+    textRow(
+      `${name}: last old write → new container`,
+      `least ${seconds(Math.min(...all("gapMs")))}`,
+    ),
+    textRow(`${name}: writes set aside`, `median ${median}, worst ${worst}`),
+    row(`${name}: their time span`, all("asideMs")),
+  ];
+}
+
+async function createSite({ host, node }: Machine, megabytes: number): Promise<void> {
+  const { networks, services } = node.client;
+  const Networks = [{ Target: (await networks.create({ Name: "shop", Driver: "overlay" })).Id }];
   const Mounts = [{ Type: "volume" as const, Source: "data", Target: "/var/lib/postgresql/data" }];
   const Args = ["postgres", "-c", "max_wal_size=128MB"];
-  await node.client.services.create({
+  await services.create({
     Name: "db",
-    Labels: { "waggle.pin-volumes": "true" },
+    Labels: { ...STACK, "waggle.pin-volumes": "true" },
     EndpointSpec: { Ports: [{ TargetPort: 5432, PublishedPort: 5432 }] },
-    TaskTemplate: { ContainerSpec: { Image: "waggle-postgres:1", Args, Mounts } },
+    TaskTemplate: { ContainerSpec: { Image: IMAGE, Args, Mounts }, Networks },
   });
-  await waitUntil("the database", () => query(host, "create table orders (id serial)"), WAIT);
+  await waitUntil("the database", () => query(host, TABLE), WAIT);
   const scale = `--scale=${Math.ceil(megabytes / SCALE_MB)}`;
   await host.run(clientOn(host, "pgbench", "--initialize", "--init-steps=dtGvp", scale), WAIT);
+  await services.create({
+    Name: "web",
+    Labels: STACK,
+    EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 8080 }] },
+    TaskTemplate: {
+      ContainerSpec: { Image: IMAGE, Args: ["sh", "-c", WEB_SERVER], Env: ["PGCONNECT_TIMEOUT=2"] },
+      RestartPolicy: { Condition: "on-failure", MaxAttempts: 1 },
+      Networks,
+    },
+  });
   const Labels = {
-    [STANDBY_EVERY_LABEL]: "30s",
+    ...STACK,
+    [STANDBY_EVERY_LABEL]: `${EVERY_MS}ms`,
     [STANDBY_MAX_PAUSE_LABEL]: "30s",
     [STANDBY_FAILOVER_LABEL]: "auto",
   };
-  await node.client.services.update("db", (spec) => ({ ...spec, Labels }));
+  await services.update("db", (spec) => ({ ...spec, Labels }));
 }
 
 async function loseHome(
   swarm: HostSwarm,
   fault: Fault,
-): Promise<{ awayMs: number; gapMs: number }> {
+  { client, delayMs }: { readonly client: string; readonly delayMs: number },
+): Promise<Outcome> {
   const [home, standby] = await untilArmed(swarm);
-  const oldServer = await waitUntil("the old database", () => query(home.host, INSERT), WAIT);
+  const oldServer = await waitUntil("the web server", () => order(standby.host), WAIT);
   // One open connection, which also gets any response that the fence has held back.
   const beside = startOn(home.host, clientOn(home.host, "psql", "-XAtq"));
-  let lastOldMs: number | undefined;
-  beside.output.on("line", () => (lastOldMs = Date.now()));
-  beside.input.write(`${INSERT} \\watch 0.05\n`);
-  await waitUntil("the client beside it", () => lastOldMs);
+  const writesMs: number[] = [];
+  let lastAnswerMs = 0;
+  beside.output.on("line", (line: string) => line !== "" && writesMs.push(Date.now()));
+  beside.input.write(`${insertFor(client)} \\watch 0.05\n`);
+  await waitUntil("the client beside it", () => writesMs[0]);
+  await untilNextCopy(home);
+  await sleep(delayMs);
 
   const faultMs = Date.now();
   const endFault = await fault(swarm, home);
   const isNew = async (): Promise<true | undefined> => {
-    if ((await query(standby.host, INSERT)) !== oldServer) return true;
-    lastOldMs = Date.now();
+    if ((await order(standby.host)) !== oldServer) return true;
+    lastAnswerMs = Date.now();
     return undefined;
   };
   await waitUntil("the new database", isNew, WAIT);
   const awayMs = Date.now() - faultMs;
   const id = (await standby.host.docker(["ps", "--quiet", "--filter=volume=data"])).trim();
   const started = await standby.host.docker(["inspect", "--format={{.State.StartedAt}}", id]);
+  const count = `select count(*) from orders where client = '${client}'`;
+  const aside = writesMs.slice(Number(await query(standby.host, count)));
 
   await endFault();
   // The next failover is automatic only after the old data were removed.
@@ -121,9 +178,28 @@ async function loseHome(
   await waitUntil("the old data to be removed", () => remove().then(() => true), WAIT);
   await sleep(5_000);
   beside.kill();
-  const gapMs = Date.parse(started.trim()) - lastOldMs!;
+  const gapMs = Date.parse(started.trim()) - Math.max(lastAnswerMs, writesMs.at(-1)!);
   if (gapMs <= 0) throw new Error(`two writers, for ${seconds(-gapMs)}`);
-  return { awayMs, gapMs };
+  const asideMs = (aside.at(-1) ?? 0) - (aside[0] ?? 0);
+  return { awayMs, gapMs, asideWrites: aside.length, asideMs };
+}
+
+/** Waits for a copy that has some of the writes from now on. */
+async function untilNextCopy({ node }: Machine): Promise<void> {
+  const nowMs = Date.now();
+  const isNewer = async (): Promise<true | undefined> => {
+    const { Standby } = await node.client.volumes.inspect("data");
+    return Date.parse(Standby?.Copy?.Time ?? "") > nowMs || undefined;
+  };
+  await waitUntil("the next copy", isNewer, WAIT);
+}
+
+/** Asks the web server through the host's published port. Rejects without a good answer. */
+async function order(host: Host): Promise<string> {
+  const url = `http://${host.address}:8080/cgi-bin/order`;
+  const answer = await host.run(["curl", "--silent", "--fail", "--max-time", "1", url]);
+  if (answer.trim() === "") throw new Error("the web server has no database");
+  return answer;
 }
 
 /** Resolves to the machines of the volume and of its copy. */
