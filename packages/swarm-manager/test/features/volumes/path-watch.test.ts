@@ -5,6 +5,7 @@ import { PathWatch } from "../../../src/features/volumes/failover/path-watch.ts"
 const blockedTo = (...peers: string[]) =>
   ({
     id: "home",
+    status: { state: "ready" },
     description: { conditions: peers.map((subject) => ({ kind: "path", subject, message: "" })) },
   }) as unknown as Node;
 
