@@ -115,10 +115,15 @@ export type {
 export type { ObjectDraft, ObjectKind, ObjectOf, SwarmObject } from "./swarm/objects/object.ts";
 export type {
   BackupUpload,
+  BackupContents,
   BucketAccess,
+  BucketTraits,
   CheckedBackup,
   Offsite,
   OffsiteSettings,
+  SavedVolume,
+  Shrink,
+  UncheckedBackup,
 } from "./swarm/objects/offsite.ts";
 export type { ProcessFeature } from "./swarm/objects/process-features.ts";
 export type {

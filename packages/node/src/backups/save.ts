@@ -1,4 +1,5 @@
 import type { Client, ExportNoteJson, PinnedVolumeJson } from "@waggle/client";
+import type { SavedVolume } from "@waggle/swarm-state";
 import { pathOfPin, storedImageDigest } from "@waggle/swarm-state/internal";
 import { messageOf, NodeError } from "../base/errors.ts";
 import { parseUnlockKey } from "../base/identity/autolock.ts";
@@ -24,6 +25,8 @@ export interface BackUpAllOptions {
   readonly say: (line: string) => void;
   /** Gets the lines about what the backup lacks, in place of `say`. */
   readonly onOmission?: ((line: string) => void) | undefined;
+  /** Gets each volume whose archive has been written. */
+  readonly onVolume?: ((volume: SavedVolume) => void) | undefined;
   /**
    * Allows a partial backup. The volumes in this map are left out, and each volume that fails
    * before its archive begins is added, with the reason.
@@ -77,9 +80,11 @@ export async function* backUpAll(
     const volumes = await client.volumes.list({ all: true, signal });
     for (const names of groupsToSave(volumes, options)) {
       for await (const { name, archive } of exportArchives(client, names, options)) {
+        const saved = { name, bytes: 0 };
         yield Buffer.from(name);
-        yield* stored(archive);
+        yield* stored(counted(archive, saved));
         yield EMPTY;
+        options.onVolume?.(saved);
       }
     }
     for (const line of await findOmissions(client, volumes, options)) onOmission(line);
@@ -88,7 +93,18 @@ export async function* backUpAll(
   yield* sealBackup({ ...header, swarmId }, key, parts());
 }
 
-function isPinned({ Name, Node }: PinnedVolumeJson): boolean {
+async function* counted(
+  chunks: AsyncIterable<Uint8Array>,
+  total: { bytes: number },
+): AsyncGenerator<Uint8Array> {
+  for await (const chunk of chunks) {
+    total.bytes += chunk.length;
+    yield chunk;
+  }
+}
+
+/** Whether a backup with volumes takes this one, unless it is excluded. */
+export function isPinned({ Name, Node }: PinnedVolumeJson): boolean {
   return Node !== undefined && pathOfPin(Name) === undefined;
 }
 

@@ -130,6 +130,9 @@ export const WAITING_MESSAGES_MAX = 20;
 /** Retained off-site backups, and also those that wait for their deletion. */
 export const OFFSITE_RECORDS_MAX = 1_000;
 
+/** Volumes in one off-site backup. It leaves out further ones, and is partial. */
+export const OFFSITE_VOLUMES_MAX = 10_000;
+
 /**
  * Buckets in the digest with which an agent resumes a session, 16 bytes each. A changed item is
  * resent together with the others in its bucket.

@@ -1,12 +1,10 @@
 import { backoffMs, sleep, withDeadline } from "@waggle/swarm-state/internal";
-import { NodeError } from "../../base/errors.ts";
 import { BucketError, ignoreAbsent, isTransient } from "./errors.ts";
 import {
   BUCKET_ATTEMPTS_MAX,
   BUCKET_BACKOFF,
   BUCKET_PAGES_MAX,
   BUCKET_PART_BYTES,
-  BUCKET_PARTS_MAX,
 } from "./limits.ts";
 import { parseLocation } from "./location.ts";
 import { type BucketContext, type BucketRequest, readXml, sendRequest } from "./request.ts";
@@ -103,18 +101,19 @@ export class Bucket {
     return uploadId;
   }
 
-  /** Sends all parts of an upload, and completes it. The caller must read the object back. */
-  async upload(name: string, uploadId: string, content: Chunks): Promise<void> {
+  /**
+   * Sends all parts of an upload, and completes it. The caller must keep the content within
+   * `BUCKET_PARTS_MAX` parts, and read the object back.
+   */
+  async upload(
+    name: string,
+    uploadId: string,
+    content: Chunks,
+    partBytes = BUCKET_PART_BYTES,
+  ): Promise<void> {
     const action = `upload ${name}`;
     const parts: string[] = [];
-    for await (const body of splitIntoParts(content)) {
-      if (parts.length === BUCKET_PARTS_MAX) {
-        const gigabytes = Math.floor((BUCKET_PARTS_MAX * BUCKET_PART_BYTES) / 1e9);
-        throw new NodeError(
-          "invalid-argument",
-          `the backup has more than ${gigabytes} GB. Leave out volumes with --exclude.`,
-        );
-      }
+    for await (const body of splitIntoParts(content, partBytes)) {
       const partNumber = String(parts.length + 1);
       const url = this.#url(name, { partNumber, uploadId });
       const { etag } = await this.#call({ action, method: "PUT", url, body });
@@ -175,8 +174,8 @@ export class Bucket {
 }
 
 /** All parts share one buffer. They have the same size, because Cloudflare R2 requires that. */
-async function* splitIntoParts(content: Chunks): AsyncGenerator<Uint8Array> {
-  const part = Buffer.allocUnsafe(BUCKET_PART_BYTES);
+async function* splitIntoParts(content: Chunks, partBytes: number): AsyncGenerator<Uint8Array> {
+  const part = Buffer.allocUnsafe(partBytes);
   let filled = 0;
   for await (let chunk of content) {
     while (chunk.length > 0) {

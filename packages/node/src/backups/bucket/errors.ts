@@ -1,3 +1,5 @@
+import { NodeError } from "../../base/errors.ts";
+
 const CREDENTIALS = "Check the credentials and the region";
 const FULL = "The bucket may be full: raise its quota, or delete old backups from it";
 
@@ -37,6 +39,16 @@ export function isTransient(error: unknown): boolean {
   if (!(error instanceof BucketError)) return false;
   const hasTransientCode = ["RequestTimeout", "InternalError", "SlowDown"].includes(error.code);
   return hasTransientCode || [0, 408, 429, 500, 502, 503, 504].includes(error.status);
+}
+
+/** Whether the credentials are valid, but may not do this. */
+export function isDenied(error: unknown): boolean {
+  return error instanceof BucketError && error.code === "AccessDenied";
+}
+
+export function returnsOtherData(cause?: unknown): NodeError {
+  const message = "the bucket returned other data than it was sent. Check the storage service.";
+  return new NodeError("unavailable", message, { cause });
 }
 
 /** For `catch`: accepts only that an object or an upload does not exist. */

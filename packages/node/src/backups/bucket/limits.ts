@@ -1,7 +1,10 @@
 import type { BackoffRange } from "@waggle/swarm-state/internal";
 
-/** The size of each uploaded part but the last. The leader holds one in memory. */
+/** The size of the uploaded parts of a small backup. The leader holds one in memory. */
 export const BUCKET_PART_BYTES = 16 * 2 ** 20;
+
+/** The size of the uploaded parts of the largest backup, which then has 2.6 TB. */
+export const BUCKET_PART_BYTES_MAX = 256 * 2 ** 20;
 
 /** Parts of one object, as in Amazon S3. */
 export const BUCKET_PARTS_MAX = 10_000;

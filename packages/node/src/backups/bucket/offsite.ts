@@ -1,6 +1,5 @@
 // The leader's work in the bucket of off-site backups.
-import { createHash, randomBytes } from "node:crypto";
-import { buffer } from "node:stream/consumers";
+import { createHash } from "node:crypto";
 import type { Client } from "@waggle/client";
 import { withPeriodicGc } from "@waggle/swarm-agent/internal";
 import type { OffsiteAttempt, OffsitePort } from "@waggle/swarm-manager";
@@ -12,6 +11,8 @@ import { drainParts } from "../parts.ts";
 import { backUpAll, VolumeBackupError } from "../save.ts";
 import { Bucket } from "./bucket.ts";
 import { MARKERS } from "./catalog.ts";
+import { returnsOtherData } from "./errors.ts";
+import { probeBucket } from "./probe.ts";
 import type { BucketContext } from "./request.ts";
 
 /** `connect` returns a new client of this manager's own API. */
@@ -38,22 +39,6 @@ export function createOffsitePort(
     remove: async (access, upload, signal) =>
       removeBackup(new Bucket({ access, clock, signal }), upload),
   };
-}
-
-async function probeBucket(bucket: Bucket): Promise<void> {
-  const name = `test-${randomBytes(8).toString("hex")}`;
-  // Some services create a misspelt bucket at the first write.
-  await bucket.list(name).next();
-  await bucket.abortUpload(name, await bucket.createUpload(name));
-  const uploadId = await bucket.createUpload(name);
-  try {
-    await bucket.upload(name, uploadId, [Buffer.from(name)]);
-    if (String(await buffer(bucket.read(name))) !== name) throw returnsOtherData();
-  } catch (error) {
-    await Promise.allSettled([removeBackup(bucket, { name, uploadId })]);
-    throw error;
-  }
-  await bucket.delete(name);
 }
 
 /**
@@ -118,11 +103,6 @@ async function removeBackup(bucket: Bucket, { name, uploadId }: BackupUpload): P
   if (uploadId !== undefined) await bucket.abortUpload(name, uploadId);
   for (const marker of MARKERS) await bucket.delete(`${name}.${marker}`);
   await bucket.delete(name);
-}
-
-function returnsOtherData(cause?: unknown): NodeError {
-  const message = "the bucket returned other data than it was sent. Check the storage service.";
-  return new NodeError("unavailable", message, { cause });
 }
 
 /** Counts and hashes the bytes of one stream. */

@@ -23,6 +23,8 @@ export interface BucketContext {
   readonly access: BucketAccess;
   readonly clock: Pick<Clock, "now" | "setTimer">;
   readonly signal: AbortSignal;
+  /** Gets a line about each failed request that will be repeated. */
+  readonly onRetry?: ((line: string) => void) | undefined;
 }
 
 export interface BucketRequest {

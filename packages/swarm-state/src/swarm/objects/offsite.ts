@@ -1,4 +1,4 @@
-import { LIST_ITEMS_MAX, OFFSITE_RECORDS_MAX } from "../limits.ts";
+import { LIST_ITEMS_MAX, OFFSITE_RECORDS_MAX, OFFSITE_VOLUMES_MAX } from "../limits.ts";
 import { list, optional, record } from "../../helpers/schema/composites.ts";
 import { flag, number, oneOf } from "../../helpers/schema/scalars.ts";
 import type { Schema } from "../../helpers/schema/schema.ts";
@@ -17,6 +17,20 @@ export interface BucketAccess {
   readonly region: string;
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
+  /** The certificates of a private authority that the endpoint's chain may end in, as PEM. */
+  readonly caCertificate?: string | undefined;
+}
+
+/** What is known about a bucket and its credentials. An absent member is unknown. */
+export interface BucketTraits {
+  /** Whether the credentials may delete objects. */
+  readonly canDelete?: boolean | undefined;
+  /** Whether a deleted object stays as an old version. */
+  readonly keepsVersions?: boolean | undefined;
+  /** Whether a lifecycle rule removes the old versions under the prefix. */
+  readonly expiresVersions?: boolean | undefined;
+  /** For how long Object Lock protects each new object. */
+  readonly lockDays?: number | undefined;
 }
 
 /** Where and when the leader makes backups. The control API returns no key and no credentials. */
@@ -35,6 +49,32 @@ export interface OffsiteSettings {
   readonly maxPauseMs?: number | undefined;
 }
 
+/** A volume in a backup. */
+export interface SavedVolume {
+  readonly name: string;
+  /** The size of its archive. */
+  readonly bytes: number;
+  /** Only if the data came from a standby copy: the instant that this copy captures. */
+  readonly copiedAtMs?: number | undefined;
+}
+
+/** What a backup has, and which key opens it. */
+export interface BackupContents {
+  readonly keyFingerprint: string;
+  readonly volumes: readonly SavedVolume[];
+  /** The number of further volumes, which are no longer listed because newer backups have them. */
+  readonly unlisted?: number | undefined;
+}
+
+/** Data that has become much smaller since a backup. */
+export interface Shrink {
+  /** Absent if only the sizes of the whole backups are known. */
+  readonly volume?: string | undefined;
+  readonly fromBytes: number;
+  /** Absent if the volume was removed. */
+  readonly toBytes?: number | undefined;
+}
+
 /** A backup that the leader has uploaded, read back and checked. */
 export interface CheckedBackup {
   /** The name of its object, without the prefix. */
@@ -44,6 +84,25 @@ export interface CheckedBackup {
   readonly bytes: number;
   /** Whether it lacks a volume that could not be read. */
   readonly isPartial: boolean;
+  /** Absent if an earlier release has made it. */
+  readonly contents?: BackupContents | undefined;
+  /** The existing volumes that it has, or may have, and that no newer backup is known to have. */
+  readonly lastCopyOf?: readonly string[] | undefined;
+  /** What has shrunk since. It is kept until a user confirms that. */
+  readonly shrinks?: readonly Shrink[] | undefined;
+  /** Whether a user has confirmed that it need not be kept for excluded volumes that it may have. */
+  readonly isDispensable?: boolean | undefined;
+}
+
+/** A backup that is whole in the bucket, and still has to be read back. */
+export interface UncheckedBackup extends Pick<
+  CheckedBackup,
+  "name" | "atMs" | "bytes" | "isPartial"
+> {
+  readonly contents: BackupContents;
+  /** The SHA-256 of what was sent. */
+  readonly digest: string;
+  readonly omissions: readonly string[];
 }
 
 /** An object in the bucket, which may still be a multipart upload. */
@@ -71,6 +130,8 @@ export interface Offsite extends ObjectWithoutSpec {
   readonly running?: (BackupUpload & { readonly progress: string }) | undefined;
   /** The retained backups, oldest first. */
   readonly backups: readonly CheckedBackup[];
+  /** The uploaded backups that have passed no check, oldest first. One may be `running`. */
+  readonly unchecked?: readonly UncheckedBackup[] | undefined;
   /** What the leader still has to delete from the bucket. It deletes nothing else. */
   readonly discarded: readonly BackupUpload[];
   /** What the last backup lacks, and why. */
@@ -79,6 +140,9 @@ export interface Offsite extends ObjectWithoutSpec {
   readonly failure?:
     | { readonly atMs: number; readonly message: string; readonly count: number }
     | undefined;
+  /** The attempts that a change of the leader has cut off since the last checked backup. */
+  readonly lostAttempts?: number | undefined;
+  readonly traits?: BucketTraits | undefined;
 }
 
 /** Schema of {@link OffsiteSettings}. */
@@ -89,6 +153,7 @@ export const offsiteSettingsSchema: Schema<OffsiteSettings> = record<OffsiteSett
     region: shortText,
     accessKeyId: shortText,
     secretAccessKey: shortText,
+    caCertificate: optional(longText),
   }),
   key: shortText,
   cron: shortText,
@@ -100,6 +165,36 @@ export const offsiteSettingsSchema: Schema<OffsiteSettings> = record<OffsiteSett
 });
 
 const uploadFields = { name: shortText, uploadId: optional(longText) };
+const backupFields = { name: shortText, atMs: number(), bytes: amount, isPartial: flag };
+
+const contentsSchema = record<BackupContents>({
+  keyFingerprint: shortText,
+  volumes: list(
+    record<SavedVolume>({ name: shortText, bytes: amount, copiedAtMs: optional(number()) }),
+    OFFSITE_VOLUMES_MAX,
+  ),
+  unlisted: optional(count),
+});
+
+const checkedSchema = record<CheckedBackup>({
+  ...backupFields,
+  contents: optional(contentsSchema),
+  lastCopyOf: optional(list(shortText, OFFSITE_VOLUMES_MAX)),
+  shrinks: optional(
+    list(
+      record<Shrink>({ volume: optional(shortText), fromBytes: amount, toBytes: optional(amount) }),
+      OFFSITE_VOLUMES_MAX,
+    ),
+  ),
+  isDispensable: optional(flag),
+});
+
+const uncheckedSchema = record<UncheckedBackup>({
+  ...backupFields,
+  contents: contentsSchema,
+  digest: shortText,
+  omissions: list(longText, LIST_ITEMS_MAX),
+});
 
 /** Schema of {@link Offsite}. */
 export const offsiteSchema: Schema<Offsite> = record<Offsite>({
@@ -113,11 +208,18 @@ export const offsiteSchema: Schema<Offsite> = record<Offsite>({
   dueAtMs: number(),
   lateAtMs: number(),
   running: optional(record({ ...uploadFields, progress: longText })),
-  backups: list(
-    record<CheckedBackup>({ name: shortText, atMs: number(), bytes: amount, isPartial: flag }),
-    OFFSITE_RECORDS_MAX,
-  ),
+  backups: list(checkedSchema, OFFSITE_RECORDS_MAX),
+  unchecked: optional(list(uncheckedSchema, OFFSITE_RECORDS_MAX)),
   discarded: list(record<BackupUpload>(uploadFields), OFFSITE_RECORDS_MAX),
   omissions: list(longText, LIST_ITEMS_MAX),
   failure: optional(record({ atMs: number(), message: longText, count })),
+  lostAttempts: optional(count),
+  traits: optional(
+    record<BucketTraits>({
+      canDelete: optional(flag),
+      keepsVersions: optional(flag),
+      expiresVersions: optional(flag),
+      lockDays: optional(amount),
+    }),
+  ),
 });
