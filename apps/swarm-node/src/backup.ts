@@ -114,9 +114,6 @@ async function writeKeyFile(path: string, key: string, io: CliIo): Promise<void>
   io.err(`Created the key file ${path}. Keep a copy on another machine, apart from the backups.\n`);
 }
 
-/** A backup with layers can have many gigabytes. */
-const RESTORE_TIMEOUT_MS = 3_600_000;
-
 /** The options of `swarm-node restore`. */
 export interface RestoreOptions extends BucketOptions {
   readonly keyFile?: string;
@@ -137,7 +134,7 @@ export async function restoreFromBackupFile(
   io: CliIo,
 ): Promise<SwarmRestoreResult> {
   const { content, key } = await openBackupFile(options.file, options, io);
-  const how = { key, signal: io.signal, timeoutMs: RESTORE_TIMEOUT_MS, say: progressLines(io) };
+  const how = { key, signal: io.signal, say: progressLines(io) };
   const restored = await restoreSwarm(client, content, {
     ...options,
     ...how,

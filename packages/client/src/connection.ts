@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { Agent, type ClientRequest, type IncomingMessage, request } from "node:http";
 import { type Duplex, Readable, type Writable } from "node:stream";
 import { type Clock, systemClock } from "./clock.ts";
@@ -165,7 +166,8 @@ export class Connection {
     options: RequestOptions,
     signal: AbortSignal,
   ): Promise<{ response: IncomingMessage; body: Readable }> {
-    const { body, content } = options;
+    const { body } = options;
+    const content = options.content && (await whenReadable(options.content, signal));
     const json = body === undefined ? undefined : JSON.stringify(body);
     const headers = {
       ...(json !== undefined && { "content-type": "application/json" }),
@@ -184,7 +186,7 @@ export class Connection {
         sent.on("upgrade", (response, socket, head) => {
           socket.on("error", reject).unshift(head);
           endWith(socket);
-          if (options.input !== undefined) upload(options.input, socket);
+          if (options.input !== undefined) upload(Readable.from(options.input), socket);
           resolve({ response, body: socket });
         });
         if (content === undefined) sent.end(json);
@@ -260,8 +262,28 @@ function withQuery(path: string, { query = {} }: RequestOptions): string {
     : `${path}${path.includes("?") ? "&" : "?"}${parameters.join("&")}`;
 }
 
-function upload(content: AsyncIterable<Uint8Array>, sent: Writable): void {
-  const source = Readable.from(content).on("error", (error) => sent.destroy(error));
+/**
+ * Waits for the first bytes of an upload. The headers are sent with them, and a node closes a new
+ * connection that stays without headers.
+ */
+async function whenReadable(
+  content: AsyncIterable<Uint8Array>,
+  signal: AbortSignal,
+): Promise<Readable> {
+  // If the call is aborted first, nothing else listens for a late error of `content`.
+  const source = Readable.from(content).on("error", () => undefined);
+  try {
+    await once(source, "readable", { signal });
+    return source;
+  } catch (error) {
+    source.destroy();
+    throw error;
+  }
+}
+
+function upload(source: Readable, sent: Writable): void {
+  if (source.errored !== null) sent.destroy(source.errored);
+  source.on("error", (error) => sent.destroy(error));
   source.pipe(sent).on("close", () => source.destroy());
 }
 

@@ -3,6 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
 import { afterEach, describe, expect, it } from "vitest";
 import { type Client, createClient } from "../src/index.ts";
@@ -50,6 +51,29 @@ describe("requests over a socket", () => {
     await node.request("POST", "/a", { body: undefined });
     await node.request("DELETE", "/a");
     expect(bodies).toEqual(['POST application/json {"n":1}', "POST - ", "DELETE - "]);
+  });
+
+  it("connects for an upload only when its first bytes are ready", async () => {
+    const node = await setup((request, response) => {
+      void text(request).then((body) => response.end(JSON.stringify(body)));
+    });
+    let connections = 0;
+    server?.on("connection", () => connections++);
+    const content = new PassThrough();
+    const uploaded = node.request("POST", "/a", { content });
+    await node.request("GET", "/b");
+    expect(connections).toBe(1);
+    content.end("late");
+    expect(await uploaded).toBe("late");
+  });
+
+  it.each([0, 1])("reports an upload that fails after %i chunks", async (count) => {
+    const node = await setup((request) => request.resume());
+    async function* content(): AsyncGenerator<Uint8Array> {
+      if (count > 0) yield Buffer.from("first");
+      await Promise.reject(new Error("unreadable"));
+    }
+    await expect(node.request("POST", "/a", { content: content() })).rejects.toThrow("unreadable");
   });
 
   it("throws the node's error message", async () => {

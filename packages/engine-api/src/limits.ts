@@ -121,11 +121,13 @@ export const EXECS_MAX = 1_024;
  */
 export const TASK_PREFIX_CHARS_MIN = 6;
 
-/**
- * Time without new bytes after which the upload of a backup, or of an image or bundle blob, is
- * aborted.
- */
+/** Time without new bytes after which the upload of an image or bundle blob is aborted. */
 export const UPLOAD_IDLE_MS_MAX = 30_000;
+/**
+ * Time without new bytes after which the upload of a backup, or a volume import, is aborted. It
+ * exceeds the time for which a client waits for an unavailable bucket.
+ */
+export const RESTORE_IDLE_MS_MAX = 1_800_000;
 /**
  * Bytes of an archive for `docker cp` that are read before the response begins. Until then, an
  * error can still be shown.
@@ -134,8 +136,11 @@ export const ARCHIVE_HELD_BYTES: number = 1024 * 1024;
 
 /** Largest value of a list's parameter `limit`. A page is read in one event-loop iteration. */
 export const PAGE_OBJECTS_MAX = 10_000;
-/** Time without new bytes after which a volume import is aborted. */
-export const VOLUME_UPLOAD_IDLE_MS_MAX = 300_000;
+/**
+ * Time without new bytes after which the restore of one volume from a backup is aborted. The client
+ * reads and checks the rest of the backup before it sends the last bytes.
+ */
+export const VOLUME_RESTORE_IDLE_MS_MAX = 86_400_000;
 
 /** The start of an export through an Engine that is checked before the response begins. */
 export const VOLUME_EXPORT_HELD_BYTES: number = 4 * 1024 * 1024;

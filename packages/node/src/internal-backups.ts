@@ -8,7 +8,7 @@ export { chooseBackup, listBackups, type ListedBackup } from "./backups/bucket/c
 export { describeRestore } from "./backups/describe.ts";
 export { exportVolume } from "./backups/export.ts";
 export { checkFile, createKey, writePrivate } from "./backups/files.ts";
-export type { RestoreSwarmOptions } from "./backups/options.ts";
+export { RESTORE_TIMEOUT_MS, type RestoreSwarmOptions } from "./backups/options.ts";
 export { readVolumeOfBackup, type VolumeOfBackup } from "./backups/read-volume.ts";
 export { recordBackup } from "./backups/record.ts";
 export { type SwarmRestoreResult, restoreSwarm } from "./backups/restore.ts";

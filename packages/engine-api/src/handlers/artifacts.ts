@@ -111,7 +111,6 @@ async function loadUploadBases(exchange: Exchange): Promise<UploadBases> {
 
 async function upload(exchange: Exchange, bases?: UploadBases): Promise<void> {
   const { request, params, query } = exchange;
-  const { socket } = request;
   const store = storeOf(exchange);
   const size = query.get("size") ?? "";
   if (!/^\d{1,15}$/.test(size)) throw new EngineApiError(400, "size must be a number of bytes");
@@ -119,7 +118,7 @@ async function upload(exchange: Exchange, bases?: UploadBases): Promise<void> {
   // An upload reserves disk space, so a stalled one must time out.
   limitIdleUpload(request, UPLOAD_IDLE_MS_MAX);
   const body = request.iterator({ destroyOnReturn: false });
-  await store.upload(blob, bases?.unpack(body) ?? body, bases).finally(() => socket.setTimeout(0));
+  await store.upload(blob, bases?.unpack(body) ?? body, bases);
 }
 
 async function readDigests({ request }: Exchange): Promise<string[]> {

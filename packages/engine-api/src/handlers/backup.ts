@@ -11,7 +11,7 @@ import { field } from "../json/record.ts";
 import { toTime } from "../json/times.ts";
 import { text, wrapped } from "../json/values.ts";
 import { escapeControls } from "../json/escape-controls.ts";
-import { UPLOAD_IDLE_MS_MAX } from "../limits.ts";
+import { RESTORE_IDLE_MS_MAX } from "../limits.ts";
 import { AVAILABILITIES } from "../objects/node.ts";
 import type { Router } from "../server/router.ts";
 
@@ -62,8 +62,7 @@ async function restore({
   if (availability === undefined && wanted !== "") {
     throw new EngineApiError(400, `availability must be one of ${AVAILABILITIES.join(", ")}`);
   }
-  // The node cannot join or create a swarm meanwhile, so a client must not keep it waiting.
-  limitIdleUpload(request, UPLOAD_IDLE_MS_MAX);
+  limitIdleUpload(request, RESTORE_IDLE_MS_MAX);
   const restored = await ports.swarm.restore({
     file: request.iterator({ destroyOnReturn: false }),
     key: String(request.headers["x-backup-key"] ?? ""),

@@ -1,4 +1,5 @@
 import type { IncomingMessage } from "node:http";
+import { Socket } from "node:net";
 import { PassThrough, type Readable } from "node:stream";
 import { EngineApiError, messageOf } from "../errors.ts";
 import { JSON_VALUES_MAX, REQUEST_BODY_BYTES_MAX, REQUEST_TIMEOUT_MS } from "../limits.ts";
@@ -11,6 +12,9 @@ interface BodyLimits {
 }
 
 const DEFAULT_BODY_LIMITS: BodyLimits = { bytes: REQUEST_BODY_BYTES_MAX, values: JSON_VALUES_MAX };
+
+/** How often an upload is checked within its idle limit. */
+const IDLE_CHECKS = 10;
 
 /**
  * Reads a JSON body. As in Docker, an empty body means an empty object.
@@ -86,9 +90,23 @@ export async function collectJson(
   return Buffer.concat(chunks);
 }
 
-/** Ends a request whose client sends no part of its body for `idleMs`. */
+/**
+ * Ends a request whose client sends no part of its body for `idleMs`. A socket timeout would also
+ * end the wait for the response, and later requests on the connection.
+ */
 export function limitIdleUpload(request: IncomingMessage, idleMs: number): void {
-  request.setTimeout(idleMs, () => request.complete || request.destroy());
+  const { socket } = request;
+  // A connection within this process counts no bytes, and its client cannot vanish.
+  if (request.complete || request.destroyed || !(socket instanceof Socket)) return;
+  let { bytesRead } = socket;
+  let idleChecks = 0;
+  const timer = setInterval(() => {
+    idleChecks = socket.bytesRead === bytesRead ? idleChecks + 1 : 0;
+    bytesRead = socket.bytesRead;
+    if (request.complete || socket.destroyed) clearInterval(timer);
+    else if (idleChecks === IDLE_CHECKS) request.destroy();
+  }, idleMs / IDLE_CHECKS).unref();
+  request.once("close", () => clearInterval(timer));
 }
 
 /**

@@ -4,7 +4,7 @@ import { callEndpoint, endpoints } from "@waggle/client/internal/endpoints";
 import { parseUnlockKey } from "../base/identity/autolock.ts";
 import { type BackupHeader, sealBackup } from "../membership/backup/backup-file.ts";
 import { VOLUMES } from "./layout.ts";
-import type { RestoreSwarmOptions } from "./options.ts";
+import { RESTORE_TIMEOUT_MS, type RestoreSwarmOptions } from "./options.ts";
 import { withBorrowedParts, type BackupParts } from "./parts.ts";
 
 /** Yields the parts that come before the volumes. The caller has read the first one already. */
@@ -31,7 +31,7 @@ export async function restoreState(
   state: BackupParts,
   options: RestoreSwarmOptions,
 ): Promise<RestoreJson> {
-  const { key, listenAddr, availability, withoutNodes, dryRun, signal, timeoutMs } = options;
+  const { key, listenAddr, availability, withoutNodes, dryRun, signal } = options;
   const former = await leaveEmptySwarm(client, options);
   const formerAddress = listenAddr === undefined ? former?.address : undefined;
   const hasVolumes = swarmId !== undefined;
@@ -44,7 +44,7 @@ export async function restoreState(
       withoutNodes,
       dryRun,
       signal,
-      timeoutMs,
+      timeoutMs: options.timeoutMs ?? RESTORE_TIMEOUT_MS,
       awaitVolumes: hasVolumes ? true : undefined,
     }),
   );

@@ -10,7 +10,7 @@ import {
   foundStandbyOf,
   newerThanBackup,
 } from "./restore-choices.ts";
-import type { RestoreSwarmOptions } from "./options.ts";
+import { RESTORE_TIMEOUT_MS, type RestoreSwarmOptions } from "./options.ts";
 import {
   lacksData,
   type Outcome,
@@ -106,7 +106,7 @@ async function importVolume(
   volume: PinnedVolumeJson,
   archive: BackupParts,
 ): Promise<Outcome> {
-  const { client, header, force = false, signal, say } = restore;
+  const { client, header, force = false, signal, timeoutMs = RESTORE_TIMEOUT_MS, say } = restore;
   const { Name: name } = volume;
   const { volumes } = client;
   say(`${name}: restoring`);
@@ -121,7 +121,7 @@ async function importVolume(
     // parameter.
     const alone =
       (force && (await volumes.inspect(name)).ClusterVolumes !== undefined) || undefined;
-    const options = { node, replace: force, alone, signal };
+    const options = { node, replace: force, alone, signal, timeoutMs };
     const begun = await withBorrowedParts(upload(), (source) =>
       volumes.import(name, source, options),
     );

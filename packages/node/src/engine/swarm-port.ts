@@ -17,6 +17,7 @@ import type { NodeState } from "../membership/node-state.ts";
 import { renewAddresses } from "../peer/network/member-addresses.ts";
 import type { NodeContext } from "../base/context.ts";
 import { deleteMemberData } from "../member-files.ts";
+import { preemptibleUpload } from "../membership/backup/preemptible-upload.ts";
 import { initSwarm } from "../membership/init-swarm.ts";
 import { joinSwarm } from "../membership/join-swarm.ts";
 import { leaveSwarm, stepDown } from "../membership/leave-swarm.ts";
@@ -64,7 +65,11 @@ export function createSwarmPort(context: NodeContext, state: NodeState): SwarmPo
         key,
         options?.withLayers,
       ),
-    restore: (request) => whenUnlocked(() => restore(context, state, request)),
+    restore: async (request) =>
+      // A dry run can last long, and must not hold up a promotion or a restart of the member.
+      request.dryRun
+        ? (await loadRestore(context)).describeBackup(context.platform, request)
+        : whenUnlocked(() => restore(context, state, request)),
   };
 }
 
@@ -199,15 +204,16 @@ async function recover(
   };
 }
 
+function loadRestore({ platform }: NodeContext) {
+  return platform.load(import("../membership/backup/restore-backup.ts"));
+}
+
 async function restore(
   context: NodeContext,
   state: NodeState,
   request: SwarmRestoreRequest,
 ): Promise<SwarmRestore> {
-  const { describeBackup, restoreBackup } = await context.platform.load(
-    import("../membership/backup/restore-backup.ts"),
-  );
-  if (request.dryRun) return describeBackup(context.platform, request);
+  const { restoreBackup } = await loadRestore(context);
   if (state.member !== undefined) {
     throw new NodeError(
       "already-member",
@@ -215,7 +221,8 @@ async function restore(
         " check the backup.",
     );
   }
-  const { member, result } = await restoreBackup(context, request);
+  const file = preemptibleUpload(request.file, state, context.platform.clock);
+  const { member, result } = await restoreBackup(context, { ...request, file });
   state.member = member;
   return result;
 }

@@ -26,8 +26,13 @@ export interface NodeState {
   /** A problem, described for users. Empty if there is none. */
   error: string;
   /**
+   * Present while the current change of membership waits for a silent client. It makes that change
+   * fail.
+   */
+  preempt?: (() => void) | undefined;
+  /**
    * Runs a change of membership that a user requested.
-   * @throws NodeError `unavailable` during another such change.
+   * @throws NodeError `unavailable` during another such change, unless it can preempt that one.
    */
   exclusively<T>(change: () => Promise<T>): Promise<T>;
   /** Queues `change` behind all other membership changes. For changes that no user requested. */
@@ -35,26 +40,29 @@ export interface NodeState {
 }
 
 export function createNodeState(): NodeState {
-  let isChanging = false;
+  let changes = 0;
   const inTurn = oneAtATime();
-  return {
+  const state: NodeState = {
     member: undefined,
     locked: undefined,
     error: "",
     exclusively: async (change) => {
-      if (isChanging) {
+      if (changes > 0 && state.preempt === undefined) {
         throw new NodeError(
           "unavailable",
           "this node is already joining or leaving a swarm; try again later",
         );
       }
-      isChanging = true;
+      state.preempt?.();
+      state.preempt = undefined;
+      changes += 1;
       try {
         return await inTurn(change);
       } finally {
-        isChanging = false;
+        changes -= 1;
       }
     },
     inTurn,
   };
+  return state;
 }

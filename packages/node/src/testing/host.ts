@@ -46,8 +46,7 @@ function serveInMemory(ports: EnginePorts): Promise<MemoryApi> {
       const [up, down] = [new PassThrough(), new PassThrough()];
       const stream = Duplex.from({ readable: up, writable: down });
       streams.add(stream.once("close", () => streams.delete(stream)));
-      // Uploads set a timeout on their socket. It would count real time.
-      server.emit("connection", Object.assign(stream, { setTimeout: () => stream }));
+      server.emit("connection", stream);
       return Duplex.from({ readable: down, writable: up });
     },
     close: () => {

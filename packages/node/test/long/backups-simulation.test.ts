@@ -315,6 +315,62 @@ test("a restore does not replace data that a volume has got during its upload", 
   expect(dataOn(run, NEW)).toEqual({ rows: "newer", log: "wal" });
 });
 
+/** Longer than a transfer waits for an unavailable bucket. */
+const OUTAGE_MS = 1_200_000;
+
+const sleepIn = (run: Scenario, ms: number) =>
+  new Promise<void>((resolve) => run.swarm.setTimer(ms, resolve));
+
+/** Sends a file, and waits for `pause` before the byte at `offset`. */
+async function* withPause(file: Buffer, offset: number, pause: () => Promise<void>) {
+  yield file.subarray(0, offset);
+  await pause();
+  yield file.subarray(offset);
+}
+
+test("a backup and a restore continue after their stream has paused for an outage", async () => {
+  const run = await startShop();
+  const chunks: Uint8Array[] = [];
+  const save = async (): Promise<void> => {
+    const options = { key, say: vi.fn(), encryptData: false };
+    for await (const chunk of backUpAll(run.host(MANAGER).client, options)) {
+      chunks.push(chunk);
+      if (Buffer.from(chunk).includes(DATA.files)) await sleepIn(run, OUTAGE_MS);
+    }
+  };
+  const saved = save();
+  await run.advance(OUTAGE_MS);
+  await run.settle(saved);
+  run.kill(MANAGER, WORKER);
+
+  const file = Buffer.concat(chunks);
+  const paused = withPause(file, file.indexOf(DATA.rows) - 1_000, () => sleepIn(run, OUTAGE_MS));
+  const options = { ...optionsOf(run), withoutNodes: true };
+  const restored = restoreSwarm(run.host(NEW).client, paused, options);
+  await run.advance(OUTAGE_MS);
+  await run.settle(restored);
+  expect(dataOn(run, NEW)).toEqual(DATA);
+});
+
+test("a restore whose backup has stopped arriving gives way to the next command", async () => {
+  const run = await startShop();
+  const file = await backUpState(run);
+  run.kill(MANAGER);
+  const stalled = () => withPause(file, file.length - 100, () => new Promise(() => undefined));
+  const { swarm } = run.host(NEW).client;
+  const first = swarm.restore(stalled(), { key }).catch((error: unknown) => error);
+  await run.advance(5_000);
+  await expect(restore(run, file)).rejects.toThrow("already joining or leaving a swarm");
+
+  await run.advance(30_000);
+  // A dry run neither takes the node, nor preempts a restore.
+  swarm.restore(stalled(), { key, dryRun: true }).catch(() => undefined);
+  await run.advance(1_000);
+  await restore(run, file);
+  expect(String(await run.settle(first))).toContain("another command has taken over this node");
+  expect(await run.info(NEW)).toMatchObject({ ControlAvailable: true });
+});
+
 async function moveTo(run: Scenario, name: string, host: number): Promise<void> {
   await run.advance(2_000);
   await run.call(MANAGER, async ({ volumes }) =>

@@ -192,7 +192,7 @@ async function backupSource(
   io: CliIo,
 ): Promise<Source> {
   const { openBackupFile } = await import("../../backup.ts");
-  const { readVolumeOfBackup } = await import("@waggle/node/internal/backups");
+  const { readVolumeOfBackup, RESTORE_TIMEOUT_MS } = await import("@waggle/node/internal/backups");
   const { content, key } = await openBackupFile(backup, options, io);
   const { atMs, archive } = await readVolumeOfBackup(content, key, name);
   const time = new Date(atMs).toISOString().replace(/\.\d+/, "");
@@ -201,7 +201,8 @@ async function backupSource(
     others: [],
     begin: (node) => {
       io.err(`${into}: uploading\n`);
-      return volumes.restoreArchive(into, archive, { node, alone, signal: io.signal });
+      const how = { node, alone, signal: io.signal, timeoutMs: RESTORE_TIMEOUT_MS };
+      return volumes.restoreArchive(into, archive, how);
     },
   };
 }

@@ -20,7 +20,7 @@ import { empty, type Exchange, json, type JsonReply } from "../../http/exchange.
 import { strictBooleanParameter } from "../../http/query.ts";
 import { abortSignalOnClose } from "../../http/stream-writer.ts";
 import { escapeControls } from "../../json/escape-controls.ts";
-import { VOLUME_UPLOAD_IDLE_MS_MAX } from "../../limits.ts";
+import { RESTORE_IDLE_MS_MAX, VOLUME_RESTORE_IDLE_MS_MAX } from "../../limits.ts";
 import { findId } from "../../lookups/objects.ts";
 import type { Router } from "../../server/router.ts";
 import { exportTogether, exportVolume } from "./export.ts";
@@ -194,7 +194,7 @@ async function importVolume(
     );
   }
   const warnings = copyMethod.name === "engine" ? [engineWarning(node, copyMethod.reason)] : [];
-  limitIdleUpload(request, VOLUME_UPLOAD_IDLE_MS_MAX);
+  limitIdleUpload(request, isRestore ? VOLUME_RESTORE_IDLE_MS_MAX : RESTORE_IDLE_MS_MAX);
   await streamBody(request, async (archive) => {
     if (copyMethod.name !== "engine") {
       warnings.push(...(await copyMethod.files.stage(name, archive, options)));
