@@ -137,8 +137,9 @@ for (const program of ["rclone", "weed"] as const) {
       await expect(probe({ secretAccessKey: "wrong" })).rejects.toThrow("Check the credentials");
       await expect(probe({ url: "s3://misspelt" })).rejects.toThrow("Create the bucket");
       await expect(probe({ url: "s3://bucket/../other" })).rejects.toThrow("s3://BUCKET/PREFIX");
-      faults.push(onRequest(/^DELETE [^?]*$/, refuse(403, "AccessDenied")));
-      await expect(probe()).rejects.toThrow("cannot delete test-");
+      faults.push(onRequest(/^DELETE/, refuse(403, "AccessDenied")));
+      await probe();
+      expect([await objects(), await hasUploads()]).toMatchObject([[{ bytes: 21 }], false]);
       faults.push(onRequest(/^GET/, (response) => response.end("<html>Welcome</html>")));
       await expect(probe()).rejects.toThrow("not that of an S3 service");
     });
@@ -162,7 +163,7 @@ for (const program of ["rclone", "weed"] as const) {
       expect(await objects()).toEqual([]);
     });
 
-    test("a download resumes after a stall, and gives up after several", async () => {
+    test("a download resumes after a stall", async () => {
       const { bucket, faults, clock } = await connect(server);
       await bucket.put("text", Buffer.from("abcdef"));
       faults.push(onRequest(/^GET/, (response) => response.write("a"), 1));
@@ -170,8 +171,6 @@ for (const program of ["rclone", "weed"] as const) {
       expect(String((await download.next()).value)).toBe("a");
       setImmediate(clock.expire);
       expect(String(await buffer(download))).toBe("bcdef");
-      faults.push(onRequest(/^GET/, clock.expire));
-      await expect(buffer(bucket.read("text"))).rejects.toThrow("no data moved for 60 s");
     });
 
     test("unreadable volumes make the backup partial, and the others are saved", async () => {

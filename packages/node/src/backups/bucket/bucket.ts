@@ -1,28 +1,66 @@
-import { backoffMs, sleep, withDeadline } from "@waggle/swarm-state/internal";
-import { BucketError, ignoreAbsent, isTransient } from "./errors.ts";
+import type { IncomingHttpHeaders } from "node:http";
+import type { XmlElement } from "@rgrove/parse-xml";
+import { withDeadline } from "@waggle/swarm-state/internal";
+import { download } from "./download.ts";
 import {
-  BUCKET_ATTEMPTS_MAX,
-  BUCKET_BACKOFF,
+  BucketError,
+  hasCode,
+  ignoreAbsent,
+  isFromStranger,
+  isTransient,
+  notS3,
+} from "./errors.ts";
+import {
+  BUCKET_BRIEF_PATIENCE_MS,
   BUCKET_PAGES_MAX,
   BUCKET_PART_BYTES,
+  BUCKET_PATIENCE_MS,
 } from "./limits.ts";
 import { parseLocation } from "./location.ts";
-import { type BucketContext, type BucketRequest, readXml, sendRequest } from "./request.ts";
+import { Patience } from "./patience.ts";
+import {
+  type BucketContext,
+  type BucketRequest,
+  type BucketResponse,
+  readXml,
+  sendRequest,
+} from "./request.ts";
+import { toPayload } from "./signing.ts";
 import { childElements, childText, escapeXml } from "./xml.ts";
 
-/** Time for which no data may move while the storage service joins the parts of an object. */
-const BUCKET_COMPLETE_STALL_MS = 900_000;
+/** An attempt fails if no data moves for this time. */
+const STALL_MS = 60_000;
+/** Just below the time for the test of a bucket. SeaweedFS can take 13 s for its first write. */
+const BRIEF_STALL_MS = 18_000;
+/** A storage service may be silent while it joins the parts of an object at this speed. */
+const JOINED_BYTES_PER_MS = 10_000;
+const JOIN_MS_MAX = 1_800_000;
 /** Time to abort an upload that has failed or was cancelled. */
-const BUCKET_ABORT_MS = 10_000;
+const ABORT_MS = 10_000;
 
 type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+type Query = Readonly<Record<string, string>>;
+type Request = Omit<BucketRequest, "stallMs"> & { readonly stallMs?: number };
 
-const NOT_S3 = "the response is not that of an S3 service";
+/** One version of an object, or the marker of its deletion. */
+export interface ObjectVersion {
+  readonly name: string;
+  readonly versionId: string;
+  /** Absent for a deletion. */
+  readonly bytes?: number;
+  readonly atMs: number;
+  readonly isLatest: boolean;
+}
 
-/** The objects under one prefix of a bucket. All methods retry, and then throw a BucketError. */
+/**
+ * The objects under one prefix of a bucket. Transfers wait out an outage, and continue where they
+ * were. All methods throw a BucketError.
+ */
 export class Bucket {
   readonly #context: BucketContext;
   readonly #location: ReturnType<typeof parseLocation>;
+  #isImpatient = false;
+  #seen = { response: false, success: false, version: false };
 
   /** @throws NodeError `invalid-argument` */
   constructor(context: BucketContext) {
@@ -30,74 +68,96 @@ export class Bucket {
     this.#location = parseLocation(context.access);
   }
 
-  /** Lists the objects whose names begin with `start`, without those in subfolders. */
-  async *list(start = ""): AsyncGenerator<{ name: string; bytes: number }> {
-    const { prefix } = this.#location;
-    const action = "list the bucket";
-    const query: Record<string, string> = {
-      "list-type": "2",
-      prefix: prefix + start,
-      delimiter: "/",
-    };
-    for (let page = 0; page < BUCKET_PAGES_MAX; page++) {
-      const { xml } = await this.#call({ action, method: "GET", url: this.#url("", query) });
-      if (xml?.name.startsWith("ListBucket") !== true) throw new BucketError(action, NOT_S3);
-      for (const each of childElements(xml, "Contents")) {
-        yield {
-          name: childText(each, "Key").slice(prefix.length),
-          bytes: Number(childText(each, "Size")),
-        };
-      }
-      if (childText(xml, "IsTruncated") !== "true") return;
-      query["continuation-token"] = childText(xml, "NextContinuationToken");
-    }
-    throw new BucketError(action, `the list has more than ${BUCKET_PAGES_MAX} pages`);
+  /** Empty, or ends in a slash. */
+  get prefix(): string {
+    return this.#location.prefix;
   }
 
-  /** Streams an object. After a lost connection, it continues where it was. */
-  async *read(name: string): AsyncGenerator<Buffer> {
-    const request = { action: `read ${name}`, method: "GET", url: this.#url(name) } as const;
-    let offset = 0;
-    for (let failures = 0; ; failures++) {
-      try {
-        const headers = offset === 0 ? {} : { range: `bytes=${offset}-` };
-        const response = await sendRequest(this.#context, { ...request, headers });
-        // The status says nothing, because rclone sends a range with 200.
-        const range = response.headers["content-range"] ?? "bytes 0-";
-        const isRangeIgnored = !range.startsWith(`bytes ${offset}-`);
-        for await (const chunk of response.chunks) {
-          if (isRangeIgnored) throw new BucketError(request.action, "the download cannot resume");
-          offset += chunk.length;
-          failures = 0;
-          yield chunk;
-        }
-        return;
-      } catch (error) {
-        await this.#waitToRetry(error, failures);
+  /** Whether a response has named a version of an object. */
+  get hasNamedVersion(): boolean {
+    return this.#seen.version;
+  }
+
+  /** Returns the same bucket for requests that fail within seconds, even in an outage. */
+  impatient(signal = this.#context.signal): Bucket {
+    const bucket = new Bucket({ ...this.#context, signal, onRetry: undefined });
+    bucket.#isImpatient = true;
+    bucket.#seen = this.#seen;
+    return bucket;
+  }
+
+  /** Lists the objects whose names begin with `start`, without those in subfolders. */
+  async *list(start = ""): AsyncGenerator<{ name: string; bytes: number }> {
+    const pages = this.#pages("list the bucket", /^ListBucket/, {
+      first: { "list-type": "2", prefix: this.prefix + start },
+      next: (page) => ({ "continuation-token": childText(page, "NextContinuationToken") }),
+    });
+    for await (const page of pages) {
+      for (const each of childElements(page, "Contents")) {
+        yield { name: this.#nameOf(each), bytes: Number(childText(each, "Size")) };
       }
     }
+  }
+
+  /** Like `list`, but with all versions, and the deleted objects. */
+  async *listVersions(start = ""): AsyncGenerator<ObjectVersion> {
+    const pages = this.#pages("list the versions of objects", /^List\w*Versions/, {
+      first: { versions: "", prefix: this.prefix + start },
+      next: (page) => ({
+        "key-marker": childText(page, "NextKeyMarker"),
+        "version-id-marker": childText(page, "NextVersionIdMarker"),
+      }),
+    });
+    for await (const page of pages) {
+      for (const each of childElements(page, "Version", "DeleteMarker")) {
+        yield {
+          name: this.#nameOf(each),
+          versionId: childText(each, "VersionId"),
+          ...(each.name === "Version" && { bytes: Number(childText(each, "Size")) }),
+          atMs: Date.parse(childText(each, "LastModified")),
+          isLatest: childText(each, "IsLatest") === "true",
+        };
+      }
+    }
+  }
+
+  /** Reads one part of the bucket's configuration, whose root element matches `root`. */
+  readConfiguration(part: string, root: RegExp): Promise<XmlElement> {
+    const url = this.#url("", { [part]: "" });
+    return this.#ask({ action: `read the bucket's ${part} settings`, method: "GET", url }, root);
+  }
+
+  /** Streams an object. With its size, a cut is noticed even if the response states no length. */
+  read(
+    name: string,
+    { versionId, bytes }: { versionId?: string | undefined; bytes?: number | undefined } = {},
+  ): AsyncGenerator<Buffer> {
+    const action = `read ${name}`;
+    const url = this.#url(name, versionId === undefined ? {} : { versionId });
+    return download({
+      action,
+      get: (headers) => this.#send({ action, method: "GET", url, headers, isDownload: true }),
+      patience: this.#newPatience(),
+      expectedBytes: bytes,
+    });
   }
 
   async put(name: string, body: Uint8Array): Promise<void> {
-    await this.#call({ action: `write ${name}`, method: "PUT", url: this.#url(name), body });
+    await this.#write(`write ${name}`, this.#url(name), body);
   }
 
+  /** It does not wait out an outage. */
   async delete(name: string): Promise<void> {
-    await this.#call({ action: `delete ${name}`, method: "DELETE", url: this.#url(name) }).catch(
-      ignoreAbsent,
-    );
+    await this.impatient().#delete(`delete ${name}`, this.#url(name));
   }
 
   /** Begins a multipart upload, and returns its id. */
   async createUpload(name: string): Promise<string> {
     const action = `upload ${name}`;
-    const { xml } = await this.#call({
-      action,
-      method: "POST",
-      url: this.#url(name, { uploads: "" }),
-    });
-    const uploadId = childText(xml, "UploadId");
-    if (uploadId === "") throw new BucketError(action, NOT_S3);
+    const url = this.#url(name, { uploads: "" });
+    const result = await this.#ask({ action, method: "POST", url }, /^Initiate/);
+    const uploadId = childText(result, "UploadId");
+    if (uploadId === "") throw notS3(action);
     return uploadId;
   }
 
@@ -111,65 +171,169 @@ export class Bucket {
     content: Chunks,
     partBytes = BUCKET_PART_BYTES,
   ): Promise<void> {
-    const action = `upload ${name}`;
     const parts: string[] = [];
+    let bytes = 0;
     for await (const body of splitIntoParts(content, partBytes)) {
       const partNumber = String(parts.length + 1);
       const url = this.#url(name, { partNumber, uploadId });
-      const { etag } = await this.#call({ action, method: "PUT", url, body });
+      const etag = await this.#write(`upload ${name}`, url, body);
       parts.push(
         `<Part><PartNumber>${partNumber}</PartNumber><ETag>${escapeXml(etag)}</ETag></Part>`,
       );
+      bytes += body.length;
     }
-    // If only the response gets lost, the retry finds no upload.
-    await this.#call({
-      action,
-      method: "POST",
-      url: this.#url(name, { uploadId }),
-      headers: { "content-type": "application/xml" },
-      body: Buffer.from(`<CompleteMultipartUpload>${parts.join("")}</CompleteMultipartUpload>`),
-      stallMs: BUCKET_COMPLETE_STALL_MS,
-    }).catch(ignoreAbsent);
+    await this.#complete({ name, uploadId, bytes }, parts.join(""));
   }
 
   /** Deletes the parts of an upload. It has its own deadline, so it works after a cancellation. */
   async abortUpload(name: string, uploadId: string): Promise<void> {
     const action = `abort the upload of ${name}`;
-    const url = this.#url(name, { uploadId });
-    await withDeadline(this.#context.clock, BUCKET_ABORT_MS, (signal) =>
-      new Bucket({ ...this.#context, signal })
-        .#call({ action, method: "DELETE", url })
+    await withDeadline(this.#context.clock, ABORT_MS, (signal) =>
+      this.impatient(signal)
+        .#delete(action, this.#url(name, { uploadId }))
         .catch((error: unknown) => {
-          if (signal.aborted) throw new BucketError(action, "there was no response in time");
-          ignoreAbsent(error);
+          throw signal.aborted ? new BucketError(action, "there was no response in time") : error;
         }),
     );
   }
 
-  #url(name: string, query: Readonly<Record<string, string>> = {}): string {
+  async #complete(
+    { name, uploadId, bytes }: { name: string; uploadId: string; bytes: number },
+    parts: string,
+  ): Promise<void> {
+    const action = `upload ${name}`;
+    const document = `<CompleteMultipartUpload>${parts}</CompleteMultipartUpload>`;
+    const request: Request = {
+      action,
+      method: "POST",
+      url: this.#url(name, { uploadId }),
+      headers: { "content-type": "application/xml" },
+      body: await toPayload(Buffer.from(document)),
+      stallMs: this.#stallMs + Math.min(bytes / JOINED_BYTES_PER_MS, JOIN_MS_MAX),
+    };
+    await this.#repeat(async (earlierError) => {
+      try {
+        const { xml } = await this.#exchange(request);
+        if (xml?.name.startsWith("Complete") !== true) throw notS3(action);
+      } catch (error) {
+        if (isTransient(error) || !(error instanceof BucketError)) throw error;
+        // If only a response was lost, the upload is gone, and the object is there or on its way.
+        if (earlierError === undefined && !hasCode(error, "NotS3", "NoSuchUpload")) throw error;
+        for await (const each of this.impatient().list(name)) {
+          if (each.name === name && each.bytes === bytes) return;
+        }
+        throw hasCode(error, "NoSuchUpload") ? (earlierError ?? error) : error;
+      }
+    });
+  }
+
+  /** Returns the ETag. */
+  async #write(action: string, url: string, bytes: Uint8Array): Promise<string> {
+    const body = await toPayload(bytes);
+    return this.#repeat(async (earlierError) => {
+      const awaitsRefusal = hasCode(earlierError, "CutOff", "NoResponse");
+      const { headers } = await this.#exchange({ action, method: "PUT", url, body, awaitsRefusal });
+      if (headers.etag === undefined && headers["content-type"]?.startsWith("text/html") === true) {
+        throw notS3(action);
+      }
+      return headers.etag ?? "";
+    });
+  }
+
+  async #delete(action: string, url: string): Promise<void> {
+    await this.#repeat(() => this.#exchange({ action, method: "DELETE", url })).catch(ignoreAbsent);
+  }
+
+  async *#pages(
+    action: string,
+    root: RegExp,
+    { first, next }: { first: Query; next: (page: XmlElement) => Query },
+  ): AsyncGenerator<XmlElement> {
+    let position: Query = {};
+    for (let count = 0; count < BUCKET_PAGES_MAX; count++) {
+      const url = this.#url("", { ...first, delimiter: "/", ...position });
+      const page = await this.#ask({ action, method: "GET", url }, root);
+      yield page;
+      if (childText(page, "IsTruncated") !== "true") return;
+      position = Object.fromEntries(Object.entries(next(page)).filter(([, value]) => value !== ""));
+    }
+    const reason = `the list has more than ${BUCKET_PAGES_MAX} pages`;
+    throw new BucketError(action, reason, { code: "TooLarge" });
+  }
+
+  /** Returns the root element of the response, whose name must match `root`. */
+  #ask(request: Request, root: RegExp): Promise<XmlElement> {
+    return this.#repeat(async () => {
+      const { xml } = await this.#exchange(request);
+      if (xml !== undefined && root.test(xml.name)) return xml;
+      // A service that does not know a query may ignore it, and list the bucket.
+      if (xml?.name.startsWith("ListBucket") !== true) throw notS3(request.action);
+      throw new BucketError(request.action, "the service does not support this", {
+        code: "NotImplemented",
+      });
+    });
+  }
+
+  async #repeat<T>(attempt: (earlierError: BucketError | undefined) => Promise<T>): Promise<T> {
+    const patience = this.#newPatience();
+    let earlierError: BucketError | undefined;
+    for (;;) {
+      try {
+        const result = await attempt(earlierError);
+        this.#seen.success = true;
+        return result;
+      } catch (error) {
+        await patience.waitOrThrow(error);
+        earlierError = error as BucketError;
+      }
+    }
+  }
+
+  #newPatience(): Patience {
+    return new Patience(this.#context, (error) => {
+      if (!isTransient(error) && !(this.#seen.success && isFromStranger(error))) return 0;
+      return this.#isBrief ? BUCKET_BRIEF_PATIENCE_MS : BUCKET_PATIENCE_MS;
+    });
+  }
+
+  get #isBrief(): boolean {
+    return this.#isImpatient || (this.#context.doubtsEndpoint === true && !this.#seen.response);
+  }
+
+  get #stallMs(): number {
+    return this.#isBrief ? BRIEF_STALL_MS : STALL_MS;
+  }
+
+  async #exchange(
+    request: Request,
+  ): Promise<{ headers: IncomingHttpHeaders; xml: XmlElement | undefined }> {
+    const response = await this.#send(request);
+    return { headers: response.headers, xml: await readXml(request.action, response) };
+  }
+
+  async #send(request: Request): Promise<BucketResponse> {
+    try {
+      const response = await sendRequest(this.#context, { stallMs: this.#stallMs, ...request });
+      this.#seen.response = true;
+      this.#seen.success ||= request.isDownload === true;
+      this.#seen.version ||= (response.headers["x-amz-version-id"] ?? "null") !== "null";
+      return response;
+    } catch (error) {
+      this.#seen.response ||= error instanceof BucketError && error.status > 0;
+      throw error;
+    }
+  }
+
+  #nameOf(entry: XmlElement): string {
+    return childText(entry, "Key").slice(this.prefix.length);
+  }
+
+  #url(name: string, query: Query = {}): string {
     const { bucketUrl, prefix } = this.#location;
     const search = Object.entries(query)
       .map(([key, value]) => `${key}=${encodeURIComponent(value)}`)
       .join("&");
     return `${bucketUrl}${name && `/${prefix}${name}`}${search && `?${search}`}`;
-  }
-
-  async #call(request: BucketRequest) {
-    for (let failures = 0; ; failures++) {
-      try {
-        const response = await sendRequest(this.#context, request);
-        return { etag: response.headers.etag ?? "", xml: await readXml(request.action, response) };
-      } catch (error) {
-        await this.#waitToRetry(error, failures);
-      }
-    }
-  }
-
-  async #waitToRetry(error: unknown, earlierFailures: number): Promise<void> {
-    const { clock, signal } = this.#context;
-    if (!isTransient(error) || earlierFailures + 1 >= BUCKET_ATTEMPTS_MAX) throw error;
-    await sleep(clock, backoffMs(earlierFailures, BUCKET_BACKOFF), signal);
-    signal.throwIfAborted();
   }
 }
 

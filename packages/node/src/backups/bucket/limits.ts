@@ -9,13 +9,19 @@ export const BUCKET_PART_BYTES_MAX = 256 * 2 ** 20;
 /** Parts of one object, as in Amazon S3. */
 export const BUCKET_PARTS_MAX = 10_000;
 
-/** Attempts of one request to a bucket. */
-export const BUCKET_ATTEMPTS_MAX = 4;
+/** Time without progress after which a transfer with a bucket fails. Until then, it is repeated. */
+export const BUCKET_PATIENCE_MS = 900_000;
 
-/** Delays between these attempts. */
-export const BUCKET_BACKOFF: BackoffRange = { minMs: 1_000, maxMs: 8_000 };
+/** The same for the test of a bucket, for deletions, and for details that are not essential. */
+export const BUCKET_BRIEF_PATIENCE_MS = 7_000;
 
-/** The size of an XML response of a bucket. */
+/** New bytes of a download that count as progress, so that a trickle cannot prolong it for ever. */
+export const BUCKET_PROGRESS_BYTES = 64 * 1_024;
+
+/** Delays between the attempts of a request to a bucket. */
+export const BUCKET_BACKOFF: BackoffRange = { minMs: 1_000, maxMs: 5_000 };
+
+/** The size of an XML response of a bucket, and of a marker object. */
 export const BUCKET_XML_BYTES_MAX = 2 * 2 ** 20;
 
 /** Pages of one list of objects. A page has up to 1,000 objects. */

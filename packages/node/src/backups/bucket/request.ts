@@ -1,21 +1,19 @@
-import { createHash } from "node:crypto";
-import { type IncomingMessage, type OutgoingHttpHeaders, request as httpRequest } from "node:http";
+import { type IncomingMessage, request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { Readable } from "node:stream";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import type { XmlElement } from "@rgrove/parse-xml";
 import type { BucketAccess } from "@waggle/swarm-state";
-import aws4 from "aws4";
+import { sleep } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../base/clock.ts";
-import { messageOf } from "../../base/errors.ts";
-import { BucketError } from "./errors.ts";
+import { BucketError, connectionError } from "./errors.ts";
 import { BUCKET_XML_BYTES_MAX } from "./limits.ts";
+import { signHeaders, slicesOf, type UnsignedRequest } from "./signing.ts";
 import { childText, parseRoot } from "./xml.ts";
 
-/** A request to a bucket fails if no data moves for this time. */
-const BUCKET_STALL_MS = 60_000;
-
-const SLICE_BYTES = 256 * 1_024;
+/** The first bytes of a body, which fit into the socket's buffer. */
+const OPENING_BYTES = 16 * 1_024;
+/** Time for a server to refuse a request after these bytes. */
+const REFUSAL_MS = 1_000;
 const SHOWN_MESSAGE_CHARS = 160;
 
 /** What all requests of one operation share. */
@@ -25,23 +23,29 @@ export interface BucketContext {
   readonly signal: AbortSignal;
   /** Gets a line about each failed request that will be repeated. */
   readonly onRetry?: ((line: string) => void) | undefined;
+  /** Whether to give up soon on an endpoint that has never responded, and so may be misspelt. */
+  readonly doubtsEndpoint?: boolean | undefined;
 }
 
-export interface BucketRequest {
+export interface BucketRequest extends UnsignedRequest {
   /** Completes "cannot …". */
   readonly action: string;
-  readonly method: "GET" | "PUT" | "POST" | "DELETE";
-  readonly url: string;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: Uint8Array;
-  readonly stallMs?: number;
+  /** The request fails if no data moves for this time. Only a download may take longer in all. */
+  readonly stallMs: number;
+  readonly isDownload?: boolean;
+  /**
+   * Whether to pause after the start of the body. If a server refuses a request without reading it,
+   * the next write fails, and Node then drops the response.
+   */
+  readonly awaitsRefusal?: boolean;
 }
 
-interface BucketResponse {
+export interface BucketResponse {
   readonly status: number;
   readonly headers: IncomingMessage["headers"];
-  /** The caller must read it, at least in part. */
+  /** The caller must read it, at least in part, or else close the response. */
   readonly chunks: AsyncIterable<Buffer>;
+  readonly close: () => void;
 }
 
 /**
@@ -52,12 +56,12 @@ export async function sendRequest(
   context: BucketContext,
   wanted: BucketRequest,
 ): Promise<BucketResponse> {
-  const { clock, signal } = context;
-  const { action, method, url, body, stallMs = BUCKET_STALL_MS } = wanted;
-  const headers = await signHeaders(context, wanted);
+  const { access, clock, signal } = context;
+  const { action, method, url, stallMs } = wanted;
   const request = (url.startsWith("https:") ? httpsRequest : httpRequest)(url, {
     method,
-    headers,
+    headers: signHeaders(wanted, access, clock.now()),
+    ca: access.caCertificate,
     signal,
   });
   let stall: Error | undefined;
@@ -66,46 +70,61 @@ export async function sendRequest(
     stopTimer();
     if (request.destroyed) return;
     stopTimer = clock.setTimer(stallMs, () => {
-      request.destroy((stall = new Error(`no data moved for ${stallMs / 1_000} s`)));
+      request.destroy((stall = new Error(`no data moved for ${Math.round(stallMs / 1_000)} s`)));
     });
   };
   const fail = (error: unknown): never => {
     stopTimer();
     signal.throwIfAborted();
-    // If all addresses of a name fail, Node's own error has no message.
-    const cause: unknown = error instanceof AggregateError ? error.errors[0] : error;
-    throw new BucketError(action, messageOf(stall ?? cause));
+    throw connectionError(action, stall ?? error);
   };
   restartTimer();
+  const body = Readable.from(bodyOf(context, wanted), { highWaterMark: 1 });
   const message = await new Promise<IncomingMessage>((resolve, reject) => {
     request.on("response", resolve).on("error", reject);
-    Readable.from(slices(body)).on("data", restartTimer).pipe(request);
-  }).catch(fail);
+    body.on("data", restartTimer).pipe(request);
+  })
+    .finally(() => body.destroy())
+    .catch(fail);
   // The timer keeps the process alive while it waits for data. An abandoned download must not.
   request.socket?.unref();
+  const close = (): void => {
+    stopTimer();
+    // A refusal can arrive before the body is sent.
+    if (!request.writableEnded || !message.readableEnded) request.destroy();
+  };
+  const isDownload = wanted.isDownload === true && (message.statusCode ?? 0) < 300;
   async function* chunks(): AsyncGenerator<Buffer> {
     try {
       for await (const chunk of message as AsyncIterable<Buffer>) {
         // A slow reader is no stall of the bucket.
-        stopTimer();
+        if (isDownload) stopTimer();
         yield chunk;
-        restartTimer();
+        if (isDownload) restartTimer();
       }
     } catch (error) {
       fail(error);
     } finally {
-      // A refusal can arrive before the body is sent.
-      if (!request.writableEnded) request.destroy();
-      stopTimer();
+      close();
     }
   }
-  const response = {
-    status: message.statusCode ?? 0,
-    headers: message.headers,
-    chunks: chunks(),
-  };
-  if (response.status >= 300) await readXml(action, response);
+  const { statusCode: status = 0, headers } = message;
+  const response = { status, headers, chunks: chunks(), close };
+  if (status >= 300) await readXml(action, response);
   return response;
+}
+
+async function* bodyOf(
+  { clock, signal }: BucketContext,
+  { body, awaitsRefusal }: BucketRequest,
+): AsyncGenerator<Uint8Array> {
+  if (body === undefined) return;
+  if (awaitsRefusal !== true || body.bytes.length <= OPENING_BYTES) {
+    return yield* slicesOf(body.bytes);
+  }
+  yield body.bytes.subarray(0, OPENING_BYTES);
+  await sleep(clock, REFUSAL_MS, signal);
+  yield* slicesOf(body.bytes.subarray(OPENING_BYTES));
 }
 
 /** @throws BucketError if the response is an error, which S3 may also send with the status 200. */
@@ -113,45 +132,32 @@ export async function readXml(
   action: string,
   { status, chunks }: BucketResponse,
 ): Promise<XmlElement | undefined> {
+  const root = parseRoot(String(await readAtMost(BUCKET_XML_BYTES_MAX, action, chunks)));
+  if (status < 300 && root?.name !== "Error") return root;
+  const stated = childText(root, "Code").replace(/\W/g, "");
+  const text = childText(root, "Message")
+    .replace(/[^ -~]+/g, " ")
+    .slice(0, SHOWN_MESSAGE_CHARS);
+  // Backblaze B2 has no code of its own for this.
+  const code = /\bcap exceeded/i.test(text) ? "CapExceeded" : stated || "Unknown";
+  const reason = `status ${status}${stated && `, ${stated}`}${text && `: ${text}`}`;
+  throw new BucketError(action, reason, { code, status });
+}
+
+/** @throws BucketError if there are more bytes. */
+export async function readAtMost(
+  bytesMax: number,
+  action: string,
+  chunks: AsyncIterable<Buffer>,
+): Promise<Buffer> {
   const received: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of chunks) {
     bytes += chunk.length;
-    if (bytes > BUCKET_XML_BYTES_MAX) throw new BucketError(action, "the response is too large");
+    if (bytes > bytesMax) {
+      throw new BucketError(action, "the response is too large", { code: "TooLarge" });
+    }
     received.push(chunk);
   }
-  const root = parseRoot(Buffer.concat(received).toString());
-  if (status < 300 && root?.name !== "Error") return root;
-  const code = childText(root, "Code").replace(/\W/g, "") || "Unknown";
-  const text = childText(root, "Message")
-    .replace(/[^ -~]+/g, " ")
-    .slice(0, SHOWN_MESSAGE_CHARS);
-  throw new BucketError(action, `status ${status}, ${code}${text && `: ${text}`}`, {
-    code,
-    status,
-  });
-}
-
-async function signHeaders(
-  { access: { accessKeyId, secretAccessKey, region }, clock }: BucketContext,
-  { method, url, headers, body }: BucketRequest,
-): Promise<OutgoingHttpHeaders> {
-  const hash = createHash("sha256");
-  for (const slice of slices(body)) {
-    hash.update(slice);
-    await nextTurn();
-  }
-  const { host, pathname, search } = new URL(url);
-  const all = {
-    ...headers,
-    "X-Amz-Date": new Date(clock.now()).toISOString().replace(/[-:]|\.\d+/g, ""),
-    "X-Amz-Content-Sha256": hash.digest("hex"),
-  };
-  const request = { service: "s3", region, method, host, path: pathname + search, headers: all };
-  const signed = aws4.sign(request, { accessKeyId, secretAccessKey }).headers;
-  return { ...signed, "Content-Length": body?.length ?? 0 };
-}
-
-function* slices(body: Uint8Array = new Uint8Array()): Generator<Uint8Array> {
-  for (let at = 0; at < body.length; at += SLICE_BYTES) yield body.subarray(at, at + SLICE_BYTES);
+  return Buffer.concat(received);
 }

@@ -9,9 +9,12 @@ export function parseRoot(text: string): XmlElement | undefined {
   }
 }
 
-export function childElements(parent: XmlElement | undefined, name: string): XmlElement[] {
+export function childElements(
+  parent: XmlElement | undefined,
+  ...names: readonly string[]
+): XmlElement[] {
   const elements = (parent?.children ?? []).filter((child) => child instanceof XmlElement);
-  return elements.filter((child) => child.name === name);
+  return elements.filter((child) => names.includes(child.name));
 }
 
 /** The text of the first child with this name. Empty if there is none. */
