@@ -48,6 +48,7 @@ const deploy: Layers = [
   ["git.ts", "task-output.ts"],
   ["artifacts", "commit-order.ts", "follow.ts", "revision-source.ts"],
   ["bundles.ts", "images"],
+  "secret-files",
   ["ship.ts", "volumes"],
   "apply.ts",
   "deploy-project.ts",

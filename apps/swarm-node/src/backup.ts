@@ -24,7 +24,8 @@ import { messageOf, refusal, unavailable } from "./errors.ts";
 import { openArchive, saveArchive } from "./io/archives.ts";
 import { type CliIo, explainInterrupt, type Format, print, progressLines } from "./io/cli-io.ts";
 import { ago, useCliTerms } from "./io/output.ts";
-import { readKey, readText } from "./io/read-file.ts";
+import { readKey } from "./io/read-file.ts";
+import { noteNewSecret, readSecret } from "./io/secret-files.ts";
 
 /** The options of `swarm-node backup`. */
 export interface SaveOptions extends Omit<BackUpAllOptions, "key" | "say"> {
@@ -79,6 +80,7 @@ export async function saveBackup(
   });
   await systemDisk.sync(dirname(file));
   await record();
+  await noteNewSecret(file, io);
   const kilobytes = Math.ceil((await stat(file)).size / 1_000);
   const needed = keyFile === undefined ? "the swarm's current unlock key" : `the key in ${keyFile}`;
   io.out(`Wrote ${file} (${kilobytes} kB). To restore it, you need ${needed}.\n`);
@@ -91,7 +93,7 @@ export async function saveBackup(
  */
 async function readKeyFile(path: string, io: CliIo): Promise<string> {
   // The exit code is that of a failure, not of wrong usage.
-  const text = await readText(path, io).catch((cause: unknown) => {
+  const text = await readSecret(path, io).catch((cause: unknown) => {
     throw refusal(messageOf(cause), { cause });
   });
   try {
@@ -112,6 +114,7 @@ async function writeKeyFile(path: string, key: string, io: CliIo): Promise<void>
   await writePrivate(path, `${key}\n`);
   await systemDisk.sync(dirname(path));
   io.err(`Created the key file ${path}. Keep a copy on another machine, apart from the backups.\n`);
+  await noteNewSecret(path, io);
 }
 
 /** The options of `swarm-node restore`. */

@@ -9,7 +9,7 @@ import {
 } from "@waggle/node/internal/backups";
 import type { CliIo } from "./io/cli-io.ts";
 import { ago, sizeText } from "./io/output.ts";
-import { readText } from "./io/read-file.ts";
+import { readSecret } from "./io/secret-files.ts";
 
 const PROGRESS_MS = 5_000;
 
@@ -28,14 +28,14 @@ export interface BucketOptions {
 export async function readBucketAccess(
   url: string,
   { endpoint, region = "us-east-1", credentialsFile }: BucketOptions,
-  io: Pick<CliIo, "signal">,
+  io: Pick<CliIo, "signal" | "env">,
 ) {
   if (endpoint === undefined || credentialsFile === undefined) {
     throw new InvalidArgumentError(
       "a bucket needs --endpoint and --credentials-file. Nothing changed.",
     );
   }
-  const text = await readText(credentialsFile, io);
+  const text = await readSecret(credentialsFile, io);
   const valueOf = (name: string): string => {
     const line = new RegExp(`^(?:export )?${name} *= *(["']?)(\\S+)\\1 *$`, "gim");
     const [value, ...others] = Array.from(text.matchAll(line), (match) => match[2]);

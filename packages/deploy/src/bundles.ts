@@ -12,9 +12,10 @@ import {
 } from "./artifacts/archive.ts";
 import { readIgnoreFile } from "./artifacts/dockerignore.ts";
 import type { BlobReference } from "./artifacts/names.ts";
+import { noticeForPaths } from "./artifacts/notices.ts";
 import type { ShipContext } from "./artifacts/ship-context.ts";
 import { ArtifactUpload, LAYER_TYPE } from "./artifacts/upload.ts";
-import { BUNDLE_BYTES_MAX, BUNDLE_FILES_MAX, NOTICE_PATHS_MAX } from "./limits.ts";
+import { BUNDLE_BYTES_MAX, BUNDLE_FILES_MAX } from "./limits.ts";
 
 const BUNDLE_MEDIA_TYPE = "application/vnd.waggle.bundle.v1+json";
 
@@ -96,10 +97,12 @@ async function hashLayer(
 }
 
 /**
- * Names that are excluded from bundles. Nodes and managers do not encrypt bundles, and these often
- * hold passwords.
+ * Whether a name is excluded from bundles. Nodes and managers do not encrypt bundles, and these
+ * often hold passwords.
  */
-const NEVER_PACKED = /^\.(?:git|env(?:\..*)?)$/;
+export function isNeverPacked(name: string): boolean {
+  return /^\.(?:git|env(?:\..*)?)$/.test(name);
+}
 
 /** A folder that becomes a bundle. */
 type FolderSource = Extract<Source, { kind: "folder" }>;
@@ -126,7 +129,7 @@ async function listBundle(
   const rules = mounted ? [] : await readIgnoreFile(join(root, ".dockerignore"));
   const special: string[] = [];
   const isLeftOut = (path: string): boolean => {
-    const isSecret = hidden.has(path) || NEVER_PACKED.test(basename(path));
+    const isSecret = hidden.has(path) || isNeverPacked(basename(path));
     if (isSecret) secret.push(relative(root, path));
     return isSecret || volumes.includes(relative(root, path));
   };
@@ -175,13 +178,6 @@ function assertWithinLimits(
   throw new Error(
     `${folder} has more than ${BUNDLE_FILES_MAX} files or ${BUNDLE_BYTES_MAX / 1024 ** 3} GiB. ${advice}`,
   );
-}
-
-function noticeForPaths(names: readonly string[], text: string): string[] {
-  if (names.length === 0) return [];
-  const more = names.length - NOTICE_PATHS_MAX;
-  const list = names.slice(0, NOTICE_PATHS_MAX).join(", ");
-  return [`${text}: ${list}${more > 0 ? `, and ${more} more` : ""}`];
 }
 
 function isPrivate({ stats }: FolderEntry): boolean {

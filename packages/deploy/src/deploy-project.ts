@@ -23,6 +23,7 @@ import { DeployError } from "./errors.ts";
 import { ImageDetails } from "./images/image-details.ts";
 import type { DeployOptions } from "./options.ts";
 import { readRevisionSource } from "./revision-source.ts";
+import { warnOfSecretsInConfigs, warnOfSecretsInSources } from "./secret-files/warn.ts";
 import { shipSources } from "./ship.ts";
 import { VolumeSeeder, type TranslatedProject } from "./volumes/volume-seeder.ts";
 
@@ -97,6 +98,7 @@ export async function shipProject(
   // This request also fails early, before any build, if the node is not a manager.
   const running = await listDeployedServices(deployment.client, deployment.stack);
   const tasks = new Map(running.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate]));
+  await warnOfSecretsInSources(deployment, project, sources, project.translation.sources);
   const images = new ImageDetails(tasks);
   const secrets = buildSecretVariables(project).map(
     (name) => [name, deployment.env[name] ?? project.env[name]] as const,
@@ -115,6 +117,7 @@ export async function shipProject(
   // If the manager dies, the next one of the context gets the layers that it lacks.
   const ship = () => shipSources(sources, shipping, images);
   const spec = toSpec(await repeatWhileDown(deployment, ship));
+  warnOfSecretsInConfigs(deployment, spec);
   return { ...spec, Services: spec.Services.map((service) => withImageDetails(service, images)) };
 }
 

@@ -77,7 +77,7 @@ export type DeployEvent =
   | { readonly type: "folder-changed"; readonly folder: FolderVolume; readonly needsRoot: boolean }
   /** The folders are checked against the plan. */
   | { readonly type: "data-planned"; readonly plan: StackPlanJson; readonly folders: FolderPlan }
-  /** A warning about the plan, about its commit, or about the import of a volume. */
+  /** A warning about secret files that are sent, the plan, its commit, or a volume's import. */
   | { readonly type: "warning"; readonly message: string }
   /** The upload of a folder into its volume has begun. */
   | { readonly type: "filling"; readonly fill: VolumeFill }

@@ -4,3 +4,4 @@
  */
 export { type Deployment, repeatWhileDown } from "./deployment.ts";
 export { archiveEntryOf, streamArchive, listFolder } from "./artifacts/archive.ts";
+export { recordSecretFile } from "./secret-files/record.ts";

@@ -26,6 +26,21 @@ export const CONCURRENT_SOURCES_MAX = 4;
 export const NOTICE_PATHS_MAX = 20;
 
 /**
+ * How many files of a folder a deployment reads to find secrets, the upper levels first. Beyond
+ * them, it reads only known secret files and those with names such as `*.key`.
+ */
+export const SECRET_SEARCH_FILES_MAX = 5_000;
+
+/** How many bytes at the start of a file a deployment reads to recognize a secret. */
+export const SECRET_SEARCH_BYTES_MAX = 8_192;
+
+/**
+ * The most paths in a user's record of secret files. A full record forgets deleted files, and then
+ * the oldest.
+ */
+export const SECRET_FILES_RECORDED_MAX = 2_000;
+
+/**
  * How many entries of a folder are compared, to notice that it has changed since it filled its
  * volume.
  */

@@ -33,8 +33,10 @@ const ANY_FOLDERS = "(?:.*/)?";
 const GO_ESCAPES: Readonly<Record<string, string>> = { a: "\x07", A: "^", z: "$" };
 
 /** The rules of the first of these files that exists. @throws Error if a pattern is invalid. */
-export async function readIgnoreFile(...paths: readonly string[]): Promise<IgnoreRule[]> {
-  for (const path of paths) {
+export async function readIgnoreFile(
+  ...paths: readonly (string | undefined)[]
+): Promise<IgnoreRule[]> {
+  for (const path of paths.filter((each) => each !== undefined)) {
     try {
       return parseIgnoreFile(await readFile(path, "utf8"), path);
     } catch (error) {
@@ -72,6 +74,20 @@ export function mayHaveException(rules: readonly IgnoreRule[], folder: string): 
     ({ isException, prefix }) =>
       isException && (prefix.startsWith(`${folder}/`) || folder.startsWith(prefix)),
   );
+}
+
+/**
+ * Whether one of the patterns, such as the sources of a `COPY`, matches a file or one of its
+ * folders. An invalid pattern matches everything.
+ */
+export function isCoveredBy(patterns: readonly string[], name: string): boolean {
+  const paths = name.split("/").map((_, at, parts) => parts.slice(0, at + 1).join("/"));
+  try {
+    const rules = patterns.map((pattern) => ruleOf(`/${pattern}`));
+    return rules.some(({ expression }) => ["", ...paths].some((path) => expression.test(path)));
+  } catch {
+    return true;
+  }
 }
 
 function parseIgnoreFile(text: string, path: string): IgnoreRule[] {

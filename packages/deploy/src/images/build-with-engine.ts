@@ -145,11 +145,15 @@ export async function readDockerfileImages(build: Build): Promise<string[]> {
   return imagesOf((await readDockerfile(build)).dockerfile, argumentsOf(build), build.target);
 }
 
-async function readDockerfile(build: Build): Promise<{ file: string; dockerfile: string }> {
+/** Reads the Dockerfile of a local context. If `ignoreFile` exists, it replaces `.dockerignore`. */
+export async function readDockerfile(
+  build: Build,
+): Promise<{ file: string; dockerfile: string; ignoreFile?: string }> {
   const { context, dockerfile: name = "Dockerfile", dockerfile_inline: inline } = build;
   const candidates = [name, name.toLowerCase()].map((each) => resolve(context, each));
   const file = candidates.find((each) => existsSync(each)) ?? resolve(context, name);
-  return { file, dockerfile: inline ?? (await readFile(file, "utf8")) };
+  if (inline !== undefined) return { file, dockerfile: inline };
+  return { file, dockerfile: await readFile(file, "utf8"), ignoreFile: `${file}.dockerignore` };
 }
 
 async function loadBuildContext(
@@ -160,9 +164,8 @@ async function loadBuildContext(
     if (inline === undefined) return { dockerfile: "", name };
     throw new Error("dockerfile_inline with a remote context needs docker buildx");
   }
-  const { file, dockerfile } = await readDockerfile(build);
-  const ownIgnoreFile = inline === undefined ? [`${file}.dockerignore`] : [];
-  const rules = await readIgnoreFile(...ownIgnoreFile, join(context, ".dockerignore"));
+  const { file, dockerfile, ignoreFile } = await readDockerfile(build);
+  const rules = await readIgnoreFile(ignoreFile, join(context, ".dockerignore"));
   const files = await listFolder(context, rules);
   const listed = files.find(({ path, stats }) => path === file && stats.isFile());
   if (inline === undefined && listed !== undefined) {

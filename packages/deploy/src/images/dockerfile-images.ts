@@ -23,13 +23,8 @@ export function imagesOf(
     // A number is the index of a stage.
     if (!/^(?:\d*|scratch)$/.test(name) && !stages.has(name.toLowerCase())) images.add(name);
   };
-  const lines = dockerfile
-    .replace(/^\s*#.*\n/gm, "")
-    .replace(/\\[ \t]*\r?\n/g, "")
-    .replace(HEREDOC, "$1");
   let isInStage = false;
-  for (const line of lines.split("\n")) {
-    const [instruction = "", ...words] = line.trim().split(/\s+/);
+  for (const [instruction = "", ...words] of instructionsOf(dockerfile)) {
     if (/^FROM$/i.test(instruction)) {
       if (target && stages.has(target.toLowerCase())) break;
       const [image = "", , stage = ""] = words.filter((word) => !word.startsWith("--"));
@@ -47,6 +42,46 @@ export function imagesOf(
   return [...images];
 }
 
+/**
+ * The patterns of the paths that any stage copies or mounts from a context. A path with a variable
+ * counts as the whole context.
+ * @param context - The name of an additional context, or empty for the main one.
+ */
+export function copiedPathsOf(dockerfile: string, context: string): string[] {
+  const paths = instructionsOf(dockerfile).flatMap(([instruction = "", ...words]) => {
+    if (/^RUN$/i.test(instruction)) {
+      return words.flatMap((word) => mountedPath(word, context) ?? []);
+    }
+    const from = words.find((word) => word.startsWith("--from="))?.slice("--from=".length) ?? "";
+    if (!/^(?:COPY|ADD)$/i.test(instruction) || from !== context) return [];
+    const operands = words.filter((word) => !word.startsWith("--")).join(" ");
+    const parts = operands.match(/^\[\s*"/.test(operands) ? /"[^"]*"/g : /\S+/g) ?? [];
+    return parts.slice(0, -1).map((part) => part.replace(/["']/g, ""));
+  });
+  return paths.map((path) => (path.includes("$") ? "." : path));
+}
+
+/** The source of an option of `RUN`, if it is a bind mount from this context. */
+function mountedPath(word: string, context: string): string | undefined {
+  const [, text] = /^--mount=(.*)/.exec(word) ?? [];
+  if (text === undefined) return undefined;
+  const options = Object.fromEntries(
+    text.split(",").map((each) => each.split("=")),
+  ) as MountOptions;
+  const { type = "bind", from = "", src = ".", source = src } = options;
+  return type === "bind" && from === context ? source : undefined;
+}
+
+/** The words of each instruction. */
+function instructionsOf(dockerfile: string): string[][] {
+  return dockerfile
+    .replace(/^\s*#.*\n/gm, "")
+    .replace(/\\[ \t]*\r?\n/g, "")
+    .replace(HEREDOC, "$1")
+    .split("\n")
+    .map((line) => line.trim().split(/\s+/));
+}
+
 function expand(word: string, values: ReadonlyMap<string, string>): string {
   const replace = (
     _: string,
@@ -58,5 +93,7 @@ function expand(word: string, values: ReadonlyMap<string, string>): string {
   };
   return word.replace(/["']/g, "").replace(VARIABLE, replace);
 }
+
+type MountOptions = Partial<Record<string, string>>;
 
 type CaptureGroups = (string | undefined)[];

@@ -6,6 +6,7 @@ import { type FolderVolume, translateProject, type Translation } from "@waggle/c
 import { type Deployment, readDeployed, repeatWhileDown } from "../deployment.ts";
 import { aborted, DeployError } from "../errors.ts";
 import type { FolderPlan, VolumeFill } from "../events.ts";
+import { warnOfSecretsInVolume } from "../secret-files/warn.ts";
 import { awaitImport, fillVolume } from "./fill.ts";
 import { FolderReader } from "./folder-reader.ts";
 import { LocalChanges } from "./local-changes.ts";
@@ -127,6 +128,7 @@ export class VolumeSeeder {
       if (scan === undefined) return undefined;
       const node = nodeFor(folder, scan, place);
       if (node === undefined) return undefined;
+      await warnOfSecretsInVolume(this.#deployment, this.#project, folder);
       const bytes = await this.#reader.measure(folder, scan);
       return { fill: { folder, node, bytes }, scan };
     } catch (cause) {

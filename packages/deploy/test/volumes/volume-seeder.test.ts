@@ -164,3 +164,11 @@ test("a folder that this user may not read stops the deployment without an Engin
   const scan = { bytes: 0, hasFiles: true, unreadable: data, fingerprint: "" };
   await expect(reader.measure(folder, scan)).rejects.toThrow(/you may not read .*deploy as root/);
 });
+
+test("a key in a folder is named before it fills a volume", async () => {
+  const { events, plan } = await setup({ "data/backup.key": `SWMKEY-1-${"k".repeat(43)}` });
+  await plan({ StartsEmpty: false });
+  expect(events.filter(({ type }) => type === "warning")).toEqual([]);
+  await plan();
+  expect(JSON.stringify(events)).toContain("enter the volume: data/backup.key");
+});

@@ -1,7 +1,7 @@
 import type { AlertsJson, AlertUrlsJson } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
 import { oneLine } from "../../io/output.ts";
-import { readText } from "../../io/read-file.ts";
+import { readSecret } from "../../io/secret-files.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 
@@ -9,7 +9,9 @@ import type { CliCommand } from "../context.ts";
 export function addAlertCommands(program: CliCommand, io: CliIo): void {
   const alert = program.subcommand("alert", "send alerts to a chat or another webhook");
   const read = async (url?: string) =>
-    url === "-" || url?.startsWith("@") ? (await readText(url.replace(/^@/, ""), io)).trim() : url;
+    url === "-" || url?.startsWith("@")
+      ? (await readSecret(url.replace(/^@/, ""), io)).trim()
+      : url;
   alert
     .subcommand("set", "set the webhook URL, the heartbeat URL, or both")
     .argument(

@@ -5,6 +5,7 @@ import { unavailable } from "../../errors.ts";
 import { type CliIo, explainInterrupt } from "../../io/cli-io.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import { readText } from "../../io/read-file.ts";
+import { recordSecret } from "../../io/secret-files.ts";
 import type { CliCommand } from "../context.ts";
 
 interface RotateOptions {
@@ -104,6 +105,7 @@ async function rotate(client: Client, io: CliIo, options: RotateOptions): Promis
     SigningCACert: await readPem(options.caCert, io),
     SigningCAKey: await readPem(options.caKey, io),
   };
+  if (options.caKey !== undefined) await recordSecret(options.caKey, io);
   await client.swarm.update(
     ({ CAConfig: config, ...spec }) => ({
       ...spec,

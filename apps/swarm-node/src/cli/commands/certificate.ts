@@ -3,6 +3,7 @@ import { type CliIo, explainInterrupt } from "../../io/cli-io.ts";
 import { oneLine } from "../../io/output.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import { readText } from "../../io/read-file.ts";
+import { readSecret } from "../../io/secret-files.ts";
 import type { CliCommand } from "../context.ts";
 
 interface AuthorityOptions {
@@ -73,15 +74,15 @@ function addAuthorityCommands(certificate: CliCommand, io: CliIo): void {
       "key file for external account binding, or - for standard input",
     )
     .clientAction(async (client, url: string, options: AuthorityOptions) => {
-      const read = (file: string | undefined) =>
-        file === undefined ? undefined : readText(file, io);
+      const read = (file: string | undefined, reader: typeof readSecret) =>
+        file === undefined ? undefined : reader(file, io);
       const account = await client.certificates.setAuthority({
         DirectoryURL: DIRECTORY_URLS.get(url) ?? url,
         AcceptTerms: options.acceptTerms,
         Email: options.email,
-        TrustedRoots: await read(options.caFile),
+        TrustedRoots: await read(options.caFile, readText),
         ExternalKeyID: options.eabId,
-        ExternalKey: (await read(options.eabKeyFile))?.trim(),
+        ExternalKey: (await read(options.eabKeyFile, readSecret))?.trim(),
       });
       io.out(
         `${renderAuthority(account)}Public names now get their certificates there. See \`swarm-node certificate ls\`.\n`,

@@ -3,7 +3,8 @@ import { type Command, InvalidArgumentError } from "commander";
 import type { FullClient, VariableJson } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
 import { ago, counted, renderLines } from "../../io/output.ts";
-import { readKey, readText } from "../../io/read-file.ts";
+import { readKey } from "../../io/read-file.ts";
+import { readSecret, recordSecret } from "../../io/secret-files.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 import { addProjectOptions, givenStack, loadOptions, requireStack } from "../project.ts";
@@ -94,7 +95,7 @@ async function readAssignments(words: readonly string[], io: CliIo): Promise<Map
  * adds. Multi-line values keep theirs, because private keys need it.
  */
 async function readValue(io: CliIo): Promise<string> {
-  const text = process.stdin.isTTY ? await readKey(io, "Value") : await readText("-", io);
+  const text = process.stdin.isTTY ? await readKey(io, "Value") : await readSecret("-", io);
   const value = text.replace(/^(.*)\r?\n$/, "$1");
   if (value === "") throw refusal("the input is empty", "For an empty value, write NAME=");
   return value;
@@ -141,6 +142,7 @@ async function importFile(target: Target, file: string): Promise<void> {
   const storedEnv = await client.variables.values(stack);
   const options = { ...(await loadOptions(command, io)), name: stack, storedEnv };
   const read = await loadVariables(file, options);
+  await recordSecret(file, io);
   io.err(renderLines(read.notices.map(formatNotice)));
   const values = await valuesToImport(read.values, options);
   if (values.size === 0) throw refusal("the input has no variables", example);

@@ -4,6 +4,7 @@ import { type CliIo, type FormatOptions, printCreated } from "../../io/cli-io.ts
 import { ago, byName, renderJson } from "../../io/output.ts";
 import { renderTable } from "../../io/table.ts";
 import { readBytes } from "../../io/read-file.ts";
+import { recordSecret } from "../../io/secret-files.ts";
 import { type CliCommand, withClient } from "../context.ts";
 import { CONFIG_ADVICE } from "../help.ts";
 import { addObjectCommands, type ObjectCommandSpec, OBJECT_NAME } from "../objects.ts";
@@ -34,6 +35,7 @@ export function addFileCommands(program: CliCommand, noun: "secret" | "config", 
     .formatOption()
     .action(async (name: string, file: string, options: CreateOptions, command: Command) => {
       const content = await readBytes(file, io);
+      if (noun === "secret") await recordSecret(file, io);
       if (content.length === 0) {
         throw new InvalidArgumentError(`the content of the ${noun} is empty. Nothing changed.`);
       }

@@ -1,5 +1,6 @@
 import { InvalidArgumentError, Option } from "commander";
 import { type CliIo, progressLines } from "../../io/cli-io.ts";
+import { recordSecret } from "../../io/secret-files.ts";
 import { readDurationMs } from "../arguments.ts";
 import type { CliCommand } from "../context.ts";
 import { NODE_NAME, resolveSelf } from "../objects.ts";
@@ -56,5 +57,8 @@ export function addExportCommand(volume: CliCommand, nameHelp: string, io: CliIo
         exportVolume(client, name, exportOptions, progressLines(io)),
         options.output,
       );
+      if (options.output !== undefined && options.output !== "-") {
+        await recordSecret(options.output, io);
+      }
     });
 }
