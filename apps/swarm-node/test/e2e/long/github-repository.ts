@@ -55,9 +55,9 @@ export async function openRepository(laptop: Laptop): Promise<Repository> {
   ]);
   const vars = { SWARM_NODE_PACKAGE: join(cwd, archive.trim()) };
   const environments = {
-    production: { WAGGLE_CREDENTIALS: await read("github-main.credentials") },
+    production: { WAGGLE_CREDENTIALS: await shell("cat ~/github-main.credentials") },
     preview: {
-      WAGGLE_CREDENTIALS: await read("github-previews.credentials"),
+      WAGGLE_CREDENTIALS: await shell("cat ~/github-previews.credentials"),
       PREVIEW_CHAIN: await read("chain.pem"),
       PREVIEW_KEY: await read("key.pem"),
     },

@@ -100,7 +100,7 @@ describe("docs/recipes", { tags: ["engines", "sshd", "nft", "conntrack", ...prog
       await expect.poll(preview).toBe("one\ntwo\n");
       expect(
         await shell(
-          "WAGGLE_CREDENTIALS=$(cat github-previews.credentials) swarm-node stack rm shop",
+          "WAGGLE_CREDENTIALS=$(cat ~/github-previews.credentials) swarm-node stack rm shop",
         ).catch(String),
       ).toContain("may not change stack shop");
       expect(await receive("pull_request", "opened", "stranger/shop")).toBe("");

@@ -49,7 +49,7 @@ let folder: string;
 
 async function shell(script: string): Promise<string> {
   const program = [...swarm.program, `--data-dir=${manager.node.dataDirectory}`].join(" ");
-  const line = `cd ${folder}; PROGRAM="${program}"; ${PRELUDE}${script}`;
+  const line = `cd ${folder}; HOME=${first.host.directory}; PROGRAM="${program}"; ${PRELUDE}${script}`;
   const { code, stdout, stderr } = await startCommand("bash", ["-c", line]).result;
   if (code !== 0) throw new Error(`${script} failed (${code}): ${stdout}${stderr}`);
   return stdout;
@@ -138,7 +138,7 @@ test("everything since some time is wrong, and the restore was a mistake", async
 });
 
 test("only a backup has the data", async () => {
-  await shell("swarm-node backup swarm.backup --all --key-file backup.key");
+  await shell("swarm-node backup ~/swarm.backup --all --key-file ~/backup.key");
   await sql("delete from orders");
   await type("Only a backup has the data");
   expect(await orders()).toBe("1|honey\n2|wax");
@@ -159,7 +159,7 @@ test("the machine of a volume is lost, after a prune on the machine of its copy"
   await swarm.restart(second);
   await untilNodeIs(second, "ready");
   await type("The machine of a volume is lost", { host1: second.host.name }, 1);
-  expect(await shell("tar -tf later.tar")).toContain("./PG_VERSION");
+  expect(await shell("tar -tf ~/later.tar")).toContain("./PG_VERSION");
 });
 
 test("the only manager is lost", async () => {
