@@ -2,9 +2,9 @@
 // docs/BENCHMARKS.md.
 //   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,
 //     deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,points,pauses,logs,locks,
-//     forward,objects,leases,small,idle,workers,thousand,memory,failover] [--rounds 5]
-//     [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--networks]
-//     [--replicas COUNT] [--computing COUNT] [--quick] [--json]
+//     forward,objects,leases,small,idle,workers,thousand,memory,failover,offsite]
+//     [--rounds 5] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE]
+//     [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -26,6 +26,7 @@ import {
 } from "./bench/networks.ts";
 import { measureNodeLosses } from "./bench/node-losses.ts";
 import { measureLeases, measureObjects } from "./bench/objects.ts";
+import { measureOffsite, missingForOffsite } from "./bench/offsite.ts";
 import { measureOrchestration } from "./bench/orchestration.ts";
 import { measurePauses } from "./bench/pauses.ts";
 import { measureRelay, missingForRelay } from "./bench/relay.ts";
@@ -74,6 +75,7 @@ const parts = new Map<string, Part>([
   ["points", { measure: measurePointsAlone, missing: missingForPoints, isLong: true }],
   ["pauses", { measure: measurePauses, missing: missingForPoints, isLong: true }],
   ["failover", { measure: measureFailover, missing: missingForFailover, isLong: true }],
+  ["offsite", { measure: measureOffsite, missing: missingForOffsite }],
   ["logs", { measure: measureLogs, missing: missingForLogs }],
   ["forward", { measure: measureForward, missing: missingForForward }],
   ["locks", { measure: measureLocks, missing: missingForLocks }],

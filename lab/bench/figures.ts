@@ -66,7 +66,7 @@ export interface PartOptions {
   readonly restSeconds?: number | undefined;
   /**
    * The size of the database in `volumes`, `points` and `forward`, and of the logs in `logs`.
-   * Default: 1,000, or 100 with `isQuick`.
+   * Default: 1,000, or 100 with `isQuick`. The volume of `offsite` has 5,000 by default.
    */
   readonly megabytes?: number | undefined;
   /**

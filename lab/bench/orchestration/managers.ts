@@ -14,13 +14,15 @@ export async function buildEarlier(opened: AsyncDisposableStack): Promise<string
   return buildCommit(EARLIER_COMMIT, await temporaryFolder(opened));
 }
 
+/** The start of a command whose node measures the pauses of its event loop. */
+export function watchingEventLoop(): string[] {
+  const watcher = new URL("watch-event-loop.mjs", import.meta.url);
+  return ["env", `NODE_OPTIONS=--import=${watcher.href} ${process.env["NODE_OPTIONS"] ?? ""}`];
+}
+
 /** Starts three managers of a built program. They measure the pauses of their event loops. */
 export async function startManagers(file: string = buildNode()): Promise<TestSwarm> {
-  const watcher = new URL("watch-event-loop.mjs", import.meta.url);
-  const launcher = [
-    "env",
-    `NODE_OPTIONS=--import=${watcher.href} ${process.env["NODE_OPTIONS"] ?? ""}`,
-  ];
+  const launcher = watchingEventLoop();
   const program = [process.execPath, file];
   return startSwarm({ managers: 3, workers: 0, logLevel: "warn", launcher, program });
 }

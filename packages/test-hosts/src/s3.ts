@@ -23,8 +23,14 @@ export interface S3Server extends Readonly<typeof CREDENTIALS> {
   stop(): Promise<void>;
 }
 
-/** Starts `rclone serve s3` or SeaweedFS on a host, or else on this machine's loopback address. */
-export async function startS3(program: "rclone" | "weed", host?: Host): Promise<S3Server> {
+/**
+ * Starts `rclone serve s3`, SeaweedFS or MinIO on a host, or else on this machine's loopback
+ * address.
+ */
+export async function startS3(
+  program: "rclone" | "weed" | "minio",
+  host?: Host,
+): Promise<S3Server> {
   const directory = await mkdtemp(join(tmpdir(), "test-s3-"));
   const address = host?.address ?? process.env["TEST_HOST"] ?? "127.0.0.1";
   const ports = host
@@ -43,23 +49,29 @@ export async function startS3(program: "rclone" | "weed", host?: Host): Promise<
     runCommand(there("curl", "-sf", "--noproxy", "*", ...signed, ...args, `${endpoint}/${path}`));
   const data = join(directory, "data");
   await mkdir(data);
-  const argv =
-    program === "rclone"
-      ? there(
-          "rclone",
-          "serve",
-          "s3",
-          data,
-          "--config=",
-          `--auth-key=${id},${secret}`,
-          `--addr=${address}:${ports[0]}`,
-        )
-      : there(
-          "env",
-          `AWS_ACCESS_KEY_ID=${id}`,
-          `AWS_SECRET_ACCESS_KEY=${secret}`,
-          ...weedCommand(data, address, ports),
-        );
+  const listen = `${address}:${ports[0]}`;
+  const commands = {
+    rclone: [
+      "rclone",
+      "serve",
+      "s3",
+      data,
+      "--config=",
+      `--auth-key=${id},${secret}`,
+      `--addr=${listen}`,
+    ],
+    weed: [
+      `AWS_ACCESS_KEY_ID=${id}`,
+      `AWS_SECRET_ACCESS_KEY=${secret}`,
+      ...weedCommand(data, address, ports),
+    ],
+    minio: [
+      ...[`MINIO_ROOT_USER=${id}`, `MINIO_ROOT_PASSWORD=${secret}`],
+      ...["MINIO_BROWSER=off", "MINIO_UPDATE=off", `HOME=${directory}`],
+      ...["minio", "server", data, `--address=${listen}`],
+    ],
+  };
+  const argv = there("env", ...commands[program]);
   const isReady = async (): Promise<boolean> => {
     await Promise.allSettled([curl("bucket", "-XPUT")]);
     const [write] = await Promise.allSettled([
