@@ -33,7 +33,7 @@ const node: Layers = [
 
 const app: Layers = [
   ["errors.ts", "limits.ts", "logger.ts", "version.ts"],
-  ["io", "own-files.ts", "processes", "reach"],
+  ["bucket-files.ts", "io", "own-files.ts", "processes", "reach"],
   "bucket.ts",
   ["backup.ts", "deploy", "doctor", "remote", "systemd"],
   ["demo", "machine"],

@@ -155,7 +155,10 @@ export async function restoreFromBackupFile(
 /** Opens a backup in a file or a bucket, and reads its key from the key file or a prompt. */
 export async function openBackupFile(
   file: string,
-  { keyFile, ...bucket }: BucketOptions & { readonly keyFile?: string | undefined },
+  {
+    keyFile,
+    ...bucket
+  }: BucketOptions & { readonly keyFile?: string | undefined; readonly volume?: string },
   io: CliIo,
 ): Promise<{ readonly content: AsyncIterable<Uint8Array>; readonly key: string }> {
   const isInBucket = file.startsWith("s3://");
@@ -172,7 +175,7 @@ export async function openBackupFile(
   const usesUnlockKey = !isInBucket && file !== "-" && (await checkFile(file)).usesUnlockKey;
   const key =
     keyFile === undefined ? await askForKey(io, usesUnlockKey) : await readKeyFile(keyFile, io);
-  if (isInBucket) return { key, content: await downloadBackup(file, bucket, io) };
+  if (isInBucket) return { key, content: await downloadBackup(file, { ...bucket, key }, io) };
   return { key, content: addAbortSignal(io.signal, await openArchive(file)) };
 }
 

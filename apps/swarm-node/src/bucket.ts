@@ -2,13 +2,19 @@
 import { InvalidArgumentError } from "commander";
 import {
   Bucket,
-  chooseBackup,
+  describeBackups,
+  describeHidden,
+  findBackup,
   listBackups,
   type ListedBackup,
+  listOriginals,
   systemClock,
+  type WantedBackup,
 } from "@waggle/node/internal/backups";
-import type { CliIo } from "./io/cli-io.ts";
+import { parseCaFile, parseCredentials } from "./bucket-files.ts";
+import { type CliIo, explainInterrupt, progressLines } from "./io/cli-io.ts";
 import { ago, sizeText } from "./io/output.ts";
+import { readText } from "./io/read-file.ts";
 import { readSecret } from "./io/secret-files.ts";
 
 const PROGRESS_MS = 5_000;
@@ -18,6 +24,8 @@ export interface BucketOptions {
   readonly endpoint?: string | undefined;
   readonly region?: string | undefined;
   readonly credentialsFile?: string | undefined;
+  readonly profile?: string | undefined;
+  readonly caFile?: string | undefined;
 }
 
 /**
@@ -27,7 +35,7 @@ export interface BucketOptions {
  */
 export async function readBucketAccess(
   url: string,
-  { endpoint, region = "us-east-1", credentialsFile }: BucketOptions,
+  { endpoint, region = "us-east-1", credentialsFile, profile, caFile }: BucketOptions,
   io: Pick<CliIo, "signal" | "env">,
 ) {
   if (endpoint === undefined || credentialsFile === undefined) {
@@ -35,47 +43,52 @@ export async function readBucketAccess(
       "a bucket needs --endpoint and --credentials-file. Nothing changed.",
     );
   }
-  const text = await readSecret(credentialsFile, io);
-  const valueOf = (name: string): string => {
-    const line = new RegExp(`^(?:export )?${name} *= *(["']?)(\\S+)\\1 *$`, "gim");
-    const [value, ...others] = Array.from(text.matchAll(line), (match) => match[2]);
-    if (value !== undefined && others.length === 0) return value;
-    throw new InvalidArgumentError(
-      `the credentials file must have exactly one line ${name}=VALUE. Nothing changed.`,
-    );
-  };
   return {
     url,
     endpoint,
     region,
-    accessKeyId: valueOf("AWS_ACCESS_KEY_ID"),
-    secretAccessKey: valueOf("AWS_SECRET_ACCESS_KEY"),
+    ...parseCredentials(await readSecret(credentialsFile, io), profile),
+    caCertificate: caFile === undefined ? undefined : parseCaFile(await readText(caFile, io)),
   };
 }
 
 /** `swarm-node offsite ls URL` */
 export async function listBucket(
   url: string,
-  options: BucketOptions,
+  options: BucketOptions & { readonly deleted?: boolean | undefined },
   io: CliIo,
 ): Promise<ListedBackup[]> {
-  return listBackups(await openBucket(url, options, io));
+  const bucket = await openBucket(url, { ...options, doubtsEndpoint: true }, io);
+  if (options.deleted === true) return describeBackups(bucket, await listOriginals(bucket));
+  const backups = await listBackups(bucket);
+  if (backups.every(({ Status }) => Status === "unchecked")) {
+    const hint = await describeHidden(bucket, url);
+    if (hint !== "") io.err(`${hint}\n`);
+  }
+  return describeBackups(bucket, backups);
 }
 
 /** Opens the backup at this URL, or the last one in this folder. */
 export async function downloadBackup(
   url: string,
-  options: BucketOptions,
+  { key, volume, ...options }: BucketOptions & Pick<WantedBackup, "key" | "volume">,
   io: CliIo,
 ): Promise<AsyncIterable<Uint8Array>> {
-  const [, folder = url.replace(/\/$/, ""), name] =
-    /^(s3:\/\/.+)\/([^/]+\.backup)$/.exec(url) ?? [];
+  const [, folder = url.replace(/\/$/, ""), name, current] =
+    /^(s3:\/\/.+)\/([^/]+\.backup)(@current)?$/.exec(url) ?? [];
   const bucket = await openBucket(folder, options, io);
-  const { Name, Time, Bytes, Status } = chooseBackup(await listBackups(bucket), folder, name);
+  const { Name, Time, Bytes, Status, VersionID } = await findBackup(bucket, {
+    url: folder,
+    name,
+    isCurrent: current !== undefined,
+    volume,
+    key,
+    say: progressLines(io),
+  }).catch(explainInterrupt(io, "interrupted. Nothing changed."));
   io.err(`Reading ${folder}/${Name} (${Status}, ${sizeText(Bytes)}, made ${ago(Time)}).\n`);
   async function* download(): AsyncGenerator<Uint8Array> {
     let [bytes, shownAtMs] = [0, performance.now()];
-    for await (const chunk of bucket.read(Name)) {
+    for await (const chunk of bucket.read(Name, { versionId: VersionID, bytes: Bytes })) {
       bytes += chunk.length;
       if (performance.now() - shownAtMs >= PROGRESS_MS) {
         shownAtMs = performance.now();
@@ -87,7 +100,12 @@ export async function downloadBackup(
   return download();
 }
 
-async function openBucket(url: string, options: BucketOptions, io: CliIo): Promise<Bucket> {
+async function openBucket(
+  url: string,
+  { doubtsEndpoint, ...options }: BucketOptions & { readonly doubtsEndpoint?: boolean },
+  io: CliIo,
+): Promise<Bucket> {
   const access = await readBucketAccess(url, options, io);
-  return new Bucket({ access, clock: systemClock, signal: io.signal });
+  const onRetry = progressLines(io);
+  return new Bucket({ access, clock: systemClock, signal: io.signal, onRetry, doubtsEndpoint });
 }

@@ -4,7 +4,13 @@
  * @packageDocumentation
  */
 export { Bucket } from "./backups/bucket/bucket.ts";
-export { chooseBackup, listBackups, type ListedBackup } from "./backups/bucket/catalog.ts";
+export {
+  describeBackups,
+  listBackups,
+  type ListedBackup,
+  listOriginals,
+} from "./backups/bucket/catalog.ts";
+export { describeHidden, findBackup, type WantedBackup } from "./backups/bucket/choose.ts";
 export { describeRestore } from "./backups/describe.ts";
 export { exportVolume } from "./backups/export.ts";
 export { checkFile, createKey, writePrivate } from "./backups/files.ts";

@@ -9,7 +9,7 @@ import { Bucket } from "../../src/backups/bucket/bucket.ts";
 import { BUCKET_BACKOFF } from "../../src/backups/bucket/limits.ts";
 import type { BucketContext } from "../../src/backups/bucket/request.ts";
 
-export type Handler = (request: IncomingMessage, response: ServerResponse) => void;
+export type Handler = (request: IncomingMessage, response: ServerResponse) => unknown;
 
 /** A backoff passes at once, and a deadline only when the test says so. */
 function createClock() {
@@ -63,8 +63,8 @@ export function tag(name: string, ...content: readonly (string | number | boolea
   return `<${name}>${content.join("")}</${name}>`;
 }
 
-export function refuse(response: ServerResponse, status: number, code: string, message = ""): void {
-  response.writeHead(status).end(tag("Error", tag("Code", code), tag("Message", message)));
+export function refuse(response: ServerResponse, status: number, code: string, message = "") {
+  return response.writeHead(status).end(tag("Error", tag("Code", code), tag("Message", message)));
 }
 
 /** Stores objects of one part, as Object Lock does: only with the right checksum. */
@@ -90,8 +90,7 @@ export function storage(objects = new Map<string, Buffer>()): Handler {
       part = undefined;
       return response.end(tag("CompleteMultipartUploadResult"));
     }
-    if (method === "DELETE")
-      return objects.delete(key) ? response.end() : refuse(response, 404, "NoSuchKey");
+    if (method === "DELETE") objects.delete(key);
     if (key !== "/b") return response.end(objects.get(key));
     const listed = Array.from(objects, ([path, { length }]) =>
       tag("Contents", tag("Key", path.slice("/b/".length)), tag("Size", length)),

@@ -12,13 +12,13 @@ const TEXT = Buffer.from("abcdef");
 
 const list = (bucket: Bucket) => Readable.from(bucket.list()).toArray();
 const page = (status: number) => (response: ServerResponse) =>
-  void response.writeHead(status, { "content-type": "text/html" }).end("<html>Sorry</html>");
+  response.writeHead(status, { "content-type": "text/html" }).end("<html>Sorry</html>");
 /** Sends the start of a body, and closes the connection. */
 const cut = (response: ServerResponse, start: Buffer | string) =>
   void response.write(start, () => response.socket?.end());
 
 describe("an outage", () => {
-  const outages: Record<string, (response: ServerResponse, expire: () => void) => void> = {
+  const outages: Record<string, (response: ServerResponse, expire: () => void) => unknown> = {
     "503": (response) => refuse(response, 503, "SlowDown"),
     "a proxy's 522": page(522),
     "a proxy's 404": page(404),

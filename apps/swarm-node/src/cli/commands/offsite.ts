@@ -38,6 +38,11 @@ export function addBucketOptions(command: CliCommand): CliCommand {
     .option(
       "--credentials-file <path>",
       "file that sets AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or - for standard input",
+    )
+    .option("--profile <name>", "profile in the credentials file, if it has several")
+    .option(
+      "--ca-file <path>",
+      "root certificate of the endpoint in PEM format, if it is not publicly trusted",
     );
 }
 
@@ -66,6 +71,10 @@ export function addOffsiteCommands(program: CliCommand, io: CliIo): void {
     offsite.listCommand("list the backups that the swarm retains, or all in a bucket"),
   )
     .argument("[url]", "s3://BUCKET/PREFIX; this needs no swarm")
+    .flag(
+      "--deleted",
+      "with a URL: include deleted and overwritten backups that the bucket has kept",
+    )
     .formatOption()
     .action(
       async (url: string | undefined, options: BucketOptions & FormatOptions, command: Command) => {
@@ -164,11 +173,11 @@ function toListed({ Partial: isPartial, ...backup }: CheckedBackupJson): ListedB
 }
 
 function renderBackups(backups: readonly ListedBackup[], options?: TableOptions): string {
-  const rows = backups.map(({ Name, Time, Bytes, Status }) => [
+  const rows = backups.map(({ Name, Time, Bytes, Status, Hidden }) => [
     Name,
     ago(Time),
     sizeText(Bytes),
-    Status,
+    Hidden === undefined ? Status : `${Status} (${Hidden})`,
   ]);
   return renderTable(["NAME", "MADE", "SIZE", "STATUS"], rows, options);
 }

@@ -193,7 +193,7 @@ async function backupSource(
 ): Promise<Source> {
   const { openBackupFile } = await import("../../backup.ts");
   const { readVolumeOfBackup, RESTORE_TIMEOUT_MS } = await import("@waggle/node/internal/backups");
-  const { content, key } = await openBackupFile(backup, options, io);
+  const { content, key } = await openBackupFile(backup, { ...options, volume: name }, io);
   const { atMs, archive } = await readVolumeOfBackup(content, key, name);
   const time = new Date(atMs).toISOString().replace(/\.\d+/, "");
   return {

@@ -42,12 +42,11 @@ type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 type Query = Readonly<Record<string, string>>;
 type Request = Omit<BucketRequest, "stallMs"> & { readonly stallMs?: number };
 
-/** One version of an object, or the marker of its deletion. */
+/** One version of an object. None is the latest if the object was deleted. */
 export interface ObjectVersion {
   readonly name: string;
   readonly versionId: string;
-  /** Absent for a deletion. */
-  readonly bytes?: number;
+  readonly bytes: number;
   readonly atMs: number;
   readonly isLatest: boolean;
 }
@@ -86,6 +85,17 @@ export class Bucket {
     return bucket;
   }
 
+  /** Waits out an outage of the whole bucket, but not a failure of these requests alone. */
+  async tryOptional<T>(work: (bucket: Bucket) => Promise<T>): Promise<T> {
+    try {
+      return await work(this.impatient());
+    } catch (error) {
+      if (!isTransient(error) && !isFromStranger(error)) throw error;
+    }
+    await this.list("-").next();
+    return work(this.impatient());
+  }
+
   /** Lists the objects whose names begin with `start`, without those in subfolders. */
   async *list(start = ""): AsyncGenerator<{ name: string; bytes: number }> {
     const pages = this.#pages("list the bucket", /^ListBucket/, {
@@ -109,11 +119,11 @@ export class Bucket {
       }),
     });
     for await (const page of pages) {
-      for (const each of childElements(page, "Version", "DeleteMarker")) {
+      for (const each of childElements(page, "Version")) {
         yield {
           name: this.#nameOf(each),
           versionId: childText(each, "VersionId"),
-          ...(each.name === "Version" && { bytes: Number(childText(each, "Size")) }),
+          bytes: Number(childText(each, "Size")),
           atMs: Date.parse(childText(each, "LastModified")),
           isLatest: childText(each, "IsLatest") === "true",
         };

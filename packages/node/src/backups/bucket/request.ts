@@ -120,7 +120,8 @@ async function* bodyOf(
 ): AsyncGenerator<Uint8Array> {
   if (body === undefined) return;
   if (awaitsRefusal !== true || body.bytes.length <= OPENING_BYTES) {
-    return yield* slicesOf(body.bytes);
+    yield* slicesOf(body.bytes);
+    return;
   }
   yield body.bytes.subarray(0, OPENING_BYTES);
   await sleep(clock, REFUSAL_MS, signal);
