@@ -69,7 +69,7 @@ function chooseProfile(settings: readonly Setting[], wanted: string | undefined)
   if (profiles.includes(profile)) return profile;
   throw invalid(
     `the credentials file has no access key for the profile ${profile}`,
-    profiles.length === 0 ? "" : `Choose one with --profile: ${profiles.join(", ")}.`,
+    profiles.length === 0 ? "" : `Choose one with --credentials-profile: ${profiles.join(", ")}.`,
   );
 }
 

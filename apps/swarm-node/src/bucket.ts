@@ -24,7 +24,7 @@ export interface BucketOptions {
   readonly endpoint?: string | undefined;
   readonly region?: string | undefined;
   readonly credentialsFile?: string | undefined;
-  readonly profile?: string | undefined;
+  readonly credentialsProfile?: string | undefined;
   readonly caFile?: string | undefined;
 }
 
@@ -35,7 +35,7 @@ export interface BucketOptions {
  */
 export async function readBucketAccess(
   url: string,
-  { endpoint, region = "us-east-1", credentialsFile, profile, caFile }: BucketOptions,
+  { endpoint, region = "us-east-1", credentialsFile, credentialsProfile, caFile }: BucketOptions,
   io: Pick<CliIo, "signal" | "env">,
 ) {
   if (endpoint === undefined || credentialsFile === undefined) {
@@ -47,7 +47,7 @@ export async function readBucketAccess(
     url,
     endpoint,
     region,
-    ...parseCredentials(await readSecret(credentialsFile, io), profile),
+    ...parseCredentials(await readSecret(credentialsFile, io), credentialsProfile),
     caCertificate: caFile === undefined ? undefined : parseCaFile(await readText(caFile, io)),
   };
 }

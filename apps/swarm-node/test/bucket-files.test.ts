@@ -18,8 +18,8 @@ test.each([
 test("a profile is chosen by its name, and never guessed", () => {
   const text = `[a]\n${keys("1")}[profile b]\n${keys("2")}`;
   expect(parseCredentials(text, "b").accessKeyId).toBe("2");
-  expect(() => parseCredentials(text)).toThrow("--profile: a, b.");
-  expect(() => parseCredentials(`[a]\n${keys("1")}`, "b")).toThrow("--profile: a.");
+  expect(() => parseCredentials(text)).toThrow("--credentials-profile: a, b.");
+  expect(() => parseCredentials(`[a]\n${keys("1")}`, "b")).toThrow("--credentials-profile: a.");
 });
 
 test.each([

@@ -39,7 +39,7 @@ export function addBucketOptions(command: CliCommand): CliCommand {
       "--credentials-file <path>",
       "file that sets AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or - for standard input",
     )
-    .option("--profile <name>", "profile in the credentials file, if it has several")
+    .option("--credentials-profile <name>", "profile in the credentials file, if it has several")
     .option(
       "--ca-file <path>",
       "root certificate of the endpoint in PEM format, if it is not publicly trusted",
