@@ -7,8 +7,8 @@ function configured(answers: Record<string, string | number>, serve = storage())
   return (request, response) => {
     const answer = answers[/\?([\w-]+)=/.exec(request.url!)?.[1] ?? ""];
     if (answer === undefined) return serve(request, response);
-    if (typeof answer === "string") return void response.end(answer);
-    refuse(response, answer, answer === 501 ? "NotImplemented" : "AccessDenied");
+    if (typeof answer === "string") return response.end(answer);
+    return refuse(response, answer, answer === 501 ? "NotImplemented" : "AccessDenied");
   };
 }
 

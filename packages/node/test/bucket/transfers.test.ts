@@ -37,7 +37,7 @@ describe("an outage", () => {
         return fail(response, clock.expire);
       }
       endMs = clock.now() + TEN_MINUTES_MS;
-      serve(request, response);
+      return serve(request, response);
     });
     await list(bucket);
     await bucket.upload("one", await bucket.createUpload("one"), [TEXT]);
@@ -94,7 +94,7 @@ describe("a download", () => {
       const start = startOf(headers.range);
       const end = start + BUCKET_PROGRESS_BYTES;
       response.writeHead(206, { "content-range": `bytes ${start}-${end - 1}/${data.length}` });
-      response.end(data.subarray(start, end));
+      return response.end(data.subarray(start, end));
     });
     expect((await buffer(bucket.read("one"))).equals(data)).toBe(true);
   });
@@ -136,9 +136,9 @@ describe("the completion of an upload", () => {
     let completions = 0;
     const { bucket } = await scriptedBucket((request, response) => {
       if (request.method !== "POST") return serve(request, response);
-      if (++completions === 1) return void request.socket.destroy();
+      if (++completions === 1) return request.socket.destroy();
       if (completions === 4) objects.set("/b/prod/one", TEXT);
-      refuse(response, 404, "NoSuchUpload");
+      return refuse(response, 404, "NoSuchUpload");
     });
     await bucket.upload("one", "1", [TEXT]);
     expect(completions).toBe(4);
