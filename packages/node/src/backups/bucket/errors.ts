@@ -81,7 +81,8 @@ export function connectionError(action: string, error: unknown): BucketError {
   const describe = (kind: string, reason = messageOf(cause)) =>
     new BucketError(action, reason, { code: kind });
   if (/SELF_SIGNED|^UNABLE_TO_(GET_ISSUER|VERIFY)|^CERT_(SIGNATURE|UNTRUSTED)/.test(code)) {
-    return describe("UntrustedCertificate");
+    // Node appends advice about its own flags.
+    return describe("UntrustedCertificate", messageOf(cause).split(";")[0]);
   }
   if (/CERT_|^INVALID_(CA|PURPOSE)$/.test(code)) return describe("InvalidCertificate");
   if (code === "EPROTO") return describe("NotTls", "the TLS handshake failed");
