@@ -1,7 +1,5 @@
-import type { IncomingHttpHeaders } from "node:http";
 import type { XmlElement } from "@rgrove/parse-xml";
 import { withDeadline } from "@waggle/swarm-state/internal";
-import { download } from "./download.ts";
 import {
   BucketError,
   hasCode,
@@ -10,28 +8,13 @@ import {
   isTransient,
   notS3,
 } from "./errors.ts";
-import {
-  BUCKET_BRIEF_PATIENCE_MS,
-  BUCKET_PAGES_MAX,
-  BUCKET_PART_BYTES,
-  BUCKET_PATIENCE_MS,
-} from "./limits.ts";
+import { BUCKET_PAGES_MAX, BUCKET_PART_BYTES } from "./limits.ts";
 import { parseLocation } from "./location.ts";
-import { Patience } from "./patience.ts";
-import {
-  type BucketContext,
-  type BucketRequest,
-  type BucketResponse,
-  readXml,
-  sendRequest,
-} from "./request.ts";
+import type { BucketContext } from "./request.ts";
+import { type Request, Requester } from "./requester.ts";
 import { toPayload } from "./signing.ts";
 import { childElements, childText, escapeXml } from "./xml.ts";
 
-/** An attempt fails if no data moves for this time. */
-const STALL_MS = 60_000;
-/** Just below the time for the test of a bucket. SeaweedFS can take 13 s for its first write. */
-const BRIEF_STALL_MS = 18_000;
 /** A storage service may be silent while it joins the parts of an object at this speed. */
 const JOINED_BYTES_PER_MS = 10_000;
 const JOIN_MS_MAX = 1_800_000;
@@ -40,7 +23,6 @@ const ABORT_MS = 10_000;
 
 type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 type Query = Readonly<Record<string, string>>;
-type Request = Omit<BucketRequest, "stallMs"> & { readonly stallMs?: number };
 
 /** One version of an object. None is the latest if the object was deleted. */
 export interface ObjectVersion {
@@ -58,13 +40,13 @@ export interface ObjectVersion {
 export class Bucket {
   readonly #context: BucketContext;
   readonly #location: ReturnType<typeof parseLocation>;
-  #isImpatient = false;
-  #seen = { response: false, success: false, version: false };
+  #requester: Requester;
 
   /** @throws NodeError `invalid-argument` */
   constructor(context: BucketContext) {
     this.#context = context;
     this.#location = parseLocation(context.access);
+    this.#requester = new Requester(context);
   }
 
   /** Empty, or ends in a slash. */
@@ -74,14 +56,13 @@ export class Bucket {
 
   /** Whether a response has named a version of an object. */
   get hasNamedVersion(): boolean {
-    return this.#seen.version;
+    return this.#requester.hasSeenVersion;
   }
 
   /** Returns the same bucket for requests that fail within seconds, even in an outage. */
-  impatient(signal = this.#context.signal): Bucket {
-    const bucket = new Bucket({ ...this.#context, signal, onRetry: undefined });
-    bucket.#isImpatient = true;
-    bucket.#seen = this.#seen;
+  impatient(signal?: AbortSignal): Bucket {
+    const bucket = new Bucket(this.#context);
+    bucket.#requester = this.#requester.impatient(signal);
     return bucket;
   }
 
@@ -92,6 +73,7 @@ export class Bucket {
     } catch (error) {
       if (!isTransient(error) && !isFromStranger(error)) throw error;
     }
+    // Any small request that is known to work will do.
     await this.list("-").next();
     return work(this.impatient());
   }
@@ -134,7 +116,10 @@ export class Bucket {
   /** Reads one part of the bucket's configuration, whose root element matches `root`. */
   readConfiguration(part: string, root: RegExp): Promise<XmlElement> {
     const url = this.#url("", { [part]: "" });
-    return this.#ask({ action: `read the bucket's ${part} settings`, method: "GET", url }, root);
+    return this.#requester.ask(
+      { action: `read the bucket's ${part} settings`, method: "GET", url },
+      root,
+    );
   }
 
   /** Streams an object. With its size, a cut is noticed even if the response states no length. */
@@ -142,14 +127,8 @@ export class Bucket {
     name: string,
     { versionId, bytes }: { versionId?: string | undefined; bytes?: number | undefined } = {},
   ): AsyncGenerator<Buffer> {
-    const action = `read ${name}`;
     const url = this.#url(name, versionId === undefined ? {} : { versionId });
-    return download({
-      action,
-      get: (headers) => this.#send({ action, method: "GET", url, headers, isDownload: true }),
-      patience: this.#newPatience(),
-      expectedBytes: bytes,
-    });
+    return this.#requester.download(`read ${name}`, url, bytes);
   }
 
   async put(name: string, body: Uint8Array): Promise<void> {
@@ -165,7 +144,7 @@ export class Bucket {
   async createUpload(name: string): Promise<string> {
     const action = `upload ${name}`;
     const url = this.#url(name, { uploads: "" });
-    const result = await this.#ask({ action, method: "POST", url }, /^Initiate/);
+    const result = await this.#requester.ask({ action, method: "POST", url }, /^Initiate/);
     const uploadId = childText(result, "UploadId");
     if (uploadId === "") throw notS3(action);
     return uploadId;
@@ -219,11 +198,11 @@ export class Bucket {
       url: this.#url(name, { uploadId }),
       headers: { "content-type": "application/xml" },
       body: await toPayload(Buffer.from(document)),
-      stallMs: this.#stallMs + Math.min(bytes / JOINED_BYTES_PER_MS, JOIN_MS_MAX),
+      workMs: Math.min(bytes / JOINED_BYTES_PER_MS, JOIN_MS_MAX),
     };
-    await this.#repeat(async (earlierError) => {
+    await this.#requester.repeat(async (earlierError) => {
       try {
-        const { xml } = await this.#exchange(request);
+        const { xml } = await this.#requester.exchange(request);
         if (xml?.name.startsWith("Complete") !== true) throw notS3(action);
       } catch (error) {
         if (isTransient(error) || !(error instanceof BucketError)) throw error;
@@ -240,9 +219,10 @@ export class Bucket {
   /** Returns the ETag. */
   async #write(action: string, url: string, bytes: Uint8Array): Promise<string> {
     const body = await toPayload(bytes);
-    return this.#repeat(async (earlierError) => {
+    return this.#requester.repeat(async (earlierError) => {
       const awaitsRefusal = hasCode(earlierError, "CutOff", "NoResponse");
-      const { headers } = await this.#exchange({ action, method: "PUT", url, body, awaitsRefusal });
+      const request: Request = { action, method: "PUT", url, body, awaitsRefusal };
+      const { headers } = await this.#requester.exchange(request);
       if (headers.etag === undefined && headers["content-type"]?.startsWith("text/html") === true) {
         throw notS3(action);
       }
@@ -251,7 +231,8 @@ export class Bucket {
   }
 
   async #delete(action: string, url: string): Promise<void> {
-    await this.#repeat(() => this.#exchange({ action, method: "DELETE", url })).catch(ignoreAbsent);
+    const attempt = () => this.#requester.exchange({ action, method: "DELETE", url });
+    await this.#requester.repeat(attempt).catch(ignoreAbsent);
   }
 
   async *#pages(
@@ -262,76 +243,13 @@ export class Bucket {
     let position: Query = {};
     for (let count = 0; count < BUCKET_PAGES_MAX; count++) {
       const url = this.#url("", { ...first, delimiter: "/", ...position });
-      const page = await this.#ask({ action, method: "GET", url }, root);
+      const page = await this.#requester.ask({ action, method: "GET", url }, root);
       yield page;
       if (childText(page, "IsTruncated") !== "true") return;
       position = Object.fromEntries(Object.entries(next(page)).filter(([, value]) => value !== ""));
     }
     const reason = `the list has more than ${BUCKET_PAGES_MAX} pages`;
     throw new BucketError(action, reason, { code: "TooLarge" });
-  }
-
-  /** Returns the root element of the response, whose name must match `root`. */
-  #ask(request: Request, root: RegExp): Promise<XmlElement> {
-    return this.#repeat(async () => {
-      const { xml } = await this.#exchange(request);
-      if (xml !== undefined && root.test(xml.name)) return xml;
-      // A service that does not know a query may ignore it, and list the bucket.
-      if (xml?.name.startsWith("ListBucket") !== true) throw notS3(request.action);
-      throw new BucketError(request.action, "the service does not support this", {
-        code: "NotImplemented",
-      });
-    });
-  }
-
-  async #repeat<T>(attempt: (earlierError: BucketError | undefined) => Promise<T>): Promise<T> {
-    const patience = this.#newPatience();
-    let earlierError: BucketError | undefined;
-    for (;;) {
-      try {
-        const result = await attempt(earlierError);
-        this.#seen.success = true;
-        return result;
-      } catch (error) {
-        await patience.waitOrThrow(error);
-        earlierError = error as BucketError;
-      }
-    }
-  }
-
-  #newPatience(): Patience {
-    return new Patience(this.#context, (error) => {
-      if (!isTransient(error) && !(this.#seen.success && isFromStranger(error))) return 0;
-      return this.#isBrief ? BUCKET_BRIEF_PATIENCE_MS : BUCKET_PATIENCE_MS;
-    });
-  }
-
-  get #isBrief(): boolean {
-    return this.#isImpatient || (this.#context.doubtsEndpoint === true && !this.#seen.response);
-  }
-
-  get #stallMs(): number {
-    return this.#isBrief ? BRIEF_STALL_MS : STALL_MS;
-  }
-
-  async #exchange(
-    request: Request,
-  ): Promise<{ headers: IncomingHttpHeaders; xml: XmlElement | undefined }> {
-    const response = await this.#send(request);
-    return { headers: response.headers, xml: await readXml(request.action, response) };
-  }
-
-  async #send(request: Request): Promise<BucketResponse> {
-    try {
-      const response = await sendRequest(this.#context, { stallMs: this.#stallMs, ...request });
-      this.#seen.response = true;
-      this.#seen.success ||= request.isDownload === true;
-      this.#seen.version ||= (response.headers["x-amz-version-id"] ?? "null") !== "null";
-      return response;
-    } catch (error) {
-      this.#seen.response ||= error instanceof BucketError && error.status > 0;
-      throw error;
-    }
   }
 
   #nameOf(entry: XmlElement): string {
