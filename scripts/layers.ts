@@ -36,6 +36,7 @@ const app: Layers = [
   ["bucket-files.ts", "io", "own-files.ts", "processes", "reach"],
   "bucket.ts",
   ["backup.ts", "deploy", "doctor", "remote", "systemd"],
+  "offsite",
   ["demo", "machine"],
   "cli",
   ["main.ts", "relay-main.ts", "fallback-dns-main.ts"],

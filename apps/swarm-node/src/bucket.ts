@@ -47,9 +47,21 @@ export async function readBucketAccess(
     url,
     endpoint,
     region,
-    ...parseCredentials(await readSecret(credentialsFile, io), credentialsProfile),
-    caCertificate: caFile === undefined ? undefined : parseCaFile(await readText(caFile, io)),
+    ...(await readCredentials(credentialsFile, credentialsProfile, io)),
+    caCertificate: caFile === undefined ? undefined : await readCaFile(caFile, io),
   };
+}
+
+export async function readCredentials(
+  path: string,
+  profile: string | undefined,
+  io: Pick<CliIo, "signal" | "env">,
+) {
+  return parseCredentials(await readSecret(path, io), profile);
+}
+
+export async function readCaFile(path: string, io: Pick<CliIo, "signal">): Promise<string> {
+  return parseCaFile(await readText(path, io));
 }
 
 /** `swarm-node offsite ls URL` */

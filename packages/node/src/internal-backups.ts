@@ -11,6 +11,7 @@ export {
   listOriginals,
 } from "./backups/bucket/catalog.ts";
 export { describeHidden, findBackup, type WantedBackup } from "./backups/bucket/choose.ts";
+export { fingerprintOf } from "./backups/bucket/contents.ts";
 export { describeRestore } from "./backups/describe.ts";
 export { exportVolume } from "./backups/export.ts";
 export { checkFile, createKey, writePrivate } from "./backups/files.ts";

@@ -14,5 +14,5 @@ export { copyStatusOf } from "./rules/standby.ts";
 export { VolumeExport } from "./features/volumes/export.ts";
 export type { ExportContext, ExportedVolume } from "./features/volumes/export-context.ts";
 export { isBackupLate } from "./rules/backups.ts";
-export { offsiteOf, offsiteProblem } from "./rules/offsite.ts";
+export { awaitingConfirmation, offsiteOf, offsiteProblem } from "./rules/offsite.ts";
 export { isStandbyImage } from "./features/volumes/standby/images.ts";

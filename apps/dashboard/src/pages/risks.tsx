@@ -67,6 +67,7 @@ function Backups({ lastBackup, offsite }: Risks) {
                 {offsite.problem && (
                   <span class="badge bad">{OFFSITE_PROBLEMS[offsite.problem]}</span>
                 )}
+                {offsite.hasShrunk === true && <span class="badge bad">data has shrunk</span>}
               </span>
             ),
           "Any backup": ageOrNone(lastBackup?.atMs),

@@ -1,4 +1,4 @@
-import type { OffsiteJson, OffsiteRequestJson } from "../types/offsite.ts";
+import type { OffsiteJson, OffsiteRequestJson, OffsiteUpdateJson } from "../types/offsite.ts";
 import type { RecoveryJson, RecoveryRequestJson, RestoreJson } from "../types/swarm.ts";
 import type {
   InvitationJson,
@@ -54,6 +54,21 @@ export const swarmEndpoints = {
     strict: true,
     body: "json" as Json<OffsiteRequestJson>,
     response: "json" as Json<{ KeyChanged: boolean }>,
+  },
+  updateOffsite: {
+    method: "POST",
+    path: "/swarm/offsite/update",
+    summary: "Changes the settings of off-site backups, and keeps the secrets that it leaves out.",
+    strict: true,
+    body: "json" as Json<OffsiteUpdateJson>,
+    response: "json" as Json<{ KeyChanged: boolean }>,
+  },
+  confirmOffsite: {
+    method: "POST",
+    path: "/swarm/offsite/confirm",
+    summary: "Confirms that a backup which is kept beyond the retention may go.",
+    query: { name: "The name of the backup." },
+    strict: true,
   },
   runOffsite: {
     method: "POST",

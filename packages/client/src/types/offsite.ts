@@ -6,6 +6,8 @@ export interface OffsiteSettingsJson {
   readonly Endpoint: string;
   /** Default: `us-east-1`. */
   readonly Region?: string | undefined;
+  /** The certificates of a private authority that signed the endpoint's, as PEM. */
+  readonly CACertificate?: string | undefined;
   /** A cron expression. */
   readonly Schedule: string;
   /** Default: `UTC`. */
@@ -28,6 +30,22 @@ export interface OffsiteRequestJson extends OffsiteSettingsJson {
   readonly Key: string;
 }
 
+/** The request of `POST /swarm/offsite/update`. A secret that it leaves out stays as it is. */
+export interface OffsiteUpdateJson extends OffsiteSettingsJson {
+  readonly AccessKeyID?: string | undefined;
+  readonly SecretAccessKey?: string | undefined;
+  readonly Key?: string | undefined;
+}
+
+/** A volume in a backup. @sealed */
+export interface SavedVolumeJson {
+  readonly Name: string;
+  /** The size of its archive. */
+  readonly Bytes: number;
+  /** Only if the data came from a standby copy: the instant that this copy captures. */
+  readonly CopyTime?: string | undefined;
+}
+
 /** A backup that the leader has uploaded, read back and checked. @sealed */
 export interface CheckedBackupJson {
   readonly Name: string;
@@ -36,6 +54,18 @@ export interface CheckedBackupJson {
   readonly Bytes: number;
   /** Whether it lacks a volume that could not be read. */
   readonly Partial: boolean;
+  /**
+   * Names the key that opens it. This member and the following ones are only for administrators.
+   * It and `Volumes` are absent if an earlier release has made the backup.
+   */
+  readonly KeyFingerprint?: string | undefined;
+  readonly Volumes?: readonly SavedVolumeJson[] | undefined;
+  /** The number of further volumes, which are no longer listed because newer backups have them. */
+  readonly UnlistedVolumes?: number | undefined;
+  /** Why it is kept whatever `Keep` says. */
+  readonly KeptFor?: readonly string[] | undefined;
+  /** Whether data has shrunk sharply since, which a user has to confirm. */
+  readonly Shrunk?: boolean | undefined;
 }
 
 /** The response of `GET /swarm/offsite`. @sealed */
@@ -55,4 +85,12 @@ export interface OffsiteJson {
   readonly Failure?: string | undefined;
   /** What the last backup lacks. */
   readonly Omissions?: readonly string[] | undefined;
+  /** Names the key of new backups. */
+  readonly KeyFingerprint?: string | undefined;
+  /** The uploads that could not be read back, newest first. They may be good. */
+  readonly Unchecked?: readonly CheckedBackupJson[] | undefined;
+  /** The attempts that a change of the leader has cut off since the last checked backup. */
+  readonly LostAttempts?: number | undefined;
+  /** What the user should know about the bucket, the keys and the next backup. */
+  readonly Warnings?: readonly string[] | undefined;
 }

@@ -247,11 +247,22 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
 
   // Off-site backups
   getOffsite: {
-    rule: (view) => view && { ...view, details: undefined },
+    rule: (view) =>
+      view && {
+        ...view,
+        backups: view.backups.map(({ name, atMs, bytes, isPartial }) => ({
+          name,
+          atMs,
+          bytes,
+          isPartial,
+        })),
+        details: undefined,
+      },
     fallback: () => Promise.resolve(undefined),
   },
   setOffsite: { rule: "write", fallback: unsupported("off-site backups") },
   runOffsite: { rule: "write", fallback: unsupported("off-site backups") },
+  confirmOffsite: { rule: "write", fallback: unsupported("off-site backups") },
   removeOffsite: { rule: "write", fallback: unsupported("off-site backups") },
 
   // Alerts

@@ -1,10 +1,11 @@
-import type { OffsiteJson } from "@waggle/client";
+import type { CheckedBackupJson, OffsiteJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
 import type { OffsiteView } from "@waggle/swarm-manager";
+import type { CheckedBackup } from "@waggle/swarm-state";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError } from "../errors.ts";
 import { readJson } from "../http/body.ts";
-import { empty, json } from "../http/exchange.ts";
+import { empty, type Exchange, json } from "../http/exchange.ts";
 import { strictBooleanParameter } from "../http/query.ts";
 import { escapeControls } from "../json/escape-controls.ts";
 import { field, record } from "../json/record.ts";
@@ -18,6 +19,7 @@ const offsiteRequest = record("OffsiteRequest", {
     url: field("URL", text),
     endpoint: field("Endpoint", text),
     region: field("Region", withDefault(text, "us-east-1")),
+    caCertificate: field("CACertificate", zeroAsAbsent(text)),
     accessKeyId: field("AccessKeyID", text),
     secretAccessKey: field("SecretAccessKey", text),
     key: field("Key", text),
@@ -36,19 +38,11 @@ export function addOffsiteHandlers(router: Router): void {
   router.serve(endpoints.inspectOffsite, "read", async ({ ports }) =>
     json(writeOffsite(await requireControl(ports).getOffsite())),
   );
-  router.serve(endpoints.setOffsite, "admin", async ({ ports, request }) => {
-    const wanted = offsiteRequest.read(await readJson(request), "");
-    const { url, endpoint, region, accessKeyId, secretAccessKey, ...rest } = wanted;
-    if ((rest.maxPauseMs ?? 0) > EXPORT_PAUSE_MS_MAX) {
-      throw new EngineApiError(
-        400,
-        `the longest pause must be from 1 to ${EXPORT_PAUSE_MS_MAX} ms`,
-      );
-    }
-    const folder = { url: url.replace(/\/$/, ""), endpoint: endpoint.replace(/\/$/, "") };
-    const settings = { ...rest, bucket: { ...folder, region, accessKeyId, secretAccessKey } };
-    const { isKeyChanged } = await requireControl(ports).setOffsite({ settings });
-    return json({ KeyChanged: isKeyChanged });
+  router.serve(endpoints.setOffsite, "admin", (exchange) => storeSettings(exchange));
+  router.serve(endpoints.updateOffsite, "admin", (exchange) => storeSettings(exchange, true));
+  router.serve(endpoints.confirmOffsite, "admin", async ({ ports, query }) => {
+    await requireControl(ports).confirmOffsite({ name: query.get("name") ?? "" });
+    return empty();
   });
   router.serve(endpoints.runOffsite, "admin", async ({ ports, query }) => {
     await requireControl(ports).runOffsite({ resume: strictBooleanParameter(query, "resume") });
@@ -61,23 +55,37 @@ export function addOffsiteHandlers(router: Router): void {
   });
 }
 
+async function storeSettings(
+  { ports, request }: Pick<Exchange, "ports" | "request">,
+  isUpdate?: true,
+) {
+  const wanted = offsiteRequest.read(await readJson(request), "");
+  const { url, endpoint, region, caCertificate, accessKeyId, secretAccessKey, ...rest } = wanted;
+  if ((rest.maxPauseMs ?? 0) > EXPORT_PAUSE_MS_MAX) {
+    throw new EngineApiError(400, `the longest pause must be from 1 to ${EXPORT_PAUSE_MS_MAX} ms`);
+  }
+  const folder = { url: url.replace(/\/$/, ""), endpoint: endpoint.replace(/\/$/, "") };
+  const bucket = { ...folder, region, caCertificate, accessKeyId, secretAccessKey };
+  const settings = { ...rest, bucket };
+  const { isKeyChanged } = await requireControl(ports).setOffsite({ settings, isUpdate });
+  return json({ KeyChanged: isKeyChanged });
+}
+
 function writeOffsite(view: OffsiteView | undefined): OffsiteJson {
   if (view === undefined) return { Configured: false, Backups: [] };
   const { backups, nextAtMs, problem, details } = view;
+  const writeBackups = (all: readonly CheckedBackup[]): CheckedBackupJson[] =>
+    all.toReversed().map((backup) => writeBackup(backup, details?.keptFor?.[backup.name]));
   return {
     Configured: true,
-    Backups: backups.toReversed().map(({ name, atMs, bytes, isPartial }) => ({
-      Name: name,
-      Time: toTime(atMs),
-      Bytes: bytes,
-      Partial: isPartial,
-    })),
+    Backups: writeBackups(backups),
     NextTime: toOptionalTime(nextAtMs),
     Problem: problem,
     Settings: details && {
       URL: details.url,
       Endpoint: details.endpoint,
       Region: details.region,
+      CACertificate: details.caCertificate,
       Schedule: details.cron,
       TimeZone: details.timeZone,
       Keep: details.keep,
@@ -88,5 +96,28 @@ function writeOffsite(view: OffsiteView | undefined): OffsiteJson {
     Progress: details?.progress && escapeControls(details.progress),
     Failure: details?.failure && escapeControls(details.failure),
     Omissions: details?.omissions.map(escapeControls),
+    KeyFingerprint: details?.keyFingerprint,
+    Unchecked: details?.unchecked && writeBackups(details.unchecked),
+    LostAttempts: details?.lostAttempts,
+    Warnings: details?.warnings?.map(escapeControls),
+  };
+}
+
+function writeBackup(backup: CheckedBackup, keptFor: readonly string[] = []): CheckedBackupJson {
+  const { name, atMs, bytes, isPartial, contents, shrinks } = backup;
+  return {
+    Name: name,
+    Time: toTime(atMs),
+    Bytes: bytes,
+    Partial: isPartial,
+    KeyFingerprint: contents?.keyFingerprint,
+    Volumes: contents?.volumes.map((volume) => ({
+      Name: volume.name,
+      Bytes: volume.bytes,
+      CopyTime: toOptionalTime(volume.copiedAtMs),
+    })),
+    UnlistedVolumes: contents?.unlisted,
+    KeptFor: keptFor.length === 0 ? undefined : keptFor.map(escapeControls),
+    Shrunk: shrinks && true,
   };
 }

@@ -25,7 +25,14 @@ test("nobody reads the keys of off-site backups, and only administrators read na
       isRequested: false,
       dueAtMs: 1,
       lateAtMs: 1,
-      backups: [{ name: "first", atMs: 1, bytes: 1, isPartial: true }],
+      backups: [
+        {
+          ...{ name: "first", atMs: 1, bytes: 1, isPartial: true },
+          contents: { keyFingerprint: "PRIVATE", volumes: [{ name: "PRIVATE", bytes: 1 }] },
+          lastCopyOf: ["PRIVATE"],
+          shrinks: [{ volume: "PRIVATE", fromBytes: 1 }],
+        },
+      ],
       discarded: [],
       omissions: ["volume PRIVATE"],
       failure: { atMs: 1, message: "PRIVATE", count: 1 },

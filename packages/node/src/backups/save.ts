@@ -25,6 +25,7 @@ export interface BackUpAllOptions {
   readonly say: (line: string) => void;
   /** Gets the lines about what the backup lacks, in place of `say`. */
   readonly onOmission?: ((line: string) => void) | undefined;
+  readonly onVolumeStart?: ((name: string) => void) | undefined;
   /** Gets each volume whose archive has been written. */
   readonly onVolume?: ((volume: SavedVolume) => void) | undefined;
   /**
@@ -81,6 +82,7 @@ export async function* backUpAll(
     for (const names of groupsToSave(volumes, options)) {
       for await (const { name, archive } of exportArchives(client, names, options)) {
         const saved = { name, bytes: 0 };
+        options.onVolumeStart?.(name);
         yield Buffer.from(name);
         yield* stored(counted(archive, saved));
         yield EMPTY;

@@ -92,7 +92,15 @@ async function connect(server: S3Server, volumes = ["rows"]) {
   const settings = { bucket: access, key, cron: "", timeZone: "", keep: 1, exclude: [], asIs: [] };
   const port = createOffsitePort(clock, () => clientWith(volumes));
   const bucket = new Bucket({ access, clock, signal });
-  const attempt = { settings, name: NAME, signal, onUpload: vi.fn(), onProgress: vi.fn() };
+  const attempt = {
+    settings,
+    name: NAME,
+    signal,
+    earlierVolumes: [],
+    onUpload: vi.fn(),
+    onUploaded: vi.fn(),
+    onProgress: vi.fn(),
+  };
   return {
     faults,
     clock,

@@ -19,7 +19,7 @@ import {
 } from "../rules/format.ts";
 import { explainWaitingDemotion } from "./artifacts.ts";
 import { backupFindings } from "./backups.ts";
-import { offsiteFindings } from "./offsite.ts";
+import { offsiteFindings, shrinkFindings } from "./offsite.ts";
 import { ingressFindings } from "./ingress.ts";
 import { nodeCapacityFindings } from "./capacity.ts";
 import { explainNodePaths } from "./blocked-paths.ts";
@@ -89,6 +89,7 @@ export async function explainNode(
     findings.push(
       ...backupFindings(context),
       ...offsiteFindings(context),
+      ...shrinkFindings(context),
       ...ingressFindings(view),
     );
   }

@@ -1,7 +1,10 @@
 import { exactTimeText } from "../rules/exact-time.ts";
-import { offsiteOf, offsiteProblem } from "../rules/offsite.ts";
+import { bucketNotes, shrinkTexts } from "../rules/offsite-texts.ts";
+import { awaitingConfirmation, offsiteOf, offsiteProblem } from "../rules/offsite.ts";
 import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
+
+const NAMED_BACKUPS_MAX = 5;
 
 const PROBLEMS = {
   paused: {
@@ -35,8 +38,22 @@ export function offsiteFindings({ view, nowMs }: ExplainContext): Finding[] {
     ? `The last complete off-site backup is from ${exactTimeText(complete.atMs)}.`
     : "The swarm has made no complete off-site backup yet.";
   const kind = offsiteProblem(offsite, nowMs);
-  if (kind === undefined) return [info("offsite-backup", last)];
+  if (kind === undefined) return [info("offsite-backup", last, { details: bucketNotes(offsite) })];
   const { text, advice } = PROBLEMS[kind];
   const details = failure ? [failure.message] : omissions.map((line) => `lacks ${line}`);
   return [problem("offsite-backup", `${text} ${last}`, { details, advice })];
+}
+
+/** One finding for all backups that are kept because data has shrunk since. */
+export function shrinkFindings({ view }: ExplainContext): Finding[] {
+  const offsite = offsiteOf(view);
+  const kept = offsite === undefined ? [] : awaitingConfirmation(offsite).slice(-NAMED_BACKUPS_MAX);
+  if (kept.length === 0) return [];
+  const text = "Data has shrunk sharply between off-site backups. The earlier backup is kept.";
+  const details = kept.map((backup) => `after ${backup.name}: ${shrinkTexts(backup).join("; ")}`);
+  const advice = [
+    "If data was lost: `swarm-node volume restore VOLUME --backup s3://BUCKET/PREFIX/NAME`.",
+    `If it is intended: \`swarm-node offsite confirm ${kept.map(({ name }) => name).join(" ")}\`.`,
+  ];
+  return [problem("offsite-backup", text, { details, advice })];
 }

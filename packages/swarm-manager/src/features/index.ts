@@ -16,7 +16,7 @@ import { createHttpsReconciler } from "./https/reconciler.ts";
 import type { IngressWrites } from "./ingress/api.ts";
 import { ingressWrites } from "./ingress/methods.ts";
 import { createIngressReconciler } from "./ingress/reconciler.ts";
-import type { OffsiteReads, OffsiteWrites } from "./offsite/api.ts";
+import type { OffsiteConfirmations, OffsiteReads, OffsiteWrites } from "./offsite/api.ts";
 import { offsiteReads, offsiteWrites } from "./offsite/methods.ts";
 import { createOffsiteReconciler } from "./offsite/reconciler.ts";
 import type { OneOffWrites } from "./one-offs/api.ts";
@@ -83,6 +83,7 @@ export interface FeatureWrites
     CertificateWrites,
     IngressWrites,
     JobWrites,
+    OffsiteConfirmations,
     OffsiteWrites,
     OneOffWrites,
     StackWrites,

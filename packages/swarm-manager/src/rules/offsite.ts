@@ -1,4 +1,4 @@
-import type { Offsite, View } from "@waggle/swarm-state";
+import type { CheckedBackup, Offsite, UncheckedBackup, View } from "@waggle/swarm-state";
 import { OFFSITE_ID } from "@waggle/swarm-state/internal";
 
 /** The settings and records of off-site backups, if a bucket is set. */
@@ -17,10 +17,32 @@ export function offsiteProblem(
   return backups.at(-1)?.isPartial === true ? "partial" : undefined;
 }
 
+/** An earlier release does not clear these records when it starts a new series. */
+export function uncheckedOf({ unchecked = [], seriesId }: Offsite): UncheckedBackup[] {
+  return unchecked.filter(({ name }) => name.includes(`-${seriesId}-`));
+}
+
+/** The backups that are kept until a user confirms that data has shrunk since. */
+export function awaitingConfirmation(offsite: Offsite): CheckedBackup[] {
+  return [...offsite.backups, ...uncheckedOf(offsite)].filter(({ shrinks }) => shrinks);
+}
+
+/** The number of the attempt that made a backup. */
+export function numberOf({ name }: Pick<CheckedBackup, "name">): number {
+  return Number(/(\d+)\.backup$/.exec(name)?.[1]);
+}
+
 /** The records of a swarm that owns nothing in its bucket. */
 export const NO_OFFSITE_RECORDS: Pick<
   Offsite,
-  "attempts" | "running" | "backups" | "discarded" | "omissions" | "failure"
+  | "attempts"
+  | "running"
+  | "backups"
+  | "discarded"
+  | "omissions"
+  | "failure"
+  | "unchecked"
+  | "lostAttempts"
 > = {
   attempts: 0,
   running: undefined,
@@ -28,4 +50,6 @@ export const NO_OFFSITE_RECORDS: Pick<
   discarded: [],
   omissions: [],
   failure: undefined,
+  unchecked: undefined,
+  lostAttempts: undefined,
 };

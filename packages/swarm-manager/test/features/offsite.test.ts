@@ -1,10 +1,11 @@
 import type { OffsiteSettings } from "@waggle/swarm-state";
-import { withResolvers } from "@waggle/swarm-state/internal";
+import { volumeId, withResolvers } from "@waggle/swarm-state/internal";
 import { expect, test, vi } from "vitest";
 import { createOffsiteReconciler } from "../../src/features/offsite/reconciler.ts";
 import { createControlApi, type OffsiteAttempt, type OffsitePort } from "../../src/index.ts";
 import { silentLogger } from "../../src/logger.ts";
 import { startReconcilers } from "../../src/loop/reconcilers.ts";
+import { create } from "../support/open-store.ts";
 import { startAlertedSwarm } from "./alerts/alerted-swarm.ts";
 
 const [MINUTE_MS, PERIOD_MS] = [60_000, 600_000];
@@ -23,16 +24,31 @@ const SETTINGS: OffsiteSettings = {
   exclude: [],
   asIs: [],
 };
-const COMPLETE = { bytes: 1, isPartial: false, omissions: [] as string[] };
+const COMPLETE: Awaited<ReturnType<OffsitePort["backUp"]>> = {
+  bytes: 1,
+  isPartial: false,
+  omissions: [],
+};
+/** The result of a backup that has volumes of these sizes. */
+const saving = (sizes: Record<string, number>, isPartial = false) => ({
+  ...COMPLETE,
+  isPartial,
+  contents: {
+    keyFingerprint: "print",
+    volumes: Object.entries(sizes).map(([name, bytes]) => ({ name, bytes })),
+  },
+});
+const DENIED = new Error("denied");
 const numberOf = (name: string): number => Number(/(\d+)\.backup/.exec(name)?.[1]);
 
 /** A swarm that has made its first backup, at the start of a period of the schedule. */
-async function start() {
+async function start(first = COMPLETE) {
   const { swarm, messages, posted } = await startAlertedSwarm();
   const { store, clock } = swarm;
   const objects = new Set<string>();
-  const upload = vi.fn((_attempt: OffsiteAttempt) => Promise.resolve(COMPLETE));
-  const probe = vi.fn(() => Promise.resolve());
+  const upload = vi.fn((_attempt: OffsiteAttempt) => Promise.resolve(first));
+  const probe = vi.fn<OffsitePort["probe"]>(() => Promise.resolve());
+  const check = vi.fn(() => Promise.resolve(true));
   const remove = vi.fn<OffsitePort["remove"]>((_bucket, { name }) => {
     objects.delete(name);
     return Promise.resolve();
@@ -51,7 +67,7 @@ async function start() {
     store,
     clock,
     systemClock,
-    offsite: { probe, backUp, remove },
+    offsite: { probe, backUp, check, remove, isDenied: (error: unknown) => error === DENIED },
     nextTime: (_: unknown, afterMs: number) => (Math.floor(afterMs / PERIOD_MS) + 1) * PERIOD_MS,
     logger: silentLogger,
     barrier: () => Promise.resolve(),
@@ -74,6 +90,20 @@ async function start() {
   };
   const status = async () => (await api.getOffsite!())!;
   return {
+    addVolume: (name: string) =>
+      create(store, {
+        kind: "volume",
+        id: volumeId(name),
+        name,
+        nodeId: "n",
+        sinceMs: 0,
+        isCreated: true,
+      }),
+    removeVolume: (name: string) => store.update((tx) => tx.delete("volume", volumeId(name))),
+    keptFor: async () => Object.values((await status()).details!.keptFor!).flat(),
+    confirmOldest: async () => api.confirmOffsite!({ name: (await status()).backups[0]!.name }),
+    clock,
+    check,
     api,
     upload,
     probe,
@@ -188,4 +218,199 @@ test("new settings need a working bucket, cancel the attempt, and leave the old 
   await wait(1);
   expect((await status()).backups).toHaveLength(1);
   expect(remove).not.toHaveBeenCalled();
+});
+
+test("the last backup of a volume outlasts the retention, and says why", async () => {
+  const site = await start(saving({ rows: 500, files: 500 }, true));
+  const { wait, upload, stored, keptFor } = site;
+  await site.addVolume("rows");
+  upload.mockResolvedValue(saving({ files: 500 }, true));
+  await wait(40);
+  expect([stored(), await keptFor()]).toEqual([[1, 4, 5], ["last copy of rows"]]);
+  await expect(site.confirmOldest()).rejects.toThrow("is the last backup of rows");
+  // A user may remove a lost volume in order to restore it.
+  await site.removeVolume("rows");
+  await wait(10);
+  expect([stored(), await keptFor()]).toEqual([[1, 5, 6], ["rows (1 kB) was removed"]]);
+});
+
+test.each([
+  ["a volume is wiped", { rows: 38e3, files: 1e6 }, "rows shrank from 35.0 MB to 38 kB"],
+  ["most data is removed", { files: 1e6 }, "rows (35.0 MB) was removed"],
+])("if %s, an alert keeps the earlier backup until it is confirmed", async (_, sizes, text) => {
+  const site = await start(saving({ rows: 35e6, files: 1e6 }));
+  const { wait, upload, stored, messages, posted } = site;
+  await site.addVolume("files");
+  upload.mockResolvedValue(saving(sizes));
+  await wait(40);
+  expect(stored()).toEqual([1, 4, 5]);
+  expect(messages[0]?.text).toContain(text);
+  await site.confirmOldest();
+  await wait(10);
+  expect([stored(), posted()]).toEqual([
+    [5, 6],
+    ["+the swarm", "-the swarm"],
+  ]);
+});
+
+test("small changes and the removal of a small volume are no alert", async () => {
+  const { addVolume, wait, upload, stored, posted } = await start(
+    saving({ rows: 9e6, log: 9e4, preview: 2e6 }),
+  );
+  await addVolume("rows");
+  upload.mockResolvedValue(saving({ rows: 5e6, log: 1 }));
+  await wait(20);
+  expect([stored(), posted()]).toEqual([[2, 3], []]);
+});
+
+test("a backup of unknown content stays until each volume is in a newer one", async () => {
+  const { addVolume, wait, upload, stored, keptFor } = await start();
+  await Promise.all(["rows", "files"].map(addVolume));
+  upload.mockResolvedValue(saving({ files: 1 }));
+  await wait(30);
+  expect([stored(), await keptFor()]).toEqual([[1, 3, 4], ["may have the last copy of rows"]]);
+  upload.mockResolvedValue(saving({ rows: 1, files: 1 }));
+  await wait(10);
+  expect(stored()).toEqual([4, 5]);
+});
+
+test("a user releases a backup of unknown content one reason at a time", async () => {
+  const site = await start({ ...COMPLETE, bytes: 35e6 });
+  await site.addVolume("excluded");
+  site.upload.mockResolvedValue(saving({}));
+  await site.wait(30);
+  expect(await site.keptFor()).toContain("the next backup shrank from 35.0 MB to 1 kB");
+  await site.confirmOldest();
+  await site.wait(10);
+  expect(await site.keptFor()).toEqual(["may have the last copy of excluded"]);
+  await site.confirmOldest();
+  await site.wait(10);
+  expect(site.stored()).toEqual([5, 6]);
+});
+
+test("with many volumes, older records list only their last copies", async () => {
+  const sizes = Object.fromEntries(Array.from({ length: 1_500 }, (_, index) => [`v${index}`, 1]));
+  const { addVolume, wait, upload, status } = await start(saving({ ...sizes, rows: 1 }));
+  await addVolume("rows");
+  upload.mockResolvedValue(saving(sizes));
+  await wait(20);
+  const lists = (await status()).backups.map(({ contents }) => [
+    contents!.volumes.length,
+    contents!.unlisted,
+  ]);
+  expect(lists).toEqual([
+    [1, 1_500],
+    [0, 1_500],
+    [1_500, undefined],
+  ]);
+});
+
+/** An attempt whose upload is whole, and whose check ends like `rest`. */
+const uploading = (rest: () => Promise<never>) => async (attempt: OffsiteAttempt) => {
+  await attempt.onUploaded({ ...saving({}), digest: "digest" });
+  return rest();
+};
+const unreadable = uploading(() => Promise.reject(new Error("the cap is reached")));
+
+test("an upload that cannot be read back stays, and is checked again", async () => {
+  const { wait, upload, check, stored, status } = await start();
+  upload.mockImplementationOnce(unreadable);
+  check.mockRejectedValueOnce(new Error("the cap is reached"));
+  await wait(11);
+  expect(await status()).toMatchObject({ problem: "failed", details: { unchecked: [{}] } });
+  await wait(4);
+  expect(await status()).toMatchObject({ problem: undefined, backups: [{}, {}] });
+  expect([stored(), upload.mock.calls.length]).toEqual([[1, 2], 2]);
+});
+
+test("an upload that is damaged again at the next check is replaced", async () => {
+  const { wait, upload, check, stored } = await start();
+  upload.mockImplementationOnce(unreadable);
+  check.mockResolvedValueOnce(false);
+  await wait(15);
+  expect(stored()).toEqual([1, 3]);
+});
+
+test("a new leader checks the whole upload of the old one", async () => {
+  const { wait, upload, leader, lead, stored, status } = await start();
+  upload.mockImplementationOnce(uploading(() => new Promise(() => undefined)));
+  await wait(10);
+  leader.stop();
+  lead();
+  await wait(1);
+  expect([stored(), (await status()).backups.length]).toEqual([[1, 2], 2]);
+});
+
+test("lost attempts are counted, and the second is an alert", async () => {
+  const { wait, hang, leader, lead, status, messages } = await start();
+  hang();
+  hang();
+  await wait(10);
+  leader.stop();
+  const second = lead();
+  await wait(1);
+  expect(await status()).toMatchObject({ problem: undefined, details: { lostAttempts: 1 } });
+  second.stop();
+  hang();
+  lead();
+  await wait(3);
+  expect(messages[0]?.text).toMatch(/the leader changed during the backup.*: 2/);
+});
+
+test("a backup may take days, but fails after a day without progress", async () => {
+  const { api, upload, status, clock } = await start();
+  upload.mockImplementationOnce(
+    ({ signal }) => new Promise((_, reject) => signal.addEventListener("abort", reject)),
+  );
+  await api.runOffsite!({ resume: false });
+  await clock.advance(20 * 60 * MINUTE_MS);
+  upload.mock.lastCall![0].onProgress("uploading: 900000 MB");
+  await clock.advance(24 * 60 * MINUTE_MS);
+  expect((await status()).details?.progress).toBe("uploading: 900000 MB");
+  await clock.advance(MINUTE_MS / 2);
+  expect((await status()).details?.failure).toBe("it made no progress for 24 h.");
+});
+
+test("credentials that may not delete are a note, and old backups go once they may", async () => {
+  const { wait, remove, stored, leader, status, posted } = await start();
+  const succeed = remove.getMockImplementation()!;
+  remove.mockRejectedValue(DENIED);
+  await wait(30);
+  expect([stored(), leader.failingWork(), posted()]).toEqual([[1, 2, 3, 4], [], []]);
+  expect((await status()).details?.warnings?.join()).toContain("Retention is the bucket's job");
+  remove.mockImplementation(succeed);
+  await wait(10);
+  expect([stored(), (await status()).details?.warnings]).toEqual([[4, 5], []]);
+});
+
+test("a bucket with versions gets a lifecycle rule for its prefix", async () => {
+  const { api, probe, status } = await start();
+  probe.mockImplementation((_settings, _signal, onTraits) =>
+    Promise.resolve(onTraits?.({ keepsVersions: true, expiresVersions: false })),
+  );
+  const bucket = { ...SETTINGS.bucket, url: "s3://bucket/eu/prod" };
+  await api.setOffsite!({ settings: { ...SETTINGS, bucket } });
+  const [note = ""] = (await status()).details!.warnings!;
+  expect(JSON.parse(note.slice(note.indexOf("{")))).toMatchObject({
+    Rules: [{ Filter: { Prefix: "eu/prod/" }, NoncurrentVersionExpiration: {} }],
+  });
+});
+
+test("an update keeps the secrets that it leaves out, and makes a backup only for a new key", async () => {
+  const { api, wait, probe, upload, stored } = await start();
+  const blank = { ...SETTINGS.bucket, accessKeyId: "", secretAccessKey: "" };
+  const update = (change: Partial<OffsiteSettings>) =>
+    api.setOffsite!({
+      settings: { ...SETTINGS, bucket: blank, key: "", ...change },
+      isUpdate: true,
+    });
+  await update({ keep: 5 });
+  expect(probe).toHaveBeenCalledOnce();
+  const bucket = { ...SETTINGS.bucket, secretAccessKey: "new" };
+  expect(await update({ bucket })).toEqual({ isKeyChanged: false });
+  await wait(1);
+  expect(stored()).toEqual([1]);
+  expect(await update({ key: "new" })).toEqual({ isKeyChanged: true });
+  await wait(1);
+  expect(upload.mock.lastCall?.[0].settings).toEqual({ ...SETTINGS, bucket, key: "new" });
 });

@@ -1,32 +1,20 @@
 import { waitFor } from "@waggle/client/internal";
 import { type Command, InvalidArgumentError } from "commander";
-import { type CheckedBackupJson, type FullClient, type OffsiteJson } from "@waggle/client";
-import type { ListedBackup } from "@waggle/node/internal/backups";
+import { type FullClient, type OffsiteJson } from "@waggle/client";
 import type { BucketOptions } from "../../bucket.ts";
 import { messageOf, unavailable } from "../../errors.ts";
 import { type CliIo, type FormatOptions, print, progressLines } from "../../io/cli-io.ts";
-import { ago, collect, renderLines, sizeText } from "../../io/output.ts";
-import { renderTable, type TableOptions } from "../../io/table.ts";
+import { collect } from "../../io/output.ts";
+import { NOT_SET, renderBackups, renderStatus, rowsOf } from "../../offsite/render.ts";
+import type { SetOptions, UpdateOptions } from "../../offsite/settings.ts";
 import { type CliCommand, withClient } from "../context.ts";
 import { maxPauseOption } from "./volume-export.ts";
 
 const POLL_MS = 500;
 const DETACH_HELP = "do not wait for the backup";
-const NOT_SET = "The swarm makes no off-site backups.";
 const CONTINUES = "The leader continues the backup; see `swarm-node offsite status`.";
 
-/** What a restored swarm says about the off-site backups of its original. */
-export const PAUSED =
-  "Off-site backups are paused, because this swarm was restored. If it replaces the original swarm, run `swarm-node offsite resume`.";
-
-interface SetOptions extends BucketOptions {
-  readonly keyFile: string;
-  readonly keep: number;
-  readonly schedule: string;
-  readonly timezone: string;
-  readonly exclude?: readonly string[];
-  readonly asIs?: readonly string[];
-  readonly maxPause?: number;
+interface Detach {
   readonly detach: boolean;
 }
 
@@ -46,14 +34,14 @@ export function addBucketOptions(command: CliCommand): CliCommand {
     );
 }
 
-/** `offsite set | status | ls | run | resume | rm` */
+/** `offsite set | update | status | ls | run | confirm | resume | rm` */
 export function addOffsiteCommands(program: CliCommand, io: CliIo): void {
   const offsite = program.subcommand("offsite", "schedule backups to an S3-compatible bucket");
   addBucketOptions(
     offsite.subcommand("set", "test a bucket, replace all settings, and make a first backup"),
   )
     .argument("<url>", "s3://BUCKET/PREFIX")
-    .requiredOption("--key-file <path>", "encryption key file, created if it does not exist")
+    .requiredOption("--key-file <path>", "encryption key file, created for the first bucket")
     .requiredOption("--keep <count>", "number of complete backups to keep", parseCount)
     .option("--schedule <cron>", "when to make a backup", "0 3 * * *")
     .option("--timezone <name>", "time zone of the schedule", "UTC")
@@ -61,9 +49,31 @@ export function addOffsiteCommands(program: CliCommand, io: CliIo): void {
     .option("--as-is <volume>", "copy this volume live, while its files may change", collect)
     .addOption(maxPauseOption())
     .flag("-d, --detach", DETACH_HELP)
-    .clientAction((client, url: string, options: SetOptions) =>
-      setBucket(client, url, options, io),
-    );
+    .clientAction(async (client, url: string, options: SetOptions & Detach) => {
+      const { setOffsite } = await import("../../offsite/settings.ts");
+      await setOffsite(client.offsite, url, options, io);
+      if (!options.detach) return followBackup(client, io);
+      for (const note of (await inspect(client)).Warnings ?? []) io.err(`Note: ${note}\n`);
+    });
+  addBucketOptions(offsite.subcommand("update", "change some settings, and keep the others"))
+    .argument("[url]", "another s3://BUCKET/PREFIX")
+    .option("--new-key-file <path>", "encrypt new backups with this key, created if necessary")
+    .option("--keep <count>", "number of complete backups to keep", parseCount)
+    .option("--schedule <cron>", "when to make a backup")
+    .option("--timezone <name>", "time zone of the schedule")
+    .option("--exclude-add <volume>", "exclude this volume", collect)
+    .option("--exclude-rm <volume>", "save this volume again", collect)
+    .option("--as-is-add <volume>", "copy this volume live, while its files may change", collect)
+    .option("--as-is-rm <volume>", "copy this volume at one instant again", collect)
+    .addOption(maxPauseOption())
+    .flag("-d, --detach", "do not wait for a running or requested backup")
+    .clientAction(async (client, url: string | undefined, options: UpdateOptions & Detach) => {
+      const { updateOffsite } = await import("../../offsite/settings.ts");
+      await updateOffsite(client.offsite, url, options, io);
+      const status = await inspect(client);
+      if (status.Progress === undefined || options.detach) io.out(renderStatus(status));
+      else await followBackup(client, io);
+    });
   offsite
     .subcommand("status", "show the settings, the last backup and any problem")
     .printAction(renderStatus, inspect);
@@ -80,14 +90,14 @@ export function addOffsiteCommands(program: CliCommand, io: CliIo): void {
       async (url: string | undefined, options: BucketOptions & FormatOptions, command: Command) => {
         const backups =
           url === undefined
-            ? (await withClient(command, io, inspect)).Backups.map(toListed)
+            ? rowsOf(await withClient(command, io, inspect))
             : await (await import("../../bucket.ts")).listBucket(url, options, io);
         print(backups, renderBackups, options, io);
       },
     );
   const run =
     (resume: boolean) =>
-    async (client: FullClient, { detach }: { detach: boolean }) => {
+    async (client: FullClient, { detach }: Detach) => {
       await client.offsite.run({ resume });
       if (!detach) await followBackup(client, io);
     };
@@ -95,6 +105,10 @@ export function addOffsiteCommands(program: CliCommand, io: CliIo): void {
     .subcommand("run", "make a backup now")
     .flag("-d, --detach", DETACH_HELP)
     .clientAction(run(false));
+  offsite
+    .subcommand("confirm", "confirm a shrink of the data, so that an earlier backup may go")
+    .argument("<name...>", "backup that `offsite ls` shows as kept")
+    .clientAction((client, names: string[]) => confirmBackups(client, names, io));
   offsite
     .subcommand("resume", "let a restored swarm write to the bucket, and make a backup")
     .flag("-d, --detach", DETACH_HELP)
@@ -116,36 +130,20 @@ function inspect({ offsite }: FullClient): Promise<OffsiteJson> {
   return offsite.inspect();
 }
 
-async function setBucket(
+async function confirmBackups(
   client: FullClient,
-  url: string,
-  options: SetOptions,
+  names: readonly string[],
   io: CliIo,
 ): Promise<void> {
-  const { readBucketAccess } = await import("../../bucket.ts");
-  const { ensureKeyFile } = await import("../../backup.ts");
-  const access = await readBucketAccess(url, options, io);
-  // Create no key file if the node cannot make backups.
-  await inspect(client);
-  const key = await ensureKeyFile(options.keyFile, io);
-  io.err("testing the bucket\n");
-  const { KeyChanged: isKeyChanged } = await client.offsite.set({
-    URL: url,
-    Endpoint: access.endpoint,
-    Region: access.region,
-    AccessKeyID: access.accessKeyId,
-    SecretAccessKey: access.secretAccessKey,
-    Key: key,
-    Schedule: options.schedule,
-    TimeZone: options.timezone,
-    Keep: options.keep,
-    Exclude: options.exclude,
-    AsIs: options.asIs,
-    MaxPauseMs: options.maxPause,
-  });
-  if (isKeyChanged) io.err("Warning: the key has changed. Keep the old one for the old backups.\n");
-  io.out(`Backups are scheduled. To restore one, you need the key in ${options.keyFile}.\n`);
-  if (!options.detach) await followBackup(client, io);
+  for (const name of new Set(names)) {
+    await client.offsite.confirm(name);
+    const reasons = rowsOf(await inspect(client)).find(({ Name }) => Name === name)?.KeptFor;
+    io.out(
+      reasons === undefined
+        ? `${name}: now only --keep decides. The next backup may delete it.\n`
+        : `${name}: confirmed, and still kept: ${reasons.join("; ")}.\n`,
+    );
+  }
 }
 
 /** Waits for the requested backup, whose deadline the leader enforces. */
@@ -166,41 +164,4 @@ async function followBackup(client: FullClient, io: CliIo): Promise<void> {
       "no complete backup was made. Fix the cause, and run `swarm-node offsite run`.",
     );
   }
-}
-
-function toListed({ Partial: isPartial, ...backup }: CheckedBackupJson): ListedBackup {
-  return { ...backup, Status: isPartial ? "partial" : "complete" };
-}
-
-function renderBackups(backups: readonly ListedBackup[], options?: TableOptions): string {
-  const rows = backups.map(({ Name, Time, Bytes, Status, Hidden }) => [
-    Name,
-    ago(Time),
-    sizeText(Bytes),
-    Hidden === undefined ? Status : `${Status} (${Hidden})`,
-  ]);
-  return renderTable(["NAME", "MADE", "SIZE", "STATUS"], rows, options);
-}
-
-function renderStatus(status: OffsiteJson): string {
-  if (!status.Configured) return `${NOT_SET} See \`swarm-node offsite set --help\`.\n`;
-  const { Settings: settings, Problem: problem, Omissions: omissions = [] } = status;
-  const [last] = status.Backups.map(toListed);
-  const problems = {
-    paused: PAUSED,
-    failed: `the last attempt has failed: ${status.Failure ?? "ask an administrator why"}`,
-    late: "the backup is late",
-    partial: "the last backup is partial",
-  };
-  const lines = [
-    settings && `Bucket:   ${settings.URL} at ${settings.Endpoint}`,
-    settings && `Schedule: ${settings.Schedule} (${settings.TimeZone}), keeps ${settings.Keep}`,
-    `Last:     ${last ? `${last.Name} (${last.Status}, ${sizeText(last.Bytes)}, ${ago(last.Time)})` : "none"}`,
-    ...omissions.map((line) => `Lacks:    ${line}`),
-    status.Progress === undefined
-      ? status.NextTime && `Next:     ${status.NextTime.replace(/\.\d+/, "")}`
-      : `Running:  ${status.Progress}`,
-    problem && `Problem:  ${problems[problem]}`,
-  ];
-  return renderLines(lines.filter((line) => line !== undefined));
 }

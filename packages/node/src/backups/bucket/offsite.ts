@@ -1,101 +1,96 @@
 // The leader's work in the bucket of off-site backups.
-import { createHash } from "node:crypto";
 import type { Client } from "@waggle/client";
-import { withPeriodicGc } from "@waggle/swarm-agent/internal";
 import type { OffsiteAttempt, OffsitePort } from "@waggle/swarm-manager";
 import type { BackupUpload } from "@waggle/swarm-state";
 import { NodeError } from "../../base/errors.ts";
 import { parseUnlockKey } from "../../base/identity/autolock.ts";
 import { openBackup } from "../../membership/backup/backup-file.ts";
 import { drainParts } from "../parts.ts";
-import { backUpAll, VolumeBackupError } from "../save.ts";
 import { Bucket } from "./bucket.ts";
 import { MARKERS } from "./catalog.ts";
-import { returnsOtherData } from "./errors.ts";
-import { probeBucket } from "./probe.ts";
+import { encodeMarker, fingerprintOf } from "./contents.ts";
+import { ignoreAbsent, isDenied, returnsOtherData } from "./errors.ts";
+import { measureVolumes, PART_LIMITS, type PartLimits } from "./plan.ts";
+import { probeBucket, readTraits } from "./probe.ts";
 import type { BucketContext } from "./request.ts";
+import { megabytesText, StreamDigest } from "./stream-digest.ts";
+import { type Upload, uploadBackup } from "./upload.ts";
+
+/** What tests replace. */
+interface OffsiteParts {
+  readonly openBucket?: (context: BucketContext) => Bucket;
+  readonly limits?: PartLimits;
+}
 
 /** `connect` returns a new client of this manager's own API. */
 export function createOffsitePort(
   clock: BucketContext["clock"],
   connect: () => Client,
-): OffsitePort {
+  { openBucket = (context) => new Bucket(context), limits = PART_LIMITS }: OffsiteParts = {},
+): Required<OffsitePort> {
+  const bucketOf = ({ settings, signal, onProgress }: OffsiteAttempt): Bucket =>
+    openBucket({ access: settings.bucket, clock, signal, onRetry: onProgress });
+  const upload = async (attempt: OffsiteAttempt): Promise<Upload> => {
+    const client = connect();
+    try {
+      const sizes = await measureVolumes(client, clock, attempt);
+      return await uploadBackup({ bucket: bucketOf(attempt), client, attempt, limits }, sizes);
+    } finally {
+      client.close();
+    }
+  };
   return {
-    probe: async ({ bucket: access, key }, signal) => {
+    probe: async ({ bucket: access, key }, signal, onTraits) => {
       parseUnlockKey(key);
-      await probeBucket(new Bucket({ access, clock, signal }));
+      const traits = await probeBucket(openBucket({ access, clock, signal }));
+      onTraits?.(traits);
     },
     backUp: async (attempt) => {
-      const { settings, name, signal } = attempt;
-      const bucket = new Bucket({ access: settings.bucket, clock, signal });
-      const client = connect();
-      const { sent, isPartial, omissions } = await uploadBackup(bucket, client, attempt).finally(
-        () => client.close(),
-      );
-      await checkBackup(bucket, sent, attempt);
-      await bucket.put(`${name}.${isPartial ? "partial" : "complete"}`, Buffer.from("checked\n"));
-      return { bytes: sent.bytes, isPartial, omissions };
+      const uploaded = await upload(attempt);
+      await attempt.onUploaded(uploaded);
+      if (!(await checkBackup(bucketOf(attempt), attempt, uploaded))) throw returnsOtherData();
+      return uploaded;
     },
+    check: (attempt, uploaded) => checkBackup(bucketOf(attempt), attempt, uploaded),
     remove: async (access, upload, signal) =>
-      removeBackup(new Bucket({ access, clock, signal }), upload),
+      removeBackup(openBucket({ access, clock, signal }), upload),
+    readTraits: (access, signal) => readTraits(openBucket({ access, clock, signal })),
+    fingerprintOf,
+    isDenied,
   };
 }
 
-/**
- * The format cannot withdraw half an archive. So if a volume fails in the middle, the upload starts
- * again: once with that volume, and then without it.
- */
-async function uploadBackup(bucket: Bucket, client: Client, attempt: OffsiteAttempt) {
-  const { settings, name, signal, onUpload, onProgress } = attempt;
-  const failedOnce = new Set<string>();
-  const unreadable = new Map<string, string>();
-  for (;;) {
-    const uploadId = await bucket.createUpload(name);
-    const sent = new StreamDigest((size) => onProgress(`uploading: ${size}`));
-    const unsaved: string[] = [];
-    const onOmission = (line: string): void => void unsaved.push(line);
-    const content = backUpAll(client, {
-      ...settings,
-      signal,
-      say: onProgress,
-      unreadable,
-      onOmission,
-    });
-    try {
-      await onUpload(uploadId);
-      await bucket.upload(name, uploadId, sent.pass(content));
-      const failed = Array.from(unreadable, ([volume, reason]) => `volume ${volume}: ${reason}`);
-      return { sent, isPartial: failed.length > 0, omissions: [...failed, ...unsaved] };
-    } catch (error) {
-      // If the abort fails too, the leader repeats it from its records.
-      const [abort] = await Promise.allSettled([bucket.abortUpload(name, uploadId)]);
-      if (abort.status === "rejected" || !(error instanceof VolumeBackupError)) throw error;
-      signal.throwIfAborted();
-      for (const volume of error.volumes) {
-        if (failedOnce.has(volume)) unreadable.set(volume, error.problem);
-        failedOnce.add(volume);
-      }
-    }
-  }
+/** Marks the backup if it reads back as it was sent. One read may be faulty, so it tries two. */
+async function checkBackup(
+  bucket: Bucket,
+  attempt: OffsiteAttempt,
+  upload: Upload,
+): Promise<boolean> {
+  const isIntact = () => readsBack(bucket, attempt, upload);
+  if (!(await isIntact()) && !(await isIntact())) return false;
+  const marker = `${attempt.name}.${upload.isPartial ? "partial" : "complete"}`;
+  await bucket.put(marker, encodeMarker(upload.contents));
+  return true;
 }
 
 /** Reads the whole object, decrypts it, and compares it with what was sent. */
-async function checkBackup(
+async function readsBack(
   bucket: Bucket,
-  sent: StreamDigest,
   { name, settings, onProgress }: OffsiteAttempt,
-): Promise<void> {
-  const received = new StreamDigest((size) => onProgress(`checking: ${size} of ${sent.size}`));
+  sent: Upload,
+): Promise<boolean> {
+  const received = new StreamDigest((bytes) =>
+    onProgress(`checking: ${megabytesText(bytes)} of ${megabytesText(sent.bytes)}`),
+  );
   try {
-    const { parts } = await openBackup(
-      received.pass(bucket.read(name)),
-      parseUnlockKey(settings.key),
-    );
+    const key = parseUnlockKey(settings.key);
+    const { parts } = await openBackup(received.pass(bucket.read(name)), key);
     await drainParts(parts);
-  } catch (cause) {
-    throw cause instanceof NodeError ? returnsOtherData(cause) : cause;
+  } catch (error) {
+    if (!(error instanceof NodeError)) ignoreAbsent(error);
+    return false;
   }
-  if (received.digest() !== sent.digest()) throw returnsOtherData();
+  return received.digest() === sent.digest;
 }
 
 /** Aborts first, so that a deposed leader cannot complete the upload after the deletion. */
@@ -103,32 +98,4 @@ async function removeBackup(bucket: Bucket, { name, uploadId }: BackupUpload): P
   if (uploadId !== undefined) await bucket.abortUpload(name, uploadId);
   for (const marker of MARKERS) await bucket.delete(`${name}.${marker}`);
   await bucket.delete(name);
-}
-
-/** Counts and hashes the bytes of one stream. */
-class StreamDigest {
-  bytes = 0;
-  readonly #hash = createHash("sha256");
-  readonly #onProgress: (size: string) => void;
-
-  constructor(onProgress: (size: string) => void) {
-    this.#onProgress = onProgress;
-  }
-
-  get size(): string {
-    return `${Math.ceil(this.bytes / 1e6)} MB`;
-  }
-
-  async *pass(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    for await (const chunk of withPeriodicGc(chunks)) {
-      this.#hash.update(chunk);
-      this.bytes += chunk.length;
-      this.#onProgress(this.size);
-      yield chunk;
-    }
-  }
-
-  digest(): string {
-    return this.#hash.digest("hex");
-  }
 }

@@ -205,6 +205,8 @@ export interface Risks {
         /** When the last complete backup began. It was read back and checked. */
         readonly checkedAtMs?: number | undefined;
         readonly problem?: "paused" | "failed" | "late" | "partial" | undefined;
+        /** Whether a sharp shrink of the data waits for a confirmation. */
+        readonly hasShrunk?: boolean | undefined;
       }
     | undefined;
   /** Only for administrators. */

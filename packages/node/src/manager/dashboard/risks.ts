@@ -1,6 +1,11 @@
 // What the loss of a node would cost. It comes from this manager's state, so it needs no quorum.
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { createStandbyReader, offsiteOf, offsiteProblem } from "@waggle/swarm-manager/internal";
+import {
+  awaitingConfirmation,
+  createStandbyReader,
+  offsiteOf,
+  offsiteProblem,
+} from "@waggle/swarm-manager/internal";
 import {
   type Caller,
   clusterOf,
@@ -33,6 +38,7 @@ export async function readRisks(
     offsite: offsite && {
       checkedAtMs: offsite.backups.findLast(({ isPartial }) => !isPartial)?.atMs,
       problem: offsiteProblem(offsite, Date.now()),
+      hasShrunk: awaitingConfirmation(offsite).length > 0,
     },
     // As in the Engine API, only administrators see alerts.
     alerts: (caller?.role ?? "admin") === "admin" ? alertsOf(view) : undefined,

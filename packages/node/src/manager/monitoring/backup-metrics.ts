@@ -1,4 +1,9 @@
-import { isBackupLate, offsiteOf, offsiteProblem } from "@waggle/swarm-manager/internal";
+import {
+  awaitingConfirmation,
+  isBackupLate,
+  offsiteOf,
+  offsiteProblem,
+} from "@waggle/swarm-manager/internal";
 import { type Cluster, clusterOf, type Offsite, type SwarmStore } from "@waggle/swarm-state";
 import {
   type MetricFamily,
@@ -49,8 +54,12 @@ export function backupMetrics(store: Pick<SwarmStore, "view">, now: () => number
     ),
     gauge(
       "offsite_backup_problem",
-      "1 if off-site backups are failing, late, partial or paused; absent without a bucket",
-      ofOffsite((offsite) => Number(offsiteProblem(offsite, now()) !== undefined)),
+      "1 if off-site backups are failing, late, partial or paused, or have shrunk; absent without a bucket",
+      ofOffsite((offsite) =>
+        Number(
+          offsiteProblem(offsite, now()) !== undefined || awaitingConfirmation(offsite).length > 0,
+        ),
+      ),
     ),
   ];
 }

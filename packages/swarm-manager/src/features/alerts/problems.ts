@@ -4,8 +4,8 @@ import { isOneOff, isScaledToZero } from "@waggle/swarm-state/internal";
 import type { ManagerView } from "../../control/api.ts";
 import type { ControlContext } from "../../control/method.ts";
 import { backupFindings } from "../../explain/backups.ts";
-import { offsiteFindings } from "../../explain/offsite.ts";
-import { offsiteOf, offsiteProblem } from "../../rules/offsite.ts";
+import { offsiteFindings, shrinkFindings } from "../../explain/offsite.ts";
+import { awaitingConfirmation, offsiteOf, offsiteProblem } from "../../rules/offsite.ts";
 import { networkCapacityFindings, nodeCapacityFindings } from "../../explain/capacity.ts";
 import type { ExplainContext, TopicFinding } from "../../explain/context.ts";
 import { blockedPathFindings, blockedPathsOf } from "../../explain/blocked-paths.ts";
@@ -157,6 +157,7 @@ export class ProblemScanner {
         await failoverProblems(context),
         backupProblems(context),
         offsiteProblems(context),
+        shrinkProblems(context),
         ingressProblems(context),
         pathProblems(context),
         stateDivergenceProblems(context, managers),
@@ -315,6 +316,14 @@ function offsiteProblems(context: ExplainContext): Problem[] {
   if (code === undefined) return [];
   const alert = { key: "swarm/backup/offsite", subject: "the swarm", causeCodes: [code] };
   return offsiteFindings(context).map((finding) => ({ ...alert, finding }));
+}
+
+/** Each further shrink gets a follow-up alert. */
+function shrinkProblems(context: ExplainContext): Problem[] {
+  const offsite = offsiteOf(context.view);
+  const causeCodes = offsite ? awaitingConfirmation(offsite).map(({ name }) => name) : [];
+  const alert = { key: "swarm/backup/shrunk", subject: "the swarm", causeCodes };
+  return shrinkFindings(context).map((finding) => ({ ...alert, finding }));
 }
 
 function ingressProblems({ view }: ExplainContext): Problem[] {

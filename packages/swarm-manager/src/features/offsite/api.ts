@@ -15,13 +15,23 @@ export interface OffsiteView {
 export interface OffsiteDetails
   extends
     Omit<OffsiteSettings, "bucket" | "key">,
-    Pick<BucketAccess, "url" | "endpoint" | "region"> {
+    Pick<BucketAccess, "url" | "endpoint" | "region" | "caCertificate"> {
+  /** Names the key of new backups. */
+  readonly keyFingerprint?: string | undefined;
   /** Present from the request for a backup until its end. */
   readonly progress?: string | undefined;
   /** Why the last attempt has failed. */
   readonly failure?: string | undefined;
   /** What the last backup lacks. */
   readonly omissions: readonly string[];
+  /** The attempts that a change of the leader has cut off since the last checked backup. */
+  readonly lostAttempts?: number | undefined;
+  /** The backups that could not be read back, oldest first. */
+  readonly unchecked?: readonly CheckedBackup[] | undefined;
+  /** By the name of each backup: why it is kept whatever `keep` says. */
+  readonly keptFor?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** What the user should know about the bucket, the keys and the next backup. */
+  readonly warnings?: readonly string[] | undefined;
 }
 
 /** Reads of off-site backups. */
@@ -38,9 +48,24 @@ export interface OffsiteWrites {
    */
   setOffsite(request: {
     readonly settings: OffsiteSettings;
+    /**
+     * Keeps the current key or credentials if those of `settings` are empty. It requests a backup
+     * only for a new folder or key, or if the change may end a problem, and resumes nothing.
+     */
+    readonly isUpdate?: boolean | undefined;
   }): Promise<{ readonly isKeyChanged: boolean }>;
   /** Requests a backup. In a restored swarm, it needs `resume`, which also resumes the schedule. */
   runOffsite(request: { readonly resume: boolean }): Promise<void>;
   /** Removes the settings. The backups stay in the bucket. */
   removeOffsite(request: { readonly clusterId: string }): Promise<void>;
+}
+
+/** Writes that release a retained off-site backup, for administrators. */
+export interface OffsiteConfirmations {
+  /**
+   * Confirms the shrinks since a backup, or else that a backup of unknown content may go. The
+   * retention of the next backup may then delete it.
+   * @throws ControlError `failed-precondition` if it is known to be the last backup of a volume.
+   */
+  confirmOffsite(request: { readonly name: string }): Promise<void>;
 }

@@ -1,23 +1,15 @@
-import type { Offsite, Transaction } from "@waggle/swarm-state";
-import { backoffMs, forwardAbort, withDeadline } from "@waggle/swarm-state/internal";
+import type { CheckedBackup, Offsite, Transaction, UncheckedBackup } from "@waggle/swarm-state";
+import { forwardAbort, pathOfPin } from "@waggle/swarm-state/internal";
 import { requireCluster } from "../../control/methods/cluster.ts";
 import type { LeaderContext } from "../../loop/reconcilers.ts";
-import type { OffsitePort } from "../../ports/offsite.ts";
+import type { OffsiteAttempt, OffsitePort } from "../../ports/offsite.ts";
 import { withBackup } from "../../rules/backups.ts";
-import { durationText } from "../../rules/format.ts";
-import { SHOWN_ERROR_CHARS_MAX } from "../../rules/limits.ts";
-import { offsiteOf } from "../../rules/offsite.ts";
+import { numberOf, offsiteOf, uncheckedOf } from "../../rules/offsite.ts";
 import type { NextTime } from "../../rules/schedules/occurrences.ts";
-import {
-  OFFSITE_ATTEMPT_MS_MAX,
-  OFFSITE_BACKOFF,
-  OFFSITE_GRACE_MS,
-  OFFSITE_OMISSIONS_MAX,
-} from "./limits.ts";
-import { withCheckedBackup, withoutAttempt } from "./retention.ts";
-
-/** The shortest interval between two writes of a backup's progress to the state. */
-const OFFSITE_PROGRESS_MS = 5_000;
+import { OFFSITE_GRACE_MS, OFFSITE_OMISSIONS_MAX, OFFSITE_STALL_MS } from "./limits.ts";
+import { withProgress } from "./progress.ts";
+import { truncate, withDiscarded, withFailure, withoutAttempt, withUnchecked } from "./records.ts";
+import { withCheckedBackup } from "./retention.ts";
 
 export type OffsiteContext = LeaderContext & {
   readonly offsite: OffsitePort;
@@ -25,25 +17,26 @@ export type OffsiteContext = LeaderContext & {
 };
 
 type Running = Offsite & { readonly running: NonNullable<Offsite["running"]> };
-type BackupResult = Awaited<ReturnType<OffsitePort["backUp"]>>;
+type Result = CheckedBackup & { readonly omissions: readonly string[] };
 
 /** The next time of the schedule, by the system clock. */
 export function nextScheduledMs(
-  { nextTime, systemClock }: OffsiteContext,
-  { settings }: Offsite,
+  { nextTime, systemClock }: Pick<OffsiteContext, "nextTime" | "systemClock">,
+  { settings }: Pick<Offsite, "settings">,
+  afterMs: number = systemClock.now(),
 ): number {
-  const nowMs = systemClock.now();
-  return nextTime(settings, nowMs) ?? nowMs + OFFSITE_ATTEMPT_MS_MAX;
+  return nextTime(settings, afterMs) ?? afterMs + OFFSITE_STALL_MS;
 }
 
 /**
- * Makes one backup, and records its result. The name and the upload are committed before any data
- * is sent. So a deposed leader starts nothing, and its successor knows what to delete.
+ * Makes one backup, or checks the last upload again, and records the result. The name and the
+ * upload are committed before any data is sent. So a deposed leader starts nothing, and its
+ * successor knows what to delete.
  */
 export async function attemptBackup(context: OffsiteContext, signal: AbortSignal): Promise<void> {
   const { store, clock, systemClock, logger } = context;
   const [atMs, startMs] = [systemClock.now(), clock.now()];
-  const begun = await store.update((tx) => beginAttempt(tx, atMs));
+  const begun = await store.update((tx) => beginAttempt(context, tx, atMs));
   if (begun === undefined) return;
   const { name } = begun.running;
   const cancel = new AbortController();
@@ -52,76 +45,118 @@ export async function attemptBackup(context: OffsiteContext, signal: AbortSignal
   const unsubscribe = store.subscribe(() => {
     if (offsiteOf(store.view())?.running?.name !== name) cancel.abort();
   });
-  let result: BackupResult;
   try {
-    result = await uploadBackup(context, begun, cancel.signal);
+    const result = await runAttempt(context, begun, atMs, cancel.signal);
+    const traits = await context.offsite.readTraits?.(begun.settings.bucket, cancel.signal);
+    await updateAttempt(context, name, (offsite, tx) => ({
+      ...withResult(context, tx, offsite, { ...result, startMs }),
+      traits: traits ? { ...traits, canDelete: offsite.traits?.canDelete } : offsite.traits,
+    }));
   } catch (error) {
     if (cancel.signal.aborted) return;
     logger.warn({ name, error }, "an off-site backup has failed");
-    await updateAttempt(context, name, (offsite) => withFailure(context, offsite, error as Error));
-    return;
+    await updateAttempt(context, name, (offsite) =>
+      withFailure(offsite, (error as Error).message, systemClock.now()),
+    );
   } finally {
     unlink();
     unsubscribe();
   }
-  const { bytes, isPartial, omissions } = result;
-  await updateAttempt(context, name, (offsite, tx) => {
-    if (!isPartial) tx.update(withBackup(requireCluster(tx), tx.nowMs, true));
-    const dueAtMs = nextScheduledMs(context, offsite);
-    const graceMs = OFFSITE_GRACE_MS + 2 * (clock.now() - startMs);
-    return {
-      ...withCheckedBackup(offsite, { name, atMs, bytes, isPartial }),
-      omissions: omissions.slice(0, OFFSITE_OMISSIONS_MAX).map(truncate),
-      failure: undefined,
-      dueAtMs,
-      lateAtMs: clock.now() + (dueAtMs - systemClock.now()) + graceMs,
-    };
-  });
 }
 
-function beginAttempt(tx: Transaction, atMs: number): Running | undefined {
+function beginAttempt(context: OffsiteContext, tx: Transaction, atMs: number): Running | undefined {
   const offsite = offsiteOf(tx);
   if (offsite === undefined || offsite.isPaused) return undefined;
-  const attempts = offsite.attempts + 1;
+  const upload = uploadToCheck(context, offsite, atMs);
+  const attempts = offsite.attempts + (upload === undefined ? 1 : 0);
   const time = new Date(atMs).toISOString().replace(/[-:]|\.\d+/g, "");
-  const running = { name: `${time}-${offsite.seriesId}-${attempts}.backup`, progress: "starting" };
+  const name = upload?.name ?? `${time}-${offsite.seriesId}-${attempts}.backup`;
+  const running = { name, progress: "starting" };
   const begun = { ...withoutAttempt(offsite), attempts, running, isRequested: false };
   tx.update(begun);
   return begun;
 }
 
-function uploadBackup(
+/** The last attempt's upload, if only its check is missing, and no newer backup is wanted yet. */
+function uploadToCheck(
   context: OffsiteContext,
-  { settings, running: { name } }: Running,
+  offsite: Offsite,
+  nowMs: number,
+): UncheckedBackup | undefined {
+  const upload = uncheckedOf(offsite).at(-1);
+  if (upload === undefined || numberOf(upload) !== offsite.attempts) return undefined;
+  if (offsite.isRequested || context.offsite.check === undefined) return undefined;
+  const isOutdated = nowMs >= nextScheduledMs(context, offsite, upload.atMs);
+  return offsite.failure !== undefined && isOutdated ? undefined : upload;
+}
+
+async function runAttempt(
+  context: OffsiteContext,
+  begun: Running,
+  atMs: number,
   parent: AbortSignal,
-): Promise<BackupResult> {
-  const { clock, logger } = context;
+): Promise<Result> {
+  const { settings, running, backups } = begun;
+  const { name } = running;
+  const commit = async (change: (offsite: Running) => Offsite): Promise<void> => {
+    if (!(await updateAttempt(context, name, change))) throw new Error("the backup was cancelled.");
+  };
   const record = (fields: Partial<Running["running"]>) =>
-    updateAttempt(context, name, (offsite) => ({
-      ...offsite,
-      running: { ...offsite.running, ...fields },
-    }));
-  const onUpload = async (uploadId: string): Promise<void> => {
-    if (!(await record({ uploadId }))) throw new Error("the backup was cancelled.");
-  };
-  let recordedAtMs = clock.now();
-  const onProgress = (text: string): void => {
-    if (clock.now() - recordedAtMs < OFFSITE_PROGRESS_MS) return;
-    recordedAtMs = clock.now();
-    record({ progress: truncate(text) }).catch((error: unknown) => {
-      logger.warn({ name, error }, "could not record the progress of an off-site backup");
+    commit((offsite) => ({ ...offsite, running: { ...offsite.running, ...fields } }));
+  const recordProgress = (text: string) => record({ progress: truncate(text) });
+
+  return withProgress(context, recordProgress, parent, async (signal, onProgress) => {
+    const attempt: OffsiteAttempt = {
+      settings,
+      name,
+      signal,
+      onProgress,
+      earlierVolumes: backups.flatMap(({ contents }) => contents?.volumes ?? []),
+      onUpload: (uploadId) => record({ uploadId }),
+      onUploaded: ({ omissions, ...upload }) =>
+        commit((offsite) =>
+          withUnchecked(offsite, { ...upload, name, atMs, omissions: shorten(omissions) }),
+        ),
+    };
+    const upload = uncheckedOf(begun).find((each) => each.name === name);
+    if (upload === undefined) return { ...(await context.offsite.backUp(attempt)), name, atMs };
+    if ((await context.offsite.check?.(attempt, upload)) === true) return upload;
+    await commit((offsite) => {
+      const unchecked = uncheckedOf(offsite).filter((each) => each.name !== name);
+      return withDiscarded({ ...offsite, unchecked }, [{ name }]);
     });
+    throw new Error("the bucket has lost or changed the upload. Check the storage service.");
+  });
+}
+
+function withResult(
+  context: OffsiteContext,
+  tx: Transaction,
+  offsite: Offsite,
+  {
+    name,
+    atMs,
+    bytes,
+    isPartial,
+    contents,
+    omissions,
+    startMs,
+  }: Result & { readonly startMs: number },
+): Offsite {
+  const { clock, systemClock } = context;
+  if (!isPartial) tx.update(withBackup(requireCluster(tx), tx.nowMs, true));
+  const pins = Array.from(tx.list("volume"), (volume) => volume.name);
+  const existing = new Set(pins.filter((pin) => pathOfPin(pin) === undefined));
+  const dueAtMs = nextScheduledMs(context, offsite);
+  const graceMs = OFFSITE_GRACE_MS + 2 * (clock.now() - startMs);
+  return {
+    ...withCheckedBackup(offsite, { name, atMs, bytes, isPartial, contents }, existing),
+    omissions: shorten(omissions),
+    failure: undefined,
+    lostAttempts: undefined,
+    dueAtMs,
+    lateAtMs: clock.now() + (dueAtMs - systemClock.now()) + graceMs,
   };
-  const upload = (signal: AbortSignal) =>
-    context.offsite
-      .backUp({ settings, name, signal, onUpload, onProgress })
-      .catch((cause: unknown) => {
-        if (!signal.aborted) throw cause;
-        throw new Error(`it did not end within ${durationText(OFFSITE_ATTEMPT_MS_MAX)}.`, {
-          cause,
-        });
-      });
-  return withDeadline(clock, OFFSITE_ATTEMPT_MS_MAX, upload, parent);
 }
 
 /** Changes the records only if the attempt is still the running one, and says whether it is. */
@@ -138,20 +173,6 @@ function updateAttempt(
   });
 }
 
-function withFailure(
-  { systemClock }: OffsiteContext,
-  offsite: Running,
-  { message }: Error,
-): Offsite {
-  const [atMs, earlier] = [systemClock.now(), offsite.failure?.count ?? 0];
-  const hasUploaded = offsite.running.uploadId !== undefined;
-  return {
-    ...(hasUploaded ? withoutAttempt(offsite) : { ...offsite, running: undefined }),
-    failure: { atMs, message: truncate(message), count: earlier + 1 },
-    dueAtMs: atMs + backoffMs(earlier, OFFSITE_BACKOFF),
-  };
-}
-
-function truncate(text: string): string {
-  return text.slice(0, SHOWN_ERROR_CHARS_MAX);
+function shorten(omissions: readonly string[]): string[] {
+  return omissions.slice(0, OFFSITE_OMISSIONS_MAX).map(truncate);
 }

@@ -4,7 +4,7 @@ import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts"
 import { offsiteOf } from "../../rules/offsite.ts";
 import { attemptBackup, nextScheduledMs, type OffsiteContext } from "./attempt.ts";
 import { OFFSITE_CLEANUP_BACKOFF } from "./limits.ts";
-import { withoutAttempt } from "./retention.ts";
+import { withLostAttempt } from "./records.ts";
 
 /** A new leader starts no scheduled backup for this time, in which the nodes connect to it. */
 const OFFSITE_SETTLE_MS = 30_000;
@@ -61,7 +61,7 @@ class OffsiteReconciler implements LeaderReconciler {
     const { clock, systemClock } = this.#context;
     if (offsite.running !== undefined) {
       this.#hasInterruptedAttempt = true;
-      await this.#update((now) => ({ ...withoutAttempt(now), isRequested: true }));
+      await this.#update((now) => withLostAttempt(now, systemClock.now()));
       return undefined;
     }
     const mustSettle = !offsite.isRequested || this.#hasInterruptedAttempt;
@@ -76,13 +76,18 @@ class OffsiteReconciler implements LeaderReconciler {
     return undefined;
   }
 
-  /** Tries each object, and then throws the first error. */
-  async #deleteDiscarded({ settings, discarded }: Offsite, signal: AbortSignal): Promise<void> {
+  /**
+   * Tries each object, and then throws the first error. That the credentials may not delete is no
+   * error. Such objects are tried again after each backup, because rights and locks change.
+   */
+  async #deleteDiscarded(offsite: Offsite, signal: AbortSignal): Promise<void> {
+    const { settings, discarded, traits } = offsite;
+    const port = this.#context.offsite;
     const errors: unknown[] = [];
     for (const upload of discarded) {
       signal.throwIfAborted();
       try {
-        await this.#context.offsite.remove(settings.bucket, upload, signal);
+        await port.remove(settings.bucket, upload, signal);
         await this.#update((now) => ({
           ...now,
           discarded: now.discarded.filter(({ name }) => name !== upload.name),
@@ -91,7 +96,12 @@ class OffsiteReconciler implements LeaderReconciler {
         errors.push(error);
       }
     }
-    if (errors.length > 0) throw errors[0];
+    const failures = errors.filter((error) => port.isDenied?.(error) !== true);
+    if (failures.length > 0) throw failures[0];
+    const canDelete = errors.length === 0;
+    if (discarded.length > 0 && canDelete !== (traits?.canDelete ?? true)) {
+      await this.#update((now) => ({ ...now, traits: { ...now.traits, canDelete } }));
+    }
   }
 
   #update(change: (offsite: Offsite) => Offsite): Promise<void> {

@@ -90,15 +90,12 @@ export interface CheckedBackup {
   readonly lastCopyOf?: readonly string[] | undefined;
   /** What has shrunk since. It is kept until a user confirms that. */
   readonly shrinks?: readonly Shrink[] | undefined;
-  /** Whether a user has confirmed that it need not be kept for excluded volumes that it may have. */
+  /** Whether a user has confirmed that it need not be kept for the volumes that it may have. */
   readonly isDispensable?: boolean | undefined;
 }
 
 /** A backup that is whole in the bucket, and still has to be read back. */
-export interface UncheckedBackup extends Pick<
-  CheckedBackup,
-  "name" | "atMs" | "bytes" | "isPartial"
-> {
+export interface UncheckedBackup extends CheckedBackup {
   readonly contents: BackupContents;
   /** The SHA-256 of what was sent. */
   readonly digest: string;
@@ -165,7 +162,6 @@ export const offsiteSettingsSchema: Schema<OffsiteSettings> = record<OffsiteSett
 });
 
 const uploadFields = { name: shortText, uploadId: optional(longText) };
-const backupFields = { name: shortText, atMs: number(), bytes: amount, isPartial: flag };
 
 const contentsSchema = record<BackupContents>({
   keyFingerprint: shortText,
@@ -176,9 +172,11 @@ const contentsSchema = record<BackupContents>({
   unlisted: optional(count),
 });
 
-const checkedSchema = record<CheckedBackup>({
-  ...backupFields,
-  contents: optional(contentsSchema),
+const backupFields = {
+  name: shortText,
+  atMs: number(),
+  bytes: amount,
+  isPartial: flag,
   lastCopyOf: optional(list(shortText, OFFSITE_VOLUMES_MAX)),
   shrinks: optional(
     list(
@@ -187,6 +185,11 @@ const checkedSchema = record<CheckedBackup>({
     ),
   ),
   isDispensable: optional(flag),
+};
+
+const checkedSchema = record<CheckedBackup>({
+  ...backupFields,
+  contents: optional(contentsSchema),
 });
 
 const uncheckedSchema = record<UncheckedBackup>({
