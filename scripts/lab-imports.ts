@@ -24,6 +24,11 @@ export const labPathImports: Readonly<Record<string, string>> = {
   "bench/fleet-node.ts": "packages/node/src/",
   "bench/idle/crowd.ts": "packages/node/src/",
   "bench/thousand/dry-platform.ts": "packages/node/src/",
+  // The model of backups joins the private parts that the manager, the node and the command line
+  // have of this one feature.
+  "soak/backups/site.ts": "packages/(node/src|swarm-manager)/",
+  "soak/backups/storage.ts": "packages/node/src/backups/bucket/",
+  "soak/backups/user.ts": "apps/swarm-node/src/offsite/",
   // The app is published as a bundle, and exports nothing.
   "support/interrupt.ts": "apps/swarm-node/src/processes/abort-with-npm",
   // This test watches the private tables of the API's fields, to find those that the comparison

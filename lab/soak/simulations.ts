@@ -42,6 +42,7 @@ import { runLeaseSeed } from "../../packages/swarm-state/test/simulation/lease-s
 import { runWatchSeed } from "../../packages/swarm-state/test/simulation/watch-simulation.ts";
 import { runStartStoreSeed } from "../../packages/store/test/simulation/operator-simulation.ts";
 import type { SeedOutcome } from "@waggle/simkit";
+import { runBackupsSeed } from "./backups/simulation.ts";
 import { runStoreOperatorSeed } from "./store-application.ts";
 
 /** The result of a run. If the simulation counts events, `coverage` has their numbers. */
@@ -69,7 +70,8 @@ export type SimulationName =
   | "endpoints"
   | "history"
   | "fence"
-  | "failover";
+  | "failover"
+  | "backups";
 
 /**
  * The simulations of the protocol cores, of whole Raft members and of whole swarms, by their names
@@ -96,6 +98,7 @@ export const simulations: Readonly<Record<SimulationName, Simulation>> = {
   history: { run: runHistorySeed, trace: traceHistorySeed },
   fence: { run: runFenceSeed, trace: traceFenceSeed },
   failover: { run: runFailoverSeed, trace: traceFailoverSeed },
+  backups: { run: runBackupsSeed, trace: async (seed) => (await runBackupsSeed(seed)).facts.trace },
 };
 
 export const simulationNames: readonly SimulationName[] = [
@@ -113,4 +116,5 @@ export const simulationNames: readonly SimulationName[] = [
   "history",
   "fence",
   "failover",
+  "backups",
 ];
