@@ -84,7 +84,10 @@ async function readsBack(
   );
   try {
     const key = parseUnlockKey(settings.key);
-    const { parts } = await openBackup(received.pass(bucket.read(name)), key);
+    const { parts } = await openBackup(
+      received.pass(bucket.read(name, { bytes: sent.bytes })),
+      key,
+    );
     await drainParts(parts);
   } catch (error) {
     if (!(error instanceof NodeError)) ignoreAbsent(error);

@@ -50,7 +50,8 @@ export async function attemptBackup(context: OffsiteContext, signal: AbortSignal
     const traits = await context.offsite.readTraits?.(begun.settings.bucket, cancel.signal);
     await updateAttempt(context, name, (offsite, tx) => ({
       ...withResult(context, tx, offsite, { ...result, startMs }),
-      traits: traits ? { ...traits, canDelete: offsite.traits?.canDelete } : offsite.traits,
+      // What the bucket does not tell stays as it was, but a lock is claimed only while it is seen.
+      traits: traits ? { ...offsite.traits, lockDays: undefined, ...traits } : offsite.traits,
     }));
   } catch (error) {
     if (cancel.signal.aborted) return;
