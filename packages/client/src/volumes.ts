@@ -62,6 +62,11 @@ export interface VolumeSnapshotOptions extends CallOptions {
   readonly asIs?: boolean | undefined;
   /** For one volume whose node is down: exports its standby copy, with a warning. */
   readonly orStandby?: boolean | undefined;
+  /**
+   * If no node has space for a temporary copy, exports the standby copy of the volumes, provided
+   * that it is fresh. Managers of earlier releases respond with status 400.
+   */
+  readonly orFreshStandby?: boolean | undefined;
   /** For one volume: exports the entry of its history with this `ID`. */
   readonly point?: string | undefined;
   /** For one volume: exports the copy that this node has, or else the standby copy there. */

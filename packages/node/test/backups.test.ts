@@ -2,7 +2,9 @@ import { randomBytes } from "node:crypto";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { ClientError } from "@waggle/client";
+import type { Client, VolumeSnapshotOptions } from "@waggle/client";
 import { expect, test, vi } from "vitest";
+import { archivesOfGroup } from "../src/backups/archives.ts";
 import { exportVolume } from "../src/backups/export.ts";
 import { groupsOf } from "../src/backups/groups.ts";
 import { plainParts } from "../src/backups/layout.ts";
@@ -71,6 +73,19 @@ test("an export from a manager of an earlier release takes the files as they are
   const say = vi.fn<(line: string) => void>();
   expect(await text(exportVolume({ volumes }, "data", {}, say))).toBe("files");
   expect(say.mock.calls).toEqual([[expect.stringContaining("is no backup")]]);
+});
+
+test("a backup asks a manager of an earlier release for no standby copy", async () => {
+  const exportTogether = (_names: string[], { orFreshStandby }: VolumeSnapshotOptions) => {
+    if (orFreshStandby) throw new ClientError("refused", "no such parameter", { status: 400 });
+    return Readable.from([{ Name: "data", Consistent: true }, Buffer.from("files")]);
+  };
+  const client = { volumes: { exportTogether } } as unknown as Client;
+  const saved: string[] = [];
+  for await (const { archive } of archivesOfGroup(client, ["data"], { say: vi.fn() })) {
+    saved.push(await text(archive));
+  }
+  expect(saved).toEqual(["files"]);
 });
 
 test.each([

@@ -122,6 +122,7 @@ export type {
   Offsite,
   OffsiteSettings,
   SavedVolume,
+  SpaceShortage,
   Shrink,
   UncheckedBackup,
 } from "./swarm/objects/offsite.ts";
@@ -298,7 +299,18 @@ export type {
   LeaseUpdate,
   RenewedLeaseStatus,
 } from "./swarm/ports/volume-leases.ts";
-export { STORE_TRANSFERS_FEATURE, VOLUME_POINTS_FEATURE } from "./swarm/ports/volume-points.ts";
+export {
+  STORE_HOLDS_FEATURE,
+  STORE_TRANSFERS_FEATURE,
+  VOLUME_POINTS_FEATURE,
+} from "./swarm/ports/volume-points.ts";
+export type {
+  CopyHoldRequest,
+  CopySpace,
+  HeldVolume,
+  StoreHold,
+  TemporaryHoldRequest,
+} from "./swarm/ports/volume-points.ts";
 export type {
   PointRequest,
   StoreHistory,

@@ -106,6 +106,7 @@ export const volumeEndpoints = {
       maxPauseMs: "How long containers may be paused.",
       asIs: "Read the files without pausing containers.",
       orStandby: "Export the standby copy if the volume's node is down.",
+      orFreshStandby: "Export a fresh standby copy if no node has space for a temporary copy.",
       point: "Export this recovery point.",
       node: "Export the copy on this node.",
     },

@@ -262,4 +262,6 @@ export interface ExportNoteJson {
   readonly Consistent?: boolean | undefined;
   /** What the archive lacks. */
   readonly Warning?: string | undefined;
+  /** If `orFreshStandby` has taken the standby copy: the instant that this copy captures. */
+  readonly CopiedAt?: string | undefined;
 }

@@ -1,52 +1,26 @@
-import type { Client, ExportNoteJson, PinnedVolumeJson } from "@waggle/client";
+import type { Client, PinnedVolumeJson } from "@waggle/client";
 import type { SavedVolume } from "@waggle/swarm-state";
 import { pathOfPin, storedImageDigest } from "@waggle/swarm-state/internal";
-import { messageOf, NodeError } from "../base/errors.ts";
 import { parseUnlockKey } from "../base/identity/autolock.ts";
 import { SectionReader } from "../membership/backup/backup-blobs.ts";
 import { openBackup, type BackupPart, sealBackup } from "../membership/backup/backup-file.ts";
-import { isUnknownRoute } from "./export.ts";
+import { type ArchiveOptions, archivesOfGroup, VolumeBackupError } from "./archives.ts";
 import { groupsOf } from "./groups.ts";
 import { EMPTY, plainParts, VOLUMES } from "./layout.ts";
 
 /** Options of {@link backUpAll}. */
-export interface BackUpAllOptions {
+export interface BackUpAllOptions extends ArchiveOptions {
   /** The encryption key in its user-facing format. Empty: the swarm's unlock key. */
   readonly key: string;
   /** Whether to encrypt images and volumes. The state is always encrypted. Default: yes. */
   readonly encryptData?: boolean | undefined;
   /** The volumes to leave out. */
   readonly exclude?: readonly string[] | undefined;
-  /** The volumes that may be read while containers write to them. */
-  readonly asIs?: readonly string[] | undefined;
-  readonly maxPauseMs?: number | undefined;
-  readonly signal?: AbortSignal | undefined;
-  /** Gets one line about the progress, or about what the backup lacks. */
-  readonly say: (line: string) => void;
   /** Gets the lines about what the backup lacks, in place of `say`. */
   readonly onOmission?: ((line: string) => void) | undefined;
   readonly onVolumeStart?: ((name: string) => void) | undefined;
   /** Gets each volume whose archive has been written. */
   readonly onVolume?: ((volume: SavedVolume) => void) | undefined;
-  /**
-   * Allows a partial backup. The volumes in this map are left out, and each volume that fails
-   * before its archive begins is added, with the reason.
-   */
-  readonly unreadable?: Map<string, string> | undefined;
-}
-
-/** Volumes could not be read. */
-export class VolumeBackupError extends NodeError {
-  readonly volumes: readonly string[];
-  readonly problem: string;
-
-  constructor(volumes: readonly string[], reason: string, cause?: unknown) {
-    const problem = reason.replace(/\.$/, "");
-    const message = `cannot back up volume ${volumes.join(", ")}: ${problem}. The backup has failed. --exclude leaves a volume out.`;
-    super("unavailable", message, { cause });
-    this.volumes = volumes;
-    this.problem = problem;
-  }
 }
 
 /**
@@ -80,8 +54,8 @@ export async function* backUpAll(
     // Listed after the state snapshot, so that the list covers every volume in the snapshot.
     const volumes = await client.volumes.list({ all: true, signal });
     for (const names of groupsToSave(volumes, options)) {
-      for await (const { name, archive } of exportArchives(client, names, options)) {
-        const saved = { name, bytes: 0 };
+      for await (const { name, archive, copiedAtMs } of archivesOfGroup(client, names, options)) {
+        const saved = { name, bytes: 0, ...(copiedAtMs !== undefined && { copiedAtMs }) };
         options.onVolumeStart?.(name);
         yield Buffer.from(name);
         yield* stored(counted(archive, saved));
@@ -118,11 +92,10 @@ function groupsToSave(volumes: readonly PinnedVolumeJson[], options: BackUpAllOp
   const { exclude = [], asIs = [], unreadable } = options;
   const saved = volumes.filter((volume) => isPinned(volume) && !exclude.includes(volume.Name));
   for (const volume of saved) {
-    try {
-      requireReadable(volume);
-    } catch (error) {
-      skipOrThrow(error, options);
-    }
+    const obstacle = obstacleOf(volume);
+    if (obstacle === undefined) continue;
+    if (unreadable === undefined) throw new VolumeBackupError([volume.Name], obstacle);
+    unreadable.set(volume.Name, obstacle);
   }
   return groupsOf(
     saved.filter(({ Name }) => unreadable?.has(Name) !== true),
@@ -130,69 +103,11 @@ function groupsToSave(volumes: readonly PinnedVolumeJson[], options: BackUpAllOp
   );
 }
 
-function skipOrThrow(error: unknown, { unreadable, signal }: BackUpAllOptions): void {
-  if (unreadable === undefined || !(error instanceof VolumeBackupError)) throw error;
-  signal?.throwIfAborted();
-  for (const name of error.volumes) unreadable.set(name, error.problem);
-}
-
-function requireReadable({ Name: name, Node: node, Blocked: isBlocked }: PinnedVolumeJson): void {
-  if (isBlocked === true) {
-    throw new VolumeBackupError([name], "it is blocked; see `swarm-node volume ls`");
-  }
-  if (node?.State === "down" || node?.State === "removed") {
-    throw new VolumeBackupError([name], `its node ${node.Hostname || node.ID} is ${node.State}`);
-  }
-}
-
-/** Yields the volumes' archives. Each must be consumed before the next. */
-async function* exportArchives(
-  { volumes }: Client,
-  names: readonly string[],
-  options: BackUpAllOptions,
-): AsyncGenerator<{ name: string; archive: AsyncIterable<Uint8Array> }> {
-  const { maxPauseMs, signal, say, asIs: accepted = [] } = options;
-  const asIs = names.every((name) => accepted.includes(name));
-  const stream = volumes
-    .exportTogether(names, { maxPauseMs, asIs, signal })
-    [Symbol.asyncIterator]();
-  let note: ExportNoteJson | undefined;
-  async function* untilNextVolume(): AsyncGenerator<Uint8Array> {
-    for (note = undefined; note === undefined;) {
-      const next = await stream.next().catch((cause: unknown) => {
-        const reason = isUnknownRoute(cause)
-          ? "this manager has an earlier release"
-          : messageOf(cause);
-        throw new VolumeBackupError(names, reason, cause);
-      });
-      if (next.done === true) return;
-      if (next.value instanceof Uint8Array) yield next.value;
-      else if (next.value.Name !== undefined) note = next.value;
-      else say(`${names.join(", ")}: ${next.value.Progress}`);
-    }
-  }
-  let hasBegun = false;
-  try {
-    await untilNextVolume().next();
-    while (note?.Name !== undefined) {
-      const { Name: name, Consistent: isConsistent, Warning: warning } = note;
-      if (warning !== undefined) say(`Warning: ${warning}`);
-      if (isConsistent !== true && !asIs) {
-        throw new VolumeBackupError(
-          names,
-          `containers use it, and its node cannot make a consistent copy. --as-is ${name} takes the files as they are`,
-        );
-      }
-      say(`${name}: saving${isConsistent === true ? "" : " the files as they are"}`);
-      hasBegun = true;
-      yield { name, archive: untilNextVolume() };
-    }
-  } catch (error) {
-    if (hasBegun) throw error;
-    skipOrThrow(error, options);
-  } finally {
-    await stream.return?.();
-  }
+/** Why the volume cannot be read, as far as the state shows it. */
+function obstacleOf({ Node: node, Blocked: isBlocked }: PinnedVolumeJson): string | undefined {
+  if (isBlocked === true) return "it is blocked; see `swarm-node volume ls`";
+  const isLost = node?.State === "down" || node?.State === "removed";
+  return isLost ? `its node ${node.Hostname || node.ID} is ${node.State}` : undefined;
 }
 
 async function findOmissions(

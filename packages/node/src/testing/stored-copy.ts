@@ -155,3 +155,7 @@ export function bytesOf(files: Files): number {
 export function volumesIn(files: Files = {}): CopyResult["volumes"] {
   return Object.entries(files).map(([name, { identity }]) => ({ name, identity }));
 }
+
+export function diskFull(): TaskAccessError {
+  return new TaskAccessError("failed", "its disk is full", { reason: "disk-full" });
+}

@@ -12,6 +12,7 @@ import type { Random } from "@waggle/simkit";
 import {
   BUNDLES_FEATURE,
   executorFor,
+  STORE_HOLDS_FEATURE,
   STORE_TRANSFERS_FEATURE,
   VOLUME_COPIES_FEATURE,
   VOLUME_FILES_FEATURE,
@@ -180,6 +181,7 @@ export class SimulatedTasks {
             ...(this.volumes.knowsPoints && this.volumes.knowsTransfers
               ? [STORE_TRANSFERS_FEATURE]
               : []),
+            ...(this.volumes.knowsPoints && this.volumes.knowsHolds ? [STORE_HOLDS_FEATURE] : []),
             "process-files",
             BUNDLES_FEATURE,
           ],

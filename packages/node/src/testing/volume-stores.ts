@@ -18,6 +18,7 @@ import {
   type ChangesTrailer,
   copyAfter,
   DAMAGE,
+  diskFull,
   fileOf,
   type Files,
   historyOf,
@@ -62,6 +63,8 @@ export class SimulatedStores {
   /** The pause that a copy of a volume in use needs. */
   pauseMs = 10;
   isFull = false;
+  /** The size of the largest temporary copy that fits on the disk. */
+  freeBytes = Infinity;
   /** Whether the volumes of this host have too many files for a store. */
   isBeyondLimits = false;
   /** How often this host has paused containers. */
@@ -365,9 +368,7 @@ export class SimulatedStores {
     if (this.#generations.get(storeId) !== generation) {
       throw new TaskAccessError("unavailable", "a later call has taken the store");
     }
-    if (this.isFull) {
-      throw new TaskAccessError("failed", "its disk is full", { reason: "disk-full" });
-    }
+    if (this.isFull) throw diskFull();
     return text;
   }
 
@@ -384,6 +385,7 @@ export class SimulatedStores {
     const { files, pauseMs } = sent;
     const last = this.copies.get(storeId);
     requireApplicable(sent, last, request);
+    if (request.isTemporary && bytesOf(files) > this.freeBytes) throw diskFull();
     // Ids must also differ between the stores of a volume.
     const hash = createHash("sha256")
       .update(`${storeId} ${++this.#count}`)

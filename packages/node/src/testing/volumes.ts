@@ -12,6 +12,7 @@ import type {
   VolumeWriteOptions,
 } from "@waggle/swarm-state";
 import { isReportedVolume, stagingVolumeName } from "@waggle/swarm-state/internal";
+import { SimulatedHolds } from "./volume-holds.ts";
 import { SimulatedStores, type StoreHost } from "./volume-stores.ts";
 
 /** Reading or writing one byte takes this long, so that a test can interrupt a small copy. */
@@ -104,6 +105,10 @@ export class SimulatedVolumes {
    */
   knowsTransfers = true;
   /**
+   * Set it to `false`, and restart the node, to simulate a release whose copies no export can hold.
+   */
+  knowsHolds = true;
+  /**
    * Set it to simulate a node that copies through its Engine, and so writes straight into a volume.
    */
   obstacle: string | undefined = undefined;
@@ -115,11 +120,13 @@ export class SimulatedVolumes {
   /** Loads an image for a move to this host. */
   loadImage: (request: ImageRequest) => Promise<void> = () => Promise.resolve();
   readonly #contents: Contents;
+  readonly #holds: SimulatedHolds;
   readonly #stages = new Map<string, Stage>();
 
   /** `now` is the clock of the host, which dates the changes of volumes. */
   constructor(now: () => number = () => 0) {
     this.stores = new SimulatedStores(now);
+    this.#holds = new SimulatedHolds(this.stores, (moveId) => this.#dropStage(moveId));
     this.contents = this.#contents = new Contents(now, this.stores);
   }
 
@@ -159,6 +166,7 @@ export class SimulatedVolumes {
   watch(onChange: () => void): void {
     this.#contents.onChange = onChange;
     this.stores.watch(onChange);
+    this.#holds.releaseAll();
   }
 
   /** Deletes all volumes but these, as `docker volume prune` does. Stores stay. */
@@ -184,7 +192,9 @@ export class SimulatedVolumes {
     return {
       files: this.#files(pause, usersOf),
       copies: this.knowsPoints ? copies : withoutPoints(copies),
-      points: this.knowsPoints ? this.stores.points(host) : undefined,
+      points: this.knowsPoints
+        ? { ...this.stores.points(host), ...this.#holds.access(host) }
+        : undefined,
       inspect: async (name) => {
         await pause(BYTE_MS);
         this.#requireDisksOf([name]);

@@ -1,5 +1,5 @@
 import { generalCases, stagingCases, writeCases } from "./archive-cases.ts";
-import { pointCases, storeCases } from "./copy-cases.ts";
+import { holdCases, pointCases, storeCases } from "./copy-cases.ts";
 import type { VolumeCases } from "./volume-node.ts";
 
 /**
@@ -12,4 +12,5 @@ export const volumeCases: VolumeCases = {
   ...stagingCases,
   ...storeCases,
   ...pointCases,
+  ...holdCases,
 };

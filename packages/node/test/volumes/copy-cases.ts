@@ -1,6 +1,6 @@
 // Copy stores and their recovery points.
 import type { CopyRequest, CopyStage, UnpackOptions } from "@waggle/swarm-state";
-import { expect } from "vitest";
+import { expect, vi } from "vitest";
 import {
   collect,
   copyRequest,
@@ -256,5 +256,64 @@ export const pointCases: VolumeCases = {
     expect(await send(points.sendStore!(STORE))).toBe("ok");
     expect(await points.history(OTHER_STORE)).toEqual(await points.history(STORE));
     expect(await send(points.sendStore!(STORE))).toBe("failed");
+  },
+};
+
+const HOLD = { storeId: STORE, holdId: idOf("hold") };
+
+export const holdCases: VolumeCases = {
+  async "a held copy keeps its instant, blocks no copy, and gives way to a failover"(node) {
+    const { points, files, disk } = node;
+    await disk.write("db", disk.largeContent);
+    await node.copy();
+    const hold = await points.holdCopy!(HOLD, ignoreProgress);
+    expect(await pointsIn(node)).toMatchObject([{ atMs: hold.atMs }]);
+    const pack = () => points.packHeld!({ ...HOLD, name: "db" }, ignoreProgress);
+    const stalled = pack()[Symbol.asyncIterator]();
+    await stalled.next();
+
+    await disk.write("db", "two");
+    await node.copy();
+    await files.stage("saved", pack(), { moveId: OTHER_MOVE, attempt: 1, labels: {} });
+    await files.swap(OTHER_MOVE, { replaces: false });
+    await node.restore(STORE, "db", "rescued");
+    expect(await disk.contents()).toEqual({ db: "two", saved: disk.largeContent, rescued: "two" });
+    expect(await outcomeOf({ [Symbol.asyncIterator]: () => stalled })).toBe("unavailable");
+    await hold.release();
+  },
+
+  async "a damaged copy is not packed, and cannot be held again"(node) {
+    const { points, disk } = node;
+    await disk.write("db", "one");
+    await node.copy();
+    await disk.damage(STORE);
+    const hold = await points.holdCopy!(HOLD, ignoreProgress);
+    const pack = points.packHeld!({ ...HOLD, name: "db" }, ignoreProgress);
+    expect(await outcomeOf(pack)).toBe("unavailable: damaged");
+    await hold.release();
+    expect(await outcomeOf(points.holdCopy!(HOLD, ignoreProgress))).toBe("unavailable: damaged");
+  },
+
+  async "a temporary copy and its stage last as long as their hold"(node) {
+    const { points, copies, files, access, disk } = node;
+    await disk.write("db", "one");
+    const request = { storeId: STORE, moveIds: [MOVE] };
+    const tooLarge = points.holdTemporary!({ ...request, bytes: 1e15 }, ignoreProgress);
+    expect(await outcomeOf(tooLarge)).toBe("failed: disk-full");
+    expect((await points.space!())?.freeBytes).toBeGreaterThan(0);
+
+    const hold = await points.holdTemporary!({ ...request, bytes: 3 }, ignoreProgress);
+    await node.copy({ isTemporary: true });
+    await unpack(node, [DB_STAGE]);
+    const later = vi.spyOn(Date, "now").mockReturnValue(Date.now() + 48 * HOUR_MS);
+    await access.inspect("db").finally(() => later.mockRestore());
+    expect(await points.space!()).toBeUndefined();
+    expect(await files.stateOf(MOVE)).toBe("complete");
+    expect(await copies.inspect(STORE)).toBeDefined();
+    await hold.release();
+    expect([await files.stateOf(MOVE), await copies.inspect(STORE)]).toEqual([
+      undefined,
+      undefined,
+    ]);
   },
 };

@@ -19,6 +19,12 @@ export const STORE_LABEL = "waggle.volume-store";
 export const STORED_VOLUMES_LABEL = "waggle.volume-store.of";
 
 /**
+ * Marks the temporary copy store of an export, which lasts only while that export holds it. Its
+ * value is the comma-separated move ids of the staging volumes that are unpacked from it.
+ */
+export const HELD_STAGES_LABEL = "waggle.volume-store.stages";
+
+/**
  * On a container, followed by the target of a bind mount. Its value is Docker's option `z` or `Z`
  * for that mount.
  */

@@ -58,11 +58,13 @@ test.for(Array.from({ length: SEEDS }, (_, at) => at + 1))(
   { tags: ["root"], timeout: 240_000 },
   async (seed) => {
     const random = createRandom(seed);
-    const { a, b, root, store, sh, copy, describe, stored } = await openCopies();
+    const { a, b, root, store, sh, copy, describe, stored, hold } = await openCopies();
     const write = () => change(random, random.pick([a, b]));
     await copy();
     let last = describe();
+    const holds = new Map<() => Promise<string>, string>();
     for (let round = 0; round < 6; round++) {
+      if (round % 2 === 1) holds.set(hold(`hold${round}`), last);
       for (let count = 0; count < 25; count++) write();
       const cutsAfter = random.pick([Infinity, Infinity, Infinity, 3, 12]);
       let [records, instant, crashes] = [0, undefined as string | undefined, 0];
@@ -93,6 +95,7 @@ test.for(Array.from({ length: SEEDS }, (_, at) => at + 1))(
       }
       sh("rm -rf crash?");
     }
+    for (const [extract, instant] of holds) expect(describe(await extract())).toBe(instant);
   },
 );
 

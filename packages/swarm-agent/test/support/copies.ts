@@ -1,6 +1,10 @@
 import { mkdir, realpath, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { CopyBarrier, CopyRequest, UnpackOptions } from "@waggle/swarm-state";
+import { Readable } from "node:stream";
+import { HeldCopy } from "../../src/docker/copies/held-copy.ts";
+import { packHeldCopy } from "../../src/docker/copies/pack.ts";
+import { unpackFolder } from "../../src/docker/volumes/tar.ts";
 import { scrubStore } from "../../src/docker/copies/scrub.ts";
 import { DeltaChain } from "../../src/docker/copies/points/delta-chain.ts";
 import { changesOfPoint } from "../../src/docker/copies/points/rewind.ts";
@@ -148,6 +152,28 @@ export async function openCopies(parent?: string) {
     }
     return describe(out);
   }
+  /**
+   * Holds the store's copy. The returned function unpacks its archives into a new folder, and runs
+   * `between` after each of their parts.
+   */
+  function hold(id = "hold") {
+    const held = new HeldCopy(store, id);
+    held.create();
+    return async (between?: () => Promise<unknown>): Promise<string> => {
+      const out = join(root, "exported");
+      await rm(out, { recursive: true, force: true });
+      for (const name of ["a", "b"]) {
+        const parts: Buffer[] = [];
+        for await (const part of packHeldCopy(held, name, ignoreProgress)) {
+          parts.push(part);
+          await between?.();
+        }
+        await mkdir(join(out, name), { recursive: true });
+        await unpackFolder(join(out, name), Readable.from(parts));
+      }
+      return out;
+    };
+  }
   const check = async () => scrubStore(await CopyStore.open(store, ignoreProgress), ignoreProgress);
   const sh = (script: string) => run(root, "sh", "-ec", script);
   return {
@@ -163,6 +189,7 @@ export async function openCopies(parent?: string) {
     stored,
     points,
     restored,
+    hold,
     check,
   };
 }

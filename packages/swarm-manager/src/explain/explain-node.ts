@@ -20,6 +20,7 @@ import {
 import { explainWaitingDemotion } from "./artifacts.ts";
 import { backupFindings } from "./backups.ts";
 import { offsiteFindings, shrinkFindings } from "./offsite.ts";
+import { shortageFindings } from "./offsite-space.ts";
 import { ingressFindings } from "./ingress.ts";
 import { nodeCapacityFindings } from "./capacity.ts";
 import { explainNodePaths } from "./blocked-paths.ts";
@@ -93,6 +94,13 @@ export async function explainNode(
       ...ingressFindings(view),
     );
   }
+  const concernsNode = ({ related }: Finding): boolean =>
+    node.manager !== undefined || related.some(({ id }) => id === node.id);
+  findings.push(
+    ...shortageFindings(view)
+      .map(({ finding }) => finding)
+      .filter(concernsNode),
+  );
   findings.push(...stateFindings(view, liveStatus.manager), ...explainNodePoints(view, node));
   const { availability } = node.spec;
   const advice = [`Make it active: \`swarm-node node update --availability active ${name}\`.`];

@@ -18,6 +18,7 @@ import { FINDINGS_MAX, RELATED_OBJECTS_MAX } from "./limits.ts";
 import { explainOneOffs } from "./one-offs.ts";
 import { createFeasibilityCheck, RejectedNodes } from "./placement.ts";
 import { explainSchedule, scheduleSummary } from "./schedule.ts";
+import { explainServiceShortages } from "./offsite-space.ts";
 import { explainServiceStandbys } from "./standby.ts";
 import { lazyTaskFindings } from "./task-findings.ts";
 import { explainUpdate, type UpdateCounts } from "./update.ts";
@@ -45,6 +46,7 @@ export async function explainService(
     ...explainStackFailovers(context, service),
     ...(await findingsOfService(context, service)).filter(({ cause }) => cause !== "failing-over"),
     ...explainClusters(context.view, [service.spec]),
+    ...explainServiceShortages(context.view, service),
   ]);
   const summary = summaryOf(context.view, service);
   return { kind: "service", id: service.id, name: service.spec.name, summary, findings };

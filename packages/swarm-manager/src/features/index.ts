@@ -19,6 +19,7 @@ import { createIngressReconciler } from "./ingress/reconciler.ts";
 import type { OffsiteConfirmations, OffsiteReads, OffsiteWrites } from "./offsite/api.ts";
 import { offsiteReads, offsiteWrites } from "./offsite/methods.ts";
 import { createOffsiteReconciler } from "./offsite/reconciler.ts";
+import { createSpaceWatch } from "./offsite/space-watch.ts";
 import type { OneOffWrites } from "./one-offs/api.ts";
 import { oneOffWrites } from "./one-offs/methods.ts";
 import { createOneOffReconciler } from "./one-offs/reconciler.ts";
@@ -109,6 +110,7 @@ const FEATURES = [
   { reconciler: createVolumeLocationVerifier },
   { writes: since(14, backupWrites) },
   { reads: offsiteReads, writes: since(19, offsiteWrites), reconciler: createOffsiteReconciler },
+  { reconciler: createSpaceWatch },
   { reads: volumeHistories, writes: since(14, volumeRestores) },
   { reads: routeReads },
   { writes: since(18, ingressWrites), reconciler: createIngressReconciler },

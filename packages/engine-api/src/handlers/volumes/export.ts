@@ -58,6 +58,7 @@ export async function exportTogether(
     maxPauseMs: maxPauseOf(query),
     asIs: strictBooleanParameter(query, "asIs"),
     orStandby: strictBooleanParameter(query, "orStandby"),
+    orFreshStandby: strictBooleanParameter(query, "orFreshStandby"),
   });
   const writer = createStreamWriter(response);
   response.setHeader("Content-Type", "application/vnd.docker.multiplexed-stream");
@@ -93,14 +94,21 @@ async function beginExport(
     openForCleanup: (node) =>
       connectNodeVolumes(ports, node, AbortSignal.timeout(EXPORT_CLEANUP_MS_MAX)),
     newId,
+    now: () => ports.now(),
     progress,
   });
 }
 
 async function* framesOf(volumes: AsyncIterable<ExportedVolume>): AsyncGenerator<Uint8Array> {
   for await (const volume of volumes) {
-    const { name, isConsistent } = volume;
-    yield noteFrame({ Name: name, Consistent: isConsistent, Warning: warningOf(volume) });
+    const { name, isConsistent, copiedAtMs } = volume;
+    const copiedAt = copiedAtMs === undefined ? undefined : toTime(copiedAtMs);
+    yield noteFrame({
+      Name: name,
+      Consistent: isConsistent,
+      Warning: warningOf(volume),
+      CopiedAt: copiedAt,
+    });
     for await (const data of archiveOf(volume)) yield encodeFrame("stdout", data);
   }
 }

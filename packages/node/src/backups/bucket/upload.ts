@@ -3,7 +3,8 @@ import type { Client } from "@waggle/client";
 import type { OffsiteAttempt } from "@waggle/swarm-manager";
 import type { SavedVolume } from "@waggle/swarm-state";
 import { NodeError } from "../../base/errors.ts";
-import { backUpAll, VolumeBackupError } from "../save.ts";
+import { VolumeBackupError } from "../archives.ts";
+import { backUpAll } from "../save.ts";
 import type { Bucket } from "./bucket.ts";
 import { fingerprintOf } from "./contents.ts";
 import { isDenied } from "./errors.ts";
@@ -75,6 +76,7 @@ async function sendParts(
   const { uploadId, partBytes, unreadable } = parts;
   const volumes: SavedVolume[] = [];
   const unsaved: string[] = [];
+  const split: string[] = [];
   /** Where each volume begins in the stream. */
   const offsets = new Map<string, number>();
   const sent = new StreamDigest((bytes) => {
@@ -87,6 +89,7 @@ async function sendParts(
     say: onProgress,
     unreadable,
     onOmission: (line) => void unsaved.push(line),
+    onSplit: (line) => void split.push(line),
     onVolumeStart: (volume) => void offsets.set(volume, sent.bytes),
     onVolume: (volume) => void volumes.push(volume),
   });
@@ -95,8 +98,8 @@ async function sendParts(
   return {
     bytes: sent.bytes,
     digest: sent.digest(),
-    isPartial: failed.length > 0,
-    omissions: [...failed, ...unsaved],
+    isPartial: failed.length + split.length > 0,
+    omissions: [...failed, ...split, ...unsaved],
     contents: { keyFingerprint: fingerprintOf(settings.key), volumes },
   };
 }

@@ -3,7 +3,10 @@ import * as z from "zod";
 import type { StreamClient } from "../../peer/streams/client.ts";
 import type { StreamHandlers } from "../../peer/streams/server.ts";
 import type { StreamTable } from "../../peer/streams/table.ts";
-import { name, objectId as storeId, pointRecord } from "./format.ts";
+import { name, objectId, pointRecord } from "./format.ts";
+import { awaitHold, receiveArchive, sendArchive, serveHold } from "./holds.ts";
+
+const storeId = objectId;
 
 const point = z.object({
   id: z.string().regex(/^[\da-f]{8}$/),
@@ -33,6 +36,23 @@ export const POINT_CALLS = {
     sends: "bytes",
     receives: "progress",
   },
+  // Only for nodes with the feature `store-holds`.
+  space: {
+    request: z.looseObject({}),
+    answer: z.object({
+      space: z.object({ freeBytes: z.number(), usedBytes: z.number() }).optional(),
+    }),
+  },
+  holdTemporary: {
+    request: z.object({
+      storeId,
+      moveIds: z.array(objectId).readonly(),
+      bytes: z.number().nonnegative().optional(),
+    }),
+    receives: "conversation",
+  },
+  holdCopy: { request: z.object({ storeId, holdId: objectId }), receives: "conversation" },
+  packHeld: { request: z.object({ storeId, holdId: objectId, name }), receives: "conversation" },
 } as const satisfies StreamTable;
 
 export function remotePoints(node: StreamClient<typeof POINT_CALLS>): VolumePoints {
@@ -43,6 +63,13 @@ export function remotePoints(node: StreamClient<typeof POINT_CALLS>): VolumePoin
     sendStore: (storeId) => node.download({ type: "sendStore", storeId }),
     receiveStore: (request, upload, progress) =>
       node.call({ ...request, type: "receiveStore" }, { upload, progress }),
+    space: async () => (await node.call({ type: "space" })).space,
+    holdTemporary: (request, progress) =>
+      awaitHold(node.open({ ...request, type: "holdTemporary" }), progress),
+    holdCopy: (request, progress) =>
+      awaitHold(node.open({ ...request, type: "holdCopy" }), progress),
+    packHeld: (request, progress) =>
+      receiveArchive(() => node.open({ ...request, type: "packHeld" }), progress),
   };
 }
 
@@ -54,9 +81,20 @@ export function pointHandlers(points: VolumePoints): StreamHandlers<typeof POINT
     sendStore: ({ storeId }) => points.sendStore?.(storeId) ?? cannotTransfer(),
     receiveStore: (request, { upload, progress }) =>
       points.receiveStore?.(request, upload, progress) ?? cannotTransfer(),
+    space: async () => ({ space: await points.space?.() }),
+    holdTemporary: (request, { channel }) =>
+      serveHold(channel, (progress) => points.holdTemporary?.(request, progress) ?? cannotHold()),
+    holdCopy: (request, { channel }) =>
+      serveHold(channel, (progress) => points.holdCopy?.(request, progress) ?? cannotHold()),
+    packHeld: (request, { channel }) =>
+      sendArchive(channel, (progress) => points.packHeld?.(request, progress) ?? cannotHold()),
   };
 }
 
 function cannotTransfer(): never {
   throw new TaskAccessError("unimplemented", "its executor cannot move points in time");
+}
+
+function cannotHold(): never {
+  throw new TaskAccessError("unimplemented", "its executor cannot hold a copy for an export");
 }

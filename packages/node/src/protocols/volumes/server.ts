@@ -75,7 +75,7 @@ function acceptCopyCall({ open, logger }: VolumeServerOptions): Accept<typeof CO
 function acceptPointCall({ open, logger }: VolumeServerOptions): Accept<typeof POINT_CALLS> {
   return async (request, signal) => {
     if (request.type === "read") logger.info("volume access", { action: "read-point", request });
-    if (request.type === "sendStore" || request.type === "receiveStore") {
+    if (["sendStore", "receiveStore", "packHeld"].includes(request.type)) {
       logger.info("volume access", { action: request.type, request });
     }
     const { points } = await open(signal);

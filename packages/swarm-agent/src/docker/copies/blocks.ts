@@ -90,13 +90,14 @@ export class DigestBuilder {
 }
 
 /**
- * Reads the blocks of a stored data file: all, or those with a 1 in `marks`. Each buffer is valid
- * until the next record.
+ * Reads the blocks of a stored data file: all, or those with a 1 in `marks`, which begin at the
+ * block `firstMarked`. Each buffer is valid until the next record.
  */
 export function* storedBlocks(
   path: string,
   file: number,
   marks?: Uint8Array,
+  firstMarked = 0,
 ): Generator<BlocksRecord> {
   const stepBlocks = COPY_STEP_BYTES / COPY_BLOCK_BYTES;
   const fd = openSync(path, "r");
@@ -104,8 +105,8 @@ export function* storedBlocks(
     const wanted = marks ?? new Uint8Array(blocksIn(fstatSync(fd).size)).fill(1);
     for (let first = wanted.indexOf(1); first !== -1;) {
       const gap = wanted.subarray(first, first + stepBlocks).indexOf(0);
-      const count = gap === -1 ? stepBlocks : gap;
-      const at = first * COPY_BLOCK_BYTES;
+      const count = gap === -1 ? Math.min(stepBlocks, wanted.length - first) : gap;
+      const at = (firstMarked + first) * COPY_BLOCK_BYTES;
       const read = readSync(fd, buffer, 0, count * COPY_BLOCK_BYTES, at);
       if (read > 0) yield { type: "blocks", file, at, data: buffer.subarray(0, read) };
       first = wanted.indexOf(1, first + count);

@@ -7,6 +7,7 @@ import { pathExistsSync, syncEntries } from "../../system/files.ts";
 import { syncFileSystem } from "../../system/sync.ts";
 import { digestOf, readBlockHashes } from "./blocks.ts";
 import { type WriteRecord, writeInto } from "./file-writer.ts";
+import { HeldCopy } from "./held-copy.ts";
 import { IncomingCopy, type ReceiveOptions } from "./incoming.ts";
 import { listFolder, readStamp } from "./listing.ts";
 import { type FileRecord, Manifest, readSummary, type CopySummary } from "./manifest.ts";
@@ -37,6 +38,7 @@ export interface InspectedCopy extends StoredCopy {
  * - Renaming it to `complete/` commits the copy. Every operation first applies that folder, also
  *   after a crash.
  * - `points/` holds reverse deltas, which rebuild earlier copies; see `DeltaChain`.
+ * - `holds/` keeps the copies that exports are reading; see `HeldCopy`.
  *
  * Calls must not overlap.
  */
@@ -54,6 +56,19 @@ export class CopyStore {
     for (const name of ["incoming", "unpacked"]) store.#remove(name);
     await store.#apply();
     return store;
+  }
+
+  /**
+   * Checks one data file, and records any damage. This needs no lock: if a copy changes the file
+   * meanwhile, the record names a copy that the store no longer has.
+   */
+  static async recordDamage(folder: string, file: number, progress: Progress): Promise<void> {
+    const store = new CopyStore(folder, progress);
+    const summary = await readSummary(store.#path("manifest"));
+    if (summary === undefined) return;
+    const manifest = await store.manifest(summary.id);
+    const content = manifest.files.get(file);
+    if (content !== undefined) await store.verifyContent(summary.id, manifest, content);
   }
 
   /** `undefined` if the store has no copy. */
@@ -154,13 +169,22 @@ export class CopyStore {
   async #applyContents(): Promise<void> {
     mkdirSync(this.#path("data"), { recursive: true });
     const { files } = await Manifest.read(this.#path("complete/manifest"));
-    for await (const change of readRecords<WriteRecord>(this.#path("complete/journal"))) {
+    const journal = this.#path("complete/journal");
+    const replaced = readdirSync(this.#path("complete/data"));
+    const deleted = readdirSync(this.#path("data")).filter((name) => !files.has(Number(name)));
+    for (const hold of HeldCopy.listIn(this.folder)) {
+      await hold.preserve(
+        { journal, lostFiles: [...replaced, ...deleted].map(Number) },
+        this.#progress,
+      );
+    }
+    for await (const change of readRecords<WriteRecord>(journal)) {
       writeInto(this.#path("data"), change);
       this.#progress();
     }
     // New data files replace existing ones by a rename, so the files of an unpacked copy are never
     // written to.
-    for (const name of readdirSync(this.#path("complete/data"))) {
+    for (const name of replaced) {
       renameSync(this.#path(`complete/data/${name}`), this.#path(`data/${name}`));
     }
     for (const name of readdirSync(this.#path("data"))) {

@@ -4,6 +4,9 @@ import { once } from "node:events";
 import { parentPort, workerData } from "node:worker_threads";
 import { serializeError } from "@waggle/swarm-state/internal";
 import { scrubStore } from "./scrub.ts";
+import { withPeriodicGc } from "../../system/periodic-gc.ts";
+import { HeldCopy } from "./held-copy.ts";
+import { packHeldCopy } from "./pack.ts";
 import { COPY_KEEPALIVE_MS } from "./limits.ts";
 import { changesOfPoint } from "./points/rewind.ts";
 import { encodeWireRecords, decodeWireRecords } from "./records.ts";
@@ -35,13 +38,19 @@ const JOBS: CopyJobs = {
     const { folder } = await CopyStore.open(request.folder, progress);
     await send(changesOfPoint(folder, request, progress));
   },
+  packHeld: ({ folder, holdId, name }) =>
+    write(withPeriodicGc(packHeldCopy(new HeldCopy(folder, holdId), name, progress))),
   check: async ({ folder }) => scrubStore(await CopyStore.open(folder, progress), progress),
   sendStore: ({ folder }) => send(recordsOfStore(folder, progress)),
   receiveStore: ({ folder }) => receiveStore(folder, decodeWireRecords(process.stdin), progress),
 };
 
-async function send(changes: AsyncIterable<object>): Promise<void> {
-  for await (const data of encodeWireRecords(changes)) {
+function send(changes: AsyncIterable<object>): Promise<void> {
+  return write(encodeWireRecords(changes));
+}
+
+async function write(output: AsyncIterable<Uint8Array>): Promise<void> {
+  for await (const data of output) {
     await new Promise((resolve) => process.stdout.write(data, resolve));
   }
 }

@@ -33,6 +33,7 @@ import type { FolderVolumes } from "../volumes/folder-volumes.ts";
 import { setAside } from "../volumes/swap.ts";
 import { DeltaChain } from "./points/delta-chain.ts";
 import { isOlder, openSource } from "./source.ts";
+import { StoreHolds } from "./store-holds.ts";
 import { StoreLocks, type StoreUse } from "./store-locks.ts";
 import { folderOf, StoreVolumes } from "./store-volumes.ts";
 import type { ReceiveResult } from "./copy-store.ts";
@@ -46,12 +47,14 @@ export class EngineCopies {
   readonly #volumes: StoreVolumes;
   readonly #locks = new StoreLocks();
   readonly #barriers = new CopyBarriers();
+  readonly #holds: StoreHolds;
   #isUsable = false;
 
   constructor(deps: DockerDependencies, folders: FolderVolumes) {
     this.#deps = deps;
     this.#folders = folders;
     this.#volumes = new StoreVolumes(deps.engine);
+    this.#holds = new StoreHolds({ ...deps, folders, volumes: this.#volumes, locks: this.#locks });
   }
 
   /** Returns the copy operations. Aborting `signal` cancels all of them. */
@@ -94,6 +97,26 @@ export class EngineCopies {
           const folder = await this.#volumes.provide(storeId, { names, isTemporary: false });
           await runInThread("receiveStore", { folder }, { signal: lockSignal, progress, input });
         }),
+      space: () =>
+        this.#requireUsable()
+          .then(() => this.#holds.space())
+          .catch(rethrow),
+      holdTemporary: (request, progress) =>
+        this.#requireUsable()
+          .then(() => this.#holds.holdTemporary(request, progress))
+          .catch(rethrow),
+      holdCopy: (request, progress) =>
+        this.#require(request.storeId)
+          .then((folder) => this.#holds.holdCopy(request, folder, progress))
+          .catch(rethrow),
+      packHeld: (request, progress) =>
+        outputOf((output) =>
+          this.#require(request.storeId)
+            .then((folder) =>
+              runInThread("packHeld", { ...request, folder }, { signal, progress, output }),
+            )
+            .catch(rethrow),
+        ),
       check: (storeId, progress) =>
         this.#withLock(storeId, { signal, kind: "check" }, async (lockSignal) => {
           const folder = await this.#volumes.find(storeId);
@@ -107,12 +130,14 @@ export class EngineCopies {
   /** Deletes the temporary stores that a crash has left. Never rejects. */
   async removeForgotten(): Promise<void> {
     const { engine, logger } = this.#deps;
+    await this.#holds.removeAbandoned();
     const onError = logFailure(logger, "delete the temporary copies of interrupted moves");
     const stores = await listVolumes(engine, { label: `${STORE_LABEL}=temporary` }).catch(onError);
     for (const volume of stores ?? []) {
       const storeId = storeIdOf(volume.name);
       const isOld = await isOlder(folderOf(volume), VOLUME_STAGE_KEPT_MS).catch(onError);
-      if (storeId === undefined || isOld !== true || this.#locks.isLocked(storeId)) continue;
+      if (storeId === undefined || isOld !== true) continue;
+      if (this.#locks.isLocked(storeId) || this.#holds.isHeld(storeId)) continue;
       await this.#remove(storeId).catch(onError);
     }
   }
@@ -143,6 +168,7 @@ export class EngineCopies {
       await this.#volumes.protect(storeId);
       const folder = await this.#volumes.find(storeId);
       if (folder === undefined) return undefined;
+      await this.#holds.removeAbandonedIn(folder);
       const copy = await runInThread("inspect", { folder }, { signal: lockSignal });
       if (copy === undefined) return undefined;
       return { names: copy.names, base: copy.base, damage: copy.damage };

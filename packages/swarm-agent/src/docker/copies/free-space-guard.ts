@@ -1,4 +1,4 @@
-import { TaskAccessError } from "@waggle/swarm-state";
+import { type CopySpace, TaskAccessError } from "@waggle/swarm-state";
 import { lacksSpace, systemCodeOf, textOf } from "../../errors.ts";
 import { type FileSystemStats, readDiskSpace } from "../../system/disk-space.ts";
 import { COPY_RESERVE_BYTES } from "./limits.ts";
@@ -17,7 +17,7 @@ export interface FreeSpaceGuardOptions {
   readonly isTemporary: boolean;
   /** Runs whenever the free space is checked. */
   readonly afterStep?: () => Promise<void>;
-  /** Frees at least this many bytes, or resolves to false. */
+  /** Tries to free this many bytes. Resolves to false if nothing more can be freed. */
   readonly reclaimSpace?: (bytes: number) => Promise<boolean>;
 }
 
@@ -46,6 +46,20 @@ export function createFreeSpaceGuard(
       }
     }
   };
+}
+
+/**
+ * Measures how large a copy the guard would allow. It counts no inodes, because the size of a copy
+ * says nothing about the number of its files.
+ */
+export async function readCopySpace(
+  folder: string,
+  { isTemporary }: Pick<FreeSpaceGuardOptions, "isTemporary">,
+): Promise<CopySpace | undefined> {
+  const disk = await readDiskSpace(folder);
+  if (!Number.isFinite(disk.freeBytes)) return undefined;
+  const freeBytes = Math.max(0, Math.floor(disk.freeBytes - reserveOf(disk, isTemporary)));
+  return { freeBytes, usedBytes: disk.totalBytes - disk.freeBytes };
 }
 
 /** Whether the error is that of {@link createFreeSpaceGuard}, or of a write to a full disk. */

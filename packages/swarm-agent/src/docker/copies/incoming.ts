@@ -6,6 +6,7 @@ import type { Progress } from "@waggle/swarm-state/internal";
 import { ignoreCodes } from "../../system/files.ts";
 import { syncFileSystem } from "../../system/sync.ts";
 import { type WriteRecord, writeInto } from "./file-writer.ts";
+import { HeldCopy } from "./held-copy.ts";
 import { COPY_BLOCK_BYTES, COPY_ENTRIES_MAX } from "./limits.ts";
 import { Manifest, type CopySummary } from "./manifest.ts";
 import { DeltaChain } from "./points/delta-chain.ts";
@@ -64,7 +65,8 @@ export class IncomingCopy {
     this.#reserveSpace = createFreeSpaceGuard(store.folder, {
       isTemporary: options.isTemporary,
       afterStep: () => syncFileSystem(store.folder),
-      reclaimSpace: (bytes) => this.#chain.reclaimSpace(bytes),
+      reclaimSpace: async (bytes) =>
+        HeldCopy.dropAll(store.folder) || this.#chain.reclaimSpace(bytes),
     });
   }
 

@@ -3,6 +3,7 @@ import { Readable } from "node:stream";
 import { finished } from "node:stream/promises";
 import type { Progress } from "@waggle/swarm-state/internal";
 import { readText, writeFileAtomically } from "../../system/files.ts";
+import { HeldCopy } from "./held-copy.ts";
 import { CHECK_FILE_BYTES_MIN } from "./limits.ts";
 import { DeltaChain } from "./points/delta-chain.ts";
 import { checkedFrames } from "./points/delta.ts";
@@ -41,7 +42,8 @@ interface ScrubItem {
  */
 export async function scrubStore(store: CopyStore, progress: Progress): Promise<void> {
   const chain = new DeltaChain(store.folder);
-  const reclaimSpace = (bytes: number): Promise<boolean> => chain.reclaimSpace(bytes);
+  const reclaimSpace = async (bytes: number): Promise<boolean> =>
+    HeldCopy.dropAll(store.folder) || chain.reclaimSpace(bytes);
   await createFreeSpaceGuard(store.folder, { isTemporary: false, reclaimSpace })(1).catch(
     ignoreDiskFull,
   );

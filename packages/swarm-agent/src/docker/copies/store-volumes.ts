@@ -6,7 +6,7 @@ import { ignoreMissing, syncEntries } from "../../system/files.ts";
 import { runProgram } from "../../system/run-program.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { createVolume, type EngineVolume, inspectVolume } from "../engine/volumes.ts";
-import { STORE_LABEL, STORED_VOLUMES_LABEL } from "../labels.ts";
+import { HELD_STAGES_LABEL, STORE_LABEL, STORED_VOLUMES_LABEL } from "../labels.ts";
 import { removeVolume } from "../volumes/engine-calls.ts";
 import { readSummary } from "./manifest.ts";
 
@@ -37,7 +37,12 @@ export class StoreVolumes {
   /** As {@link find}, but it creates a missing volume for these `names`. */
   async provide(
     storeId: string,
-    store: { readonly names: readonly string[]; readonly isTemporary: boolean },
+    store: {
+      readonly names: readonly string[];
+      readonly isTemporary: boolean;
+      /** For the temporary store of an export: the ids of its staging volumes. */
+      readonly moveIds?: readonly string[];
+    },
   ): Promise<string> {
     return (await this.find(storeId)) ?? this.#create(storeVolumeName(storeId), store);
   }
@@ -76,10 +81,10 @@ export class StoreVolumes {
 
   async #create(
     name: string,
-    { names, isTemporary }: Parameters<StoreVolumes["provide"]>[1],
+    { names, isTemporary, moveIds }: Parameters<StoreVolumes["provide"]>[1],
   ): Promise<string> {
     const labels = isTemporary
-      ? { [STORE_LABEL]: "temporary" }
+      ? { [STORE_LABEL]: "temporary", ...(moveIds && { [HELD_STAGES_LABEL]: moveIds.join() }) }
       : { [STORE_LABEL]: "standby", [STORED_VOLUMES_LABEL]: names.join() };
     return folderOf(await createVolume(this.#engine, name, labels, NOT_PRUNED));
   }

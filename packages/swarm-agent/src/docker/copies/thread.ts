@@ -5,6 +5,7 @@ import { TaskAccessError } from "@waggle/swarm-state";
 import type {
   CopyRequest,
   CopyStage,
+  HeldVolume,
   PointRequest,
   StoredCopy,
   UnpackOptions,
@@ -38,6 +39,7 @@ export interface CopyJobs {
     request: InStore<UnpackOptions & { readonly stages: readonly CopyStage[] }>,
   ): Promise<UnpackedVolume[]>;
   readPoint(request: InStore<PointRequest>): Promise<void>;
+  packHeld(request: InStore<HeldVolume>): Promise<void>;
   check(request: InStore): Promise<void>;
   sendStore(request: InStore): Promise<void>;
   receiveStore(request: InStore): Promise<void>;

@@ -14,6 +14,7 @@ import { runProgram } from "../../system/run-program.ts";
 import { unpackFolder } from "../volumes/tar.ts";
 import { changedBlocks } from "./blocks.ts";
 import { writeInto } from "./file-writer.ts";
+import { HeldCopy } from "./held-copy.ts";
 import type { Manifest, CopySummary } from "./manifest.ts";
 import { writeCopyStatus } from "./copy-status.ts";
 import { DeltaChain } from "./points/delta-chain.ts";
@@ -54,6 +55,8 @@ export async function unpackStore(
 ): Promise<UnpackedVolume[]> {
   const summary = await requireIntactCopy(store, stages, check);
   const manifest = await store.manifest(summary.id);
+  // Tasks may write to the data files from now on.
+  HeldCopy.dropAll(store.folder);
   const keepsPoints = summary.storeMs !== undefined;
   const hasOwnFiles = keepsPoints && (await copyContents(store, manifest, { check, progress }));
   const contents = hasOwnFiles ? OWN_CONTENTS_FOLDER : "data";

@@ -40,6 +40,8 @@ export class FolderVolumes {
   readonly #logger: AgentLogger;
   readonly #locks: VolumeLocks;
   readonly #nodeId: string;
+  /** The move ids of the staging volumes that exports hold. */
+  readonly #kept = new Set<string>();
   /** The direct access check, cached while it runs and after it succeeds. */
   #accessCheck: Promise<string | undefined> | undefined;
 
@@ -124,6 +126,17 @@ export class FolderVolumes {
     await removeVolume(this.#engine, stage.name);
   }
 
+  /** As {@link remove}, by the id of the move. It takes the lock itself. */
+  removeStageOf(moveId: string): Promise<void> {
+    return this.#withStage(moveId, async (stage) => stage && this.remove(stage));
+  }
+
+  /** Keeps these staging volumes at any age, until the returned function is called. */
+  keepStages(moveIds: readonly string[]): () => void {
+    for (const moveId of moveIds) this.#kept.add(moveId);
+    return () => moveIds.forEach((moveId) => this.#kept.delete(moveId));
+  }
+
   /**
    * Finishes the swaps that a crash has interrupted, and deletes the staging volumes that no move
    * needs. Never rejects.
@@ -142,6 +155,7 @@ export class FolderVolumes {
   async #settleStage(volume: EngineVolume): Promise<void> {
     const listed = await readStagingVolume(volume);
     if (listed === undefined || this.#locks.isLocked(listed.name)) return;
+    if (this.#kept.has(listed.copy.moveId)) return;
     // The staging volume may have changed since the list was made, so it is read again under its
     // lock.
     await this.#withStage(listed.copy.moveId, async (stage) => {

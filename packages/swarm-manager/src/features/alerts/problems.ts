@@ -4,6 +4,7 @@ import { isOneOff, isScaledToZero } from "@waggle/swarm-state/internal";
 import type { ManagerView } from "../../control/api.ts";
 import type { ControlContext } from "../../control/method.ts";
 import { backupFindings } from "../../explain/backups.ts";
+import { shortageFindings } from "../../explain/offsite-space.ts";
 import { offsiteFindings, shrinkFindings } from "../../explain/offsite.ts";
 import { awaitingConfirmation, offsiteOf, offsiteProblem } from "../../rules/offsite.ts";
 import { networkCapacityFindings, nodeCapacityFindings } from "../../explain/capacity.ts";
@@ -158,6 +159,7 @@ export class ProblemScanner {
         backupProblems(context),
         offsiteProblems(context),
         shrinkProblems(context),
+        shortageProblems(context),
         ingressProblems(context),
         pathProblems(context),
         stateDivergenceProblems(context, managers),
@@ -324,6 +326,14 @@ function shrinkProblems(context: ExplainContext): Problem[] {
   const causeCodes = offsite ? awaitingConfirmation(offsite).map(({ name }) => name) : [];
   const alert = { key: "swarm/backup/shrunk", subject: "the swarm", causeCodes };
   return shrinkFindings(context).map((finding) => ({ ...alert, finding }));
+}
+
+function shortageProblems({ view }: ExplainContext): Problem[] {
+  return shortageFindings(view).map(({ topic, ...rest }) => ({
+    key: `swarm/backup/${topic}`,
+    subject: "the swarm",
+    ...rest,
+  }));
 }
 
 function ingressProblems({ view }: ExplainContext): Problem[] {

@@ -1,5 +1,6 @@
 import type { CheckedBackup, Offsite } from "@waggle/swarm-state";
 import type { ControlContext } from "../../control/method.ts";
+import { shortageWarnings } from "../../explain/offsite-space.ts";
 import { pluralize } from "../../rules/format.ts";
 import { bucketNotes, lastCopyText, shrinkTexts } from "../../rules/offsite-texts.ts";
 import { offsiteProblem, uncheckedOf } from "../../rules/offsite.ts";
@@ -25,7 +26,11 @@ export function viewOffsite(offsite: Offsite, context: ControlContext): OffsiteV
       omissions: offsite.omissions,
       unchecked,
       keptFor: Object.fromEntries(all.map((each) => [each.name, reasonsToKeep(each, offsite)])),
-      warnings: [...earlierKeyNotes(all, keyFingerprint), ...bucketNotes(offsite)],
+      warnings: [
+        ...earlierKeyNotes(all, keyFingerprint),
+        ...bucketNotes(offsite),
+        ...shortageWarnings(context.store.view()),
+      ],
     },
   };
 }

@@ -16,6 +16,8 @@ export interface ExportContext {
   openForCleanup(node: Node): Promise<VolumeAccess>;
   /** Returns an id for a new copy store or staging volume. */
   newId(): string;
+  /** Returns the time in Unix milliseconds. */
+  readonly now: () => number;
   /** Receives frequent short progress messages while the export prepares its archives. */
   progress(text: string): void;
 }
@@ -38,6 +40,11 @@ export interface ExportedVolume {
    * that copy.
    */
   readonly standbyAtMs?: number | undefined;
+  /**
+   * Present if the archive comes from a fresh standby copy, because no node has space for a
+   * temporary one: the time of that copy.
+   */
+  readonly copiedAtMs?: number | undefined;
   /** Present if the user has asked for a point in time: its instant. */
   readonly pointAtMs?: number | undefined;
 }

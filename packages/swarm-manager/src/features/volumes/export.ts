@@ -8,10 +8,12 @@ import type {
   VolumeStore,
 } from "@waggle/swarm-state";
 import { chooseCopyMethod, type CopyMethod } from "@waggle/swarm-state/internal";
+import type { FreshCopy } from "../../rules/fresh-copy.ts";
 import { type ExportContext, type ExportedVolume, ExportError } from "./export-context.ts";
 import { findOtherCopy, type OtherCopy } from "./export-source.ts";
+import { findReadableStandby, readStandby } from "./export-standby.ts";
 import { EXPORT_PAUSE_MS } from "./limits.ts";
-import { ExportSnapshot } from "./snapshot.ts";
+import { ExportSnapshot, NoSpaceError } from "./snapshot.ts";
 import { isInPlace } from "./moving.ts";
 
 /** The options of a volume export. */
@@ -27,6 +29,8 @@ export interface ExportRequest {
   readonly asIs: boolean;
   /** Takes the standby copy of a single volume if its node is down or removed. */
   readonly orStandby: boolean;
+  /** Takes a fresh standby copy of the volumes if no node has space for a temporary copy. */
+  readonly orFreshStandby?: boolean | undefined;
   /** For a single volume: takes this entry of its history. */
   readonly point?: string | undefined;
   /** For a single volume: takes the copy on this node, or else the standby copy there. */
@@ -81,7 +85,17 @@ export class VolumeExport {
     if (volumes.some(({ nodeId }) => nodeId !== first.nodeId)) {
       throw new ExportError("conflict", `volumes ${request.names.join(", ")} are not on one node`);
     }
-    yield* this.#readFromNode(first.nodeId, volumes, request);
+    const findStandby = (names: readonly string[]) =>
+      findReadableStandby(
+        this.#context,
+        volumes.filter((each) => names.includes(each.name)),
+      );
+    yield* this.#readFromNode(
+      first.nodeId,
+      volumes,
+      request,
+      request.orFreshStandby === true ? findStandby : undefined,
+    );
   }
 
   /** Deletes what the export has left on nodes. Never rejects. */
@@ -120,6 +134,7 @@ export class VolumeExport {
     nodeId: string,
     volumes: readonly WantedVolume[],
     request: ExportRequest,
+    findStandby?: (names: readonly string[]) => Promise<FreshCopy | undefined>,
   ): AsyncGenerator<ExportedVolume, void> {
     const { node, access } = await this.#context.open(nodeId);
     const found = await inspectAll(node, access, volumes);
@@ -129,11 +144,15 @@ export class VolumeExport {
 
     if (isInUse && !request.asIs && method.name === "changes") {
       const maxPauseMs = request.maxPauseMs ?? defaultPauseMs(volumes);
-      const store = await this.#snapshot.take(
-        { node, copies: method.copies },
-        { names, maxPauseMs },
-      );
-      yield* this.#snapshot.read(store, names);
+      const standby = await findStandby?.(names);
+      const wanted = { names, maxPauseMs, bytes: standby?.bytes };
+      try {
+        const store = await this.#snapshot.take({ node, copies: method.copies }, wanted);
+        yield* this.#snapshot.read(store, names);
+      } catch (error) {
+        if (standby === undefined || !(error instanceof NoSpaceError)) throw error;
+        yield* readStandby(this.#context, standby, names);
+      }
       return;
     }
 

@@ -68,9 +68,6 @@ export const TRANSFER_BACKOFF_MS_MAX = 300_000;
 /** How long an export may pause containers, unless the request or their services set that. */
 export const EXPORT_PAUSE_MS = 5_000;
 
-/** Nodes on which an export tries to make its temporary copy. */
-export const EXPORT_NODES_MAX = 4;
-
 /** Volumes for whose copies the leader scans all nodes concurrently, after a recovery. */
 export const CONCURRENT_COPY_SCANS_MAX = 4;
 

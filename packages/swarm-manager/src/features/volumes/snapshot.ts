@@ -1,15 +1,16 @@
 import { hostnameOf, TaskAccessError } from "@waggle/swarm-state";
 import type {
   Node,
+  StoreHold,
   UnpackOptions,
   VolumeAccess,
   VolumeCopies,
   VolumeStore,
 } from "@waggle/swarm-state";
 import { copyVolumes, messageOf, stagingVolumeName } from "@waggle/swarm-state/internal";
+import { getOrInsert } from "../../internal/maps.ts";
+import { offersHolds, temporaryCopyNodes } from "../../rules/temporary-copies.ts";
 import { type ExportContext, type ExportedVolume, ExportError } from "./export-context.ts";
-import { EXPORT_NODES_MAX } from "./limits.ts";
-import { offersCopies } from "./nodes.ts";
 
 /** The node that has the volumes. */
 interface Source {
@@ -21,7 +22,15 @@ interface Source {
 interface SnapshotRequest {
   readonly names: readonly string[];
   readonly maxPauseMs: number;
+  /**
+   * The size of the copy, if the export has an alternative to it. A node then takes it only if that
+   * leaves the space that standby copies need.
+   */
+  readonly bytes?: number | undefined;
 }
+
+/** No copy was possible, because the node of the volumes lacks the space for it. */
+export class NoSpaceError extends ExportError {}
 
 /** A copy store or staging volume that an export may have created. */
 interface Leftover {
@@ -33,6 +42,9 @@ interface Leftover {
 export class ExportSnapshot {
   readonly #context: ExportContext;
   readonly #leftovers: Leftover[] = [];
+  readonly #holds: StoreHold[] = [];
+  /** The move id of each volume's staging volume. */
+  readonly #moveIds = new Map<string, string>();
 
   constructor(context: ExportContext) {
     this.#context = context;
@@ -44,7 +56,8 @@ export class ExportSnapshot {
    */
   async take(source: Source, request: SnapshotRequest): Promise<VolumeStore> {
     const errors: unknown[] = [];
-    for (const node of await this.#candidates(source.node)) {
+    const nodes = (await this.#context.control.listNodes()).map(({ node }) => node);
+    for (const node of temporaryCopyNodes(source.node, nodes)) {
       try {
         return await this.#copyTo(node, source, request);
       } catch (error) {
@@ -77,7 +90,7 @@ export class ExportSnapshot {
     if (copies === undefined || files === undefined) {
       throw new ExportError("conflict", `node ${hostnameOf(node)} cannot read its copy`);
     }
-    const stages = names.map((name) => ({ name, moveId: context.newId(), attempt: 0 }));
+    const stages = names.map((name) => ({ name, moveId: this.#moveIdOf(name), attempt: 0 }));
     for (const { moveId } of stages) {
       this.#leftovers.push({
         node,
@@ -92,37 +105,39 @@ export class ExportSnapshot {
 
   /** Deletes the copy, also after the client has gone. Never rejects. */
   async remove(): Promise<void> {
-    for (const leftover of this.#leftovers.splice(0)) {
+    for (const leftover of this.#leftovers.splice(0).reverse()) {
       try {
         await leftover.remove(await this.#context.openForCleanup(leftover.node));
       } catch {
-        // The node itself deletes what is left after a day.
+        // The node itself deletes what is left when the hold ends, or else after a day.
       }
     }
+    for (const hold of this.#holds.splice(0)) await hold.release();
   }
 
-  /** The nodes to try for the store: the node of the volumes, then managers, then workers. */
-  async #candidates(home: Node): Promise<Node[]> {
-    const nodes = (await this.#context.control.listNodes()).map(({ node }) => node);
-    const others = nodes.filter(
-      (node) => node.id !== home.id && node.status.state === "ready" && offersCopies(node),
-    );
-    const managers = others.filter(({ spec }) => spec.role === "manager");
-    const workers = others.filter(({ spec }) => spec.role !== "manager");
-    return [home, ...managers, ...workers].slice(0, EXPORT_NODES_MAX);
+  #moveIdOf(name: string): string {
+    return getOrInsert(this.#moveIds, name, () => this.#context.newId());
   }
 
-  async #copyTo(node: Node, source: Source, wanted: SnapshotRequest): Promise<VolumeStore> {
+  async #copyTo(
+    node: Node,
+    source: Source,
+    { bytes, ...wanted }: SnapshotRequest,
+  ): Promise<VolumeStore> {
     const context = this.#context;
     const storeId = context.newId();
     const request = { ...wanted, storeId, isTemporary: true, isThorough: false };
     const progress = (): void => context.progress(`making a copy on node ${hostnameOf(node)}`);
     this.#leftovers.push({ node, remove: async ({ copies }) => copies?.remove(storeId) });
     progress();
+    const { copies: target, points } = (await context.open(node.id)).access;
+    if (offersHolds(node) && points?.holdTemporary !== undefined) {
+      const moveIds = wanted.names.map((name) => this.#moveIdOf(name));
+      this.#holds.push(await points.holdTemporary({ storeId, moveIds, bytes }, progress));
+    }
     if (node === source.node && source.copies.copyHere !== undefined) {
       await source.copies.copyHere(request, progress);
     } else {
-      const { copies: target } = (await context.open(node.id)).access;
       if (target === undefined) {
         throw new ExportError("conflict", `node ${hostnameOf(node)} cannot keep a copy`);
       }
@@ -134,7 +149,8 @@ export class ExportSnapshot {
 
 function noConsistentCopy(names: readonly string[], errors: readonly unknown[]): ExportError {
   const pauseAdvice = errors.some(isPauseTooShort) ? " --max-pause allows a longer pause." : "";
-  return new ExportError(
+  const Refusal = isDiskFull(errors[0]) ? NoSpaceError : ExportError;
+  return new Refusal(
     "conflict",
     `no consistent copy of ${names.join(", ")} is possible: ${causesOf(errors)}. Nothing changed.${pauseAdvice}` +
       " --as-is takes the files as they are, which is no backup of a running database.",

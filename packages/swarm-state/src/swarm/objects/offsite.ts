@@ -2,7 +2,7 @@ import { LIST_ITEMS_MAX, OFFSITE_RECORDS_MAX, OFFSITE_VOLUMES_MAX } from "../lim
 import { list, optional, record } from "../../helpers/schema/composites.ts";
 import { flag, number, oneOf } from "../../helpers/schema/scalars.ts";
 import type { Schema } from "../../helpers/schema/schema.ts";
-import { amount, count, longText, shortText } from "./fields.ts";
+import { amount, count, longText, objectId, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 
 /** The id of the only object of the kind `offsite`. */
@@ -108,6 +108,16 @@ export interface BackupUpload {
   readonly uploadId?: string | undefined;
 }
 
+/** Volumes for whose temporary copy no node has space. The sizes are from when that began. */
+export interface SpaceShortage {
+  readonly nodeId: string;
+  /** The volumes that a backup copies together, sorted by name. */
+  readonly volumes: readonly string[];
+  readonly bytes: number;
+  /** The size of the largest copy that any node could keep. */
+  readonly freeBytes: number;
+}
+
 /** The settings and records of off-site backups. There is at most one such object. */
 export interface Offsite extends ObjectWithoutSpec {
   readonly kind: "offsite";
@@ -133,6 +143,8 @@ export interface Offsite extends ObjectWithoutSpec {
   readonly discarded: readonly BackupUpload[];
   /** What the last backup lacks, and why. */
   readonly omissions: readonly string[];
+  /** The volumes that the next backup could not save. */
+  readonly shortages?: readonly SpaceShortage[] | undefined;
   /** Present if the last attempt has failed. `count` is the number of failures in a row. */
   readonly failure?:
     | { readonly atMs: number; readonly message: string; readonly count: number }
@@ -215,6 +227,18 @@ export const offsiteSchema: Schema<Offsite> = record<Offsite>({
   unchecked: optional(list(uncheckedSchema, OFFSITE_RECORDS_MAX)),
   discarded: list(record<BackupUpload>(uploadFields), OFFSITE_RECORDS_MAX),
   omissions: list(longText, LIST_ITEMS_MAX),
+  // This needs no new state version: a leader that does not know it keeps it unchanged.
+  shortages: optional(
+    list(
+      record<SpaceShortage>({
+        nodeId: objectId,
+        volumes: list(shortText, LIST_ITEMS_MAX),
+        bytes: amount,
+        freeBytes: amount,
+      }),
+      LIST_ITEMS_MAX,
+    ),
+  ),
   failure: optional(record({ atMs: number(), message: longText, count })),
   lostAttempts: optional(count),
   traits: optional(

@@ -7,6 +7,12 @@ export const VOLUME_POINTS_FEATURE = "volume-points";
 /** Feature flag in `engine.features`: the node also implements `sendStore` and `receiveStore`. */
 export const STORE_TRANSFERS_FEATURE = "store-transfers";
 
+/**
+ * Feature flag in `engine.features`: the node also implements `space`, `holdTemporary`, `holdCopy`
+ * and `packHeld`.
+ */
+export const STORE_HOLDS_FEATURE = "store-holds";
+
 /** A recovery point: the volumes of a copy store at one point in time. */
 export interface VolumePoint {
   /** Eight hexadecimal digits. */
@@ -53,6 +59,46 @@ export interface PointRequest {
   readonly name: string;
 }
 
+/** The disk on which a node keeps its volumes and copy stores. */
+export interface CopySpace {
+  /** The size of the largest temporary copy that fits. */
+  readonly freeBytes: number;
+  readonly usedBytes: number;
+}
+
+/** The temporary copy store of an export, before its copy begins. */
+export interface TemporaryHoldRequest {
+  readonly storeId: string;
+  /** The move ids of the staging volumes that the export will unpack from it. */
+  readonly moveIds: readonly string[];
+  /**
+   * The size of the copy. The node then refuses with the reason `disk-full`, unless that leaves the
+   * free space that standby copies need.
+   */
+  readonly bytes?: number | undefined;
+}
+
+/** A hold on the latest copy in a copy store. `holdId` is new, and in object ID format. */
+export interface CopyHoldRequest {
+  readonly storeId: string;
+  readonly holdId: string;
+}
+
+/** One volume of a held copy. */
+export interface HeldVolume extends CopyHoldRequest {
+  readonly name: string;
+}
+
+/**
+ * What an export holds on a node. A hold on another node also ends when the connection to it does.
+ */
+export interface StoreHold {
+  /** The instant that a held copy captures, unless an earlier release has made it. */
+  readonly atMs?: number | undefined;
+  /** Ends the hold. Never rejects. */
+  release(): Promise<void>;
+}
+
 /**
  * Access to the recovery points (points in time) of a node's copy stores. A copy store's full copy
  * is its latest recovery point; with `CopyRequest.keepMs`, it also retains earlier ones. Methods
@@ -91,4 +137,25 @@ export interface VolumePoints {
     data: AsyncIterable<Uint8Array>,
     progress: Progress,
   ): Promise<void>;
+  /**
+   * Measures the disk, which scans no files. Returns `undefined` while an export holds a temporary
+   * copy there, because that space will be free again.
+   */
+  space?(): Promise<CopySpace | undefined>;
+  /**
+   * Ties a temporary copy store and its staging volumes to a hold: the node keeps them at any age,
+   * and deletes them when the hold ends.
+   */
+  holdTemporary?(request: TemporaryHoldRequest, progress: Progress): Promise<StoreHold>;
+  /**
+   * Keeps the latest copy of a copy store readable for `packHeld`, while later copies arrive. This
+   * takes only the disk space of their changes, and blocks no other call. The hold ends early if
+   * the copy store needs that space, or is unpacked or removed.
+   */
+  holdCopy?(request: CopyHoldRequest, progress: Progress): Promise<StoreHold>;
+  /**
+   * Streams a volume of a held copy as a tar archive. It ends with the reason `damaged` if a file
+   * differs from the original.
+   */
+  packHeld?(request: HeldVolume, progress: Progress): AsyncIterable<Uint8Array>;
 }
