@@ -9,9 +9,19 @@ export const NONCE_BYTES = 12;
  * twice with one key.
  */
 export function encrypt(plain: Uint8Array, key: Buffer, nonce: Buffer, extra?: Buffer): Buffer {
+  return Buffer.concat(encryptToPieces(plain, key, nonce, extra));
+}
+
+/** Like {@link encrypt}, but leaves it to the caller to join the result. */
+export function encryptToPieces(
+  plain: Uint8Array,
+  key: Buffer,
+  nonce: Buffer,
+  extra?: Buffer,
+): Buffer[] {
   const cipher = createCipheriv(CIPHER, key, nonce);
   if (extra !== undefined) cipher.setAAD(extra);
-  return Buffer.concat([cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
+  return [cipher.update(plain), cipher.final(), cipher.getAuthTag()];
 }
 
 /**
@@ -28,7 +38,10 @@ export function decrypt(
     const decipher = createDecipheriv(CIPHER, key, nonce, { authTagLength: TAG_BYTES });
     if (extra !== undefined) decipher.setAAD(extra);
     decipher.setAuthTag(sealed.subarray(-TAG_BYTES));
-    return Buffer.concat([decipher.update(sealed.subarray(0, -TAG_BYTES)), decipher.final()]);
+    const plain = decipher.update(sealed.subarray(0, -TAG_BYTES));
+    // In this mode, it only checks the tag.
+    decipher.final();
+    return plain;
   } catch {
     return undefined;
   }

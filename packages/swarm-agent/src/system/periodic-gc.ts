@@ -21,6 +21,9 @@ let bytesLeft = GC_INTERVAL_BYTES;
  * thread pile up 64 MB of them, and the process keeps that memory. In a tight heap, Node 24 starts
  * a full collection for every few megabytes instead.
  *
+ * All streams of a thread share one count. Wrap a stream once for each socket or pipe that it
+ * arrives through, because each of them adds several copies.
+ *
  * Only a full collection frees the buffers of zlib's streams. It would stall the main thread, so
  * copies use those in other threads.
  */

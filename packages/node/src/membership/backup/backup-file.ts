@@ -1,9 +1,9 @@
 import { createHash, hkdfSync, randomBytes } from "node:crypto";
 import * as z from "zod";
-import { decrypt, encrypt, NONCE_BYTES } from "../../base/cipher.ts";
+import { decrypt, encryptToPieces, NONCE_BYTES } from "../../base/cipher.ts";
 import { type Clock, yieldToEventLoop } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
-import { damaged, readFrames, writeFrames } from "./frames.ts";
+import { damaged, type Frame, readFrames, writeFrames } from "./frames.ts";
 
 const KEY_BYTES = 32;
 
@@ -44,16 +44,16 @@ export function sealBackup(
   const first = Buffer.from(JSON.stringify({ ...header, salt }));
   const fileKey = fileKeyOf(key, first);
   const plain = header.swarmId === undefined ? undefined : createHash("sha256");
-  async function* frames(): AsyncGenerator<Uint8Array> {
+  async function* frames(): AsyncGenerator<Frame> {
     yield first;
     let count = 0;
     for await (const part of parts) {
       if (part instanceof Uint8Array) {
-        const sealed = encrypt(part, fileKey, nonceOf(count++), plain?.copy().digest());
-        yield plain === undefined ? sealed : Buffer.concat([Buffer.of(SEALED), sealed]);
+        const sealed = encryptToPieces(part, fileKey, nonceOf(count++), plain?.copy().digest());
+        yield plain === undefined ? sealed : [Buffer.of(SEALED), ...sealed];
       } else {
         plain?.update(part.plain);
-        yield Buffer.concat([Buffer.of(PLAIN), part.plain]);
+        yield [Buffer.of(PLAIN), part.plain];
       }
       if (clock !== undefined) await yieldToEventLoop(clock);
     }

@@ -11,15 +11,18 @@ const MAGIC = { 1: Buffer.from("waggle-backup 1\n"), 2: Buffer.from("waggle-back
 const LENGTH_BYTES = 4;
 const CHECKSUM_BYTES = 32;
 
+/** The content of a frame. It may be in pieces, which saves a copy. */
+export type Frame = Uint8Array | readonly Uint8Array[];
+
 /** Returns the bytes of a file with these frames. */
 export async function* writeFrames(
-  frames: AsyncIterable<Uint8Array>,
+  frames: AsyncIterable<Frame>,
   version: 1 | 2 = 1,
 ): AsyncGenerator<Uint8Array> {
   const hash = createHash("sha256").update(MAGIC[version]);
-  const framed = (content: Uint8Array): Buffer => {
-    const bytes = Buffer.concat([Buffer.alloc(LENGTH_BYTES), content]);
-    bytes.writeUInt32BE(content.length);
+  const framed = (content: Frame): Buffer => {
+    const bytes = Buffer.concat([Buffer.alloc(LENGTH_BYTES), content].flat());
+    bytes.writeUInt32BE(bytes.length - LENGTH_BYTES);
     hash.update(bytes);
     return bytes;
   };
@@ -36,19 +39,22 @@ export async function* writeFrames(
 export async function* readFrames(file: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer, void> {
   const chunks = file[Symbol.asyncIterator]();
   const hash = createHash("sha256");
-  let rest = Buffer.alloc(0);
+  let rest: Uint8Array = new Uint8Array();
   /** Returns fewer bytes only at the end of the file. */
   const take = async (count: number): Promise<Buffer> => {
-    const parts: Uint8Array[] = [rest];
-    for (let length = rest.length; length < count;) {
-      const next = await chunks.next();
-      if (next.done === true) break;
-      parts.push(next.value);
-      length += next.value.length;
+    const pieces: Uint8Array[] = [];
+    for (let missing = count; missing > 0;) {
+      if (rest.length === 0) {
+        const next = await chunks.next();
+        if (next.done === true) break;
+        rest = next.value;
+      }
+      const piece = rest.subarray(0, missing);
+      pieces.push(piece);
+      rest = rest.subarray(piece.length);
+      missing -= piece.length;
     }
-    const all = parts.length === 1 ? rest : Buffer.concat(parts);
-    rest = all.subarray(count);
-    return all.subarray(0, count);
+    return Buffer.concat(pieces);
   };
   const takeHashed = async (count: number): Promise<Buffer> => {
     const bytes = await take(count);

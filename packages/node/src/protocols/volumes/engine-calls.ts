@@ -1,3 +1,4 @@
+import { withPeriodicGc } from "@waggle/swarm-agent/internal";
 import type { VolumeAccess, VolumeFacts } from "@waggle/swarm-state";
 import * as z from "zod";
 import type { StreamClient } from "../../peer/streams/client.ts";
@@ -28,9 +29,10 @@ export const ENGINE_CALLS = {
 export function remoteVolumes(node: StreamClient<typeof ENGINE_CALLS>): VolumeAccess {
   return {
     inspect: async (name) => (await node.call({ type: "inspect", name })).facts,
-    read: (name) => node.download({ type: "read", name }),
+    read: (name) => withPeriodicGc(node.download({ type: "read", name })),
     checksums: (name) => decodeTextFrames(node.download({ type: "checksums", name })),
-    write: (name, upload, options) => node.call({ type: "write", name, ...options }, { upload }),
+    write: (name, archive, options) =>
+      node.call({ type: "write", name, ...options }, { upload: withPeriodicGc(archive) }),
     discard: (name, moveId) => node.call({ type: "discard", name, moveId }),
   };
 }
@@ -38,11 +40,11 @@ export function remoteVolumes(node: StreamClient<typeof ENGINE_CALLS>): VolumeAc
 export function engineHandlers(volumes: VolumeAccess): StreamHandlers<typeof ENGINE_CALLS> {
   return {
     inspect: async ({ name }) => ({ facts: await volumes.inspect(name) }),
-    read: ({ name }) => volumes.read(name),
+    read: ({ name }) => withPeriodicGc(volumes.read(name)),
     async *checksums({ name }) {
       for await (const checksum of volumes.checksums(name)) yield Buffer.from(checksum);
     },
-    write: (request, { upload }) => volumes.write(request.name, upload, request),
+    write: (request, { upload }) => volumes.write(request.name, withPeriodicGc(upload), request),
     discard: ({ name, moveId }) => volumes.discard(name, moveId),
   };
 }

@@ -1,3 +1,4 @@
+import { withPeriodicGc } from "@waggle/swarm-agent/internal";
 import type { VolumeFiles } from "@waggle/swarm-state";
 import * as z from "zod";
 import type { StreamClient } from "../../peer/streams/client.ts";
@@ -28,9 +29,11 @@ export const FILE_CALLS = {
 export function remoteFiles(node: StreamClient<typeof FILE_CALLS>): VolumeFiles {
   return {
     obstacle: async () => (await node.call({ type: "obstacle" })).obstacle,
-    pack: (name) => node.download({ type: "pack", name }),
-    stage: async (name, upload, options) =>
-      (await node.call({ type: "stage", name, ...options }, { upload })).warnings,
+    pack: (name) => withPeriodicGc(node.download({ type: "pack", name })),
+    stage: async (name, archive, options) => {
+      const upload = withPeriodicGc(archive);
+      return (await node.call({ type: "stage", name, ...options }, { upload })).warnings;
+    },
     stateOf: async (moveId) => (await node.call({ type: "state", moveId })).state,
     digests: (name) => decodeTextFrames(node.download({ type: "digests", name })),
     swap: (moveId, { replaces }) => node.call({ type: "swap", moveId, replaces }),
@@ -41,9 +44,9 @@ export function remoteFiles(node: StreamClient<typeof FILE_CALLS>): VolumeFiles 
 export function fileHandlers(files: VolumeFiles): StreamHandlers<typeof FILE_CALLS> {
   return {
     obstacle: async () => ({ obstacle: await files.obstacle() }),
-    pack: ({ name }) => files.pack(name),
+    pack: ({ name }) => withPeriodicGc(files.pack(name)),
     stage: async (request, { upload }) => ({
-      warnings: await files.stage(request.name, upload, request),
+      warnings: await files.stage(request.name, withPeriodicGc(upload), request),
     }),
     state: async ({ moveId }) => ({ state: await files.stateOf(moveId) }),
     async *digests({ name }) {
