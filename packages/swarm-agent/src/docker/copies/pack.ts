@@ -135,7 +135,7 @@ function requireHeld({ isHeld }: HeldCopy): void {
   if (isHeld) return;
   throw new TaskAccessError(
     "unavailable",
-    "the standby copy is no longer kept for this export, because it was needed or removed, or because its disk has no space for the changes since",
+    "the standby copy is no longer kept for this export, because it was needed or removed, or because the changes since do not fit on its disk",
   );
 }
 
