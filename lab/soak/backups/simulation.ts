@@ -141,9 +141,10 @@ class Run {
       .map((each) => each.slice(url.length + 1));
     const unexplained = stored.filter((name) => (keptFor[name] ?? []).length === 0);
     if (unexplained.length < stored.length) this.#say("kept for a reason");
-    return unexplained.length > keep
-      ? `5. no reason is given for ${unexplained.join()}`
-      : undefined;
+    const complete = backups.filter(({ isPartial }) => !isPartial).map(({ name }) => name);
+    const counted = [...stored.sort().slice(-keep), ...complete.slice(-keep)];
+    const surplus = unexplained.find((name) => !counted.includes(name));
+    return surplus && `5. no reason is given for ${surplus}`;
   }
 
   #healBucket(): void {

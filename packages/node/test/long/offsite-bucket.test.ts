@@ -203,16 +203,19 @@ for (const program of ["rclone", "weed"] as const) {
       expect(await hasUploads()).toBe(false);
     });
 
-    test("a backup that reads back differently does not count", async () => {
+    test("a backup that twice reads back differently does not count", async () => {
       const { backUp, bucket, faults, remove } = await connect(server);
       await backUp();
       const earlier = await buffer(bucket.read(NAME));
       await remove();
       for (const wrong of [earlier, earlier.subarray(0, -1)]) {
-        faults.push(onRequest(/^GET .*backup$/, (response) => response.end(wrong), 1));
+        faults.push(onRequest(/^GET .*backup$/, (response) => response.end(wrong), 2));
         await expect(backUp()).rejects.toThrow("returned other data");
         expect(await listBackups(bucket)).toMatchObject([{ Status: "unchecked" }]);
       }
+      faults.push(onRequest(/^GET .*backup$/, (response) => response.end(earlier), 1));
+      await backUp();
+      expect(await listBackups(bucket)).toMatchObject([{ Status: "complete" }]);
     });
 
     test("a full bucket, a cancellation and a lost leader leave no parts", async () => {

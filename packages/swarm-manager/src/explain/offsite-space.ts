@@ -10,7 +10,7 @@ import type { Finding } from "./explanation.ts";
 const ADVICE = [
   "Free disk space (`swarm-node df` shows what uses it), or add a node that has enough.",
   "Or keep a standby copy (`x-standby`), which backups save while it is fresh.",
-  "If the files are not a database, `swarm-node offsite set --as-is VOLUME` reads them without a copy.",
+  "If the files are not a database, `swarm-node offsite update --as-is-add VOLUME` reads them without a copy.",
 ];
 
 /** One finding for each group of volumes. */

@@ -43,11 +43,10 @@ function progressOf({ running, isRequested, lostAttempts, failure }: Offsite): s
 
 function reasonsToKeep(backup: CheckedBackup, { backups, settings }: Offsite): string[] {
   const reasons = [...shrinkTexts(backup), lastCopyText(backup) ?? []].flat();
-  const newer = backups.slice(backups.indexOf(backup) + 1);
-  const isBeyond = backups.includes(backup) && !backup.isPartial && newer.length >= settings.keep;
-  const whole = newer.filter(({ isPartial }) => !isPartial);
-  const awaitsWhole = whole.length < settings.keep || newer.at(-1)?.isPartial === true;
-  return isBeyond && awaitsWhole ? [...reasons, "newer backups are partial"] : reasons;
+  const complete = backups.filter(({ isPartial }) => !isPartial);
+  const isSurplus = complete.slice(0, -settings.keep).includes(backup);
+  const awaitsComplete = isSurplus && backups.at(-1)?.isPartial === true;
+  return awaitsComplete ? [...reasons, "a partial backup displaces no other"] : reasons;
 }
 
 function earlierKeyNotes(backups: readonly CheckedBackup[], current: string | undefined): string[] {
