@@ -78,7 +78,7 @@ export class User {
 
 /** What the Engine API does between these commands and the control API. */
 function clientOf({ api }: Site): Pick<OffsiteBackups, "inspect" | "set" | "update"> {
-  const store = (isUpdate: boolean) => async (json: OffsiteUpdateJson) => {
+  const store = (method: "setOffsite" | "updateOffsite") => async (json: OffsiteUpdateJson) => {
     const { URL: url, Endpoint: endpoint, Schedule: cron, Keep: keep, Key: key = "" } = json;
     const { AccessKeyID: accessKeyId = "", SecretAccessKey: secretAccessKey = "" } = json;
     const bucket = { url, endpoint, region: "here", accessKeyId, secretAccessKey };
@@ -91,11 +91,11 @@ function clientOf({ api }: Site): Pick<OffsiteBackups, "inspect" | "set" | "upda
       exclude: json.Exclude ?? [],
       asIs: [],
     };
-    return { KeyChanged: (await api.setOffsite!({ settings, isUpdate })).isKeyChanged };
+    return { KeyChanged: (await api[method]!({ settings })).isKeyChanged };
   };
   return {
-    set: store(false),
-    update: store(true),
+    set: store("setOffsite"),
+    update: store("updateOffsite"),
     inspect: async () => {
       const details = (await api.getOffsite!())?.details;
       if (details === undefined) return { Configured: false, Backups: [] };

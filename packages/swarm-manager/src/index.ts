@@ -53,7 +53,7 @@ export type { CallerCall } from "./api/caller.ts";
 export type { ArtifactWrites } from "./features/artifacts/api.ts";
 export type { BackupWrites } from "./features/backups/api.ts";
 export type {
-  OffsiteConfirmations,
+  OffsiteUpdates,
   OffsiteDetails,
   OffsiteReads,
   OffsiteView,

@@ -100,7 +100,7 @@ export async function updateOffsite(
   io.out(
     isKeyChanged
       ? `New backups need the key in ${newKeyFile}. Keep the earlier key, ${earlier}, for the earlier ones.\n`
-      : "The settings are changed. The key is the same.\n",
+      : "The settings are stored. The key is the same.\n",
   );
 }
 

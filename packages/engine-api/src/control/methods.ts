@@ -261,6 +261,7 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
     fallback: () => Promise.resolve(undefined),
   },
   setOffsite: { rule: "write", fallback: unsupported("off-site backups") },
+  updateOffsite: { rule: "write", fallback: unsupported("off-site backups") },
   runOffsite: { rule: "write", fallback: unsupported("off-site backups") },
   confirmOffsite: { rule: "write", fallback: unsupported("off-site backups") },
   removeOffsite: { rule: "write", fallback: unsupported("off-site backups") },

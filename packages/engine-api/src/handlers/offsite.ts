@@ -1,11 +1,11 @@
 import type { CheckedBackupJson, OffsiteJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
 import type { OffsiteView } from "@waggle/swarm-manager";
-import type { CheckedBackup } from "@waggle/swarm-state";
+import type { CheckedBackup, OffsiteSettings } from "@waggle/swarm-state";
 import { requireControl } from "../control/control.ts";
-import { EngineApiError } from "../errors.ts";
+import { EngineApiError, unimplemented } from "../errors.ts";
 import { readJson } from "../http/body.ts";
-import { empty, type Exchange, json } from "../http/exchange.ts";
+import { empty, json } from "../http/exchange.ts";
 import { strictBooleanParameter } from "../http/query.ts";
 import { escapeControls } from "../json/escape-controls.ts";
 import { field, record } from "../json/record.ts";
@@ -38,10 +38,22 @@ export function addOffsiteHandlers(router: Router): void {
   router.serve(endpoints.inspectOffsite, "read", async ({ ports }) =>
     json(writeOffsite(await requireControl(ports).getOffsite())),
   );
-  router.serve(endpoints.setOffsite, "admin", (exchange) => storeSettings(exchange));
-  router.serve(endpoints.updateOffsite, "admin", (exchange) => storeSettings(exchange, true));
+  router.serve(endpoints.setOffsite, "admin", async ({ ports, request }) => {
+    const settings = readSettings(await readJson(request));
+    const { isKeyChanged } = await requireControl(ports).setOffsite({ settings });
+    return json({ KeyChanged: isKeyChanged });
+  });
+  router.serve(endpoints.updateOffsite, "admin", async ({ ports, request }) => {
+    const settings = readSettings(await readJson(request));
+    const { isKeyChanged } = await requireControl(ports)
+      .updateOffsite({ settings })
+      .catch(explainOldLeader);
+    return json({ KeyChanged: isKeyChanged });
+  });
   router.serve(endpoints.confirmOffsite, "admin", async ({ ports, query }) => {
-    await requireControl(ports).confirmOffsite({ name: query.get("name") ?? "" });
+    await requireControl(ports)
+      .confirmOffsite({ name: query.get("name") ?? "" })
+      .catch(explainOldLeader);
     return empty();
   });
   router.serve(endpoints.runOffsite, "admin", async ({ ports, query }) => {
@@ -55,20 +67,22 @@ export function addOffsiteHandlers(router: Router): void {
   });
 }
 
-async function storeSettings(
-  { ports, request }: Pick<Exchange, "ports" | "request">,
-  isUpdate?: true,
-) {
-  const wanted = offsiteRequest.read(await readJson(request), "");
+function readSettings(body: unknown): OffsiteSettings {
+  const wanted = offsiteRequest.read(body, "");
   const { url, endpoint, region, caCertificate, accessKeyId, secretAccessKey, ...rest } = wanted;
   if ((rest.maxPauseMs ?? 0) > EXPORT_PAUSE_MS_MAX) {
     throw new EngineApiError(400, `the longest pause must be from 1 to ${EXPORT_PAUSE_MS_MAX} ms`);
   }
   const folder = { url: url.replace(/\/$/, ""), endpoint: endpoint.replace(/\/$/, "") };
   const bucket = { ...folder, region, caCertificate, accessKeyId, secretAccessKey };
-  const settings = { ...rest, bucket };
-  const { isKeyChanged } = await requireControl(ports).setOffsite({ settings, isUpdate });
-  return json({ KeyChanged: isKeyChanged });
+  return { ...rest, bucket };
+}
+
+function explainOldLeader(error: unknown): never {
+  if (!(error instanceof Error && "code" in error && error.code === "unimplemented")) throw error;
+  throw unimplemented(
+    `the leader cannot do this (${error.message}). Nothing changed. If it has an earlier release, update all managers first.`,
+  );
 }
 
 function writeOffsite(view: OffsiteView | undefined): OffsiteJson {

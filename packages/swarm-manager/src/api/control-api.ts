@@ -9,7 +9,7 @@ import type { AlertReads, AlertWrites } from "../features/alerts/api.ts";
 import type { BackupWrites } from "../features/backups/api.ts";
 import type { FeatureReads, FeatureWrites } from "../features/index.ts";
 import type { IngressWrites } from "../features/ingress/api.ts";
-import type { OffsiteConfirmations, OffsiteReads, OffsiteWrites } from "../features/offsite/api.ts";
+import type { OffsiteUpdates, OffsiteReads, OffsiteWrites } from "../features/offsite/api.ts";
 import type { OneOffWrites } from "../features/one-offs/api.ts";
 import type { VariableReads, VariableWrites } from "../features/variables/api.ts";
 import type {
@@ -58,7 +58,7 @@ interface LaterWrites
     AlertWrites,
     BackupWrites,
     IngressWrites,
-    OffsiteConfirmations,
+    OffsiteUpdates,
     OffsiteWrites,
     OneOffWrites,
     VariableWrites,

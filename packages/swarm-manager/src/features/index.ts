@@ -16,7 +16,7 @@ import { createHttpsReconciler } from "./https/reconciler.ts";
 import type { IngressWrites } from "./ingress/api.ts";
 import { ingressWrites } from "./ingress/methods.ts";
 import { createIngressReconciler } from "./ingress/reconciler.ts";
-import type { OffsiteConfirmations, OffsiteReads, OffsiteWrites } from "./offsite/api.ts";
+import type { OffsiteUpdates, OffsiteReads, OffsiteWrites } from "./offsite/api.ts";
 import { offsiteReads, offsiteWrites } from "./offsite/methods.ts";
 import { createOffsiteReconciler } from "./offsite/reconciler.ts";
 import { createSpaceWatch } from "./offsite/space-watch.ts";
@@ -84,7 +84,7 @@ export interface FeatureWrites
     CertificateWrites,
     IngressWrites,
     JobWrites,
-    OffsiteConfirmations,
+    OffsiteUpdates,
     OffsiteWrites,
     OneOffWrites,
     StackWrites,

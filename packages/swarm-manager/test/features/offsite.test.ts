@@ -400,10 +400,7 @@ test("an update keeps the secrets that it leaves out, and makes a backup only fo
   const { api, wait, probe, upload, stored } = await start();
   const blank = { ...SETTINGS.bucket, accessKeyId: "", secretAccessKey: "" };
   const update = (change: Partial<OffsiteSettings>) =>
-    api.setOffsite!({
-      settings: { ...SETTINGS, bucket: blank, key: "", ...change },
-      isUpdate: true,
-    });
+    api.updateOffsite!({ settings: { ...SETTINGS, bucket: blank, key: "", ...change } });
   await update({ keep: 5 });
   expect(probe).toHaveBeenCalledOnce();
   const bucket = { ...SETTINGS.bucket, secretAccessKey: "new" };

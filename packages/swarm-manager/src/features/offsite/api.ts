@@ -48,11 +48,6 @@ export interface OffsiteWrites {
    */
   setOffsite(request: {
     readonly settings: OffsiteSettings;
-    /**
-     * Keeps the current key or credentials if those of `settings` are empty. It requests a backup
-     * only for a new folder or key, or if the change may end a problem, and resumes nothing.
-     */
-    readonly isUpdate?: boolean | undefined;
   }): Promise<{ readonly isKeyChanged: boolean }>;
   /** Requests a backup. In a restored swarm, it needs `resume`, which also resumes the schedule. */
   runOffsite(request: { readonly resume: boolean }): Promise<void>;
@@ -60,8 +55,16 @@ export interface OffsiteWrites {
   removeOffsite(request: { readonly clusterId: string }): Promise<void>;
 }
 
-/** Writes that release a retained off-site backup, for administrators. */
-export interface OffsiteConfirmations {
+/** Single changes of off-site backups, for administrators. An earlier leader refuses them. */
+export interface OffsiteUpdates {
+  /**
+   * Like `setOffsite`, but keeps the current key or credentials if those of `settings` are empty.
+   * It requests a backup only for a new folder or key, or if the change may end a problem, and it
+   * does not resume a restored swarm.
+   */
+  updateOffsite(request: {
+    readonly settings: OffsiteSettings;
+  }): Promise<{ readonly isKeyChanged: boolean }>;
   /**
    * Confirms the shrinks since a backup, or else that a backup of unknown content may go. The
    * retention of the next backup may then delete it.

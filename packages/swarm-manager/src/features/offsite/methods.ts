@@ -1,6 +1,6 @@
 import type { CheckedBackup, Transaction } from "@waggle/swarm-state";
 import { OFFSITE_ID, offsiteSettingsSchema } from "@waggle/swarm-state/internal";
-import { flag, optional, record } from "@waggle/swarm-state/schema";
+import { flag, record } from "@waggle/swarm-state/schema";
 import { FORWARD_RETRY_FOR_MS } from "../../control/limits.ts";
 import type { ControlContext, ReadMethods, WriteMethods } from "../../control/method.ts";
 import { ControlError, precondition } from "../../errors.ts";
@@ -8,8 +8,8 @@ import { anyText, requestId } from "../../requests.ts";
 import { requireObject } from "../../require.ts";
 import { offsiteOf, uncheckedOf } from "../../rules/offsite.ts";
 import { isRestricted, permissionDenied } from "../../rules/ownership.ts";
-import type { OffsiteConfirmations, OffsiteReads, OffsiteWrites } from "./api.ts";
-import { newSeries, OFFSITE_PROBE_MS, requireOffsite, setOffsite } from "./settings.ts";
+import type { OffsiteUpdates, OffsiteReads, OffsiteWrites } from "./api.ts";
+import { newSeries, OFFSITE_PROBE_MS, requireOffsite, storeSettings } from "./settings.ts";
 import { viewOffsite } from "./view.ts";
 
 export const offsiteReads: ReadMethods<OffsiteReads> = {
@@ -19,12 +19,20 @@ export const offsiteReads: ReadMethods<OffsiteReads> = {
   },
 };
 
-export const offsiteWrites: WriteMethods<OffsiteWrites & OffsiteConfirmations> = {
+const settingsWrite = {
+  request: record({ settings: offsiteSettingsSchema }),
+  answer: record({ isKeyChanged: flag }),
+  timeoutMs: OFFSITE_PROBE_MS + FORWARD_RETRY_FOR_MS,
+};
+
+export const offsiteWrites: WriteMethods<OffsiteWrites & OffsiteUpdates> = {
   setOffsite: {
-    request: record({ settings: offsiteSettingsSchema, isUpdate: optional(flag) }),
-    answer: record({ isKeyChanged: flag }),
-    timeoutMs: OFFSITE_PROBE_MS + FORWARD_RETRY_FOR_MS,
-    run: setOffsite,
+    ...settingsWrite,
+    run: (context, { settings }) => storeSettings(context, { settings, isUpdate: false }),
+  },
+  updateOffsite: {
+    ...settingsWrite,
+    run: (context, { settings }) => storeSettings(context, { settings, isUpdate: true }),
   },
   runOffsite: {
     request: record({ resume: flag }),

@@ -1,13 +1,15 @@
 // Checks and stores the settings of off-site backups.
 import type { BucketTraits, Offsite, OffsiteSettings, Transaction } from "@waggle/swarm-state";
 import { OFFSITE_ID, withDeadline } from "@waggle/swarm-state/internal";
+import type { Clock } from "../../clock.ts";
 import type { ControlContext } from "../../control/method.ts";
 import { ControlError, invalid, precondition } from "../../errors.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
+import type { OffsitePort } from "../../ports/offsite.ts";
 import { durationText } from "../../rules/format.ts";
 import { NO_OFFSITE_RECORDS, offsiteOf } from "../../rules/offsite.ts";
 import { isRestricted, permissionDenied } from "../../rules/ownership.ts";
-import type { OffsiteWrites } from "./api.ts";
+import type { NextTime } from "../../rules/schedules/occurrences.ts";
 import { OFFSITE_GRACE_MS, OFFSITE_KEEP_MAX } from "./limits.ts";
 import { withoutAttempt } from "./records.ts";
 
@@ -16,47 +18,36 @@ export const OFFSITE_PROBE_MS = 20_000;
 
 const SERIES_ID_LENGTH = 8;
 
-type Request = Parameters<OffsiteWrites["setOffsite"]>[0];
+interface SettingsRequest {
+  readonly settings: OffsiteSettings;
+  /** Whether empty secrets stay as they are, and a backup follows only if there is a need. */
+  readonly isUpdate: boolean;
+}
 
-export async function setOffsite(
+export async function storeSettings(
   context: ControlContext,
-  request: Request,
+  request: SettingsRequest,
 ): Promise<{ isKeyChanged: boolean }> {
   const { store, caller, clock, systemClock = clock, offsite: port, nextTime } = context;
   if (isRestricted(caller)) throw permissionDenied(caller, "set up off-site backups");
   if (!clock || !systemClock || !port || !nextTime) {
     throw new ControlError("unimplemented", "this manager cannot make off-site backups");
   }
-  const { keep, cron } = request.settings;
+  const { keep } = request.settings;
   if (keep < 1 || keep > OFFSITE_KEEP_MAX) {
     throw invalid(`keep from 1 to ${OFFSITE_KEEP_MAX} backups. Nothing changed.`);
   }
-  let nextMs: number | undefined;
-  try {
-    nextMs = nextTime(request.settings, systemClock.now());
-    if (nextMs === undefined) throw new Error("no date matches it");
-  } catch (error) {
-    const reason = (error as Error).message.replace(/\.$/, "");
-    throw invalid(`the schedule "${cron}" is invalid: ${reason}. Nothing changed.`);
-  }
-  const dueAtMs = nextMs;
+  const dueAtMs = firstTime(request.settings, nextTime, systemClock.now());
 
   // A follower fails in this transaction, before any request is sent.
-  const read = await store.update((tx) => (request.isUpdate ? requireOffsite(tx) : undefined));
-  const settings = read ? withSecretsOf(read.settings, request.settings) : request.settings;
-  let traits = read?.traits;
-  if (read === undefined || !haveSameAccess(read.settings, settings)) {
-    const onTraits = (found: BucketTraits): void => void (traits = found);
-    await withDeadline(clock, OFFSITE_PROBE_MS, (signal) =>
-      port.probe(settings, signal, onTraits).catch((error: unknown) => {
-        throw unusableBucket(signal.aborted ? undefined : (error as Error));
-      }),
-    );
-  }
+  const base = await store.update((tx) => (request.isUpdate ? requireOffsite(tx) : undefined));
+  const settings = base ? withSecretsOf(base.settings, request.settings) : request.settings;
+  const isKnownToWork = base !== undefined && haveSameAccess(base.settings, settings);
+  const traits = isKnownToWork ? base.traits : await probe(port, clock, settings);
 
   return store.update((tx) => {
     const before = offsiteOf(tx);
-    if (read !== undefined && !deepEqual(before?.settings, read.settings)) {
+    if (base !== undefined && !deepEqual(before?.settings, base.settings)) {
       throw precondition("somebody has just changed the settings. Nothing changed. Try again.");
     }
     if (before === undefined) {
@@ -64,14 +55,45 @@ export async function setOffsite(
       tx.create<Offsite>({ kind: "offsite", id: OFFSITE_ID, settings, ...series, traits });
       return { isKeyChanged: false };
     }
-    const isNewSeries = before.isPaused ? !read : !haveSameFolder(before.settings, settings);
+    const { isUpdate } = request;
+    const isNewSeries = before.isPaused ? !isUpdate : !haveSameFolder(before.settings, settings);
     let changed: Offsite;
     if (isNewSeries) changed = { ...before, ...newSeries(tx, context) };
-    else if (read === undefined || needsBackup(before, settings)) {
-      changed = { ...withoutAttempt(before), isRequested: true };
-    } else changed = rescheduled(before, settings, dueAtMs);
+    else if (isUpdate && !needsBackup(before, settings)) {
+      changed = rescheduled(before, settings, dueAtMs);
+    } else changed = { ...withoutAttempt(before), isRequested: true };
     tx.update({ ...changed, settings, traits });
     return { isKeyChanged: before.settings.key !== settings.key };
+  });
+}
+
+function firstTime(settings: OffsiteSettings, nextTime: NextTime, nowMs: number): number {
+  try {
+    const atMs = nextTime(settings, nowMs);
+    if (atMs === undefined) throw new Error("no date matches it");
+    return atMs;
+  } catch (error) {
+    const reason = (error as Error).message.replace(/\.$/, "");
+    throw invalid(`the schedule "${settings.cron}" is invalid: ${reason}. Nothing changed.`);
+  }
+}
+
+function probe(
+  port: OffsitePort,
+  clock: Clock,
+  settings: OffsiteSettings,
+): Promise<BucketTraits | undefined> {
+  return withDeadline(clock, OFFSITE_PROBE_MS, async (signal) => {
+    let traits: BucketTraits | undefined;
+    try {
+      await port.probe(settings, signal, (found) => (traits = found));
+      return traits;
+    } catch (error) {
+      const reason = signal.aborted
+        ? `its test did not end within ${durationText(OFFSITE_PROBE_MS)}. Check the endpoint, and the firewalls of the managers.`
+        : (error as Error).message;
+      throw precondition(`the leader cannot use the bucket: ${reason} The settings are unchanged.`);
+    }
   });
 }
 
@@ -136,12 +158,4 @@ function haveSameFolder({ bucket: a }: OffsiteSettings, { bucket: b }: OffsiteSe
 
 function haveSameAccess(a: OffsiteSettings, b: OffsiteSettings): boolean {
   return a.key === b.key && deepEqual(a.bucket, b.bucket);
-}
-
-/** @param error - Absent if the test has timed out. */
-function unusableBucket(error: Error | undefined): ControlError {
-  const reason =
-    error?.message ??
-    `its test did not end within ${durationText(OFFSITE_PROBE_MS)}. Check the endpoint, and the firewalls of the managers.`;
-  return precondition(`the leader cannot use the bucket: ${reason} The settings are unchanged.`);
 }
