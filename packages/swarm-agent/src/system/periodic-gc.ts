@@ -12,9 +12,18 @@ const GC_INTERVAL_BYTES = 1024 * 1024;
  * is added, because a full collection takes longer in a large one.
  */
 const THREAD_GC_INTERVAL_BYTES = 4 * 1024 * 1024;
+/**
+ * Buffers that are in flight during two minor collections move to the old generation, where V8
+ * lets 64 MB and more of them pile up. A full collection frees them at this much.
+ */
+const OLD_BUFFER_BYTES_MAX = 20 * 1024 * 1024;
+/** In a larger heap, a forced full collection would stall the main thread for too long. */
+const FULL_GC_HEAP_BYTES_MAX = 48 * 1024 * 1024;
 
 let collect: ((options?: { type: "minor" }) => void) | undefined;
 let bytesLeft = GC_INTERVAL_BYTES;
+/** The least memory in buffers since the last forced full collection. */
+let bufferBytesMin = Infinity;
 
 /**
  * Passes buffers through, and periodically forces a garbage collection. Otherwise V8 lets each
@@ -42,8 +51,17 @@ export function countForGc(part: Uint8Array): void {
   if (collect === undefined) setFlagsFromString("--expose-gc");
   collect ??= runInNewContext("gc") as NonNullable<typeof collect>;
   if (isMainThread) collect({ type: "minor" });
-  else collect();
+  if (!isMainThread || haveBuffersPiledUp()) {
+    collect();
+    bufferBytesMin = getHeapStatistics().external_memory;
+  }
   bytesLeft = isMainThread
     ? GC_INTERVAL_BYTES
     : THREAD_GC_INTERVAL_BYTES + getHeapStatistics().used_heap_size;
+}
+
+function haveBuffersPiledUp(): boolean {
+  const { external_memory: bufferBytes, used_heap_size: heapBytes } = getHeapStatistics();
+  bufferBytesMin = Math.min(bufferBytesMin, bufferBytes);
+  return bufferBytes - bufferBytesMin > OLD_BUFFER_BYTES_MAX && heapBytes < FULL_GC_HEAP_BYTES_MAX;
 }
