@@ -11,7 +11,7 @@ import { createKey } from "../../src/internal-backups.ts";
 import { parseUnlockKey } from "../../src/maintenance.ts";
 import { sealBackup } from "../../src/membership/backup/backup-file.ts";
 
-const LIMITS = { bytesMin: 16, bytesMax: 256, countMax: 10_000 };
+const LIMITS = { bytesMin: 8, bytesMax: 256, countMax: 10_000 };
 const key = createKey();
 
 /** @param volumes - The real size of each, and the size that its node reports. */
@@ -75,13 +75,13 @@ async function backUp(
 test("the real limits take 2.5 TB, and a small backup needs little memory", () => {
   const plan = (bytes: number) => planUpload(new Map([["rows", bytes]]), PART_LIMITS);
   expect([5e9, 1e12, 2.5e12].map((bytes) => plan(bytes).partBytes / 2 ** 20)).toEqual([
-    16, 128, 256,
+    8, 128, 256,
   ]);
   expect([2.5e12, 2.6e12].map((bytes) => plan(bytes).leftOut.size)).toEqual([0, 1]);
 });
 
 test("the parts fit the measured volumes, or else their last backup", async () => {
-  const whole = { partSizes: [144], saved: ["rows"], omissions: [] };
+  const whole = { partSizes: [136], saved: ["rows"], omissions: [] };
   expect(await backUp({ rows: [1e6, 1e6] })).toEqual(whole);
   expect(await backUp({ rows: [1e6, undefined] }, [{ name: "rows", bytes: 1e6 }])).toEqual(whole);
   expect(await backUp({ rows: [5e5, undefined] })).toEqual({ ...whole, partSizes: [64] });
@@ -89,14 +89,14 @@ test("the parts fit the measured volumes, or else their last backup", async () =
 
 test("a volume beyond the limit is refused before the upload, and the others are saved", async () => {
   expect(await backUp({ films: [2e6, 2e6], rows: [1e6, 1e6], log: [1e4, 1e4] })).toEqual({
-    partSizes: [144],
+    partSizes: [136],
     saved: ["rows", "log"],
     omissions: [expect.stringMatching(/^volume films: it does not fit/)],
   });
 });
 
 test("a volume that is larger than measured gets larger parts, and blocks no other", async () => {
-  expect(await backUp({ rows: [1e6, 1] })).toMatchObject({ partSizes: [16, 256], saved: ["rows"] });
+  expect(await backUp({ rows: [1e6, 1] })).toMatchObject({ partSizes: [8, 256], saved: ["rows"] });
   expect(await backUp({ films: [25e5, 1], rows: [1e5, 1e5] })).toMatchObject({
     saved: ["rows"],
     omissions: [expect.stringContaining("volume films")],

@@ -16,7 +16,7 @@ const THREAD_GC_INTERVAL_BYTES = 4 * 1024 * 1024;
  * Buffers that are in flight during two minor collections move to the old generation, where V8
  * lets 64 MB and more of them pile up. A full collection frees them at this much.
  */
-const OLD_BUFFER_BYTES_MAX = 20 * 1024 * 1024;
+const OLD_BUFFER_BYTES_MAX = 16 * 1024 * 1024;
 /** In a larger heap, a forced full collection would stall the main thread for too long. */
 const FULL_GC_HEAP_BYTES_MAX = 48 * 1024 * 1024;
 

@@ -1,9 +1,9 @@
 import type { BackoffRange } from "@waggle/swarm-state/internal";
 
 /** The size of the uploaded parts of a small backup. The leader holds one in memory. */
-export const BUCKET_PART_BYTES = 16 * 2 ** 20;
+export const BUCKET_PART_BYTES = 8 * 2 ** 20;
 
-/** The size of the uploaded parts of the largest backup, which then has 2.6 TB. */
+/** The size of the uploaded parts of the largest backup, which has 2.5 TB of volumes. */
 export const BUCKET_PART_BYTES_MAX = 256 * 2 ** 20;
 
 /** Parts of one object, as in Amazon S3. */

@@ -14,7 +14,7 @@ const HEADROOM = 1.25;
 /** The share of the parts that is left for the state and the images. */
 const RESERVE = 0.05;
 /** The parts for a volume of unknown size, in relation to the smallest ones. */
-const UNKNOWN_SIZE_FACTOR = 4;
+const UNKNOWN_SIZE_FACTOR = 8;
 
 /** The limits of a multipart upload. */
 export interface PartLimits {
