@@ -1,5 +1,4 @@
-import { closeSync, constants, linkSync, mkdirSync, openSync, readdirSync } from "node:fs";
-import { readSync, rmSync, statSync } from "node:fs";
+import { closeSync, constants, linkSync, openSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Progress } from "@waggle/swarm-state/internal";
 import { systemCodeOf } from "../../errors.ts";
@@ -7,11 +6,10 @@ import { pathExistsSync } from "../../system/files.ts";
 import { blocksIn, storedBlocks } from "./blocks.ts";
 import { type WriteRecord, writeInto } from "./file-writer.ts";
 import { createFreeSpaceGuard, isDiskFull } from "./free-space-guard.ts";
+import { HoldFolder } from "./hold-folder.ts";
 import { COPY_BLOCK_BYTES } from "./limits.ts";
 import { type FileRecord, Manifest } from "./manifest.ts";
 import { isDamage, readRecords } from "./records.ts";
-
-const HOLDS_FOLDER = "holds";
 
 /** What a committed copy is about to do to the data files of its store. */
 export interface PendingChanges {
@@ -33,49 +31,9 @@ export interface PendingChanges {
  * The store saves before it overwrites, and the reader looks for saved data after it has read. So
  * the reader needs no lock. Nothing is synced, because a hold ends with its process.
  */
-export class HeldCopy {
-  readonly id: string;
-  readonly storeFolder: string;
-  readonly manifestPath: string;
-
-  constructor(storeFolder: string, id: string) {
-    this.id = id;
-    this.storeFolder = storeFolder;
-    this.manifestPath = this.#path("manifest");
-  }
-
+export class HeldCopy extends HoldFolder {
   static listIn(storeFolder: string): HeldCopy[] {
-    const folder = join(storeFolder, HOLDS_FOLDER);
-    const ids = pathExistsSync(folder) ? readdirSync(folder) : [];
-    return ids.map((id) => new HeldCopy(storeFolder, id));
-  }
-
-  /** Ends all holds of a store. Returns whether it had any. */
-  static dropAll(storeFolder: string): boolean {
-    const holds = HeldCopy.listIn(storeFolder);
-    for (const hold of holds) hold.drop();
-    return holds.length > 0;
-  }
-
-  get folder(): string {
-    return join(this.storeFolder, HOLDS_FOLDER, this.id);
-  }
-
-  get isHeld(): boolean {
-    return pathExistsSync(this.manifestPath);
-  }
-
-  /** Holds the store's current copy. The caller has the store's lock. */
-  create(): void {
-    for (const name of ["data", "blocks", "marks"]) {
-      mkdirSync(this.#path(name), { recursive: true, mode: 0o700 });
-    }
-    linkSync(join(this.storeFolder, "manifest"), this.manifestPath);
-  }
-
-  drop(): void {
-    rmSync(this.manifestPath, { force: true });
-    rmSync(this.folder, { recursive: true, force: true });
+    return HoldFolder.idsIn(storeFolder).map((id) => new HeldCopy(storeFolder, id));
   }
 
   /**
@@ -93,7 +51,7 @@ export class HeldCopy {
       }
       for (const file of changes.lostFiles) {
         if (files.has(file) && !this.#isLinked(file)) {
-          linkSync(this.#storePath(file), this.#path(`data/${file}`));
+          linkSync(this.#storePath(file), this.path(`data/${file}`));
         }
         progress();
       }
@@ -110,7 +68,7 @@ export class HeldCopy {
 
   /** The path of a data file. Blocks that were overwritten since are wrong there. */
   pathOf(file: number): string {
-    return this.#isLinked(file) ? this.#path(`data/${file}`) : this.#storePath(file);
+    return this.#isLinked(file) ? this.path(`data/${file}`) : this.#storePath(file);
   }
 
   /** Reads a part of a data file as it was when the hold began. `at` is the start of a block. */
@@ -118,11 +76,11 @@ export class HeldCopy {
     const data = Buffer.alloc(length);
     if (!this.#isLinked(file)) readInto(data, this.#storePath(file), at);
     // The store may have replaced the file during that read.
-    if (this.#isLinked(file)) readInto(data.fill(0), this.#path(`data/${file}`), at);
+    if (this.#isLinked(file)) readInto(data.fill(0), this.path(`data/${file}`), at);
     const marks = this.#marksOf(file, at / COPY_BLOCK_BYTES, blocksIn(length));
     if (!marks.includes(1)) return data;
     const saved = Buffer.alloc(length);
-    readInto(saved, this.#path(`blocks/${file}`), at);
+    readInto(saved, this.path(`blocks/${file}`), at);
     for (const [block, mark] of marks.entries()) {
       const from = block * COPY_BLOCK_BYTES;
       if (mark === 1) saved.copy(data, from, from, from + COPY_BLOCK_BYTES);
@@ -144,28 +102,24 @@ export class HeldCopy {
     const unsaved = this.#marksOf(file, first, count).map((mark) => 1 - mark);
     for (const run of storedBlocks(this.#storePath(file), file, unsaved, first)) {
       await reserveSpace(run.data.length);
-      writeInto(this.#path("blocks"), run);
+      writeInto(this.path("blocks"), run);
     }
     const marks = Buffer.alloc(count, 1);
-    writeInto(this.#path("marks"), { type: "blocks", file, at: first, data: marks });
+    writeInto(this.path("marks"), { type: "blocks", file, at: first, data: marks });
   }
 
   #marksOf(file: number, first: number, count: number): Uint8Array {
     const marks = new Uint8Array(count);
-    readInto(marks, this.#path(`marks/${file}`), first);
+    readInto(marks, this.path(`marks/${file}`), first);
     return marks;
   }
 
   #isLinked(file: number): boolean {
-    return pathExistsSync(this.#path(`data/${file}`));
+    return pathExistsSync(this.path(`data/${file}`));
   }
 
   #storePath(file: number): string {
     return join(this.storeFolder, "data", String(file));
-  }
-
-  #path(name: string): string {
-    return join(this.folder, name);
   }
 }
 

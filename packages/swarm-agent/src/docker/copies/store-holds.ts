@@ -17,7 +17,7 @@ import { HELD_STAGES_LABEL } from "../labels.ts";
 import type { FolderVolumes } from "../volumes/folder-volumes.ts";
 import { readCopyStatus } from "./copy-status.ts";
 import { readCopySpace } from "./free-space-guard.ts";
-import { HeldCopy } from "./held-copy.ts";
+import { HoldFolder } from "./hold-folder.ts";
 import { COPY_KEEPALIVE_MS } from "./limits.ts";
 import { readSummary } from "./manifest.ts";
 import type { StoreLocks } from "./store-locks.ts";
@@ -93,7 +93,7 @@ export class StoreHolds {
     folder: string,
     progress: Progress,
   ): Promise<StoreHold> {
-    const hold = new HeldCopy(folder, holdId);
+    const hold = new HoldFolder(folder, holdId);
     const release = async (): Promise<void> => {
       this.#copyHoldIds.delete(holdId);
       await this.#removeCopy(hold);
@@ -130,8 +130,8 @@ export class StoreHolds {
 
   /** Deletes the held copies of a store that no export holds any more. */
   async removeAbandonedIn(folder: string): Promise<void> {
-    for (const hold of HeldCopy.listIn(folder)) {
-      if (!this.#copyHoldIds.has(hold.id)) await this.#removeCopy(hold);
+    for (const id of HoldFolder.idsIn(folder)) {
+      if (!this.#copyHoldIds.has(id)) await this.#removeCopy(new HoldFolder(folder, id));
     }
   }
 
@@ -144,7 +144,7 @@ export class StoreHolds {
     });
   }
 
-  async #removeCopy({ folder, manifestPath }: HeldCopy): Promise<void> {
+  async #removeCopy({ folder, manifestPath }: HoldFolder): Promise<void> {
     await rm(manifestPath, { force: true })
       .then(() => rm(folder, { recursive: true, force: true }))
       .catch(logFailure(this.#deps.logger, "delete what an export has kept of a standby copy"));
