@@ -151,6 +151,7 @@ test("the loss of an Engine is reported, and so is the next Engine", async () =>
       "volume-points",
       "volume-moments",
       "store-transfers",
+      "store-holds",
     ],
   });
   await engine.stop();
