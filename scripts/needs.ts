@@ -16,6 +16,7 @@ export interface Missing {
 
 /** The Debian package of each program. */
 const PROGRAMS: Readonly<Record<string, string>> = {
+  apache2: "apache2-bin",
   bash: "bash",
   busybox: "busybox-static",
   caddy: "caddy",

@@ -148,7 +148,7 @@ export class HttpProxy {
 
   #serve(socket: Socket, scheme: "http" | "https", remote: Remote): void {
     if (scheme === "http") {
-      this.#acceptPlain(this.#track(socket, remote));
+      this.#acceptPlain(this.#track(socket, remote, socket));
       return;
     }
     const endpoints = endpointsKey(socket);
@@ -162,7 +162,8 @@ export class HttpProxy {
     };
     const finish = (secure: TLSSocket): void => {
       forget();
-      (secure.alpnProtocol === "h2" ? this.#http2 : this.#http1)(this.#track(secure, remote));
+      const client = this.#track(secure, remote, socket);
+      (secure.alpnProtocol === "h2" ? this.#http2 : this.#http1)(client);
     };
     this.#handshakes.set(endpoints, finish);
     startTls(this.#tls, socket.on("close", forget));
@@ -185,8 +186,8 @@ export class HttpProxy {
     socket.resume();
   }
 
-  #track(socket: Socket, remote: Remote): Client {
-    const client = new Client(socket, remote);
+  #track(socket: Socket, remote: Remote, tcp: Socket): Client {
+    const client = new Client(socket, remote, tcp);
     this.#clients.add(client);
     socket.on("error", () => socket.destroy()).on("close", () => this.#clients.delete(client));
     if (this.#isRetired) client.close();

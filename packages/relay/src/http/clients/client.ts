@@ -61,14 +61,17 @@ export class Client implements Origin, Remote {
   goAway: (() => void) | undefined;
   /** Whether the client should use another connection for its next request. */
   isClosing = false;
+  /** Without TLS, this is `socket`. */
+  readonly #tcp: Socket;
   #leftMs = HEAD_TIMEOUT_MS;
   /** The bytes that had arrived at the end of the last request. */
   #bytesRead = 0;
   #cancelsLeft = CANCELS_MAX;
   #quietMs = 0;
 
-  constructor(socket: Socket | TLSSocket, { address, isUnknown }: Remote) {
+  constructor(socket: Socket | TLSSocket, { address, isUnknown }: Remote, tcp: Socket) {
     this.socket = socket;
+    this.#tcp = tcp;
     this.address = address;
     this.isUnknown = isUnknown;
     this.scheme = "encrypted" in socket ? "https" : "http";
@@ -123,6 +126,12 @@ export class Client implements Origin, Remote {
     this.close();
     this.#leftMs = 0;
     if (this.goAway === undefined) this.socket.destroy();
+  }
+
+  /** Ends the connection with an error, which the client can tell from the end of a response. */
+  reset(): void {
+    if (this.#tcp.writable) this.#tcp.resetAndDestroy();
+    this.socket.destroy();
   }
 
   tick(): void {

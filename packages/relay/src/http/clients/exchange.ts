@@ -1,8 +1,10 @@
 import type { Duplex, Readable } from "node:stream";
 import { LINGER_MS, READER_TIMEOUT_MS } from "../../limits.ts";
+import { withNoStore, withPrivate } from "../caching.ts";
 import type { LocalResponse } from "../local-responses.ts";
 import type { FailureLog } from "../failure-log.ts";
 import { type Fields, toHttp1, withReplaced } from "../fields.ts";
+import { withFixedHeaders } from "../fixed-headers.ts";
 import type { RouteCounters } from "../route-counters.ts";
 import { TICK_MS } from "../ticks.ts";
 import type { Client, Origin } from "./client.ts";
@@ -35,6 +37,8 @@ export abstract class Exchange {
   observer: ExchangeObserver | undefined;
   /** The fixed response headers of its route. */
   fixedHeaders: Readonly<Record<string, string>> | undefined;
+  /** Whether shared caches must not store the response. */
+  isPrivate = false;
   state: "waiting" | "answering" | "answered" | "closed" = "waiting";
   /** How long the client has not read pending data. `undefined` if none is pending. */
   blockedMs: number | undefined;
@@ -57,6 +61,8 @@ export abstract class Exchange {
   readonly windowBytes: number = 0;
   /** Whether the client has sent its whole request. Node also ends a body that was cut off. */
   abstract readonly isComplete: boolean;
+  /** Whether a response without a length ends with the connection, as in HTTP/1.0. */
+  readonly isCloseDelimited: boolean = false;
   /** The protocol to which the client asks to switch, such as `websocket`. */
   readonly upgradeTo: string | undefined;
   /** Sends a response with status 1xx, before the final one. */
@@ -78,9 +84,10 @@ export abstract class Exchange {
     counters.open++;
   }
 
-  withFixedHeaders(fields: Fields): Fields {
-    const fixed = this.fixedHeaders;
-    return fixed === undefined ? fields : withReplaced(fields, Object.entries(fixed));
+  /** The fields of a response, as its route changes them. */
+  withRouteFields(fields: Fields, status: number): Fields {
+    const all = withFixedHeaders(fields, status, this.fixedHeaders);
+    return this.isPrivate ? withPrivate(all, status) : all;
   }
 
   /** @throws if Node refuses a field. */
@@ -124,7 +131,9 @@ export abstract class Exchange {
     const body = Buffer.from(text);
     const own: Fields = [["content-type", "text/plain; charset=utf-8"]];
     if (field !== undefined) own.push([...field]);
-    const fields = withReplaced(this.withFixedHeaders([]), own);
+    const all = withReplaced(this.withRouteFields([], status), own);
+    // Only a redirect stays true for longer than this moment.
+    const fields = status === 308 ? all : withNoStore(all);
     this.start({ status, fields, length: body.length, rest: "body" });
     this.write(body);
     this.end();

@@ -1,6 +1,7 @@
 import { createServer, IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { HEAD_BYTES_MAX, PIPELINED_BYTES_MAX, STREAMS_MAX } from "../../limits.ts";
+import { withNoStore } from "../caching.ts";
 import { type LocalResponse, REFUSALS } from "../local-responses.ts";
 import { carriesHttp, type Fields, toHttp1 } from "../fields.ts";
 import type { Client } from "./client.ts";
@@ -64,7 +65,12 @@ export function createHttp1(
     const exchanges = [...(clients.get(socket)?.exchanges ?? [])];
     if (socket.writable && exchanges.every(({ state }) => state === "waiting")) {
       const { status, text } = refusalOf(error);
-      socket.write(toHttp1(status, [["Connection", "close"]]) + text);
+      const length = String(text.length);
+      const fields: Fields = [
+        ["Connection", "close"],
+        ["Content-Length", length],
+      ];
+      socket.write(toHttp1(status, withNoStore(fields)) + text);
     }
     socket.destroy();
   });
@@ -126,12 +132,14 @@ class Incoming extends IncomingMessage {
 class Http1Exchange extends Exchange {
   override readonly body: IncomingMessage;
   override readonly upgradeTo: string | undefined;
+  override readonly isCloseDelimited: boolean;
   readonly #response: ServerResponse;
 
   constructor(client: Client, response: ServerResponse, upgradeTo: string | undefined) {
     super(client);
     this.body = response.req;
     this.upgradeTo = upgradeTo;
+    this.isCloseDelimited = this.body.httpVersion !== "1.1";
     this.#response = response;
     if (upgradeTo !== undefined) {
       response.shouldKeepAlive = false;
@@ -170,7 +178,8 @@ class Http1Exchange extends Exchange {
   }
 
   override abort(): void {
-    this.client.socket.destroy();
+    if (this.isCloseDelimited && !this.isSent) this.client.reset();
+    else this.client.socket.destroy();
     this.close();
   }
 

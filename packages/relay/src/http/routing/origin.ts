@@ -1,6 +1,7 @@
 import { isIP } from "node:net";
 import type { Route, TrustedProxies } from "../../http-types.ts";
 import {
+  addressOf,
   type Client,
   networkOf,
   type Origin,
@@ -47,6 +48,14 @@ export function originOf(
 /** Whether the allow list of a route admits the client. An unknown client is on no list. */
 export function isAllowed({ address, isUnknown }: Origin, { allow }: Route): boolean {
   return allow === undefined || (!isUnknown && isInSubnets(allow, address));
+}
+
+/**
+ * Whether a proxy has named the client. Otherwise an allow list admits or refuses all clients of a
+ * proxy alike, as when it lists the addresses of a CDN.
+ */
+export function isReported({ address, isForwarded }: Origin, { socket }: Client): boolean {
+  return isForwarded === true || address !== addressOf(socket);
 }
 
 function itemsNamed(rawHeaders: readonly string[], name: string): string[] {

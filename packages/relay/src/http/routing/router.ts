@@ -11,11 +11,11 @@ import type { FailureLog } from "../failure-log.ts";
 import { RouteCounters } from "../route-counters.ts";
 import { Quota } from "../fair-share.ts";
 import { UpstreamRequest } from "../targets/upstream-request.ts";
-import { Compressors } from "../targets/compression.ts";
+import { Compressors } from "../targets/compressors.ts";
 import { ConnectionPool } from "../targets/connection-pool.ts";
 import { HeldRequests } from "../targets/held-requests.ts";
 import { Certificates } from "./certificates.ts";
-import { isAllowed, originOf } from "./origin.ts";
+import { isAllowed, isReported, originOf } from "./origin.ts";
 import { PasswordProcess } from "./password-process.ts";
 import { BasicAuthenticator } from "./passwords.ts";
 import { RouteTable } from "./route-table.ts";
@@ -38,7 +38,6 @@ type Scheme = Origin["scheme"];
 const DEFAULT_PORTS = { http: 80, https: 443 };
 const CHALLENGE = /^\/\.well-known\/acme-challenge\/([\w-]{1,256})$/;
 const HEALTH_PATH = "/.well-known/waggle/health";
-const NOT_CACHED = ["cache-control", "no-store"] as const;
 
 /** Responds to each request, or passes it to a target. */
 export class Router {
@@ -112,12 +111,8 @@ export class Router {
     // Close existing connections while draining, because a load balancer sends only new ones to
     // other hosts.
     if (model.isDraining) closeClients();
-    else if (model.routes.size > 0) return { status: 200, text: "ok\n", field: NOT_CACHED };
-    return {
-      status: 503,
-      text: model.isDraining ? "draining\n" : "no routes\n",
-      field: NOT_CACHED,
-    };
+    else if (model.routes.size > 0) return { status: 200, text: "ok\n" };
+    return { status: 503, text: model.isDraining ? "draining\n" : "no routes\n" };
   }
 
   /**
@@ -144,8 +139,14 @@ export class Router {
 
   #serve(exchange: Exchange, request: Request, route: Route, counters: RouteCounters): void {
     const { network, scheme } = exchange.origin;
+    const needsTls = scheme === "http" && route.tls !== false;
     // The redirect to HTTPS gets no fixed headers: RFC 6797 forbids HSTS over plain HTTP.
-    if (scheme === "https" || route.tls === false) exchange.fixedHeaders = route.responseHeaders;
+    if (!needsTls) exchange.fixedHeaders = route.responseHeaders;
+    // A shared cache knows neither passwords nor allow lists, and may ignore the scheme.
+    exchange.isPrivate =
+      needsTls ||
+      route.htpasswd !== undefined ||
+      (route.allow !== undefined && isReported(exchange.origin, exchange.client));
     const verdict =
       (isAllowed(exchange.origin, route) ? undefined : REFUSALS.notAllowed) ??
       this.#redirectOf(exchange, request, route) ??

@@ -5,7 +5,7 @@ import { BACKLOG_BYTES } from "../../limits.ts";
 import type { Exchange } from "../clients/exchange.ts";
 import type { Request } from "../clients/request.ts";
 import type { LocalResponse } from "../local-responses.ts";
-import type { Compressors } from "./compression.ts";
+import type { Compressors } from "./compressors.ts";
 import type { RequestSender } from "./connection.ts";
 
 /** A request, and the budgets that its bodies use. */

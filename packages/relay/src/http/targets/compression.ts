@@ -1,8 +1,10 @@
-// Decides which responses are compressed, and limits what compression may cost.
-import { COMPRESSED_BYTES_MIN, INLINE_GZIP_BYTES_MAX } from "../../limits.ts";
+// Decides which responses are compressed, and how their heads change.
+import { COMPRESSED_BYTES_MIN } from "../../limits.ts";
+import { withVary } from "../caching.ts";
 import type { ResponseHead } from "../clients/exchange.ts";
 import type { Request } from "../clients/request.ts";
 import { type Fields, itemsOf, valueOf, withReplaced } from "../fields.ts";
+import { confirmedTag, gzipTagOf, isStrongTag, namesGzipTag } from "./entity-tags.ts";
 
 /** Text, and the binary formats of the web that have no compression of their own. */
 const COMPRESSIBLE_TYPE =
@@ -20,71 +22,78 @@ const OUTDATED_FIELDS: Fields = [
   ["Repr-Digest", ""],
 ];
 
-/** The budget of one process for compression. Beyond it, responses are sent as they are. */
-export class Compressors {
-  readonly #openMax: () => number;
-  #open = 0;
-  #inlineBytes = 0;
-
-  constructor(openMax: () => number) {
-    this.#openMax = openMax;
-  }
-
-  /**
-   * The head for the client. If `isCompressed`, send the body with gzip, and then call
-   * {@link release}.
-   */
-  negotiate(request: Request, head: ResponseHead): { head: ResponseHead; isCompressed: boolean } {
-    if (!isCompressible(head)) return { head, isCompressed: false };
-    const fields = withVary(head.fields);
-    if (head.rest === "nothing" || !acceptsGzip(request) || this.#open >= this.#openMax()) {
-      return { head: { ...head, fields }, isCompressed: false };
-    }
-    this.#open++;
-    const weakTag = valueOf(fields, "etag").replace(/^"/, 'W/"');
-    const changed: Fields = [...OUTDATED_FIELDS, ["ETag", weakTag], ["Content-Encoding", "gzip"]];
-    return {
-      head: { ...head, fields: withReplaced(fields, changed), length: undefined },
-      isCompressed: true,
-    };
-  }
-
-  release(): void {
-    this.#open--;
-  }
-
-  /** Whether this turn of the event loop has time left to compress the bytes itself. */
-  takeInline(bytes: number): boolean {
-    if (this.#inlineBytes + bytes > INLINE_GZIP_BYTES_MAX) return false;
-    if (this.#inlineBytes === 0) setImmediate(() => (this.#inlineBytes = 0));
-    this.#inlineBytes += bytes;
-    return true;
-  }
-}
-
-function isCompressible({ status, fields, length = Infinity }: ResponseHead): boolean {
-  if (status === 206 || length < COMPRESSED_BYTES_MIN) return false;
-  const type = valueOf(fields, "content-type")
-    .replace(/\s*;.*/, "")
-    .toLowerCase();
-  return (
-    COMPRESSIBLE_TYPE.test(type) &&
-    !EXEMPT_TYPE.test(type) &&
-    valueOf(fields, "content-encoding") === "" &&
-    !itemsOf(valueOf(fields, "cache-control")).includes("no-transform")
-  );
-}
-
-function acceptsGzip({ fields }: Request): boolean {
+/** Whether the client accepts a compressed response. */
+export function acceptsGzip({ fields }: Request): boolean {
   const items = itemsOf(valueOf(fields, "accept-encoding"));
   const item =
     items.find((each) => /^gzip\s*(?:;|$)/.test(each)) ??
     items.find((each) => each.startsWith("*"));
-  return item !== undefined && !/;\s*q=0(?:\.0*)?$/.test(item);
+  return item !== undefined && !/;\s*q=0(?:\.0*)?$/.test(item) && !forbidsTransform(fields);
 }
 
-function withVary(fields: Fields): Fields {
-  const names = itemsOf(valueOf(fields, "vary"));
-  const isNamed = names.includes("accept-encoding") || names.includes("*");
-  return isNamed ? fields : [...fields, ["Vary", "Accept-Encoding"]];
+/** Whether a request or a response forbids proxies to change the body. */
+export function forbidsTransform(fields: Fields): boolean {
+  return itemsOf(valueOf(fields, "cache-control")).includes("no-transform");
+}
+
+/**
+ * Whether the content is worth compressing. Status 206 and 304 stand for a response with status
+ * 200, whose length they do not give. They need not give its type either.
+ */
+export function isCompressible({ status, fields, length = Infinity }: ResponseHead): boolean {
+  const isStandIn = status === 206 || status === 304;
+  if (status === 204 || (!isStandIn && length < COMPRESSED_BYTES_MIN)) return false;
+  if (valueOf(fields, "content-encoding") !== "" || forbidsTransform(fields)) return false;
+  const type = valueOf(fields, "content-type")
+    .replace(/\s*;.*/, "")
+    .toLowerCase();
+  if (isStandIn && (type === "" || type === "multipart/byteranges")) return true;
+  return COMPRESSIBLE_TYPE.test(type) && !EXEMPT_TYPE.test(type);
+}
+
+/**
+ * Whether a range may be meant to continue a compressed copy. Unlike a strong tag, a date in
+ * `If-Range` does not tell which encoding the client has.
+ */
+export function mayContinueGzip(request: Request, head: ResponseHead): boolean {
+  if (head.status !== 206) return false;
+  const validator = valueOf(request.fields, "if-range");
+  return (
+    validator !== "" && !isStrongTag(validator) && acceptsGzip(request) && isCompressible(head)
+  );
+}
+
+/** The head of a response that other clients may get compressed. */
+export function uncompressedHead(head: ResponseHead): ResponseHead {
+  return { ...head, fields: withVary(head.fields, "Accept-Encoding") };
+}
+
+/** The head of a compressed response. */
+export function compressedHead({ method }: Request, head: ResponseHead): ResponseHead {
+  const changes: Fields = [["Content-Encoding", "gzip"]];
+  // After other methods, the tag is that of the resource, not of this body.
+  if (isRead(method)) changes.push(["ETag", gzipTagOf(valueOf(head.fields, "etag"))]);
+  return withChanges(head, changes);
+}
+
+/** The head with status 304. Caches copy its fields to the response that they have stored. */
+export function notModifiedHead(request: Request, head: ResponseHead): ResponseHead {
+  if (!namesGzipTag(request.fields) && !isCompressible(head)) return head;
+  if (!acceptsGzip(request)) return uncompressedHead(head);
+  return withChanges(head, [["ETag", confirmedTag(request.fields, head.fields)]]);
+}
+
+/** The trailers of a compressed response. */
+export function compressedTrailers(trailers: Fields | undefined): Fields | undefined {
+  return trailers && withReplaced(trailers, OUTDATED_FIELDS);
+}
+
+/** Whether the method asks for a representation. */
+export function isRead(method: string): boolean {
+  return method === "GET" || method === "HEAD";
+}
+
+function withChanges(head: ResponseHead, changes: Fields): ResponseHead {
+  const fields = withReplaced(head.fields, [...OUTDATED_FIELDS, ...changes]);
+  return uncompressedHead({ ...head, fields, length: undefined });
 }

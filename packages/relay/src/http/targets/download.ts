@@ -3,6 +3,15 @@ import type { ResponseHead } from "../clients/exchange.ts";
 import type { Fields } from "../fields.ts";
 import { REFUSALS } from "../local-responses.ts";
 import { BodyFlow } from "./body-flow.ts";
+import {
+  acceptsGzip,
+  compressedHead,
+  compressedTrailers,
+  forbidsTransform,
+  isCompressible,
+  notModifiedHead,
+  uncompressedHead,
+} from "./compression.ts";
 import { GzipBody } from "./gzip-body.ts";
 
 /** Streams a target's response to the client, and compresses it if its route asks for that. */
@@ -11,11 +20,14 @@ export class Download extends BodyFlow {
   #gzip: GzipBody | undefined;
   #length: number | undefined;
 
-  /** Sends the head. @throws if Node refuses a field. */
-  start(head: ResponseHead): void {
+  /** Sends the target's head with these fields. @throws if Node refuses a field. */
+  start(ofTarget: ResponseHead, fields: Fields): void {
     const { exchange, route } = this.options;
+    const head = fields === ofTarget.fields ? ofTarget : { ...ofTarget, fields };
+    // A fixed `Cache-Control` does not lift the target's ban.
+    const mayCompress = route.compress === true && !forbidsTransform(ofTarget.fields);
     this.#length = head.length;
-    exchange.start(route.compress === true ? this.#compress(head) : head);
+    exchange.start(mayCompress ? this.#negotiate(head) : head);
   }
 
   /** Returns false if the rest should wait until the client has read more. */
@@ -40,19 +52,30 @@ export class Download extends BodyFlow {
   }
 
   /** Begins to compress the response if it qualifies. Returns its head for the client. */
-  #compress(original: ResponseHead): ResponseHead {
+  #negotiate(head: ResponseHead): ResponseHead {
     const { compressors, exchange, request } = this.options;
+    if (head.status === 304) return notModifiedHead(request, head);
+    if (!isCompressible(head)) return head;
+    // Without its length, a response that is cut off could look complete.
+    const needsLength = exchange.isCloseDelimited && head.length !== undefined;
+    if (head.status === 206 || needsLength || !acceptsGzip(request)) return uncompressedHead(head);
+    if (request.method !== "HEAD") {
+      if (head.rest === "nothing" || !compressors.take()) return uncompressedHead(head);
+      this.#gzip = this.#openGzip();
+    }
+    return compressedHead(request, head);
+  }
+
+  #openGzip(): GzipBody {
+    const { compressors, exchange } = this.options;
     const { owner } = this;
-    const { head, isCompressed } = compressors.negotiate(request, original);
-    if (!isCompressed) return head;
-    this.#gzip = new GzipBody({
+    return new GzipBody({
       compressors,
       write: (chunk) => this.#send(chunk),
-      end: (trailers) => exchange.end(trailers),
+      end: (trailers) => exchange.end(compressedTrailers(trailers)),
       onDrain: () => owner.sender?.resumeAnswer(),
       onError: ({ message }) => owner.refuse(REFUSALS.noMemory, `compression failed: ${message}`),
     });
-    return head;
   }
 
   #send(chunk: Buffer): boolean {

@@ -1,7 +1,7 @@
 import { constants, createGzip, type Gzip, gzipSync, type ZlibOptions } from "node:zlib";
 import { GZIP_LEVEL } from "../../limits.ts";
 import type { Fields } from "../fields.ts";
-import type { Compressors } from "./compression.ts";
+import type { Compressors } from "./compressors.ts";
 
 export interface GzipBodyOptions {
   readonly compressors: Compressors;

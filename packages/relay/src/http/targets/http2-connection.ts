@@ -94,6 +94,7 @@ function receive(
   let missing: number | undefined;
   let trailers: Fields | undefined;
   let reason = "it ended too early";
+  const hasEnded = watchEnd(stream);
   const finish = (isWhole: boolean): void => {
     if (aborter.signal.aborted) return;
     // Ends a request whose response came before its whole body.
@@ -126,7 +127,20 @@ function receive(
   });
   stream.on("trailers", (_headers, _flags, raw: string[] = []) => (trailers = fromHttp2(raw)));
   stream.on("drain", () => receiver.onTargetDrain());
-  // Node also ends the data of a stream that was reset.
-  stream.on("end", () => finish(!isSilent && !stream.rstCode && (missing ?? 0) === 0));
+  stream.on("end", () => finish(!isSilent && hasEnded() && (missing ?? 0) === 0));
   stream.on("error", (error: Error) => (reason = error.message)).on("close", () => finish(false));
+}
+
+/**
+ * Returns whether the target has ended its data. Node also ends the data of a stream that was
+ * reset, even without an error code, but only after it has closed that stream.
+ */
+function watchEnd(stream: ClientHttp2Stream): () => boolean {
+  let hasEnded = false;
+  const push = stream.push.bind(stream);
+  stream.push = (chunk: unknown) => {
+    hasEnded ||= chunk === null && !stream.closed && !stream.destroyed;
+    return push(chunk);
+  };
+  return () => hasEnded;
 }

@@ -7,14 +7,14 @@ import type { Route } from "../../http-types.ts";
 import type { Target } from "../../types.ts";
 import type { Origin } from "../clients/client.ts";
 import type { Request } from "../clients/request.ts";
-import { type Fields, valueOf } from "../fields.ts";
+import { valueOf } from "../fields.ts";
 
 /** Ties one request to the target of its client. */
 export interface Affinity {
   /** The client's target. `undefined` if any will do. */
   choose(candidates: readonly Target[]): Target | undefined;
-  /** The response headers that make the client return to this target. */
-  fieldsFor(target: Target): Fields;
+  /** The `Set-Cookie` that makes the client return to this target, if it needs one. */
+  cookieFor(target: Target): string | undefined;
 }
 
 /** What stands for a target in the eyes of clients. Its id may contain an address. */
@@ -44,8 +44,8 @@ function byCookie({ fields }: Request, { scheme }: Origin): Affinity {
   const attributes = `Path=/; HttpOnly${scheme === "https" ? "; Secure; SameSite=None" : ""}`;
   return {
     choose: (candidates) => candidates.find(isNamed),
-    fieldsFor: (target) =>
-      isNamed(target) ? [] : [["Set-Cookie", `${aliasOf(target).cookie}; ${attributes}`]],
+    cookieFor: (target) =>
+      isNamed(target) ? undefined : `${aliasOf(target).cookie}; ${attributes}`,
   };
 }
 
@@ -59,7 +59,7 @@ function byAddress({ network }: Origin): Affinity {
         (best, target) => (best && scoreOf(best) >= scoreOf(target) ? best : target),
         undefined,
       ),
-    fieldsFor: () => [],
+    cookieFor: () => undefined,
   };
 }
 

@@ -10,19 +10,23 @@ import {
   RETRIES_MAX,
 } from "../../limits.ts";
 import type { Target } from "../../types.ts";
+import { withPrivate } from "../caching.ts";
 import { type LocalResponse, REFUSALS } from "../local-responses.ts";
 import type { Exchange, ExchangeObserver, ResponseHead } from "../clients/exchange.ts";
+import type { Request } from "../clients/request.ts";
 import type { Fields } from "../fields.ts";
 import type { RouteCounters } from "../route-counters.ts";
 import type { ResponseTallies } from "../response-tallies.ts";
 import { TICK_MS } from "../ticks.ts";
-import { withoutPrefix } from "../without-prefix.ts";
 import type { BodyFlowOptions, FlowOwner } from "./body-flow.ts";
+import { mayContinueGzip } from "./compression.ts";
 import type { Connection, ResponseReceiver, RequestSender } from "./connection.ts";
 import type { ConnectionPool, UpstreamProtocol } from "./connection-pool.ts";
 import { Download } from "./download.ts";
+import { withoutRange } from "./entity-tags.ts";
 import type { HeldRequests, HeldRequest } from "./held-requests.ts";
 import { type Affinity, affinityOf } from "./sticky.ts";
+import { targetRequestOf } from "./target-request.ts";
 import { Upload } from "./upload.ts";
 
 export interface UpstreamRequestOptions extends BodyFlowOptions {
@@ -44,6 +48,8 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver, Flow
   sender: RequestSender | undefined;
   readonly #options: UpstreamRequestOptions;
   readonly #exchange: Exchange;
+  /** The request as the target receives it. */
+  #sent: Request;
   #pool: { readonly protocol: "tcp"; readonly pool: string };
   readonly #upstreamProtocol: UpstreamProtocol;
   readonly #isRepeatable: boolean;
@@ -69,9 +75,9 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver, Flow
 
   constructor(options: UpstreamRequestOptions) {
     const { exchange, request, route } = options;
-    const { address, scheme } = exchange.origin;
     this.#options = options;
     this.#exchange = exchange;
+    this.#sent = targetRequestOf(request, route, exchange.origin);
     this.#pool = { protocol: "tcp", pool: route.pool ?? "" };
     this.#upstreamProtocol = exchange.upgradeTo === undefined ? (route.protocol ?? "http") : "http";
     this.#isRepeatable = request.bodyBytes === 0 && IDEMPOTENT.has(request.method);
@@ -79,12 +85,6 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver, Flow
     this.#download = new Download(options, this);
     this.#affinity = affinityOf(route, request, exchange.origin);
     exchange.observer = this;
-    request.fields.push(
-      ["X-Forwarded-For", address],
-      ["X-Forwarded-Proto", scheme],
-      ["X-Forwarded-Host", request.authority],
-    );
-    if (route.stripPrefix) request.fields.push(["X-Forwarded-Prefix", route.stripPrefix]);
   }
 
   /**
@@ -108,9 +108,13 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver, Flow
 
   onHead(head: ResponseHead): void {
     this.#leaveQueue();
+    const { compress = false } = this.#options.route;
+    if (compress && this.#isRepeatable && mayContinueGzip(this.#sent, head)) {
+      this.#repeatWithoutRange();
+      return;
+    }
     try {
-      const fields = this.#fieldsForClient(head.fields);
-      this.#download.start(fields === head.fields ? head : { ...head, fields });
+      this.#download.start(head, this.#fieldsForClient(head.fields, head.status));
       this.#tally(head.status);
     } catch (error) {
       this.refuse(REFUSALS.badAnswer, `the target's answer is invalid: ${messageOf(error)}`);
@@ -134,7 +138,7 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver, Flow
     this.#leaveQueue();
     this.#release();
     this.#tally(101);
-    const client = this.#exchange.upgrade(this.#fieldsForClient(fields));
+    const client = this.#exchange.upgrade(this.#fieldsForClient(fields, 101));
     this.#upload.pipe(client, target);
     this.#download.pipe(target, client);
     client.on("close", () => (target.writableEnded ? target.resume() : target.destroy()));
@@ -224,10 +228,17 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver, Flow
     return this.#affinity?.choose(pools.candidates(this.#pool, failed));
   }
 
-  #fieldsForClient(ofTarget: Fields): Fields {
-    const fields = this.#exchange.withFixedHeaders(ofTarget);
-    const cookie = this.#target && this.#affinity?.fieldsFor(this.#target);
-    return cookie === undefined ? fields : [...fields, ...cookie];
+  #repeatWithoutRange(): void {
+    this.#release()?.cancel();
+    this.#sent = { ...this.#sent, fields: withoutRange(this.#sent.fields) };
+    this.#tryNext();
+  }
+
+  #fieldsForClient(ofTarget: Fields, status: number): Fields {
+    const fields = this.#exchange.withRouteFields(ofTarget, status);
+    const cookie = this.#target && this.#affinity?.cookieFor(this.#target);
+    // From a shared cache, the cookie would move other clients to this target.
+    return cookie === undefined ? fields : [...withPrivate(fields, status), ["Set-Cookie", cookie]];
   }
 
   #leaveQueue(): void {
@@ -294,16 +305,12 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver, Flow
   }
 
   #send(connection: Connection): void {
-    const { request, route } = this.#options;
     const generation = this.#generation;
-    const sent = route.stripPrefix
-      ? { ...request, target: withoutPrefix(request.target, route.stripPrefix) }
-      : request;
-    const sender = connection.send(sent, this, this.#exchange.upgradeTo);
+    const sender = connection.send(this.#sent, this, this.#exchange.upgradeTo);
     // A new connection can fail, or respond, during that call.
     if (generation !== this.#generation) return;
     this.sender = sender;
-    if (request.bodyBytes !== 0) this.#upload.start();
+    if (this.#sent.bodyBytes !== 0) this.#upload.start();
   }
 
   /** Releases the connection, which may then serve another request. */

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import type { Address } from "../../../src/index.ts";
@@ -13,12 +13,16 @@ export interface Task {
   readonly h2c: Address;
 }
 
+const NGINX_PATHS = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
+  .map((name) => `${name}_temp_path .;`)
+  .join(" ");
+
 /** nginx has its defaults, and the settings that its manual gives for WebSockets and gRPC. */
 export function openNginx({ http, h2c }: Task): Promise<Ports> {
   const configOf = (port: number): string => `daemon off; master_process off; pid pid; events {}
     http {
       access_log off;
-      ${["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path .;`).join(" ")}
+      ${NGINX_PATHS}
       map $http_upgrade $connection_upgrade { default upgrade; "" close; }
       server {
         listen ${HOST}:${port} ssl http2;
@@ -35,6 +39,47 @@ export function openNginx({ http, h2c }: Task): Promise<Ports> {
       }
     }`;
   return open("nginx", () => ["-p", ".", "-c", "config"], configOf);
+}
+
+/** nginx as a shared cache in front of a relay, to which it speaks this version of HTTP. */
+export function openNginxCache(relay: Ports, version: "1.0" | "1.1"): Promise<Ports> {
+  const configOf = (port: number): string => `daemon off; master_process off; pid pid; events {}
+    http {
+      access_log off;
+      ${NGINX_PATHS}
+      proxy_cache_path cache keys_zone=pages:8m;
+      server {
+        listen ${HOST}:${port};
+        location / {
+          proxy_pass http://${HOST}:${relay.http};
+          proxy_http_version ${version};
+          proxy_set_header Host $host;
+          proxy_cache pages;
+          proxy_cache_key $host$request_uri;
+          proxy_cache_revalidate on;
+        }
+      }
+    }`;
+  return open("nginx", () => ["-p", ".", "-c", "config"], configOf);
+}
+
+/** Apache as a shared cache in front of a relay. */
+export function openApacheCache(relay: Ports): Promise<Ports> {
+  const modules = ["mpm_event", "authz_core", "proxy", "proxy_http", "cache", "cache_disk"];
+  const configOf = (port: number): string => `
+    ${modules.map((name) => `LoadModule ${name}_module /usr/lib/apache2/modules/mod_${name}.so`).join("\n")}
+    ServerName cache.test
+    Listen ${HOST}:${port}
+    User nobody
+    Group nogroup
+    PidFile pid
+    ErrorLog errors
+    DefaultRuntimeDir .
+    ProxyPass / http://${HOST}:${relay.http}/ disablereuse=on
+    ProxyPreserveHost on
+    CacheEnable disk /
+    CacheRoot .`;
+  return open("apache2", () => ["-X", "-d", ".", "-f", "config"], configOf);
 }
 
 export function openCaddy({ http, h2c }: Task): Promise<Ports> {
@@ -74,6 +119,8 @@ async function open(
   configOf: (port: number) => string,
 ): Promise<Ports> {
   const cwd = temporaryDirectory();
+  // Apache does not run as root.
+  chmodSync(cwd, 0o777);
   const { port, close } = await serve(() => undefined);
   close();
   const { chain, key } = certificateOf("shop.test");
@@ -90,5 +137,5 @@ async function open(
     await ended;
   });
   await expect.poll(async () => (await dial(port)).destroy()).toBeDefined();
-  return { http: 0, https: port };
+  return { http: port, https: port };
 }

@@ -3,12 +3,13 @@ import { once } from "node:events";
 import { get, type IncomingMessage, type ServerResponse } from "node:http";
 import { createGunzip } from "node:zlib";
 import { expect, test } from "vitest";
-import { Compressors } from "../../../src/http/targets/compression.ts";
+import { Compressors } from "../../../src/http/targets/compressors.ts";
 import { INLINE_GZIP_BYTES_MAX } from "../../../src/limits.ts";
 import { HOST } from "../../support.ts";
 import {
   ask,
   decoded,
+  mirror,
   openProxy,
   PLAIN,
   type Proxy,
@@ -23,6 +24,7 @@ const ROUTE = { ...PLAIN, compress: true };
 const PAGE = "<p>A page</p>".repeat(200);
 const HTML = { "content-type": "text/html; charset=utf-8" };
 const GZIP = { "accept-encoding": "br, gzip" };
+const GZIP_TAG = '"v1-waggle-gzip"';
 
 async function openWith(headers: object, body = PAGE, status = 200): Promise<Proxy> {
   const all = { ...HTML, "content-length": body.length, ...headers };
@@ -51,7 +53,7 @@ test.for(VERSIONS)("%s: a text is compressed, and its headers follow", async (ve
     const reply = await ask(await openWith(own, body), version, { headers: GZIP });
     expect(decoded(reply)).toBe(body);
     expect(reply.body.length).toBeLessThan(body.length * 0.7);
-    expect(reply.headers).toMatchObject({ etag: 'W/"v1"', vary: "Origin, Accept-Encoding" });
+    expect(reply.headers).toMatchObject({ etag: GZIP_TAG, vary: "Origin, Accept-Encoding" });
     expect(reply.headers).not.toHaveProperty("accept-ranges");
   }
 });
@@ -85,6 +87,50 @@ test.for<[string, object, string?, number?]>([
 ])("%s stays as it is", async ([, headers, body = PAGE, status]) => {
   const reply = await ask(await openWith(headers, body, status), "plain", { headers: GZIP });
   expect([reply.body, reply.headers["content-length"]]).toEqual([body, String(body.length)]);
+});
+
+test("a fixed Cache-Control does not lift no-transform", async () => {
+  const proxy = await openWith({ "cache-control": "no-transform" });
+  proxy.apply({
+    routes: { put: [{ ...ROUTE, responseHeaders: { "Cache-Control": "no-cache" } }] },
+  });
+  expect((await ask(proxy, "plain", { headers: GZIP })).body).toBe(PAGE);
+});
+
+test("a client can forbid compression with no-transform", async () => {
+  const headers = { ...GZIP, "cache-control": "no-transform" };
+  expect((await ask(await openWith({}), "plain", { headers })).body).toBe(PAGE);
+});
+
+test.for([
+  ["PUT", "if-match", `"a", ${GZIP_TAG}`, '"a", "v1"'],
+  ["PUT", "if-match", `W/"a", W/${GZIP_TAG}`, 'W/"a", "v1"'],
+  ["PUT", "if-match", '"v1-gzip"', '"v1-gzip"'],
+  ["PUT", "if-none-match", GZIP_TAG, '"v1"'],
+  ["PUT", "x-amz-copy-source-if-match", "v1-waggle-gzip", "v1"],
+  ["MOVE", "if", `</a> ([${GZIP_TAG}])`, '</a> (["v1"])'],
+  ["GET", "if-none-match", GZIP_TAG, GZIP_TAG],
+  ["GET", "x-note", GZIP_TAG, GZIP_TAG],
+] as const)(
+  "on a route without compression, %s with %s: %s reaches the target as %s",
+  async ([method, name, sent, received]) => {
+    const proxy = await openProxy([PLAIN], await mirror());
+    const { body } = await ask(proxy, "plain", { method, headers: { ...GZIP, [name]: sent } });
+    expect(JSON.parse(body)).toMatchObject({ headers: { [name]: received } });
+  },
+);
+
+test.for([
+  ["video/mp4", "if-range", "Wed, 01 Jan 2020 00:00:00 GMT", 206],
+  ["text/html", "if-range", "Wed, 01 Jan 2020 00:00:00 GMT", 200],
+  ["text/html", "if-range", '"v1"', 206],
+  ["text/html", "if-match", GZIP_TAG, 200],
+] as const)("a range of %s with %s: %s gets status %i", async ([type, name, value, status]) => {
+  const server = await serveHttp(({ headers: { range } }, response) =>
+    response.writeHead(range === undefined ? 200 : 206, { "content-type": type }).end(PAGE),
+  );
+  const headers = { ...GZIP, range: "bytes=100-", [name]: value };
+  expect((await ask(await openProxy([ROUTE], server), "plain", { headers })).status).toBe(status);
 });
 
 test("a fixed Vary header still names the encoding", async () => {
@@ -139,17 +185,9 @@ test("a client that does not read stops the target, and later gets every byte", 
 
 test("beyond its budget, a process sends responses uncompressed, or uses the thread pool", async () => {
   const compressors = new Compressors(() => 1);
-  const request = { fields: Object.entries(GZIP) } as never;
-  const head = {
-    status: 200,
-    fields: Object.entries(HTML),
-    length: undefined,
-    rest: "body",
-  } as const;
-  const take = () => compressors.negotiate(request, head).isCompressed;
-  expect([take(), take()]).toEqual([true, false]);
+  expect([compressors.take(), compressors.take()]).toEqual([true, false]);
   compressors.release();
-  expect(take()).toBe(true);
+  expect(compressors.take()).toBe(true);
   expect([INLINE_GZIP_BYTES_MAX, 1].map((bytes) => compressors.takeInline(bytes))).toEqual([
     true,
     false,
