@@ -10,6 +10,7 @@ import {
   type View,
 } from "@waggle/swarm-state";
 import { isProtected, wildcardOf } from "@waggle/swarm-state/internal";
+import { allowListWarnings } from "../../rules/routes/allow-lists.ts";
 import { type OwnedRoute, routesOfHost } from "../../rules/routes/sites.ts";
 import { deployedServices } from "../../rules/stack-members.ts";
 import { portTexts, routeName } from "./spec-diff.ts";
@@ -25,16 +26,20 @@ const PROTECTIONS = [
 ] as const;
 type Protection = (typeof PROTECTIONS)[number];
 
-/** Names each address that loses its password, its allow list, its TLS, or its bind to loopback. */
+/**
+ * Names each address that loses its password, its allow list, its TLS, or its bind to loopback, and
+ * each allow list that is wider than it looks, also if it does not change.
+ */
 export function exposureWarnings(views: BeforeAndAfter, stack: string): string[] {
   const [old, next] = [deployedServices(views.before, stack), deployedServices(views.after, stack)];
   const [before, after] = [heldRoutes(old), heldRoutes(next)];
   const hosts = new Set([...before, ...after].map(({ route }) => route.host));
-  return [
+  const losses = [
     ...[...hosts].flatMap((host) => hostLosses(views, host)),
     ...movedRouteLosses(views, before, after),
     ...old.flatMap((service) => portLosses(views, service, next)),
   ].map((text) => `Warning: ${text}`);
+  return [...losses, ...next.flatMap(({ spec }) => allowListWarnings(spec))];
 }
 
 function heldRoutes(services: readonly Service[]): OwnedRoute[] {
