@@ -150,10 +150,18 @@ export interface HostNetworkPort {
    */
   readonly askTask?: (
     address: Address,
-    request: { readonly url: string; readonly isH2c: boolean; readonly signal: AbortSignal },
+    request: {
+      readonly url: string;
+      readonly isH2c: boolean;
+      readonly signal: AbortSignal;
+      /** Further headers, by their names in lower case. */
+      readonly headers?: Readonly<Record<string, string>> | undefined;
+    },
   ) => Promise<{
     readonly status: number;
     readonly location?: string | undefined;
+    /** The values of `Set-Cookie`. */
+    readonly cookies?: readonly string[] | undefined;
     /** The start of the text of a server error. */
     readonly excerpt?: string | undefined;
   }>;

@@ -13,6 +13,7 @@ export const httpProbe: NonNullable<HostNetworkPort["askTask"]> = async (address
   const resultOf = async (status: number, head: IncomingHttpHeaders, body: Readable) => ({
     status,
     location: head.location,
+    cookies: head["set-cookie"],
     excerpt: status >= 500 ? await readExcerpt(addAbortSignal(signal, body), head) : undefined,
   });
   // Errors of the socket also reach the request, unless it has its response.
@@ -26,6 +27,7 @@ export const httpProbe: NonNullable<HostNetworkPort["askTask"]> = async (address
       "x-forwarded-for": socket.localAddress,
       "x-forwarded-host": host,
       "x-forwarded-proto": protocol.slice(0, -1),
+      ...options.headers,
     };
     if (http2 === undefined) {
       const sent = request({ createConnection, path, headers: { host, ...headers } });

@@ -35,7 +35,9 @@ export function isTaskDirty(service: Service, task: Task, node: Node | undefined
  * would show only after the next crash, when no task is left.
  */
 export function hasSameChecks(a: Annotations, b: Annotations): boolean {
-  return deepEqual(routeChecksOf(a), routeChecksOf(b));
+  const requestsOf = (annotations: Annotations): unknown =>
+    routeChecksOf(annotations).map(({ url, port, isH2c }) => [url, port, isH2c]);
+  return deepEqual(requestsOf(a), requestsOf(b));
 }
 
 function hasNetworking(node: Node): boolean {

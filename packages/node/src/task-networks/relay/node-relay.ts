@@ -250,10 +250,7 @@ export class NodeRelay implements TaskRelay {
       }
     }
     for (const check of routeChecksOf(service)) {
-      const address = routed.find(({ port }) => port === check.port)?.address;
-      // After a restart, the agent continues its tasks before this node knows their addresses.
-      if (address === undefined) return "the check of its route waits for the task's address";
-      const why = await runRouteCheck(this.#options, address, check);
+      const why = await runRouteCheck(this.#options, routed, check);
       if (why !== undefined) return why;
     }
     return undefined;
