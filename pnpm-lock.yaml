@@ -180,6 +180,9 @@ importers:
       croner:
         specifier: 11.2.0
         version: 11.2.0
+      smol-toml:
+        specifier: 1.9.1
+        version: 1.9.1
       yaml:
         specifier: 2.9.1
         version: 2.9.1

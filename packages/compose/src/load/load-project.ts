@@ -77,6 +77,7 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
     files: reading.files,
     env: Object.fromEntries([...merger.includedVariables, ...env]),
     overrides: sources.stored.overrides,
+    inactiveServices: Object.fromEntries(inactive),
     notices: reading.notices,
     locate: (path) => locate(root, path),
     wasRelative: (path) => wasRelative(root, path),

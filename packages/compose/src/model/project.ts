@@ -19,6 +19,8 @@ export interface Project {
   readonly env: Named<string>;
   /** The variables of `storedEnv` to which the shell or a file gives another value. */
   readonly overrides?: readonly VariableOverride[] | undefined;
+  /** The services whose profiles are not active, without defaults and the variables of files. */
+  readonly inactiveServices?: Named<Service> | undefined;
   readonly notices: readonly Notice[];
   /**
    * Returns the source location of a model path, such as `["services", "web", "ports", 0]`. For a

@@ -164,7 +164,8 @@ function headerLine([name, given]: [string, unknown]): string | undefined {
   return value === undefined || /[\s:]/.test(name) ? undefined : `${name}: ${value}`;
 }
 
-function isSubnet(text: string): boolean {
+/** Whether a text is an IP address or a subnet. */
+export function isSubnet(text: string): boolean {
   const [, address = "", bits = "0"] = /^([\da-f.:]+)(?:\/(\d+))?$/i.exec(text) ?? [];
   return isIP(address) !== 0 && Number(bits) <= (isIP(address) === 4 ? 32 : 128);
 }

@@ -1,10 +1,13 @@
 // Translates what Traefik calls a service: where a router sends its requests.
 import type { LabelledService } from "./labels.ts";
+import { review, SERVICE } from "./options.ts";
 import {
   asWritten,
   below,
   byName,
   firstOf,
+  isEnabled,
+  isSpelledAsIn,
   note,
   type Remark,
   type Settings,
@@ -37,10 +40,13 @@ export function backendOf(
   const name = label?.value.toLowerCase().replace(/@(?:docker|swarm)$/, "");
   const servicesOf = ({ labels }: LabelledService) => byName(below(labels, "http.services"));
   const isLocal = owner !== undefined || /@(?:docker|swarm)$/.test(label?.value ?? "");
-  const holders = all.filter((each) => isLocal && servicesOf(each).has(name ?? ""));
+  const holders = all.filter((each) => {
+    const settings = servicesOf(each).get(name ?? "");
+    return isLocal && settings && isSpelledAsIn(firstOf(settings), "services", label?.value ?? "");
+  });
   // Without labels for a service, Traefik defines one that is named after the container.
   const isImplied =
-    name === undefined || (owner && !name.includes("@") && servicesOf(owner).size === 0);
+    name === undefined || (owner?.impliedNames.includes(name) && servicesOf(owner).size === 0);
   const holder = holders[0] ?? (isImplied ? owner : undefined);
   if (servesProxy(router, owner) || holder?.isProxy) {
     return note(about, "this part of Traefik goes away with it");
@@ -70,40 +76,38 @@ function readBackend(
   settings: Settings,
   about: Parameters<typeof note>[0],
 ): Backend | Remark {
-  const keys: Record<string, string | undefined> = { port: undefined };
-  const remarks: Remark[] = [];
-  const checksElsewhere = ["port", "scheme", "mode", "status"].some((each) =>
-    settings.has(`loadbalancer.healthcheck.${each}`),
-  );
-  for (const [name, setting] of settings) {
-    const option = name.replace(/^loadbalancer\./, "");
-    const is = (value: string): boolean => `${option}=${setting.value.toLowerCase()}` === value;
-    if (option === "server.port") keys["port"] = asWritten(setting);
-    else if (is("server.scheme=h2c")) keys["protocol"] = "h2c";
-    else if (
-      is("server.scheme=http") ||
-      is("passhostheader=true") ||
-      (/^sticky(?:\.cookie)?$/.test(option) && setting.value === "false")
-    ) {
-      continue;
-    } else if (option.startsWith("server.") || option === name) {
-      return todo(
-        setting,
-        "routes reach only the service's own tasks, without TLS, so the router gets no route",
-      );
-    } else if (option.startsWith("sticky")) {
-      keys["sticky"] = "cookie";
-      if (option.startsWith("sticky.cookie.")) {
-        remarks.push(note(setting, "the cookie of routes has a fixed name and options"));
-      }
-    } else if (option === "healthcheck.path" && !checksElsewhere) {
-      keys["check"] = asWritten(setting);
-      remarks.push(
-        note(setting, "`check` tests only new tasks. A `healthcheck` also tests running ones"),
-      );
-    } else if (/^(?:healthcheck|responseforwarding)\./.test(option)) {
-      remarks.push(note(setting, "left out: routes have no such option"));
-    } else remarks.push(todo(setting, "not translated"));
+  const server = below(settings, "loadbalancer.server");
+  const { remarks, closedBy } = review(SERVICE, settings);
+  const [, elsewhere] =
+    [...settings].find(
+      ([name, { value }]) =>
+        !name.startsWith("loadbalancer.") ||
+        /^loadbalancer\.server(?:\.url|s\b|\.weight=0$|\.scheme=(?!http$|h2c$))/i.test(
+          `${name}=${value}`,
+        ),
+    ) ?? [];
+  if (closedBy[0]) return closedBy[0];
+  if (elsewhere) {
+    return todo(
+      elsewhere,
+      "routes reach only the service's own tasks, without TLS, so the router gets no route",
+    );
+  }
+  const port = server.get("port");
+  const keys: Record<string, string | undefined> = {
+    port: port && asWritten(port),
+    protocol: server.get("scheme")?.value.toLowerCase() === "h2c" ? "h2c" : undefined,
+    sticky: isEnabled(below(settings, "loadbalancer.sticky.cookie")) ? "cookie" : undefined,
+  };
+  const check = below(settings, "loadbalancer.healthcheck");
+  const path = check.get("path");
+  if (path && ["port", "scheme", "mode", "status", "method"].some((each) => check.has(each))) {
+    remarks.push(note(path, "left out, as `check` cannot make this request"));
+  } else if (path) {
+    keys["check"] = asWritten(path);
+    remarks.push(
+      note(path, "`check` tests only new tasks. A `healthcheck` also tests running ones"),
+    );
   }
   if (keys["port"] === undefined) {
     const declared = new Set([

@@ -1,9 +1,12 @@
 // Works out whether a router serves HTTP on port 80, HTTPS on port 443, or both.
+import { ENTRY_POINT, review, TLS_OPTIONS } from "./options.ts";
 import type { Proxy } from "./proxy.ts";
 import {
   below,
   byName,
   firstOf,
+  isEnabled,
+  isSpelledAsIn,
   isTrue,
   itemsOf,
   note,
@@ -35,14 +38,17 @@ export function entrancesOf(
 ): Entrance[] {
   const known = entryPointsOf(proxy);
   const own = below(router, "tls");
-  const hasTls = own.size > 0 && own.get("")?.value !== "false";
+  const hasTls = isEnabled(own);
   const label = router.get("entrypoints");
   const named = itemsOf(label).map((name) => name.toLowerCase());
-  const entrance = (tls: boolean, entry: Settings = new Map()): Entrance => ({
-    tls,
-    middlewares: entry.get("http.middlewares"),
-    closedBy: tls ? checkTlsOptions(hasTls ? own : below(entry, "http.tls"), proxy, remarks) : [],
-  });
+  const entrance = (tls: boolean, entry: Settings = new Map()): Entrance => {
+    const { remarks: found, closedBy } = review(ENTRY_POINT, entry);
+    remarks.push(...found);
+    if (tls) {
+      closedBy.push(...checkTlsOptions(hasTls ? own : below(entry, "http.tls"), proxy, remarks));
+    }
+    return { tls, middlewares: entry.get("http.middlewares"), closedBy };
+  };
 
   if (proxy === undefined || known === undefined) {
     if (proxy && !publicPortOf("80", proxy) && !publicPortOf("443", proxy)) {
@@ -69,28 +75,42 @@ export function entrancesOf(
   const names = [named, defaults].find((each) => each.length > 0) ?? [...known.keys()];
   const entries = names.flatMap((name) => {
     const entry = known.get(name);
-    const port = publicPortOf(ANY_ADDRESS.exec(entry?.get("address")?.value ?? "")?.[1], proxy);
-    return entry && port ? [{ entry, port }] : [];
+    const port = portOf(entry, proxy);
+    const written = itemsOf(label).find((each) => each.toLowerCase() === name);
+    return entry && port && (!written || isSpelledAsIn(firstOf(entry), "entrypoints", written))
+      ? [{ entry, port }]
+      : [];
   });
   if (entries.length < named.length || entries.length === 0) {
     remarks.push(todo(label ?? firstOf(router), NOT_PUBLIC));
-  }
-  const serving = entries.filter(({ entry }) => below(entry, "http.redirections").size === 0);
+  } else if (entries.length < names.length) remarks.push(note(firstOf(router), NOT_PUBLIC));
+  const serving = entries.filter(({ entry }) => {
+    const to = entry.get("http.redirections.entrypoint.to");
+    if (to === undefined) return true;
+    const { remarks: found, closedBy } = review(ENTRY_POINT, entry);
+    remarks.push(...found, ...closedBy);
+    if (to.value !== ":443" && portOf(known.get(to.value.toLowerCase()), proxy) !== "443") {
+      remarks.push(todo(to, "routes redirect only to HTTPS on port 443"));
+    }
+    return false;
+  });
   if (serving.length === 0 && entries.length > 0) {
     remarks.push(
       note(label ?? firstOf(router), "not needed: its entry point redirects all requests"),
     );
   }
   return serving.flatMap(({ entry, port }) => {
-    const tls = hasTls || below(entry, "http.tls").size > 0;
+    const tls = hasTls || isEnabled(below(entry, "http.tls"));
     // Browsers speak TLS only to port 443, so the other combinations count only if they are alone.
-    return tls === (port === "443") || serving.length === 1
-      ? [entrance(tls || port === "443", entry)]
-      : [];
+    if (tls === (port === "443")) return [entrance(tls, entry)];
+    if (serving.length > 1) return [];
+    const text = `Traefik served ${tls ? "HTTPS" : "HTTP"} on port ${port}. The route has HTTPS on port 443`;
+    remarks.push(todo(label ?? firstOf(router), text));
+    return [entrance(true, entry)];
   });
 }
 
-/** The entry points by their names. Undefined if they cannot be read, as those of Traefik 1. */
+/** The entry points by their names. Undefined if they cannot be read. */
 function entryPointsOf(proxy: Proxy | undefined): Map<string, Settings> | undefined {
   if (proxy === undefined || below(proxy.settings, "providers").size === 0) return undefined;
   const known = byName(below(proxy.settings, "entrypoints"));
@@ -98,10 +118,14 @@ function entryPointsOf(proxy: Proxy | undefined): Map<string, Settings> | undefi
   return known.size > 0 ? known : new Map([["http", new Map([["address", address]])]]);
 }
 
+function portOf(entry: Settings | undefined, proxy: Proxy): string | undefined {
+  return publicPortOf(ANY_ADDRESS.exec(entry?.get("address")?.value ?? "")?.[1], proxy);
+}
+
 /** Returns 80 or 443, if a port of the proxy is published there on all addresses. */
 function publicPortOf(port: string | undefined, { service }: Proxy): string | undefined {
   const published = (service.ports ?? [])
-    .filter(({ target }) => String(target) === port)
+    .filter(({ target, protocol }) => String(target) === port && protocol !== "udp")
     .filter(({ host_ip: address = "::" }) => address === "::" || address === "0.0.0.0")
     .map((each) => each.published);
   const open = service.network_mode === "host" ? [port] : published;
@@ -113,18 +137,14 @@ function checkTlsOptions(tls: Settings, proxy: Proxy | undefined, remarks: Remar
   const label = tls.get("options");
   const name = label?.value.toLowerCase().replace(/@file$/, "") ?? "default";
   const options = below(proxy?.dynamic ?? new Map(), `tls.options.${name}`);
-  const clientAuth = below(options, "clientauth");
-  if (clientAuth.size > 0) {
-    return [todo(firstOf(clientAuth), "routes cannot ask for client certificates")];
-  }
-  if (options.size > 0) {
-    remarks.push(
-      note(firstOf(options), "routes have fixed TLS options, with version 1.2 or later"),
-    );
-  } else if (label && name !== "default") {
+  // Labels cannot define options, so they have to name the provider of those in a file.
+  const lacksProvider = /^traefik\./i.test(label?.name ?? "") && !label?.value.endsWith("@file");
+  if (label && name !== "default" && (options.size === 0 || lacksProvider)) {
     return [
       todo(label, "these options are not in the project, and may ask for client certificates"),
     ];
   }
-  return [];
+  const { remarks: found, closedBy } = review(TLS_OPTIONS, options);
+  remarks.push(...found);
+  return closedBy;
 }

@@ -1,6 +1,7 @@
 // Translates the middleware `headers`.
 import {
   asWritten,
+  firstOf,
   isTrue,
   note,
   type Remark,
@@ -26,19 +27,14 @@ const HEADERS = new Map<string, readonly [name: string, fixed?: string]>([
   ["custombrowserxssvalue", ["X-XSS-Protection"]],
   ["contentsecuritypolicy", ["Content-Security-Policy"]],
   ["contentsecuritypolicyreportonly", ["Content-Security-Policy-Report-Only"]],
+  ["publickey", ["Public-Key-Pins"]],
   ["referrerpolicy", ["Referrer-Policy"]],
   ["featurepolicy", ["Feature-Policy"]],
   ["permissionspolicy", ["Permissions-Policy"]],
 ]);
 
-/** The options that are read with others, or that only concern the redirect to HTTPS. */
-const IMPLIED =
-  /^(?:sts\w+|forcestsheader|ssl(?:temporary)?redirect|(?:ssl|hosts)proxyheaders\b.*|)$/;
-const SET_BY_ROUTES =
-  /^customrequestheaders\.(?:x-forwarded-(?:proto|host|for)|connection|upgrade)$/;
 /** Any other request header may replace one with which a client could claim rights. */
-const HARMLESS =
-  /^(?:customrequestheaders\.(?:cache-control|pragma|x-forwarded-(?:port|ssl))|ssl(?:force)?host)$/;
+const HARMLESS = /^(?:cache-control|pragma|x-forwarded-(?:proto|host|for|port|ssl|scheme|prefix))$/;
 
 /** Reads the options of the middleware, for a route with or without TLS. */
 export function readHeaders(options: Settings, tls: boolean): HeaderEffects {
@@ -63,7 +59,6 @@ export function readHeaders(options: Settings, tls: boolean): HeaderEffects {
     key.startsWith("accesscontrolalloworigin"),
   );
   for (const [key, option] of options) {
-    if (HEADERS.has(key) || IMPLIED.test(key)) continue;
     if (key.startsWith("customresponseheaders.")) {
       effects.headers.push([
         option.name.slice("customresponseheaders.".length - key.length),
@@ -75,13 +70,20 @@ export function readHeaders(options: Settings, tls: boolean): HeaderEffects {
           ? todo(option, "routes do not answer CORS requests. Let the application do it")
           : note(option, "left out, as no origin is allowed"),
       );
-    } else if (SET_BY_ROUTES.test(key)) {
-      effects.remarks.push(note(option, "routes set this header themselves"));
-    } else {
-      (HARMLESS.test(key) ? effects.remarks : effects.closedBy).push(
-        todo(option, "not translated"),
-      );
+    } else if (key.startsWith("customrequestheaders.")) {
+      const header = key.slice("customrequestheaders.".length);
+      const isScheme = header === "x-forwarded-proto" && option.value === (tls ? "https" : "http");
+      if (isScheme || header === "connection" || header === "upgrade") {
+        effects.remarks.push(note(option, "routes set this header themselves"));
+      } else {
+        (HARMLESS.test(header) ? effects.remarks : effects.closedBy).push(
+          todo(option, "routes cannot set or remove a header of requests"),
+        );
+      }
     }
+  }
+  if ([...options].every(([key, { value }]) => !key.includes(".") && /^(?:false)?$/i.test(value))) {
+    effects.closedBy.push(todo(firstOf(options), "Traefik rejects `headers` that set nothing"));
   }
   return effects;
 }

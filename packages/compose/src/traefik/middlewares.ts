@@ -1,10 +1,14 @@
 // Translates the middlewares of a router. One that is not known here closes its routes.
 import { MIDDLEWARES_MAX } from "../limits.ts";
+import { isSubnet } from "../stack/route-keys.ts";
 import { readHeaders } from "./headers.ts";
+import { MIDDLEWARE, review } from "./options.ts";
+import { protectsNothing } from "./redirects.ts";
 import {
-  asWritten,
   byName,
   firstOf,
+  isEnabled,
+  isSpelledAsIn,
   isTrue,
   itemsOf,
   note,
@@ -20,17 +24,24 @@ export interface Password {
   readonly options: Settings;
 }
 
+/** The options of a `redirectRegex`, and what the middlewares before it do. */
+export interface Redirect extends Pick<Effects, "allow" | "headers"> {
+  readonly options: Settings;
+  /** What a route that redirects to another host name lacks. */
+  readonly remarks: readonly Remark[];
+}
+
 /** What the middlewares of a router do together. */
 export interface Effects {
   password?: Password;
-  allow?: Setting;
+  allow?: Setting | undefined;
   /** The prefixes to strip. */
   strip?: Setting;
   compress?: true;
-  maxBody?: string;
+  maxBody?: Setting;
   redirectsToHttps?: boolean;
-  /** The options of each `redirectRegex`. */
-  readonly redirects: Settings[];
+  /** Each `redirectRegex` that may change the host name, or be a protection. */
+  readonly redirects: Redirect[];
   /** The name and value of each response header, by its name in lower case. */
   readonly headers: Map<string, readonly [string, string]>;
   /** The names of the middlewares, with their providers. */
@@ -39,19 +50,6 @@ export interface Effects {
   /** The reasons for which the router's routes must refuse all requests. */
   readonly closedBy: Remark[];
 }
-
-/** The middlewares that admit the same clients as a route without them. */
-const LEFT_OUT = new Map<string, readonly [typeof note, string]>([
-  ["retry", [note, "routes try another task by themselves"]],
-  ["circuitbreaker", [note, "left out. Routes use only ready tasks"]],
-  ["contenttype", [note, "left out. Routes pass on the content type of the task"]],
-  ["errors", [todo, "routes have no custom error pages"]],
-  ["ratelimit", [todo, "the route is open WITHOUT this limit. Let the application limit requests"]],
-  [
-    "inflightreq",
-    [todo, "the route is open WITHOUT this limit. Let the application limit requests"],
-  ],
-]);
 
 /**
  * Applies lists of middlewares in their order.
@@ -75,6 +73,9 @@ export function applyMiddlewares(
     if (list.references?.some(({ start }) => start >= 0)) {
       effects.remarks.push(note(list, "translated with the present values of its variables"));
     }
+    if (/(?:^|,)\s*,|,\s*$/.test(list.value)) {
+      effects.closedBy.push(todo(list, "Traefik rejects a list with an empty name"));
+    }
     for (const item of itemsOf(list)) {
       const [name = "", own = provider] = item
         .toLowerCase()
@@ -85,19 +86,27 @@ export function applyMiddlewares(
         effects.closedBy.push(todo(list, "the chain contains itself, or is too long"));
         return;
       }
-      if (settings === undefined) {
+      if (settings === undefined || !isSpelledAsIn(firstOf(settings), "middlewares", item)) {
         effects.closedBy.push(
           todo(list, `${item} is not defined exactly once in the project, and may be a protection`),
         );
+        continue;
       }
-      for (const [kind, options] of byName(settings ?? new Map())) {
+      const { remarks, closedBy } = review(MIDDLEWARE, settings);
+      if (!effects.redirectsToHttps) effects.remarks.push(...remarks);
+      effects.closedBy.push(...closedBy);
+      const kinds = [...byName(settings)].filter(([, options]) => isEnabled(options));
+      if (kinds.length !== 1) {
+        effects.closedBy.push(
+          todo(firstOf(settings), "Traefik rejects a middleware that has not exactly one kind"),
+        );
+      }
+      for (const [kind, options] of kinds) {
         if (kind === "chain") applyAll(options.get("middlewares"), own);
-        else if (
-          !apply(effects, { name: own === "docker" ? name : `${name}-${own}`, kind, options, tls })
-        ) {
-          effects.closedBy.push(
-            ...[...options.values()].map((each) => todo(each, "not translated")),
-          );
+        else if (!effects.redirectsToHttps) {
+          const key = own === "docker" ? name : `${name}-${own}`;
+          const problem = apply(effects, { name: key, kind, options, tls });
+          if (problem !== undefined) effects.closedBy.push(todo(firstOf(options), problem));
         }
       }
     }
@@ -106,52 +115,64 @@ export function applyMiddlewares(
   return effects;
 }
 
-/** Adds the effect of one middleware. Returns false if routes have nothing like it. */
+/** Adds the effect of one middleware, or returns why its routes must be closed. */
 function apply(
   effects: Effects,
   { name, kind, options, tls }: Password & { readonly kind: string; readonly tls: boolean },
-): boolean {
-  /** Sets an effect of which a route has only one, unless an option is unknown. */
+): string | undefined {
   const once = <K extends "password" | "allow" | "strip">(
     key: K,
     value: Effects[K],
-    known: RegExp,
-  ): boolean => {
-    const isRepeated =
-      effects[key] !== undefined && JSON.stringify(effects[key]) !== JSON.stringify(value);
-    if (value === undefined || isRepeated) return false;
+  ): string | undefined => {
+    if (value === undefined) return "its main option is missing or empty";
+    // A second check of the same password or addresses changes nothing, but a second strip does.
+    const isSame = key !== "strip" && JSON.stringify(effects[key]) === JSON.stringify(value);
+    if (effects[key] !== undefined && !isSame)
+      return "a route has only one middleware of this kind";
     effects[key] = value;
-    return [...options.keys()].every((option) => known.test(option));
+    return undefined;
   };
+  const listOf = (key: string): Setting | undefined =>
+    itemsOf(options.get(key)).length > 0 ? options.get(key) : undefined;
   switch (kind) {
     case "basicauth":
-      return once("password", { name, options }, /^(?:users|usersfile|realm|removeheader)$/);
+      return once("password", (listOf("users") ?? listOf("usersfile")) && { name, options });
     case "ipallowlist":
     case "ipwhitelist":
-      return (
-        itemsOf(options.get("sourcerange")).length > 0 &&
-        once("allow", options.get("sourcerange"), /^(?:sourcerange|rejectstatuscode)$/)
-      );
+      return itemsOf(options.get("sourcerange")).every(isSubnet)
+        ? once("allow", listOf("sourcerange"))
+        : "Traefik rejects a range that is no IP address or subnet";
     case "stripprefix":
-      return once("strip", options.get("prefixes"), /^(?:prefixes|forceslash)$/);
+      return once("strip", listOf("prefixes"));
     case "redirectregex":
-      effects.redirects.push(options);
-      return true;
-    case "redirectscheme":
-      if (options.get("scheme")?.value !== "https") return !tls;
-      effects.redirectsToHttps = !tls;
-      return true;
+      addRedirect(effects, options);
+      return undefined;
+    case "redirectscheme": {
+      const [scheme, port] = [options.get("scheme")?.value, options.get("port")];
+      const isUsualPort = ["", scheme === "https" ? "443" : "80"].includes(port?.value ?? "");
+      if (scheme === (tls ? "https" : "http") && isUsualPort) return undefined;
+      if (tls || scheme !== "https") return "routes redirect only from HTTP to HTTPS";
+      if (port && !isUsualPort) effects.remarks.push(todo(port, "routes redirect to port 443"));
+      effects.redirectsToHttps = true;
+      return undefined;
+    }
     case "compress":
-    case "buffering":
-      for (const [key, option] of options) {
-        if (key === "maxrequestbodybytes" && Number(option.value) > 0) {
-          effects.maxBody = asWritten(option);
-        } else if (key !== "") {
-          effects.remarks.push(note(option, "left out: routes have no such option"));
-        }
+      effects.compress = true;
+      return options.has("excludedcontenttypes") && options.has("includedcontenttypes")
+        ? "Traefik rejects excluded content types beside included ones"
+        : undefined;
+    case "buffering": {
+      const limit = options.get("maxrequestbodybytes");
+      const bytes = Number(limit?.value);
+      if (limit && bytes > 0 && bytes < Number(effects.maxBody?.value ?? Infinity)) {
+        effects.maxBody = limit;
       }
-      if (kind === "compress" && options.get("")?.value !== "false") effects.compress = true;
-      return true;
+      return undefined;
+    }
+    case "retry":
+      return Number(options.get("attempts")?.value) > 0
+        ? undefined
+        : "Traefik rejects `retry` without attempts";
     case "headers": {
       const { headers, remarks, closedBy } = readHeaders(options, tls);
       // The first middleware sees a response last.
@@ -163,12 +184,26 @@ function apply(
       if (!tls && isTrue(options.get("sslredirect"))) effects.redirectsToHttps = true;
       effects.remarks.push(...remarks);
       effects.closedBy.push(...closedBy);
-      return true;
+      return undefined;
     }
-    default: {
-      const [remark, text = ""] = LEFT_OUT.get(kind) ?? [];
-      if (remark) effects.remarks.push(remark(firstOf(options), text));
-      return remark !== undefined;
-    }
+    default:
+      // The review of its options has said what becomes of it.
+      return undefined;
   }
+}
+
+function addRedirect(effects: Effects, options: Settings): void {
+  const about = options.get("regex") ?? firstOf(options);
+  if (protectsNothing(options)) {
+    effects.remarks.push(
+      todo(about, "routes cannot redirect a single path, so the application gets these requests"),
+    );
+    return;
+  }
+  const { allow, headers, password, strip } = effects;
+  const remarks = [...effects.remarks];
+  if (password) remarks.push(todo(about, "the route redirects without asking for the password"));
+  if (strip) remarks.push(todo(about, "the route redirects without stripping the prefix"));
+  if (!options.has("permanent")) remarks.push(note(about, "the redirects of routes are permanent"));
+  effects.redirects.push({ options, allow, headers: new Map(headers), remarks });
 }

@@ -1,5 +1,5 @@
 // What one router does with the requests to a host and path, in the terms of a route.
-import type { Password } from "./middlewares.ts";
+import type { Effects, Password } from "./middlewares.ts";
 import { isRedirected, redirectTarget } from "./redirects.ts";
 import type { Router } from "./routers.ts";
 import { type Literal, trimPath, valuesOf } from "./rule.ts";
@@ -38,17 +38,8 @@ export function outcomeOf(
 ): Outcome | undefined {
   const { effects, backend, tls } = router;
   const closedBy = [...effects.closedBy];
-  const common = {
-    allow:
-      effects.allow &&
-      (effects.allow.references?.length ? asWritten(effects.allow) : itemsOf(effects.allow)),
-    response_headers:
-      effects.headers.size > 0
-        ? Object.fromEntries([...effects.headers.values()].sort(([a], [b]) => a.localeCompare(b)))
-        : undefined,
-  };
   const scheme = tls ? "https" : "http";
-  for (const options of effects.redirects) {
+  for (const { options, remarks, ...before } of effects.redirects) {
     const target = redirectTarget(options, `${scheme}://${host}`);
     if (target === host && !tls) return undefined;
     const service = "service" in backend ? backend.service : router.owner;
@@ -59,8 +50,8 @@ export function outcomeOf(
       // A redirect that the proxy's labels define may live on any service.
       return {
         service: service ?? "",
-        keys: { redirect, ...common },
-        remarks: effects.remarks,
+        keys: { redirect, ...commonKeys(before) },
+        remarks,
         closedBy,
       };
     }
@@ -82,11 +73,27 @@ export function outcomeOf(
   const stripped = itemsOf(effects.strip).find((prefix) => `${path}/`.startsWith(prefix));
   return {
     service: backend.service,
-    keys: { ...backend.keys, compress: effects.compress, max_body: effects.maxBody, ...common },
+    keys: {
+      ...backend.keys,
+      compress: effects.compress,
+      max_body: effects.maxBody && asWritten(effects.maxBody),
+      ...commonKeys(effects),
+    },
     password: effects.password,
     stripped: stripped === undefined || stripped === "/" ? undefined : trimPath(stripped),
     remarks: [...backend.remarks, ...effects.remarks],
     closedBy,
+  };
+}
+
+/** The keys that a redirect can also have. */
+function commonKeys({ allow, headers }: Pick<Effects, "allow" | "headers">): Outcome["keys"] {
+  return {
+    allow: allow && (allow.references?.length ? asWritten(allow) : itemsOf(allow)),
+    response_headers:
+      headers.size > 0
+        ? Object.fromEntries([...headers.values()].sort(([a], [b]) => a.localeCompare(b)))
+        : undefined,
   };
 }
 

@@ -26,7 +26,7 @@ export function secretOf(
   const [users, usersFile] = [options.get("users"), options.get("usersfile")];
   const mounted =
     proxy && usersFile && !users ? sourceOf(proxy.mounts, usersFile.value) : undefined;
-  if (mounted !== undefined && mounted.content === undefined) {
+  if (mounted?.file !== undefined) {
     const file = escaped(relative(project.directory, mounted.file));
     return {
       key,

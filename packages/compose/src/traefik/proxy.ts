@@ -1,145 +1,252 @@
-// Finds the Traefik service of a project, and reads its configuration.
+// Reads the configuration of a project's Traefik. What cannot be seen closes all routes.
+import { posix } from "node:path";
 import type { Project } from "../model/project.ts";
 import type { Service } from "../model/service.ts";
-import { listFolder, type MountedFile, mountsOf, readSettings, sourceOf } from "./proxy-files.ts";
-import { below, note, type Remark, type Setting, type Settings, todo } from "./settings.ts";
+import type { Container } from "./find-proxy.ts";
+import { type Review, review, reviewDynamic, STATIC } from "./options.ts";
+import { readFlags, type Word } from "./proxy-command.ts";
+import {
+  hasFile,
+  listFolder,
+  type Mounts,
+  mountsOf,
+  parseSettings,
+  readText,
+  sourceOf,
+} from "./proxy-files.ts";
+import {
+  below,
+  firstOf,
+  isEnabled,
+  isTrue,
+  note,
+  type Setting,
+  type Settings,
+  todo,
+} from "./settings.ts";
+import { staticFromVersion1 } from "./version-1.ts";
 
-/** The Traefik service of a project. */
-export interface Proxy {
+/** The Traefik service of a project. If `closedBy` has reasons, no route may be open. */
+export interface Proxy extends Review {
+  readonly key: string;
   readonly service: Service;
   /** What Traefik calls the static configuration: entry points and providers. */
   readonly settings: Settings;
   /** The routers, middlewares and TLS options of the file provider. */
   readonly dynamic: Settings;
-  readonly mounts: ReadonlyMap<string, MountedFile>;
-  readonly remarks: readonly Remark[];
-  /** The reasons for which no router may become an open route. */
-  readonly closedBy: readonly Remark[];
+  /** Those that read labels. Like `isVersion1`, it is undefined without `settings`. */
+  readonly providers: readonly ("docker" | "swarm")[] | undefined;
+  readonly isVersion1: boolean | undefined;
+  readonly mounts: Mounts;
 }
 
-const DEFAULT_FILES = ["/etc/traefik/traefik", "/traefik"].flatMap((base) =>
-  ["toml", "yaml", "yml"].map((extension) => `${base}.${extension}`),
-);
-
-/** The remarks on settings of the proxy whose counterpart belongs to the swarm, or is missing. */
-const ADVICE: readonly (readonly [RegExp, typeof note, string])[] = [
-  [
-    /^certificatesresolvers\./,
-    note,
-    "the swarm orders certificates after `swarm-node certificate authority set`",
-  ],
-  [
-    /\.(?:forwardedheaders|proxyprotocol)\.trustedips$/,
-    note,
-    "name these with `swarm-node route proxies set`",
-  ],
-  [
-    /^providers\.\w+\.defaultrule$/,
-    todo,
-    "not translated. Add routes to the services without a rule",
-  ],
-  [
-    /^providers\.(?!docker|swarm|file|providersthrottle)/,
-    todo,
-    "the routers of this provider were not read",
-  ],
-  [/^(?:tcp|udp)\.routers\./, todo, "routes carry only HTTP. Publish the port instead"],
-  [
-    /^tls\.(?:certificates|stores)\./,
-    todo,
-    "the swarm issues its own certificates. To keep yours, add `certificate` and `key` to the routes",
-  ],
-];
-
-/** Whether a service runs Traefik. */
-export function isProxy(key: string, { image, command }: Service): boolean {
-  return (
-    /(?:^|\/)traefik(?:[:@][^/]*)?$/.test(image ?? key) ||
-    (command ?? []).some((word) => /^--providers\.(?:docker|swarm)\b/i.test(word))
-  );
+/** The state of {@link readProxy}. */
+interface Reading extends Container, Review {
+  readonly project: Project;
+  readonly mounts: Mounts;
+  readonly place: Setting["place"];
+  /** The working directory. */
+  readonly folder: string;
 }
+
+const OFFICIAL_IMAGE =
+  /^(?:(?:docker\.io\/)?(?:library\/)?|ghcr\.io\/traefik\/|public\.ecr\.aws\/docker\/library\/)traefik(?:[:@]|$)|^scratch$/;
+
+/** In files and variables, Traefik 2 and 3 ignore all that starts otherwise. */
+const STATIC_ROOT =
+  /^(?:global|(?:tcp)?serverstransport|entrypoints|providers|api|metrics|ping|(?:access)?log|tracing|hostresolver|certificatesresolvers|experimental|core|spiffe|ocsp)(?:\.|$)/;
+const DYNAMIC_ROOT = /^(?:http|tcp|udp|tls)(?:\.|$)/;
+
+/** The settings whose values decide who gets which requests. */
+const DECISIVE =
+  /\.(?:middlewares|options|constraints|exposedbydefault|directory|filename|address)$/;
 
 /** Reads the configuration of a Traefik service. */
-export async function readProxy(project: Project, key: string, service: Service): Promise<Proxy> {
-  const place = project.locate(["services", key]);
-  const mounts = mountsOf(project.model, service);
-  const remarks: Remark[] = [];
-  const closedBy: Remark[] = [];
-  const read = async (path: string): Promise<Settings> => {
-    const { settings, unread } = await readSettings(sourceOf(mounts, path));
-    const file = { name: path, place };
-    if (unread === "harmless") {
-      remarks.push(note(file, "not read, as it is not plain YAML. It names no protection"));
-    } else if (unread === "missing") {
-      closedBy.push(todo(file, "not found in the project, and it may protect any router"));
-    } else if (unread) closedBy.push(todo(file, "not plain YAML, and it may protect any router"));
-    return new Map(settings);
+export async function readProxy(project: Project, container: Container): Promise<Proxy> {
+  const { key, service, image } = container;
+  const reading: Reading = {
+    ...container,
+    project,
+    mounts: mountsOf(project, service, image.files),
+    place: project.locate(["services", key]),
+    folder: service.working_dir ?? image.folder,
+    remarks: [],
+    closedBy: [],
   };
-
-  // Traefik uses only the first that exists: a file, flags, or variables.
-  const flags = flagsOf(service, place);
-  const [named] = ["configfile", "c"].flatMap((flag) => flags.get(flag)?.value ?? []);
-  const file = named ?? (await findDefaultFile(mounts));
-  const inline = [flags, variablesOf(service, place)].find((each) =>
-    [...each.keys()].some((name) => /^(?:providers|docker)\b/.test(name)),
-  );
-  const settings =
-    inline && file === undefined ? inline : await read(file ?? "/etc/traefik/traefik.yml");
-  // Traefik 1 has all settings of an entry point in the value of one flag.
-  if (
-    flags.has("entrypoints") &&
-    /\s(?:auth\.|whitelist|ca:)/i.test(service.command?.join(" ") ?? "")
-  ) {
-    closedBy.push(todo({ name: "--entrypoints", place }, "its protection is not translated"));
+  const { mounts, remarks, closedBy } = reading;
+  const about = { name: `services.${key}`, place: reading.place };
+  if (image.unread !== undefined) closedBy.push(todo(about, image.unread));
+  else if (!OFFICIAL_IMAGE.test(image.base)) {
+    remarks.push(note(about, `a configuration file inside the image ${image.base} is not read`));
   }
 
-  const provider = below(settings, "providers.file");
+  const { settings, isVersion1 } = await readStatic(reading);
+  const dynamic = await readDynamic(reading, below(settings, "providers.file"));
+  for (const found of [review(STATIC, settings), reviewDynamic(dynamic)]) {
+    remarks.push(...found.remarks);
+    closedBy.push(...found.closedBy);
+  }
+  for (const [name, setting] of settings) {
+    const unset = setting.references?.find(({ value }) => value === undefined);
+    if (unset && DECISIVE.test(name)) closedBy.push(todo(setting, `${unset.written} has no value`));
+  }
+  const isOn = (name: string): boolean => isEnabled(below(settings, `providers.${name}`));
+  const docker = isTrue(settings.get("providers.docker.swarmmode")) ? "swarm" : "docker";
+  const providers: Proxy["providers"] = [
+    ...(isOn("docker") ? ([docker] as const) : []),
+    ...(isOn("swarm") ? (["swarm"] as const) : []),
+  ];
+  if (providers.length === 0 && closedBy.length === 0) {
+    closedBy.push(todo(about, "the project shows no configuration in which Traefik reads labels"));
+  }
+  const known = providers.length > 0 ? { providers, isVersion1 } : undefined;
+  return {
+    key,
+    service,
+    settings,
+    dynamic,
+    providers: known?.providers,
+    isVersion1: known?.isVersion1,
+    mounts,
+    remarks,
+    closedBy,
+  };
+}
+
+/** Traefik uses only the first that exists: a file, flags, or variables. Traefik 1 merges them. */
+async function readStatic(reading: Reading): Promise<{ settings: Settings; isVersion1: boolean }> {
+  const { key, mounts, place, remarks, closedBy } = reading;
+  const command = commandOf(reading);
+  const flags = readFlags(command);
+  // The script of the official image counts as Traefik, unless the project has replaced it.
+  const runsScript =
+    mounts.has("/entrypoint.sh") && !/(?:^|\/)traefik$/.test(reading.service.entrypoint?.[0] ?? "");
+  if (flags === undefined || runsScript) {
+    const text = "its command may configure Traefik in ways that cannot be read. Use plain flags";
+    closedBy.push(todo({ name: `services.${key}`, place }, text));
+  }
+  const inline = new Map([...(flags ?? [])].filter(([name]) => name !== "configfile"));
+  const variables = variablesOf(reading);
+  const path = flags?.get("configfile")?.value ?? (await findDefaultFile(reading));
+  const file = path === undefined ? undefined : await readFile(reading, path, false);
+  if ([inline, file].some((each) => each && below(each, "docker").size > 0)) {
+    return {
+      settings: staticFromVersion1(new Map([...(file ?? []), ...inline])),
+      isVersion1: true,
+    };
+  }
+  const [used = new Map<string, Setting>(), ...unused] = [
+    ...(file ? [file] : []),
+    ...[inline, variables].filter(({ size }) => size > 0),
+  ];
+  for (const each of unused) {
+    const text = `Traefik ignores this and the like, as it has ${path ?? "flags"}`;
+    remarks.push(note(firstOf(each), text));
+  }
+  if (used !== file) return { settings: used, isVersion1: false };
+  const stray = [...file].find(([name]) => !STATIC_ROOT.test(name));
+  if (stray) remarks.push(note(stray[1], "Traefik does not read this as static configuration"));
+  return { settings: withRoot(STATIC_ROOT, file), isVersion1: false };
+}
+
+async function findDefaultFile(reading: Reading): Promise<string | undefined> {
+  const { mounts, folder, place, closedBy } = reading;
+  const environment = environmentOf(reading);
+  const folders = [
+    "/etc/traefik",
+    environment.get("XDG_CONFIG_HOME") ?? "/",
+    `${environment.get("HOME") ?? "/root"}/.config`,
+    folder,
+  ];
+  for (const each of folders) {
+    const paths = ["toml", "yaml", "yml"].map((end) => posix.join(each, `traefik.${end}`));
+    const found = await Promise.all(paths.map((path) => hasFile(mounts, path)));
+    if (found.includes(true)) return paths[found.indexOf(true)];
+    if (found.includes(undefined)) {
+      const name = found.every((has) => has === undefined) ? each : paths[found.indexOf(undefined)];
+      const text =
+        "not in the project, and Traefik prefers a configuration file there to its flags";
+      closedBy.push(todo({ name: name ?? each, place }, text));
+      break;
+    }
+  }
+  return undefined;
+}
+
+/** Of two objects with the same name, Traefik keeps that of the first file. */
+async function readDynamic(reading: Reading, provider: Settings): Promise<Settings> {
   const folder = provider.get("directory")?.value;
-  const single = provider.get("filename")?.value ?? [];
-  const paths =
-    folder === undefined ? [single].flat() : ((await listFolder(mounts, folder)) ?? [folder]);
+  const paths = folder
+    ? ((await listFolder(reading.mounts, posix.resolve(reading.folder, folder))) ?? [folder])
+    : [provider.get("filename")?.value || []].flat();
   const dynamic = new Map<string, Setting>();
+  const objectOf = (name: string): string => name.split(".", 3).join(".");
   for (const path of paths) {
-    for (const [name, setting] of await read(path)) dynamic.set(name, setting);
+    const defined = new Set([...dynamic.keys()].map(objectOf));
+    for (const [name, setting] of withRoot(DYNAMIC_ROOT, await readFile(reading, path, true))) {
+      if (!defined.has(objectOf(name))) dynamic.set(name, setting);
+      else reading.remarks.push(note(setting, "Traefik uses the definition in an earlier file"));
+    }
   }
-  for (const [pattern, remark, text] of ADVICE) {
-    const [, setting] = [...settings, ...dynamic].find(([name]) => pattern.test(name)) ?? [];
-    if (setting) remarks.push(remark(setting, text));
-  }
-  return { service, settings, dynamic, mounts, remarks, closedBy };
+  return dynamic;
 }
 
-async function findDefaultFile(mounts: Proxy["mounts"]): Promise<string | undefined> {
-  const mounted = await listFolder(mounts, "/etc/traefik");
-  return DEFAULT_FILES.find((path) => mounted?.includes(path) === true || mounts.has(path));
+async function readFile(reading: Reading, path: string, isDynamic: boolean): Promise<Settings> {
+  const { mounts, folder, place, remarks, closedBy } = reading;
+  const source = sourceOf(mounts, posix.resolve(folder, path));
+  const text = await readText(source);
+  const about = { name: path, place };
+  if (text === undefined) {
+    closedBy.push(todo(about, "not found in the project, and it may protect any router"));
+  } else if (isDynamic && /^[^#\n]*\{\{/m.test(text)) {
+    // A middleware of such a file closes the routes that name it.
+    if (/routers|client(?:auth|ca)/i.test(text)) {
+      closedBy.push(todo(about, "a template cannot be read, and this may protect any router"));
+    } else remarks.push(todo(about, "a template cannot be read. This one names no router"));
+  } else {
+    const settings = await parseSettings(text, path, source?.file ?? path);
+    if (settings) return settings;
+    closedBy.push(todo(about, "not valid YAML or TOML, and it may protect any router"));
+  }
+  return new Map();
 }
 
-/** Reads `--name=value`, `--name value` and `--name`, also within the script of a shell. */
-function flagsOf({ entrypoint, command }: Service, place: Setting["place"]): Settings {
-  const line = [...(entrypoint ?? []), ...(command ?? [])].join(" ").replace(/\\\n/g, " ");
-  return new Map(
-    line
-      .split(/(?:^|\s)--?(?=[a-z])/i)
-      .slice(1)
-      .map((flag) => {
-        const [, name = "", value = ""] = /^([^=\s]*)[=\s]?(.*)/s.exec(flag) ?? [];
-        return [
-          name.toLowerCase(),
-          { name: `--${name}`, value: value.trim() || "true", place },
-        ] as const;
-      })
-      // With a value that is no file, `-c` is that of a shell.
-      .filter(([name, { value }]) => name !== "c" || /^\S+\.(?:toml|ya?ml)$/.test(value)),
+function withRoot(root: RegExp, settings: Settings): Settings {
+  return new Map([...settings].filter(([name]) => root.test(name)));
+}
+
+function commandOf({ project, key, service, image }: Reading): Word[] {
+  const inherited = { ...image, command: service.entrypoint ? [] : image.command };
+  return (["entrypoint", "command"] as const).flatMap((part) =>
+    (service[part] ?? inherited[part] ?? []).map((value, index) => {
+      const path = ["services", key, part, index];
+      // A command in one string has the references of all its words.
+      const isOwn = project.referencesAt?.(path.slice(0, -1)).length === 0 || /[=,]$/.test(value);
+      const references = isOwn ? project.referencesAt?.(path) : [];
+      return { value, place: project.locate(path), references };
+    }),
   );
 }
 
-function variablesOf({ environment = {} }: Service, place: Setting["place"]): Settings {
-  return new Map(
-    Object.entries(environment)
-      .filter(([name]) => name.startsWith("TRAEFIK_"))
-      .map(([name, value]) => [
-        name.slice("TRAEFIK_".length).replaceAll("_", ".").toLowerCase(),
-        { name, value: value ?? "", place },
-      ]),
-  );
+function environmentOf({ service, image }: Reading): Map<string, string | null> {
+  return new Map([...image.environment, ...Object.entries(service.environment ?? {})]);
+}
+
+function variablesOf(reading: Reading): Settings {
+  const { project, key, place } = reading;
+  const variables = [...environmentOf(reading)]
+    .filter(([name]) => name.startsWith("TRAEFIK_"))
+    .map(([name, value]): [string, Setting] => [
+      name.slice("TRAEFIK_".length).replaceAll("_", ".").toLowerCase(),
+      {
+        name,
+        value: value ?? "",
+        place,
+        references:
+          value === null
+            ? [{ written: name, value: undefined, start: 0 }]
+            : project.referencesAt?.(["services", key, "environment", name]),
+      },
+    ]);
+  return withRoot(STATIC_ROOT, new Map(variables));
 }

@@ -3,6 +3,7 @@ import { type Backend, backendOf, servesProxy } from "./backend.ts";
 import { entrancesOf } from "./entry-points.ts";
 import type { LabelledService } from "./labels.ts";
 import { applyMiddlewares, type Effects } from "./middlewares.ts";
+import { review, ROUTER } from "./options.ts";
 import type { Proxy } from "./proxy.ts";
 import { parseRule, type Rule } from "./rule.ts";
 import {
@@ -29,9 +30,6 @@ export interface Router {
   /** The key of the application with the router's labels. */
   readonly owner: string | undefined;
 }
-
-const KNOWN =
-  /^(?:rule|rulesyntax|priority|entrypoints|middlewares|service|tls|tls\.(?:certresolver|options|domains.*)|observability\..*)$/;
 
 /** Reads the routers of labels and files, with the highest priority first. */
 export function readRouters(
@@ -67,9 +65,7 @@ export function readRouters(
         );
         continue;
       }
-      const unknown = [...settings].flatMap(([key, each]) =>
-        KNOWN.test(key) ? [] : [todo(each, "not translated")],
-      );
+      const unknown = [...review(ROUTER, settings).closedBy, ...(owner?.closedBy ?? [])];
       for (const { tls, middlewares: first, closedBy } of entrancesOf(settings, proxy, found)) {
         const effects = applyMiddlewares(
           [
@@ -80,6 +76,10 @@ export function readRouters(
           tls,
         );
         effects.closedBy.push(...unknown, ...closedBy, ...(proxy?.closedBy ?? []));
+        // Such a router gets no route that could carry its remarks.
+        if (effects.redirectsToHttps || settings.get("service")?.value === "noop@internal") {
+          remarks.push(...effects.remarks);
+        }
         // The application gets the paths of the dashboard.
         if (
           /^(?!noop).*@internal$/.test(settings.get("service")?.value ?? "") &&

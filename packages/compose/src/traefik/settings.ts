@@ -65,6 +65,20 @@ export function isTrue(setting: Setting | undefined): boolean {
   return /^(?:1|t|true)$/i.test(setting?.value.trim() ?? "");
 }
 
+/** Whether a group of options, such as `tls`, is present and not switched off. */
+export function isEnabled(group: Settings): boolean {
+  return group.size > 0 && /^(?:true)?$/i.test(group.get("")?.value ?? "");
+}
+
+/**
+ * Whether a reference has the letter case of the name in a setting, such as `Auth` in
+ * `middlewares.Auth.basicAuth.users`. Traefik ignores the case of options, but not that of names.
+ */
+export function isSpelledAsIn({ name }: Setting, section: string, reference: string): boolean {
+  const written = new RegExp(`\\b${section}\\.([^.]+)`, "i").exec(name)?.[1];
+  return written === undefined || written === reference.replace(/@.*/, "");
+}
+
 /** Escapes a text for a Compose file. */
 export function escaped(text: string): string {
   return text.replaceAll("$", () => "$$");

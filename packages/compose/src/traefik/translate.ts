@@ -1,11 +1,12 @@
 import { ComposeError, formatNotice } from "../errors.ts";
 import { namedOf } from "../load/complete-service.ts";
 import type { Project } from "../model/project.ts";
-import { isExposed, readLabels, remarksOnOtherLabels } from "./labels.ts";
+import { findProxy } from "./find-proxy.ts";
+import { hasLabels, isExposed, parseLabels, readLabels } from "./labels.ts";
 import type { Route } from "./outcome.ts";
 import { createDocument, printOverride, routeNode } from "./override.ts";
 import { type PasswordSecret, secretOf } from "./passwords.ts";
-import { isProxy, type Proxy, readProxy } from "./proxy.ts";
+import { type Proxy, readProxy } from "./proxy.ts";
 import { ownNetworks, removalsOf, reset } from "./removal.ts";
 import { buildRoutes } from "./route-table.ts";
 import { readRouters } from "./routers.ts";
@@ -26,25 +27,19 @@ export interface TraefikOverride {
  *   `variable` if a label needs a variable that is not set.
  */
 export async function translateTraefik(project: Project): Promise<TraefikOverride> {
-  const all = Object.entries(project.model.services).map(([key, service]) =>
-    readLabels(project, key, service, isProxy(key, service)),
-  );
-  const labelled = all.filter((each) => each.isProxy || each.labels.size > 0);
-  const proxies = all.filter((each) => each.isProxy);
-  const [first, second] = proxies;
-  if (!labelled.some((each) => !each.isProxy)) {
+  const { container, doubts } = await findProxy(project);
+  const written = Object.entries(project.model.services);
+  if (!written.some(([key, service]) => key !== container?.key && hasLabels(service))) {
     throw new ComposeError(
       "unsupported",
       "no application in the project has labels of Traefik. Name the files that have them with -f, and their profiles with --profile.",
     );
   }
-  if (first && second) {
-    const message = `both ${first.key} and ${second.key} run Traefik. Leave one of them out, with its applications.`;
-    throw new ComposeError("unsupported", message, project.locate(["services", second.key]));
-  }
-  const proxy = first && (await readProxy(project, first.key, first.service));
-  const remarks = [...(proxy?.remarks ?? [])];
-  if (proxy === undefined) {
+  const proxy = container && (await readProxy(project, container));
+  const remarks = [...doubts, ...(proxy ? [...proxy.remarks, ...proxy.closedBy] : [])];
+  const all = written.map((entry) => readLabels(project, entry, proxy, remarks));
+  const labelled = all.filter((each) => each.isProxy || hasLabels(each.service));
+  if (proxy === undefined && doubts.length === 0) {
     remarks.push(
       note(
         { name: "services", place: undefined },
@@ -52,8 +47,9 @@ export async function translateTraefik(project: Project): Promise<TraefikOverrid
       ),
     );
   }
-  const exposed = labelled.filter((each) => isExposed(each, proxy, remarks));
-  remarks.push(...exposed.flatMap(remarksOnOtherLabels));
+  const exposed = labelled
+    .filter((each) => isExposed(each, proxy, remarks))
+    .map((each) => parseLabels({ ...each, closedBy: doubts }, proxy, remarks));
   const routes = buildRoutes(readRouters(exposed, proxy, remarks), remarks);
   remarks.push(...routes.flatMap(remarksOn));
   if (routes.length === 0) {
@@ -67,7 +63,7 @@ export async function translateTraefik(project: Project): Promise<TraefikOverrid
     routes.find(({ service }) => service !== "")?.service ??
     labelled.find((each) => !each.isProxy)?.key;
   const services = all.flatMap(({ key, service }): [string, unknown][] => {
-    if (key === first?.key) return [[key, reset()]];
+    if (key === proxy?.key) return [[key, reset()]];
     const own = routes.filter((route) => (route.service || holder) === key);
     if (own.length > 0 && service["x-routes"] !== undefined) {
       const message = `${key} has both x-routes and labels of Traefik. Remove one of them.`;
@@ -75,10 +71,7 @@ export async function translateTraefik(project: Project): Promise<TraefikOverrid
     }
     const nodes = own.map((route) => routeNode(document, route, secrets.get(route)?.key));
     const keys = {
-      ...removalsOf(
-        service,
-        proxies.map((each) => each.key),
-      ),
+      ...removalsOf(service, proxy ? [proxy.key] : []),
       "x-routes": nodes.length > 0 ? nodes : undefined,
     };
     return Object.values(keys).some((value) => value !== undefined) ? [[key, keys]] : [];

@@ -57,7 +57,6 @@ test.each([
     { "traefik.toml": '[entryPoints.a.http]\nmiddlewares = ["a"]' },
   ],
   [proxy([], { command: [] }), {}],
-  [proxy([], { command: ["--docker", "--entrypoints=Name:a Auth.Basic.Users:a:b"] }), {}],
 ])("a protection in the proxy closes the route: %j %j", async (traefik, files) => {
   const web = app(HOST, "routers.a.tls=true");
   const { routes } = await convert({ services: { traefik, web } }, { files });

@@ -10,7 +10,7 @@ test("a project deploys with the override alone, and keeps its variables", async
     `services:
   edge:
     image: traefik:v3
-    command: --providers.docker --entrypoints.web.address=:80 --entrypoints.tls.address=:443
+    command: --providers.docker --providers.swarm --entrypoints.web.address=:80 --entrypoints.tls.address=:443
     ports: ["80:80", "443:443"]
     networks: [public]
     labels:
@@ -110,7 +110,14 @@ test.each([
   [["routers.a.tls=true"], [], undefined],
   [["routers.a.entrypoints=web"], ["--entrypoints.websecure.http.tls"], false],
   [[], ["--entrypoints.websecure.http.tls.certresolver=le"], undefined],
-  [[], ["--entrypoints.web.http.redirections.entrypoint.to=websecure"], undefined],
+  [
+    [],
+    [
+      "--entrypoints.web.http.redirections.entrypoint.to=websecure",
+      "--entrypoints.websecure.http.tls",
+    ],
+    undefined,
+  ],
 ])("with the labels %j and the flags %j, tls is %s", async (labels, flags, tls) => {
   const services = { traefik: proxy(flags), web: app(HOST, ...labels) };
   expect(await convert({ services })).toMatchObject({ todos: [] });
@@ -172,7 +179,7 @@ test.each([
   "traefik.http.middlewares.m.ratelimit.average=5",
   "traefik.http.middlewares.m.headers.accessControlAllowOriginList=*",
 ])("%s is named", async (label) => {
-  const { labels } = app(HOST, "routers.a.middlewares=m", "middlewares.m.compress=true") as {
+  const { labels } = app(HOST, ...(label.includes(".m.") ? ["routers.a.middlewares=m"] : [])) as {
     labels: string[];
   };
   const web = { image: "app", expose: [80], labels: [...labels, label] };
