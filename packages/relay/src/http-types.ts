@@ -52,14 +52,20 @@ export interface Route {
    * `X-Forwarded-Prefix`. Default: they get the whole path.
    */
   readonly stripPrefix?: string | undefined;
-  /** Whether text responses are compressed with gzip. Default: false. */
+  /**
+   * Whether text responses are compressed with gzip. A strong `ETag` then gets a suffix, which
+   * targets do not see in conditional requests. Default: false.
+   */
   readonly compress?: boolean | undefined;
   /**
    * Addresses or subnets, as in {@link TrustedProxies.subnets}. Other clients get status 403, so an
    * empty list refuses all. Default: all are allowed.
    */
   readonly allow?: readonly string[] | undefined;
-  /** Headers of every response, by name. They replace the target's; an empty value removes it. */
+  /**
+   * Headers of every response, by name. They replace the target's, except that `Vary` is added; an
+   * empty value removes it. They never make an error cacheable.
+   */
   readonly responseHeaders?: Readonly<Record<string, string>> | undefined;
 }
 
