@@ -1,4 +1,5 @@
 // Translates the middlewares of a router. One that is not known here closes its routes.
+import { BlockList, isIPv6 } from "node:net";
 import { MIDDLEWARES_MAX } from "../limits.ts";
 import { isSubnet } from "../stack/route-keys.ts";
 import { readHeaders } from "./headers.ts";
@@ -139,9 +140,9 @@ function apply(
       return once("password", (listOf("users") ?? listOf("usersfile")) && { name, options });
     case "ipallowlist":
     case "ipwhitelist":
-      return itemsOf(options.get("sourcerange")).every(isSubnet)
-        ? once("allow", listOf("sourcerange"))
-        : "Traefik rejects a range that is no IP address or subnet";
+      return (
+        checkRanges(itemsOf(options.get("sourcerange"))) ?? once("allow", listOf("sourcerange"))
+      );
     case "stripprefix":
       return once("strip", listOf("prefixes"));
     case "redirectregex":
@@ -190,6 +191,18 @@ function apply(
       // The review of its options has said what becomes of it.
       return undefined;
   }
+}
+
+/** Returns why an allow list would admit other clients than in Traefik. */
+function checkRanges(ranges: readonly string[]): string | undefined {
+  if (!ranges.every(isSubnet)) return "Traefik rejects a range that is no IP address or subnet";
+  const subnets = new BlockList();
+  for (const [address = "", bits] of ranges.map((range) => range.split("/"))) {
+    if (isIPv6(address) && Number(bits) < 96) subnets.addSubnet(address, Number(bits), "ipv6");
+  }
+  return subnets.check("::ffff:0:0", "ipv6") && !ranges.includes("0.0.0.0/0")
+    ? "in a route, a subnet such as ::/0 also admits all of IPv4. Write 2000::/3"
+    : undefined;
 }
 
 function addRedirect(effects: Effects, options: Settings): void {

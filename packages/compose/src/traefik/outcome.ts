@@ -65,7 +65,10 @@ export function outcomeOf(
     );
     if (!isForOthers || isRedirected(options, `${scheme}://${host}`)) {
       closedBy.push(
-        todo(firstOf(options), "routes redirect only to another host name, with the same path"),
+        todo(
+          options.get("regex") ?? firstOf(options),
+          "routes redirect only to another host name, with the same path",
+        ),
       );
     }
   }

@@ -41,10 +41,11 @@ export function readFlags(command: readonly Word[]): Settings | undefined {
   for (let word = words.shift(); word; word = words.shift()) {
     const [, name, inline] = /^--?([^=\s]+)(?:=(.*)|\s*)$/s.exec(word.value) ?? [];
     if (name === undefined) return undefined;
-    const next = inline === undefined && /^[^-]/.test(words[0]?.value ?? "") && words.shift();
+    const hasNext = inline === undefined && /^[^-]/.test(words[0]?.value ?? "");
+    const next = hasNext ? words.shift() : undefined;
     const key = name === "c" ? "configfile" : name.toLowerCase();
     const earlier = LIST.test(key) ? flags.get(key) : undefined;
-    const { value, place, references = [] } = next || { ...word, value: inline ?? "true" };
+    const { value, place, references = [] } = next ?? { ...word, value: inline ?? "true" };
     flags.set(key, {
       name: `--${name}`,
       value: earlier ? `${earlier.value},${value}` : value,

@@ -19,6 +19,7 @@ import {
   firstOf,
   isEnabled,
   isTrue,
+  itemsOf,
   note,
   type Setting,
   type Settings,
@@ -178,7 +179,7 @@ async function readDynamic(reading: Reading, provider: Settings): Promise<Settin
   const folder = provider.get("directory")?.value;
   const paths = folder
     ? ((await listFolder(reading.mounts, posix.resolve(reading.folder, folder))) ?? [folder])
-    : [provider.get("filename")?.value || []].flat();
+    : itemsOf(provider.get("filename"));
   const dynamic = new Map<string, Setting>();
   const objectOf = (name: string): string => name.split(".", 3).join(".");
   for (const path of paths) {

@@ -35,13 +35,23 @@ export function protectsNothing(options: Settings): boolean {
   const pattern = (options.get("regex")?.value ?? "").replace(/\\([./:-])/g, "$1");
   const parts = pattern.match(PART) ?? [];
   if (parts.some((part) => /^[|()]/.test(part) && !/^\(.*\)/s.test(part))) return false;
-  // All that is optional or has alternatives becomes a gap.
-  const required = parts.map((part) => (/^(?:.|\([\w./-]+\))$/.test(part) ? part : " ")).join("");
   return (
-    /\/\.well-known(?:\/(?![?*])|\$)/.test(required.replace(/[()]/g, "")) ||
+    requiredText(parts).includes("/.well-known") ||
     ROOT_ONLY.test(pattern.replace(/\((?:\?:)?|\)(?![?*+])/g, "")) ||
     addsSlash(parts, options.get("replacement")?.value ?? "")
   );
+}
+
+/** The text that each match has, with a space for all that is optional or has alternatives. */
+function requiredText(parts: readonly string[]): string {
+  if (parts.includes("|")) return " ";
+  return parts
+    .map((part) => {
+      const group = /^\((?:\?:)?(.*)\)$/s.exec(part)?.[1];
+      if (group !== undefined) return requiredText(group.match(PART) ?? []);
+      return part.length === 1 ? part : " ";
+    })
+    .join("");
 }
 
 /** Whether the replacement repeats each part of the pattern, and ends with one more slash. */
@@ -53,7 +63,7 @@ function addsSlash(parts: readonly string[], replacement: string): boolean {
     return /^\((?!\?).*\)$/s.test(part) ? `\${${number}}` : part;
   });
   const plain = (url: string): string => url.replace(/^\^?(?:https?\??:)?/, "");
-  const expected = `${plain(repeated.slice(0, -1).join(""))}/`;
+  const expected = `${plain(repeated.slice(0, -1).join("")).replace(/\/\?$/, "")}/`;
   return parts.at(-1) === "$" && plain(replacement.replace(/\$(\d+)\b/g, "$${$1}")) === expected;
 }
 

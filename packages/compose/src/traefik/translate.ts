@@ -47,6 +47,10 @@ export async function translateTraefik(project: Project): Promise<TraefikOverrid
       ),
     );
   }
+  for (const [key, service] of Object.entries(project.inactiveServices ?? {})) {
+    const about = { name: `services.${key}`, place: project.locate(["services", key]) };
+    if (hasLabels(service)) remarks.push(note(about, "left out, as its profile is not active"));
+  }
   const exposed = labelled
     .filter((each) => isExposed(each, proxy, remarks))
     .map((each) => parseLabels({ ...each, closedBy: doubts }, proxy, remarks));
