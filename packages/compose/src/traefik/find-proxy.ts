@@ -46,7 +46,7 @@ export async function findProxy(project: Project): Promise<FoundProxy> {
         ),
       ),
     ...inactive
-      .filter((each) => runsTraefik(each) || isNamed(each))
+      .filter((each) => runsTraefik(each) || isNamed(each) || mayRunTraefik(each, false))
       .map((each) =>
         doubt(each, "may run Traefik, but its profile is not active. Name that with --profile"),
       ),
@@ -90,11 +90,15 @@ function mayRunTraefik(container: Container, isMissing: boolean): boolean {
     service.volumes?.some(({ source }) => /(?:docker|podman)\.sock$/.test(source ?? "")) === true;
   const signs = [takesWebPort(service), seesEngine, isNamed(container)].filter(Boolean).length;
   if (!isMissing) return takesWebPort(service) && signs > 1;
+  const isApplication = labels.some(([name]) => /^traefik\..*\.rule$/i.test(name));
+  const mayListen =
+    service.network_mode === "host" ||
+    service.ports?.some(({ target }) => target === 80 || target === 443) === true;
   return (
     signs > 1 ||
+    container.key === "traefik" ||
     labels.some(([, value]) => /^(?!noop)\w+@internal$/.test(value)) ||
-    (takesWebPort(service) && !labels.some(([name]) => /^traefik\..*\.rule$/i.test(name))) ||
-    container.key === "traefik"
+    (!isApplication && (takesWebPort(service) || (mayListen && signs > 0)))
   );
 }
 

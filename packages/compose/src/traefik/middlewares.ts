@@ -128,8 +128,9 @@ function apply(
     if (value === undefined) return "its main option is missing or empty";
     // A second check of the same password or addresses changes nothing, but a second strip does.
     const isSame = key !== "strip" && JSON.stringify(effects[key]) === JSON.stringify(value);
-    if (effects[key] !== undefined && !isSame)
+    if (effects[key] !== undefined && !isSame) {
       return "a route has only one middleware of this kind";
+    }
     effects[key] = value;
     return undefined;
   };
@@ -146,6 +147,9 @@ function apply(
     case "stripprefix":
       return once("strip", listOf("prefixes"));
     case "redirectregex":
+      if (/\(\?<?[=!]|\\[1-9]/.test(options.get("regex")?.value ?? "")) {
+        return "Traefik rejects a pattern with a lookaround or a backreference";
+      }
       addRedirect(effects, options);
       return undefined;
     case "redirectscheme": {

@@ -1,6 +1,6 @@
 // What one router does with the requests to a host and path, in the terms of a route.
 import type { Effects, Password } from "./middlewares.ts";
-import { isRedirected, redirectTarget } from "./redirects.ts";
+import { isRedirected, keepsScheme, redirectTarget } from "./redirects.ts";
 import type { Router } from "./routers.ts";
 import { type Literal, trimPath, valuesOf } from "./rule.ts";
 import { asWritten, firstOf, itemsOf, type Remark, todo } from "./settings.ts";
@@ -47,11 +47,16 @@ export function outcomeOf(
       const redirect =
         hosts.get(target)?.written ??
         asWritten(options.get("replacement") ?? firstOf(options), target);
+      // A redirect within the swarm has the scheme of its target's route.
+      const schemes =
+        hosts.has(target) || keepsScheme(options, `${scheme}://${host}`)
+          ? []
+          : [todo(firstOf(options), `the route redirects to ${target} with ${scheme}`)];
       // A redirect that the proxy's labels define may live on any service.
       return {
         service: service ?? "",
         keys: { redirect, ...commonKeys(before) },
-        remarks,
+        remarks: [...remarks, ...schemes],
         closedBy,
       };
     }

@@ -21,6 +21,11 @@ export function redirectTarget(options: Settings, origin: string): string | unde
   return new Set(targets).size === 1 ? targets[0] : undefined;
 }
 
+/** Whether the middleware sends the requests for `origin` to an address with the same scheme. */
+export function keepsScheme(options: Settings, origin: string): boolean {
+  return rewrite(options, `${origin}/`)?.split(":")[0] === origin.split(":")[0];
+}
+
 /** Whether the middleware redirects the root of `origin` or another sample. */
 export function isRedirected(options: Settings, origin: string): boolean {
   return samplesOf(options, origin).some((path) => rewrite(options, origin + path) !== undefined);

@@ -204,6 +204,8 @@ test.each([
   ["^https?://a\\.test/app/?$", "https://a.test/app/", "to do"],
   ["^https://([^/]+)/?$", "https://$1/admin/", "to do"],
   ["(?i)^https://A.test/(?P<rest>.*)", "https://b.test/${rest}", "note"],
+  ["^https://a.test/(.*)", "http://b.test/$1", "to do"],
+  ["^https://a.test/(?!<)(.*)", "https://b.test/$1", "closed"],
   ["/admin.*", "/", "closed"],
   ["^(.*)/admin$", "$1/", "closed"],
   ["^(.*)/admin.*$", "$1/admin/", "closed"],

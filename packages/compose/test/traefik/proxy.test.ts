@@ -79,6 +79,8 @@ describe("an allow list of the entry point", () => {
     { image: "mirror.test/edge" },
     { image: "mirror.test/traefik" },
     { image: "mirror.test/edge-traefik", ports: [], volumes: [SOCKET] },
+    { image: "mirror.test/edge", ports: ["8443:443"], volumes: [SOCKET] },
+    { image: "mirror.test/edge", volumes: [SOCKET], profiles: ["production"] },
     { image, command: OPEN, profiles: ["production"] },
     { image, command: OPEN, entrypoint: "/start.sh", volumes: ["./conf/start.sh:/start.sh"] },
     { image, command: ["sh", "-c", `envsubst </a >/traefik.yml; traefik ${OPEN.join(" ")}`] },
