@@ -8,6 +8,7 @@ export { assert } from "./helpers/assert.ts";
 export { Backoff, backoffMs, type BackoffRange } from "./helpers/backoff.ts";
 export { type PeriodicWork, runPeriodically } from "./helpers/periodic.ts";
 export {
+  createConcurrencyLimiter,
   oneAtATime,
   orAborted,
   orTimeout,

@@ -3,9 +3,12 @@
 // files or an old copy. So the node remembers which mount had the data.
 import { resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { type PeriodicWork, runPeriodically } from "@waggle/swarm-state/internal";
+import {
+  createConcurrencyLimiter,
+  type PeriodicWork,
+  runPeriodically,
+} from "@waggle/swarm-state/internal";
 import { logFailure } from "../base/log-failure.ts";
-import { createConcurrencyLimiter } from "../base/waits.ts";
 import type { AgentClock } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
 import { isEmptyFolder } from "../system/files.ts";

@@ -1,7 +1,7 @@
 import { close, open, read } from "node:fs";
 import type { FileHandle } from "node:fs/promises";
 import type { LogSearch } from "@waggle/swarm-state";
-import { createConcurrencyLimiter } from "../base/waits.ts";
+import { createConcurrencyLimiter } from "@waggle/swarm-state/internal";
 import { logSlicer } from "../execution/time-slicers.ts";
 import type { LogLine } from "../executor.ts";
 import { createRecordFinder, needleOf } from "./find-records.ts";

@@ -1,8 +1,13 @@
 import { type FileHandle, mkdir, open, readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Task } from "@waggle/swarm-state";
-import { logOriginOf, oneAtATime, orTimeout, singleFlight } from "@waggle/swarm-state/internal";
-import { createConcurrencyLimiter } from "../base/waits.ts";
+import {
+  createConcurrencyLimiter,
+  logOriginOf,
+  oneAtATime,
+  orTimeout,
+  singleFlight,
+} from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import { AgentError } from "../errors.ts";
 import { readDiskSpace } from "../system/disk-space.ts";

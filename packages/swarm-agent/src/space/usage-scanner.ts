@@ -1,7 +1,6 @@
 import { access, constants } from "node:fs/promises";
 import type { DiskReport, DiskUse } from "@waggle/swarm-state";
-import { orTimeout, singleFlight } from "@waggle/swarm-state/internal";
-import { createConcurrencyLimiter } from "../base/waits.ts";
+import { createConcurrencyLimiter, orTimeout, singleFlight } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import { followLinks, isRemote, type DiskProbe } from "../disks/locate.ts";
 import { MEASURE_MS_MAX } from "../docker/limits.ts";

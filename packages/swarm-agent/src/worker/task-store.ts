@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import type { Task, TaskStatus } from "@waggle/swarm-state";
 import { type Schema, taskSchema, taskStatusSchema } from "@waggle/swarm-state/schema";
+import { createConcurrencyLimiter } from "@waggle/swarm-state/internal";
 import { Locks } from "../base/locks.ts";
 import { isTaskId } from "../base/task-id.ts";
-import { createConcurrencyLimiter } from "../base/waits.ts";
 import { AgentError, textOf } from "../errors.ts";
 import { RECORDS_AT_ONCE_MAX } from "../limits.ts";
 import { ignoreMissing } from "../system/files.ts";

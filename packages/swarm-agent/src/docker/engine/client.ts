@@ -1,8 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { availableParallelism } from "node:os";
-import { forwardAbort, orTimeout } from "@waggle/swarm-state/internal";
+import { createConcurrencyLimiter, forwardAbort, orTimeout } from "@waggle/swarm-state/internal";
 import { textAt } from "../../base/json.ts";
-import { createConcurrencyLimiter } from "../../base/waits.ts";
 import type { AgentClock } from "../../clock.ts";
 import { ExecutorError, textOf } from "../../errors.ts";
 import {

@@ -1,7 +1,12 @@
 import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { orAborted, orTimeout, withDeadline } from "@waggle/swarm-state/internal";
-import { createConcurrencyLimiter, untilAborted } from "../../base/waits.ts";
+import {
+  createConcurrencyLimiter,
+  orAborted,
+  orTimeout,
+  withDeadline,
+} from "@waggle/swarm-state/internal";
+import { untilAborted } from "../../base/waits.ts";
 import type { AgentClock } from "../../clock.ts";
 import { readText } from "../../system/files.ts";
 import type { EngineClient } from "../engine/client.ts";
