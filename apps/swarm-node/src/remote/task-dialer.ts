@@ -1,8 +1,15 @@
 import type { Duplex } from "node:stream";
-import { setTimeout as sleep } from "node:timers/promises";
 import { isClientError, type PortForward } from "@waggle/client";
+import { systemClock } from "@waggle/client/internal";
+import { createConcurrencyLimiter, sleep } from "@waggle/swarm-state/internal";
 
-/** How long a connection to `port-forward` waits for a replaced task, or for another manager. */
+/**
+ * Connections of `port-forward` that are on their way to the task at the same time. Others wait in
+ * the order of their arrival, so a burst overloads neither the nodes nor the task's backlog.
+ */
+const FORWARD_OPENING_MAX = 8;
+
+/** How long a connection waits for a replaced task, another manager, or room on the manager. */
 const FORWARD_WAIT_MS = 30_000;
 
 /** Interval at which a waiting connection looks for the task. */
@@ -24,28 +31,49 @@ export function isDenied(error: unknown): boolean {
 /** Connects to a port of a service. When its task or the manager is gone, it finds another. */
 export class TaskDialer {
   readonly #options: TaskDialerOptions;
+  readonly #inTurn = createConcurrencyLimiter(FORWARD_OPENING_MAX);
   #session: Promise<PortForward>;
+  #connectedAtMs = 0;
+  #lastError: unknown;
 
   constructor(first: PortForward, options: TaskDialerOptions) {
     this.#options = options;
     this.#session = Promise.resolve(first);
   }
 
-  /** Tries for `FORWARD_WAIT_MS`, while `isWanted`. @throws the last error. */
-  async connect(isWanted: () => boolean): Promise<Duplex> {
+  /**
+   * Waits for its turn, and tries while `isWanted`. Gives up when `FORWARD_WAIT_MS` have passed in
+   * which no connection has reached the task.
+   * @throws the last error.
+   */
+  connect(isWanted: () => boolean): Promise<Duplex> {
+    const beganAtMs = systemClock.now();
+    const isLate = (): boolean =>
+      systemClock.now() > Math.max(beganAtMs, this.#connectedAtMs) + FORWARD_WAIT_MS;
+    return this.#inTurn(() => {
+      this.#options.signal.throwIfAborted();
+      if (isLate()) throw this.#lastError;
+      return this.#keepTrying(() => isWanted() && !isLate());
+    });
+  }
+
+  async #keepTrying(mayRetry: () => boolean): Promise<Duplex> {
     const { open, onWaiting, signal } = this.#options;
-    const deadlineMs = performance.now() + FORWARD_WAIT_MS;
     for (let attempt = 1; ; attempt += 1) {
       const session = this.#session;
       try {
-        return await (await session).connect();
+        const stream = await (await session).connect();
+        this.#connectedAtMs = systemClock.now();
+        return stream;
       } catch (error) {
-        const isBusy = isClientError(error) && error.status === 429;
-        if (isBusy || isDenied(error) || !isWanted() || performance.now() > deadlineMs) throw error;
-        // The first failure only shows that the session is outdated.
+        this.#lastError = error;
+        if (isDenied(error) || !mayRetry()) throw error;
+        // The first failure may only show that the session is outdated.
         if (attempt === 2) onWaiting(error);
-        if (attempt > 1) await sleep(FORWARD_RETRY_MS, undefined, { signal });
+        if (attempt > 1) await sleep(systemClock, FORWARD_RETRY_MS, signal);
         signal.throwIfAborted();
+        // A manager at its limit has room again when a connection ends.
+        if (isClientError(error) && error.status === 429) continue;
       }
       // Connections that wait at the same time share the new session.
       if (this.#session !== session) continue;

@@ -1,5 +1,7 @@
 import { type Task, type TaskAccess, TaskAccessError } from "@waggle/swarm-state";
-import { messageOf } from "../base/errors.ts";
+import { codeOf, messageOf } from "../base/errors.ts";
+import { DIAL_TIMEOUT_MS } from "../peer/limits.ts";
+import type { DialQueue } from "../peer/network/dial-queue.ts";
 import { dialNode } from "../peer/network/dial.ts";
 import { type ProtocolName, PROTOCOLS } from "../peer/network/protocols.ts";
 import type { NodeState } from "../membership/node-state.ts";
@@ -10,7 +12,12 @@ import { createRemoteAccess } from "../protocols/task-access/client.ts";
  * Reaches a task from this manager, on any node.
  * @throws TaskAccessError `unavailable`, `unimplemented`
  */
-export function connectTask({ member }: NodeState, task: Task, signal: AbortSignal): TaskAccess {
+export function connectTask(
+  { member }: NodeState,
+  dials: DialQueue,
+  task: Task,
+  signal: AbortSignal,
+): TaskAccess {
   const node = member?.manager?.store.view().get("node", task.nodeId);
   if (member === undefined || node?.description === undefined || node.status.state === "down") {
     throw new TaskAccessError(
@@ -24,10 +31,14 @@ export function connectTask({ member }: NodeState, task: Task, signal: AbortSign
     throw new TaskAccessError("unimplemented", message);
   }
   const dial = (protocol: ProtocolName) =>
-    dialNode(member.network, node, protocol, { signal }).catch((cause: unknown) => {
-      const message = `cannot reach the task's node ${hostname}, so nothing changed: ${messageOf(cause)}`;
-      throw new TaskAccessError("unavailable", message, { cause });
-    });
+    dials
+      .run(node.id, () => dialNode(member.network, node, protocol, { signal }), signal)
+      .catch((cause: unknown) => {
+        const isLate = codeOf(cause) === "aborted" && !signal.aborted;
+        const why = isLate ? `no answer within ${DIAL_TIMEOUT_MS / 1_000} s` : messageOf(cause);
+        const message = `cannot reach the task's node ${hostname}, so nothing changed: ${why}`;
+        throw new TaskAccessError("unavailable", message, { cause });
+      });
   const taskId = task.id;
   return {
     ...createRemoteAccess({

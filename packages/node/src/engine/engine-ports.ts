@@ -5,6 +5,7 @@ import type { Clock } from "../base/clock.ts";
 import { NodeError } from "../base/errors.ts";
 import { engineSocketOf } from "../base/setup.ts";
 import { fetchDiskReport } from "../protocols/data/calls.ts";
+import { DialQueue } from "../peer/network/dial-queue.ts";
 import { dialNode } from "../peer/network/dial.ts";
 import { readTaskLogs, ignoreAbsentTask } from "../protocols/logs/client.ts";
 import { createDialPacer, type DialPacer } from "../protocols/logs/dial-pacer.ts";
@@ -25,6 +26,7 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
   // are slow.
   const facts = machine.facts();
   const usage = createUsageClient(clock);
+  const dials = new DialQueue(clock);
   return {
     control: () => manager()?.control,
     events: () => manager()?.monitor.events,
@@ -35,7 +37,7 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
     logs: createLogsPort(context, state),
     tasks: {
       access: async (task, { signal }) =>
-        (await import("./connect-task.ts")).connectTask(state, task, signal),
+        (await import("./connect-task.ts")).connectTask(state, dials, task, signal),
     },
     localTasks: () => {
       const agent = state.member?.agent;

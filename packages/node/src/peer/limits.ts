@@ -19,6 +19,15 @@ export const STREAM_MESSAGES_MAX = 256;
 export const DIAL_TIMEOUT_MS = 3_000;
 
 /**
+ * Connections for `exec`, `cp` and `port-forward` that a manager opens to one node at the same
+ * time. Others wait for their turn.
+ */
+export const CONCURRENT_DIALS_MAX = 8;
+
+/** Time after which such a connection no longer gets its turn. */
+export const DIAL_WAIT_MS = 45_000;
+
+/**
  * Connections to earlier leaders that are kept, because calls may wait on them. If there are more,
  * the oldest is closed and its calls fail.
  */
