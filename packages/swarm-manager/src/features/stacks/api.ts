@@ -206,8 +206,9 @@ export interface StackReads {
 export interface StackWrites {
   /**
    * Begins a deployment, which the leader then carries out. If nothing would change, returns the
-   * latest one, which keeps its source. While another one is in progress, a spec without `force` is
-   * refused as `unavailable`.
+   * latest one, which keeps its source. If that is still in progress, it takes over `timeoutMs`,
+   * `withoutPoint` and an `onFailure` of `stop`. While another one is in progress, a spec without
+   * `force` is refused as `unavailable`.
    */
   deployStack(request: DeployRequest): Promise<Deployment>;
   /**

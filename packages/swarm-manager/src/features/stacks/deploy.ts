@@ -14,6 +14,7 @@ import { beginRestoringData } from "./data/rollback-steps.ts";
 import { beginDeployment, recordsSource } from "./deployments.ts";
 import { requireNoAwaitedJob } from "./earlier-jobs.ts";
 import { writeFile } from "./files.ts";
+import { joinDeployment } from "./join-deployment.ts";
 import { type Proposal, buildProposal, runningContent } from "./proposal.ts";
 import { simulateDeployment } from "./dry-run.ts";
 import { Rollout } from "./rollout.ts";
@@ -60,7 +61,10 @@ export async function deployStack(
     return isSame && latest.state === "deployed" && !hasWork ? { latest } : { latest, proposal };
   });
   const { latest, proposal } = checked;
-  if (proposal === undefined) return checked.latest;
+  if (proposal === undefined) {
+    if (checked.latest.state !== "deploying") return checked.latest;
+    return store.update((tx) => joinDeployment(tx, checked.latest, request));
+  }
   const version = latest?.number ?? 0;
   requireVersion(name, version, request.version);
   const { pins } = await locateData(context, store.view(), proposal.content);

@@ -58,6 +58,25 @@ describe("a deployment", () => {
     expect(await refused(run.submit(shop("2"), { version: 0 }))).toMatch(/in the meantime/);
   });
 
+  test.each([
+    ["a shorter timeout", {}, { timeoutMs: 2_000 }, ["2 failed", "3 deployed as 1"]],
+    ["a longer timeout", { timeoutMs: 2_000 }, { timeoutMs: 3_600_000 }, ["2 deploying"]],
+    ["no rollback", { timeoutMs: 2_000 }, { onFailure: "stop" }, ["2 failed"]],
+    [
+      "no defaults",
+      { timeoutMs: 2_000, onFailure: "stop" },
+      { onFailure: "rollback" },
+      ["2 failed"],
+    ],
+  ] as const)("in progress takes %s from a repeat", async (_what, first, repeat, outcome) => {
+    const run = await StagedStack.start();
+    await run.deploy(stack([service("web")]));
+    const slow = stack([service("web", "slow")]);
+    await run.submit(slow, first);
+    await run.pass(500);
+    expect(await run.deploy(slow, repeat)).toEqual(["1 deployed", ...outcome]);
+  });
+
   test("runs a job again only if it has changed or failed", async () => {
     const run = await StagedStack.start();
     await run.deploy(stack([job("seed", "crash")]));

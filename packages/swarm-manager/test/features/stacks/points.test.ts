@@ -41,3 +41,15 @@ test("managers with the state version 13 store nothing about points, and refuse 
     contentTooNew(view, "failoverVolume", { name: "rows" })?.stateVersion,
   ]).toEqual([14, 14, 14, undefined]);
 });
+
+test("a deployment that waits for its point continues when it is repeated without one", async () => {
+  const { staged } = await StagedData.start();
+  await staged.deploy(shop("app:1"));
+  await staged.submit(shop("app:2"));
+  await staged.pass(2_000);
+  expect(staged.latest).toMatchObject({ state: "deploying", point: { volumes: ["rows"] } });
+  expect(await staged.deploy(shop("app:2"), { withoutPoint: true })).toEqual([
+    "1 deployed",
+    "2 deployed",
+  ]);
+});
