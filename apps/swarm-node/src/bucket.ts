@@ -36,7 +36,7 @@ export interface BucketOptions {
 export async function readBucketAccess(
   url: string,
   { endpoint, region = "us-east-1", credentialsFile, credentialsProfile, caFile }: BucketOptions,
-  io: Pick<CliIo, "signal" | "env">,
+  io: Pick<CliIo, "signal" | "env" | "err">,
 ) {
   if (endpoint === undefined || credentialsFile === undefined) {
     throw new InvalidArgumentError(
@@ -55,7 +55,7 @@ export async function readBucketAccess(
 export async function readCredentials(
   path: string,
   profile: string | undefined,
-  io: Pick<CliIo, "signal" | "env">,
+  io: Pick<CliIo, "signal" | "env" | "err">,
 ) {
   return parseCredentials(await readSecret(path, io), profile);
 }

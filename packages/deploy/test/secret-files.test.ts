@@ -1,5 +1,6 @@
+import { execFileSync } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
-import { rm, symlink, writeFile } from "node:fs/promises";
+import { mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Client } from "@waggle/client";
 import { loadProject } from "@waggle/compose";
@@ -168,6 +169,24 @@ secrets: { b: { file: key } }`;
   ]);
 });
 
+test("names what it cannot read, unless that is not sent", async () => {
+  const files = { Dockerfile: COPY_ALL, ".dockerignore": "ignored", key: KEY };
+  const { directory, ship } = await setup(BUILD, files);
+  // Permissions do not stop root, but a path that is too long does.
+  const name = "n".repeat(250);
+  const nest = `for _ in $(seq 20); do touch ${name}.key; mkdir ${name}; cd -P ${name}; done`;
+  for (const folder of ["sent", "ignored"]) {
+    execFileSync("bash", ["-ec", `mkdir ${folder}; cd ${folder}; ${nest}`], { cwd: directory });
+  }
+  const warnings = await ship().finally(() =>
+    execFileSync("rm", ["-r", "sent", "ignored"], { cwd: directory }),
+  );
+  expect(warnings.map((text) => text.replace(/(\/n{250})+/g, "/…"))).toEqual([
+    expect.stringContaining("key (a backup key"),
+    expect.stringContaining("for secrets: sent/….key (ENAMETOOLONG), sent/… (ENAMETOOLONG). Make"),
+  ]);
+});
+
 describe("the record", () => {
   test("has the real paths of regular files, also of commands that run at once", async () => {
     const folder = await folderWith({ a: "", b: "" });
@@ -178,7 +197,7 @@ describe("the record", () => {
     expect(await readRecordedFiles(env)).toEqual(new Set([join(folder, "a"), join(folder, "b")]));
   });
 
-  test("forgets deleted files when it is full, and never fails", async () => {
+  test("forgets deleted files when it is full, and says if it cannot be written", async () => {
     const folder = await folderWith({ old: "", new: "", "waggle/secret-files": "" });
     const env = { XDG_STATE_HOME: folder };
     const gone = Array.from({ length: SECRET_FILES_RECORDED_MAX }, (_, at) => `${folder}/${at}\n`);
@@ -187,7 +206,16 @@ describe("the record", () => {
     expect([...(await readRecordedFiles(env))]).toEqual([`${folder}/old`, `${folder}/new`]);
     await rm(join(folder, "waggle"), { recursive: true });
     await writeFile(join(folder, "waggle"), "no folder");
-    await recordSecretFile(join(folder, "new"), env);
+    await expect(recordSecretFile(join(folder, "new"), env)).rejects.toThrow("EEXIST");
     expect(await readRecordedFiles(env)).toEqual(new Set());
+  });
+
+  test("gives a warning if it cannot be read, and the search continues", async () => {
+    const { env, ship } = await setup(PROCESS, { key: KEY });
+    await mkdir(join(env.HOME, ".local/state/waggle/secret-files"), { recursive: true });
+    expect(await ship()).toEqual([
+      expect.stringContaining("secret-files could not be read (EISDIR)"),
+      expect.stringContaining("key (a backup key"),
+    ]);
   });
 });

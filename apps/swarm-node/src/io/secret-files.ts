@@ -1,22 +1,33 @@
 // Commands record each secret file that they use, so that `deploy` names it before sending it.
 import { dirname, resolve } from "node:path";
+import { messageOf } from "../errors.ts";
 import type { CliIo } from "./cli-io.ts";
 import { readText } from "./read-file.ts";
 
 /** Like `readText`, for a file that holds a secret. @throws InvalidArgumentError */
-export async function readSecret(path: string, io: Pick<CliIo, "signal" | "env">): Promise<string> {
+export async function readSecret(
+  path: string,
+  io: Pick<CliIo, "signal" | "env" | "err">,
+): Promise<string> {
   const text = await readText(path, io);
   await recordSecret(path, io);
   return text;
 }
 
 /**
- * Records that a file holds a secret. Never rejects. For `-`, Linux tells which file was redirected
+ * Records that a file holds a secret. A failure is only a warning. For `-`, Linux tells which file was redirected
  * to standard input.
  */
-export async function recordSecret(path: string, { env }: Pick<CliIo, "env">): Promise<void> {
+export async function recordSecret(
+  path: string,
+  { env, err }: Pick<CliIo, "env" | "err">,
+): Promise<void> {
   const { recordSecretFile } = await import("@waggle/deploy/internal");
-  await recordSecretFile(path === "-" ? "/dev/stdin" : path, env);
+  await recordSecretFile(path === "-" ? "/dev/stdin" : path, env).catch((error: unknown) =>
+    err(
+      `Warning: could not record that this file holds a secret (${messageOf(error)}). \`deploy\` may not notice if it enters an image or a bundle.\n`,
+    ),
+  );
 }
 
 /** Records a secret file that a command has created, and warns if it is in a Compose project. */

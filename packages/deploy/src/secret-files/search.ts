@@ -2,6 +2,7 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { readdir, realpath } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { codeOf } from "@waggle/client/internal";
 import type { Project } from "@waggle/compose";
 import {
   type IgnoreMatch,
@@ -12,8 +13,9 @@ import {
 import type { Deployment } from "../deployment.ts";
 import { aborted } from "../errors.ts";
 import { SECRET_SEARCH_BYTES_MAX, SECRET_SEARCH_FILES_MAX } from "../limits.ts";
+import { isAbsence } from "./absence.ts";
 import { recognize, type Secret } from "./recognize.ts";
-import { readRecordedFiles } from "./record.ts";
+import { readRecordedFiles, recordOf } from "./record.ts";
 
 /** Large folders that tools fill. The keys in them are those of other projects' tests. */
 const NOT_SEARCHED = new Set([".git", "node_modules", "site-packages"]);
@@ -32,7 +34,14 @@ export interface SecretFile extends Secret {
   readonly isInProject: boolean;
 }
 
-/** Finds the secret files in the folders of a project. Skips what it cannot read. */
+/** What a search has found in a folder. */
+export interface SearchResult {
+  readonly found: readonly SecretFile[];
+  /** Files and folders that may hold secrets. `what` is the code of the error. */
+  readonly unreadable: readonly SecretFile[];
+}
+
+/** Finds the secret files in the folders of a project. */
 export class SecretSearch {
   readonly #signal: AbortSignal;
   readonly #known: KnownFiles;
@@ -45,22 +54,36 @@ export class SecretSearch {
     this.#known = known;
   }
 
-  static async open({ env, signal }: Deployment, { model, files }: Project): Promise<SecretSearch> {
+  static async open(
+    { env, signal, emit }: Deployment,
+    { model, files }: Project,
+  ): Promise<SecretSearch> {
     const secrets = Object.values(model.secrets ?? {}).flatMap(({ file }) => file ?? []);
+    const recorded = await readRecordedFiles(env).catch((error: unknown) => {
+      const message = `Warning: ${recordOf(env)} could not be read (${codeOf(error)}), so files that you have used as secrets are recognized only by their content`;
+      emit({ type: "warning", message });
+      return new Set<string>();
+    });
     return new SecretSearch(signal, {
-      recorded: await readRecordedFiles(env),
+      recorded,
       secrets: await realPathsOf(secrets),
       loaded: await realPathsOf(files),
     });
   }
 
   /** Searches a folder, except for what the rules of a `.dockerignore` exclude. */
-  async find(folder: string, rules: readonly IgnoreRule[] = []): Promise<SecretFile[]> {
+  async find(folder: string, rules: readonly IgnoreRule[] = []): Promise<SearchResult> {
     const { recorded, secrets, loaded } = this.#known;
+    // If the folder has no real path, listing it fails too.
     const root = await realpath(folder).catch(() => folder);
     const found: SecretFile[] = [];
+    const unreadable: SecretFile[] = [];
+    const skip = (name: string, error: unknown): void => {
+      const isInProject = secrets.has(`${root}/${name}`) || loaded.has(`${root}/${name}`);
+      if (!isAbsence(error)) unreadable.push({ name, what: codeOf(error), isInProject });
+    };
     let reads = 0;
-    for await (const names of listBreadthFirst(root, rules)) {
+    for await (const names of listBreadthFirst(root, rules, skip)) {
       if (this.#signal.aborted) throw aborted();
       for (const name of names) {
         const path = `${root}/${name}`;
@@ -70,30 +93,32 @@ export class SecretSearch {
         if (reads >= SECRET_SEARCH_FILES_MAX && !isTelling) continue;
         reads += 1;
         if (reads % READS_PER_TURN === 0) await setImmediate();
-        const content = this.#recognize(path);
+        const content = this.#recognize(path, (error) => skip(name, error));
         const use = secrets.has(path) ? "a secret of the project" : "used as a secret before";
         const secret = isKnown && (!content || content.isSuspected) ? { what: use } : content;
         if (secret !== undefined) found.push({ ...secret, name, isInProject });
       }
     }
-    return found;
+    return { found, unreadable };
   }
 
-  #recognize(path: string): Secret | undefined {
+  #recognize(path: string, onError: (error: unknown) => void): Secret | undefined {
     if (!this.#byContent.has(path)) {
-      const isEnvFile = this.#known.loaded.has(path);
-      this.#byContent.set(path, recognize(this.#readStart(path), basename(path), isEnvFile));
+      const start = this.#readStart(path, onError);
+      if (start === undefined) return undefined;
+      this.#byContent.set(path, recognize(start, basename(path), this.#known.loaded.has(path)));
     }
     return this.#byContent.get(path);
   }
 
-  #readStart(path: string): Buffer {
+  #readStart(path: string, onError: (error: unknown) => void): Buffer | undefined {
     let descriptor: number | undefined;
     try {
       descriptor = openSync(path, "r");
       return this.#buffer.subarray(0, readSync(descriptor, this.#buffer));
-    } catch {
-      return Buffer.alloc(0);
+    } catch (error) {
+      onError(error);
+      return undefined;
     } finally {
       if (descriptor !== undefined) closeSync(descriptor);
     }
@@ -118,11 +143,17 @@ async function realPathsOf(paths: readonly string[]): Promise<Set<string>> {
 async function* listBreadthFirst(
   root: string,
   rules: readonly IgnoreRule[],
+  onError: (folder: string, error: unknown) => void,
 ): AsyncGenerator<string[]> {
   const folders: { readonly prefix: string; readonly parent?: IgnoreMatch }[] = [{ prefix: "" }];
   for (const { prefix, parent } of folders) {
     const files: string[] = [];
-    const entries = await readdir(join(root, prefix), { withFileTypes: true }).catch(() => []);
+    const entries = await readdir(join(root, prefix), { withFileTypes: true }).catch(
+      (error: unknown) => {
+        onError(prefix, error);
+        return [];
+      },
+    );
     for (const entry of entries) {
       const name = prefix + entry.name;
       const match = matchRules(rules, name, parent);

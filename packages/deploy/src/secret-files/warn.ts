@@ -87,18 +87,27 @@ async function warn(
   for (const { subject, path, fate, ignoreFile, isReported } of folders) {
     // The upload reports an invalid pattern.
     const rules = await readIgnoreFile(ignoreFile).catch(() => []);
-    const files = (await search.find(path, rules))
-      .filter((file) => isReported(file) && !isWanted(rules, file))
-      .map(({ name, what }) => `${show(join(path, name))} (${what})`);
+    const { found, unreadable } = await search.find(path, rules);
+    const report = (files: readonly SecretFile[], what: string, advice: string): void => {
+      const names = files
+        .filter((file) => isReported(file) && !isWanted(rules, file))
+        .map((file) => `${show(join(path, file.name)) || "."} (${file.what})`);
+      for (const text of noticeForPaths(names, `warning: ${what}`)) {
+        if (said.has(text)) continue;
+        said.add(text);
+        deployment.emit({ type: "warning", message: `${subject}: ${text}. ${advice}` });
+      }
+    };
     const advice =
       ignoreFile === undefined
         ? "Move them out of the mounted folder. If the service needs one, give it under `secrets`"
         : `Move them out of the folder, or list them in ${show(ignoreFile)}. To send one on purpose, list it there as \`!NAME\``;
-    for (const text of noticeForPaths(files, `warning: these secret files ${fate}`)) {
-      if (said.has(text)) continue;
-      said.add(text);
-      deployment.emit({ type: "warning", message: `${subject}: ${text}. ${advice}` });
-    }
+    report(found, `these secret files ${fate}`, advice);
+    report(
+      unreadable,
+      "these paths could not be read, so they were not searched for secrets",
+      "Make them readable, or move them out of the folder",
+    );
   }
 }
 
