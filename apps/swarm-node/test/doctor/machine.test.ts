@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { type ManagerProbe, probeManager } from "@waggle/node/maintenance";
+import { type ManagerProbe, probeManager, runProgram } from "@waggle/node/maintenance";
 import { createFakeHost } from "../../../../packages/node/test/support/fake-host.ts";
 import {
   credentialsOf,
@@ -166,11 +166,19 @@ test.each([
 test("names the programs of overlay networks that are missing", async () => {
   const without = (...names: string[]) =>
     checkPrograms((name) =>
-      names.includes(name) ? Promise.reject(new Error(name)) : Promise.resolve(""),
+      names.includes(name) ? runProgram(`/missing/${name}`, []) : Promise.resolve(""),
     );
   expect(await without()).toEqual([]);
   expect(await without("ip", "bridge", "iptables")).toMatchObject([
     { level: "warning", fix: "apt-get install iproute2 iptables" },
+  ]);
+});
+
+test("does not take a program that fails for a missing one", async () => {
+  const run = (name: string) =>
+    runProgram("sh", ["-c", name === "nft" ? "echo no library >&2; exit 127" : ""]);
+  expect(await checkPrograms(run)).toMatchObject([
+    { level: "warning", message: "the version of nft could not be read (sh: no library)" },
   ]);
 });
 
@@ -298,4 +306,11 @@ test.each([
   onTestFinished(() => void server.close());
   await once(server, "listening");
   expect((await checkEngineView(socket, directory)).map(({ level }) => level)).toEqual(levels);
+});
+
+test("an Engine that cannot be asked for its view has a warning", async () => {
+  const directory = await temporaryDirectory();
+  await writeFile(join(directory, "identity.json"), "");
+  const [finding] = await checkEngineView(join(directory, "none.sock"), directory);
+  expect(finding?.message).toMatch(/^could not be asked .*ENOENT/);
 });

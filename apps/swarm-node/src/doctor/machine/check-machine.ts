@@ -5,6 +5,7 @@ import {
   CLOCK_DIFFERENCE_MS_MAX,
   DOCTOR_ANSWER_MS,
   DEFAULT_PORT,
+  isMissingProgram,
   type ManagerProbe,
   probeManager,
   parseAddressOption,
@@ -12,6 +13,7 @@ import {
   systemNetwork,
 } from "@waggle/node/maintenance";
 import { formatAddress } from "@waggle/transport";
+import { messageOf } from "../../errors.ts";
 import { DOCTOR_MANAGERS_MAX } from "../../limits.ts";
 import { checkEncryption } from "../check-encryption.ts";
 import { checkAddress, checkAddressIsKnown } from "./address.ts";
@@ -83,10 +85,7 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
   ];
 }
 
-/**
- * Checks network encryption. Only a manager knows the networks of the swarm. If it does not answer,
- * another finding reports that.
- */
+/** Checks network encryption. Only a manager knows the networks of the swarm. */
 async function checkSwarmEncryption(
   { running, identity }: LocalNodeFacts,
   socketPath: string,
@@ -95,18 +94,25 @@ async function checkSwarmEncryption(
   if (running?.swarm.Cluster === undefined) return [];
   const client = createClient({ socketPath, timeoutMs: DOCTOR_ANSWER_MS });
   return checkEncryption(client)
-    .catch(() => [])
+    .catch((error: unknown) => [unreadable("the networks of the swarm", error)])
     .finally(() => client.close());
 }
 
-async function checkWireGuard(): Promise<Finding[]> {
-  const isInstalled = await runProgram("wg", ["--version"]).then(
-    () => true,
-    () => false,
-  );
+function checkWireGuard(): Promise<Finding[]> {
   const message = "the swarm encrypts its networks, and the program wg is missing";
   const fix = "apt-get install wireguard-tools && systemctl restart swarm-node";
-  return isInstalled ? [] : [reportOn("encryption").fault(message, fix)];
+  return runProgram("wg", ["--version"]).then(
+    () => [],
+    (error: unknown) => [
+      isMissingProgram(error)
+        ? reportOn("encryption").fault(message, fix)
+        : unreadable("the version of wg", error),
+    ],
+  );
+}
+
+function unreadable(what: string, error: unknown): Finding {
+  return reportOn("encryption").warning(`${what} could not be read (${messageOf(error)})`);
 }
 
 /** Checks the number of managers, which only managers report. */

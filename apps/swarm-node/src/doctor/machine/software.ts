@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import type { Finding } from "@waggle/node/internal";
-import { runProgram } from "@waggle/node/maintenance";
-import { codeOf } from "../../errors.ts";
+import { isMissingProgram, runProgram } from "@waggle/node/maintenance";
+import { codeOf, messageOf } from "../../errors.ts";
 import { DATA_PATH_PORT, LISTEN_BESIDE_DOCKER } from "./docker-swarm.ts";
 import { reportOn } from "./report.ts";
 import {
@@ -83,15 +83,23 @@ const PACKAGES = {
 /** Finds missing programs that a node needs when it runs as root on Linux. */
 export async function checkPrograms(run: typeof runProgram = runProgram): Promise<Finding[]> {
   const missing: [program: string, debianPackage: string][] = [];
-  for (const entry of Object.entries(PACKAGES)) {
-    await run(entry[0], ["-V"]).catch(() => missing.push(entry));
+  const { warning } = reportOn("programs");
+  const failed: Finding[] = [];
+  for (const [program, debianPackage] of Object.entries(PACKAGES)) {
+    try {
+      await run(program, ["-V"]);
+    } catch (error) {
+      const message = `the version of ${program} could not be read (${messageOf(error)})`;
+      if (isMissingProgram(error)) missing.push([program, debianPackage]);
+      else failed.push(warning(message, `apt-get install --reinstall ${debianPackage}`));
+    }
   }
-  if (missing.length === 0) return [];
+  if (missing.length === 0) return failed;
   const names = missing.map(([program]) => program).join(", ");
   const packages = new Set(missing.map(([, debianPackage]) => debianPackage));
   const message =
     names === "conntrack"
       ? "the program conntrack is missing, so UDP clients stay with stopped tasks"
       : `overlay networks and published ports need these missing programs: ${names}`;
-  return [reportOn("programs").warning(message, `apt-get install ${[...packages].join(" ")}`)];
+  return [warning(message, `apt-get install ${[...packages].join(" ")}`), ...failed];
 }

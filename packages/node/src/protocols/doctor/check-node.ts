@@ -28,6 +28,7 @@ export async function checkNode(
     const level = isExpected ? "warning" : "fault";
     return [
       { level, check: "overlay", subject, message, ...fixOf(prerequisiteFix(node, missing)) },
+      ...checkUnreadable(node).map((problem) => ({ ...problem, subject })),
     ];
   }
   const member = await checkAsMember(node, otherHost);
@@ -35,6 +36,7 @@ export async function checkNode(
     ...checkSoftware(node, encryptsAll || networks.some(({ spec }) => spec.encrypted === true)),
     ...networks.flatMap((network) => checkOverlap(node, network, otherHost)),
     ...checkZones(node),
+    ...checkUnreadable(node),
     ...(member ?? []),
   ];
   if (problems.length > 0) return problems.map((problem) => ({ ...problem, subject }));
@@ -63,6 +65,14 @@ function* checkSoftware(node: CheckedNode, needsWireGuard: boolean): Generator<P
     const fix = onNode(node, "ss -lntup");
     yield { level: "fault", check: "published-port", message, fix };
   }
+}
+
+function checkUnreadable({ facts: { unreadable = [] } }: CheckedNode): Problem[] {
+  return unreadable.map(({ what, cause }) => ({
+    level: "warning",
+    check: "unreadable",
+    message: `${what} could not be read (${cause}), so findings and fixes may be incomplete`,
+  }));
 }
 
 /**

@@ -61,8 +61,13 @@ const factsSchema = z.object({
   localAddress: text.optional(),
   /** The MTU of each requested network that the node has set up. */
   mtus: z.record(z.string(), z.number().int().positive()),
-  /** Absent if the node may not read the rules. */
+  /** Absent if the node has not read the rules. */
   firewall: firewallSchema.optional(),
+  /** What the node has failed to read, and why. Earlier releases do not report it. */
+  unreadable: z
+    .array(z.object({ what: text, cause: text }))
+    .max(DOCTOR_PROBES_MAX)
+    .optional(),
 });
 export type DoctorFacts = z.output<typeof factsSchema>;
 

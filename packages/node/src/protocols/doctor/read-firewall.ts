@@ -2,12 +2,13 @@
 import { readFile } from "node:fs/promises";
 import { parseZones, sourceContains, zonesFor } from "@waggle/client/internal";
 import * as z from "zod";
+import { codeOf, messageOf } from "../../base/errors.ts";
 import { DOCTOR_CHAINS_MAX } from "../limits.ts";
 import { chainSchema, type Firewall, firewallSchema } from "./messages.ts";
-import { runProgram } from "./run-program.ts";
+import { isMissingProgram, runProgram } from "./run-program.ts";
 
-/** Time for firewalld to list its zones. It must be shorter than the call that waits for them. */
-const DOCTOR_ZONES_TIMEOUT_MS = 12_000;
+/** Time to list all chains or zones. It must be shorter than the call that waits for them. */
+const DOCTOR_LISTING_TIMEOUT_MS = 12_000;
 
 /** The senders whose zones of firewalld matter to a check. */
 export interface Senders {
@@ -26,27 +27,61 @@ const listingSchema = z.object({
   ),
 });
 
+/** Gets a part of the host that exists but cannot be read, and the error. */
+export type OnUnreadable = (what: string, error: unknown) => void;
+
+/** Stands for rules that cannot be listed. They may jump anywhere. */
+const UNKNOWN_RULES = "jump";
+
 /**
  * Reads this host's firewall. It only refines the advice of a check, so a part that cannot be read
- * fails nothing. `undefined` if `nft` lists no chains, as without root.
+ * fails nothing. `undefined` if the chains of nftables are unknown.
  */
-export async function readFirewall(senders: Senders): Promise<Firewall | undefined> {
-  const listing = await runProgram("nft", ["-j", "list", "chains"]).catch(() => undefined);
-  if (listing === undefined) return undefined;
-  const all = listingSchema.parse(JSON.parse(listing)).nftables.flatMap(({ chain }) => chain ?? []);
+export async function readFirewall(
+  senders: Senders,
+  onUnreadable: OnUnreadable,
+): Promise<Firewall | undefined> {
+  const all = await listChains().catch((error: unknown) => {
+    // A node without root is not expected to see the firewall.
+    const lacksRoot = process.getuid?.() !== 0 && /not permitted/i.test(messageOf(error));
+    if (!isMissingProgram(error) && !lacksRoot) onUnreadable("the firewall", error);
+  });
+  if (all === undefined) return undefined;
   if (all.some(({ table }) => table === "firewalld")) {
-    // Without its zones, the advice names none, which means the default zone.
-    return readFirewalld(senders).catch((): Firewall => ({ manager: "firewalld", chains: [] }));
+    return readFirewalld(senders).catch((error: unknown): Firewall => {
+      onUnreadable("the zones of firewalld", error);
+      // Without its zones, the advice names none, which means the default zone.
+      return { manager: "firewalld", chains: [] };
+    });
   }
-  const listed = [...(await readLegacyChains("ip")), ...(await readLegacyChains("ip6"))];
+  const listed = [
+    ...(await readLegacyChains("ip", onUnreadable)),
+    ...(await readLegacyChains("ip6", onUnreadable)),
+  ];
   for (const chain of all.flatMap((each) => chainSchema.safeParse(each).data ?? [])) {
     if (chain.table.startsWith("waggle")) continue;
-    const rules = await runProgram("nft", ["list", "chain", chain.family, chain.table, chain.name]);
+    const path = [chain.family, chain.table, chain.name];
+    const rules = await runProgram("nft", ["list", "chain", ...path]).catch((error: unknown) => {
+      onUnreadable(`the firewall's chain ${path.join(" ")}`, error);
+      return UNKNOWN_RULES;
+    });
     listed.push({ ...chain, rules });
   }
   // ufw leaves its jumps behind when it is turned off.
-  const settings = await readFile("/etc/ufw/ufw.conf", "utf8").catch(() => "");
+  const settings = await readIfPresent("/etc/ufw/ufw.conf", onUnreadable);
   return summarizeChains(listed, /^ENABLED=no/m.test(settings));
+}
+
+async function listChains() {
+  const listing = await runProgram("nft", ["-j", "list", "chains"], "", DOCTOR_LISTING_TIMEOUT_MS);
+  return listingSchema.parse(JSON.parse(listing)).nftables.flatMap(({ chain }) => chain ?? []);
+}
+
+function readIfPresent(path: string, onUnreadable: OnUnreadable): Promise<string> {
+  return readFile(path, "utf8").catch((error: unknown) => {
+    if (codeOf(error) !== "ENOENT") onUnreadable(path, error);
+    return "";
+  });
 }
 
 /** Keeps the chains that may drop packets, unless they belong to ufw. */
@@ -69,8 +104,11 @@ function lacksTunnelRule(rules: string): boolean {
 }
 
 /** Lists the chains of iptables-legacy, which nftables does not show. */
-async function readLegacyChains(family: "ip" | "ip6"): Promise<ListedChain[]> {
-  const tables = await readFile(`/proc/net/${family}_tables_names`, "utf8").catch(() => "");
+async function readLegacyChains(
+  family: "ip" | "ip6",
+  onUnreadable: OnUnreadable,
+): Promise<ListedChain[]> {
+  const tables = await readIfPresent(`/proc/net/${family}_tables_names`, onUnreadable);
   if (!tables.includes("filter")) return [];
   return Promise.all(
     (["input", "forward"] as const).map((hook) => {
@@ -78,15 +116,18 @@ async function readLegacyChains(family: "ip" | "ip6"): Promise<ListedChain[]> {
       const chain = { family, table: "filter", name, hook };
       return runProgram(`${family}tables-legacy`, ["-w", "-S", name]).then(
         (rules) => ({ ...chain, isLegacy: true, rules }),
-        // Rules that cannot be listed may jump anywhere.
-        () => ({ ...chain, rules: "jump" }),
+        (error: unknown) => {
+          onUnreadable(`the firewall's legacy chain ${family} ${name}`, error);
+          return { ...chain, rules: UNKNOWN_RULES };
+        },
       );
     }),
   );
 }
 
 async function readFirewalld({ peer, tasks }: Senders): Promise<Firewall> {
-  const ask = (option: string) => runProgram("firewall-cmd", [option], "", DOCTOR_ZONES_TIMEOUT_MS);
+  const ask = (option: string) =>
+    runProgram("firewall-cmd", [option], "", DOCTOR_LISTING_TIMEOUT_MS);
   const [listing, defaultZone] = await Promise.all([
     ask("--list-all-zones"),
     ask("--get-default-zone"),

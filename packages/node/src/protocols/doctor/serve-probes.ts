@@ -1,7 +1,7 @@
 import { networkInterfaces } from "node:os";
 import { createServer, type Handlers, type RequestOf } from "@waggle/swarm-state/calls";
 import type { Connection } from "@waggle/transport";
-import { NodeError } from "../../base/errors.ts";
+import { messageOf, NodeError } from "../../base/errors.ts";
 import type { Platform } from "../../base/platform.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { serveRpc } from "../../peer/rpc/server.ts";
@@ -11,9 +11,12 @@ import { expectDatagrams, sendDatagrams } from "./datagram-probes.ts";
 import { probeAsMember } from "./member-probe.ts";
 import { DOCTOR_CALLS, type DoctorFacts } from "./messages.ts";
 import type { PacketCounters } from "./packet-counters.ts";
-import { readFirewall } from "./read-firewall.ts";
-import { runProgram } from "./run-program.ts";
+import { type OnUnreadable, readFirewall } from "./read-firewall.ts";
+import { isMissingProgram, runProgram } from "./run-program.ts";
 import { tryConnect } from "./try-connect.ts";
+
+/** Characters of an error in a finding. */
+const CAUSE_LENGTH_MAX = 300;
 
 /** The parts of a node that are checked. */
 export interface ProbedNode {
@@ -67,16 +70,30 @@ async function describe(
     Object.entries(networkInterfaces()).find(([, addresses = []]) =>
       addresses.some(({ address }) => address === host),
     ) ?? [];
+  const unreadable: NonNullable<DoctorFacts["unreadable"]> = [];
+  const onUnreadable: OnUnreadable = (what, error) =>
+    unreadable.push({ what, cause: messageOf(error).slice(0, CAUSE_LENGTH_MAX) });
+  const tasks = networks.map(({ address }) => address);
+  const firewall = await readFirewall({ peer, tasks }, onUnreadable);
+  const hasConntrack = await runProgram("conntrack", ["--version"]).then(
+    () => true,
+    (error: unknown) => {
+      if (isMissingProgram(error)) return false;
+      onUnreadable("the version of conntrack", error);
+      return true;
+    },
+  );
   return {
     noOverlay,
     noEncryption,
     missingForEncryption,
-    hasConntrack: (await runProgram("conntrack", ["--version"]).catch(() => "")) !== "",
+    hasConntrack,
     portProblems: portProblems.slice(0, DOCTOR_PROBES_MAX),
     routes: [...(platform.hostNetwork.routes().hostRoutes ?? [])],
     device,
     localAddress: host,
     mtus,
-    firewall: await readFirewall({ peer, tasks: networks.map(({ address }) => address) }),
+    firewall,
+    unreadable: unreadable.slice(0, DOCTOR_PROBES_MAX),
   };
 }

@@ -9,3 +9,15 @@ it("only warns of a missing conntrack, because the networks work without it", as
     { check: "conntrack", level: "warning" },
   ]);
 });
+
+it.each([undefined, { reason: "Off.", isExpected: true }])(
+  "warns of what a node could not read (no overlay: %j)",
+  async (noOverlay) => {
+    const unreadable = [{ what: "the firewall", cause: "nft: broken" }];
+    const facts = { noOverlay, hasConntrack: true, portProblems: [], unreadable };
+    const node = { name: "a", facts, networks: [], node: { status: {} } } as unknown as CheckedNode;
+    const findings = await checkNode(node, { networks: [], encryptsAll: false }, undefined);
+    expect(findings.at(-1)).toMatchObject({ check: "unreadable", level: "warning", subject: "a" });
+    expect(findings.at(-1)?.message).toContain("the firewall could not be read (nft: broken)");
+  },
+);
