@@ -1,64 +1,140 @@
-// A prefix of Traefik matches characters, and that of a route matches whole segments. That matters
-// where two routes reach the same service with different protections.
+// A prefix of Traefik matches characters, and that of a route matches whole segments. So for each
+// path in the rules, this asks what becomes of the path itself, and of those that only start alike.
 import { closed, type Route } from "./outcome.ts";
-import { isGuarded, type Router } from "./routers.ts";
-import { isBelow, valuesOf } from "./rule.ts";
+import type { Router } from "./routers.ts";
+import { isBelow, type Rule, type Share, shareAt, shareOf } from "./rule.ts";
 import { type Remark, todo } from "./settings.ts";
+import {
+  checkPlainHttp,
+  contestOfRoute,
+  hasGuardsOf,
+  hasLimitOf,
+  outcomeAt,
+  type Site,
+} from "./site.ts";
+
+/** Stands for any characters that continue the last segment. No plain path has it. */
+const ALIKE = "*";
 
 /**
- * Names the paths that lose a protection. If that protection has closed its own route, the route
- * that would get these paths is closed too.
+ * Names each place where a route admits requests that Traefik refused. If Traefik kept them from
+ * that route's service, the route is closed.
  * @param routes - Those of one host, each after its prefixes.
  */
-export function checkBoundaries(
-  routes: readonly Route[],
-  routers: readonly Router[],
-  remarks: Remark[],
-): Route[] {
-  const reasons = new Map<Route, Remark>();
-  for (const inner of routes) {
-    const path = inner.path.text;
-    const outer = routes.findLast((each) => each !== inner && isBelow(path, each.path.text));
-    if (outer?.service !== inner.service || guardOf(outer) === guardOf(inner)) continue;
-    const withPrefix = (prefix: string): Router[] =>
-      routers.filter(({ rule }) =>
-        valuesOf(rule, "pathprefix").some(({ text }) => text === prefix),
-      );
-    const address = inner.host.text + path;
-    const [narrower] = withPrefix(`${path}/`);
-    if (narrower && guardOf(outer) !== undefined && isOpenToSome(inner)) {
-      remarks.push(
-        todo(
-          narrower.label,
-          `the route also matches ${address}, which loses the protection of ${outer.path.text}`,
-        ),
-      );
-    }
-    const guard = withPrefix(path).find(isGuarded);
-    if (guard === undefined || !isOpenToSome(outer)) continue;
-    const text = `Traefik also protected paths that only start alike, such as ${address}.php`;
-    if (inner.closedBy.length > 0) reasons.set(outer, todo(guard.label, text));
-    else {
-      remarks.push(
-        todo(
-          guard.label,
-          `${text}. These LOSE the protection. Add a route for each that ${outer.service} serves`,
-        ),
-      );
-    }
-  }
-  return routes.map((route) => {
-    const reason = reasons.get(route);
-    return reason ? closed(route, reason) : route;
+export function checkBoundaries(site: Site, routes: readonly Route[]): Route[] {
+  const checked = routes.map((route) => {
+    if (!isServing(route)) return route;
+    const isOwn = (probe: string): boolean => routeAt(routes, probe) === route;
+    const reasons = site.paths
+      .filter(({ text }) => text !== "/")
+      .flatMap(({ text }) => [text, text + ALIKE].filter(isOwn))
+      .flatMap((probe) => checkProbe(site, route, probe));
+    return closed(route, ...reasons);
   });
+  for (const route of checked.filter(isServing)) {
+    site.remarks.push(...checked.flatMap((other) => checkPair(checked, route, other) ?? []));
+  }
+  return checked;
 }
 
-/** Describes a route's protection, for comparisons. Undefined if it has none. */
-function guardOf({ password, keys: { allow }, closedBy }: Route): string | undefined {
-  if (closedBy.length > 0) return "closed";
-  return (password ?? allow) === undefined ? undefined : JSON.stringify([password?.name, allow]);
+/** Returns the reasons to close the route that gets `probe`, and adds other remarks to the site. */
+function checkProbe(site: Site, route: Route, probe: string): Remark[] {
+  const host = site.host.text;
+  const share = (rule: Rule): Share => shareAt(rule, host, probe);
+  const { winner, rivals, internal } = contestOfRoute(site, share);
+  const path = probe.replace(ALIKE, "");
+  const isAlike = path !== probe;
+  const report = (router: Router | undefined, text: string): Remark =>
+    todo(router?.label ?? { name: host + path, place: undefined }, text);
+  site.remarks.push(...internal.map((router) => remarkOnInternal(router, route)));
+  if (winner?.tls === false) checkPlainHttp(site, route.path.text, share, route);
+
+  const refusal = isAlike
+    ? `Traefik also refused requests to paths that only start alike, such as ${host}${path}.php, and ${route.service} would get them. If it has no such page to protect, replace PathPrefix(\`${path}\`) with (Path(\`${path}\`) || PathPrefix(\`${path}/\`))`
+    : `the route also matches ${host}${path}, where Traefik refused requests. To admit them, remove the final slash from PathPrefix(\`${path}/\`)`;
+  // The rule that has to change is the one that tells the probe from the route's other paths.
+  const culprit = site.routers.find(
+    ({ rule, tls }) => tls === site.tls && share(rule) !== shareOf(rule, host, route.path.text),
+  );
+  if (winner === undefined || winner.effects.redirectsToHttps === true) {
+    // A rule that excludes a prefix protects it.
+    if (isAlike) return [report(culprit, refusal)];
+    site.remarks.push(report(culprit, refusal));
+  }
+  const reasons: Remark[] = [];
+  for (const router of winner ? [winner, ...rivals] : rivals) {
+    const verdict = judge(site, router, route);
+    const remark = report(isAlike ? router : culprit, refusal);
+    if (verdict === "exposed") reasons.push(remark);
+    else if (verdict === "admitted") site.remarks.push(remark);
+  }
+  return reasons;
 }
 
-function isOpenToSome({ keys, closedBy }: Route): boolean {
+/**
+ * What happens to the requests that `router` refuses, if `route` gets them. They are `exposed` if
+ * they reach the service that the router protects.
+ */
+function judge(site: Site, router: Router, route: Route): "refused" | "admitted" | "exposed" {
+  const { backend, effects, owner } = router;
+  const outcome = outcomeAt(site, router, route.path.text);
+  const isUnprotected = outcome
+    ? outcome.closedBy.length > 0 || !hasGuardsOf(route, outcome)
+    : (effects.password ?? effects.allow ?? effects.closedBy[0]) !== undefined ||
+      (effects.redirects.length === 0 && effects.redirectsToHttps !== true);
+  if (!isUnprotected) return outcome && hasLimitOf(route, outcome) ? "refused" : "admitted";
+  // A router without any service is there to refuse requests.
+  const service = "service" in backend ? backend.service : backend.needsEdit ? owner : undefined;
+  return (service ?? route.service) === route.service ? "exposed" : "admitted";
+}
+
+/** Says how the requests of an open route can get around another route. */
+function checkPair(routes: readonly Route[], open: Route, other: Route): Remark | undefined {
+  if (open === other || "redirect" in other.keys) return undefined;
+  const about = { name: other.host.text + other.path.text, place: undefined };
+  if (!isProtected(other)) {
+    // Nodes refuse such spellings only for a password or an allow list.
+    return isBelow(other.path.text, open.path.text) && !hasLimitOf(open, other)
+      ? todo(
+          about,
+          `a spelling such as /${other.path.text} gets around its size limit. Add \`max_body\` to the route ${open.path.text} too`,
+        )
+      : undefined;
+  }
+  const [own, pages] = [pagesOf(open), pagesOf(other)];
+  const isShared =
+    open.service === other.service &&
+    open.keys["port"] === other.keys["port"] &&
+    isBelow(pages, own);
+  const isReached =
+    own === pages ? !isProtected(open) : routeAt(routes, (open.stripped ?? "") + pages) === open;
+  return isShared && isReached
+    ? todo(
+        about,
+        `with prefixes stripped, the route ${open.path.text} leads to the same pages, which Waggle refuses. Protect both, or strip less`,
+      )
+    : undefined;
+}
+
+/** Says that an application now gets the requests for a part of Traefik. */
+export function remarkOnInternal({ label }: Router, { service }: Pick<Route, "service">): Remark {
+  return todo(label, `this part of Traefik goes away, and ${service} now gets its requests`);
+}
+
+/** Whether some requests reach the tasks. */
+function isServing({ keys, closedBy }: Route): boolean {
   return closedBy.length === 0 && !("redirect" in keys);
+}
+
+function isProtected({ password, keys, closedBy }: Route): boolean {
+  return (password ?? keys["allow"]) !== undefined || closedBy.length > 0;
+}
+
+/** The path of a route, as its tasks see it. */
+function pagesOf({ path, stripped = "" }: Route): string {
+  return path.text.slice(stripped.length) || "/";
+}
+
+function routeAt(routes: readonly Route[], path: string): Route | undefined {
+  return routes.findLast((route) => isBelow(path, route.path.text));
 }

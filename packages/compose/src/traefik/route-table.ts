@@ -1,55 +1,101 @@
 // Traefik takes the matching router with the highest priority, and a node takes the route with the
 // longest path. So this asks which router wins at each host and path that a rule names.
-import { checkBoundaries } from "./boundaries.ts";
-import { closed, isSame, type Outcome, outcomeOf, type Route } from "./outcome.ts";
+import { checkBoundaries, remarkOnInternal } from "./boundaries.ts";
+import { closed, isSame, type Outcome, type Route } from "./outcome.ts";
 import { isGuarded, type Router } from "./routers.ts";
-import { isBelow, isPlainPath, type Literal, shareOf, trimPath, valuesOf } from "./rule.ts";
+import {
+  hostsOf,
+  isBelow,
+  isPlainPath,
+  type Literal,
+  type Rule,
+  type Share,
+  shareOf,
+  trimPath,
+  valuesOf,
+} from "./rule.ts";
 import { escaped, itemsOf, note, type Remark, todo } from "./settings.ts";
-
-/** The routers that may match the requests to one host name. */
-interface Site {
-  readonly host: Literal;
-  readonly routers: readonly Router[];
-  readonly hosts: ReadonlyMap<string, Literal>;
-  /** Collects the routers that get requests. */
-  readonly reached: Set<Router>;
-  readonly remarks: Remark[];
-}
+import { checkPlainHttp, contestOf, contestOfRoute, outcomeAt, type Site } from "./site.ts";
 
 const INEXACT = "routes match only a host name and a path prefix";
+const HOST_NAME = /^(?:\*\.)?[\w-]+(?:\.[\w-]+)*$/;
 
 /** Returns the routes that do what the routers do, and never admit more. */
 export function buildRoutes(all: readonly Router[], remarks: Remark[]): Route[] {
+  const valid = all.filter(({ mistake }) => mistake === undefined);
+  const ignored = all.filter(({ mistake }) => mistake !== undefined);
   const hosts = byText(
-    all.flatMap(({ rule }) =>
-      valuesOf(rule, "host").map((host) => ({ ...host, text: host.text.toLowerCase() })),
-    ),
+    valid
+      .flatMap(({ rule, isInternal }) => (isInternal ? [] : hostsOf(rule)))
+      .filter(({ text }) => HOST_NAME.test(text)),
   );
   const reached = new Set<Router>();
-  const routes = [...hosts.values()].flatMap((host) => {
-    const routers = all.filter(({ rule }) => shareOf(rule, host.text, undefined) !== "none");
-    return routesOfSite({ host, routers, hosts, reached, remarks });
+  const sites = [...hosts.values()].map((host): Site => {
+    const routers = valid.filter(({ rule }) => shareOf(rule, host.text, undefined) !== "none");
+    const paths = pathsOf(routers);
+    const tls = paths.some(
+      ({ text }) => contestOf({ routers }, true, (rule) => shareOf(rule, host.text, text)).winner,
+    );
+    return { host, routers, paths, tls, hosts, reached, remarks };
   });
+  const routes = sites.flatMap(routesOfSite);
   const labels = new Set([...reached].map(({ label }) => label));
-  remarks.push(
-    ...all.flatMap((router) => remarkOn(router, routes, labels.has(router.label)) ?? []),
-  );
-  return routes;
+  for (const router of valid) {
+    const remark = router.effects.redirectsToHttps
+      ? remarkOnRedirect(router, routes, ignored)
+      : remarkOn(router, routes, labels.has(router.label));
+    if (remark) remarks.push(remark);
+  }
+  const unserved = sites.filter(({ host }) => !routes.some((route) => route.host === host));
+  return routes.map((route) => closed(route, ...strayGuardsOf(route, ignored, unserved)));
 }
 
-/** Says why a router has become no route. */
+/** The protections that belong to no route, but may be meant for the requests of this one. */
+function strayGuardsOf(
+  { host: { text: host } }: Route,
+  ignored: readonly Router[],
+  unserved: readonly Site[],
+): Remark[] {
+  const mistakes = ignored
+    .filter((router) => isGuarded(router) && !router.isInternal && mayName(router, host))
+    .flatMap(({ mistake }) => mistake ?? []);
+  const uncovered = unserved
+    .filter((site) => site.host.text.replace(/^[^.]+/, "*") === host)
+    .map((site) =>
+      todo({ name: site.host.text, place: undefined }, `has no route, so ${host} would serve it`),
+    );
+  return [...mistakes, ...uncovered];
+}
+
+/** Whether a rule, which need not be readable, may be meant for a host name. */
+function mayName({ label }: Router, host: string): boolean {
+  const words = label.value.toLowerCase().split(/[^\w.*-]+/);
+  return words.includes(host) || !words.includes("host");
+}
+
+/** Says so if a redirect to HTTPS leads nowhere, unless a rule that cannot be read explains it. */
+function remarkOnRedirect(
+  { label, rule, owner }: Router,
+  routes: readonly Route[],
+  ignored: readonly Router[],
+): Remark | undefined {
+  const isLost = ({ text }: Literal): boolean =>
+    !routes.some(({ host, tls }) => tls && host.text === text) &&
+    !ignored.some((router) => mayName(router, text));
+  const names = hostsOf(rule);
+  return owner !== undefined && names.length > 0 && names.every(isLost)
+    ? todo(label, "redirects to HTTPS, where the host has no route")
+    : undefined;
+}
+
+/** Says why a router has become no route, or not for all its host names. */
 function remarkOn(
-  router: Router,
+  { label, rule, backend, effects, tls, isInternal }: Router,
   routes: readonly Route[],
   isReached: boolean,
 ): Remark | undefined {
-  const { label, rule, backend, effects, tls } = router;
-  const names = valuesOf(rule, "host").map(({ text }) => text.toLowerCase());
-  const served = routes.filter(({ host }) => names.includes(host.text));
-  if (effects.redirectsToHttps === true) {
-    const isNeeded = served.length === 0 && names.length > 0 && router.owner !== undefined;
-    return isNeeded ? todo(label, "redirects to HTTPS, where the host has no route") : undefined;
-  }
+  if (isInternal) return note(label, "this part of Traefik goes away with it");
+  const names = hostsOf(rule).map(({ text }) => text);
   if (!("service" in backend)) {
     if (effects.redirects.length === 0) return backend;
     if (names.length > 0) return undefined;
@@ -57,36 +103,29 @@ function remarkOn(
   if (names.length === 0) {
     return todo(label, "a route needs a host name. Add one with Host(`NAME`)");
   }
-  if (isReached) return undefined;
-  if (tls || served.some((route) => !route.tls)) {
-    return note(label, "other routers get all its requests");
+  const invalid = names.find((name) => !HOST_NAME.test(name));
+  if (invalid !== undefined) {
+    return todo(label, `${invalid} gets no route. Write a host name in ASCII, without a port`);
   }
-  return served.some(({ service }) => "service" in backend && service === backend.service)
+  if (shareOf(rule, "", undefined) !== "none") {
+    return todo(label, "it also matches hosts that it does not name. Add each with Host(`NAME`)");
+  }
+  if (isReached) return undefined;
+  return !tls && routes.some((route) => route.tls && names.includes(route.host.text))
     ? note(label, "not needed: HTTP is redirected to HTTPS")
-    : todo(label, "HTTP is now redirected to HTTPS, where another router gets these requests");
+    : note(label, "other routers get all its requests");
 }
 
 function routesOfSite(site: Site): Route[] {
-  const { host, routers, remarks } = site;
-  const paths = pathsOf(routers);
-  const secure = routers.filter((router) => router.tls);
-  const plain = routers.filter((router) => !router.tls);
-  const matches = (some: readonly Router[], path: string): boolean =>
-    some.some(({ rule }) => shareOf(rule, host.text, path) === "all");
-  const tls = paths.some(({ text }) => matches(secure, text));
+  const { host, routers, paths, tls, remarks } = site;
   const routes: Route[] = [];
   for (const path of paths) {
     const about = { name: host.text + path.text, place: routers[0]?.label.place };
     const parent = routes.findLast((route) => isBelow(path.text, route.path.text));
-    // All routes of a host agree on TLS, so a path that had only HTTP moves to HTTPS.
-    let outcome = decide(
-      site,
-      matches(secure, path.text) ? secure : [...secure, ...plain],
-      path.text,
-    );
+    let outcome = decide(site, path.text);
     if (outcome === undefined && parent !== undefined) {
       outcome = closed(
-        { ...parent, stripped: undefined },
+        parent,
         note(about, "Traefik sent these requests to no service of the project"),
       );
     }
@@ -96,15 +135,18 @@ function routesOfSite(site: Site): Route[] {
       continue;
     }
     if (outcome.stripped !== undefined && !isBelow(path.text, outcome.stripped)) {
-      outcome = closed(outcome, todo(about, "a route strips only whole segments of its path"));
+      outcome = closed(
+        { ...outcome, stripped: undefined },
+        todo(about, "a route strips only whole segments of its path"),
+      );
     }
     routes.push({ ...outcome, host, path, tls });
   }
+  const secure = routers.filter((router) => router.tls);
   const [first] = secure;
   if (first && tls && routes.length > 0 && /^(?:\*\.|[\d.]+$)/.test(host.text)) {
     const { label } =
-      secure.find(({ rule }) => valuesOf(rule, "host").some(({ text }) => text === host.text)) ??
-      first;
+      secure.find(({ rule }) => hostsOf(rule).some(({ text }) => text === host.text)) ?? first;
     remarks.push(
       todo(
         label,
@@ -113,29 +155,34 @@ function routesOfSite(site: Site): Route[] {
     );
     return [];
   }
-  return checkBoundaries(routes, routers, remarks);
+  return checkBoundaries(site, routes);
 }
 
 /** The outcome of the router that wins a path, with the guards of those that win a part of it. */
-function decide(
-  { host, hosts, reached, remarks }: Site,
-  routers: readonly Router[],
-  path: string,
-): Outcome | undefined {
-  const matching = routers.filter(({ rule }) => shareOf(rule, host.text, path) !== "none");
-  const index = matching.findIndex(({ rule }) => shareOf(rule, host.text, path) === "all");
-  const winner = matching[index];
+function decide(site: Site, path: string): Outcome | undefined {
+  const { host, reached, remarks } = site;
+  const where = host.text + path;
+  const share = (rule: Rule): Share => shareOf(rule, host.text, path);
+  const { winner, rivals, internal } = contestOfRoute(site, share);
+  const inexact = (router: Router): string =>
+    share(router.rule) === "all"
+      ? `its priority equals that of ${winner?.label.name}, and Traefik takes either`
+      : INEXACT;
+  const noRoute = (router: Router): Remark =>
+    todo(router.label, `${inexact(router)}, so this router gets no route at ${where}`);
   if (winner) reached.add(winner);
-  let outcome = winner && outcomeOf(winner, host.text, path, hosts);
-  for (const router of winner ? matching.slice(0, index) : matching) {
-    const partial = outcomeOf(router, host.text, path, hosts);
-    if (router.effects.redirectsToHttps === true) continue;
+  let outcome = winner && outcomeAt(site, winner, path);
+  checkPlainHttp(site, path, share, outcome);
+  for (const router of site.tls ? [] : contestOf(site, true, share).rivals) {
+    reached.add(router);
+    remarks.push(noRoute(router));
+  }
+  for (const router of rivals) {
+    const partial = outcomeAt(site, router, path);
     reached.add(router);
     if (isSame(partial, outcome)) continue;
-    const where = host.text + path;
-    if (outcome === undefined || !isGuarded(router)) {
-      remarks.push(todo(router.label, `${INEXACT}, so this router gets no route at ${where}`));
-    } else if (
+    if (outcome === undefined || !isGuarded(router)) remarks.push(noRoute(router));
+    else if (
       winner &&
       !isGuarded(winner) &&
       partial &&
@@ -144,16 +191,18 @@ function decide(
         outcome,
       )
     ) {
-      remarks.push(todo(router.label, `${INEXACT}, so its protection now covers all of ${where}`));
+      const text = `${inexact(router)}, so its protection now covers all of ${where}`;
+      remarks.push(todo(router.label, text));
       outcome = partial;
     } else {
       outcome = closed(
         outcome,
-        todo(router.label, `${INEXACT}, and this router protects a part of ${where}`),
+        todo(router.label, `${inexact(router)}, and this router protects a part of ${where}`),
         ...(partial?.closedBy ?? []),
       );
     }
   }
+  for (const router of internal) if (outcome) remarks.push(remarkOnInternal(router, outcome));
   return outcome;
 }
 

@@ -6,6 +6,7 @@ import { applyMiddlewares, type Effects } from "./middlewares.ts";
 import { review, ROUTER } from "./options.ts";
 import type { Proxy } from "./proxy.ts";
 import { parseRule, type Rule } from "./rule.ts";
+import { checkRule, syntaxOf } from "./rule-syntax.ts";
 import {
   below,
   byName,
@@ -29,7 +30,14 @@ export interface Router {
   readonly backend: Backend | Remark;
   /** The key of the application with the router's labels. */
   readonly owner: string | undefined;
+  /** Whether it leads to the dashboard, the API or another part of Traefik. */
+  readonly isInternal: boolean;
+  /** Why Traefik ignores the router. */
+  readonly mistake: Remark | undefined;
 }
+
+const CONFLICT =
+  "another service has a different router with this name, so Traefik ignores both. Rename one of them";
 
 /** Reads the routers of labels and files, with the highest priority first. */
 export function readRouters(
@@ -42,6 +50,7 @@ export function readRouters(
     ...(proxy ? [{ owner: undefined, settings: proxy.dynamic, provider: "file" }] : []),
   ];
   const middlewares = middlewaresOf(sources);
+  const conflicts = conflictingRouters(services);
   const routers: Router[] = [];
   for (const { owner, settings: all, provider } of sources) {
     const own = byName(below(all, "http.routers"));
@@ -55,7 +64,7 @@ export function readRouters(
         todo(firstOf(all), `${owner.key} has no rule with a host name. Add a route to it`),
       );
     }
-    for (const settings of own.values()) {
+    for (const [name, settings] of own) {
       // What the dashboard needs is of no interest.
       const found = servesProxy(settings, owner) ? [] : remarks;
       const label = settings.get("rule");
@@ -66,7 +75,14 @@ export function readRouters(
         continue;
       }
       const unknown = [...review(ROUTER, settings).closedBy, ...(owner?.closedBy ?? [])];
-      for (const { tls, middlewares: first, closedBy } of entrancesOf(settings, proxy, found)) {
+      const rule = parseRule(label);
+      const mistake =
+        checkRule(label, rule, syntaxOf(settings, proxy), found) ??
+        checkPriority(settings.get("priority")) ??
+        (owner && conflicts.has(name) ? todo(label, CONFLICT) : undefined);
+      if (mistake) found.push(mistake);
+      const entrances = entrancesOf(settings, proxy, mistake ? [] : found);
+      for (const { tls, middlewares: first, closedBy } of entrances) {
         const effects = applyMiddlewares(
           [
             [first, provider],
@@ -78,24 +94,20 @@ export function readRouters(
         effects.closedBy.push(...unknown, ...closedBy, ...(proxy?.closedBy ?? []));
         // Such a router gets no route that could carry its remarks.
         if (effects.redirectsToHttps || settings.get("service")?.value === "noop@internal") {
-          remarks.push(...effects.remarks);
-        }
-        // The application gets the paths of the dashboard.
-        if (
-          /^(?!noop).*@internal$/.test(settings.get("service")?.value ?? "") &&
-          effects.redirects.length === 0
-        ) {
-          remarks.push(note(label, "this part of Traefik goes away with it"));
-          continue;
+          if (!mistake) remarks.push(...effects.remarks);
         }
         routers.push({
           label,
-          rule: parseRule(label),
+          rule,
           priority: Number(settings.get("priority")?.value) || label.value.length,
           tls,
           effects,
           backend: backendOf(settings, owner, services),
           owner: owner?.isProxy === false ? owner.key : undefined,
+          isInternal:
+            /^(?!noop).*@internal$/.test(settings.get("service")?.value ?? "") &&
+            effects.redirects.length === 0,
+          mistake,
         });
       }
     }
@@ -117,6 +129,12 @@ export function isGuarded({ effects: { password, allow, closedBy }, backend }: R
   return (password ?? allow) !== undefined || closedBy.length > 0 || !("service" in backend);
 }
 
+function checkPriority(priority: Setting | undefined): Remark | undefined {
+  return priority && !Number.isInteger(Number(priority.value))
+    ? todo(priority, "Traefik needs a whole number here, so the router gets no route")
+    : undefined;
+}
+
 interface Source {
   readonly settings: Settings;
   readonly provider: string;
@@ -124,8 +142,6 @@ interface Source {
 
 /** Like Traefik, leaves out a middleware that has different definitions. */
 function middlewaresOf(sources: readonly Source[]): Map<string, Settings> {
-  const contentOf = (settings: Settings): string =>
-    JSON.stringify([...settings].map(([key, { value }]) => `${key}=${value}`).sort());
   const found = new Map<string, Settings>();
   const conflicts: string[] = [];
   for (const { settings: all, provider } of sources) {
@@ -137,6 +153,25 @@ function middlewaresOf(sources: readonly Source[]): Map<string, Settings> {
   }
   for (const key of conflicts) found.delete(key);
   return found;
+}
+
+/** The names of the routers that have different definitions. */
+function conflictingRouters(services: readonly LabelledService[]): Set<string> {
+  const contents = new Map<string, string>();
+  const conflicts = new Set<string>();
+  for (const { key, labels } of services) {
+    const [implied = key] = byName(below(labels, "http.services")).keys();
+    for (const [name, settings] of byName(below(labels, "http.routers"))) {
+      const content = contentOf(settings) + (settings.has("service") ? "" : implied);
+      if ((contents.get(name) ?? content) !== content) conflicts.add(name);
+      contents.set(name, content);
+    }
+  }
+  return conflicts;
+}
+
+function contentOf(settings: Settings): string {
+  return JSON.stringify([...settings].map(([key, { value }]) => `${key}=${value}`).sort());
 }
 
 /** Whether any router names a service that the labels of `owner` define. */

@@ -1,6 +1,6 @@
 // The expressions of Traefik, such as Host(`a`) && !PathPrefix(`/b`).
 import { DEPTH_MAX } from "../limits.ts";
-import { asWritten, type Setting } from "./settings.ts";
+import { asWritten, escaped, type Setting } from "./settings.ts";
 
 /** A text, and its form with variables for a Compose file. */
 export interface Literal {
@@ -12,6 +12,8 @@ export interface Literal {
 export interface Matcher {
   /** In lower case. It is empty for an expression that cannot be read. */
   readonly name: string;
+  /** The name as it is written. For an expression that cannot be read, the reason and the fix. */
+  readonly source: string;
   readonly values: readonly Literal[];
 }
 
@@ -23,36 +25,48 @@ export type Rule =
 /** For how many of some requests a rule is true. */
 export type Share = "all" | "some" | "none";
 
-const TOKEN = /`[^`]*`|"[^"\\]*"|&&|\|\||\w+|\S/g;
+const TOKEN = /`[^`]*`|"(?:[^"\\]|\\.)*"|&&|\|\||\w+|\S/g;
 const EVERY_HOST = /^\^?(?:\.[*+]|\{\w+:\.[*+]\})\$?$/;
 
 /** Parses an expression. */
 export function parseRule(setting: Setting): Rule {
   const tokens = [...setting.value.matchAll(TOKEN)].reverse();
   const accept = (text: string): boolean => tokens.at(-1)?.[0] === text && !!tokens.pop();
-  const expect = (text: string): void => {
-    if (!accept(text)) throw new SyntaxError(`expected ${text}`);
+  const fail = (expected: string): never => {
+    const index = tokens.at(-1)?.index;
+    const where = index === undefined ? "at its end" : `at character ${index + 1}`;
+    throw new SyntaxError(`it needs ${expected} ${where}`);
   };
   const literal = (): Literal => {
-    const { 0: token = "", index = 0 } = tokens.pop() ?? {};
-    if (!/^[`"]./s.test(token)) throw new SyntaxError("expected a string");
+    const { 0: token = "", index = 0 } = tokens.at(-1) ?? {};
+    if (!/^[`"]./s.test(token)) fail("a text in backticks");
+    tokens.pop();
     const text = token.slice(1, -1);
-    return { text, written: asWritten(setting, text, index + 1) };
+    if (token.startsWith("`") || !text.includes("\\")) {
+      return { text, written: asWritten(setting, text, index + 1) };
+    }
+    if (!/^(?:[^\\]|\\[\\"])*$/.test(text)) {
+      throw new SyntaxError("a text with a backslash needs backticks instead of double quotes");
+    }
+    const unescaped = text.replace(/\\(.)/g, "$1");
+    return { text: unescaped, written: escaped(unescaped) };
   };
   const term = (depth: number): Rule => {
-    if (depth > DEPTH_MAX) throw new SyntaxError("nested too deeply");
+    if (depth > DEPTH_MAX) throw new SyntaxError("it is nested too deeply");
     if (accept("!")) return { operator: "!", operands: [term(depth + 1)] };
     if (accept("(")) {
       const inner = sequence("||", depth + 1);
-      expect(")");
-      return inner;
+      return accept(")") ? inner : fail(")");
     }
-    const name = tokens.pop()?.[0].toLowerCase() ?? "";
-    expect("(");
+    const source = tokens.at(-1)?.[0] ?? "";
+    if (!/^\w/.test(source)) fail("a matcher such as Host");
+    tokens.pop();
+    if (!accept("(")) fail("(");
     const values = [literal()];
-    while (accept(",")) values.push(literal());
-    expect(")");
-    return { name: name === "hostheader" ? "host" : name, values };
+    while (accept(",") && tokens.at(-1)?.[0] !== ")") values.push(literal());
+    if (!accept(")")) fail(")");
+    const name = source.toLowerCase();
+    return { name: name === "hostheader" ? "host" : name, source, values };
   };
   const sequence = (operator: "&&" | "||", depth: number): Rule => {
     const operands: Rule[] = [];
@@ -62,17 +76,29 @@ export function parseRule(setting: Setting): Rule {
   };
   try {
     const rule = sequence("||", 0);
-    if (tokens.length === 0) return rule;
+    return tokens.length === 0 ? rule : fail("&& or ||");
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
+    return { name: "", source: error.message, values: [] };
   }
-  return { name: "", values: [] };
+}
+
+/** All matchers of a rule. */
+export function matchersOf(rule: Rule): Matcher[] {
+  return "operands" in rule ? rule.operands.flatMap(matchersOf) : [rule];
 }
 
 /** The arguments of all matchers with one of these names. */
 export function valuesOf(rule: Rule, ...names: string[]): Literal[] {
-  if ("operands" in rule) return rule.operands.flatMap((each) => valuesOf(each, ...names));
-  return names.includes(rule.name) ? [...rule.values] : [];
+  return matchersOf(rule).flatMap(({ name, values }) => (names.includes(name) ? values : []));
+}
+
+/** The host names in a rule. Their texts are in lower case, and have no final dot. */
+export function hostsOf(rule: Rule): Literal[] {
+  return valuesOf(rule, "host").map(({ text, written }) => ({
+    text: canonicalHost(text),
+    written: written.replace(/\.$/, ""),
+  }));
 }
 
 /** Evaluates a rule from the results of its matchers. */
@@ -91,16 +117,35 @@ export function evaluate(rule: Rule, test: (matcher: Matcher) => Share): Share {
  * names do not count, because the caller asks about them separately.
  */
 export function shareOf(rule: Rule, host: string, path: string | undefined): Share {
-  const test = (name: string, text: string): Share => {
-    if (name === "host" && text.startsWith("*.")) {
-      // Only some releases of Traefik know wildcards.
-      return host !== text && host.endsWith(text.slice(1)) ? "some" : is(host === text);
-    }
-    if (name === "host") return is(text.toLowerCase() === host);
-    if (name === "hostregexp" && EVERY_HOST.test(text)) return "all";
-    if (path === undefined || !isPlainPath(text)) return "some";
+  return shareBy(rule, host, (name, text) => {
+    if (path === undefined) return "some";
     if (name === "pathprefix") return is(`${path}/`.startsWith(text));
-    return name === "path" && trimPath(text) !== path ? "none" : "some";
+    return trimPath(text) === path ? "some" : "none";
+  });
+}
+
+/** Which of the requests to a host, for exactly this path, a rule matches. */
+export function shareAt(rule: Rule, host: string, path: string): Share {
+  return shareBy(rule, host, (name, text) =>
+    is(name === "pathprefix" ? path.startsWith(text) : path === text),
+  );
+}
+
+function shareBy(
+  rule: Rule,
+  host: string,
+  testPath: (name: "path" | "pathprefix", text: string) => Share,
+): Share {
+  const test = (name: string, text: string): Share => {
+    if (name === "host") {
+      const named = canonicalHost(text);
+      if (named === host) return "all";
+      // Only some releases of Traefik know wildcards.
+      return named.startsWith("*") && host.endsWith(named.slice(1)) ? "some" : "none";
+    }
+    if (name === "hostregexp" && EVERY_HOST.test(text)) return "all";
+    const isPath = name === "path" || name === "pathprefix";
+    return isPath && isPlainPath(text) ? testPath(name, text) : "some";
   };
   return evaluate(rule, ({ name, values }) =>
     name === "" ? "some" : largest(values.map(({ text }) => test(name, text))),
@@ -120,6 +165,10 @@ export function isBelow(path: string, prefix: string): boolean {
 /** Removes a final slash. */
 export function trimPath(path: string): string {
   return path.replace(/(?<=.)\/$/, "");
+}
+
+function canonicalHost(name: string): string {
+  return name.toLowerCase().replace(/\.$/, "");
 }
 
 function is(isMatch: boolean): Share {

@@ -55,8 +55,8 @@ export async function translateTraefik(project: Project): Promise<TraefikOverrid
     .filter((each) => isExposed(each, proxy, remarks))
     .map((each) => parseLabels({ ...each, closedBy: doubts }, proxy, remarks));
   const routes = buildRoutes(readRouters(exposed, proxy, remarks), remarks);
-  remarks.push(...routes.flatMap(remarksOn));
-  if (routes.length === 0) {
+  remarks.push(...routes.flatMap((route) => route.remarks), ...closuresOf(routes));
+  if (routes.length === 0 && !remarks.some(({ needsEdit }) => needsEdit)) {
     remarks.push(todo({ name: "services", place: undefined }, "no label became a route"));
   }
 
@@ -86,17 +86,29 @@ export async function translateTraefik(project: Project): Promise<TraefikOverrid
     secrets: namedOf([...secrets.values()].map(({ key, source }) => [key, source])),
   });
   remarks.push(...[...secrets.values()].map(({ remark }) => remark));
-  const distinct = [...new Map(remarks.map((remark) => [formatNotice(remark), remark])).values()];
+  // A reason for closed routes stands once, with these routes.
+  const reasons = new Set(routes.flatMap(({ closedBy }) => closedBy.map(formatNotice)));
+  const distinct = [...new Map(remarks.map((remark) => [formatNotice(remark), remark]))].flatMap(
+    ([text, remark]) => (reasons.has(text) ? [] : [remark]),
+  );
   distinct.sort((a, b) => Number(b.needsEdit) - Number(a.needsEdit));
   return { text: printOverride(document, distinct, project.directory), remarks: distinct };
 }
 
-function remarksOn({ host, path, remarks, closedBy }: Route): Remark[] {
-  const suffix = ` The route ${host.text}${path.text} refuses all requests.`;
-  return [
-    ...remarks,
-    ...closedBy.map((reason) => ({ ...reason, message: reason.message + suffix })),
-  ];
+/** One remark for each reason, which names the routes that it closes. */
+function closuresOf(routes: readonly Route[]): Remark[] {
+  const closures = new Map<string, { reason: Remark; names: Set<string> }>();
+  for (const { host, path, closedBy } of routes) {
+    for (const reason of closedBy) {
+      const names = closures.get(formatNotice(reason))?.names ?? new Set();
+      closures.set(formatNotice(reason), { reason, names: names.add(host.text + path.text) });
+    }
+  }
+  return [...closures.values()].map(({ reason, names }) => {
+    const list = [...names].join(", ");
+    const subject = names.size === 1 ? `route ${list} refuses` : `routes ${list} refuse`;
+    return { ...reason, message: `${reason.message} The ${subject} all requests.` };
+  });
 }
 
 function secretsOf(

@@ -91,7 +91,7 @@ test.each([
   ["PathRegexp(`[.]php`)", FORWARD, { "/": NOBODY }],
   ["Method(`POST`)", OFFICE, { "/": ["10.0.0.0/8"] }],
   ["Path(`/metrics`)", OFFICE, { "/": undefined, "/metrics": ["10.0.0.0/8"] }],
-  ["PathPrefix(`/admin`)", OFFICE, { "/": undefined, "/admin": ["10.0.0.0/8"] }],
+  ["PathPrefix(`/admin`)", OFFICE, { "/": NOBODY, "/admin": ["10.0.0.0/8"] }],
 ])("an open shorter route does not replace %s with %s", async (rule, middleware, expected) => {
   const inner = [`routers.b.rule=Host(\`a.test\`) && ${rule}`, "routers.b.middlewares=m"];
   const { routes, todos } = await convert({ services: { web: app(HOST, ...inner, middleware) } });
@@ -101,10 +101,11 @@ test.each([
   expect(todos).not.toEqual([]);
 });
 
-test("an open prefix with a final slash names the path that it also opens", async () => {
+test("an open prefix with a final slash is closed, as it would open one more path", async () => {
   const web = app(...GUARDED, OFFICE, "routers.b.rule=Host(`a.test`) && PathPrefix(`/public/`)");
-  const { todos } = await convert({ services: { web } });
-  expect(todos).toEqual([expect.stringContaining("also matches a.test/public, which loses")]);
+  const { routes, todos } = await convert({ services: { web } });
+  expect(routes.at(-1)).toMatchObject({ path: "/public", allow: NOBODY });
+  expect(todos).toEqual([expect.stringContaining("also matches a.test/public, where")]);
 });
 
 test("a path that a rule excludes stays closed", async () => {

@@ -24,9 +24,9 @@ test("a project deploys with the override alone, and keeps its variables", async
     networks: [public]
     labels:
       - team=shop
-      - traefik.http.routers.\${NAME}.rule=Host(\`\${DOMAIN:?}\`) || Host(\`www.$DOMAIN\`)
-      - traefik.http.routers.\${NAME}.tls.certresolver=le
-      - traefik.http.routers.\${NAME}.middlewares=www
+      - traefik.http.routers.\${NAME}-web.rule=Host(\`\${DOMAIN:?}\`) || Host(\`www.$DOMAIN\`)
+      - traefik.http.routers.\${NAME}-web.tls.certresolver=le
+      - traefik.http.routers.\${NAME}-web.middlewares=www
       - traefik.http.routers.plain.rule=HostRegexp(\`.+\`)
       - traefik.http.routers.plain.entrypoints=web
       - traefik.http.routers.plain.middlewares=https@docker
@@ -61,9 +61,9 @@ networks:
       edge: !reset null
       web:
         labels:
-          traefik.http.routers.api.rule: !reset null
-          traefik.http.routers.api.tls.certresolver: !reset null
-          traefik.http.routers.api.middlewares: !reset null
+          traefik.http.routers.api-web.rule: !reset null
+          traefik.http.routers.api-web.tls.certresolver: !reset null
+          traefik.http.routers.api-web.middlewares: !reset null
           traefik.http.routers.plain.rule: !reset null
           traefik.http.routers.plain.entrypoints: !reset null
           traefik.http.routers.plain.middlewares: !reset null
