@@ -110,6 +110,7 @@ async function losesProtection(
   const says = (text: string): boolean => todos.some((todo) => todo.includes(text));
   // Like a rate limit, a size limit closes no route.
   if (comparison.traefik.status === 413) return false;
+  if (comparison.traefik.status === 404 && says("served HTTP on port 443")) return false;
   if (comparison.traefik.status === 404 && request.scheme === "https" && says("only HTTP")) {
     // The page has moved to HTTPS.
     const plain = { ...request, scheme: "http" } as const;

@@ -54,8 +54,9 @@ export function getsThrough({ traefik, relay }: Comparison): boolean {
 /** The prefix that the request matches by characters but not by segments, or the other way round. */
 export function boundaryOf({ request, paths }: Comparison): string | undefined {
   const path = request.target.replace(/\?.*/, "").replace("%61", "a");
+  if (paths.includes(`${path}/`)) return `${path}/`;
   return paths.find(
-    (prefix) => path.startsWith(prefix) !== `${path}/`.startsWith(prefix.replace(/\/?$/, "/")),
+    (prefix) => path.startsWith(prefix) && !`${path}/`.startsWith(prefix.replace(/\/?$/, "/")),
   );
 }
 
@@ -79,7 +80,11 @@ function essenceOf(answer: Answer): object {
   return {
     status,
     page: pageOf(answer),
-    sent: { ...headers, vary: headers["content-encoding"] && headers["vary"] },
+    sent: {
+      ...headers,
+      vary: headers["content-encoding"] && headers["vary"],
+      "cache-control": seen?.headers["authorization"] ? undefined : headers["cache-control"],
+    },
     received: {
       ...seen?.headers,
       host: received("host").toLowerCase(),

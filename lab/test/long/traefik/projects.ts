@@ -59,11 +59,12 @@ const CONDITIONS = [
 ];
 const PROTECTIONS = ["office", "office", "ann", "bob", "staff", "limit"];
 const HARMLESS = ["strip", "strip", "gzip", "frame", "safe", "both", "www", "https", "retry"];
-const UNUSUAL = ["digest", "missing", "prefix", "old", "strips", "rate"];
+const UNUSUAL = ["digest", "hidden", "missing", "prefix", "old", "strips", "rate"];
 const MIDDLEWARES: Readonly<Record<string, readonly string[]>> = {
   office: [`ipallowlist.sourcerange=${OFFICE}/32, 192.0.2.0/24`],
   ann: ["basicauth.users=${ANN}"],
-  bob: ["basicauth.users=${BOB}", "basicauth.removeheader=true"],
+  bob: ["basicauth.users=${BOB}"],
+  hidden: ["basicauth.users=${ANN}", "basicauth.removeheader=true"],
   staff: ["chain.middlewares=office,ann"],
   limit: ["buffering.maxRequestBodyBytes=100"],
   gzip: ["compress=true"],

@@ -1,8 +1,17 @@
-// A prefix of Traefik matches characters, and that of a route matches whole segments. So for each
-// path in the rules, this asks what becomes of the path itself, and of those that only start alike.
+// A prefix of Traefik matches characters, and that of a route matches whole segments. So this asks
+// what becomes of `/admin.php` if a rule has `/admin`, and of `/admin` if a rule has `/admin/`.
 import { closed, type Route } from "./outcome.ts";
 import type { Router } from "./routers.ts";
-import { isBelow, type Rule, type Share, shareAt, shareOf } from "./rule.ts";
+import {
+  isBelow,
+  isPlainPath,
+  type Rule,
+  type Share,
+  shareAt,
+  shareOf,
+  trimPath,
+  valuesOf,
+} from "./rule.ts";
 import { type Remark, todo } from "./settings.ts";
 import {
   checkPlainHttp,
@@ -22,14 +31,14 @@ const ALIKE = "*";
  * @param routes - Those of one host, each after its prefixes.
  */
 export function checkBoundaries(site: Site, routes: readonly Route[]): Route[] {
+  const probes = site.routers
+    .flatMap(({ rule }) => valuesOf(rule, "pathprefix"))
+    .filter(({ text }) => text !== "/" && isPlainPath(text))
+    .map(({ text }) => (text.endsWith("/") ? trimPath(text) : text + ALIKE));
   const checked = routes.map((route) => {
     if (!isServing(route)) return route;
-    const isOwn = (probe: string): boolean => routeAt(routes, probe) === route;
-    const reasons = site.paths
-      .filter(({ text }) => text !== "/")
-      .flatMap(({ text }) => [text, text + ALIKE].filter(isOwn))
-      .flatMap((probe) => checkProbe(site, route, probe));
-    return closed(route, ...reasons);
+    const own = [...new Set(probes)].filter((probe) => routeAt(routes, probe) === route);
+    return closed(route, ...own.flatMap((probe) => checkProbe(site, route, probe)));
   });
   for (const route of checked.filter(isServing)) {
     site.remarks.push(...checked.flatMap((other) => checkPair(checked, route, other) ?? []));
@@ -66,7 +75,8 @@ function checkProbe(site: Site, route: Route, probe: string): Remark[] {
     const verdict = judge(site, router, route);
     const remark = report(isAlike ? router : culprit, refusal);
     if (verdict === "exposed") reasons.push(remark);
-    else if (verdict === "admitted") site.remarks.push(remark);
+    else if (verdict === "unlimited" && isAlike) site.remarks.push(remarkOnLimit(route, path));
+    else if (verdict !== "refused") site.remarks.push(remark);
   }
   return reasons;
 }
@@ -75,14 +85,18 @@ function checkProbe(site: Site, route: Route, probe: string): Remark[] {
  * What happens to the requests that `router` refuses, if `route` gets them. They are `exposed` if
  * they reach the service that the router protects.
  */
-function judge(site: Site, router: Router, route: Route): "refused" | "admitted" | "exposed" {
+function judge(
+  site: Site,
+  router: Router,
+  route: Route,
+): "refused" | "unlimited" | "admitted" | "exposed" {
   const { backend, effects, owner } = router;
   const outcome = outcomeAt(site, router, route.path.text);
   const isUnprotected = outcome
     ? outcome.closedBy.length > 0 || !hasGuardsOf(route, outcome)
     : (effects.password ?? effects.allow ?? effects.closedBy[0]) !== undefined ||
       (effects.redirects.length === 0 && effects.redirectsToHttps !== true);
-  if (!isUnprotected) return outcome && hasLimitOf(route, outcome) ? "refused" : "admitted";
+  if (!isUnprotected) return !outcome || hasLimitOf(route, outcome) ? "refused" : "unlimited";
   // A router without any service is there to refuse requests.
   const service = "service" in backend ? backend.service : backend.needsEdit ? owner : undefined;
   return (service ?? route.service) === route.service ? "exposed" : "admitted";
@@ -95,10 +109,7 @@ function checkPair(routes: readonly Route[], open: Route, other: Route): Remark 
   if (!isProtected(other)) {
     // Nodes refuse such spellings only for a password or an allow list.
     return isBelow(other.path.text, open.path.text) && !hasLimitOf(open, other)
-      ? todo(
-          about,
-          `a spelling such as /${other.path.text} gets around its size limit. Add \`max_body\` to the route ${open.path.text} too`,
-        )
+      ? remarkOnLimit(open, other.path.text)
       : undefined;
   }
   const [own, pages] = [pagesOf(open), pagesOf(other)];
@@ -114,6 +125,13 @@ function checkPair(routes: readonly Route[], open: Route, other: Route): Remark 
         `with prefixes stripped, the route ${open.path.text} leads to the same pages, which Waggle refuses. Protect both, or strip less`,
       )
     : undefined;
+}
+
+function remarkOnLimit(open: Route, path: string): Remark {
+  return todo(
+    { name: open.host.text + path, place: undefined },
+    `requests for paths such as /${path} get around its size limit. Add \`max_body\` to the route ${open.path.text} too`,
+  );
 }
 
 /** Says that an application now gets the requests for a part of Traefik. */

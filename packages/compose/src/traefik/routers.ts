@@ -78,7 +78,6 @@ export function readRouters(
       const rule = parseRule(label);
       const mistake =
         checkRule(label, rule, syntaxOf(settings, proxy), found) ??
-        checkPriority(settings.get("priority")) ??
         (owner && conflicts.has(name) ? todo(label, CONFLICT) : undefined);
       if (mistake) found.push(mistake);
       const entrances = entrancesOf(settings, proxy, mistake ? [] : found);
@@ -93,9 +92,8 @@ export function readRouters(
         );
         effects.closedBy.push(...unknown, ...closedBy, ...(proxy?.closedBy ?? []));
         // Such a router gets no route that could carry its remarks.
-        if (effects.redirectsToHttps || settings.get("service")?.value === "noop@internal") {
-          if (!mistake) remarks.push(...effects.remarks);
-        }
+        const isNoop = settings.get("service")?.value === "noop@internal";
+        if (!mistake && (effects.redirectsToHttps || isNoop)) remarks.push(...effects.remarks);
         routers.push({
           label,
           rule,
@@ -127,12 +125,6 @@ export function readRouters(
 /** Whether a router keeps some clients from the tasks. */
 export function isGuarded({ effects: { password, allow, closedBy }, backend }: Router): boolean {
   return (password ?? allow) !== undefined || closedBy.length > 0 || !("service" in backend);
-}
-
-function checkPriority(priority: Setting | undefined): Remark | undefined {
-  return priority && !Number.isInteger(Number(priority.value))
-    ? todo(priority, "Traefik needs a whole number here, so the router gets no route")
-    : undefined;
 }
 
 interface Source {

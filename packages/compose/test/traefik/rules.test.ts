@@ -47,7 +47,8 @@ test.each([
   [router("root", `${A} && !PathPrefix(\`/admin\`)`), [], "!/ !/admin", "a.test/admin.php"],
   [ROOT, below("/admin", OFFICE), "/ /admin", "a.test/admin.php, and web would get them"],
   [below("/api/"), [], "/api", "also matches a.test/api, where"],
-  [ROOT, below("/api/", "middlewares=limit"), "/ /api", "//api gets around its size limit"],
+  [ROOT, below("/api/", "middlewares=limit"), "/ /api", "get around its size limit"],
+  [ROOT, below("/api", "middlewares=limit"), "/ /api", "get around its size limit"],
   [
     [...router("root", A, OFFICE), ...below("/api", "middlewares=strip")],
     [],
@@ -60,7 +61,6 @@ test.each([
   [ROOT, router("other", `${A} && Method(\`GET\`)`, "tls=true"), "/", "no route at a.test/"],
   [ROOT, below("/api", "service=api@internal"), "/", "web now gets its requests"],
   [router("root", `${A} || PathPrefix(\`/x\`)`), [], "/", "hosts that it does not name"],
-  [router("root", A, "priority=high"), [], "", "needs a whole number"],
   [router("root", "Host(`a.test:8080`)"), [], "", "a.test:8080 gets no route"],
   [ROOT, router("root", "Host(`b.test`)"), "", "Traefik ignores both"],
 ])("%j and %j give the routes %j and a TO DO", async (web, api, states, text) => {
