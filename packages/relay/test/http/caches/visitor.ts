@@ -69,7 +69,13 @@ export class Visitor {
     expect(isCurrent, "an outdated copy is confirmed").toBe(true);
     const etag = hasTag ? reply.headers.etag : (reply.headers.etag ?? held.etag);
     expect(etag, "304 has the ETag of 200").toBe(held.etag);
-    expect(reply.headers.vary ?? "", "304 has the Vary of 200").toContain(held.vary ?? "");
+    // Status 304 does not show that a body is too short or too dense for compression, so it may
+    // name the encoding needlessly. A cache then copies that to some of its responses.
+    const mayBeNeedless = this.#site.isCached && held["content-encoding"] === undefined;
+    const names = (held.vary?.split(/, ?/) ?? []).filter(
+      (name) => !(mayBeNeedless && name === "Accept-Encoding"),
+    );
+    for (const name of names) expect(reply.headers.vary, "304 has the Vary of 200").toContain(name);
   }
 
   /** Continues a download that has stopped in the middle. */

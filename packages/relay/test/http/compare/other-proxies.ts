@@ -78,6 +78,7 @@ export function openApacheCache(relay: Ports): Promise<Ports> {
     ProxyPass / http://${HOST}:${relay.http}/ disablereuse=on
     ProxyPreserveHost on
     CacheEnable disk /
+    CacheStaleOnError off
     CacheRoot .`;
   return open("apache2", () => ["-X", "-d", ".", "-f", "config"], configOf);
 }
