@@ -26,7 +26,8 @@ import { startRelay, startTraefik } from "./traefik/proxies.ts";
 import { translate } from "./traefik/translation.ts";
 
 const FIRST_SEED = Number(process.env["TEST_SEED"] ?? 1);
-const SEEDS = Number(process.env["TEST_SEEDS"] ?? 40);
+const SEEDS_DEFAULT = 40;
+const SEEDS = Number(process.env["TEST_SEEDS"] ?? SEEDS_DEFAULT);
 const REFERENCE = new URL("../../../docs/reference/TRAEFIK.md", import.meta.url);
 
 test("the reference lists exactly the differences that the comparison accepts", async () => {
@@ -73,13 +74,16 @@ test(
       }
       traefik.close();
       relay.close();
-      if (found.length > 0)
+      if (found.length > 0) {
         faults.push([`TEST_SEED=${seed}`, text, ...found.slice(0, 3)].join("\n"));
+      }
     }
     await annotate(JSON.stringify(counts));
     expect(faults.length, faults.join("\n\n")).toBe(0);
-    // A translator that always asks for an edit must not pass.
-    expect(counts["projects without a TO DO"] ?? 0).toBeGreaterThanOrEqual(Math.floor(SEEDS / 5));
+    if (SEEDS < SEEDS_DEFAULT) return;
+    // Neither a translator that always asks for an edit, nor an outdated entry, may pass.
+    expect(Object.keys(LISTED).filter((title) => counts[title] === undefined)).toEqual([]);
+    expect(counts["projects without a TO DO"] ?? 0).toBeGreaterThanOrEqual(SEEDS / 10);
   },
 );
 

@@ -23,7 +23,7 @@ export const LISTED: Readonly<Record<string, (comparison: Comparison) => boolean
     ([401, 413].includes(traefik.status) && relay.status === 308),
   Redirects: ({ request, traefik, relay }) =>
     relay.status === 308 &&
-    (locationOf(traefik) === locationOf(relay) || request.host !== nameOf(request.host)),
+    (withoutScheme(traefik) === withoutScheme(relay) || request.host !== nameOf(request.host)),
   "Plain HTTP": ({ request, traefik, relay, secure }) =>
     request.scheme === "http" &&
     (isRefusal(relay)
@@ -51,7 +51,7 @@ export function getsThrough({ traefik, relay }: Comparison): boolean {
   return isRefusal(traefik) && relay.seen !== undefined;
 }
 
-/** The prefix that the request matches by characters but not by segments, or the other way round. */
+/** A prefix that the request matches either by characters or by segments, but not both. */
 export function boundaryOf({ request, paths }: Comparison): string | undefined {
   const path = request.target.replace(/\?.*/, "").replace("%61", "a");
   if (paths.includes(`${path}/`)) return `${path}/`;
@@ -71,6 +71,10 @@ function pageOf({ seen }: Answer): string {
 /** Without the port, since the proxies of this test do not listen on 80 and 443. */
 function locationOf({ headers: { location } }: Answer): string | undefined {
   return typeof location === "string" ? location.replace(/:\d+/, "") : undefined;
+}
+
+function withoutScheme(answer: Answer): string | undefined {
+  return locationOf(answer)?.replace(/^\w+/, "");
 }
 
 /** An answer without what the entry "Headers" names. */

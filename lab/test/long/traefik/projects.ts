@@ -58,7 +58,18 @@ const CONDITIONS = [
   'PathRegexp("^/admin\\\\b")',
 ];
 const PROTECTIONS = ["office", "office", "ann", "bob", "staff", "limit"];
-const HARMLESS = ["strip", "strip", "gzip", "frame", "safe", "both", "www", "https", "retry"];
+const HARMLESS = [
+  "strip",
+  "strip",
+  "gzip",
+  "frame",
+  "safe",
+  "both",
+  "www",
+  "bare",
+  "https",
+  "retry",
+];
 const UNUSUAL = ["digest", "hidden", "missing", "prefix", "old", "strips", "rate"];
 const MIDDLEWARES: Readonly<Record<string, readonly string[]>> = {
   office: [`ipallowlist.sourcerange=${OFFICE}/32, 192.0.2.0/24`],
@@ -76,6 +87,11 @@ const MIDDLEWARES: Readonly<Record<string, readonly string[]>> = {
   ],
   both: ["chain.middlewares=safe,frame"],
   www: ["redirectregex.regex=^(https?)://www\\.(.*)", "redirectregex.replacement=$${1}://$${2}"],
+  bare: [
+    "redirectregex.regex=^https?://www.shop.test/(.*)",
+    "redirectregex.replacement=https://shop.test/$${1}",
+    "redirectregex.permanent=true",
+  ],
   https: ["redirectscheme.scheme=https"],
   retry: ["retry.attempts=2"],
   digest: ["digestauth.users=ann:realm:0"],
@@ -111,6 +127,7 @@ export function generateProject(random: Random, ports: ReadonlyMap<string, numbe
         "HostHeader(`shop.test`)",
         "Host(`shop.test:80`)",
         "HostRegexp(`.+`)",
+        "HostRegexp(`{any:.+}`)",
         "HostRegexp(`^.+\\.shop\\.test$$`)",
         "(Host(`shop.test`) || HostRegexp(`^www\\.`))",
         "!Host(`other.test`)",

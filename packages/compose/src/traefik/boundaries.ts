@@ -1,7 +1,7 @@
 // A prefix of Traefik matches characters, and that of a route matches whole segments. So this asks
 // what becomes of `/admin.php` if a rule has `/admin`, and of `/admin` if a rule has `/admin/`.
 import { closed, type Route } from "./outcome.ts";
-import type { Router } from "./routers.ts";
+import { hasProtection, type Router } from "./routers.ts";
 import {
   isBelow,
   isPlainPath,
@@ -94,7 +94,7 @@ function judge(
   const outcome = outcomeAt(site, router, route.path.text);
   const isUnprotected = outcome
     ? outcome.closedBy.length > 0 || !hasGuardsOf(route, outcome)
-    : (effects.password ?? effects.allow ?? effects.closedBy[0]) !== undefined ||
+    : hasProtection(effects) ||
       (effects.redirects.length === 0 && effects.redirectsToHttps !== true);
   if (!isUnprotected) return !outcome || hasLimitOf(route, outcome) ? "refused" : "unlimited";
   // A router without any service is there to refuse requests.

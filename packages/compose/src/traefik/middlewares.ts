@@ -41,6 +41,8 @@ export interface Effects {
   compress?: true;
   maxBody?: Setting;
   redirectsToHttps?: boolean;
+  /** Whether a redirect that protects nothing is left out. */
+  omitsRedirect?: true;
   /** Each `redirectRegex` that may change the host name, or be a protection. */
   readonly redirects: Redirect[];
   /** The name and value of each response header, by its name in lower case. */
@@ -212,6 +214,7 @@ function checkRanges(ranges: readonly string[]): string | undefined {
 function addRedirect(effects: Effects, options: Settings): void {
   const about = options.get("regex") ?? firstOf(options);
   if (protectsNothing(options)) {
+    effects.omitsRedirect = true;
     effects.remarks.push(
       todo(about, "routes cannot redirect a single path, so the application gets these requests"),
     );

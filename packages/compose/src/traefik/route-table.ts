@@ -2,7 +2,7 @@
 // longest path. So this asks which router wins at each host and path that a rule names.
 import { checkBoundaries, remarkOnInternal } from "./boundaries.ts";
 import { closed, isSame, type Outcome, type Route } from "./outcome.ts";
-import { isGuarded, type Router } from "./routers.ts";
+import { hasProtection, isGuarded, type Router } from "./routers.ts";
 import {
   hostsOf,
   isBelow,
@@ -57,7 +57,8 @@ function strayGuardsOf(
   unserved: readonly Site[],
 ): Remark[] {
   const mistakes = ignored
-    .filter((router) => isGuarded(router) && !router.isInternal && mayName(router, host))
+    .filter(({ effects, isInternal }) => hasProtection(effects) && !isInternal)
+    .filter((router) => mayName(router, host))
     .flatMap(({ mistake }) => mistake ?? []);
   const uncovered = unserved
     .filter((site) => site.host.text.replace(/^[^.]+/, "*") === host)

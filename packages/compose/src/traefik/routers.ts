@@ -52,6 +52,7 @@ export function readRouters(
   const middlewares = middlewaresOf(sources);
   const conflicts = conflictingRouters(services);
   const routers: Router[] = [];
+  const used = new Set<string>();
   for (const { owner, settings: all, provider } of sources) {
     const own = byName(below(all, "http.routers"));
     if (
@@ -79,7 +80,7 @@ export function readRouters(
       const mistake =
         checkRule(label, rule, syntaxOf(settings, proxy), found) ??
         (owner && conflicts.has(name) ? todo(label, CONFLICT) : undefined);
-      if (mistake) found.push(mistake);
+      if (mistake) (owner?.isProxy ? found : remarks).push(mistake);
       const entrances = entrancesOf(settings, proxy, mistake ? [] : found);
       for (const { tls, middlewares: first, closedBy } of entrances) {
         const effects = applyMiddlewares(
@@ -90,17 +91,23 @@ export function readRouters(
           middlewares,
           tls,
         );
+        for (const each of effects.used) used.add(each);
         effects.closedBy.push(...unknown, ...closedBy, ...(proxy?.closedBy ?? []));
         // Such a router gets no route that could carry its remarks.
+        const backend = backendOf(settings, owner, services);
+        const onlyRedirects = effects.omitsRedirect && !("service" in backend);
         const isNoop = settings.get("service")?.value === "noop@internal";
-        if (!mistake && (effects.redirectsToHttps || isNoop)) remarks.push(...effects.remarks);
+        if (!mistake && (effects.redirectsToHttps || isNoop || onlyRedirects)) {
+          remarks.push(...effects.remarks);
+        }
+        if (onlyRedirects && !hasProtection(effects)) continue;
         routers.push({
           label,
           rule,
           priority: Number(settings.get("priority")?.value) || label.value.length,
           tls,
           effects,
-          backend: backendOf(settings, owner, services),
+          backend,
           owner: owner?.isProxy === false ? owner.key : undefined,
           isInternal:
             /^(?!noop).*@internal$/.test(settings.get("service")?.value ?? "") &&
@@ -110,7 +117,6 @@ export function readRouters(
       }
     }
   }
-  const used = new Set(routers.flatMap(({ effects }) => effects.used));
   for (const [name, settings] of middlewares) {
     if (!used.has(name) && name.endsWith("@docker")) {
       remarks.push(note(firstOf(settings), "no router of the project uses this middleware"));
@@ -123,8 +129,13 @@ export function readRouters(
 }
 
 /** Whether a router keeps some clients from the tasks. */
-export function isGuarded({ effects: { password, allow, closedBy }, backend }: Router): boolean {
-  return (password ?? allow) !== undefined || closedBy.length > 0 || !("service" in backend);
+export function isGuarded({ effects, backend }: Router): boolean {
+  return hasProtection(effects) || !("service" in backend);
+}
+
+/** Whether the middlewares refuse some clients, or may do so. */
+export function hasProtection({ password, allow, closedBy }: Effects): boolean {
+  return (password ?? allow) !== undefined || closedBy.length > 0;
 }
 
 interface Source {

@@ -1,6 +1,6 @@
 // Finds the rules that Traefik cannot read. It logs an error, and ignores their routers.
 import type { Proxy } from "./proxy.ts";
-import { type Matcher, matchersOf, type Rule } from "./rule.ts";
+import { isEveryHost, type Matcher, matchersOf, type Rule } from "./rule.ts";
 import { note, type Remark, type Setting, type Settings, todo } from "./settings.ts";
 
 /** The major version of Traefik whose rules a router has. */
@@ -63,6 +63,10 @@ function problemOf({ name, source, values }: Matcher, syntax: Syntax): string | 
   if (texts.includes("")) return `${known} has an empty value. Fill it in`;
   if (/^path(?:prefix)?$/.test(name) && !texts.every((text) => text.startsWith("/"))) {
     return `start the value of ${known} with a slash`;
+  }
+  const every = name === "hostregexp" ? texts.find(isEveryHost) : undefined;
+  if (every !== undefined && every.includes("{") !== (syntax === "2")) {
+    return `${every} matches no host in Traefik ${syntax}. Write ${syntax === "2" ? "{any:.+}" : ".+"}`;
   }
   if (syntax === "2") {
     const hasWildcard = name === "host" && texts.some((text) => text.startsWith("*"));

@@ -26,7 +26,6 @@ export type Rule =
 export type Share = "all" | "some" | "none";
 
 const TOKEN = /`[^`]*`|"(?:[^"\\]|\\.)*"|&&|\|\||\w+|\S/g;
-const EVERY_HOST = /^\^?(?:\.[*+]|\{\w+:\.[*+]\})\$?$/;
 
 /** Parses an expression. */
 export function parseRule(setting: Setting): Rule {
@@ -143,13 +142,18 @@ function shareBy(
       // Only some releases of Traefik know wildcards.
       return named.startsWith("*") && host.endsWith(named.slice(1)) ? "some" : "none";
     }
-    if (name === "hostregexp" && EVERY_HOST.test(text)) return "all";
+    if (name === "hostregexp" && isEveryHost(text)) return "all";
     const isPath = name === "path" || name === "pathprefix";
     return isPath && isPlainPath(text) ? testPath(name, text) : "some";
   };
   return evaluate(rule, ({ name, values }) =>
     name === "" ? "some" : largest(values.map(({ text }) => test(name, text))),
   );
+}
+
+/** Whether a pattern of HostRegexp stands for every name, in the syntax of Traefik 3 or 2. */
+export function isEveryHost(pattern: string): boolean {
+  return /^\^?(?:\.[*+]|\{\w+:\.[*+]\})\$?$/.test(pattern);
 }
 
 /** Whether a route can have this path. */

@@ -7,6 +7,8 @@ const MIDDLEWARES = [
   "middlewares.office.ipallowlist.sourcerange=10.0.0.0/8",
   "middlewares.limit.buffering.maxrequestbodybytes=100",
   "middlewares.strip.stripprefix.prefixes=/api",
+  "middlewares.dav.redirectregex.regex=^https://(.*)/.well-known/caldav",
+  "middlewares.dav.redirectregex.replacement=https://$${1}/dav/",
   "middlewares.https.redirectscheme.scheme=https",
 ];
 
@@ -30,6 +32,7 @@ async function translate(web: string[], api: string[] = [], traefik = proxy()) {
 
 const ROOT = router("root", A);
 const OFFICE = "middlewares=office";
+const NOOP = "service=noop@internal";
 const SEGMENT = "(Path(`/admin`) || PathPrefix(`/admin/`))";
 
 test.each([
@@ -55,6 +58,7 @@ test.each([
     "/ /api",
     "same pages",
   ],
+  [ROOT, below("/.well-known", "middlewares=dav", NOOP), "/", "cannot redirect a single path"],
   [ROOT, router("other", A), "/", "its priority equals that of"],
   [[...ROOT, ...below("/api", "tls=true")], [], "/", "had only HTTP"],
   [ROOT, router("other", A, "tls=true"), "/", "where another router gets these requests"],
@@ -79,6 +83,7 @@ test.each([
   [`${A} && Paht(\`/\`)`, "Traefik 3 has no matcher Paht"],
   [`${A} && pathPrefix(\`/\`)`, "write PathPrefix for pathPrefix"],
   [`${A} && PathPrefix(\`api\`)`, "start the value of PathPrefix with a slash"],
+  [`${A} && HostRegexp(\`{a:.+}\`)`, "{a:.+} matches no host in Traefik 3"],
   ["Host(`a.test`, `b.test`)", "Traefik 3 takes no list in Host"],
 ])("the rule %j gives one TO DO", async (rule, cause) => {
   const web = [...router("plain", A, "middlewares=https"), ...router("root", rule, "tls=true")];
@@ -89,6 +94,13 @@ test.each([
       `root.rule: the rule cannot be read, so its router gets no route: ${cause}`,
     ),
   ]);
+});
+
+test("a redirect of all hosts with an unreadable rule closes nothing", async () => {
+  const redirect = router("all", '"HostRegexp(`.+`)"', "middlewares=https", NOOP);
+  const { states, todos } = await translate([...ROOT, ...redirect]);
+  expect(states).toBe("/");
+  expect(todos).toEqual([expect.stringContaining("its quotes are part of the value")]);
 });
 
 test("a protection with an unreadable rule closes only the host that it names", async () => {
