@@ -15,8 +15,8 @@ export async function readSecret(
 }
 
 /**
- * Records that a file holds a secret. A failure is only a warning. For `-`, Linux tells which file was redirected
- * to standard input.
+ * Records that a file holds a secret. A failure is only a warning. For `-`, Linux tells which file
+ * was redirected to standard input.
  */
 export async function recordSecret(
   path: string,

@@ -5,7 +5,7 @@ export function isAbsence(error: unknown): boolean {
   return codeOf(error) === "ENOENT" || codeOf(error) === "ENOTDIR";
 }
 
-/** For `catch`: resolves to `undefined` if nothing exists at the path, and rethrows other errors. */
+/** For `catch`: returns `undefined` if nothing exists at the path, and rethrows other errors. */
 export function ignoreAbsence(error: unknown): undefined {
   if (!isAbsence(error)) throw error;
 }

@@ -43,6 +43,7 @@ export async function readFirewall(
 ): Promise<Firewall | undefined> {
   const all = await listChains().catch((error: unknown) => {
     // A node without root is not expected to see the firewall.
+    // eslint-disable-next-line waggle/codes -- This is a text of nft.
     const lacksRoot = process.getuid?.() !== 0 && /not permitted/i.test(messageOf(error));
     if (!isMissingProgram(error) && !lacksRoot) onUnreadable("the firewall", error);
   });
