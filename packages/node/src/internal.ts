@@ -19,4 +19,5 @@ export { isFreeForTcp, LockedPorts } from "./system/port-claims.ts";
 export { isRoot } from "./system/shared-socket.ts";
 export { connectFailure } from "./system/socket-path.ts";
 export { OPEN_FIREWALLS } from "./protocols/doctor/fixes.ts";
+export { isMissingProgram } from "./protocols/doctor/run-program.ts";
 export { readExcerpt } from "./system/page-excerpt.ts";

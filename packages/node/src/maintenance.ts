@@ -11,7 +11,7 @@ export {
   parseAddressOption as readTypedAddress,
   resolveListenAddress,
 } from "./peer/network/address-option.ts";
-export { isMissingProgram, runProgram } from "./protocols/doctor/run-program.ts";
+export { runProgram } from "./protocols/doctor/run-program.ts";
 export { probeManager, type ManagerProbe } from "./system/probe-manager.ts";
 export { CLOCK_DIFFERENCE_MS_MAX, DOCTOR_ANSWER_MS } from "./protocols/limits.ts";
 export {

@@ -1,11 +1,10 @@
 import { createClient } from "@waggle/client";
 import { managerCountWarning } from "@waggle/client/internal";
-import { type Finding, isRoot } from "@waggle/node/internal";
+import { type Finding, isMissingProgram, isRoot } from "@waggle/node/internal";
 import {
   CLOCK_DIFFERENCE_MS_MAX,
   DOCTOR_ANSWER_MS,
   DEFAULT_PORT,
-  isMissingProgram,
   type ManagerProbe,
   probeManager,
   parseAddressOption,
