@@ -6,7 +6,6 @@ import { LOOPBACK } from "@waggle/node/internal";
 import { codeOf, messageOf } from "../../errors.ts";
 import type { CliIo } from "../../io/cli-io.ts";
 import { oneLine } from "../../io/output.ts";
-import { isDenied, TaskDialer } from "../../remote/task-dialer.ts";
 import type { CliCommand } from "../context.ts";
 import { findExecTargets, readIndex } from "../project-services.ts";
 
@@ -87,6 +86,7 @@ async function forwardPort(
   };
   const open = () => openSession(target, remote);
   const onWaiting = (error: unknown): void => report("Waiting for", error);
+  const { isDenied, TaskDialer } = await import("../../remote/task-dialer.ts");
   const dialer = new TaskDialer(await open(), { open, onWaiting, signal });
   const { openLocalPort } = await import("../../remote/local-port.ts");
   return openLocalPort({
