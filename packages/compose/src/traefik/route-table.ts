@@ -173,6 +173,9 @@ function decide(site: Site, path: string): Outcome | undefined {
     todo(router.label, `${inexact(router)}, so this router gets no route at ${where}`);
   if (winner) reached.add(winner);
   let outcome = winner && outcomeAt(site, winner, path);
+  if (outcome === undefined && winner?.tls === site.tls && winner.effects.redirects.length > 0) {
+    remarks.push(todo(winner.label, `neither its redirect nor a service gets a route at ${where}`));
+  }
   checkPlainHttp(site, path, share, outcome);
   for (const router of site.tls ? [] : contestOf(site, true, share).rivals) {
     reached.add(router);

@@ -9,6 +9,8 @@ const MIDDLEWARES = [
   "middlewares.strip.stripprefix.prefixes=/api",
   "middlewares.dav.redirectregex.regex=^https://(.*)/.well-known/caldav",
   "middlewares.dav.redirectregex.replacement=https://$${1}/dav/",
+  "middlewares.moved.redirectregex.regex=/old/(.*)",
+  "middlewares.moved.redirectregex.replacement=/new/$${1}",
   "middlewares.https.redirectscheme.scheme=https",
 ];
 
@@ -59,6 +61,7 @@ test.each([
     "same pages",
   ],
   [ROOT, below("/.well-known", "middlewares=dav", NOOP), "/", "cannot redirect a single path"],
+  [ROOT, below("/old/", "middlewares=moved", NOOP), "!/old /", "neither its redirect nor"],
   [ROOT, router("other", A), "/", "its priority equals that of"],
   [[...ROOT, ...below("/api", "tls=true")], [], "/", "had only HTTP"],
   [ROOT, router("other", A, "tls=true"), "/", "where another router gets these requests"],
