@@ -205,8 +205,8 @@ export const COMPRESSED_BYTES_MIN = 1_024;
 export const GZIP_LEVEL = 1;
 
 /**
- * Bytes that one turn of the event loop compresses itself, in about 10 ms. Further responses go to
- * the thread pool.
+ * Bytes that one turn of the event loop compresses itself, in about 10 ms. Further responses wait
+ * for the next turn.
  */
 export const INLINE_GZIP_BYTES_MAX: number = 512 * 1024;
 

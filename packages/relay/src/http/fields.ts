@@ -54,7 +54,9 @@ export function withoutNamed(fields: Fields, connection: string): Fields {
 export function valueOf(fields: Fields, name: string): string {
   let joined = "";
   for (const [each, value] of fields) {
-    if (each.toLowerCase() === name) joined += (joined && ", ") + value;
+    // Comparing the lengths first saves most conversions.
+    if (each.length === name.length && each.toLowerCase() === name)
+      joined += (joined && ", ") + value;
   }
   return joined;
 }

@@ -1,5 +1,5 @@
 import { constants, createGzip, type Gzip, gzipSync, type ZlibOptions } from "node:zlib";
-import { GZIP_LEVEL } from "../../limits.ts";
+import { GZIP_LEVEL, INLINE_GZIP_BYTES_MAX } from "../../limits.ts";
 import type { Fields } from "../fields.ts";
 import type { Compressors } from "./compressors.ts";
 
@@ -39,13 +39,17 @@ export class GzipBody {
     const { compressors, write, end } = this.#options;
     const rest = this.#takePending();
     if (this.#isClosed) return;
-    if (this.#stream === undefined && compressors.takeInline(rest.length)) {
-      write(gzipSync(rest, optionsFor(rest.length)));
-      end(trailers);
-    } else {
+    if (this.#stream !== undefined || rest.length > INLINE_GZIP_BYTES_MAX) {
       const stream = this.#open();
       stream.on("end", () => end(trailers)).end(rest);
+      return;
     }
+    const run = (): void => {
+      if (this.#isClosed) return;
+      write(gzipSync(rest, optionsFor(rest.length)));
+      end(trailers);
+    };
+    compressors.runInline({ bytes: rest.length, run });
   }
 
   resume(): void {

@@ -183,15 +183,21 @@ test("a client that does not read stops the target, and later gets every byte", 
   expect((await textOf(received.pipe(createGunzip()))).length).toBe(chunks * chunk.length);
 });
 
-test("beyond its budget, a process sends responses uncompressed, or uses the thread pool", async () => {
+test("beyond its budget, a process compresses no further response", () => {
   const compressors = new Compressors(() => 1);
   expect([compressors.take(), compressors.take()]).toEqual([true, false]);
   compressors.release();
   expect(compressors.take()).toBe(true);
-  expect([INLINE_GZIP_BYTES_MAX, 1].map((bytes) => compressors.takeInline(bytes))).toEqual([
-    true,
-    false,
-  ]);
-  await new Promise(setImmediate);
-  expect(compressors.takeInline(1)).toBe(true);
+});
+
+test("each turn of the event loop compresses only a share of the short bodies", async () => {
+  const compressors = new Compressors(() => 5);
+  const done: number[] = [];
+  for (const job of [1, 2, 3, 4, 5]) {
+    compressors.runInline({ bytes: INLINE_GZIP_BYTES_MAX / 2, run: () => done.push(job) });
+  }
+  for (const expected of ["1,2", "1,2,3,4", "1,2,3,4,5"]) {
+    expect(done.join()).toBe(expected);
+    await new Promise(setImmediate);
+  }
 });
