@@ -154,6 +154,8 @@ function apply(
       }
       addRedirect(effects, options);
       return undefined;
+    case "replacepathregex":
+      return options.has("regex") ? undefined : "without `regex`, it rewrites every path";
     case "redirectscheme": {
       const [scheme, port] = [options.get("scheme")?.value, options.get("port")];
       const isUsualPort = ["", scheme === "https" ? "443" : "80"].includes(port?.value ?? "");

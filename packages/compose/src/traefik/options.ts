@@ -1,4 +1,5 @@
 // Says what becomes of each option of Traefik 2 and 3. One that is not listed closes its routes.
+import { matchesOnlyWellKnown } from "./redirects.ts";
 import { isTrue, note, type Remark, type Setting, type Settings, todo } from "./settings.ts";
 
 /** What routes lack. */
@@ -105,6 +106,12 @@ export const MIDDLEWARE: Table = [
   row("inflightreq.(amount|sourcecriterion).**", NO_LIMIT),
   row("grpcweb.alloworigins", DIFFERS),
   row("(forwardauth|digestauth|passtlsclientcert|encodedcharacters|plugin).**", MAY_PROTECT),
+  row(
+    "replacepathregex.regex",
+    ["to do", "routes cannot rewrite a single path, so the application gets it unchanged"],
+    ({ value }) => matchesOnlyWellKnown(value),
+  ),
+  row("replacepathregex.replacement", READ),
   row("(addprefix|replacepath|replacepathregex|stripprefixregex).**", MAY_PROTECT),
 ];
 

@@ -50,8 +50,8 @@ interface Reading extends Container, Review {
   readonly folder: string;
 }
 
-const OFFICIAL_IMAGE =
-  /^(?:(?:docker\.io\/)?(?:library\/)?|ghcr\.io\/traefik\/|public\.ecr\.aws\/docker\/library\/)traefik(?:[:@]|$)|^scratch$/;
+/** The images that are known to contain no configuration, also at a mirror. */
+const OFFICIAL_IMAGE = /(?:^|(?:^|\/)(?:library|traefik)\/)traefik(?:[:@]|$)|^scratch$/;
 
 /** In files and variables, Traefik 2 and 3 ignore all that starts otherwise. */
 const STATIC_ROOT =

@@ -37,14 +37,24 @@ export function isRedirected(options: Settings, origin: string): boolean {
  * only the front page without a query, which any client gets by adding one.
  */
 export function protectsNothing(options: Settings): boolean {
-  const pattern = (options.get("regex")?.value ?? "").replace(/\\([./:-])/g, "$1");
-  const parts = pattern.match(PART) ?? [];
-  if (parts.some((part) => /^[|()]/.test(part) && !/^\(.*\)/s.test(part))) return false;
+  const pattern = options.get("regex")?.value ?? "";
+  const parts = partsOf(pattern);
   return (
-    requiredText(parts).includes("/.well-known") ||
-    ROOT_ONLY.test(pattern.replace(/\((?:\?:)?|\)(?![?*+])/g, "")) ||
+    matchesOnlyWellKnown(pattern) ||
+    ROOT_ONLY.test(parts.join("").replace(/\((?:\?:)?|\)(?![?*+])/g, "")) ||
     addsSlash(parts, options.get("replacement")?.value ?? "")
   );
+}
+
+/** Whether each match of the pattern contains `/.well-known`. */
+export function matchesOnlyWellKnown(pattern: string): boolean {
+  return requiredText(partsOf(pattern)).includes("/.well-known");
+}
+
+/** The parts of a pattern. None if it has alternatives at the top, or is nested too deeply. */
+function partsOf(pattern: string): string[] {
+  const parts = pattern.replace(/\\([./:-])/g, "$1").match(PART) ?? [];
+  return parts.some((part) => /^[|()]/.test(part) && !/^\(.*\)/s.test(part)) ? [] : parts;
 }
 
 /** The text that each match has, with a space for all that is optional or has alternatives. */
@@ -59,7 +69,10 @@ function requiredText(parts: readonly string[]): string {
     .join("");
 }
 
-/** Whether the replacement repeats each part of the pattern, and ends with one more slash. */
+/**
+ * Whether the replacement repeats each part of the pattern, or just its path, and ends with one
+ * more slash.
+ */
 function addsSlash(parts: readonly string[], replacement: string): boolean {
   let group = 0;
   const repeated = parts.map((part) => {
@@ -69,7 +82,9 @@ function addsSlash(parts: readonly string[], replacement: string): boolean {
   });
   const plain = (url: string): string => url.replace(/^\^?(?:https?\??:)?/, "");
   const expected = `${plain(repeated.slice(0, -1).join("")).replace(/\/\?$/, "")}/`;
-  return parts.at(-1) === "$" && plain(replacement.replace(/\$(\d+)\b/g, "$${$1}")) === expected;
+  const path = expected.replace(/^\/\/(?:\[\^\/\]|[^/])+/, "");
+  const actual = plain(replacement.replace(/\$(\d+)\b/g, "$${$1}"));
+  return parts.at(-1) === "$" && (actual === expected || actual === path);
 }
 
 /** Some paths, with those that the pattern may treat apart because it names them. */

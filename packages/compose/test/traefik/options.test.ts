@@ -202,6 +202,8 @@ test.each([
   ["^(.*)/portainer$", "$1/portainer/", "to do"],
   ["^(https?://[^/]+/[a-z0-9_]+)$", "${1}/", "to do"],
   ["^https?://a\\.test/app/?$", "https://a.test/app/", "to do"],
+  ["^https?://[^/]+/app$", "/app/", "to do"],
+  ["^https?://[^/]+/admin/app$", "/app/", "closed"],
   ["^https://([^/]+)/?$", "https://$1/admin/", "to do"],
   ["(?i)^https://A.test/(?P<rest>.*)", "https://b.test/${rest}", "note"],
   ["^https://a.test/(.*)", "http://b.test/$1", "to do"],
@@ -218,5 +220,14 @@ test.each([
 ])("a redirect from %s to %s: %s", async (regex, replacement, expected) => {
   const options = [`redirectregex.regex=${regex}`, `redirectregex.replacement=${replacement}`];
   const after = await translate(asMiddleware(options.map((each) => each.split("$").join("$$"))));
+  expect(resultOf(await translate([]), after)).toBe(expected);
+});
+
+test.each([
+  [["regex=^/.well-known/ca(l|rd)dav", "replacement=/dav/"], "to do"],
+  [["regex=^/admin", "replacement=/"], "closed"],
+  [["replacement=/"], "closed"],
+])("replacePathRegex with %j: %s", async (options, expected) => {
+  const after = await translate(asMiddleware(options.map((each) => `replacepathregex.${each}`)));
   expect(resultOf(await translate([]), after)).toBe(expected);
 });
