@@ -55,8 +55,9 @@ export function valueOf(fields: Fields, name: string): string {
   let joined = "";
   for (const [each, value] of fields) {
     // Comparing the lengths first saves most conversions.
-    if (each.length === name.length && each.toLowerCase() === name)
+    if (each.length === name.length && each.toLowerCase() === name) {
       joined += (joined && ", ") + value;
+    }
   }
   return joined;
 }
