@@ -32,8 +32,8 @@ const node: Layers = [
 ];
 
 const app: Layers = [
-  ["errors.ts", "limits.ts", "logger.ts", "version.ts"],
-  ["bucket-files.ts", "io", "own-files.ts", "processes", "reach"],
+  ["errors.ts", "limits.ts", "logger.ts", "prepare-node.ts", "version.ts"],
+  ["bucket-files.ts", "io", "loader", "own-files.ts", "processes", "reach"],
   "bucket.ts",
   ["backup.ts", "deploy", "doctor", "remote", "systemd"],
   "offsite",

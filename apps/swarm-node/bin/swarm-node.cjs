@@ -11,5 +11,5 @@ if (version[0] < 20 || (version[0] === 20 && version[1] < 8)) {
   console.error("swarm-node is not built. Run `npm run prepare` in the folder of the repository.");
   process.exitCode = 1;
 } else {
-  import("../bundle/main.js");
+  require("../bundle/main.js");
 }

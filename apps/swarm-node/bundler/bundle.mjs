@@ -4,9 +4,10 @@
 // runs when somebody installs the repository by its URL.
 import { spawnSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve, sep } from "node:path";
+import { basename, dirname, join, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { pageOptions } from "../../dashboard/build.mjs";
+import { refuseMutableExports, toChunkFunction } from "./chunk-function.mjs";
 
 const bundler = dirname(fileURLToPath(import.meta.url));
 const app = dirname(bundler);
@@ -17,26 +18,27 @@ const libraries = join(bundler, "node_modules");
 
 refuseGlobalGitInstall();
 installLibraries();
-const { build, stop } = await import("esbuild");
+const { build, stop, transform } = await import("esbuild");
 rmSync(outdir, { recursive: true, force: true });
-const { metafile } = await build({
+const entryPoints = {
+  main: "src/main.ts",
+  relay: "src/relay-main.ts",
+  names: "src/fallback-dns-main.ts",
+  // The agent looks for it beside its own code.
+  "copy-thread": "../../packages/swarm-agent/src/docker/copies/copy-thread.ts",
+};
+const { metafile, outputFiles } = await build({
   absWorkingDir: app,
-  entryPoints: {
-    main: "src/main.ts",
-    relay: "src/relay-main.ts",
-    names: "src/fallback-dns-main.ts",
-    // The agent looks for it beside its own code.
-    "copy-thread": join(packages, "swarm-agent/src/docker/copies/copy-thread.ts"),
-  },
+  entryPoints,
+  entryNames: "[name]-[hash]",
+  write: false,
   outdir,
   bundle: true,
   // Parts that a command does not need are files of their own, loaded on demand.
   splitting: true,
-  // Node keeps the text of each file in memory. Names stay and lines are short, so stack traces can
-  // still be read.
+  // Node keeps the text of each file in memory. Names stay, so stack traces can still be read.
   minifyWhitespace: true,
   minifySyntax: true,
-  lineLimit: 160,
   format: "esm",
   platform: "node",
   target: "node20",
@@ -44,19 +46,16 @@ const { metafile } = await build({
   // Its build for Node reads the environment for each token, and prints the token if `LOG_TOKENS`
   // is set.
   alias: { yaml: join(libraries, "yaml/browser/index.js") },
-  plugins: [
-    { name: "packages", setup: resolvePackages },
-    { name: "http", setup: requireHttp },
-  ],
+  plugins: [{ name: "packages", setup: resolvePackages }],
   // A faster checksum, where it is installed; Node has one too.
   external: ["@node-rs/crc32"],
-  // Libraries in CommonJS load Node's modules with `require`.
-  banner: {
-    js: 'import { createRequire as createBundleRequire } from "node:module";\nconst require = createBundleRequire(import.meta.url);',
-  },
+  define: { "import.meta": "importMeta" },
+  legalComments: "inline",
   metafile: true,
   logLevel: "warning",
 });
+refuseMutableExports(Object.keys(metafile.inputs).map((input) => resolve(app, input)));
+await writeProgram();
 const page = await build({
   ...pageOptions,
   outdir: join(outdir, "dashboard"),
@@ -76,6 +75,35 @@ writeFileSync(
   join(outdir, "LICENSES.txt"),
   licenses([...Object.keys(metafile.inputs), ...pageInputs]),
 );
+
+/** Writes the chunks, their loader, and for each entry point a file that starts the loader. */
+async function writeProgram() {
+  await build({
+    absWorkingDir: app,
+    entryPoints: { loader: "src/loader/start.ts" },
+    outdir,
+    bundle: true,
+    platform: "node",
+    target: "node20",
+    plugins: [{ name: "packages", setup: resolvePackages }],
+    logLevel: "warning",
+  });
+  writeFileSync(join(outdir, "package.json"), '{ "type": "commonjs" }\n');
+  const texts = new Map(outputFiles.map(({ path, text }) => [basename(path), text]));
+  const written = Object.entries(metafile.outputs).map(async ([path, facts]) => {
+    const name = basename(path);
+    // Short lines keep stack traces readable.
+    const style = { minifyWhitespace: true, lineLimit: 160 };
+    const { code } = await transform(toChunkFunction(texts.get(name), facts), style);
+    writeFileSync(join(outdir, name), code);
+    const entry = Object.keys(entryPoints).find((key) => entryPoints[key] === facts.entryPoint);
+    if (entry === undefined) return;
+    const start = entry === "main" ? "startProgram" : "startHelper";
+    const call = `require("./loader.js").${start}(__dirname, "${name}");\n`;
+    writeFileSync(join(outdir, `${entry}.js`), call);
+  });
+  await Promise.all(written);
+}
 
 /**
  * `npm install --global git+…` prepares the clone with a second `npm install`, which wrongly
@@ -134,20 +162,6 @@ function resolvePackages({ onResolve }) {
     const entry = exports[[".", ...rest].join("/")];
     return { path: join(packages, name, entry["@waggle/source"]), sideEffects: false };
   });
-}
-
-/**
- * An `import` of `node:http` reads all its exports. Since Node 22, that loads the whole client
- * behind `fetch`.
- */
-function requireHttp({ onResolve, onLoad }) {
-  onResolve({ filter: /^node:http$/, namespace: "file" }, ({ path, kind }) =>
-    // A dynamic import of the replacement would have only a default export.
-    kind === "dynamic-import" ? undefined : { path, namespace: "required", sideEffects: false },
-  );
-  onLoad({ filter: /^/, namespace: "required" }, ({ path }) => ({
-    contents: `module.exports = require("${path}");`,
-  }));
 }
 
 /** The licences of the libraries in the bundle, which ask to be distributed with them. */

@@ -28,7 +28,7 @@ function modulesOf(entry: string): string[] {
 }
 
 it("a client command loads no code of a node", () => {
-  expect(packagesOf("apps/swarm-node/src/cli/run-program.ts")).toEqual([
+  expect(packagesOf("apps/swarm-node/src/cli/program.ts")).toEqual([
     "@waggle/client",
     "@waggle/client/internal",
     "@waggle/client/internal/images",

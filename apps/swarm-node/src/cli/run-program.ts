@@ -1,44 +1,47 @@
 import { isatty } from "node:tty";
-import { CommanderError, InvalidArgumentError } from "commander";
+import { type Command, CommanderError, InvalidArgumentError } from "commander";
 import { isClientError } from "@waggle/client";
 import { isContextError, isUnanswered } from "@waggle/client/internal";
 import { codeOf } from "../errors.ts";
+import type { CliIo } from "../io/cli-io.ts";
 import { describeError } from "../io/output.ts";
-import { createProgram } from "./program.ts";
 
-const interrupted = new AbortController();
-for (const signal of ["SIGINT", "SIGTERM"] as const) {
-  process.on(signal, () => interrupted.abort(signal));
-}
-process.stdout.on("error", (error) => {
-  // The reader has closed the pipe, as in `swarm-node … | head`.
-  if (["EPIPE", "ECONNRESET"].includes(codeOf(error))) process.exit(0);
-  process.stderr.write(`swarm-node: the output is incomplete (${codeOf(error)}).\n`);
-  process.exit(1);
-});
+/** Runs a command line with the arguments, streams and signals of this process. */
+export async function runProgram(createProgram: (io: CliIo) => Command): Promise<void> {
+  const interrupted = new AbortController();
+  for (const signal of ["SIGINT", "SIGTERM"] as const) {
+    process.on(signal, () => interrupted.abort(signal));
+  }
+  process.stdout.on("error", (error) => {
+    // The reader has closed the pipe, as in `swarm-node … | head`.
+    if (["EPIPE", "ECONNRESET"].includes(codeOf(error))) process.exit(0);
+    process.stderr.write(`swarm-node: the output is incomplete (${codeOf(error)}).\n`);
+    process.exit(1);
+  });
 
-const program = createProgram({
-  out: (text) => process.stdout.write(text),
-  err: (text) => process.stderr.write(text),
-  terminals: { out: isatty(1), err: isatty(2) },
-  env: process.env,
-  signal: interrupted.signal,
-  confirm: isatty(0) && isatty(2) ? (text) => confirm(text, interrupted.signal) : undefined,
-});
-// Exit codes: 0 success, 1 failure, 2 wrong usage, 3 the node cannot be reached.
-try {
-  await program.parseAsync();
-} catch (error) {
-  if (error instanceof CommanderError) {
-    // Commander has printed its own errors already. This one comes from a command.
-    if (error instanceof InvalidArgumentError) process.stderr.write(`error: ${error.message}\n`);
-    process.exitCode = error.exitCode === 0 ? 0 : 2;
-  } else if (isContextError(error) && ["invalid-argument", "not-found"].includes(error.code)) {
-    process.stderr.write(`error: ${error.message}\n`);
-    process.exitCode = 2;
-  } else {
-    process.stderr.write(`swarm-node: ${describeError(error)}\n`);
-    process.exitCode = isClientError(error) && isUnanswered(error) ? 3 : 1;
+  const program = createProgram({
+    out: (text) => process.stdout.write(text),
+    err: (text) => process.stderr.write(text),
+    terminals: { out: isatty(1), err: isatty(2) },
+    env: process.env,
+    signal: interrupted.signal,
+    confirm: isatty(0) && isatty(2) ? (text) => confirm(text, interrupted.signal) : undefined,
+  });
+  // Exit codes: 0 success, 1 failure, 2 wrong usage, 3 the node cannot be reached.
+  try {
+    await program.parseAsync();
+  } catch (error) {
+    if (error instanceof CommanderError) {
+      // Commander has printed its own errors already. This one comes from a command.
+      if (error instanceof InvalidArgumentError) process.stderr.write(`error: ${error.message}\n`);
+      process.exitCode = error.exitCode === 0 ? 0 : 2;
+    } else if (isContextError(error) && ["invalid-argument", "not-found"].includes(error.code)) {
+      process.stderr.write(`error: ${error.message}\n`);
+      process.exitCode = 2;
+    } else {
+      process.stderr.write(`swarm-node: ${describeError(error)}\n`);
+      process.exitCode = isClientError(error) && isUnanswered(error) ? 3 : 1;
+    }
   }
 }
 

@@ -8,12 +8,8 @@ const KEY_BYTES = 10;
 const POSITION_BYTES = 6;
 const ENTRY_BYTES = KEY_BYTES + POSITION_BYTES;
 
-/** A random number for each value of a byte, as in FastCDC. */
-const GEAR = Int32Array.from({ length: 256 }, (_, byte) =>
-  hashOf(Buffer.from([byte]))
-    .digest()
-    .readInt32BE(),
-);
+/** A random number for each value of a byte, as in FastCDC. Computed on first use. */
+let gearTable: Int32Array | undefined;
 
 /** A piece ends where 13 bits of the rolling hash are 0. */
 const CUT_SHIFT = 32 - 13;
@@ -67,9 +63,14 @@ function bytesAfter(header: Buffer): number {
 
 function findChunkBoundary(bytes: Buffer, bytesMax: number): number {
   const end = Math.min(bytes.length, bytesMax);
+  const gear = (gearTable ??= Int32Array.from({ length: 256 }, (_, byte) =>
+    hashOf(Buffer.from([byte]))
+      .digest()
+      .readInt32BE(),
+  ));
   let hash = 0;
   for (let at = PIECE_BYTES_MIN; at < end; at++) {
-    hash = ((hash << 1) + (GEAR[bytes[at] ?? 0] ?? 0)) | 0;
+    hash = ((hash << 1) + (gear[bytes[at] ?? 0] ?? 0)) | 0;
     if (hash >>> CUT_SHIFT === 0) return at + 1;
   }
   return end;

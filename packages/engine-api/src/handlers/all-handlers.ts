@@ -95,10 +95,12 @@ export function createSwarmRouter(): Router {
  * one answers them itself.
  */
 export function createHandlerFinder(): HandlerFinder {
-  const router = createSwarmRouter();
+  // Built for the first request, which a worker may never get.
+  let router: Router | undefined;
   const withoutEngine = createRouter();
   addHandlersWithoutEngine(withoutEngine);
   return (method, path, ports) => {
+    router ??= createSwarmRouter();
     const found = router.find(method, path);
     if (found !== undefined || SWARM_PATH.test(path)) return found;
     const ofEngine: FoundHandler | undefined =

@@ -47,12 +47,15 @@ interface MarkedProcess {
 export async function findAbandonedNodes(directory: string): Promise<readonly string[]> {
   const nodeIds = new Set<string>();
   const ownMounts = await readProcLink("self", "ns/mnt");
-  for await (const { pid, nodeId, taskId } of markedProcesses()) {
+  // Every start of a node waits for this. A link is much cheaper to read than an environment.
+  const readIfAbandoned = async (pid: number): Promise<MarkedProcess | undefined> => {
     const output = await readProcLink(pid, "fd/1");
-    const isDeleted =
-      output.startsWith(join(resolve(directory), taskId)) && output.endsWith(" (deleted)");
+    const found = output.endsWith(" (deleted)") ? await readTaskMarkers(pid) : undefined;
+    return found && output.startsWith(join(resolve(directory), found.taskId)) ? found : undefined;
+  };
+  for await (const { pid, nodeId } of markedProcesses(readIfAbandoned)) {
     // In another mount namespace, the same path may be a different directory.
-    if (isDeleted && (await readProcLink(pid, "ns/mnt")) === ownMounts) nodeIds.add(nodeId);
+    if ((await readProcLink(pid, "ns/mnt")) === ownMounts) nodeIds.add(nodeId);
   }
   return [...nodeIds];
 }
@@ -116,12 +119,12 @@ async function endProcesses(
   }
 }
 
-async function* markedProcesses(): AsyncGenerator<MarkedProcess> {
+async function* markedProcesses(read = readTaskMarkers): AsyncGenerator<MarkedProcess> {
   const names = await readdir("/proc").catch(() => []);
   const pids = names.map(Number).filter((pid) => pid > 1 && pid !== process.pid);
   for (let at = 0; at < pids.length; at += ENVIRONMENTS_AT_ONCE_MAX) {
     const found = await Promise.all(
-      pids.slice(at, at + ENVIRONMENTS_AT_ONCE_MAX).map(readTaskMarkers),
+      pids.slice(at, at + ENVIRONMENTS_AT_ONCE_MAX).map((pid) => read(pid)),
     );
     yield* found.filter((each) => each !== undefined);
   }

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { hostname } from "node:os";
 import { delimiter, dirname } from "node:path";
-import { fitProcessToMemory, forwardAbort, isRoot } from "@waggle/node/internal";
+import { forwardAbort, isRoot } from "@waggle/node/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import {
   openDataDirectory,
@@ -235,7 +235,7 @@ function routePortOption(scheme: string, standard: number): Option {
 async function runNode(options: RunOptions, io: CliIo): Promise<void> {
   const files = { dataDirectory: dataDirectory(options, io), socketPath: socketPath(options, io) };
   const markStarted = killIfStartHangs(io);
-  await fitProcessToMemory();
+  await import("../../prepare-node.ts");
   addNodeToPath();
   // Lock the data directory early: client commands use the lock to detect that a node is starting.
   const { socketGroup } = options;

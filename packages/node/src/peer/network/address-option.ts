@@ -25,7 +25,8 @@ const HOST = /^[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_.])?$/;
  */
 export function parseAddressOption(text: string, name: string): AddressOption {
   const given = text.trim();
-  if (isIP(given) === 6) return { host: given, port: undefined };
+  // The first call of `isIP` with another text than an IPv4 address takes several milliseconds.
+  if (/:.*:/.test(given) && isIP(given) === 6) return { host: given, port: undefined };
   const bracketed = BRACKETED.exec(given);
   const [, host = "", port] = bracketed ?? PLAIN.exec(given) ?? [];
   if (bracketed === null ? !HOST.test(host) : isIP(host) !== 6) {
