@@ -47,10 +47,13 @@ export async function shipFolder(shipment: ShipContext, source: FolderSource): P
   const { name } = source;
   const running = shipment.running?.get(name)?.bundles ?? [];
   const upload = new ArtifactUpload(shipment, { kind: "bundle", name, layers: digests, running });
-  const missing = await upload.missing(digests);
-  for (const { digest, size, entries } of layers) {
-    if (missing.has(digest)) await upload.sendLayer({ digest, size }, streamArchive(entries));
-  }
+  await shipment.locks.hold(digests, async (release) => {
+    const missing = await upload.missing(digests);
+    for (const { digest, size, entries } of layers) {
+      if (missing.has(digest)) await upload.sendLayer({ digest, size }, streamArchive(entries));
+      release(digest);
+    }
+  });
   const config = { mediaType: BUNDLE_MEDIA_TYPE, content: Buffer.from("{}") };
   return (await upload.finish(config, layers)).digest;
 }
@@ -86,14 +89,16 @@ function fingerprintOf(entries: readonly BundleEntry[], settledMs: number): stri
  * earlier run.
  */
 async function hashLayer(
-  { cache, signal }: ShipContext,
+  { cache, locks, signal }: ShipContext,
   { entries, fingerprint }: BundleLayer,
 ): Promise<BlobReference> {
   if (fingerprint === undefined) return measureBlob(streamArchive(entries), signal);
   const key = `folder ${fingerprint}`;
-  const blob = cache.get(key) ?? (await measureBlob(streamArchive(entries), signal));
-  cache.set(key, blob);
-  return blob;
+  return locks.hold([key], async () => {
+    const blob = cache.get(key) ?? (await measureBlob(streamArchive(entries), signal));
+    cache.set(key, blob);
+    return blob;
+  });
 }
 
 /**

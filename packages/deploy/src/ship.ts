@@ -1,6 +1,7 @@
 import { ClientError, isClientError } from "@waggle/client";
 import { isUnanswered, messageOf, onAbort } from "@waggle/client/internal";
 import type { Source } from "@waggle/compose/stack";
+import { BlobLocks } from "./artifacts/blob-locks.ts";
 import { openDigestCache } from "./artifacts/digest-cache.ts";
 import type { ShipOptions } from "./artifacts/ship-context.ts";
 import { aborted, DeployError } from "./errors.ts";
@@ -24,6 +25,7 @@ export async function shipSources(
   const shipment: ImageShipContext = {
     ...options,
     cache: await openDigestCache(options.env),
+    locks: new BlobLocks(),
     builders: createBuilders(options),
     builds: new Map(),
     signal: stop.signal,

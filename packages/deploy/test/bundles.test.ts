@@ -51,6 +51,17 @@ test("two copies of a folder are the same bundle, which is uploaded once", async
   expect(uploads).toHaveLength(4);
 });
 
+test("bundles that are shipped together upload each blob once", async () => {
+  const { client, uploads } = createManager();
+  const paths = await Promise.all(
+    [FILES, FILES, { ...FILES, "server.js": "two" }].map((files) => folderWith(files)),
+  );
+  const { shipAll } = await createLaptop(client);
+  await shipAll(paths.map((path, at) => ({ kind: "folder", name: `shop_${at}`, path })));
+  // The dependencies, the configuration, and twice the code and a manifest.
+  expect(uploads).toHaveLength(6);
+});
+
 test("a change of code does not upload the dependencies again", async () => {
   const { shipFolder, uploads, manifestOf, layersOf } = await setup();
   const folder = await folderWith(FILES);

@@ -44,6 +44,9 @@ export async function createLaptop(client: Client, env: Readonly<Record<string, 
     details?: ImageDetails,
   ): Promise<string> =>
     (await shipSources([source], { ...deployment, ...options }, details)).get(source)!;
+  const shipAll = async (sources: readonly Source[]): Promise<string[]> => [
+    ...(await shipSources(sources, deployment)).values(),
+  ];
   /** One line for each notice. */
   const notices = (): string =>
     events
@@ -54,7 +57,7 @@ export async function createLaptop(client: Client, env: Readonly<Record<string, 
           : "",
       )
       .join("");
-  return { home, events, notices, ship };
+  return { home, events, notices, ship, shipAll };
 }
 
 /** A manager with a store in memory, and one node. `request` answers its other routes. */

@@ -1,6 +1,7 @@
 import type { ComposeModel } from "@waggle/compose";
 import type { Source } from "@waggle/compose/stack";
 import type { Deployment } from "../deployment.ts";
+import type { BlobLocks } from "./blob-locks.ts";
 import type { DigestCache } from "./digest-cache.ts";
 
 /** A platform, in the format of task placement. */
@@ -46,6 +47,7 @@ export interface ShipOptions extends Deployment {
  */
 export interface ShipContext extends ShipOptions {
   readonly cache: DigestCache;
+  readonly locks: BlobLocks;
   /** Emits a notice about a source. */
   readonly notify: (name: string, message: string) => void;
 }

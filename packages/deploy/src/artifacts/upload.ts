@@ -80,24 +80,30 @@ export class ArtifactUpload {
     config: { readonly mediaType: string; readonly content: Uint8Array },
     layers: readonly Descriptor[],
   ): Promise<BlobReference> {
-    const { client, dryRun, signal } = this.#shipment;
+    const { client, dryRun, locks, signal } = this.#shipment;
+    const configBlob = await measureBlob([config.content], signal);
     const text = JSON.stringify({
       schemaVersion: 2,
       mediaType: MANIFEST_TYPE,
-      config: { mediaType: config.mediaType, ...(await measureBlob([config.content])) },
+      config: { mediaType: config.mediaType, ...configBlob },
       layers: layers.map(({ mediaType, digest, size }) => ({ mediaType, digest, size })),
     });
     const manifest = await measureBlob([Buffer.from(text)]);
-    if (dryRun || (await client.artifacts.has(manifest.digest, { signal }))) return manifest;
-    const send = async (bytes: Uint8Array): Promise<void> => {
-      const blob = { ...(await measureBlob([bytes])), content: Readable.from([bytes]) };
-      await client.artifacts.upload(blob, { signal });
-    };
-    // One after the other: a second connection over ssh takes longer than both.
-    await send(config.content);
-    await send(Buffer.from(text));
-    await client.artifacts.create(manifest.digest, { signal });
-    this.#shipment.cache.set(this.#lastKey(), manifest);
+    if (dryRun) return manifest;
+    const send = (blob: BlobReference, bytes: Uint8Array): Promise<void> =>
+      client.artifacts.upload({ ...blob, content: Readable.from([bytes]) }, { signal });
+    await locks.hold([manifest.digest, configBlob.digest], async (release) => {
+      if (await client.artifacts.has(manifest.digest, { signal })) return;
+      // All bundles have the same configuration.
+      const lacksConfig =
+        this.#subject.kind === "image" || (await this.missing([configBlob.digest])).size > 0;
+      // One after the other: a second connection over ssh takes longer than both.
+      if (lacksConfig) await send(configBlob, config.content);
+      release(configBlob.digest);
+      await send(manifest, Buffer.from(text));
+      await client.artifacts.create(manifest.digest, { signal });
+      this.#shipment.cache.set(this.#lastKey(), manifest);
+    });
     return manifest;
   }
 

@@ -29,12 +29,19 @@ export class ImageLayers {
   readonly ids: readonly string[];
   readonly #upload: ArtifactUpload;
   readonly #cache: DigestCache;
+  readonly #onStored: (id: string) => void;
   /** The digests of the blobs that the manager lacks. */
   #missing = new Set<string>();
   /** The layers that the manager stores and whose size is known, by id. */
   readonly #stored = new Map<string, BlobReference>();
 
-  constructor(ids: readonly string[], upload: ArtifactUpload, cache: DigestCache) {
+  constructor(
+    ids: readonly string[],
+    upload: ArtifactUpload,
+    cache: DigestCache,
+    onStored: (id: string) => void,
+  ) {
+    this.#onStored = onStored;
     this.ids = ids;
     this.#upload = upload;
     this.#cache = cache;
@@ -48,7 +55,7 @@ export class ImageLayers {
     const known = this.ids.map((id) => [id, this.#cache.get(`layer ${id}`)] as const);
     this.#missing = await this.#upload.missing(known.map(([id, blob]) => blob?.digest ?? id));
     for (const [id, blob] of known) {
-      if (blob !== undefined && !this.#missing.has(blob.digest)) this.#stored.set(id, blob);
+      if (blob !== undefined && !this.#missing.has(blob.digest)) this.record(id, blob);
     }
   }
 
@@ -95,6 +102,7 @@ export class ImageLayers {
   record(id: string, blob: BlobReference): void {
     this.#stored.set(id, blob);
     this.#cache.set(`layer ${id}`, blob);
+    this.#onStored(id);
   }
 
   /** Uploads an uncompressed layer. Reads `content` only if the manager lacks it. */

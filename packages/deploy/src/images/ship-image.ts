@@ -72,10 +72,23 @@ export async function shipLayers(
     .filter((each) => each.startsWith(storedImageName(repositoryOf(name), "")))
     .flatMap((each) => storedImageDigest(each) ?? []);
   const upload = new ArtifactUpload(shipment, { kind: "image", name, layers: ids, running });
-  const layers = new ImageLayers(ids, upload, shipment.cache);
-  await layers.findStored();
+  return shipment.locks.hold(ids, async (release) => {
+    const layers = new ImageLayers(ids, upload, shipment.cache, release);
+    await layers.findStored();
+    if (layers.isLacking()) upload.expect(image.Size - layers.storedBytes());
+    await exportLayers(shipment, engine, image, layers);
+    return { upload, layers };
+  });
+}
+
+/** Passes the layers that are not stored from the Engine to `layers`. */
+async function exportLayers(
+  shipment: ShipContext,
+  engine: Engine,
+  image: EngineImage,
+  layers: ImageLayers,
+): Promise<void> {
   const storedBytes = layers.storedBytes();
-  if (layers.isLacking()) upload.expect(image.Size - storedBytes);
   const isSmallChange =
     storedBytes > Math.max(PUSH_FROM_BYTES, (image.Size - storedBytes) * PUSH_COST);
   // Removing the tag of the push would delete an image that has no other.
@@ -84,7 +97,6 @@ export async function shipLayers(
     await pushLayers(shipment, engine, image, layers);
   }
   if (!layers.isComplete()) await saveLayers(shipment, engine, image, layers);
-  return { upload, layers };
 }
 
 /**

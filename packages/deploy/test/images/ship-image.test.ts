@@ -41,12 +41,13 @@ function save(layout: Layout, layers: readonly Buffer[]): Promise<Buffer> {
   return buffer(archive as AsyncIterable<Buffer>);
 }
 
-/** An Engine with one image. */
+/** An Engine that has one image under all names, except for those in `others`. */
 async function startEngine(layout: Layout, Architecture = "amd64") {
   const path = join(await folderWith(), "docker.sock");
   const engine = {
     env: { DOCKER_HOST: `unix://${path}` },
     layers: [Buffer.alloc(300_000, "base"), Buffer.from("code")],
+    others: new Map<string, Buffer[]>(),
     saves: 0,
     builds: 0,
     Components: [] as { Name: string }[],
@@ -67,8 +68,10 @@ async function startEngine(layout: Layout, Architecture = "amd64") {
     }
   };
   const server = createServer(({ url = "", headers }, response) => {
-    const RootFS = { Layers: engine.layers.map(digestOf) };
-    const Id = digestOf(Buffer.concat(engine.layers));
+    const [other, layers = engine.layers] =
+      [...engine.others].find(([name]) => url.includes(name)) ?? [];
+    const RootFS = { Layers: layers.map(digestOf) };
+    const Id = other ?? digestOf(Buffer.concat(layers));
     engine.isPulled ||= url.includes("/images/create");
     const [, pushedName] = /images\/(.*)\/push/.exec(url) ?? [];
     if (url.startsWith("/build")) {
@@ -96,9 +99,7 @@ async function startEngine(layout: Layout, Architecture = "amd64") {
     } else if (url.includes("/images/") && !engine.isPulled) response.writeHead(404).end("{}");
     else if (url.endsWith("/get")) {
       engine.saves++;
-      void save(layout, engine.layers.slice(incomplete ? 1 : 0)).then((archive) =>
-        response.end(archive),
-      );
+      void save(layout, layers.slice(incomplete ? 1 : 0)).then((archive) => response.end(archive));
     } else {
       response.end(JSON.stringify({ ...image, Os: "linux", Arch: "amd64", Components, ...empty }));
     }
@@ -131,6 +132,31 @@ test.each(["old", "plain", "compressed"] as const)(
     ]);
   },
 );
+
+test.each(["old", "plain", "compressed", "zstd"] as const)(
+  "images in the %s layout upload a shared layer once, and equal images are exported once",
+  async (layout) => {
+    const [engine, manager] = [await startEngine(layout), createManager()];
+    engine.others.set("worker", [engine.layers[0]!, Buffer.from("other code")]);
+    const { shipAll } = await createLaptop(manager.client, engine.env);
+    const images = await shipAll(
+      ["web", "worker", "admin"].map((name) => ({ ...LOCAL, name, image: name })),
+    );
+    expect(images.map((image) => manager.manifestOf(image).layers.length)).toEqual([2, 2, 2]);
+    expect(manager.uploads).toEqual([...new Set(manager.uploads)]);
+    expect(engine.saves).toBe(2);
+  },
+);
+
+test("a shared layer is uploaded again if its first upload fails", async () => {
+  const [engine, manager] = [await startEngine("compressed"), createManager()];
+  const docker = `#!/bin/sh\necho "#7 unpacking to docker.io/library/web:latest"`;
+  const context = await folderWith({ docker });
+  vi.spyOn(manager.client.artifacts, "upload").mockImplementationOnce(failing(500));
+  const { shipAll } = await createLaptop(manager.client, { ...engine.env, PATH: context });
+  await shipAll(["web", "admin"].map((name) => ({ kind: "build", name, build: { context } })));
+  expect(manager.uploads.slice(0, -2)).toEqual(engine.layers.map(digestOf));
+});
 
 test("a new layer in the old layout needs no temporary file, unless another one has its size", async () => {
   const [engine, manager] = [await startEngine("old"), createManager()];
