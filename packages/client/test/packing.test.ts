@@ -54,6 +54,13 @@ async function transfer(base: Buffer, content: Buffer, chunkBytes?: number): Pro
 
 const FILES = Array.from({ length: 300 }, (_, at) => noise(String(at), 1 + 30 * at));
 
+test("long runs of new bytes arrive between known ones, and without any base", async () => {
+  const [known, added] = [noise("known", 100_000), noise("added", BLOCK_BYTES_MAX + 1)];
+  const content = Buffer.concat([known, added, known]);
+  expect(await transfer(known, content)).toBeLessThan(content.length - 100_000);
+  await transfer(Buffer.alloc(0), content, content.length);
+});
+
 test("any change of any content arrives as it was sent", async () => {
   const file = fc.tuple(fc.nat(3), fc.nat(100_000)).map(([name, size]) => noise(`${name}`, size));
   const change = fc.record({ at: fc.nat(300_000), removed: fc.nat(2_000), added: fc.uint8Array() });

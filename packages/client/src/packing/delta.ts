@@ -1,7 +1,7 @@
 // A delta is a list of blocks, and a block is a list of steps. A step has a length of 4 bytes and a
 // position of 6 bytes. It copies from that position of the bases. If the position is `LITERAL`, the
 // step's bytes follow inline instead.
-import { BLOCK_BYTES, OUTPUT_CHUNK_BYTES } from "./limits.ts";
+import { BLOCK_BYTES, OUTPUT_CHUNK_BYTES, PIECE_BYTES_MAX } from "./limits.ts";
 import { keyOf, type PieceIndex, splitIntoPieces } from "./pieces.ts";
 
 const STEP_BYTES = 10;
@@ -20,7 +20,8 @@ export async function* encodeDelta(
 ): AsyncGenerator<Buffer> {
   const steps: DeltaStep[] = [];
   let covered = 0;
-  for await (const pieces of splitIntoPieces(content)) {
+  const split = index.size === 0 ? splitBySize : splitIntoPieces;
+  for await (const pieces of split(content)) {
     for (const piece of pieces) {
       const position = index.size === 0 ? LITERAL : (index.get(keyOf(piece)) ?? LITERAL);
       let step = steps.at(-1);
@@ -36,6 +37,17 @@ export async function* encodeDelta(
     }
   }
   if (steps.length > 0) yield blockOf(steps);
+}
+
+/** Splits content without reading it. Without bases, the boundaries do not matter. */
+async function* splitBySize(content: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer[]> {
+  for await (const { buffer, byteOffset, length } of content) {
+    const pieces = [];
+    for (let at = 0; at < length; at += PIECE_BYTES_MAX) {
+      pieces.push(Buffer.from(buffer, byteOffset + at, Math.min(PIECE_BYTES_MAX, length - at)));
+    }
+    yield pieces;
+  }
 }
 
 function nextPositionOf({ position, length }: DeltaStep): number {
@@ -71,6 +83,12 @@ export async function* applyDelta(
       at += STEP_BYTES;
       if (position === LITERAL && at + length > block.length) {
         throw new RangeError("a step is cut off");
+      }
+      if (position === LITERAL && length >= OUTPUT_CHUNK_BYTES) {
+        if (filled > 0) yield Buffer.from(output.subarray(0, filled));
+        filled = 0;
+        yield block.subarray(at, (at += length));
+        continue;
       }
       for (let done = 0; done < length;) {
         const wanted = Math.min(length - done, output.length - filled);

@@ -4,7 +4,11 @@ import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { storedImageName } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
-import { BASE_CHUNKS_MAX, DELTA_BYTES_MAX } from "../../src/manager/artifacts/limits.ts";
+import {
+  BASE_CHUNKS_MAX,
+  DELTA_BYTES_MAX,
+  INLINE_BYTES_MAX,
+} from "../../src/manager/artifacts/limits.ts";
 import { DATA_DIRECTORY, type SimulatedHost } from "../../src/testing/host.ts";
 import { Database } from "../simulation/database.ts";
 import { pack } from "../simulation/pack.ts";
@@ -90,6 +94,23 @@ test("a service can name an image only when a majority of the managers has it", 
   await run.advance(15_000);
   expect(await run.settle(holds(run.host(3), image.layer))).toBe(true);
   expect(await explain(run, "/nodes/host-3")).not.toContain("insufficient space");
+});
+
+test.each([
+  { layerBytes: 100, reads: 0 },
+  { layerBytes: INLINE_BYTES_MAX, reads: 2 },
+])("other managers get small blobs with the request for copies: %j", async (row) => {
+  const run = await startScenario(3, 0);
+  const image = imageOf("a", row.layerBytes);
+  let reads = 0;
+  run.swarm.network.onFrame = ({ protocol, bytes }) => {
+    if (protocol === "blobs/1" && Buffer.from(bytes).includes('"type":"read"')) reads++;
+  };
+  await upload(run, image);
+  for (const host of [run.host(2), run.host(3)]) {
+    for (const blob of image.blobs) await run.timeUntil(() => holds(host, blob));
+  }
+  expect(reads).toBe(row.reads);
 });
 
 test("the target of a move gets the image while the task still runs", async () => {

@@ -48,6 +48,14 @@ export async function* withPeriodicGc(
 /** Like {@link withPeriodicGc}, for one buffer of a stream with events. */
 export function countForGc(part: Uint8Array): void {
   if ((bytesLeft -= part.length) > 0) return;
+  bytesLeft = Infinity;
+  // A socket delivers several megabytes at once. Collections in the middle of them would move the
+  // rest to the old generation.
+  if (isMainThread) setImmediate(collectBuffers);
+  else collectBuffers();
+}
+
+function collectBuffers(): void {
   if (collect === undefined) setFlagsFromString("--expose-gc");
   collect ??= runInNewContext("gc") as NonNullable<typeof collect>;
   if (isMainThread) collect({ type: "minor" });

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
 import type { ArtifactsPort, UploadBases } from "@waggle/engine-api";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import { type BlobReference, findArtifact, hostnameOf, type SwarmStore } from "@waggle/swarm-state";
@@ -20,12 +21,18 @@ import { createBlobServer } from "../../protocols/blobs/server.ts";
 import { DeltaBases } from "./delta-bases.ts";
 import { BlobFiles } from "./blob-files.ts";
 import { ArtifactReplicator } from "./replicator.ts";
-import { EARLY_COPY_BYTES_MIN } from "./limits.ts";
+import { EARLY_COPY_BYTES_MIN, INLINE_BYTES_MAX } from "./limits.ts";
 import { listUploadedBlobs } from "./manifest.ts";
 import { LocalBlobs } from "./local-blobs.ts";
 
 /** Time in which a majority of the managers must copy an upload. */
 const STORE_COPY_TIMEOUT_MS = 3_600_000;
+
+/** A blob in a request for copies. */
+interface OfferedBlob extends BlobReference {
+  /** In Base64. */
+  readonly content?: string | undefined;
+}
 
 export interface ArtifactStoreOptions extends Pick<
   NodeContext,
@@ -98,7 +105,7 @@ export class ArtifactStore implements ArtifactsPort {
   async create(digest: string): Promise<void> {
     const blobs = await listUploadedBlobs(this.#files, digest);
     for (const blob of blobs) this.own.want(blob.digest);
-    const holders = await this.#copyToMajority(blobs);
+    const holders = await this.#copyToMajority(await this.#inlineSmallest(blobs));
     await this.#options.control.createArtifact({ blobs, holders });
   }
 
@@ -180,12 +187,28 @@ export class ArtifactStore implements ArtifactsPort {
     );
   }
 
-  #copy(blobs: readonly BlobReference[], from: string, delta?: StoredDelta): Promise<void> {
+  /** Adds their content to the smallest blobs. A small change then needs no other transfer. */
+  async #inlineSmallest(blobs: readonly BlobReference[]): Promise<OfferedBlob[]> {
+    const offered = [];
+    let bytes = 0;
+    for (const blob of blobs.toSorted((a, b) => a.size - b.size)) {
+      bytes += blob.size;
+      if (bytes > INLINE_BYTES_MAX) offered.push(blob);
+      else {
+        const content = await buffer((await this.#files.read(blob.digest)).chunks);
+        offered.push({ ...blob, content: content.toString("base64") });
+      }
+    }
+    return offered;
+  }
+
+  #copy(blobs: readonly OfferedBlob[], from: string, delta?: StoredDelta): Promise<void> {
     const holders = this.#others().filter(({ nodeId }) => nodeId === from);
     const source = { holders, clock: this.#options.platform.clock, signal: this.#stopped.signal };
-    const rebuild =
-      delta &&
-      (() => this.basesOf(delta.bases).unpack(fetchBlob({ digest: delta.digest }, source)));
+    const rebuild = ({ content }: OfferedBlob): AsyncIterable<Uint8Array> | undefined =>
+      content === undefined
+        ? delta && this.basesOf(delta.bases).unpack(fetchBlob({ digest: delta.digest }, source))
+        : Readable.from([Buffer.from(content, "base64")]);
     return this.#checkSpaceAfter(this.own.fetch(blobs, holders, rebuild));
   }
 
@@ -198,7 +221,7 @@ export class ArtifactStore implements ArtifactsPort {
    * Resolves to the managers that have the blobs, as soon as they are a majority. The others
    * continue copying.
    */
-  #copyToMajority(blobs: readonly BlobReference[]): Promise<string[]> {
+  #copyToMajority(blobs: readonly OfferedBlob[]): Promise<string[]> {
     const { nodeId, store, platform } = this.#options;
     const others = this.#others();
     const needed = Math.floor((others.length + 1) / 2) + 1;

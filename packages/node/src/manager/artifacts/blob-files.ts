@@ -18,6 +18,12 @@ import { BlobSpaceGuard } from "./blob-space-guard.ts";
 const BLOB_SYNC_BYTES = 16 * 1024 * 1024;
 
 /**
+ * Bytes of a blob in one write. A socket delivers as much in one turn of the event loop. With
+ * smaller writes, received chunks would queue until only a full garbage collection frees them.
+ */
+const BLOB_WRITE_BYTES = 2 * 1024 * 1024;
+
+/**
  * The blobs of a manager, as files that are named by their digests. A file gets its name when it is
  * complete and durable.
  */
@@ -147,7 +153,8 @@ export class BlobFiles {
     // One sync runs while the next bytes are written.
     let syncing = Promise.resolve();
     try {
-      for await (const chunk of withPeriodicGc(content)) {
+      const batchBytes = Math.min(size + 1, BLOB_WRITE_BYTES);
+      for await (const chunk of inBatches(withPeriodicGc(content), batchBytes)) {
         if (written + chunk.length > size) throw mismatch(digest, size);
         for (let at = 0; at < chunk.length;) {
           at += await file.write(chunk.subarray(at), written + at);
@@ -189,6 +196,25 @@ export class BlobFiles {
       `a digest is "sha256:" and 64 hexadecimal digits, not ${JSON.stringify(digest)}`,
     );
   }
+}
+
+/** Copies the chunks into batches of this size. Each batch overwrites the one before it. */
+async function* inBatches(
+  chunks: AsyncIterable<Uint8Array>,
+  bytes: number,
+): AsyncGenerator<Uint8Array> {
+  const batch = Buffer.allocUnsafe(bytes);
+  let filled = 0;
+  for await (const chunk of chunks) {
+    for (let at = 0; at < chunk.length;) {
+      const part = chunk.subarray(at, at + bytes - filled);
+      batch.set(part, filled);
+      at += part.length;
+      filled = (filled + part.length) % bytes;
+      if (filled === 0) yield batch;
+    }
+  }
+  yield batch.subarray(0, filled);
 }
 
 async function* verifyDigest(

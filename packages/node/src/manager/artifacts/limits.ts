@@ -8,6 +8,12 @@ export const STORE_RESERVE_BYTES = 1_000_000_000;
 export const EARLY_COPY_BYTES_MIN: number = 1024 * 1024;
 
 /**
+ * Bytes of small blobs that a request for copies contains. Fetching each would take a connection of
+ * its own. With the list of an image's blobs, they fit into `UNAUTHENTICATED_FRAME_BYTES_MAX`.
+ */
+export const INLINE_BYTES_MAX: number = 12 * 1024;
+
+/**
  * Bytes of a packed upload that a manager keeps in memory, to pass it on. After a larger one, the
  * others copy the whole blob.
  */

@@ -85,27 +85,28 @@ export class LocalBlobs implements BlobReplica {
 
   /**
    * Fetches those of the blobs that are missing.
-   * @param rebuild - A cheaper source of the content. If it fails, or gives other bytes, the
-   *   holders are asked.
+   * @param rebuild - A cheaper source of a blob's content. If it has none, fails, or gives other
+   *   bytes, the holders are asked.
    */
-  async fetch(
-    blobs: readonly BlobReference[],
+  async fetch<Blob extends BlobReference>(
+    blobs: readonly Blob[],
     holders: readonly BlobReplica[],
-    rebuild?: () => AsyncIterable<Uint8Array>,
+    rebuild?: (blob: Blob) => AsyncIterable<Uint8Array> | undefined,
   ): Promise<void> {
     const { files, clock, logger, signal } = this.#options;
     const waiting = [...blobs];
     const work = async (): Promise<void> => {
       for (let blob; (blob = waiting.shift());) await fetchOne(blob);
     };
-    const fetchOne = (blob: BlobReference): Promise<void> => {
+    const fetchOne = (blob: Blob): Promise<void> => {
       const { digest } = blob;
       this.want(digest);
       return singleFlight(this.#fetches, digest, async () => {
         if (await files.has(blob)) return;
         try {
-          if (rebuild !== undefined) {
-            await files.write(blob, rebuild());
+          const content = rebuild?.(blob);
+          if (content !== undefined) {
+            await files.write(blob, content);
             return;
           }
         } catch (error) {

@@ -31,7 +31,8 @@ export const requestSchema = z.discriminatedUnion("type", [
   z.object({
     type: z.literal("copy"),
     from: z.string(),
-    blobs: z.array(z.object({ digest, size })).readonly(),
+    /** A small blob may have its content, in Base64. Earlier releases ignore it, and fetch it. */
+    blobs: z.array(z.object({ digest, size, content: z.string().optional() })).readonly(),
     /**
      * A delta that rebuilds the single requested blob. Earlier releases ignore it, and fetch the
      * whole blob.
