@@ -1,14 +1,14 @@
 // `npm run bench`: measures how fast swarms react, and how fast their containers communicate. See
 // docs/BENCHMARKS.md.
 //   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,
-//     deaths,endpoints,networks,relay,routes,dashboard,deploy,volumes,points,pauses,logs,locks,
-//     forward,objects,leases,small,idle,workers,thousand,memory,failover,offsite]
+//     deaths,endpoints,networks,relay,routes,dashboard,deploy,uplink,volumes,points,pauses,logs,
+//     locks,forward,objects,leases,small,idle,workers,thousand,memory,failover,offsite]
 //     [--rounds 5] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE]
 //     [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
-import { measureDeploy, missingForDeploy } from "./bench/deploy.ts";
+import { measureDeploy, measureSlowDeploy, missingForDeploy } from "./bench/deploy.ts";
 import { measureDials } from "./bench/dials.ts";
 import type { PartOptions, Report } from "./bench/figures.ts";
 import { measureFleet, missingForFleet } from "./bench/fleet.ts";
@@ -71,6 +71,7 @@ const parts = new Map<string, Part>([
   ["routes", { measure: measureRoutes, missing: missingForRoutes }],
   ["dashboard", { measure: measureDashboard, missing: missingForDashboard }],
   ["deploy", { measure: measureDeploy, missing: missingForDeploy }],
+  ["uplink", { measure: measureSlowDeploy, missing: missingForDeploy }],
   ["volumes", { measure: measureVolumes, missing: missingForVolumes }],
   ["points", { measure: measurePointsAlone, missing: missingForPoints, isLong: true }],
   ["pauses", { measure: measurePauses, missing: missingForPoints, isLong: true }],

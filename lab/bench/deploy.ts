@@ -28,13 +28,9 @@ export function missingForDeploy(): string | undefined {
  * to three hosts.
  */
 export async function measureDeploy(options: PartOptions): Promise<Report> {
-  const { rounds, isQuick, say } = options;
-  process.env["WAGGLE_BUILT_PROGRAM"] = buildNode();
+  const { rounds, say } = options;
   await using opened = new AsyncDisposableStack();
-  say("starting both swarms");
-  const [waggle, docker] = [await openWaggle(opened), await openDocker(opened)];
-  const alone = await openEngineAlone(docker);
-  for (const side of [waggle, docker]) await timeChange(side, "0");
+  const { waggle, docker, alone } = await openSides(opened, say);
   const failedBefore = waggle.failures();
   const small: Record<"answers" | "waggle" | "docker" | "alone" | "unchanged", number[]> = {
     answers: [],
@@ -54,20 +50,19 @@ export async function measureDeploy(options: PartOptions): Promise<Report> {
     small.unchanged.push((await timeOf(() => waggle.deploy())) - buildMs);
   }
   const failed = waggle.failures() - failedBefore;
-  const megabytes = options.megabytes ?? (isQuick ? 20 : 500);
-  say(`an image of ${megabytes} MB`);
+  const megabytes = options.megabytes ?? 20;
+  const large: Record<"waggle" | "docker", number[]> = { waggle: [], docker: [] };
   const stopWatching = await Promise.all(waggle.laptop.servers.map(watchNode));
-  const large = { waggle: await timeLarge(waggle, megabytes), docker: 0 };
+  for (let round = 1; round <= rounds; round += 1) {
+    say(`a new layer of ${megabytes} MB, round ${round}`);
+    large.waggle.push(await timeLarge(waggle, megabytes, round));
+    large.docker.push(await timeLarge(docker, megabytes, round));
+  }
   const nodes = await Promise.all(stopWatching.map((stop) => stop()));
-  large.docker = await timeLarge(docker, megabytes);
-  const uplink = await measureUplink({
-    ...{ waggle, registry: docker, alone, rounds: Math.min(rounds, 3), say },
-    megabytes: isQuick ? 20 : 200,
-  });
   const elections = Math.max(...nodes.map((node) => node.elections));
   const moreMb = Math.max(...nodes.map((node) => node.moreMb));
   const beside = (what: string, times: readonly number[]): string =>
-    `${row(`one changed line → ${what}`, times)}; ${(median(times) / median(small.docker)).toFixed(2)} of Docker Swarm's`;
+    `${row(`one changed line → ${what}`, times)}; ${shareOf(times, small.docker)}`;
   return {
     rows: [
       row("one changed line → started, Docker Swarm", small.docker),
@@ -75,21 +70,49 @@ export async function measureDeploy(options: PartOptions): Promise<Report> {
       beside("started, Waggle", small.waggle),
       `${beside("answers, Waggle", small.answers)}; ${failed} requests failed`,
       row("no change, beyond the build", small.unchanged),
-      `${row(`${megabytes} MB to three nodes, Waggle`, [large.waggle])}; ${elections} elections, ${moreMb} MB more memory`,
-      row(`${megabytes} MB to three nodes, registry`, [large.docker]),
-      ...uplink.rows,
+      `${row(`${megabytes} MB to three nodes, Waggle`, large.waggle)}; ${shareOf(large.waggle, large.docker)}; ${elections} elections, ${moreMb} MB more memory`,
+      row(`${megabytes} MB to three nodes, registry`, large.docker),
     ],
-    json: { deploy: { small, failed, large, elections, moreMb, uplink: uplink.json } },
+    json: { deploy: { small, failed, large, elections, moreMb } },
   };
 }
 
+/** Like {@link measureDeploy}, for a real application behind a slow uplink. */
+export async function measureSlowDeploy({ rounds, isQuick, say }: PartOptions): Promise<Report> {
+  await using opened = new AsyncDisposableStack();
+  const { waggle, docker, alone } = await openSides(opened, say);
+  const { rows, json } = await measureUplink({
+    ...{ waggle, registry: docker, alone, rounds: Math.min(rounds, 3), say },
+    megabytes: isQuick ? 20 : 200,
+  });
+  return { rows, json: { uplink: json } };
+}
+
+/** Starts both swarms, and deploys a first version to each. */
+async function openSides(opened: AsyncDisposableStack, say: PartOptions["say"]) {
+  process.env["WAGGLE_BUILT_PROGRAM"] = buildNode();
+  say("starting both swarms");
+  const [waggle, docker] = [await openWaggle(opened), await openDocker(opened)];
+  const alone = await openEngineAlone(docker);
+  for (const side of [waggle, docker]) await timeChange(side, "0");
+  return { waggle, docker, alone };
+}
+
+function shareOf(times: readonly number[], ofDocker: readonly number[]): string {
+  return `${(median(times) / median(ofDocker)).toFixed(2)} of Docker Swarm's`;
+}
+
 /** The image is built before. Its new layer compresses to about half, as programs do. */
-async function timeLarge(side: Side, megabytes: number): Promise<number> {
+async function timeLarge(side: Side, megabytes: number, round: number): Promise<number> {
   const content = Array.from({ length: megabytes }, () => randomBytes(MB / 2).toString("hex"));
   await writeFile(join(side.folder, "www/large"), content);
-  await writeFile(join(side.folder, "www/index.html"), "large");
+  await writeFile(join(side.folder, "www/index.html"), `large-${round}`);
   await side.build();
-  return timeChange(side, "large", 3).finally(() => rm(join(side.folder, "www/large")));
+  const ms = await timeChange(side, `large-${round}`, 3);
+  // Return to the tiny image, so that the next round has nothing to reuse either.
+  await rm(join(side.folder, "www/large"));
+  await timeChange(side, `tiny-${round}`, 3);
+  return ms;
 }
 
 /**
