@@ -10,4 +10,5 @@ export {
   type CompressionOptions,
 } from "./packing/compression.ts";
 export { applyDelta, encodeDelta } from "./packing/delta.ts";
+export { PIECE_BYTES_MAX } from "./packing/limits.ts";
 export { type IndexedBlob, readIndex, writeIndex } from "./packing/pieces.ts";

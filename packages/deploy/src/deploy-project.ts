@@ -12,13 +12,7 @@ import type { DeployClient } from "./deploy-client.ts";
 import { applyToStack, type DeployResult } from "./apply.ts";
 import { isDigest } from "./artifacts/names.ts";
 import type { ShipOptions } from "./artifacts/ship-context.ts";
-import {
-  listDeployedServices,
-  type Deployment,
-  createDeployment,
-  readDeployed,
-  repeatWhileDown,
-} from "./deployment.ts";
+import { type Deployment, createDeployment, readDeployed, repeatWhileDown } from "./deployment.ts";
 import { DeployError } from "./errors.ts";
 import { ImageDetails } from "./images/image-details.ts";
 import type { DeployOptions } from "./options.ts";
@@ -62,6 +56,11 @@ export async function deployProject(
   }
 }
 
+/** A translated project, and the services that its stack had at that time. */
+interface ShippableProject extends TranslatedProject {
+  readonly running: readonly ServiceJson[];
+}
+
 /** Adds the file and line to a refusal of the managers. */
 function withSourceLocation(error: unknown, { locateRefusal }: Translation): unknown {
   if (!isClientError(error) || ![400, 409, 413].includes(error.status)) return error;
@@ -78,7 +77,7 @@ function withSourceLocation(error: unknown, { locateRefusal }: Translation): unk
 export async function translate(
   deployment: Deployment,
   project: Project,
-): Promise<TranslatedProject> {
+): Promise<ShippableProject> {
   const deployed = await readDeployed(deployment).catch(async (error: unknown) => {
     // Report errors in the Compose file first, even if no swarm is reachable.
     await translateProject(project);
@@ -86,17 +85,16 @@ export async function translate(
   });
   const translation = await translateProject(project, deployed);
   deployment.emit({ type: "translated", notices: [...project.notices, ...translation.notices] });
-  return { ...project, translation };
+  return { ...project, translation, running: deployed.running };
 }
 
 /** Builds and uploads the sources, and completes the spec. */
 export async function shipProject(
   deployment: Deployment,
-  project: TranslatedProject,
+  project: ShippableProject,
   { sources, toSpec }: Pick<Translation, "sources" | "toSpec"> = project.translation,
 ): Promise<StackSpecJson> {
-  // This request also fails early, before any build, if the node is not a manager.
-  const running = await listDeployedServices(deployment.client, deployment.stack);
+  const { running } = project;
   const tasks = new Map(running.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate]));
   await warnOfSecretsInSources(deployment, project, sources, project.translation.sources);
   const images = new ImageDetails(tasks);

@@ -55,24 +55,21 @@ export function repeatWhileDown<T>(
   return retryDuringOutage(DEPLOY_OUTAGE, { signal, onOutage }, call);
 }
 
-/** The services of a stack, without its one-off commands. */
-export async function listDeployedServices(
-  client: DeployClient,
-  stack: string,
-): Promise<ServiceJson[]> {
-  return (await listStackServices(client, stack)).filter((service) => !isOneOff(service));
+interface Deployed extends DeployedResources {
+  /** The services of the stack, without its one-off commands. */
+  readonly running: readonly ServiceJson[];
 }
 
 /**
  * Fetches the stack's deployed services and volumes. Volumes are included even if the stack was
  * removed.
  */
-export async function readDeployed({ client, stack }: Deployment): Promise<DeployedResources> {
-  const services = await listDeployedServices(client, stack);
+export async function readDeployed({ client, stack }: Deployment): Promise<Deployed> {
+  const services = (await listStackServices(client, stack)).filter((each) => !isOneOff(each));
   const volumes = await client.volumes.list({ all: true }).catch((error: unknown) => {
     // The first releases had no pinned volumes.
     if (isClientError(error) && [404, 501].includes(error.status)) return [];
     throw error;
   });
-  return { services: services.map(({ Spec }) => Spec), volumes };
+  return { services: services.map(({ Spec }) => Spec), volumes, running: services };
 }

@@ -191,13 +191,17 @@ export async function withClient<T>(
   command: Command,
   io: CliIo,
   use: (client: FullClient) => Promise<T>,
+  { connectsAhead = false } = {},
 ): Promise<T> {
   const options = command.optsWithGlobals<GlobalOptions>();
   const context = selectContext(options, io);
   try {
     if (context === undefined) return await withLocalClient(options, io, use);
     const { withManagers } = await import("@waggle/client/internal/machines");
-    return await withManagers(context, io, use);
+    return await withManagers(context, io, async (client) => {
+      if (connectsAhead) await client.connectAhead();
+      return use(client);
+    });
   } catch (error) {
     if (!io.signal.aborted || !isClientError(error) || error.code !== "interrupted") throw error;
     throw new Error("interrupted. The node may still carry out the request.", { cause: error });

@@ -1,4 +1,5 @@
 import { setMaxListeners } from "node:events";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { createClientFromConnection, type FullClient } from "../client.ts";
 import { Connection } from "../connection.ts";
 import { messageOf } from "../errors.ts";
@@ -10,6 +11,11 @@ import { type Machine, MachineFailure, SERVING, Tunnel } from "./tunnel.ts";
 export interface RemoteClient<M extends Machine = Machine> extends FullClient {
   /** The machine that gets the requests now. */
   machine(): M;
+  /**
+   * Starts to connect, so that the caller can do other work meanwhile. Resolves when the attempt is
+   * under way. The first request gets the connection, or its failure.
+   */
+  connectAhead(): Promise<void>;
 }
 
 /**
@@ -35,6 +41,7 @@ export function createRemoteClient<M extends Machine>(
   return {
     ...client,
     machine: () => managers.first() as M,
+    connectAhead: () => managers.connectAhead(),
     close: () => {
       for (const each of [http, ...direct.values()]) each.close();
       managers.close();
@@ -55,6 +62,8 @@ class ManagerDialer {
   readonly #closed = new AbortController();
   /** Each connection starts after the one that is {@link SSH_DIALS_AT_ONCE} places before it. */
   readonly #dialQueue: Promise<unknown>[] = [];
+  /** The connection for the first request. */
+  #ahead: Promise<Tunnel> | undefined;
 
   constructor(machines: readonly Machine[]) {
     this.#order = machines;
@@ -67,7 +76,17 @@ class ManagerDialer {
     return first;
   }
 
+  async connectAhead(): Promise<void> {
+    await this.first().prepare?.();
+    this.#ahead = this.connect();
+    await nextTurn();
+  }
+
   connect(): Promise<Tunnel> {
+    const ahead = this.#ahead;
+    this.#ahead = undefined;
+    // A node closes a connection that stays without a request.
+    if (ahead) return ahead.then((tunnel) => (tunnel.destroyed ? this.connect() : tunnel));
     const before = this.#dialQueue.length < SSH_DIALS_AT_ONCE ? undefined : this.#dialQueue.shift();
     const tunnel = Promise.resolve(before).then(() => this.#connect());
     this.#dialQueue.push(tunnel.catch(() => undefined));

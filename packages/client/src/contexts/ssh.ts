@@ -75,6 +75,11 @@ export class Ssh implements Machine {
     return new SshTunnel(this, await this.start(script)).untilReady(signal);
   }
 
+  /** Resolves to the options that each ssh gets. */
+  prepare(): Promise<string[]> {
+    return (this.#defaults ??= this.#findDefaults());
+  }
+
   allowQuestions(): boolean {
     if (this.questions !== "as-last-resort") return false;
     this.questions = "now";
@@ -94,12 +99,11 @@ export class Ssh implements Machine {
 
   /** Starts ssh with these options before the machine, and this command after it. */
   async startWith(options: readonly string[], command: readonly string[]): Promise<SshProcess> {
-    this.#defaults ??= this.#findDefaults();
     const all = [
       ...["-T", "-o", "RemoteCommand=none"],
       ...(this.questions === "now" ? [] : ["-o", "BatchMode=yes"]),
       ...options,
-      ...(await this.#defaults),
+      ...(await this.prepare()),
       ...sshTarget(this.address),
       ...command,
     ];

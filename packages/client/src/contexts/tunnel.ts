@@ -7,6 +7,8 @@ export interface Machine {
   readonly address: { readonly url: string };
   /** Resolves when its node has responded. `signal` ends the attempt. @throws MachineFailure */
   open(signal: AbortSignal): Promise<Tunnel>;
+  /** Does what `open` has to wait for before it starts to connect. Never rejects. */
+  prepare?(): Promise<unknown>;
   /**
    * Enables interactive prompts, such as for a password. Returns true if they were off until now,
    * so that `open` is worth retrying.

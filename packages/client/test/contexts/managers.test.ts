@@ -49,6 +49,27 @@ it("sends all requests over one connection to the first manager, and closes it",
   expect(a.running.size).toBe(0);
 });
 
+it.each([
+  { isClosed: false, dials: 1 },
+  { isClosed: true, dials: 2 },
+])("uses a connection that was opened ahead, unless it has ended: %j", async (row) => {
+  const { a, ask, client } = setup("active/manager");
+  await client.connectAhead();
+  expect(a.dials).toBe(1);
+  await pass(0);
+  if (row.isClosed) for (const end of a.running) end();
+  await pass(0);
+  expect([(await ask()).answer, a.dials]).toEqual(["a", row.dials]);
+});
+
+it("gives the failure of a connection that was opened ahead to the first request", async () => {
+  const { a, ask, client } = setup("down");
+  await client.connectAhead();
+  await pass(0);
+  expect((await ask()).answer).toMatchObject({ code: "unreachable" });
+  expect(a.dials).toBe(1);
+});
+
 it("skips output of the login shell that arrives after the request", async () => {
   const { a, ask } = setup("active/manager");
   a.lateNoise = ["Welcome\n", "HTTP", "\u001b]0;title\u0007"];

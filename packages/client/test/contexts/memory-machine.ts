@@ -48,6 +48,10 @@ export class MemoryMachine extends Ssh {
     for (const end of this.running) end();
   }
 
+  override prepare(): Promise<string[]> {
+    return Promise.resolve([]);
+  }
+
   override start(): Promise<SshProcess> {
     this.dials += 1;
     const pipe = (): PassThrough => Object.assign(new PassThrough(), HANDLE);

@@ -1,6 +1,11 @@
 import { isClientError } from "@waggle/client";
 import { callEndpoint, endpoints, requestTo } from "@waggle/client/internal/endpoints";
-import { compressForLink, encodeDelta, readIndex } from "@waggle/client/internal/packing";
+import {
+  compressForLink,
+  encodeDelta,
+  PIECE_BYTES_MAX,
+  readIndex,
+} from "@waggle/client/internal/packing";
 import { UPLOAD_BASES_MAX } from "../limits.ts";
 import type { BlobReference } from "./names.ts";
 import type { ShipContext } from "./ship-context.ts";
@@ -18,6 +23,9 @@ const INDEX_TIMEOUT_MS = 60_000;
  * speed of the link for the first megabytes.
  */
 const QUALITIES = [2, 5];
+
+/** A layer is searched for known pieces only if they could make up this share of it. */
+const KNOWN_SHARE_MIN = 0.02;
 
 /**
  * Sends layers compressed, omitting the chunks that the manager already stores in the base
@@ -51,10 +59,12 @@ export async function openPacker(
   const now = (): number => performance.now();
   return {
     send: async ({ digest, size }, content) => {
+      const isWorthSearching = index.size * PIECE_BYTES_MAX >= size * KNOWN_SHARE_MIN;
+      const delta = encodeDelta(content, isWorthSearching ? index : new Map());
       await callEndpoint(client, endpoints.uploadPackedBlob, {
         params: { digest },
         query: { ...query, size },
-        content: compressForLink(encodeDelta(content, index), { qualities: QUALITIES, now }),
+        content: compressForLink(delta, { qualities: QUALITIES, now }),
         signal,
         timeoutMs: UPLOAD_TIMEOUT_MS,
       });

@@ -52,11 +52,15 @@ export async function shipBuild(shipment: ImageShipContext, source: BuildSource)
       // `shipImage` uploads what is still missing, and reports failures.
       .catch(() => undefined);
   };
-  const built = await buildOnce(shipment, { ...request, onUnpacking }).finally(() => ahead);
-  const sources = buildsIn(node).flatMap(({ externalImages }) => externalImages);
-  return withCompleteImage(shipment, { ...request, image: built, sources }, (image) =>
-    shipImage(shipment, source.name, engine, image),
-  );
+  try {
+    const built = await buildOnce(shipment, { ...request, onUnpacking });
+    const sources = buildsIn(node).flatMap(({ externalImages }) => externalImages);
+    return await withCompleteImage(shipment, { ...request, image: built, sources }, (image) =>
+      shipImage(shipment, source.name, engine, image),
+    );
+  } finally {
+    await ahead;
+  }
 }
 
 async function chooseBuildTarget(

@@ -1,3 +1,4 @@
+import type { FullClient } from "@waggle/client";
 import type { JsonReport } from "../../deploy/json-report.ts";
 import type { DeployFlags } from "../../deploy/run.ts";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
@@ -33,10 +34,12 @@ function deployProject(
   io: CliIo,
   report?: JsonReport,
 ): Promise<void> {
-  return withClient(command, io, async (client) => {
+  const deploy = async (client: FullClient): Promise<void> => {
     const { runDeploy } = await import("../../deploy/run.ts");
     await runDeploy(client, await loadOptions(command, io), flags, { ...io, report });
-  });
+  };
+  // Loading the code and the project takes about as long as connecting.
+  return withClient(command, io, deploy, { connectsAhead: true });
 }
 
 /** Runs `deploy --json`. Prints exactly one JSON document, even if no manager responds. */
