@@ -14,7 +14,7 @@ import { readIgnoreFile } from "./artifacts/dockerignore.ts";
 import type { BlobReference } from "./artifacts/names.ts";
 import { noticeForPaths } from "./artifacts/notices.ts";
 import type { ShipContext } from "./artifacts/ship-context.ts";
-import { ArtifactUpload, LAYER_TYPE } from "./artifacts/upload.ts";
+import { ArtifactUpload, type Descriptor, LAYER_TYPE } from "./artifacts/upload.ts";
 import { BUNDLE_BYTES_MAX, BUNDLE_FILES_MAX } from "./limits.ts";
 
 const BUNDLE_MEDIA_TYPE = "application/vnd.waggle.bundle.v1+json";
@@ -39,7 +39,7 @@ export async function shipFolder(shipment: ShipContext, source: FolderSource): P
   const listedAtMs = Date.now();
   const { entries, notices } = await listBundle(source, shipment.leaveOut ?? []);
   for (const notice of notices) shipment.notify(source.name, notice);
-  const layers = [];
+  const layers: (BundleLayer & Descriptor)[] = [];
   for (const layer of layersOf(entries, listedAtMs)) {
     layers.push({ ...layer, ...(await hashLayer(shipment, layer)), mediaType: LAYER_TYPE });
   }
