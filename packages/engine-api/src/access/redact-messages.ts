@@ -15,6 +15,7 @@ const PUBLIC_CAUSES: ReadonlySet<Finding["cause"]> = new Set([
   "stopped",
   "moved",
   "no-replicas",
+  "fetching-image",
   "run-skipped",
   "schedule-blocked",
   "node-without-task",

@@ -1,4 +1,4 @@
-import type { Service, Task, View } from "@waggle/swarm-state";
+import { hasEnded, type Service, type Task, type View } from "@waggle/swarm-state";
 import { ONE_OFF_LABEL } from "@waggle/swarm-state/internal";
 import { serviceView } from "../control/service-view.ts";
 import { isResult, keyInService, readReplica, replicaOf } from "../planner/replicas.ts";
@@ -6,6 +6,7 @@ import { isTaskDirty } from "../planner/dirty-tasks.ts";
 import { hostPortsOf } from "../planner/task-predicates.ts";
 import { isBetweenRuns, isScheduledJob } from "../rules/schedules/runs.ts";
 import { pluralize, namedTask } from "../rules/format.ts";
+import { imageSpreadText } from "../rules/image-spread.ts";
 import { howToScaleUp } from "./advice.ts";
 import { explainLostArtifacts, explainNodeKeyAccess } from "./artifacts.ts";
 import { explainServicePaths } from "./blocked-paths.ts";
@@ -35,6 +36,8 @@ interface ServiceTaskScan extends UpdateCounts {
   readonly groups: readonly Group[];
   /** Nodes on which the service has a current task. */
   readonly nodeIds: ReadonlySet<string>;
+  /** The tasks of the current spec that have not ended. */
+  readonly live: readonly Task[];
 }
 
 export async function explainService(
@@ -70,6 +73,8 @@ export async function findingsOfService(
     ...(await explainClosedPorts(context, service)),
     ...explainNodeKeyAccess(view, service, scan.nodeIds),
   ];
+  const spread = imageSpreadText(service, scan.live);
+  if (spread !== undefined) findings.push(info("fetching-image", `${spread}.`));
   for (const group of scan.groups) findings.push(await explainGroup(view, group));
   findings.push(...(await explainServiceStandbys(context, [service])));
   if (mode.type.startsWith("global") && !isBetweenRuns(service)) {
@@ -114,6 +119,7 @@ async function scanTasks(context: ExplainContext, service: Service): Promise<Ser
   const { view } = context;
   const groups = new Map<string, Group>();
   const nodeIds = new Set<string>();
+  const live: Task[] = [];
   let outdated = 0;
   let updated = 0;
   let paused = 0;
@@ -121,7 +127,9 @@ async function scanTasks(context: ExplainContext, service: Service): Promise<Ser
     nodeIds.add(task.nodeId);
     if (isResult(service, task)) continue;
     const node = view.get("node", task.nodeId);
-    if (!isTaskDirty(service, task, node)) updated++;
+    const isCurrent = !isTaskDirty(service, task, node);
+    if (isCurrent && !hasEnded(task)) live.push(task);
+    if (isCurrent) updated++;
     else if (task.slot === 0 && node?.spec.availability === "pause") paused++;
     else outdated++;
     for (const topic of lazyTaskFindings(context, task, history)) {
@@ -133,7 +141,7 @@ async function scanTasks(context: ExplainContext, service: Service): Promise<Ser
   // A few pending tasks matter more than many that have moved.
   const isPast = ({ topic }: Group): number => Number(/^(?:moved|votes)\//.test(topic.key));
   const largest = [...groups.values()].sort((a, b) => isPast(a) - isPast(b) || b.count - a.count);
-  return { groups: largest.slice(0, FINDINGS_MAX), nodeIds, outdated, updated, paused };
+  return { groups: largest.slice(0, FINDINGS_MAX), nodeIds, live, outdated, updated, paused };
 }
 
 async function explainGroup(view: View, { topic, first, count }: Group): Promise<Finding> {

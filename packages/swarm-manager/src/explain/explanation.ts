@@ -48,6 +48,7 @@ export type FindingCause =
   | "route-not-served"
   | "route-failing"
   | "artifact-lost"
+  | "fetching-image"
   | "demotion-waits"
   | "node-never-connected"
   | "node-drained"

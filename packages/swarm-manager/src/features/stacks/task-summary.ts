@@ -5,6 +5,7 @@ import { groupReplicas, type Replica } from "../../planner/replicas.ts";
 import { endedByItself, hadToLeaveNode, hasSucceeded } from "../../planner/restart-policy.ts";
 import { isTaskDirty } from "../../planner/dirty-tasks.ts";
 import { isStopping, mayStillRun } from "../../planner/task-predicates.ts";
+import { imageSpreadText } from "../../rules/image-spread.ts";
 import { SUSPICIOUS_INTERRUPTIONS } from "../../rules/limits.ts";
 
 /** A summary of a service's tasks, relative to its current spec. */
@@ -151,7 +152,8 @@ function hasProgressMessage({ message }: Task["status"]): boolean {
 }
 
 /** Describes a service's progress, such as `2 of 3 tasks are running`. */
-export function progressText({ jobStatus, schedule }: Service, summary: TaskSummary): string {
+export function progressText(service: Service, summary: TaskSummary): string {
+  const { jobStatus, schedule } = service;
   if (schedule !== undefined) {
     return `has the schedule ${schedule.spec.cron} (${schedule.spec.timeZone})`;
   }
@@ -166,9 +168,13 @@ export function progressText({ jobStatus, schedule }: Service, summary: TaskSumm
   if (summary.lost.length > 0) return `${text}, ${summary.lost.length} lost with a node`;
   if (unplaced[0] !== undefined) return `${text}: ${unplaced[0].status.error}`;
   if (failures.length > 0) return `${text}, ${failures.length} failed`;
+  const { starting, waiting } = summary;
+  const blocked =
+    waiting.find(({ status }) => taskReasonOf(status) === "waits-for-disk") ??
+    waiting.find(({ status }) => taskReasonOf(status) === "waits-for-writer");
   const news =
-    summary.waiting.find(({ status }) => taskReasonOf(status) === "waits-for-disk") ??
-    summary.waiting.find(({ status }) => taskReasonOf(status) === "waits-for-writer") ??
-    summary.starting.find(({ status }) => hasProgressMessage(status));
-  return news === undefined ? text : `${text}: ${news.status.message}`;
+    blocked?.status.message ??
+    imageSpreadText(service, [...running, ...starting, ...waiting]) ??
+    starting.find(({ status }) => hasProgressMessage(status))?.status.message;
+  return news === undefined ? text : `${text}: ${news}`;
 }

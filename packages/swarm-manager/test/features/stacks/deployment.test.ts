@@ -1,7 +1,17 @@
 import { describe, expect, test, vi } from "vitest";
 import { refused } from "../../support/control.ts";
-import { idOf } from "../../support/samples.ts";
-import { after, FORCE, job, network, service, shop, stack, StagedStack } from "./staged-stack.ts";
+import { description, idOf } from "../../support/samples.ts";
+import {
+  after,
+  FORCE,
+  job,
+  network,
+  replicas,
+  service,
+  shop,
+  stack,
+  StagedStack,
+} from "./staged-stack.ts";
 
 describe("a deployment", () => {
   test("writes a service when its dependencies allow it, and others at once", async () => {
@@ -33,6 +43,23 @@ describe("a deployment", () => {
     await run.submit(stack([service("db")]));
     await run.pass(8_000);
     expect(await run.statuses()).toEqual([`db updating: 0 of 1 tasks are running: ${message}`]);
+  });
+
+  test("shows how many nodes have the image", async () => {
+    const run = await StagedStack.start();
+    run.swarm.behaviour = ({ nodeId }) => ({
+      state: nodeId === idOf("b") ? "preparing" : "running",
+    });
+    for (const name of ["a", "b", "c"]) {
+      const { engine } = description(name);
+      await run.swarm.connect(name, { engine: { ...engine, executors: ["docker"] } });
+    }
+    await run.submit(stack([service("web", "1", { ...replicas(6), container: { image: "web" } })]));
+    await run.pass(8_000);
+    expect(await run.statuses()).toEqual([
+      "web updating: 4 of 6 tasks are running: 2 of 3 nodes have the image",
+    ]);
+    expect(await run.swarm.explain("service", "web")).toContain("2 of 3 nodes have the image.");
   });
 
   test("runs each job once, also if the leader changes after each write", async () => {
