@@ -24,6 +24,9 @@ const WITNESS = /^witness-(raft(?:-[0-9]+)?)\.[0-9]+$/;
 /** The folder of a manager's images and bundles. */
 export const BLOB_FOLDER = "blobs";
 
+/** The folder of the blobs that a worker keeps for others. */
+export const SHARED_BLOB_FOLDER = "shared-blobs";
+
 /**
  * What belongs to a membership in the data directory, in addition to its identity and Raft logs.
  */
@@ -38,6 +41,7 @@ const MEMBER_FILES = [
   LEASES_FILE,
   WIREGUARD_KEY_FILE,
   BLOB_FOLDER,
+  SHARED_BLOB_FOLDER,
 ] as const;
 
 /** The folder of a manager's Raft log and snapshots, in the data directory. */

@@ -7,12 +7,13 @@ export interface ArtifactSource {
    *
    * The call and the stream fail with a readable error message if no manager delivers the blob. The
    * stream also fails before its last bytes if they do not match the digest. With `readerChecks`,
-   * the reader verifies the digest, and the source may skip that.
+   * the reader verifies the digest, and the source may skip that. With the `size` that the manifest
+   * states, the source may get the blob from other workers.
    */
   openBlob(
     artifact: string,
     digest: string,
     signal: AbortSignal,
-    options?: { readonly readerChecks?: boolean },
+    options?: { readonly readerChecks?: boolean; readonly size?: number | undefined },
   ): Promise<AsyncIterable<Uint8Array>>;
 }

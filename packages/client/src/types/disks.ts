@@ -30,7 +30,8 @@ export interface DiskJson {
 export interface DiskUseJson {
   /**
    * `volume`, `other-volume`, `path`, `copy`, `images`, `build-cache`, `containers`, `logs`,
-   * `kept-logs`, `uploads`, `bundles` or `state`. Later releases may report other kinds.
+   * `kept-logs`, `uploads`, `shared-blobs`, `bundles` or `state`. Later releases may report other
+   * kinds.
    */
   readonly Kind: string;
   /**

@@ -59,6 +59,8 @@ export interface Disk {
   /** Makes the names in a folder durable. */
   sync(folder: string): Promise<void>;
   freeBytes(folder: string): Promise<number>;
+  /** The size of the folder's file system. Default: unknown. */
+  totalBytes?(folder: string): Promise<number>;
   /** Measures the disks with data of the node and its tasks. Default: those of the real machine. */
   readonly meter?: DiskMeter;
   /** How Raft logs use the disk. Default: as on a real one. */
@@ -67,7 +69,7 @@ export interface Disk {
   readonly records?: RecordFiles;
   /** With `records`: a file system that a reboot empties. Default: none. */
   readonly memory?: RecordFiles;
-  /** The file system for a manager's images and bundles. Default: the real one. */
+  /** The file system for images and bundles. Default: the real one. */
   readonly blobs?: Vfs;
 }
 

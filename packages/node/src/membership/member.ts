@@ -1,9 +1,8 @@
-import type { Agent, AgentStopOptions, ArtifactSource } from "@waggle/swarm-agent";
+import type { Agent, AgentStopOptions } from "@waggle/swarm-agent";
 import type { DockerExecutor } from "@waggle/swarm-agent/docker";
 import type { ManagerPeer } from "@waggle/swarm-state";
 import { parseAddress } from "@waggle/transport";
 import { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
-import { createArtifactSource } from "../protocols/blobs/fetch.ts";
 import { type AuthorityClient, remoteManagers } from "../protocols/certificates/calls.ts";
 import type { CertificateRenewer } from "../protocols/certificates/renewer.ts";
 import { logUpgrade } from "../protocols/certificates/log-upgrade.ts";
@@ -20,6 +19,7 @@ import type { NewSwarm, RunningManager } from "../manager/manager.ts";
 import type { NodeNetworks } from "../task-networks/overlay/node-networks.ts";
 import { TaskTraffic } from "../task-networks/task-traffic.ts";
 import { agentMetrics } from "../worker/agent-metrics.ts";
+import { NodeArtifacts } from "../worker/node-artifacts.ts";
 import type { MetricFamily } from "../base/metrics-registry.ts";
 import { relayMetrics } from "../task-networks/relay-metrics.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
@@ -72,6 +72,7 @@ export class Member {
   #watching: Promise<void> | undefined;
   #role: ManagerRole | undefined;
   #agent: Agent | undefined;
+  #artifacts: NodeArtifacts | undefined;
   #leases: NodeLeases | undefined;
   #docker: DockerExecutor | undefined;
   #gossip: GossipNetwork | undefined;
@@ -175,6 +176,7 @@ export class Member {
     await context.tenancy?.begin(nodeId, this.#stopped.signal);
     const { networks, relay } = await traffic.open(secretsOnDisk(context, this.identity) === "all");
     const attachments = (this.attachments = this.#createAttachments(networks));
+    const artifacts = (this.#artifacts = this.#createArtifacts(gossip));
     const { agent, leases } = await startAgent({
       ...context,
       attachments,
@@ -191,7 +193,7 @@ export class Member {
       containerNetworks: networks,
       relay,
       traffic,
-      artifacts: this.#artifactSource(gossip),
+      artifacts,
       stopped: this.#stopped.signal,
       onDocker: (executor) => {
         this.#docker = executor;
@@ -218,7 +220,7 @@ export class Member {
   async metrics(): Promise<readonly MetricFamily[]> {
     const { relay, networks } = this.#traffic ?? {};
     const ofRelay = relay === undefined ? [] : await relayMetrics(relay.relay, this.network.clock);
-    return [this.#gossip, this.manager?.monitor, this.manager?.artifacts, networks]
+    return [this.#gossip, this.manager?.monitor, this.manager?.artifacts, this.#artifacts, networks]
       .flatMap((part) => part?.metrics ?? [])
       .concat(this.#agentMetrics, ofRelay);
   }
@@ -249,6 +251,7 @@ export class Member {
     this.#stopped.abort();
     await this.attachments?.close();
     await this.#agent?.stop(options);
+    await this.#artifacts?.close();
     await this.#leases?.close({ keepFences: options.tasks === "leave-running" });
     await this.#traffic?.close({ keep: options.tasks === "leave-running" });
     if (this.#gossip !== undefined) {
@@ -270,14 +273,13 @@ export class Member {
     await this.network.close();
   }
 
-  #artifactSource(gossip: GossipNetwork): ArtifactSource {
-    return createArtifactSource({
-      nodeId: this.identity.nodeId,
+  #createArtifacts(gossip: GossipNetwork): NodeArtifacts {
+    return new NodeArtifacts(this.#context, {
+      identity: () => this.identity,
       network: this.network,
       gossip,
       managers: () => this.knownManagers(),
       ownBlobs: () => this.manager?.artifacts.own,
-      random: this.network.random,
     });
   }
 

@@ -27,9 +27,12 @@ export const systemDisk: Disk = {
     const handle = await open(folder, "r");
     await handle.sync().finally(() => handle.close());
   },
-  freeBytes: async (folder) => {
-    // Client commands load this file, and must not load the agent.
-    const { readDiskSpace } = await import("@waggle/swarm-agent/internal");
-    return (await readDiskSpace(folder)).freeBytes;
-  },
+  freeBytes: async (folder) => (await measure(folder)).freeBytes,
+  totalBytes: async (folder) => (await measure(folder)).totalBytes,
 };
+
+async function measure(folder: string): Promise<{ freeBytes: number; totalBytes: number }> {
+  // Client commands load this file, and must not load the agent.
+  const { readDiskSpace } = await import("@waggle/swarm-agent/internal");
+  return readDiskSpace(folder);
+}

@@ -27,7 +27,8 @@ export interface SentFrame {
 export interface ChannelOptions {
   readonly clock: Clock;
   readonly authorize: AuthorizePeer | undefined;
-  readonly onFrame: (frame: SentFrame) => void;
+  /** The frame is sent when a returned promise resolves. */
+  readonly onFrame: (frame: SentFrame, to: Address) => Promise<void> | undefined;
 }
 
 /** The listener shows its chain, then the dialer, and then the listener decides. */
@@ -144,8 +145,8 @@ export class CertificateChannels {
       peer,
       keyId: authorize(peer, protocol),
       send: (bytes) => {
-        this.#options.onFrame({ toNodeId, protocol, bytes });
-        return connection.send(bytes);
+        const sending = this.#options.onFrame({ toNodeId, protocol, bytes }, remote);
+        return sending?.then(() => connection.send(bytes)) ?? connection.send(bytes);
       },
       close: () => connection.close(),
       destroy: (reason) => connection.destroy(reason),

@@ -15,6 +15,8 @@ const SEGMENT_BYTES = 128 * 1024;
 export class SimulatedDisk {
   /** While it is set, no file can be created. A Raft log still fills the segment that it has. */
   isFull = false;
+  /** The free space that the node measures, unless `isFull` is set. */
+  freeBytes: number = 2 ** 40;
   /** While it is set, only reading works. */
   isReadOnly = false;
   /**
@@ -43,7 +45,7 @@ export class SimulatedDisk {
     const disk = filesOn(files);
     return {
       ...disk,
-      freeBytes: () => Promise.resolve(this.isFull ? 0 : 2 ** 40),
+      freeBytes: () => Promise.resolve(this.isFull ? 0 : this.freeBytes),
       meter: {
         disks: () => Promise.resolve([this.#dataDisk()]),
         report: () => Promise.resolve({ disks: [this.#dataDisk()], uses: [], warnings: [] }),

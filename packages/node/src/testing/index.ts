@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 export { DATA_DIRECTORY, type SimulatedHost } from "./host.ts";
-export type { SimulatedNetwork } from "./network.ts";
+export type { LinkModel, SimulatedNetwork } from "./network.ts";
 export type { SentFrame } from "./channel.ts";
 export type { ProgramEvent } from "./programs.ts";
 export { createSimulatedSwarm, type SimulatedSwarm, type SimulatedSwarmOptions } from "./swarm.ts";

@@ -22,10 +22,20 @@ export interface Endpoint {
   readonly ip: string;
 }
 
+/** A model of links with limited bandwidth. `from` and `to` are IP addresses. */
+export interface LinkModel {
+  /** Delays a frame until the returned promise resolves. Later frames can overtake it. */
+  transmit(frame: SentFrame, from: string, to: string): Promise<void> | undefined;
+  /** The time for which a packet that is sent now waits in queues. */
+  queueMs(from: string, to: string): number;
+}
+
 /** The links between all hosts. */
 export class SimulatedNetwork {
   /** Sees each frame. */
   onFrame: ((frame: SentFrame) => void) | undefined;
+  /** Default: the bandwidth has no limit. */
+  links: LinkModel | undefined;
   readonly #time: VirtualTime;
   readonly #random: Random;
   /** A real port tells the two kinds of connections apart by their first byte. */
@@ -49,7 +59,7 @@ export class SimulatedNetwork {
       latencyMs: (from: string, to: string) => {
         let ms = random.range(...(this.#latencies.get(`${from}>${to}`) ?? LATENCY_MS));
         while (this.#isLost(from, to)) ms += RESEND_MS;
-        return ms;
+        return ms + (this.links?.queueMs(from, to) ?? 0);
       },
       isUp: (from: string, to: string) => this.#isUp(from, to),
     };
@@ -108,7 +118,10 @@ export class SimulatedNetwork {
         tls: new CertificateChannels(open(this.#secure), {
           clock: process.clock,
           authorize,
-          onFrame: (frame) => this.onFrame?.(frame),
+          onFrame: (frame, to) => {
+            this.onFrame?.(frame);
+            return this.links?.transmit(frame, host.ip, to.host);
+          },
         }),
       }),
       probe: async (address) => {

@@ -25,6 +25,7 @@ import {
 } from "@waggle/swarm-state";
 import { artifactsOf, onAbort, sleep, storedImageDigest } from "@waggle/swarm-state/internal";
 import { messageOf } from "../base/errors.ts";
+import { downloadArtifact } from "./artifacts.ts";
 import {
   randomTaskBehavior,
   keptVolumesOf,
@@ -85,9 +86,11 @@ export class SimulatedTasks {
     this.volumes.loadImage = async ({ image }) => {
       const digest = storedImageDigest(image);
       if (digest === undefined) return;
-      await this.#download(digest, new AbortController().signal).catch((error: unknown) => {
-        throw new TaskAccessError("unavailable", messageOf(error));
-      });
+      await downloadArtifact(this.#artifacts, digest, new AbortController().signal).catch(
+        (error: unknown) => {
+          throw new TaskAccessError("unavailable", messageOf(error));
+        },
+      );
     };
   }
 
@@ -238,7 +241,7 @@ export class SimulatedTasks {
         }
         // The Engine keeps the image of a container.
         for (const digest of this.#prepared.has(id) ? [] : artifactsOf(task.spec.container)) {
-          await this.#download(digest, signal);
+          await downloadArtifact(this.#artifacts, digest, signal);
         }
         await networks?.join(task, { signal });
         await call(() => this.#prepare(task));
@@ -291,16 +294,6 @@ export class SimulatedTasks {
         // Simulated tasks have no output.
       },
     };
-  }
-
-  async #download(artifact: string, signal: AbortSignal): Promise<void> {
-    try {
-      const text = new TextDecoder().decode(await this.readBlob(artifact, artifact, signal));
-      const { layers } = JSON.parse(text) as { layers: { digest: string }[] };
-      for (const { digest } of layers) await this.readBlob(artifact, digest, signal);
-    } catch (cause) {
-      throw new ExecutorError("temporary", messageOf(cause), { cause });
-    }
   }
 
   #prepare(task: Task): void {

@@ -5,6 +5,7 @@ import type { NodeDescription } from "@waggle/swarm-state";
 import { runPeriodically } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../base/context.ts";
 import { engineSocketOf } from "../base/setup.ts";
+import { SHARED_BLOB_FOLDER } from "../member-files.ts";
 import { SpaceConditions } from "./space-conditions.ts";
 
 /** Interval at which a node reads the free space of its disks. */
@@ -23,6 +24,7 @@ export function openDiskMeter(
     directories: { docker: at("agent"), process: at("processes") },
     ownUses: async () => [
       { kind: "uploads", path: at("blobs") },
+      { kind: "shared-blobs", path: at(SHARED_BLOB_FOLDER) },
       { kind: "kept-logs", path: at("kept-logs") },
       ...(await disk.list(context.dataDirectory))
         .filter((name) => name.startsWith("raft"))

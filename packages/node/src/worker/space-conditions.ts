@@ -36,6 +36,25 @@ const READ_ONLY: DiskProblem = {
   text: "is read-only: look for errors with `dmesg`, repair it, and mount it for writing. If tasks only read it, add `:ro` to their mounts",
 };
 
+/** Free space that a cache leaves on any disk. */
+const CACHE_RESERVE_BYTES = 1_000_000_000;
+
+/**
+ * The free bytes that a cache may take without causing or prolonging a low-space warning.
+ * @param percent The free share of a disk below which it is nearly full.
+ */
+export function spareBytesOf(
+  space: Pick<DiskSpace, "freeBytes" | "totalBytes">,
+  percent: number,
+): number {
+  const reserve = SPACE_LOW_UNTIL * warningBytesOf(space.totalBytes, percent);
+  return space.freeBytes - Math.max(reserve, CACHE_RESERVE_BYTES);
+}
+
+function warningBytesOf(totalBytes: number, percent: number): number {
+  return (percent / 100) * Math.min(totalBytes, SPACE_COUNTED_BYTES_MAX);
+}
+
 /** Converts disk measurements into conditions, with hysteresis to prevent flapping. */
 export class SpaceConditions {
   readonly #percent: number;
@@ -71,7 +90,7 @@ export class SpaceConditions {
 
   #classify(diskSpace: DiskSpace, before: DiskProblem | undefined): DiskProblem | undefined {
     const share = this.#percent / 100;
-    const wantedBytes = share * Math.min(diskSpace.totalBytes, SPACE_COUNTED_BYTES_MAX);
+    const wantedBytes = warningBytesOf(diskSpace.totalBytes, this.#percent);
     const lacksBytes = (times: number): boolean => diskSpace.freeBytes < times * wantedBytes;
     const lacksInodes = (times: number): boolean =>
       diskSpace.freeInodes < times * share * diskSpace.totalInodes;

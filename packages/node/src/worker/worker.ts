@@ -19,7 +19,7 @@ import { describeNode } from "./describe-node.ts";
 import { openDiskMeter, watchSpace } from "./disks.ts";
 import { NodeError } from "../base/errors.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
-import type { Identity } from "../base/identity/identity.ts";
+import { type Identity, workersAtLeast } from "../base/identity/identity.ts";
 import { LOCKED } from "../base/identity/autolock.ts";
 import type { GossipNetwork } from "../peer/gossip/gossip-network.ts";
 import { dialMoved } from "../peer/network/dial.ts";
@@ -143,13 +143,9 @@ export async function startAgent(
   return { agent, leases };
 }
 
-/**
- * Whether the swarm certainly has other workers. Its size is known only rounded up to a power of
- * two.
- */
-function hasOtherWorkers({ trust, managers, manager }: Identity): boolean {
-  const nodesAtLeast = Math.floor((trust?.swarmSize ?? 0) / 2) + 1;
-  return nodesAtLeast > managers.length + (manager === undefined ? 1 : 0);
+/** Whether the swarm certainly has other workers. */
+function hasOtherWorkers(identity: Identity): boolean {
+  return workersAtLeast(identity) > (identity.manager === undefined ? 1 : 0);
 }
 
 /** Which secrets may be stored on disk. A manager with autolock must store none. */

@@ -154,12 +154,12 @@ export class BundleStore {
 
   async #assemble(digest: string, folder: string, signal: AbortSignal): Promise<void> {
     const { readLayers, unpackLayer } = await import("./unpack.ts");
-    const layers = await readLayers(digest, this.#fetch(digest, digest, signal));
+    const layers = await readLayers(digest, this.#fetch(digest, { digest }, signal));
     const tree = await SafeTreeWriter.create(join(folder, "files"));
     for (const layer of layers) {
       await this.#cache.provide(layer.digest, signal, async (own) => {
         await requireSpace(own, layer);
-        const content = this.#fetch(digest, layer.digest, signal);
+        const content = this.#fetch(digest, layer, signal);
         await unpackLayer(layer, content, await SafeTreeWriter.create(join(own, "files")));
       });
       await tree.addTree(this.pathOf(layer.digest));
@@ -167,10 +167,14 @@ export class BundleStore {
     await writeFile(join(folder, "layers"), layers.map((layer) => layer.digest).join("\n"));
   }
 
-  async *#fetch(artifact: string, digest: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+  async *#fetch(
+    artifact: string,
+    { digest, size }: { readonly digest: string; readonly size?: number },
+    signal: AbortSignal,
+  ): AsyncGenerator<Uint8Array> {
     const { artifacts } = this.#options;
     if (artifacts === undefined) throw unsupported("this node has no source of bundles");
-    for await (const chunk of await artifacts.openBlob(artifact, digest, signal)) {
+    for await (const chunk of await artifacts.openBlob(artifact, digest, signal, { size })) {
       this.#receivedBytes += chunk.length;
       yield chunk;
     }

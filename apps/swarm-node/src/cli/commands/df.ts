@@ -35,6 +35,10 @@ const ADVICE: readonly (readonly [kind: string, text: string])[] = [
     "uploads",
     "deleted a day after no kept revision needs them, as after `swarm-node stack rm STACK`",
   ],
+  [
+    "shared-blobs",
+    "layers that other workers fetch from here. The node deletes them after 15 minutes, or when the disk fills",
+  ],
   ["bundles", "the node deletes them when its tasks no longer need them"],
   ["state", "the manager needs it, and compacts it by itself"],
 ];

@@ -106,3 +106,8 @@ export function fromBase64(text: string): Uint8Array {
 export function toBase64(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString("base64");
 }
+
+/** A lower bound of the swarm's workers. Its size is known only rounded up to a power of two. */
+export function workersAtLeast({ trust, managers }: Identity): number {
+  return Math.floor((trust?.swarmSize ?? 0) / 2) + 1 - managers.length;
+}

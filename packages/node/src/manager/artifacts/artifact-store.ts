@@ -10,6 +10,7 @@ import { messageOf, NodeError } from "../../base/errors.ts";
 import { byLabel, counter, type MetricFamily, gauge } from "../../base/metrics-registry.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
+import { createTracker } from "../../protocols/blob-sharing/tracker.ts";
 import {
   type BlobDialer,
   type RemoteBlobReplica,
@@ -47,7 +48,7 @@ export interface ArtifactStoreOptions extends Pick<
 
 /**
  * A manager's images and bundles. It takes uploads, keeps a copy of every artifact, and serves
- * `blobs/1`.
+ * `blobs/1` and `blob-tracker/1`.
  */
 export class ArtifactStore implements ArtifactsPort {
   readonly own: LocalBlobs;
@@ -71,6 +72,7 @@ export class ArtifactStore implements ArtifactsPort {
     this.#replicator = new ArtifactReplicator({ ...options, files, own, others, clock, signal });
     const copy = this.#copy.bind(this);
     network.serve(PROTOCOLS.blobs.name, createBlobServer({ store, own, copy, platform }));
+    network.serve(PROTOCOLS.blobTracker.name, createTracker({ store, own, clock, signal }));
   }
 
   async missing(digests: readonly string[]): Promise<string[]> {
@@ -154,6 +156,7 @@ export class ArtifactStore implements ArtifactsPort {
 
   async stop(): Promise<void> {
     this.#options.network.stopServing(PROTOCOLS.blobs.name);
+    this.#options.network.stopServing(PROTOCOLS.blobTracker.name);
     this.#stopped.abort(new NodeError("unavailable", "this manager has stopped"));
     await this.#replicator.stop();
   }

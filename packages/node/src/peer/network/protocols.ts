@@ -68,6 +68,20 @@ export const PROTOCOLS = {
    * Images and bundles. The state must have a worker's key, and a task of it that needs the blob.
    */
   blobs: { name: "blobs/1", dialers: MEMBERS, listeners: MANAGERS, sharedKeys: MANAGERS },
+  /** Tells a worker where to get a blob. The conditions are those of `blobs`. */
+  blobTracker: {
+    name: "blob-tracker/1",
+    dialers: MEMBERS,
+    listeners: MANAGERS,
+    sharedKeys: MANAGERS,
+  },
+  /** Images and bundles between workers. The dialer must have a ticket from the tracker. */
+  sharedBlobs: {
+    name: "shared-blobs/1",
+    dialers: MEMBERS,
+    listeners: MEMBERS,
+    sharedKeys: MANAGERS,
+  },
   /** Both sides must prove a gossip key too, because workers cannot look up removed nodes. */
   gossip: { name: "gossip/1", dialers: MEMBERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
   /** Which process holds the identity of a node. A worker can ask a manager only about itself. */

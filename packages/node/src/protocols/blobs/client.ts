@@ -7,19 +7,20 @@ import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import { decodeJson } from "../../peer/json.ts";
 import { dialMoved } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
-import { PROTOCOLS } from "../../peer/network/protocols.ts";
+import { type ProtocolName, PROTOCOLS } from "../../peer/network/protocols.ts";
 import {
   answerSchema,
   type BlobReplica,
   type BlobRequest,
   encode,
+  type OpenBlob,
   type StoredDelta,
 } from "./messages.ts";
 
 /** Time for which a node waits for the next frame, before it asks another manager. */
 const BLOB_SILENCE_MS = 10_000;
 
-/** How to reach other managers. */
+/** How to reach other nodes. */
 export interface BlobDialer {
   readonly network: Pick<NodeNetwork, "dial" | "clock">;
   readonly gossip: Pick<GossipNetwork, "addressOf">;
@@ -36,35 +37,46 @@ export interface RemoteBlobReplica extends BlobReplica {
   ): Promise<void>;
 }
 
+/** A node that serves blobs. */
+interface BlobServer extends Pick<ManagerPeer, "nodeId" | "address"> {
+  readonly protocol: ProtocolName;
+  /** Time for which a node waits for its next frame. */
+  readonly silenceMs: number;
+}
+
 export function createRemoteReplica(dialer: BlobDialer, manager: ManagerPeer): RemoteBlobReplica {
+  const server = { ...manager, protocol: PROTOCOLS.blobs.name, silenceMs: BLOB_SILENCE_MS };
   const call = async (request: BlobRequest, signal: AbortSignal): Promise<void> =>
-    (await sendBlobRequest(dialer, manager, request, signal)).close();
+    (await sendBlobRequest(dialer, server, request, signal)).close();
   return {
     nodeId: manager.nodeId,
-    read: async (blob, offset, signal) => {
-      const request = { type: "read", ...blob, offset, isPacked: true } as const;
-      const { size, isPacked, next, close } = await sendBlobRequest(
-        dialer,
-        manager,
-        request,
-        signal,
-      );
-      async function* chunks(): AsyncGenerator<Uint8Array> {
-        try {
-          for (let at = offset; at < size;) {
-            const chunk = isPacked === true ? decodeBlock(await next()) : await next();
-            at += chunk.length;
-            yield chunk;
-          }
-        } finally {
-          close();
-        }
-      }
-      return { size, chunks: withPeriodicGc(chunks()) };
-    },
+    read: (blob, offset, signal) => readRemoteBlob(dialer, server, { ...blob, offset }, signal),
     verify: (blob, signal) => call({ type: "verify", ...blob }, signal),
     copy: (blobs, from, signal, delta) => call({ type: "copy", from, blobs, delta }, signal),
   };
+}
+
+/** Opens a blob on a manager or a worker. */
+export async function readRemoteBlob(
+  dialer: BlobDialer,
+  server: BlobServer,
+  wanted: Omit<Extract<BlobRequest, { type: "read" }>, "type">,
+  signal: AbortSignal,
+): Promise<OpenBlob> {
+  const request = { type: "read", ...wanted, isPacked: true } as const;
+  const { size, isPacked, next, close } = await sendBlobRequest(dialer, server, request, signal);
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    try {
+      for (let at = wanted.offset; at < size;) {
+        const chunk = isPacked === true ? decodeBlock(await next()) : await next();
+        at += chunk.length;
+        if (chunk.length > 0) yield chunk;
+      }
+    } finally {
+      close();
+    }
+  }
+  return { size, chunks: withPeriodicGc(chunks()) };
 }
 
 interface BlobResponseStream {
@@ -78,12 +90,12 @@ interface BlobResponseStream {
 /** @throws NodeError `unavailable`, `timeout`, `protocol`; errors of the transport. */
 async function sendBlobRequest(
   { network, gossip }: BlobDialer,
-  { nodeId, address }: ManagerPeer,
+  { nodeId, address, protocol, silenceMs }: BlobServer,
   request: BlobRequest,
   signal: AbortSignal,
 ): Promise<BlobResponseStream> {
   const addresses = { stored: parseAddress(address), announced: gossip.addressOf(nodeId) };
-  const connection = await dialMoved(network, addresses, PROTOCOLS.blobs.name, { nodeId, signal });
+  const connection = await dialMoved(network, addresses, protocol, { nodeId, signal });
   const close = (): void => {
     signal.removeEventListener("abort", close);
     connection.destroy();
@@ -92,8 +104,8 @@ async function sendBlobRequest(
   const frames = connection.frames[Symbol.asyncIterator]();
   const next = async (): Promise<Uint8Array> => {
     let failure = new NodeError("unavailable", "the connection was lost");
-    const cancel = network.clock.setTimer(BLOB_SILENCE_MS, () => {
-      failure = new NodeError("timeout", `it sent nothing for ${BLOB_SILENCE_MS / 1_000} s`);
+    const cancel = network.clock.setTimer(silenceMs, () => {
+      failure = new NodeError("timeout", `it sent nothing for ${silenceMs / 1_000} s`);
       close();
     });
     const frame = await frames.next().catch(() => undefined);

@@ -1,11 +1,7 @@
 import { createHash } from "node:crypto";
-import type { ArtifactSource } from "@waggle/swarm-agent";
-import type { ManagerPeer } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf, NodeError } from "../../base/errors.ts";
-import type { Random } from "../../base/platform.ts";
-import { type BlobDialer, createRemoteReplica } from "./client.ts";
 import { BLOB_ROUNDS_MAX } from "./limits.ts";
 import type { BlobReplica, WantedBlob } from "./messages.ts";
 
@@ -19,6 +15,8 @@ export interface FetchOptions {
   readonly signal: AbortSignal;
   /** Skips the check of the digest, because the reader does it. */
   readonly readerChecks?: boolean;
+  /** The first byte. It must be 0 unless `readerChecks` is set. */
+  readonly offset?: number;
   readonly onFailed?: (holder: BlobReplica) => void;
 }
 
@@ -29,12 +27,12 @@ export interface FetchOptions {
  */
 export async function* fetchBlob(
   blob: WantedBlob,
-  { holders, clock, signal, onFailed, readerChecks = false }: FetchOptions,
+  { holders, clock, signal, onFailed, readerChecks = false, offset: start = 0 }: FetchOptions,
 ): AsyncGenerator<Uint8Array, void> {
   const hash = readerChecks ? undefined : createHash("sha256");
   const senders = new Set<BlobReplica>();
   const reasons = new Map<string, string>();
-  let offset = 0;
+  let offset = start;
   /** Returns the last chunk. */
   async function* continueWith(holder: BlobReplica): AsyncGenerator<Uint8Array, Uint8Array> {
     const { size, chunks } = await holder.read(blob, offset, signal);
@@ -77,41 +75,4 @@ export async function* fetchBlob(
   }
   const why = [...reasons.values()].join("; ") || "none is known";
   throw new NodeError("unavailable", `no manager delivers ${blob.digest} (${why})`);
-}
-
-export interface ArtifactSourceOptions extends BlobDialer {
-  readonly nodeId: string;
-  readonly managers: () => readonly ManagerPeer[];
-  /** The blobs of this node, while it is a manager. */
-  readonly ownBlobs: () => BlobReplica | undefined;
-  readonly random: Pick<Random, "next">;
-}
-
-/**
- * Reads from the node's own disk if possible. Otherwise from a random manager; those that have
- * failed come last.
- */
-export function createArtifactSource(options: ArtifactSourceOptions): ArtifactSource {
-  const { clock } = options.network;
-  const failed = new Set<string>();
-  const holders = (): BlobReplica[] => {
-    const others = options.managers().filter(({ nodeId }) => nodeId !== options.nodeId);
-    if (others.every(({ nodeId }) => failed.has(nodeId))) failed.clear();
-    const remote = others
-      .map((peer) => ({ peer, rank: options.random.next() + Number(failed.has(peer.nodeId)) }))
-      .sort((a, b) => a.rank - b.rank)
-      .map(({ peer }) => createRemoteReplica(options, peer));
-    const own = options.ownBlobs();
-    return own === undefined ? remote : [own, ...remote];
-  };
-  const onFailed = ({ nodeId }: BlobReplica): void => void failed.add(nodeId);
-  return {
-    openBlob: (artifact, digest, signal, reading) =>
-      Promise.resolve(
-        fetchBlob(
-          { artifact, digest },
-          { ...reading, holders: holders(), clock, signal, onFailed },
-        ),
-      ),
-  };
 }

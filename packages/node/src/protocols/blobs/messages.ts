@@ -5,7 +5,9 @@ import * as z from "zod";
  * `blobs/1` has one request for each connection, in JSON. The manager answers in JSON, too: any
  * number of times `busy`, and then `done` or `failed`. For `read`, frames with the bytes follow.
  * The dialer closes the connection. If both sides say `isPacked`, each of these frames is one of
- * `compressForLink`. Earlier releases ignore that field.
+ * `compressForLink`. Earlier releases ignore that field. A frame without bytes is a keepalive.
+ *
+ * `shared-blobs/1` is the same between workers, with only `read`.
  */
 
 const digest = z.string().refine(isDigest);
@@ -24,7 +26,14 @@ export interface StoredDelta {
 }
 
 export const requestSchema = z.discriminatedUnion("type", [
-  z.object({ type: z.literal("read"), ...wanted, offset: size, isPacked }),
+  /** `ticket` entitles a worker to read from another worker. */
+  z.object({
+    type: z.literal("read"),
+    ...wanted,
+    offset: size,
+    isPacked,
+    ticket: z.string().optional(),
+  }),
   /** The bytes did not match the digest: check the file, and replace it if it is damaged. */
   z.object({ type: z.literal("verify"), ...wanted }),
   /** Fetch these blobs from the manager with this id. Only managers may ask. */

@@ -72,7 +72,7 @@ export async function openLoopbackRegistry(
     response.once("close", () => closed.abort());
     sent.add(wanted);
     // The Engine verifies the digest.
-    const options = { readerChecks: true };
+    const options = { readerChecks: true, size };
     return pipeline(await source.openBlob(digest, wanted, closed.signal, options), response);
   }
 

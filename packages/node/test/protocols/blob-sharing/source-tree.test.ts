@@ -1,0 +1,57 @@
+import { createRandom } from "@waggle/simkit";
+import { expect, test } from "vitest";
+import { SourceTree, TreeNode } from "../../../src/protocols/blob-sharing/source-tree.ts";
+
+const SIZE = 1_000;
+
+/** The workers between this one and the managers, or a worker with the whole blob. */
+function pathOf(node: TreeNode): TreeNode[] {
+  const path: TreeNode[] = [];
+  for (let at = node.source; typeof at === "object"; at = at.source) {
+    if (path.includes(at)) expect.fail(`${at.nodeId} reads from itself`);
+    path.push(at);
+  }
+  return path;
+}
+
+test("a thousand readers form three shallow trees", () => {
+  const tree = new SourceTree(SIZE);
+  const nodes = Array.from({ length: 1_000 }, (_, at) => new TreeNode(`w${at}`));
+  for (const node of nodes) {
+    tree.report(node, { offset: 0, gain: 0, key: "key", isWaiting: true }, 0);
+  }
+  expect(nodes.filter(({ source }) => source === "managers")).toHaveLength(3);
+  expect(Math.max(...nodes.map((node) => pathOf(node).length))).toBe(8);
+});
+
+test.each([1, 2])(
+  "whatever readers report, none reads from itself, and none serves more than two: seed %i",
+  (seed) => {
+    const random = createRandom(seed);
+    const tree = new SourceTree(SIZE);
+    const nodes = Array.from({ length: 40 }, (_, at) => new TreeNode(`w${at % 30}`));
+    for (let nowMs = 0; nowMs < 100_000; nowMs += 50) {
+      const at = random.integer(nodes.length);
+      const node = nodes[at]!;
+      const { source } = node;
+      if (random.chance(0.05)) {
+        tree.leave(node);
+        nodes[at] = new TreeNode(node.nodeId);
+        continue;
+      }
+      const failed = typeof source === "object" && random.chance(0.2) ? source : undefined;
+      const progress = {
+        offset: node.offset + random.pick([0, 0, 1, 30, 100, -10]),
+        gain: random.pick([0, 1, 100]),
+        key: random.chance(0.9) ? "key" : undefined,
+        isWaiting: random.chance(0.8),
+        failedSourceId: failed?.nodeId,
+      };
+      tree.report(node, progress, nowMs);
+      expect(pathOf(node)).not.toContain(node);
+      if (typeof node.source !== "object") continue;
+      expect(node.source.nodeId).not.toBe(node.nodeId);
+      expect(nodes.filter((each) => each.source === node.source).length).toBeLessThanOrEqual(2);
+    }
+  },
+);
