@@ -2,7 +2,8 @@
 // docs/BENCHMARKS.md.
 //   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,
 //     deaths,endpoints,networks,relay,routes,dashboard,deploy,uplink,volumes,points,pauses,logs,
-//     locks,forward,objects,leases,small,idle,workers,thousand,memory,failover,offsite]
+//     locks,forward,objects,leases,small,idle,workers,thousand,memory,failover,offsite,
+//     sharing,sharing-model]
 //     [--rounds 5] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE]
 //     [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]
 import { parseArgs } from "node:util";
@@ -32,6 +33,8 @@ import { measurePauses } from "./bench/pauses.ts";
 import { measureRelay, missingForRelay } from "./bench/relay.ts";
 import { measureReplace } from "./bench/replace.ts";
 import { measureRoutes, missingForRoutes } from "./bench/routes.ts";
+import { measureSharing, missingForSharing } from "./bench/sharing.ts";
+import { measureSharingModel } from "./bench/sharing-model.ts";
 import { measureSmall, missingForSmall } from "./bench/small.ts";
 import { measureStart } from "./bench/start.ts";
 import { measureTaskDeaths, missingForTaskDeaths } from "./bench/task-deaths.ts";
@@ -87,6 +90,8 @@ const parts = new Map<string, Part>([
   ["idle", { measure: measureIdle, missing: missingForIdle, isLong: true }],
   ["workers", { measure: measureWorkers, missing: missingForWorkers, isLong: true }],
   ["thousand", { measure: measureThousand, missing: missingForThousand, isLong: true }],
+  ["sharing", { measure: measureSharing, missing: missingForSharing }],
+  ["sharing-model", { measure: measureSharingModel }],
   ["memory", { measure: measureMemory, missing: missingForMemory, isLong: true }],
 ]);
 const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--rounds COUNT] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]`;

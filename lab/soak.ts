@@ -1,7 +1,7 @@
 // `npm run soak`: runs the simulations with many seeds, or repeats one of them.
 //   npm run soak -- --seeds 2000 [--first 1] [--jobs 2] [--coverage]
 //     [--only raft|replica|operator|store-operator|start-store|leases|watches|gossip|swarm|
-//             shortage|endpoints|history|fence|failover|backups]
+//             shortage|endpoints|sharing|history|fence|failover|backups]
 //   npm run soak -- --only raft --replay 4711
 // Without `--only`, all of these and the following run one after the other. These four run in
 // separate processes:

@@ -14,6 +14,7 @@ export const labPathImports: Readonly<Record<string, string>> = {
   "bench/objects/stalls.ts": "packages/swarm-manager/benchmarks/",
   "bench/orchestration.ts": "packages/swarm-manager/benchmarks/",
   "bench/throughput.ts": "packages/host-network/benchmarks/",
+  "bench/sharing-model.ts": "packages/node/(src/testing|test/simulation)/",
   "sim-gossip.ts": "packages/gossip-swim/benchmarks/",
   "soak/simulations.ts": "packages/[^/]+/test/simulation/",
   "soak/store-application.ts": "packages/raft/test/simulation/",

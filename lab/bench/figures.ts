@@ -46,8 +46,8 @@ export interface Report {
 export interface PartOptions {
   readonly rounds: number;
   /**
-   * The size of the swarm in `fleet` and `idle` (default: 5,000), in `workers` (default: 200), and
-   * in `thousand` (default: 1,000).
+   * The size of the swarm in `fleet` and `idle` (default: 5,000), in `workers` (default: 200), in
+   * `sharing` (default: 100), and in `thousand` and `sharing-model` (default: 1,000).
    */
   readonly agents?: number | undefined;
   /** The workers that `workers` and `thousand` lose. Default: a tenth. */
@@ -66,7 +66,8 @@ export interface PartOptions {
   readonly restSeconds?: number | undefined;
   /**
    * The size of the database in `volumes`, `points` and `forward`, and of the logs in `logs`.
-   * Default: 1,000, or 100 with `isQuick`. The volume of `offsite` has 5,000 by default.
+   * Default: 1,000, or 100 with `isQuick`. The volume of `offsite` has 5,000 by default, the
+   * bundle of `sharing` 10, and the image of `sharing-model` 500.
    */
   readonly megabytes?: number | undefined;
   /**

@@ -14,6 +14,7 @@ import {
   runHistorySeed,
   traceHistorySeed,
 } from "../../packages/node/test/simulation/history/history-simulation.ts";
+import { runSharingSeed } from "../../packages/node/test/simulation/sharing/sharing-simulation.ts";
 import {
   runShortageSeed,
   traceShortageSeed,
@@ -68,6 +69,7 @@ export type SimulationName =
   | "swarm"
   | "shortage"
   | "endpoints"
+  | "sharing"
   | "history"
   | "fence"
   | "failover"
@@ -95,6 +97,7 @@ export const simulations: Readonly<Record<SimulationName, Simulation>> = {
   swarm: { run: runSwarmSeed, trace: traceSwarmSeed },
   shortage: { run: runShortageSeed, trace: traceShortageSeed },
   endpoints: { run: runEndpointsSeed, trace: traceEndpointsSeed },
+  sharing: { run: runSharingSeed, trace: async (seed) => (await runSharingSeed(seed)).facts.trace },
   history: { run: runHistorySeed, trace: traceHistorySeed },
   fence: { run: runFenceSeed, trace: traceFenceSeed },
   failover: { run: runFailoverSeed, trace: traceFailoverSeed },
@@ -113,6 +116,7 @@ export const simulationNames: readonly SimulationName[] = [
   "swarm",
   "shortage",
   "endpoints",
+  "sharing",
   "history",
   "fence",
   "failover",

@@ -21,9 +21,13 @@ export class LargeSwarm extends WatchedSwarm {
    * Starts all nodes. Only the managers are in the swarm afterwards. The hosts are removed with
    * `opened`.
    */
-  static async start(workers: number, opened: AsyncDisposableStack): Promise<LargeSwarm> {
+  static async start(
+    workers: number,
+    opened: AsyncDisposableStack,
+    program = installNode,
+  ): Promise<LargeSwarm> {
     const swarm = await HostSwarm.create({
-      ...{ managers: MANAGERS, workers, engines: [], program: installNode, keepsTasks: true },
+      ...{ managers: MANAGERS, workers, engines: [], program, keepsTasks: true },
       nodeOptions: ({ host }) => ({
         // One kernel cannot follow the overlay networks of hundreds of hosts.
         flags: ["--no-overlay", `--metrics-addr=${host.address}`],

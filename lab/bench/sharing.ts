@@ -1,0 +1,135 @@
+import { execFile } from "node:child_process";
+import { createHash, randomBytes } from "node:crypto";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { Readable } from "node:stream";
+import { promisify } from "node:util";
+import type { FullClient } from "@waggle/client";
+import { type Machine, waitUntil } from "@waggle/local-swarm/testing";
+import { BUNDLE_MEDIA_TYPE } from "@waggle/swarm-state/internal";
+import { missingForHosts } from "@waggle/test-hosts";
+import { buildCommit } from "../support/build-commit.ts";
+import { installNode } from "./built-node.ts";
+import { type PartOptions, type Report, seconds, textRow } from "./figures.ts";
+import { LargeSwarm } from "./workers/swarm.ts";
+import { SERVICE, WAIT } from "./workers/watched-swarm.ts";
+
+/** The last release in which only the managers serve blobs. */
+const EARLIER_RELEASE = "9127566";
+const UPLINK = ["tbf", "rate", "20mbit", "burst", "32kb", "latency", "100ms"];
+
+interface Figures {
+  readonly ms: number;
+  /** All that the managers have sent, in copies of the bundle. */
+  readonly managerCopies: number;
+  readonly elections: number;
+}
+
+export function missingForSharing(): string | undefined {
+  return missingForHosts({ engines: false, programs: { curl: "curl", tc: "iproute2" } });
+}
+
+/** Brings one bundle to many real workers, while each node can send only 20 Mbit/s. */
+export async function measureSharing(options: PartOptions): Promise<Report> {
+  const {
+    isQuick,
+    say,
+    agents: workers = isQuick ? 8 : 100,
+    megabytes = isQuick ? 1 : 10,
+  } = options;
+  const layer = await packRandomFile(megabytes * 1e6);
+  const installEarlier = async (folder: string) => [
+    process.execPath,
+    await buildCommit(EARLIER_RELEASE, dirname(folder)),
+  ];
+  const results: Record<string, Figures> = {};
+  const releases = { "this release": installNode, [EARLIER_RELEASE]: installEarlier };
+  for (const release of ["this release", EARLIER_RELEASE] as const) {
+    say(`starting ${workers} workers of ${release}`);
+    await using opened = new AsyncDisposableStack();
+    const swarm = await LargeSwarm.start(workers, opened, releases[release]);
+    await swarm.join(say);
+    results[release] = await distribute(swarm, layer);
+    say(`all run after ${seconds(results[release].ms)}`);
+  }
+  const rows = Object.entries(results).map(([release, { ms, managerCopies, elections }]) => {
+    const ratio = (ms / results[EARLIER_RELEASE]!.ms).toFixed(2);
+    return textRow(
+      `${megabytes} MB to ${workers} workers, ${release}`,
+      `${seconds(ms)}, ${ratio} of ${EARLIER_RELEASE}; the managers sent ${managerCopies.toFixed(1)} copies; ${elections} elections`,
+    );
+  });
+  return { rows, json: { sharing: results } };
+}
+
+async function distribute(swarm: LargeSwarm, layer: Buffer): Promise<Figures> {
+  const { managers, machines, workers } = swarm;
+  const Bundle = await uploadBundle(managers[0]!.node.client, layer);
+  // Without this wait, the last manager's own copy would count.
+  const isCopied = async (): Promise<true | undefined> => {
+    const lists = managers.map(({ node }) => node.client.artifacts.missing([digestOf(layer)]));
+    return (await Promise.all(lists)).flat().length === 0 || undefined;
+  };
+  await waitUntil("all managers to have the bundle", isCopied, WAIT);
+  for (const { host } of machines) {
+    await host.run(["tc", "qdisc", "add", "dev", "eth0", "root", ...UPLINK]);
+  }
+  const [termBefore, sentBefore] = [await swarm.term(), await sentBytes(managers)];
+  const startMs = performance.now();
+  await swarm.api.services.create({
+    Name: SERVICE,
+    Mode: { Global: {} },
+    TaskTemplate: {
+      ContainerSpec: { Image: "process", Args: ["sleep", "86400"], Bundle },
+      Placement: { Constraints: ["node.role==worker"] },
+    },
+  });
+  const allRun = async (): Promise<true | undefined> =>
+    (await swarm.countRunning()) >= workers.length || undefined;
+  await waitUntil("all tasks to run", allRun, { ...WAIT, pollMs: 200 });
+  return {
+    ms: performance.now() - startMs,
+    managerCopies: ((await sentBytes(managers)) - sentBefore) / layer.length,
+    elections: (await swarm.term()) - termBefore,
+  };
+}
+
+/** A tar archive that cannot be compressed. */
+async function packRandomFile(bytes: number): Promise<Buffer> {
+  const cwd = await mkdtemp(join(tmpdir(), "waggle-sharing-"));
+  try {
+    await writeFile(join(cwd, "data"), randomBytes(bytes));
+    const options = { cwd, encoding: "buffer", maxBuffer: 2 * bytes } as const;
+    return (await promisify(execFile)("tar", ["-c", "data"], options)).stdout;
+  } finally {
+    await rm(cwd, { recursive: true });
+  }
+}
+
+/** Resolves to the digest of the bundle. */
+async function uploadBundle({ artifacts }: FullClient, layer: Buffer): Promise<string> {
+  const upload = async (bytes: Buffer) => {
+    const blob = { digest: digestOf(bytes), size: bytes.length };
+    await artifacts.upload({ ...blob, content: Readable.from([bytes]) });
+    return blob;
+  };
+  const config = { mediaType: BUNDLE_MEDIA_TYPE, ...(await upload(Buffer.from("{}"))) };
+  const manifest = JSON.stringify({ config, layers: [await upload(layer)] });
+  const { digest } = await upload(Buffer.from(manifest));
+  await artifacts.create(digest);
+  return digest;
+}
+
+function digestOf(bytes: Buffer): string {
+  return `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
+}
+
+async function sentBytes(machines: readonly Machine[]): Promise<number> {
+  let bytes = 0;
+  for (const { host } of machines) {
+    const text = await host.run(["ip", "-s", "-j", "link", "show", "eth0"]);
+    bytes += (JSON.parse(text) as [{ stats64: { tx: { bytes: number } } }])[0].stats64.tx.bytes;
+  }
+  return bytes;
+}
