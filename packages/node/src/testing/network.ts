@@ -34,13 +34,12 @@ export interface LinkModel {
 export class SimulatedNetwork {
   /** Sees each frame. */
   onFrame: ((frame: SentFrame) => void) | undefined;
-  /** Default: the bandwidth has no limit. */
-  links: LinkModel | undefined;
   readonly #time: VirtualTime;
   readonly #random: Random;
   /** A real port tells the two kinds of connections apart by their first byte. */
   readonly #plain: MemoryNetwork;
   readonly #secure: MemoryNetwork;
+  #links: LinkModel | undefined;
   readonly #cut = new Set<string>();
   readonly #silent = new Set<string>();
   readonly #latencies = new Map<string, readonly [number, number]>();
@@ -59,7 +58,7 @@ export class SimulatedNetwork {
       latencyMs: (from: string, to: string) => {
         let ms = random.range(...(this.#latencies.get(`${from}>${to}`) ?? LATENCY_MS));
         while (this.#isLost(from, to)) ms += RESEND_MS;
-        return ms + (this.links?.queueMs(from, to) ?? 0);
+        return ms + (this.#links?.queueMs(from, to) ?? 0);
       },
       isUp: (from: string, to: string) => this.#isUp(from, to),
     };
@@ -85,6 +84,11 @@ export class SimulatedNetwork {
    */
   lose(from: Endpoint, to: Endpoint, share: number): void {
     this.#losses.set(`${from.ip}>${to.ip}`, Math.min(share, 0.99));
+  }
+
+  /** Limits the bandwidth of all links, also after `heal`. */
+  limit(links: LinkModel): void {
+    this.#links = links;
   }
 
   heal(): void {
@@ -120,7 +124,7 @@ export class SimulatedNetwork {
           authorize,
           onFrame: (frame, to) => {
             this.onFrame?.(frame);
-            return this.links?.transmit(frame, host.ip, to.host);
+            return this.#links?.transmit(frame, host.ip, to.host);
           },
         }),
       }),

@@ -39,7 +39,7 @@ export class Links implements LinkModel {
   constructor(swarm: SimulatedSwarm, scale: number) {
     this.#swarm = swarm;
     this.#scale = scale;
-    swarm.network.links = this;
+    swarm.network.limit(this);
   }
 
   up({ ip }: { ip: string }): Link {
