@@ -2,7 +2,7 @@
 // docs/BENCHMARKS.md.
 //   npm run bench [-- --only start,nodes,containers,orchestration,fleet,dials,traffic,replace,
 //     deaths,endpoints,networks,relay,routes,dashboard,deploy,uplink,volumes,points,pauses,logs,
-//     locks,forward,objects,leases,small,idle,workers,thousand,memory,failover,offsite,
+//     locks,forward,objects,leases,small,host,idle,workers,thousand,memory,failover,offsite,
 //     sharing,sharing-model]
 //     [--rounds 5] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE]
 //     [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]
@@ -16,6 +16,7 @@ import { measureFleet, missingForFleet } from "./bench/fleet.ts";
 import { measureFailover, missingForFailover } from "./bench/failover.ts";
 import { measureForward, missingForForward } from "./bench/forward.ts";
 import { measureIdle, missingForIdle } from "./bench/idle.ts";
+import { measureIdleHost, missingForIdleHost } from "./bench/idle-host.ts";
 import { measureLocks, missingForLocks } from "./bench/locks.ts";
 import { measureLogs, missingForLogs } from "./bench/logs.ts";
 import { measureMemory, missingForMemory } from "./bench/memory.ts";
@@ -87,6 +88,7 @@ const parts = new Map<string, Part>([
   ["leases", { measure: measureLeases }],
   ["small", { measure: measureSmall, missing: missingForSmall }],
   ["containers", { measure: measureContainers, missing: missingForContainers }],
+  ["host", { measure: measureIdleHost, missing: missingForIdleHost }],
   ["idle", { measure: measureIdle, missing: missingForIdle, isLong: true }],
   ["workers", { measure: measureWorkers, missing: missingForWorkers, isLong: true }],
   ["thousand", { measure: measureThousand, missing: missingForThousand, isLong: true }],

@@ -34,3 +34,7 @@ export function residentKib(pid: number): number | undefined {
   const kibibytes = /VmRSS:\s+(\d+)/.exec(readProc(pid, "status"))?.[1];
   return kibibytes === undefined ? undefined : Number(kibibytes);
 }
+
+export function isInContainer(pid: number): boolean {
+  return /^NSpid:\s+\d+\s+\d/m.test(readProc(pid, "status"));
+}

@@ -1,7 +1,7 @@
 import { readlinkSync } from "node:fs";
 import { join } from "node:path";
 import type { Host } from "@waggle/test-hosts";
-import { readProc } from "../../support/processes.ts";
+import { isInContainer, readProc } from "../../support/processes.ts";
 
 /** Megabytes by the kind of process. */
 export type Sizes = Record<"node" | "relay" | "helpers" | "all", number>;
@@ -42,10 +42,6 @@ export async function sizesOn(host: Host, nodePid: number | undefined): Promise<
     sizes.all += megabytes;
   }
   return sizes;
-}
-
-function isInContainer(pid: number): boolean {
-  return /^NSpid:\s+\d+\s+\d/m.test(readProc(pid, "status"));
 }
 
 function programOf(pid: number): string {
