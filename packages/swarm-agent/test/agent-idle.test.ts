@@ -89,7 +89,7 @@ test.runIf(process.platform === "linux")(
       return { ...woken, ...called, engine: engine.calls.length };
     };
     const [before, after] = [await passMinute(), await passMinute()];
-    const budget = { timers: 34, checks: 58, files: 90, programs: 0, engine: 53 };
+    const budget = { timers: 34, checks: 55, files: 90, programs: 0, engine: 47 };
     for (const kind of Object.keys(budget) as (keyof typeof budget)[]) {
       expect.soft(after[kind] - before[kind], kind).toBeLessThanOrEqual(budget[kind]);
     }

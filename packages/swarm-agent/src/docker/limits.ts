@@ -130,7 +130,10 @@ export const VOLUME_TAR_OUTPUT_MAX = 500;
  */
 export const VOLUME_STAGE_KEPT_MS: number = 24 * 60 * 60 * 1000;
 
-/** Interval at which the main processes of containers with traffic are checked. */
+/**
+ * Interval at which the main processes of containers with traffic are checked, where the kernel
+ * does not signal their end.
+ */
 export const EXIT_POLL_MS = 25;
 
 /** The poll interval grows by `EXIT_POLL_MS` for each batch of this many processes. */

@@ -1,4 +1,4 @@
-import { lstatSync } from "node:fs";
+import { lstatSync, readFileSync } from "node:fs";
 import { access, lstat, open, opendir, readFile, rename } from "node:fs/promises";
 import { dirname } from "node:path";
 import { systemCodeOf } from "../errors.ts";
@@ -76,10 +76,25 @@ export async function readText(path: string): Promise<string> {
  * file to this process.
  */
 export async function readKernelFile(path: string): Promise<string> {
-  // A control group gives ENODEV while it is removed, and ENOTSUP if it has threads instead of
-  // processes.
-  return (await readText(path).catch(ignoreCodes("EACCES", "EPERM", "ENODEV", "ENOTSUP"))) ?? "";
+  return (await readFile(path, "utf8").catch(ignoreHidden)) ?? "";
 }
+
+/**
+ * Like {@link readKernelFile}, but avoids the thread pool, which costs ten times more than the
+ * read. Only for counters, which wait for nothing.
+ */
+export function readKernelFileNow(path: string): string {
+  try {
+    return readFileSync(path, "utf8");
+  } catch (error) {
+    ignoreHidden(error);
+    return "";
+  }
+}
+
+// A control group gives ENODEV while it is removed, and ENOTSUP if it has threads instead of
+// processes.
+const ignoreHidden = ignoreCodes("ENOENT", "ESRCH", "EACCES", "EPERM", "ENODEV", "ENOTSUP");
 
 /**
  * Whether the path is an empty folder. False for a file, and `undefined` without permission to read

@@ -114,7 +114,8 @@ function mountsTo(mounts: readonly Mount[], path: string): Mount[] {
 
 /** Whether the path is the folder, or lies below it. */
 export function isWithin(path: string, folder: string): boolean {
-  return folder === "/" || `${path}/`.startsWith(`${folder}/`);
+  if (folder === "/" || path === folder) return true;
+  return path[folder.length] === "/" && path.startsWith(folder);
 }
 
 function showsSameFiles(inner: Mount, outer: Mount): boolean {

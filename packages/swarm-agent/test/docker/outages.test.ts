@@ -1,3 +1,4 @@
+import { rm } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { PING_INTERVAL_MS } from "../../src/docker/engine/watch.ts";
 import {
@@ -198,6 +199,19 @@ test("a frozen Engine is a condition until it answers, and no call waits for it"
   await task.prepare(step);
   engine.containers.exit(container(), 0);
   expect(await waiting).toEqual({ exitCode: 0 });
+});
+
+test("an Engine that accepts no more connections is a condition, although it answers open ones", async () => {
+  const { clock, engine, executor } = await running(true);
+  const pings = (): number => engine.calls.filter(({ name }) => name === "GET /_ping").length;
+  const before = pings();
+  await clock.advance(PING_INTERVAL_MS);
+  await expect.poll(pings).toBeGreaterThan(before);
+  await rm(engine.socketPath);
+  await expect(executor.heldTaskIds!()).rejects.toThrow("does not answer");
+  const look = async () => (await clock.advance(PING_INTERVAL_MS), executor.conditions!());
+  await expect.poll(look, { interval: 1 }).toMatchObject([{ kind: "engine" }]);
+  expect(pings()).toBe(before + 1);
 });
 
 test("an executor that is not open does not wait long for a frozen Engine either", async () => {

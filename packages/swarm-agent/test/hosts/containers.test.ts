@@ -77,6 +77,9 @@ describe("a real Engine", { tags: ["registry"] }, () => {
     const usage = () => controller.usage!(step);
     await expect.poll(async () => (await usage())?.cpuMs).toBeGreaterThan(200);
     await expect.poll(async () => (await usage())?.memoryBytes).toBeGreaterThan(30e6);
+    // The control groups have the counters, so the Engine is not needed.
+    await host.freezeEngine();
+    expect(await usage().finally(() => host.thawEngine())).toBeDefined();
     await controller.terminate();
     await expect.poll(usage).toBeUndefined();
   });

@@ -120,6 +120,7 @@ class Containers implements FakeContainers {
       return;
     }
     response.flushHeaders();
+    if (query.get("filters")?.includes('"daemon"') === true) return;
     this.#listeners.add(response);
     response.on("close", () => this.#listeners.delete(response));
   }

@@ -3,11 +3,15 @@ import type { ContainerStatus, Task } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
 import { monotonicMs } from "../../clock.ts";
 import { signalNumber } from "../../execution/signals.ts";
+import type { UsageReading } from "../../executor.ts";
 import { KILL_TIMEOUT_MS } from "../../limits.ts";
-import { kill } from "../../system/processes.ts";
+import { readMounts } from "../../system/mount-table.ts";
+import { kill, readProc } from "../../system/processes.ts";
 import type { Container } from "../engine/container.ts";
 import { INSPECT_RETRY_MS } from "../limits.ts";
 import type { DockerDependencies } from "../dependencies.ts";
+import { watchExit } from "../processes/exit-watch.ts";
+import { createUsageReader, type UsageReader } from "../processes/group-usage.ts";
 import type { ContainerPid } from "../processes/local-processes.ts";
 import { exitUnobservedError } from "./exit.ts";
 
@@ -36,6 +40,7 @@ export class ContainerProcess {
    * `undefined`: only an earlier agent has seen it.
    */
   #wasFound: boolean | undefined;
+  #readUsage: UsageReader | undefined;
 
   /** @param recorded What an earlier agent has seen. */
   constructor(deps: Dependencies, recorded: ContainerStatus | undefined) {
@@ -54,6 +59,7 @@ export class ContainerProcess {
   async recordPid({ id: containerId, pid }: Container): Promise<void> {
     if (pid <= 0 || (pid === this.pid && this.#wasFound !== undefined)) return;
     this.#known = { containerId, pid };
+    this.#readUsage = undefined;
     this.#wasFound = await this.#deps.processes.isAlive(this.#known).catch(() => false);
   }
 
@@ -65,6 +71,14 @@ export class ContainerProcess {
     return (this.#wasFound ?? (await processes.isEngineLocal())) ? "ended" : "unknown";
   }
 
+  /** Measures the container without the Engine. `undefined` if that is not possible. */
+  async usage(): Promise<UsageReading | undefined> {
+    if (this.#known === undefined || this.#wasFound !== true) return undefined;
+    const { pid, containerId } = this.#known;
+    this.#readUsage ??= createUsageReader(readMounts(), await readProc(pid, "cgroup"), containerId);
+    return this.#readUsage?.();
+  }
+
   /**
    * Calls `onExit` soon after the process of a task with traffic has ended. Returns a function that
    * ends the watch.
@@ -74,9 +88,9 @@ export class ContainerProcess {
     let isOver = (addresses ?? targetPorts) === undefined;
     // An Engine on another machine has other pids.
     void this.state().then((state) => {
-      if (isOver || state === "unknown") return;
+      if (isOver || state === "unknown" || this.#known === undefined) return;
       if (state === "ended") onExit();
-      else unwatch = this.#deps.exits.watch(this.pid, onExit);
+      else unwatch = watchExit(this.#known, this.#deps.exits, onExit);
     });
     return () => {
       isOver = true;

@@ -252,8 +252,9 @@ export class ContainerController implements Controller {
     return createContainerAccess({ engine, clock, pauses, name: this.#name, signal }, this.#ports);
   }
 
-  usage(options: StepOptions): Promise<UsageReading | undefined> {
-    return readContainerUsage(this.#preparation.deps.engine, this.#name, options);
+  async usage(options: StepOptions): Promise<UsageReading | undefined> {
+    const { engine } = this.#preparation.deps;
+    return (await this.#process.usage()) ?? readContainerUsage(engine, this.#name, options);
   }
 
   /** @throws EngineError, ExecutorError. */

@@ -15,6 +15,7 @@ import {
 import { createSender, readBody, type Send } from "./connection.ts";
 import type { Method, SendOptions } from "./connection.ts";
 import { EngineError } from "./errors.ts";
+import { Pinger } from "./pinger.ts";
 
 /**
  * Limits how many containers start at the same time. Their network setup spins on one lock of the
@@ -61,6 +62,7 @@ export class EngineClient {
   /** The `keepLog` callback of `Executor.open`, shared by all code that removes containers. */
   keepLog: ((taskId: string) => Promise<void>) | undefined;
   readonly #request: Send;
+  readonly #pinger: Pinger;
   readonly #clock: AgentClock;
   /** The abort controllers of in-flight calls. */
   readonly #calls = new Set<AbortController>();
@@ -70,6 +72,7 @@ export class EngineClient {
 
   constructor(socketPath: string, clock: AgentClock) {
     this.#request = createSender(socketPath);
+    this.#pinger = new Pinger(socketPath);
     this.#clock = clock;
     this.starts = new StartQueue(clock, CONCURRENT_STARTS_PER_CORE * availableParallelism());
   }
@@ -92,7 +95,7 @@ export class EngineClient {
 
   /** Resolves when a ping was answered or has failed. It does not wait for other calls. */
   async ping(signal: AbortSignal): Promise<void> {
-    await this.#sendPing(signal).catch(() => undefined);
+    if (await this.#pinger.ping(signal)) this.#responseCount += 1;
   }
 
   /** The number of responses so far. */
@@ -135,6 +138,8 @@ export class EngineClient {
     path: string,
     options: CallOptions & { readonly signal: AbortSignal; readonly inTurn: boolean },
   ): Promise<IncomingMessage> {
+    // An Engine that cannot accept this call must not seem alive.
+    this.#pinger.reconnect();
     const versioned = `/v1.${await this.apiMinor()}${path}${queryOf(options.query)}`;
     const response = await this.#request(method, versioned, options);
     this.#responseCount += 1;

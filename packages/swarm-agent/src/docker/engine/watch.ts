@@ -15,11 +15,10 @@ import { jsonLines } from "./connection.ts";
 import { listContainers } from "./containers.ts";
 import { EngineError, ignoreOutage } from "./errors.ts";
 import { type EngineInfo, readEngineInfo } from "./info.ts";
+import { watchInfo } from "./info-watch.ts";
 
 /** Interval at which the Engine gets a ping. */
 export const PING_INTERVAL_MS = 2_000;
-/** Interval at which the labels and plugins of the Engine are read again. */
-export const INFO_INTERVAL_MS = 15_000;
 /**
  * Delay after a container starts before checking that its task has not finished. The outcome of
  * `docker restart` is known by then.
@@ -261,11 +260,7 @@ export class EngineWatch {
       runPeriodically({ ...context, immediate }, "list the containers", LIST_INTERVAL_MS, () =>
         this.#list(ended.signal).catch(ignoreOutage),
       );
-      // A reload changes the Engine's labels, and users install plugins.
-      runPeriodically(context, "read the Engine's properties", INFO_INTERVAL_MS, async () => {
-        const info = await readEngineInfo(engine, ended.signal).catch(ignoreOutage);
-        if (info && !ended.signal.aborted) this.#updateState(() => (this.#info = info));
-      });
+      watchInfo({ ...context, engine }, (info) => this.#updateState(() => (this.#info = info)));
       for await (const event of jsonLines(events)) this.#handleEvent(event);
     } catch (error) {
       if (!signal.aborted) {

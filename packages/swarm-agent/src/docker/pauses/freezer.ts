@@ -1,13 +1,13 @@
 import { join } from "node:path";
+import { findControlGroup, isVersion1 } from "../../system/control-group.ts";
 import { readKernelFile } from "../../system/files.ts";
-import { directoryOf, parseMounts } from "../../system/mount-table.ts";
+import { parseMounts } from "../../system/mount-table.ts";
 
 const V1_FILE = "freezer.state";
 
 /**
- * The file that freezes a container. `groups` is `/proc/PID/cgroup` of its process, which may be in
- * a group below the container's. That is named `ID`, or `docker-ID.scope` under systemd. Version 1
- * comes first, as it does for the Engine.
+ * The file that freezes a container. `groups` is `/proc/PID/cgroup` of its process. Version 1 comes
+ * first, as it does for the Engine.
  */
 export async function findFreezer(
   groups: string,
@@ -15,14 +15,9 @@ export async function findFreezer(
   mountsFile = "/proc/self/mountinfo",
 ): Promise<string | undefined> {
   const mounts = parseMounts(await readKernelFile(mountsFile));
-  const v1 = mounts.find(({ type, options }) => type === "cgroup" && options.includes("freezer"));
-  const mount = v1 ?? mounts.find(({ type }) => type === "cgroup2");
-  const line = v1 ? String.raw`\d+:[^:]*\bfreezer\b[^:]*` : "0:";
-  const path = new RegExp(`^${line}:(.*?${containerId}[^/\n]*)`, "m").exec(groups)?.[1];
-  if (mount === undefined || path === undefined) return undefined;
-  const file = join(directoryOf(mount, path), v1 ? V1_FILE : "cgroup.freeze");
-  // A group that is not mounted here gives the root of the mount, which has other processes too.
-  return file.includes(containerId) ? file : undefined;
+  const isV1 = isVersion1(mounts, "freezer");
+  const group = findControlGroup(mounts, groups, containerId, isV1 ? "freezer" : undefined);
+  return group && join(group, isV1 ? V1_FILE : "cgroup.freeze");
 }
 
 /** The values that freeze and thaw a cgroup through this file. */

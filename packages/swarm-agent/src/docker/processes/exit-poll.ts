@@ -2,10 +2,7 @@ import { existsSync } from "node:fs";
 import type { AgentClock, AgentTimer } from "../../clock.ts";
 import { EXIT_POLL_MS, EXIT_POLL_PROCESSES } from "../limits.ts";
 
-/**
- * Notices the end of processes that are not children of this one. Node has no event for that, and
- * the Engine reports it only after it has taken down the container's networks.
- */
+/** Notices the end of processes that are not children of this one, where no event tells of it. */
 export class ExitPoll {
   readonly #clock: AgentClock;
   readonly #watched = new Set<{ readonly pid: number; readonly onExit: () => void }>();

@@ -1,5 +1,6 @@
+import type { ServerResponse } from "node:http";
 import { expect, test } from "vitest";
-import { INFO_INTERVAL_MS } from "../../../src/docker/engine/watch.ts";
+import { INFO_INTERVAL_MS } from "../../../src/docker/engine/info-watch.ts";
 import { setupDocker } from "../../support/docker.ts";
 import { reply } from "../../support/fake-engine.ts";
 
@@ -38,4 +39,18 @@ test("new plugins and labels are reported while the Engine runs", async () => {
       { type: "Log", name: "loki:latest" },
     ],
   });
+});
+
+test("a reload of the Engine is reported at once", async () => {
+  const { engine, executor } = await setupDocker();
+  const streams: ServerResponse[] = [];
+  engine.routes.set("GET /events", ({ query }, response) => {
+    response.flushHeaders();
+    if (query.get("filters")!.includes('"daemon"')) streams.push(response);
+  });
+  await executor.open!({ onChange: () => undefined });
+  await expect.poll(() => streams).toHaveLength(1);
+  engine.info["Labels"] = ["disk=nvme"];
+  streams[0]!.write(`${JSON.stringify({ Type: "daemon", Action: "reload" })}\n`);
+  await expect.poll(() => executor.describe!()?.labels).toEqual({ disk: "nvme" });
 });
