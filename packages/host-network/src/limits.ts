@@ -145,6 +145,12 @@ export const COMPARISON_INTERVAL_MS = 60_000;
  */
 export const COMPARISON_INTERVAL_MS_PER_MEMBER = 60;
 
+/**
+ * Comparisons in a row that are skipped while nothing has changed. The next one covers a monitor
+ * that hangs.
+ */
+export const SKIPPED_COMPARISONS_MAX = 9;
+
 /** How often ports that other programs use, and changes that failed, are tried again. */
 export const RETRY_INTERVAL_MS = 5_000;
 

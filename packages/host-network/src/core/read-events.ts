@@ -36,6 +36,14 @@ export function classifyRuleEvent(line: string, context: EventContext): RepairSc
   return isFirewall || isInput ? "host" : undefined;
 }
 
+/**
+ * Whether a line of `nft monitor` only ends a transaction, or is about the table that this package
+ * renews regularly. No other program can change that one.
+ */
+export function isRoutineEvent(line: string, { table }: EventContext): boolean {
+  return line.startsWith("# new generation") || line.split(" ", 4)[3] === `${table}_hold`;
+}
+
 /** Classifies a line of `ip -oneline monitor link address netconf`. */
 export function classifyLinkEvent(
   line: string,

@@ -1,4 +1,9 @@
-import { REPAIR_SCOPES, classifyLinkEvent, classifyRuleEvent } from "../core/read-events.ts";
+import {
+  REPAIR_SCOPES,
+  classifyLinkEvent,
+  classifyRuleEvent,
+  isRoutineEvent,
+} from "../core/read-events.ts";
 import type { RepairScope, EventContext } from "../core/read-events.ts";
 import { MONITOR_OUTPUT_CHARS_MAX, REPAIR_DELAY_MS } from "../limits.ts";
 import type { RunningProgram } from "../system.ts";
@@ -34,12 +39,21 @@ export class DriftMonitor {
   readonly #running = new Map<Monitor, RunningProgram>();
   /** Monitors whose output has exceeded the limit. */
   readonly #grown = new Set<Monitor>();
+  #eventCount = 0;
   #scope: RepairScope | undefined;
   /** Set from the first event until the repair has ended. */
   #cancelRepair: (() => void) | undefined;
 
   constructor(deps: DriftMonitorDependencies) {
     this.#deps = deps;
+  }
+
+  /**
+   * Grows with each change of the host's rules, devices and addresses, and with each start of a
+   * monitor. `undefined` while one does not run.
+   */
+  get eventCount(): number | undefined {
+    return this.#running.size === MONITORS.length ? this.#eventCount : undefined;
   }
 
   /** Starts the monitors that do not run. */
@@ -76,6 +90,7 @@ export class DriftMonitor {
     let rest = "";
     let chars = 0;
     this.#grown.delete(monitor);
+    this.#eventCount += 1;
     const args = ["-c", UNTIL_INPUT_ENDS, "sh", ...monitor.command];
     const program = this.#deps.system.start("sh", args, {
       onOutput: (text) => {
@@ -84,7 +99,10 @@ export class DriftMonitor {
         if (chars > MONITOR_OUTPUT_CHARS_MAX) this.#grown.add(monitor);
         const lines = (rest + text).split("\n");
         rest = lines.pop() ?? "";
-        for (const line of lines) this.#report(monitor.judge(line, this.#deps));
+        for (const line of lines) {
+          if (!isRoutineEvent(line, this.#deps)) this.#eventCount += 1;
+          this.#report(monitor.judge(line, this.#deps));
+        }
       },
       onEnd: () => {
         if (this.#running.get(monitor) === program) this.#running.delete(monitor);

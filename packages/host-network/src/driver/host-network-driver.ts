@@ -30,7 +30,9 @@ import type {
   NetworkChange,
   NetworkState,
 } from "../types.ts";
+import { DriftCheck } from "./drift-check.ts";
 import { DriftMonitor } from "./drift-monitor.ts";
+import { keepHalfClosed } from "./half-closed.ts";
 import { Kernel } from "./kernel.ts";
 import { MemberMtus } from "./member-mtu.ts";
 import type { HostNetworkDependencies } from "./dependencies.ts";
@@ -56,6 +58,7 @@ export class HostNetworkDriver implements HostNetwork {
   readonly #fallbackDns: FallbackDnsServer | undefined;
   readonly #flows: FlowCleaner;
   readonly #driftMonitor: DriftMonitor;
+  readonly #driftCheck: DriftCheck;
   readonly #memberMtus: MemberMtus;
   readonly #batcher = new ChangeBatcher(() => this.#round());
   readonly #subscribers = new Set<() => void>();
@@ -102,6 +105,13 @@ export class HostNetworkDriver implements HostNetwork {
       bridgePrefix: `${config.devicePrefix}-`,
       isWanted: (identity) => resources.has(identity),
       repair: (scope) => this.#repair(scope),
+    });
+    this.#driftCheck = new DriftCheck({
+      system,
+      resources,
+      kernel: this.#kernel,
+      monitor: this.#driftMonitor,
+      reconciler: this.#reconciler,
     });
   }
 
@@ -333,20 +343,30 @@ export class HostNetworkDriver implements HostNetwork {
     const ofSizeMs = this.#model.members.size * COMPARISON_INTERVAL_MS_PER_MEMBER;
     const delayMs = Math.max(COMPARISON_INTERVAL_MS, ofSizeMs);
     this.#cancelTimer = this.#deps.clock.setTimer(delayMs, () => {
-      void this.#repair("all").finally(() => {
+      void this.#repair("regular").finally(() => {
         if (this.#closing === undefined) this.#setTimer();
       });
     });
   }
 
+  async #regularScope(): Promise<"all" | "none"> {
+    if (await this.#driftCheck.needsComparison()) return "all";
+    // These cost less than a check. The table is gone if its `nft` was killed.
+    await keepHalfClosed(this.#deps.system);
+    await this.#kernel.holdTranslation();
+    return "none";
+  }
+
   /** Finds and reverts changes of other programs. Also tries again what has failed. */
-  async #repair(scope: RepairScope | "none"): Promise<void> {
+  async #repair(cause: RepairScope | "none" | "regular"): Promise<void> {
     if (!this.#hasState || this.#closing !== undefined) return;
     // The reconciler has logged each error, and a timer tries again.
     const ignore = (): undefined => undefined;
     let links: readonly Link[] | undefined;
+    let scope = cause;
     await this.#batcher
       .request(async () => {
+        if (scope === "regular") scope = await this.#regularScope();
         if (scope === "none" || scope === "all") this.#ports.checkShared();
         if (scope === "host") this.#reconciler.expectHostDifferences();
         if (scope === "all") {

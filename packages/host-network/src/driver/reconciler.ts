@@ -74,6 +74,7 @@ export class Reconciler {
   /** Whether nothing of this package is on the host. */
   #isHostEmpty = false;
   #wereRulesMissing = false;
+  #changeCount = 0;
   #failures: readonly string[] = [];
   #missingPrograms: readonly HostNetworkObstacle[] = [];
 
@@ -87,6 +88,11 @@ export class Reconciler {
   /** The errors of the last call of `reconcile`. */
   get failures(): readonly string[] {
     return this.#failures;
+  }
+
+  /** How many changes it has tried to apply. */
+  get changeCount(): number {
+    return this.#changeCount;
   }
 
   /** Programs that the networks of this host need, as of the last comparison. */
@@ -197,6 +203,7 @@ export class Reconciler {
     const changes = this.#isStale
       ? await this.#compare()
       : await runInSlices(takeChanges(resources));
+    this.#changeCount += changes.length;
     const plan = await runInSlices(planOf(changes, config.table));
     this.#wereRulesMissing ||= this.#isStale ? changes.length > 0 : changes.some(isNewUdpPort);
     failures.push(...(await kernel.execute(plan)));

@@ -15,6 +15,8 @@ const timers = new Set<() => void>();
 const system = createHostSystem();
 let broken: string | undefined;
 const programs: string[] = [];
+/** A host with tables of iptables-legacy never skips a comparison. */
+let hasLegacyTables = true;
 
 answerCalls({
   start: async (underlayAddress: string, resolvers: string[], namesFile?: string) => {
@@ -26,6 +28,10 @@ answerCalls({
       }),
       system: {
         ...system,
+        readSetting: (path) =>
+          hasLegacyTables && path.endsWith("ip_tables_names")
+            ? Promise.resolve("filter")
+            : system.readSetting(path),
         run: (program, ...rest) => {
           programs.push(program);
           return program === broken
@@ -74,6 +80,8 @@ answerCalls({
   takePrograms: () => programs.splice(0),
   /** What was logged since the last call. */
   takeMessages: () => messages.splice(0),
+  /** Lets `compare` skip the comparison if nothing has changed. */
+  allowSkips: () => void (hasLegacyTables = false),
   /** As if a minute had passed; resolves when what follows from it is done. */
   compare: async () => {
     runComparison();
