@@ -39,8 +39,17 @@ const COMPACT_HEAP = "--semi-space-growth-factor=1 --optimize-for-size";
 const RELAXED_HEAP = "--semi-space-growth-factor=2 --no-optimize-for-size";
 /** A relaxed heap whose young generation is large enough. */
 const GROWN_HEAP = "--semi-space-growth-factor=1 --no-optimize-for-size";
-/** Only code that runs very often is compiled. Node 20 lacks these flags. */
+/**
+ * Only code that runs very often is compiled. Otherwise an idle node compiles its periodic work for
+ * hours.
+ */
 const LATE_COMPILERS = "--invocation-count-for-maglev=5000 --invocation-count-for-turbofan=20000";
+const DEFAULT_COMPILERS = "--invocation-count-for-maglev=400 --invocation-count-for-turbofan=3000";
+
+/** Node 20 lacks the flags for the compilers. */
+function withCompilers(heap: string, compilers: string): string {
+  return Number.parseInt(process.versions.node) >= 22 ? `${heap} ${compilers}` : heap;
+}
 
 /**
  * Sizes the heap of a process that runs only a node, and protects the process from the kernel's OOM
@@ -53,12 +62,10 @@ export async function fitProcessToMemory(memoryBytes?: number): Promise<void> {
   memoryBytes ??= (await import("@waggle/relay/internal")).memoryBytes();
   // V8 counts dead buffers as used until its background thread frees them. Copying an image would
   // cause a full GC per 32 MB.
-  v8.setFlagsFromString(`--no-concurrent-array-buffer-sweeping ${COMPACT_HEAP}`);
+  v8.setFlagsFromString("--no-concurrent-array-buffer-sweeping");
+  v8.setFlagsFromString(withCompilers(COMPACT_HEAP, LATE_COMPILERS));
   if (memoryBytes > SMALL_MACHINE_BYTES) adaptHeapToLoad(v8);
-  else {
-    v8.setFlagsFromString("--no-sparkplug");
-    if (Number.parseInt(process.versions.node) >= 22) v8.setFlagsFromString(LATE_COMPILERS);
-  }
+  else v8.setFlagsFromString("--no-sparkplug");
 }
 
 /**
@@ -81,7 +88,9 @@ export function adaptHeapToLoad(
     const young = v8.getHeapSpaceStatistics().find((space) => space.space_name === "new_space");
     const relaxed = (young?.space_size ?? 0) < HEAP_YOUNG_BYTES_MAX ? RELAXED_HEAP : GROWN_HEAP;
     const wanted = isRelaxed ? relaxed : COMPACT_HEAP;
-    if (wanted !== flags) v8.setFlagsFromString((flags = wanted));
+    if (wanted === flags) return;
+    flags = wanted;
+    v8.setFlagsFromString(withCompilers(flags, isRelaxed ? DEFAULT_COMPILERS : LATE_COMPILERS));
   };
   const check = (): void => {
     const { user, system } = process.cpuUsage();

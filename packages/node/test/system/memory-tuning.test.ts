@@ -65,7 +65,9 @@ test("the heap is relaxed while the node is busy or has a large state, and tight
       vi.advanceTimersByTime(HEAP_CHECK_MS);
       if (cpuShare > 0) collect();
     }
-    return flags.includes("--no-optimize-for-size");
+    const isRelaxed = flags.includes("--no-optimize-for-size");
+    if (!IS_BUILT) expect(flags.includes("--invocation-count-for-maglev=400")).toBe(isRelaxed);
+    return isRelaxed;
   };
   expect(isRelaxedAfter(100, 0.05)).toBe(false);
   expect(isRelaxedAfter(1, 0.9)).toBe(true);
