@@ -62,7 +62,7 @@ const machines: Layers = [
   "session.ts",
   "install",
   "swarm",
-  ["firewall", "hold.ts"],
+  ["firewall", "hold.ts", "rollout.ts"],
   ["add.ts", "list.ts", "remove.ts", "update.ts"],
   "rollback.ts",
   "index.ts",

@@ -1,12 +1,14 @@
+import { setMaxListeners } from "node:events";
 import type { Client, NodeJson } from "@waggle/client";
-import { messageOf, waitFor } from "@waggle/client/internal";
+import { mapLimited, messageOf, waitFor } from "@waggle/client/internal";
 import { Ssh, withMachines, withManagers } from "@waggle/client/internal/machines";
 import { MachineError } from "./errors.ts";
 import { fetchStateVersion, planHoldChanges, readInstalled } from "./hold.ts";
 import { Installer, type InstallOptions } from "./install/installer.ts";
 import { RemoteShell } from "./install/remote-shell.ts";
 import { gatherFacts } from "./install/machine-facts.ts";
-import { NODE_WAIT_MS } from "./limits.ts";
+import { CONCURRENT_MACHINES_MAX, NODE_WAIT_MS } from "./limits.ts";
+import { rollOut, type RolloutResult } from "./rollout.ts";
 import { type Session, withProgress } from "./session.ts";
 import type { HoldChange } from "./setup-messages.ts";
 import { findDegradedClusters } from "./swarm/clusters.ts";
@@ -19,6 +21,7 @@ import {
   nameOf,
   recordAddress,
 } from "./swarm/inventory.ts";
+import { findRedundantNodes } from "./swarm/redundancy.ts";
 import { awaitReady, isManager, isReady } from "./swarm/roles.ts";
 
 /** The options of `swarm-node machine update`. */
@@ -29,6 +32,8 @@ export interface UpdateOptions extends InstallOptions {
   readonly force?: boolean | undefined;
   /** Holds the state version, and keeps the current release for a rollback. */
   readonly hold?: boolean | undefined;
+  /** The number of workers to update at once, or 0 for all. Default: 1. */
+  readonly parallelism?: number | undefined;
   /** Ends the hold. */
   readonly finalize?: boolean | undefined;
 }
@@ -74,10 +79,7 @@ export function newProblems(
     .map(({ Message }) => Message);
 }
 
-/**
- * Installs the release on the named machines, or on all, one after the other. It stops at the first
- * failure.
- */
+/** Installs the release on the named machines, or on all. It stops at the first failure. */
 export async function updateMachines(
   names: readonly string[],
   options: UpdateOptions,
@@ -89,10 +91,11 @@ export async function updateMachines(
     const skipped = names.length === 0 ? chosen.filter(isDownWorker) : [];
     const toUpdate = chosen.filter((node) => !skipped.includes(node));
     const logins = await logIn(toUpdate, names, session);
-    const machines = [];
-    for (const [node, login] of logins) {
-      machines.push({ node, login, ...(await readInstalled(login)) });
-    }
+    const machines = await mapLimited(logins, CONCURRENT_MACHINES_MAX, async ([node, login]) => ({
+      node,
+      login,
+      ...(await readInstalled(login)),
+    }));
     const steps = planHoldChanges(machines, await fetchStateVersion(client), options);
     await runSteps(steps, { client, installer: new Installer(session, options), session, options });
     if (skipped.length > 0) {
@@ -116,28 +119,65 @@ export async function updateMachines(
 export interface UpdateStep {
   readonly node: NodeJson;
   readonly login: RemoteShell;
+  /** The release before the update, if it is known. */
+  readonly current: string | undefined;
   readonly holdChange: HoldChange | undefined;
 }
 
-/** Runs the steps one after the other, and stops at the first failure. */
+/** Runs the steps, those of managers one at a time. After a failure, it starts no more. */
 export async function runSteps(
   steps: readonly UpdateStep[],
   context: UpdateContext,
 ): Promise<void> {
-  for (const [index, step] of steps.entries()) {
-    const { node, holdChange } = step;
-    context.session.say(`${index + 1} of ${steps.length}: ${nameOf(node)}`);
-    await updateOne(step, context).catch((cause: unknown) => {
-      const rest = steps.slice(index + 1).map((other) => nameOf(other.node));
-      const unchanged = rest.length === 0 ? "" : ` Not changed: ${rest.join(", ")}.`;
-      const undo =
-        holdChange?.type === "hold"
-          ? " To undo the update: `swarm-node machine update --rollback`."
-          : "";
-      const message = `the update has stopped at ${nameOf(node)}: ${messageOf(cause)}\nFix that, and run this command again.${unchanged}${undo}`;
-      throw new MachineError("update-incomplete", message, { cause });
-    });
-  }
+  const { client, session, options } = context;
+  const { say, signal } = session;
+  const parallelism = options.parallelism === 0 ? Infinity : (options.parallelism ?? 1);
+  const groups = parallelism > 1 ? await findRedundantNodes(client) : [];
+  // Each running step listens.
+  setMaxListeners(0, signal);
+  const releaseOf = ({ holdChange }: UpdateStep): string =>
+    holdChange?.type === "rollback" ? holdChange.hold.release : options.release.name;
+  let started = 0;
+  const result = await rollOut(steps, { parallelism, groups, signal }, async (step) => {
+    const name = nameOf(step.node);
+    say(`${++started} of ${steps.length}: ${name}`);
+    try {
+      await updateOne(step, context);
+      if (parallelism > 1) say(`${name} runs swarm-node ${releaseOf(step)}.`);
+    } catch (error) {
+      if (parallelism > 1 && !signal.aborted) say(`${name} has failed. No further update starts.`);
+      throw error;
+    }
+  });
+  if (result.done.length === steps.length) return;
+  for (const line of describeReleases(result, releaseOf)) say(line);
+  signal.throwIfAborted();
+  throw incompleteUpdate(result);
+}
+
+/** Says which machines run which release after an update that has stopped. */
+function describeReleases(
+  { done, failed, notStarted }: RolloutResult<UpdateStep>,
+  releaseOf: (step: UpdateStep) => string,
+): string[] {
+  const names = new Map<string, string[]>();
+  const add = (heading: string, { node }: UpdateStep): void =>
+    void names.set(heading, [...(names.get(heading) ?? []), nameOf(node)]);
+  for (const step of done) add(`On ${releaseOf(step)}`, step);
+  for (const step of notStarted) add(`On ${step.current ?? "an unknown release"}`, step);
+  for (const { step } of failed) add("Not finished (see `swarm-node machine ls`)", step);
+  return [...names].map(([heading, list]) => `${heading}: ${list.join(", ")}.`);
+}
+
+function incompleteUpdate({ failed, notStarted }: RolloutResult<UpdateStep>): MachineError {
+  const reasons = failed.map(({ step, error }) => `${nameOf(step.node)}: ${messageOf(error)}`);
+  const rest = notStarted.map(({ node }) => nameOf(node));
+  const unchanged = rest.length === 0 ? "" : ` Not changed: ${rest.join(", ")}.`;
+  const undo = failed.some(({ step }) => step.holdChange?.type === "hold")
+    ? " To undo the update: `swarm-node machine update --rollback`."
+    : "";
+  const message = `the update has stopped at ${reasons.join("\nand at ")}\nFix that, and run this command again.${unchanged}${undo}`;
+  return new MachineError("update-incomplete", message, { cause: failed[0]?.error });
 }
 
 export function isDownWorker(node: NodeJson): boolean {
@@ -188,10 +228,16 @@ async function logIn(
         "Name the machines to update, with their addresses: swarm-node machine update USER@HOST…",
     );
   }
-  const open = async (ssh: Ssh): Promise<RemoteShell> =>
-    RemoteShell.open(ssh, await gatherFacts(ssh, session.signal), session);
+  const reached = members.flatMap(({ node, ssh }) => (ssh === undefined ? [] : { node, ssh }));
+  const surveyed = await mapLimited(reached, CONCURRENT_MACHINES_MAX, async (member) => ({
+    ...member,
+    facts: await gatherFacts(member.ssh, session.signal),
+  }));
   const logins: [NodeJson, RemoteShell][] = [];
-  for (const { node, ssh } of members) if (ssh !== undefined) logins.push([node, await open(ssh)]);
+  // One at a time, because each may ask for a password.
+  for (const { node, ssh, facts } of surveyed) {
+    logins.push([node, await RemoteShell.open(ssh, facts, session)]);
+  }
   return logins;
 }
 
@@ -251,7 +297,8 @@ async function awaitHealthyClusters(
   session: Session,
 ): Promise<void> {
   const whenWhole = untilNone(session, () => findDegradedClusters(client, node));
-  const degraded = await withProgress(session, () => "a cluster lacks a member", whenWhole);
+  const describe = (): string => `a cluster on ${nameOf(node)} lacks a member`;
+  const degraded = await withProgress(session, describe, whenWhole);
   if (degraded.length > 0) {
     throw new MachineError(
       "needed",

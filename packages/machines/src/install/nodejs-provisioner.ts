@@ -140,7 +140,8 @@ export class NodeJsProvisioner {
     const write = `mkdir -p ${folder} && rm -f ${file} && gzip -dc >${file} && chmod 755 ${file}`;
     const fail = `rm -f ${file}; rmdir ${folder} "$(dirname ${folder})" 2>/dev/null; echo "Node ${version} cannot be used there: $said" >&2; exit 1`;
     const script = `umask 022; said=$({ ${write} && ${file} --version; } 2>&1) || { said=$(echo $said); ${fail}; }`;
-    const describe = (): string => `${Math.round(sent / 1e6)} of ${total} sent`;
+    const describe = (): string =>
+      `${Math.round(sent / 1e6)} of ${total} sent to ${login.ssh.address.destination}`;
     await withProgress(this.#session, describe, login.run(script, chunks()));
     return staged;
   }
@@ -149,7 +150,7 @@ export class NodeJsProvisioner {
     const found = newestNode(login);
     if (found !== undefined) {
       this.#session.say(
-        `${reason}. The node runs on Node ${found.version}, which the machine has.`,
+        `${reason}. The node runs on Node ${found.version}, which ${login.ssh.address.destination} has.`,
       );
       return found.path;
     }

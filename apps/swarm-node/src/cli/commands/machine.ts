@@ -14,6 +14,7 @@ import { jsonOption, oneLine } from "../../io/output.ts";
 import { sessionOf } from "../../io/session.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import { type CliCommand, clientSocketPath } from "../context.ts";
+import { count } from "../service-options/values.ts";
 import { confirmNodeRemoval, YES_OPTION_HELP } from "./confirm-deletion.ts";
 import { advertiseOption, listenOption } from "./swarm.ts";
 
@@ -24,6 +25,7 @@ const MACHINE = "node host name, node ID, or USER@HOST";
 type Flags = Omit<Machines.AddOptions, "release"> & {
   readonly context?: string;
   readonly force?: boolean;
+  readonly parallelism?: number;
   readonly hold?: boolean;
   readonly finalize?: boolean;
   readonly rollback?: boolean;
@@ -52,6 +54,11 @@ export function addMachineCommands(program: CliCommand, io: CliIo): void {
     )
     .argument("[machine...]", `machines to update: ${MACHINE}`)
     .flag("-f, --force", "update even if an application cluster on the machine is missing a member")
+    .option(
+      "--parallelism <number>",
+      "number of workers to update at once; 0: all. Managers are updated one at a time (default: 1)",
+      count,
+    )
     .flag(
       "--hold",
       "hold the state version and keep the current release, so that --rollback can undo the update",

@@ -74,8 +74,8 @@ describe("machines over a real ssh", { tags: ["hosts", "sshd", "sudo"] }, () => 
     expect(await run("machine ls")).toMatch(/^h3 +deploy@h3 /m);
     expect(await asGuest("machine update guest@h3")).toContain("1 of 1: h3");
     await run("autolock on");
-    expect(await asGuest("machine update")).toMatch(
-      /1 of 3: h2.*2 of 3: h3.*3 of 3: h1.*All machines/s,
+    expect(await asGuest("machine update --parallelism 2")).toMatch(
+      /1 of 3: h2\n2 of 3: h3\n.*(h[23] runs .*){2}3 of 3: h1.*All machines/s,
     );
     expect(await pid()).not.toBe(before);
     await run("autolock off");
