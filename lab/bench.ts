@@ -14,6 +14,7 @@ import { measureDials } from "./bench/dials.ts";
 import type { PartOptions, Report } from "./bench/figures.ts";
 import { measureFleet, missingForFleet } from "./bench/fleet.ts";
 import { measureFailover, missingForFailover } from "./bench/failover.ts";
+import { measureFollow } from "./bench/follow.ts";
 import { measureForward, missingForForward } from "./bench/forward.ts";
 import { measureIdle, missingForIdle } from "./bench/idle.ts";
 import { measureIdleHost, missingForIdleHost } from "./bench/idle-host.ts";
@@ -82,6 +83,7 @@ const parts = new Map<string, Part>([
   ["failover", { measure: measureFailover, missing: missingForFailover, isLong: true }],
   ["offsite", { measure: measureOffsite, missing: missingForOffsite }],
   ["logs", { measure: measureLogs, missing: missingForLogs }],
+  ["follow", { measure: measureFollow, isLong: true }],
   ["forward", { measure: measureForward, missing: missingForForward }],
   ["locks", { measure: measureLocks, missing: missingForLocks }],
   ["objects", { measure: measureObjects }],

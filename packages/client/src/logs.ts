@@ -20,6 +20,8 @@ export interface LogSearchOptions extends LogOptions {
   /** Literal, case-sensitive text that a line must contain. At most 250 bytes. */
   readonly grep?: string | undefined;
   readonly until?: Time | undefined;
+  /** With `follow`: also yields an entry when the logs of a node can be read again. */
+  readonly resumed?: boolean | undefined;
 }
 
 /** The logs of current tasks, and the retained logs of removed tasks. @sealed */
@@ -35,9 +37,9 @@ export interface Logs {
 export function createLogs(http: Connection): Logs {
   return {
     async *search(options) {
-      const { stack, names, grep, follow, tail, since, until } = options;
+      const { stack, names, grep, follow, resumed, tail, since, until } = options;
       const times = { since: toUnixSeconds(since), until: toUnixSeconds(until) };
-      const query = { stack, names: names?.join(), grep, follow, tail, ...times };
+      const query = { stack, names: names?.join(), grep, follow, resumed, tail, ...times };
       try {
         const { chunks } = await http.open(
           ...requestTo(endpoints.searchLogs, { ...options, query }),

@@ -69,6 +69,11 @@ export const LOG_BACKLOG_WAIT_MS = 5_000;
  */
 export const LOG_UNKNOWN_BACKLOG_WAIT_MS = 1_000;
 /**
+ * Time for which a followed log waits while its tasks are being dialed, unless only the last lines
+ * are wanted. The existing lines of later tasks then come out of order.
+ */
+export const LOG_REPORTS_WAIT_MS = 10_000;
+/**
  * Bytes of output that are read ahead for one client, from all tasks together. Each task has at
  * least a frame of the node's protocol.
  */
@@ -80,7 +85,7 @@ export const LOG_WRITE_BYTES: number = 64 * 1024;
  * only searches do.
  */
 export const LOG_ALL_NODES_MAX = 32;
-/** Failed tasks that a log stream lists at its end. More are omitted. */
+/** Failed tasks that a log stream lists at its end. Of more, it names only the nodes. */
 export const LOG_FAILURES_MAX = 16;
 /**
  * Time for the node's Docker Engine to answer requests whose result is combined with the swarm's,
@@ -149,7 +154,7 @@ export const VOLUME_EXPORT_HELD_BYTES: number = 4 * 1024 * 1024;
  * Tasks with which the log of a stack begins. With more, ended tasks are omitted. If that is not
  * enough, it is refused.
  */
-export const STACK_LOG_TASKS_MAX = 500;
+export const STACK_LOG_TASKS_MAX = 2_000;
 
 /** Tasks that one request for CPU and memory measures. */
 export const USAGE_TASKS_MAX = 2_000;

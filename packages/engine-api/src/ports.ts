@@ -248,6 +248,16 @@ export interface LogOptions {
    * unknown.
    */
   readonly onBacklog?: ((lines: number) => void) | undefined;
+  /**
+   * With `follow`: whether to wait for a node that cannot be reached, until the task is removed.
+   * Default: only if the task may still write lines.
+   */
+  readonly waitsForNode?: boolean | undefined;
+  /**
+   * With `follow`: call it with the reason when the task's node cannot be read and is waited for,
+   * and with `undefined` when it can be read again.
+   */
+  readonly onInterruption?: ((error: unknown) => void) | undefined;
   readonly signal: AbortSignal;
 }
 

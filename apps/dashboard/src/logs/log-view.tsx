@@ -100,7 +100,7 @@ function LiveLog({ serviceIds, stack = "", ...source }: LogViewProps) {
   );
 }
 
-/** Returns a notice about unreadable tasks, because the stream reports them only when it ends. */
+/** Names the nodes that are down. The stream's own notice scrolls away. */
 function missingText(tasks: readonly TaskRow[]): string {
   const down = [...new Set(tasks.map(({ nodeId }) => nodeId))].filter(
     (id) => nodes.value.get(id)?.state === "down",

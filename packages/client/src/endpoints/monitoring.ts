@@ -137,6 +137,7 @@ export const monitoringEndpoints = {
       names: "Comma-separated service names, service ids or task ids.",
       grep: "Literal, case-sensitive text that a line must contain.",
       follow: "Keep streaming new lines.",
+      resumed: "With `follow`: also report when the logs of a node can be read again.",
       tail: "The number of recent lines across all tasks.",
       since: "The start time, in Unix seconds.",
       until: "The end time, in Unix seconds.",

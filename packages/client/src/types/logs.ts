@@ -25,6 +25,11 @@ export interface MissingLogsJson {
    */
   readonly missing: "kept" | "tasks";
   readonly reason: string;
+  /**
+   * Only with `follow`. `began`: the manager keeps trying to read the node. `ended`: it has
+   * succeeded, and the lines that were missing follow. That entry needs the option `resumed`.
+   */
+  readonly interruption?: "began" | "ended" | undefined;
 }
 
 /** The result of pruning one node's retained logs. @sealed */

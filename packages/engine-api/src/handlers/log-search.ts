@@ -52,7 +52,7 @@ async function searchLogs({
     ? { taskIds: initialTasks.map(({ id }) => id), createdAfterMs }
     : undefined;
   const search = { ...wanted, except };
-  const output = new SearchResultWriter(search);
+  const output = new SearchResultWriter(search, booleanParameter(query, "resumed"));
   const nodes = await listNodes(control);
   output.learnNames(nodes);
   const listCurrentTasks = async (): Promise<readonly Task[] | undefined> => {

@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import type { Writable } from "node:stream";
 import { withResolvers } from "@waggle/swarm-state/internal";
 
@@ -33,6 +34,8 @@ export function createStreamWriter(response: Writable): StreamWriter {
 /** Aborted when the response has ended, or the client has disconnected. */
 export function abortSignalOnClose(response: Writable): AbortSignal {
   const closed = new AbortController();
+  // The log of each task listens.
+  setMaxListeners(0, closed.signal);
   if (response.destroyed) closed.abort();
   response.once("close", () => closed.abort());
   return closed.signal;

@@ -1,4 +1,5 @@
 import type { Task } from "@waggle/swarm-state";
+import { LOG_REPORTS_WAIT_MS } from "../limits.ts";
 import type { LogLine } from "../ports.ts";
 import { TaskLog } from "./task-log.ts";
 
@@ -27,6 +28,10 @@ export interface LogMergeOptions<T = Task> {
 export class LogMerge<T extends Pick<Task, "id"> = Task> {
   readonly #options: LogMergeOptions<T>;
   readonly #now: () => number;
+  /** Whether no existing lines are read, so that there are none to wait for. */
+  readonly #isLiveOnly: boolean;
+  /** Later reports do not prolong the wait for the other tasks. */
+  readonly #reportsEndAtMs: number;
   /** Logs with lines, in the order of `isBefore`. */
   readonly #ready: TaskLog<T>[] = [];
   /** Logs that have not ended, and whose next lines did not arrive yet. */
@@ -45,17 +50,28 @@ export class LogMerge<T extends Pick<Task, "id"> = Task> {
   constructor(options: LogMergeOptions<T>) {
     this.#options = options;
     this.#now = options.now ?? ((): number => performance.now());
-    this.#linesToSkip = options.tail === undefined ? 0 : undefined;
+    this.#isLiveOnly = options.isFollowing && options.tail === 0;
+    this.#linesToSkip = options.tail === undefined || this.#isLiveOnly ? 0 : undefined;
+    // To find the last lines, all counts are needed.
+    this.#reportsEndAtMs =
+      options.tail === undefined ? this.#now() + LOG_REPORTS_WAIT_MS : Infinity;
   }
 
-  /** Reads the output of a task. Resolves when it has ended. Never rejects. */
-  async read(task: T, open: (onBacklog: (lines: number) => void) => TaskLines): Promise<void> {
-    const log = new TaskLog(task, this.#now());
+  /**
+   * Reads the output of a task. Resolves when it has ended. Never rejects. The others do not wait
+   * for the existing lines of a task that `isLate`.
+   */
+  async read(
+    task: T,
+    open: (onBacklog: (lines: number) => void) => TaskLines,
+    { isLate = false }: { readonly isLate?: boolean } = {},
+  ): Promise<void> {
+    const log = new TaskLog(task, this.#now(), isLate || this.#isLiveOnly);
     this.#empty.add(log);
     if (this.#linesToSkip === undefined) this.#backlogs.push(log);
     const onBacklog = (lines: number): void => {
       log.backlog = lines;
-      this.#lastReportAtMs = this.#now();
+      this.#lastReportAtMs = Math.min(this.#now(), this.#reportsEndAtMs);
       this.notify();
     };
     try {
@@ -162,11 +178,14 @@ export class LogMerge<T extends Pick<Task, "id"> = Task> {
 
   /**
    * Counts the backlog lines to skip. Nodes of earlier releases report no line count. Then nothing
-   * is skipped, and `tail` applies to each task separately.
+   * is skipped, and `tail` applies to each task separately. A task that has sent nothing counts
+   * as empty.
    */
   #countSurplus(): number {
     const { tail = Infinity } = this.#options;
-    const counts = this.#backlogs.map((log) => log.backlog ?? (log.isEnded ? 0 : undefined));
+    const counts = this.#backlogs.map(
+      (log) => log.backlog ?? (log.next === undefined ? 0 : undefined),
+    );
     this.#backlogs = [];
     if (counts.includes(undefined)) return 0;
     return Math.max(0, counts.reduce<number>((sum, count = 0) => sum + count, 0) - tail);

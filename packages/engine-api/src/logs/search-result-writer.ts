@@ -24,11 +24,14 @@ export interface FoundLine extends LogLine {
  */
 export class SearchResultWriter implements LogOutput<Node> {
   readonly #search: LogSearch;
+  readonly #reportsResumed: boolean;
   readonly #hostnames = new Map<string, string>();
   readonly #timestamp = createTimestamps();
   #text = "";
 
-  constructor(search: LogSearch) {
+  /** @param reportsResumed - Earlier clients would take that entry for another failure. */
+  constructor(search: LogSearch, reportsResumed: boolean) {
+    this.#reportsResumed = reportsResumed;
     this.#search = search;
   }
 
@@ -61,6 +64,17 @@ export class SearchResultWriter implements LogOutput<Node> {
       missing: isTask || this.#search.except === undefined ? "tasks" : "kept",
       reason: `${isTask ? `task ${source.id}: ` : ""}${messageOf(error)}`,
     });
+  }
+
+  interrupt(task: Task, error: unknown): void {
+    const { node } = this.#nodeOf(task);
+    this.#write({ node, missing: "tasks", reason: messageOf(error), interruption: "began" });
+  }
+
+  resume(task: Task): void {
+    if (!this.#reportsResumed) return;
+    const { node } = this.#nodeOf(task);
+    this.#write({ node, missing: "tasks", reason: "", interruption: "ended" });
   }
 
   take(): Uint8Array {

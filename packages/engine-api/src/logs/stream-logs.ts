@@ -2,23 +2,22 @@ import type { ServerResponse } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Task } from "@waggle/swarm-state";
 import { onAbort } from "@waggle/swarm-state/internal";
-import { toApiError } from "../errors.ts";
 import { createStreamWriter, abortSignalOnClose } from "../http/stream-writer.ts";
 import { createTimeSlicer } from "../http/time-slicer.ts";
-import {
-  LOG_FAILURES_MAX,
-  LOG_FOLLOW_INTERVAL_MS,
-  LOG_READ_AHEAD_BYTES,
-  LOG_READERS_MAX,
-} from "../limits.ts";
+import { LOG_FOLLOW_INTERVAL_MS, LOG_READ_AHEAD_BYTES, LOG_READERS_MAX } from "../limits.ts";
 import type { LogLine, LogOptions, LogsPort } from "../ports.ts";
-import { createLineEncoder, encodeLogNotice, type LogFormat } from "./encode-lines.ts";
+import { DockerLogOutput } from "./docker-output.ts";
+import { encodeLogNotice, type LogFormat } from "./encode-lines.ts";
+import { type InterruptionOutput, Interruptions } from "./interruptions.ts";
 import { LogMerge, type TaskLines } from "./merge.ts";
 
 /** Time for which logs are written before yielding to the event loop. */
 const LOG_TURN_MS = 5;
 
-export type LogStreamOptions = Omit<LogOptions, "signal" | "onBacklog" | "readAheadBytes"> &
+export type LogStreamOptions = Pick<
+  LogOptions,
+  "stdout" | "stderr" | "follow" | "tail" | "sinceMs" | "text"
+> &
   LogFormat;
 
 /** The tasks whose output a client reads. */
@@ -35,7 +34,7 @@ export interface OtherLog<T> {
 }
 
 /** Encodes lines and failures, and collects them for one write. */
-export interface LogOutput<T> {
+export interface LogOutput<T> extends InterruptionOutput {
   /** Adds a line. Returns whether the buffer can take more. */
   add(source: Task | T, line: LogLine): boolean;
   fail(source: Task | T, error: unknown): void;
@@ -54,17 +53,10 @@ export async function streamLogs(
   options: LogStreamOptions,
   source: LogSource,
 ): Promise<void> {
-  const failures: string[] = [];
-  const fail = (task: Task, error: unknown): void => {
-    if (failures.length >= LOG_FAILURES_MAX) return;
-    const reason = toApiError(error).message.replaceAll("\n", " ");
-    failures.push(`task ${task.id} on node ${task.nodeId}: ${reason}`);
-  };
-  const output = { ...createLineEncoder(options), fail };
+  const output = new DockerLogOutput(options);
   await writeLogs<Task>(response, port, options, { ...source, others: [], output });
-  if (failures.length > 0 && !response.destroyed) {
-    response.write(encodeLogNotice(incomplete(failures), options));
-  }
+  const error = output.finalError();
+  if (error !== undefined && !response.destroyed) response.write(encodeLogNotice(error, options));
   response.end();
 }
 
@@ -83,18 +75,27 @@ export async function writeLogs<T extends Pick<Task, "id">>(
     onFailure: (task, error) => output.fail(task, error),
   });
   onAbort(signal, () => merge.close());
-  const read: ReadTask = (task, count, isLate = false) => {
+  const interruptions = new Interruptions(output);
+  const read: ReadTask = async (task, count, isLate = false) => {
     const { tail, follow } = options;
     const needsBacklog = count + others.length > 1 && !isLate && (follow || tail !== undefined);
-    return merge.read(task, (onBacklog) =>
+    const onInterruption = (error: unknown): void => {
+      if (error === undefined) interruptions.end(task, "resumed");
+      else interruptions.begin(task, error);
+      merge.notify();
+    };
+    const open = (onBacklog: (lines: number) => void): TaskLines =>
       port.taskLogs(task, {
         ...options,
         signal,
         tail: isLate ? undefined : tail,
         readAheadBytes: LOG_READ_AHEAD_BYTES / count,
         ...(needsBacklog ? { onBacklog } : {}),
-      }),
-    );
+        ...(follow && { onInterruption, waitsForNode: source.listCurrentTasks !== undefined }),
+      });
+    await merge.read(task, open, { isLate });
+    interruptions.end(task, "closed");
+    merge.notify();
   };
   const reading = Promise.all([
     (options.follow ? followAll : readAll)(source, read, signal),
@@ -161,11 +162,4 @@ async function followAll(source: LogSource, read: ReadTask, signal: AbortSignal)
 /** A task without a node has no output. */
 function wasAssigned(task: Task): boolean {
   return task.nodeId !== "";
-}
-
-function incomplete(reasons: readonly string[]): string {
-  return (
-    "Error grabbing logs: rpc error: code = Unknown desc = warning: incomplete log stream. some logs could not be" +
-    ` retrieved for the following reasons: ${reasons.join("; ")}\n`
-  );
 }

@@ -21,11 +21,12 @@ export class TaskLog<T> {
   #index = 0;
   #taken = 0;
   #emptySinceMs: number;
-  #isLive = false;
+  #isLive: boolean;
   #onEmpty: () => void = () => undefined;
 
-  constructor(task: T, nowMs: number) {
+  constructor(task: T, nowMs: number, isLive: boolean) {
     this.task = task;
+    this.#isLive = isLive;
     this.#emptySinceMs = nowMs;
   }
 

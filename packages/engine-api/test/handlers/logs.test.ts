@@ -286,3 +286,36 @@ test("a slow reader pauses its sources instead of using more memory", async () =
   for await (const chunk of response) length += (chunk as Buffer).length;
   expect(length).toBe(3 * linesEach * (8 + text.length + 1));
 });
+
+test("a follower hears once that a node's lines are missing, and when all are back", async () => {
+  await addTasks(engine.swarm.store, taskDraft("one", web), taskDraft("two", web));
+  const reports: NonNullable<LogOptions["onInterruption"]>[] = [];
+  const source = createSource();
+  engine.readLogs = (task, options) => {
+    reports.push(options.onInterruption!);
+    return source.read(task, options);
+  };
+  const docker = await open("/services/web/logs?stdout=1&stderr=1&follow=1");
+  const stdoutOnly = await open("/services/web/logs?stdout=1&follow=1");
+  const search = await open("/swarm/logs?names=web&follow=1&tail=0&resumed=1");
+  await expect.poll(() => reports).toHaveLength(6);
+  for (const report of reports) report(new Error("no route"));
+  for (const report of reports) report(undefined);
+  await expect.poll(docker.frames).toEqual([
+    {
+      stream: 2,
+      text: `swarm-node: logs on node ${BEE} cannot be read: no route. Trying again.\n`,
+    },
+    { stream: 2, text: `swarm-node: logs on node ${BEE} are back.\n` },
+  ]);
+  await expect
+    .poll(() =>
+      search
+        .bytes()
+        .toString()
+        .match(/"interruption":"\w+"/g),
+    )
+    .toEqual(['"interruption":"began"', '"interruption":"ended"']);
+  expect(stdoutOnly.frames()).toEqual([]);
+  for (const { response } of [docker, stdoutOnly, search]) response.destroy();
+});

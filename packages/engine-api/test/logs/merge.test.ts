@@ -213,6 +213,25 @@ describe("a merge of logs", () => {
     expect(await take()).toEqual(["third:b"]);
   });
 
+  it("with a tail of 0, new lines do not wait for tasks that are still being dialed", async () => {
+    const { add, take, pass } = setup({ isFollowing: true, tail: 0 });
+    add("dialing");
+    add("one", 0).push(line("a", 1));
+    await take();
+    pass(LOG_ORDER_WAIT_MS);
+    expect(await take()).toEqual(["one:a"]);
+  });
+
+  it("a task that cannot be reached does not enlarge the tail", async () => {
+    const { add, take, pass } = setup({ isFollowing: true, tail: 1 });
+    add("unreachable");
+    add("one", 1).push(line("a", 1));
+    add("two", 1).push(line("b", 2));
+    await take();
+    pass(LOG_UNKNOWN_BACKLOG_WAIT_MS);
+    expect(await take()).toEqual(["two:b"]);
+  });
+
   it("ends its readers when it is closed", async () => {
     const { merge, failures } = setup();
     const source = createSource();

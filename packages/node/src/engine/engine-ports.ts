@@ -1,21 +1,16 @@
-import type { EnginePorts, LogLine, LogOptions } from "@waggle/engine-api";
+import type { EnginePorts } from "@waggle/engine-api";
 import type { RouteStats } from "@waggle/relay";
-import { hasEnded, type Task, taskStateRank } from "@waggle/swarm-state";
-import type { Clock } from "../base/clock.ts";
+import { hasEnded } from "@waggle/swarm-state";
 import { NodeError } from "../base/errors.ts";
 import { engineSocketOf } from "../base/setup.ts";
 import { fetchDiskReport } from "../protocols/data/calls.ts";
 import { DialQueue } from "../peer/network/dial-queue.ts";
-import { dialNode } from "../peer/network/dial.ts";
-import { readTaskLogs, ignoreAbsentTask } from "../protocols/logs/client.ts";
-import { createDialPacer, type DialPacer } from "../protocols/logs/dial-pacer.ts";
-import { followResumed } from "../protocols/logs/resume.ts";
 import { createUsageClient } from "../protocols/usage/calls.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
-import { PROTOCOLS } from "../peer/network/protocols.ts";
 import type { NodeState } from "../membership/node-state.ts";
 import type { NodeContext } from "../base/context.ts";
 import { routeOfId } from "../task-networks/relay/sites.ts";
+import { createLogsPort } from "./logs-port.ts";
 import { createSwarmPort } from "./swarm-port.ts";
 
 /** Connects the Engine API to this node. */
@@ -34,7 +29,7 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
     artifacts: () => manager()?.artifacts,
     users: () => state.member?.users,
     swarm: createSwarmPort(context, state),
-    logs: createLogsPort(context, state),
+    logs: createLogsPort(context, state, () => networkOf(state)),
     tasks: {
       access: async (task, { signal }) =>
         (await import("./connect-task.ts")).connectTask(state, dials, task, signal),
@@ -89,25 +84,6 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
   };
 }
 
-function createLogsPort({ platform }: NodeContext, state: NodeState): EnginePorts["logs"] {
-  const { clock } = platform;
-  const untilTurn = createDialPacer(clock);
-  return {
-    taskLogs: (task, options) =>
-      ignoreAbsentTask(taskLogs({ clock, state, untilTurn }, task, options), () => {
-        const isNew =
-          !options.follow && taskStateRank(task.status.state) <= taskStateRank("assigned");
-        const view = state.member?.manager?.store.view();
-        return isNew || (view !== undefined && view.get("task", task.id) === undefined);
-      }),
-    ofNode: async (node) => {
-      const { connectLogs } = await platform.load(import("../protocols/logs/search-calls.ts"));
-      await untilTurn();
-      return connectLogs(networkOf(state), node);
-    },
-  };
-}
-
 function routeCountsOf({ id, statusCounts }: Pick<RouteStats, "id" | "statusCounts">) {
   const { host: Host, path: Path } = routeOfId(id);
   const [, , , ClientErrors = 0, ServerErrors = 0] = statusCounts;
@@ -118,75 +94,6 @@ function routeCountsOf({ id, statusCounts }: Pick<RouteStats, "id" | "statusCoun
 function networkOf({ member }: NodeState): NodeNetwork {
   if (member === undefined) throw new NodeError("unavailable", "this node has left the swarm");
   return member.network;
-}
-
-interface LogsContext {
-  readonly clock: Clock;
-  readonly state: NodeState;
-  readonly untilTurn: DialPacer;
-}
-
-/** Reads the output of a task from the node that runs it. */
-function taskLogs(
-  context: LogsContext,
-  task: Task,
-  options: LogOptions,
-): AsyncIterable<readonly LogLine[]> {
-  const { clock, state } = context;
-  if (!options.follow) return openTaskLogs(context, task, options);
-  let isResumed = false;
-  const view = () => state.member?.manager?.store.view();
-  // A task that was removed counts as ended.
-  const status = () => view()?.get("task", task.id)?.status ?? ({ state: "remove" } as const);
-  return followResumed({
-    clock,
-    open: (sinceMs) => {
-      const resumed = { ...options, sinceMs, tail: undefined, onBacklog: undefined };
-      const log = openTaskLogs(context, task, isResumed ? resumed : options);
-      isResumed = true;
-      return log;
-    },
-    isNew: () => taskStateRank(status().state) <= taskStateRank("assigned"),
-    hasEnded: () => hasEnded({ status: status() }),
-    isAway: () => {
-      const { desiredState, mayStay = false } = view()?.get("task", task.id) ?? {};
-      const isDown = view()?.get("node", task.nodeId)?.status.state === "down";
-      return isDown && (mayStay || desiredState === "running");
-    },
-    signal: options.signal,
-  });
-}
-
-/** @throws NodeError `unavailable` if the node is down or not in the swarm. */
-function openTaskLogs(
-  { state, untilTurn }: LogsContext,
-  task: Task,
-  options: LogOptions,
-): AsyncIterable<readonly LogLine[]> {
-  const { member } = state;
-  const node = member?.manager?.store.view().get("node", task.nodeId);
-  if (member === undefined || node?.description === undefined) {
-    throw new NodeError("unavailable", `node ${task.nodeId} is not available`);
-  }
-  if (node.status.state === "down") {
-    throw new NodeError("unavailable", `node ${task.nodeId} is not available: it is down`);
-  }
-  return readTaskLogs(
-    async (signal) => {
-      await untilTurn(signal);
-      return dialNode(member.network, node, PROTOCOLS.logs.name, { signal });
-    },
-    {
-      taskId: task.id,
-      stdout: options.stdout,
-      stderr: options.stderr,
-      follow: options.follow,
-      tail: options.tail,
-      sinceMs: options.sinceMs,
-      text: options.text,
-    },
-    options,
-  );
 }
 
 function countTasks(state: NodeState): { readonly running: number; readonly stopped: number } {

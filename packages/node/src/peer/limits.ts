@@ -19,8 +19,8 @@ export const STREAM_MESSAGES_MAX = 256;
 export const DIAL_TIMEOUT_MS = 3_000;
 
 /**
- * Connections for `exec`, `cp` and `port-forward` that a manager opens to one node at the same
- * time. Others wait for their turn.
+ * Connections for `exec`, `cp` and `port-forward`, or for logs, that a manager opens to one node at
+ * the same time. Others wait for their turn.
  */
 export const CONCURRENT_DIALS_MAX = 8;
 

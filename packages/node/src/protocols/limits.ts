@@ -1,3 +1,5 @@
+import type { BackoffRange } from "@waggle/swarm-state/internal";
+
 /** Time for a complete join, as in Docker. */
 export const JOIN_TIMEOUT_MS = 20_000;
 
@@ -32,6 +34,19 @@ export const LOG_BATCH_BYTES = 32 * 1024;
  * waits.
  */
 export const LOG_FRAMES_IN_FLIGHT_MAX = 128;
+
+/** Delay before a log is opened again after a failure. */
+export const LOG_BACKOFF: BackoffRange = { minMs: 500, maxMs: 4_000 };
+
+/**
+ * Attempts to read a log that does not wait for its node, and the time after which a third one is
+ * not made.
+ */
+export const LOG_ATTEMPTS_MAX = 3;
+export const LOG_RETRY_MS_MAX = 5_000;
+
+/** How often a log that is being read checks whether its node was marked as down. */
+export const LOG_NODE_CHECK_MS = 1_000;
 
 /** Inactivity timeout after which a search skips a node. */
 export const LOG_SEARCH_SILENCE_MS = 10_000;

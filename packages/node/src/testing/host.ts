@@ -171,6 +171,11 @@ export class SimulatedHost {
     return this.#running().api.ports.tasks;
   }
 
+  /** Reads logs on any node, as the Engine API of this manager does. */
+  get logs(): EnginePorts["logs"] {
+    return this.#running().api.ports.logs;
+  }
+
   /** The running node's internals, for assertions. They can change in any release. */
   get member(): Member | undefined {
     return this.#node?.state.member;

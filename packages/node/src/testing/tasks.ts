@@ -26,6 +26,7 @@ import {
 import { artifactsOf, onAbort, sleep, storedImageDigest } from "@waggle/swarm-state/internal";
 import { messageOf } from "../base/errors.ts";
 import { downloadArtifact } from "./artifacts.ts";
+import { SimulatedOutput } from "./output.ts";
 import {
   randomTaskBehavior,
   keptVolumesOf,
@@ -73,6 +74,7 @@ const EVENT_MS = 20;
  */
 export class SimulatedTasks {
   readonly volumes: SimulatedVolumes;
+  readonly output: SimulatedOutput;
   readonly #options: TasksOptions;
   readonly #processes = new Map<string, Process>();
   readonly #prepared = new Map<string, Task>();
@@ -82,6 +84,7 @@ export class SimulatedTasks {
 
   constructor(options: TasksOptions) {
     this.#options = options;
+    this.output = new SimulatedOutput(options.now ?? (() => 0));
     this.volumes = new SimulatedVolumes(options.now);
     this.volumes.loadImage = async ({ image }) => {
       const digest = storedImageDigest(image);
@@ -290,9 +293,7 @@ export class SimulatedTasks {
           exitCode: typeof end === "object" ? end.exitCode : undefined,
         };
       },
-      logs: async function* () {
-        // Simulated tasks have no output.
-      },
+      logs: (options) => this.output.read(id, options, () => this.running().includes(id)),
     };
   }
 
@@ -324,6 +325,7 @@ export class SimulatedTasks {
   #finish(process: Process, end: NonNullable<Process["end"]>): void {
     if (process.end !== undefined) return;
     process.end = end;
+    this.output.wake();
     const { task, volumes } = process;
     const isKilled = end === "interrupted" || end.exitCode > 128;
     this.#options.onProgram({ type: isKilled ? "kill" : "exit", task, volumes });

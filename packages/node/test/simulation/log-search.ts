@@ -5,7 +5,7 @@ import type { SimulatedSwarm } from "../../src/testing/index.ts";
 const SHARE = 0.25;
 
 /**
- * In an idle swarm, each running node responds to a search. Simulated tasks have no output, so it
+ * In an idle swarm, each running node responds to a search. Its tasks print nothing, so it
  * finds no line.
  */
 export async function findMissingLogs(

@@ -33,7 +33,12 @@ export async function printLogEntries(
   io: CliIo,
 ): Promise<boolean> {
   const { warnings = new Set() } = options;
+  const warnOnce = (text: string, key = text): void => {
+    if (!warnings.has(key)) io.err(`${text}\n`);
+    warnings.add(key);
+  };
   const failedNodes = new Set<string>();
+  const awaitedNodes = new Set<string>();
   let hasLines = false;
   for await (const entry of entries) {
     const node = oneLine(entry.node);
@@ -42,14 +47,24 @@ export async function printLogEntries(
       if (options.includes?.(entry) !== false) printLine({ ...entry, node }, options, io);
       continue;
     }
-    if (entry.missing === "tasks") failedNodes.add(node);
     const what = entry.missing === "kept" ? "Logs of removed tasks" : "Logs";
-    const warning = `${what} on node ${node} cannot be read: ${oneLine(entry.reason)}\n`;
-    if (!warnings.has(warning)) io.err(warning);
-    warnings.add(warning);
+    const warning = `${what} on node ${node} cannot be read: ${oneLine(entry.reason)}`;
+    // The stream of each service reports the same interruption.
+    const awaited = `awaited ${node}`;
+    if (entry.interruption === "began") {
+      awaitedNodes.add(node);
+      warnOnce(`${warning}. Trying again.`, awaited);
+    } else if (entry.interruption === "ended") {
+      awaitedNodes.delete(node);
+      if (warnings.delete(awaited)) io.err(`Logs on node ${node} are back.\n`);
+    } else {
+      if (entry.missing === "tasks") failedNodes.add(node);
+      warnOnce(warning);
+    }
   }
-  if (failedNodes.size === 0) return hasLines;
-  throw new Error(`incomplete log stream: logs on ${[...failedNodes].join(", ")} are missing.`);
+  const missing = new Set([...failedNodes, ...awaitedNodes]);
+  if (missing.size === 0) return hasLines;
+  throw new Error(`incomplete log stream: logs on ${[...missing].join(", ")} are missing.`);
 }
 
 function printLine(line: FoundLineJson, options: LogOptions, io: CliIo): void {

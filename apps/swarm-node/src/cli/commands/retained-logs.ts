@@ -29,7 +29,16 @@ export async function printSearch(
   const tail = options.tail === "all" ? undefined : options.tail;
   // As in Docker, `--tail` of a plain log counts before `--until`.
   const until = isSearch(options) ? options.until : undefined;
-  const search = { ...selection, follow, since, until, grep, tail, signal: io.signal };
+  const search = {
+    ...selection,
+    follow,
+    resumed: follow,
+    since,
+    until,
+    grep,
+    tail,
+    signal: io.signal,
+  };
   try {
     return (await printLogEntries(client.logs.search(search), options, io)) ? "printed" : "empty";
   } catch (error) {

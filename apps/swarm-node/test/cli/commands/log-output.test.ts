@@ -1,4 +1,5 @@
 import { Readable } from "node:stream";
+import type { MissingLogsJson } from "@waggle/client";
 import { expect, test } from "vitest";
 import { type LogOptions, printLogEntries } from "../../../src/cli/commands/log-output.ts";
 import { createProgressPrinter } from "../../../src/deploy/progress.ts";
@@ -69,4 +70,26 @@ test.each([
   const lines = ["\x1b[2J\x1b[31mred"];
   createProgressPrinter("shop", io)({ type: "task-output", lines, problem: undefined });
   expect(printed.err).toBe(`Its last lines:\n  | ${quoted}\n`);
+});
+
+test("an interruption fails the command only while it lasts", async () => {
+  const began = {
+    node: "h2",
+    missing: "tasks",
+    reason: "no route",
+    interruption: "began",
+  } as const;
+  const { io, printed } = setup();
+  const print = (...entries: MissingLogsJson[]) =>
+    printLogEntries(
+      Readable.from(entries),
+      { follow: true, timestamps: false, format: "table" },
+      io,
+    );
+  await print(began, { ...began, interruption: "ended" });
+  expect(printed).toEqual({
+    out: "",
+    err: "Logs on node h2 cannot be read: no route. Trying again.\nLogs on node h2 are back.\n",
+  });
+  await expect(print(began)).rejects.toThrow("logs on h2 are missing");
 });
