@@ -9,7 +9,7 @@ import { createConcurrencyLimiter, sleep } from "@waggle/swarm-state/internal";
  */
 const FORWARD_OPENING_MAX = 8;
 
-/** How long a connection waits for a replaced task, another manager, or room on the manager. */
+/** How long a connection waits for a replaced task, another manager, or a free connection slot. */
 const FORWARD_WAIT_MS = 30_000;
 
 /** Interval at which a waiting connection looks for the task. */
@@ -72,7 +72,7 @@ export class TaskDialer {
         if (attempt === 2) onWaiting(error);
         if (attempt > 1) await sleep(systemClock, FORWARD_RETRY_MS, signal);
         signal.throwIfAborted();
-        // A manager at its limit has room again when a connection ends.
+        // A manager at its limit has a free slot again when a connection ends.
         if (isClientError(error) && error.status === 429) continue;
       }
       // Connections that wait at the same time share the new session.

@@ -43,16 +43,16 @@ test("a burst waits for as long as its connections keep reaching a busy task", a
   expect(results).toEqual(Array(256).fill("connected"));
 });
 
-test("connections beyond the manager's limit wait for room, in the same session", async () => {
-  let room = 5;
+test("connections beyond the manager's limit wait for a free slot, in the same session", async () => {
+  let freeSlots = 5;
   const { results, open, onWaiting } = burst(25, () => {
-    if (room === 0) return Promise.reject(FULL);
-    return Promise.resolve((room -= 1));
+    if (freeSlots === 0) return Promise.reject(FULL);
+    return Promise.resolve((freeSlots -= 1));
   });
   await vi.advanceTimersByTimeAsync(20_000);
   expect(results).toHaveLength(5);
   expect(onWaiting).toHaveBeenCalledWith(FULL);
-  room = 10;
+  freeSlots = 10;
   await vi.advanceTimersByTimeAsync(25_000);
   expect(results).toEqual(Array(15).fill("connected"));
   await vi.advanceTimersByTimeAsync(10_000);

@@ -49,15 +49,18 @@ function problemOfText(text: string): string | undefined {
     : undefined;
 }
 
-function problemOf({ name, source, values }: Matcher, syntax: Syntax): string | undefined {
-  if (name === "") return source;
-  const known = MATCHERS[syntax].find((each) => each.toLowerCase() === source.toLowerCase());
+function problemOf(
+  { name, writtenName, syntaxError, values }: Matcher,
+  syntax: Syntax,
+): string | undefined {
+  if (syntaxError !== undefined) return syntaxError;
+  const known = MATCHERS[syntax].find((each) => each.toLowerCase() === writtenName.toLowerCase());
   if (known === undefined) {
-    return `Traefik ${syntax} has no matcher ${source}. Use one of ${MATCHERS[syntax].join(", ")}`;
+    return `Traefik ${syntax} has no matcher ${writtenName}. Use one of ${MATCHERS[syntax].join(", ")}`;
   }
   const [lower, upper] = [known.toLowerCase(), known.toUpperCase()];
-  if (![known, lower, upper, upper.slice(0, 1) + lower.slice(1)].includes(source)) {
-    return `write ${known} for ${source}`;
+  if (![known, lower, upper, upper.slice(0, 1) + lower.slice(1)].includes(writtenName)) {
+    return `write ${known} for ${writtenName}`;
   }
   const texts = values.map(({ text }) => text);
   if (texts.includes("")) return `${known} has an empty value. Fill it in`;

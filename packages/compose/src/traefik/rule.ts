@@ -12,8 +12,9 @@ export interface Literal {
 export interface Matcher {
   /** In lower case. It is empty for an expression that cannot be read. */
   readonly name: string;
-  /** The name as it is written. For an expression that cannot be read, the reason and the fix. */
-  readonly source: string;
+  readonly writtenName: string;
+  /** Why the expression cannot be read, and the fix. */
+  readonly syntaxError?: string;
   readonly values: readonly Literal[];
 }
 
@@ -57,15 +58,15 @@ export function parseRule(setting: Setting): Rule {
       const inner = sequence("||", depth + 1);
       return accept(")") ? inner : fail(")");
     }
-    const source = tokens.at(-1)?.[0] ?? "";
-    if (!/^\w/.test(source)) fail("a matcher such as Host");
+    const writtenName = tokens.at(-1)?.[0] ?? "";
+    if (!/^\w/.test(writtenName)) fail("a matcher such as Host");
     tokens.pop();
     if (!accept("(")) fail("(");
     const values = [literal()];
     while (accept(",") && tokens.at(-1)?.[0] !== ")") values.push(literal());
     if (!accept(")")) fail(")");
-    const name = source.toLowerCase();
-    return { name: name === "hostheader" ? "host" : name, source, values };
+    const name = writtenName.toLowerCase();
+    return { name: name === "hostheader" ? "host" : name, writtenName, values };
   };
   const sequence = (operator: "&&" | "||", depth: number): Rule => {
     const operands: Rule[] = [];
@@ -78,7 +79,7 @@ export function parseRule(setting: Setting): Rule {
     return tokens.length === 0 ? rule : fail("&& or ||");
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    return { name: "", source: error.message, values: [] };
+    return { name: "", writtenName: "", syntaxError: error.message, values: [] };
   }
 }
 

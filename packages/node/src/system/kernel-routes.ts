@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync } from "node:fs";
-import { endianness, networkInterfaces } from "node:os";
+import { constants, endianness, networkInterfaces } from "node:os";
 import type { HostRoute } from "@waggle/swarm-state";
 import {
   formatIpv4,
@@ -9,6 +9,7 @@ import {
   parseIpv6,
 } from "@waggle/swarm-state/internal";
 import { isWaggleDevice } from "../base/addresses.ts";
+import { codeOf } from "../base/errors.ts";
 import { ROUTE_TABLE_BYTES_MAX } from "../task-networks/limits.ts";
 
 /**
@@ -25,19 +26,14 @@ const UNICAST = /^([23][0-9a-f]|f[cd])[0-9a-f]{2}:/;
  * Linux.
  */
 export function readKernelRoutes(): readonly HostRoute[] {
-  try {
-    const subnets = Object.entries(networkInterfaces()).flatMap(([device, addresses = []]) =>
-      addresses.flatMap(({ family, address, netmask }) =>
-        family === "IPv4"
-          ? [routeOf(device, parseIpv4(address) ?? 0, parseIpv4(netmask) ?? 0, true)]
-          : [],
-      ),
-    );
-    return selectRoutes([...subnets, ...parseRouteTable(readRouteTable("/proc/net/route"))]);
-  } catch {
-    // A sandbox may forbid both.
-    return [];
-  }
+  const subnets = readInterfaces().flatMap(([device, addresses = []]) =>
+    addresses.flatMap(({ family, address, netmask }) =>
+      family === "IPv4"
+        ? [routeOf(device, parseIpv4(address) ?? 0, parseIpv4(netmask) ?? 0, true)]
+        : [],
+    ),
+  );
+  return selectRoutes([...subnets, ...parseRouteTable(readRouteTable("/proc/net/route"))]);
 }
 
 /** Parses `/proc/net/route`. */
@@ -55,21 +51,16 @@ export function parseRouteTable(text: string): HostRoute[] {
 
 /** As {@link readKernelRoutes}, for IPv6. */
 export function readIpv6KernelRoutes(): readonly HostRoute[] {
-  try {
-    const subnets = Object.entries(networkInterfaces()).flatMap(([device, addresses = []]) =>
-      addresses.flatMap(({ cidr }) => {
-        const [text = "", length] = (cidr ?? "").split("/");
-        const address = parseIpv6(text);
-        if (address === undefined) return [];
-        return { subnet: ipv6SubnetOf(address, Number(length)), device, isDirect: true };
-      }),
-    );
-    const routes = [...subnets, ...parseIpv6RouteTable(readRouteTable("/proc/net/ipv6_route"))];
-    return selectRoutes(routes.filter(({ subnet }) => UNICAST.test(subnet)));
-  } catch {
-    // The kernel may have no IPv6.
-    return [];
-  }
+  const subnets = readInterfaces().flatMap(([device, addresses = []]) =>
+    addresses.flatMap(({ cidr }) => {
+      const [text = "", length] = (cidr ?? "").split("/");
+      const address = parseIpv6(text);
+      if (address === undefined) return [];
+      return { subnet: ipv6SubnetOf(address, Number(length)), device, isDirect: true };
+    }),
+  );
+  const routes = [...subnets, ...parseIpv6RouteTable(readRouteTable("/proc/net/ipv6_route"))];
+  return selectRoutes(routes.filter(({ subnet }) => UNICAST.test(subnet)));
 }
 
 /** Parses `/proc/net/ipv6_route`. */
@@ -99,10 +90,32 @@ export function selectRoutes(routes: readonly HostRoute[]): readonly HostRoute[]
   return [...bySubnet.values()].slice(0, HOST_ROUTES_MAX);
 }
 
-/** Reads only the start of a routing table, because a router may have a million routes. */
-function readRouteTable(path: string): string {
+/** None in a sandbox that forbids netlink sockets. */
+function readInterfaces() {
+  try {
+    return Object.entries(networkInterfaces());
+  } catch (error) {
+    // Node gives this error only a number.
+    const { EACCES, EPERM, EAFNOSUPPORT } = constants.errno;
+    const errno = error instanceof Error && "errno" in error ? Math.abs(Number(error.errno)) : 0;
+    if ([EACCES, EPERM, EAFNOSUPPORT].includes(errno)) return [];
+    throw error;
+  }
+}
+
+/**
+ * Reads only the start of a routing table, because a router may have a million routes. It is empty
+ * if the kernel has no such table, or a sandbox forbids it.
+ */
+export function readRouteTable(path: string): string {
   const buffer = Buffer.allocUnsafe(ROUTE_TABLE_BYTES_MAX);
-  const file = openSync(path, "r");
+  let file: number;
+  try {
+    file = openSync(path, "r");
+  } catch (error) {
+    if (["ENOENT", "EACCES", "EPERM"].includes(codeOf(error))) return "";
+    throw error;
+  }
   try {
     let length = 0;
     for (let read = 1; read > 0 && length < buffer.length; length += read) {

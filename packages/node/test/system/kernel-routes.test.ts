@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import {
   parseIpv6RouteTable,
   parseRouteTable,
+  readRouteTable,
   selectRoutes,
 } from "../../src/system/kernel-routes.ts";
 
@@ -43,4 +44,9 @@ test("of IPv6 routes, also leaves out the machine's own addresses", () => {
     { subnet: "fd00:1::/64", device: "eth0", isDirect: true },
     { subnet: "2001:db8::/32", device: "tun0", isDirect: false },
   ]);
+});
+
+test("a missing routing table is empty, and one that cannot be read is an error", () => {
+  expect(readRouteTable(`${import.meta.filename}.missing`)).toBe("");
+  expect(() => readRouteTable(import.meta.dirname)).toThrow("EISDIR");
 });

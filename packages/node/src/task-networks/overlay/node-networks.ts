@@ -28,6 +28,7 @@ import { networkConditions } from "./network-conditions.ts";
 import { createNetworkTranslator } from "./network-state.ts";
 import { hasMarker, setMarker } from "./overlay-marker.ts";
 import { fallbackDnsOptions } from "./fallback-dns.ts";
+import { KnownHostRoutes } from "./host-routes.ts";
 import { storedKeyOptions } from "./stored-key.ts";
 import { ingressRedirectOf, toTaskNetwork } from "./task-network.ts";
 
@@ -225,6 +226,7 @@ class HostNodeNetworks implements NodeNetworks {
   readonly drivers: readonly string[];
   readonly wireGuardKey: string | undefined;
   readonly #host: HostNetwork;
+  readonly #routes = new KnownHostRoutes();
   readonly #options: NodeNetworksOptions;
   readonly #translator;
   readonly #changes: ChangeQueue;
@@ -316,10 +318,11 @@ class HostNodeNetworks implements NodeNetworks {
   }
 
   describeHost(): Pick<NodeDescription, "overlayMtu" | "hostRoutes" | "ipv6HostRoutes"> {
-    const { address, localAddress = address, platform } = this.#options;
+    const { address, localAddress = address, platform, logger } = this.#options;
     const { mtu } = this.#host.capabilities;
     const mtuMax = localAddress === address ? Infinity : NAT_NETWORK_MTU_MAX;
-    return { overlayMtu: mtu && Math.min(mtu, mtuMax), ...platform.hostNetwork.routes() };
+    const routes = this.#routes.read(platform.hostNetwork, logger);
+    return { overlayMtu: mtu && Math.min(mtu, mtuMax), ...routes };
   }
 
   diagnose(): NetworkDiagnosis {
