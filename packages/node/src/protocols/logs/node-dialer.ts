@@ -38,8 +38,9 @@ export class NodeDialer {
     const knownFailure = dials.failure;
     try {
       return await dials.inTurn(async () => {
-        if (dials.failure !== undefined && dials.failure !== knownFailure)
+        if (dials.failure !== undefined && dials.failure !== knownFailure) {
           throw dials.failure.error;
+        }
         await this.#untilTurn(signal);
         try {
           const connection = await connect();

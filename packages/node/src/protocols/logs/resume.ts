@@ -131,8 +131,9 @@ class ResumedLog {
     const isNodeUp = task.nodeProblem === undefined;
     const isRefusal = isNodeUp && this.#stage !== "dialing" && error instanceof NodeError;
     // The node has removed the task, whose lines were read.
-    if (follow && isRefusal && task.hasEnded && this.#hasWorked && !this.#isInterrupted)
+    if (follow && isRefusal && task.hasEnded && this.#hasWorked && !this.#isInterrupted) {
       return "end";
+    }
     const isUnknownYet = follow && isRefusal && wasNew && !task.isRemoved;
     if (isUnknownYet) return "retry";
     this.#streak.failures += 1;

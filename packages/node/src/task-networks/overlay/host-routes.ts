@@ -14,8 +14,9 @@ export class KnownHostRoutes {
       this.#routes = host.routes();
       this.#isFailing = false;
     } catch (error) {
-      if (!this.#isFailing)
+      if (!this.#isFailing) {
         logger.warn("cannot read the routes of the host", { error: messageOf(error) });
+      }
       this.#isFailing = true;
     }
     return this.#routes;
