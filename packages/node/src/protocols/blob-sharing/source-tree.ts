@@ -7,8 +7,8 @@ const FAN_OUT = 2;
 /** Workers that should have the blob, or get it from the managers. One may be slow, or die. */
 const SEEDS = 3;
 
-/** With this many readers at the managers, a slow seed is not replaced. */
-const SEEDING_READERS_MAX = 6;
+/** After this many seeds in all, only the last is replaced. That bounds the managers' traffic. */
+const SEEDINGS_MAX = 6;
 
 /** Readers that must blame a worker before it gets no others. One may be at fault itself. */
 const COMPLAINTS_MAX = 2;
@@ -17,7 +17,7 @@ const COMPLAINTS_MAX = 2;
 const FAILURES_MAX = 3;
 
 /** A reader is slow if it gets at most this share of the best rate. */
-const SLOW_SHARE = 1 / 4;
+const SLOW_SHARE = 1 / 5;
 
 /** Time without a byte after which a reader lags, although no other is ahead of it. */
 const STANDSTILL_MS = 7_000;
@@ -73,7 +73,7 @@ export class SourceTree {
   readonly #size: number;
   /** The workers that store the blob, by id, in the order of their arrival. */
   readonly #servers = new Map<string, TreeNode>();
-  #managerReaders = 0;
+  #seedings = 0;
   /** The most that any reader has got between two reports. */
   #bestGain = 0;
   /** The greatest offset of any reader. */
@@ -98,7 +98,7 @@ export class SourceTree {
     this.#front = Math.max(this.#front, offset);
     if (isNew && node.key !== undefined) this.#servers.set(node.nodeId, node);
 
-    if (isComplete) this.#attach(node, undefined);
+    if (isComplete) attach(node, undefined);
     else if (failedSourceId !== undefined) this.#replaceFailedSource(node, failedSourceId, nowMs);
     else if (isNew) this.#reassign(node, nowMs);
     else this.#checkPace(node, progress, nowMs);
@@ -106,7 +106,7 @@ export class SourceTree {
 
   /** The reader has ended. If it has the whole blob, it remains a source. */
   leave(node: TreeNode): void {
-    this.#attach(node, undefined);
+    attach(node, undefined);
     const isListed = this.#servers.get(node.nodeId) === node;
     if (isListed && node.offset < this.#size) this.#servers.delete(node.nodeId);
   }
@@ -115,7 +115,7 @@ export class SourceTree {
     this.#servers.get(sourceId)?.complaints.add(node.nodeId);
     node.failures += 1;
     node.laggingReports = 0;
-    if (node.failures >= FAILURES_MAX) this.#attach(node, "managers");
+    if (node.failures >= FAILURES_MAX) attach(node, "managers");
     else this.#reassign(node, nowMs);
   }
 
@@ -145,7 +145,7 @@ export class SourceTree {
 
   #reassign(node: TreeNode, nowMs: number): void {
     const maySeed = node.key !== undefined && node.source !== "managers";
-    this.#attach(node, undefined);
+    attach(node, undefined);
     let best: TreeNode | undefined;
     let seeds = 0;
     for (const server of this.#servers.values()) {
@@ -154,8 +154,9 @@ export class SourceTree {
       if (server.readers >= FAN_OUT || server.complaints.has(node.nodeId)) continue;
       if (this.#isBetter(server, best) && !dependsOn(server, node)) best = server;
     }
-    const needsSeed = seeds < SEEDS && this.#managerReaders < SEEDING_READERS_MAX;
-    this.#attach(node, maySeed && needsSeed ? "managers" : (best ?? "managers"));
+    const isSeed = maySeed && seeds < (this.#seedings < SEEDINGS_MAX ? SEEDS : 1);
+    if (isSeed) this.#seedings += 1;
+    attach(node, isSeed || best === undefined ? "managers" : best);
   }
 
   #isSeed({ offset, source, laggingReports }: TreeNode): boolean {
@@ -167,17 +168,12 @@ export class SourceTree {
     if (other === undefined || server.offset > other.offset) return true;
     return server.offset === this.#size && server.readers < other.readers;
   }
+}
 
-  #attach(node: TreeNode, source: TreeNode["source"]): void {
-    this.#countReader(node.source, -1);
-    node.source = source;
-    this.#countReader(source, 1);
-  }
-
-  #countReader(source: TreeNode["source"], change: number): void {
-    if (source === "managers") this.#managerReaders += change;
-    else if (source !== undefined) source.readers += change;
-  }
+function attach(node: TreeNode, source: TreeNode["source"]): void {
+  if (typeof node.source === "object") node.source.readers -= 1;
+  node.source = source;
+  if (typeof source === "object") source.readers += 1;
 }
 
 function isServing({ key, servesUntilMs, complaints }: TreeNode, nowMs: number): boolean {
