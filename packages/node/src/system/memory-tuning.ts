@@ -1,4 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
+import { constants } from "node:perf_hooks";
 import type * as V8 from "node:v8";
 import { HEAP_LARGE_BYTES, HEAP_YOUNG_BYTES_MAX } from "../base/limits.ts";
 
@@ -70,12 +71,12 @@ export async function fitProcessToMemory(memoryBytes?: number): Promise<void> {
 
 /**
  * Switches between a compact heap, which needs more garbage collections, and a relaxed one while
- * the process is busy or has a large state. Collections trigger the checks, so an idle process
- * needs no timer.
+ * the process is busy, streams data or has a large state. Collections trigger the checks, so an
+ * idle process needs no timer.
  */
 export function adaptHeapToLoad(
   v8: Pick<typeof V8, "getHeapSpaceStatistics" | "getHeapStatistics" | "setFlagsFromString">,
-  onCollection = (call: () => void): void => new PerformanceObserver(call).observe({ type: "gc" }),
+  onCollection: (call: (isForced?: boolean) => void) => void = observeCollections,
 ): void {
   let flags = COMPACT_HEAP;
   let isRelaxed = false;
@@ -83,14 +84,19 @@ export function adaptHeapToLoad(
   /** The start does not count as work. */
   let checkedCpuMs: number | undefined;
   let busyMs = 0;
+  let forcedAtMs = -Infinity;
+  let isStreaming = false;
   let timer: NodeJS.Timeout | undefined;
   const setFlags = (): void => {
     const young = v8.getHeapSpaceStatistics().find((space) => space.space_name === "new_space");
     const relaxed = (young?.space_size ?? 0) < HEAP_YOUNG_BYTES_MAX ? RELAXED_HEAP : GROWN_HEAP;
-    const wanted = isRelaxed ? relaxed : COMPACT_HEAP;
+    // The buffers of a stream need space in the old generation only.
+    const wanted = isRelaxed ? relaxed : isStreaming ? GROWN_HEAP : COMPACT_HEAP;
     if (wanted === flags) return;
     flags = wanted;
-    v8.setFlagsFromString(withCompilers(flags, isRelaxed ? DEFAULT_COMPILERS : LATE_COMPILERS));
+    v8.setFlagsFromString(
+      withCompilers(flags, flags === COMPACT_HEAP ? LATE_COMPILERS : DEFAULT_COMPILERS),
+    );
   };
   const check = (): void => {
     const { user, system } = process.cpuUsage();
@@ -100,16 +106,28 @@ export function adaptHeapToLoad(
     busyMs = Math.min(Math.max(0, busyMs + extraMs), 2 * HEAP_BUSY_MS);
     const isBusy = busyMs > (isRelaxed ? 0 : HEAP_BUSY_MS);
     isRelaxed = isBusy || v8.getHeapStatistics().used_heap_size > HEAP_LARGE_BYTES;
+    isStreaming = nowMs - forcedAtMs < HEAP_CHECK_MS;
     setFlags();
     // An idle process has no garbage collections, so a timer must detect the end of the work.
     clearTimeout(timer);
-    if (isBusy) timer = setTimeout(check, HEAP_CHECK_MS).unref();
+    if (isBusy || isStreaming) timer = setTimeout(check, HEAP_CHECK_MS).unref();
   };
-  onCollection(() => {
-    if (performance.now() - checkedAtMs >= HEAP_CHECK_MS) check();
+  onCollection((isForced = false) => {
+    // Only streams force collections.
+    if (isForced) forcedAtMs = performance.now();
+    if ((isForced && !isStreaming) || performance.now() - checkedAtMs >= HEAP_CHECK_MS) check();
     // The young generation may double with each collection.
     else setFlags();
   });
+}
+
+function observeCollections(call: (isForced: boolean) => void): void {
+  const isForced = ({ detail }: { readonly detail?: unknown }): boolean =>
+    typeof detail === "object" &&
+    detail !== null &&
+    "flags" in detail &&
+    (Number(detail.flags) & constants.NODE_PERFORMANCE_GC_FLAGS_FORCED) !== 0;
+  new PerformanceObserver((list) => call(list.getEntries().some(isForced))).observe({ type: "gc" });
 }
 
 /**

@@ -50,7 +50,7 @@ test("the heap is relaxed while the node is busy or has a large state, and tight
   });
   const heap = { ...getHeapStatistics(), used_heap_size: 30e6 };
   let flags = "";
-  let collect = (): void => undefined;
+  let collect: (isForced?: boolean) => void = () => undefined;
   adaptHeapToLoad(
     {
       getHeapSpaceStatistics,
@@ -74,6 +74,9 @@ test("the heap is relaxed while the node is busy or has a large state, and tight
   expect(isRelaxedAfter(100, 0.9)).toBe(true);
   expect(isRelaxedAfter(3, 0)).toBe(true);
   expect(isRelaxedAfter(10, 0)).toBe(false);
+  collect(true);
+  expect(flags).toContain("--semi-space-growth-factor=1 --no-optimize-for-size");
+  expect(isRelaxedAfter(2, 0)).toBe(false);
   expect(vi.getTimerCount()).toBe(0);
   heap.used_heap_size = HEAP_LARGE_BYTES + 1;
   expect(isRelaxedAfter(1, 0.01)).toBe(true);
