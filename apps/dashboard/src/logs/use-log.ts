@@ -6,7 +6,7 @@ import { LOG_LINES_MAX } from "../limits.ts";
 import { type LogLine, LogReader } from "./log-reader.ts";
 
 const DRAW_DELAY_MS = 100;
-const QUERY = "stdout=1&stderr=1&timestamps=1&details=1";
+const QUERY = "stdout=1&stderr=1&timestamps=1&details=1&notices=1";
 
 export interface Log {
   readonly lines: readonly LogLine[];

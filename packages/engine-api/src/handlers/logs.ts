@@ -113,12 +113,16 @@ export function tailParameter(query: URLSearchParams): number | undefined {
 }
 
 export async function stream(
-  { ports, response, version }: Exchange,
+  { ports, query, request, response, version }: Exchange,
   options: LogStreamOptions,
   source: LogSource,
   logs: LogsPort = ports.logs,
 ): Promise<HandledReply> {
   response.writeHead(200, { "Content-Type": streamType(version, options.tty) }).flushHeaders();
-  await streamLogs(response, logs, options, source);
+  // Programs would take a notice for a line of the task, so they get one only if they ask.
+  const notices =
+    booleanParameter(query, "notices") ||
+    request.headers["user-agent"]?.startsWith("Docker-Client/") === true;
+  await streamLogs(response, logs, { ...options, notices }, source);
   return { type: "handled" };
 }

@@ -6,7 +6,7 @@ import { createLineEncoder, type LineEncoder, type LogFormat } from "./encode-li
 
 /**
  * Writes logs in Docker's format. That has no warnings, only an error that ends the stream. So a
- * followed log reports missing lines on the standard error of the task that they belong to.
+ * followed log can report missing lines on the standard error of the task that they belong to.
  */
 export class DockerLogOutput {
   readonly #encoder: LineEncoder;
@@ -16,9 +16,9 @@ export class DockerLogOutput {
   /** The nodes with a failed task, and whether `#failures` names them. */
   readonly #failedNodes = new Map<string, boolean>();
 
-  constructor(options: LogFormat & { readonly follow: boolean; readonly stderr: boolean }) {
+  constructor(options: LogFormat & Readonly<Record<"follow" | "stderr" | "notices", boolean>>) {
     this.#encoder = createLineEncoder(options);
-    this.#hasNotices = options.follow && options.stderr && !options.tty;
+    this.#hasNotices = options.notices && options.follow && options.stderr && !options.tty;
   }
 
   add(task: Task, line: LogLine): boolean {

@@ -50,7 +50,7 @@ const timeSlicer = createTimeSlicer(LOG_TURN_MS);
 export async function streamLogs(
   response: ServerResponse,
   port: LogsPort,
-  options: LogStreamOptions,
+  options: LogStreamOptions & { readonly notices: boolean },
   source: LogSource,
 ): Promise<void> {
   const output = new DockerLogOutput(options);

@@ -44,8 +44,8 @@ interface Stream {
   readonly ended: Promise<unknown>;
 }
 
-async function open(path: string): Promise<Stream> {
-  const sent = get({ socketPath: engine.socketPath, path, agent: false });
+async function open(path: string, headers = {}): Promise<Stream> {
+  const sent = get({ socketPath: engine.socketPath, path, headers, agent: false });
   const [response] = (await once(sent, "response")) as [IncomingMessage];
   const chunks: Buffer[] = [];
   response.on("data", (chunk: Buffer) => chunks.push(chunk));
@@ -295,8 +295,9 @@ test("a follower hears once that a node's lines are missing, and when all are ba
     reports.push(options.onInterruption!);
     return source.read(task, options);
   };
-  const docker = await open("/services/web/logs?stdout=1&stderr=1&follow=1");
-  const stdoutOnly = await open("/services/web/logs?stdout=1&follow=1");
+  const path = "/services/web/logs?stdout=1&stderr=1&follow=1";
+  const docker = await open(path, { "User-Agent": "Docker-Client/28.5.0 (linux)" });
+  const program = await open(path);
   const search = await open("/swarm/logs?names=web&follow=1&tail=0&resumed=1");
   await expect.poll(() => reports).toHaveLength(6);
   for (const report of reports) report(new Error("no route"));
@@ -316,6 +317,6 @@ test("a follower hears once that a node's lines are missing, and when all are ba
         .match(/"interruption":"\w+"/g),
     )
     .toEqual(['"interruption":"began"', '"interruption":"ended"']);
-  expect(stdoutOnly.frames()).toEqual([]);
-  for (const { response } of [docker, stdoutOnly, search]) response.destroy();
+  expect(program.frames()).toEqual([]);
+  for (const { response } of [docker, program, search]) response.destroy();
 });
