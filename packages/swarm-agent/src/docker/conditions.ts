@@ -1,15 +1,18 @@
+import { existsSync, readdirSync } from "node:fs";
 import { access, constants, realpath } from "node:fs/promises";
 import type { NodeCondition } from "@waggle/swarm-state";
 import { runPeriodically } from "@waggle/swarm-state/internal";
 import { logFailure } from "../base/log-failure.ts";
 import { DISK_CHECK_INTERVAL_MS } from "../limits.ts";
 import { checkDisk } from "../system/check-disk.ts";
-import { ignoreCodes, isAccessible } from "../system/files.ts";
+import { ignoreCodes, isAccessible, readKernelFileNow } from "../system/files.ts";
 import { EXT4_STOPPED, readMounts, readOnlyCause } from "../system/mount-table.ts";
 import { ignoreOutage } from "./engine/errors.ts";
 import { LIST_INTERVAL_MS } from "./limits.ts";
 import { findClosedNetworks } from "./networks/engine-networks.ts";
 import type { DockerDependencies } from "./dependencies.ts";
+
+const EXT4_DEVICES = "/proc/fs/ext4";
 
 /**
  * Checks the disk of the Engine's root folder without writing to it, and describes any problem.
@@ -28,12 +31,23 @@ async function checkRootDisk(root: string, hadProblem: boolean): Promise<string 
 
 /**
  * Whether the path is on an ext4 file system that has stopped writing after an error. `access`
- * still succeeds there; only the mount table shows it.
+ * still succeeds there; only its options show it.
  */
 async function hasFailedExt4(path: string): Promise<boolean> {
+  if (isAllExt4Healthy()) return false;
   const mounts = readMounts();
   const hasAny = mounts.some(({ options }) => options.some((each) => EXT4_STOPPED.includes(each)));
   return hasAny && readOnlyCause(mounts, await realpath(path)) === "failed";
+}
+
+/** False if it is not known. Unlike the mount table, this does not grow with the containers. */
+function isAllExt4Healthy(): boolean {
+  const isHealthy = (device: string): boolean => {
+    const options = readKernelFileNow(`${EXT4_DEVICES}/${device}/options`).split("\n");
+    return options.length > 1 && !options.some((each) => EXT4_STOPPED.includes(each));
+  };
+  const devices = existsSync(EXT4_DEVICES) ? readdirSync(EXT4_DEVICES) : [];
+  return devices.length > 0 && devices.every(isHealthy);
 }
 
 type Dependencies = Pick<

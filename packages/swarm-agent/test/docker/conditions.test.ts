@@ -11,7 +11,11 @@ test("the Engine's disk is read-only if ext4 shows emergency_ro, although access
   const rootFolder = await testFolder();
   const stop = new AbortController();
   const table = "1 0 8:1 / / rw,relatime - ext4 /dev/sda1 rw,errors=remount-ro,emergency_ro\n";
-  const readFile = vi.spyOn(fs, "readFileSync").mockReturnValue(table);
+  const readFile = vi
+    .spyOn(fs, "readFileSync")
+    .mockImplementation((path) =>
+      String(path).endsWith("/options") ? "rw\nemergency_ro\n" : table,
+    );
   syncBuiltinESMExports();
   onTestFinished(() => {
     stop.abort();
