@@ -52,16 +52,20 @@ export interface PartOptions {
   readonly agents?: number | undefined;
   /** The workers that `workers` and `thousand` lose. Default: a tenth. */
   readonly killed?: number | undefined;
-  /** Whether the service of `thousand` has an overlay network, a published port and a route. */
+  /**
+   * Whether the service of `thousand` has an overlay network, a published port and a route. That of
+   * `host` gets a published port.
+   */
   readonly hasNetworks?: boolean;
-  /** The replicas of that service. Default: one for each worker. */
+  /** The replicas of that service. Default: one for each worker. In `host`: ten on each host. */
   readonly replicas?: number | undefined;
   /** With networks, the workers of `thousand` that compute kernel rules. Default: all. */
   readonly computing?: number | undefined;
   /** How often `thousand` restarts all managers: `rounds` if the user gave it. Default: 1. */
   readonly restarts?: number | undefined;
   /**
-   * For how long `workers` (default: 120) and `thousand` (default: 600) measure a swarm at rest.
+   * For how long `workers` and `host` (default: 120) and `thousand` (default: 600) measure a swarm
+   * at rest.
    */
   readonly restSeconds?: number | undefined;
   /**

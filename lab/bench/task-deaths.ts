@@ -31,7 +31,7 @@ export function missingForTaskDeaths(): string | undefined {
 /**
  * Kills the first process of a container while a client connects to the published port of another
  * worker. Measures the time from the kill to the start of the last failed connection: with the only
- * manager, and after it was killed.
+ * manager, while the Engine hangs, and after the manager was killed.
  */
 export async function measureTaskDeaths(options: PartOptions): Promise<Report> {
   const size = { managers: 1, workers: 2, clients: ["client"] };
@@ -47,29 +47,33 @@ export async function measureTaskDeaths(options: PartOptions): Promise<Report> {
   ]);
   const connections = connectSteadily(client, entry.address);
   const withManagers = await killTasks(worker, connections, options);
+  const withHungEngine = await killTasks(worker, connections, { ...options, freezesEngine: true });
   await untilServing(worker, connections);
   swarm.managers[0]!.node.signal("SIGKILL");
   const without = await killTasks(worker, connections, options);
   return {
     rows: [
       row("task killed → last connection to it", withManagers),
+      row("the same while the Engine hangs", withHungEngine),
       row("the same without managers", without),
     ],
-    json: { taskKilledToLastFailedConnectionMs: { withManagers, without } },
+    json: { taskKilledToLastFailedConnectionMs: { withManagers, withHungEngine, without } },
   };
 }
 
 async function killTasks(
   worker: Host,
   connections: Connections,
-  { rounds, say }: PartOptions,
+  { rounds, say, freezesEngine = false }: PartOptions & { readonly freezesEngine?: boolean },
 ): Promise<number[]> {
   const times: number[] = [];
   for (let kill = 1; kill <= rounds; kill += 1) {
     const pid = await untilServing(worker, connections);
+    if (freezesEngine) await worker.freezeEngine();
     const killedAt = Date.now();
     process.kill(pid, "SIGKILL");
     await sleep(WATCHED_MS + ANSWERS_MS);
+    if (freezesEngine) await worker.thawEngine();
     const began = (at: number): boolean => at >= killedAt && at < killedAt + WATCHED_MS;
     if (!connections.made.some(began)) throw new Error("no connection succeeded after the kill");
     const failed = connections.failed.filter(began);
