@@ -1,4 +1,14 @@
-import { directoryOf, type Mount } from "./mount-table.ts";
+import { directoryOf, type Mount, readMounts } from "./mount-table.ts";
+
+let groupMounts: readonly Mount[] = [];
+
+/** The mounts of control groups. Read once, because the whole table grows with the containers. */
+export function readGroupMounts(): readonly Mount[] {
+  if (groupMounts.length === 0) {
+    groupMounts = readMounts().filter(({ type }) => type.startsWith("cgroup"));
+  }
+  return groupMounts;
+}
 
 /**
  * The folder of a container's control group. That is named `ID`, or `docker-ID.scope` under

@@ -5,7 +5,7 @@ import { monotonicMs } from "../../clock.ts";
 import { signalNumber } from "../../execution/signals.ts";
 import type { UsageReading } from "../../executor.ts";
 import { KILL_TIMEOUT_MS } from "../../limits.ts";
-import { readMounts } from "../../system/mount-table.ts";
+import { readGroupMounts } from "../../system/control-group.ts";
 import { kill, readProc } from "../../system/processes.ts";
 import type { Container } from "../engine/container.ts";
 import { INSPECT_RETRY_MS } from "../limits.ts";
@@ -75,7 +75,11 @@ export class ContainerProcess {
   async usage(): Promise<UsageReading | undefined> {
     if (this.#known === undefined || this.#wasFound !== true) return undefined;
     const { pid, containerId } = this.#known;
-    this.#readUsage ??= createUsageReader(readMounts(), await readProc(pid, "cgroup"), containerId);
+    this.#readUsage ??= createUsageReader(
+      readGroupMounts(),
+      await readProc(pid, "cgroup"),
+      containerId,
+    );
     return this.#readUsage?.();
   }
 

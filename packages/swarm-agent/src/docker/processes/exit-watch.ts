@@ -1,8 +1,7 @@
 import { type FSWatcher, watch } from "node:fs";
 import { join } from "node:path";
-import { findControlGroup } from "../../system/control-group.ts";
+import { findControlGroup, readGroupMounts } from "../../system/control-group.ts";
 import { readKernelFileNow } from "../../system/files.ts";
-import { readMounts } from "../../system/mount-table.ts";
 import { readProc, readProcNow } from "../../system/processes.ts";
 import type { ExitPoll } from "./exit-poll.ts";
 import type { ContainerPid } from "./local-processes.ts";
@@ -61,7 +60,7 @@ export function watchExit(
 }
 
 function groupOf(groups: string, { containerId }: ContainerPid): string | undefined {
-  return findControlGroup(readMounts(), groups, containerId);
+  return findControlGroup(readGroupMounts(), groups, containerId);
 }
 
 /** Whether the process is the first of its pid namespace, so that all others end with it. */
