@@ -122,11 +122,12 @@ export function adaptHeapToLoad(
 }
 
 function observeCollections(call: (isForced: boolean) => void): void {
-  const isForced = ({ detail }: { readonly detail?: unknown }): boolean =>
-    typeof detail === "object" &&
-    detail !== null &&
-    "flags" in detail &&
-    (Number(detail.flags) & constants.NODE_PERFORMANCE_GC_FLAGS_FORCED) !== 0;
+  const isForced = (entry: object): boolean =>
+    "detail" in entry &&
+    typeof entry.detail === "object" &&
+    entry.detail !== null &&
+    "flags" in entry.detail &&
+    (Number(entry.detail.flags) & constants.NODE_PERFORMANCE_GC_FLAGS_FORCED) !== 0;
   new PerformanceObserver((list) => call(list.getEntries().some(isForced))).observe({ type: "gc" });
 }
 
