@@ -12,7 +12,7 @@ import { type PartOptions, type Report, seconds, textRow } from "./figures.ts";
 const EARLIER_RELEASE = "9127566";
 const WORKERS = 4;
 /** How long one worker is frozen, from before the command starts. */
-const FROZEN_MS = 6_000;
+const FROZEN_MS = 9_000;
 /** After this time without a new line, the others count as missing. */
 const SILENCE_MS = 20_000;
 
@@ -32,12 +32,13 @@ export async function measureFollow({ replicas, isQuick, say }: PartOptions): Pr
     say(`${release}: starting ${count} processes on ${WORKERS} workers`);
     results.push({ release, ...(await follow(program, count)) });
   }
-  const rows = results.map(({ release, tasks, firstMs, lastMs, repeated, warnings }) =>
-    textRow(
+  const rows = results.map(({ release, tasks, firstMs, lastMs, repeated, warnings }) => {
+    const times = tasks === 0 ? "" : `, from ${seconds(firstMs)} to ${seconds(lastMs)}`;
+    return textRow(
       `service logs --follow, ${release}`,
-      `${tasks} of ${count} tasks, from ${seconds(firstMs)} to ${seconds(lastMs)}; ${repeated} repeated lines, ${warnings} warnings`,
-    ),
-  );
+      `${tasks} of ${count} tasks${times}; ${repeated} repeated lines, ${warnings} warnings`,
+    );
+  });
   return { rows, json: { follow: results } };
 }
 
