@@ -24,6 +24,11 @@ export class DnsFirewall {
     this.#deps = deps;
   }
 
+  /** Whether the last attempt has failed. */
+  get hasFailed(): boolean {
+    return this.#failures.length > 0;
+  }
+
   /**
    * Adds the rules. A firewall that cannot be changed is only logged: it may let the queries pass
    * anyway, and must not stop the networks.

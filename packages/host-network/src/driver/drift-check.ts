@@ -20,7 +20,7 @@ export interface DriftCheckDependencies {
   readonly system: Pick<HostSystem, "run" | "readSetting">;
   readonly resources: Pick<ResourceSet, "settings">;
   readonly monitor: Pick<DriftMonitor, "eventCount">;
-  readonly reconciler: Pick<Reconciler, "changeCount" | "missingPrograms">;
+  readonly reconciler: Pick<Reconciler, "changeCount" | "hasOpenProblems">;
   readonly kernel: Pick<Kernel, "hasIpv6Table">;
 }
 
@@ -51,7 +51,7 @@ export class DriftCheck {
     const { system, resources, monitor, reconciler, kernel } = this.#deps;
     // WireGuard, which also needs this table, sends no events. Neither does iptables-legacy.
     if (kernel.hasIpv6Table || (await system.readSetting(LEGACY_TABLES))) return undefined;
-    if (monitor.eventCount === undefined || reconciler.missingPrograms.length > 0) return undefined;
+    if (monitor.eventCount === undefined || reconciler.hasOpenProblems) return undefined;
     const { exitCode, output } = await system.run("sh", ["-c", LIST_UNMONITORED]);
     if (exitCode !== 0) return undefined;
     const settings = await Promise.all(

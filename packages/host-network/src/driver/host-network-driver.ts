@@ -350,7 +350,7 @@ export class HostNetworkDriver implements HostNetwork {
   }
 
   async #regularScope(): Promise<"all" | "none"> {
-    if (await this.#driftCheck.needsComparison()) return "all";
+    if ((await this.#driftCheck.needsComparison()) || this.#memberMtus.hasFailed) return "all";
     // These cost less than a check. The table is gone if its `nft` was killed.
     await keepHalfClosed(this.#deps.system);
     await this.#kernel.holdTranslation();

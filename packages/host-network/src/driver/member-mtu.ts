@@ -29,6 +29,8 @@ export class MemberMtus {
   /** The MTUs at the last run, by name of the bridge. */
   #aligned: ReadonlyMap<string, number> = new Map();
   #hasChanged = false;
+  /** Whether the last run has failed. */
+  hasFailed = false;
   #last: Promise<void> = Promise.resolve();
   /** The run that has not begun yet. */
   #next: Promise<void> | undefined;
@@ -73,7 +75,8 @@ export class MemberMtus {
       failures = await alignOnce(this.#deps.system, this.#aligned);
       if (failures.length === 0) break;
     }
-    if (failures.length > 0) {
+    this.hasFailed = failures.length > 0;
+    if (this.hasFailed) {
       this.#deps.logger.warn("large packets of some members may be lost", { failures });
     }
   }

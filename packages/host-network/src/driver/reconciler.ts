@@ -95,6 +95,11 @@ export class Reconciler {
     return this.#changeCount;
   }
 
+  /** Whether the last comparison has left something that the next one may fix. */
+  get hasOpenProblems(): boolean {
+    return this.#missingPrograms.length > 0 || this.#dnsFirewall.hasFailed;
+  }
+
   /** Programs that the networks of this host need, as of the last comparison. */
   get missingPrograms(): readonly HostNetworkObstacle[] {
     return this.#missingPrograms;

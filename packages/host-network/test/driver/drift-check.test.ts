@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { DriftCheck } from "../../src/driver/drift-check.ts";
 import { DriftMonitor } from "../../src/driver/drift-monitor.ts";
-import type { HostNetworkObstacle, HostSystem } from "../../src/index.ts";
+import type { HostSystem } from "../../src/index.ts";
 import { SKIPPED_COMPARISONS_MAX } from "../../src/limits.ts";
 
 /** A host that was just compared. */
@@ -28,8 +28,7 @@ async function setup() {
     repair: () => Promise.resolve(),
   });
   monitor.start();
-  const missingPrograms: HostNetworkObstacle[] = [];
-  const reconciler = { changeCount: 0, missingPrograms };
+  const reconciler = { changeCount: 0, hasOpenProblems: false };
   const kernel = { hasIpv6Table: false };
   const resources = { settings: () => ["own"] };
   const check = new DriftCheck({ system, resources, monitor, reconciler, kernel });
@@ -69,10 +68,7 @@ test.each<[string, (host: Host) => unknown]>([
   ["iptables-legacy", ({ settings }) => settings.set("../net/ip_tables_names", "filter")],
   ["WireGuard or IPv6", ({ kernel }) => (kernel.hasIpv6Table = true)],
   ["a listing that fails", ({ listing }) => (listing.exitCode = 1)],
-  [
-    "a missing program",
-    ({ reconciler }) => reconciler.missingPrograms.push({ kind: "program", id: "a", message: "" }),
-  ],
+  ["an open problem", ({ reconciler }) => (reconciler.hasOpenProblems = true)],
 ])("a host with %s is always compared", async (_name, change) => {
   const host = await setup();
   change(host);
