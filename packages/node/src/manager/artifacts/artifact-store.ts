@@ -208,10 +208,11 @@ export class ArtifactStore implements ArtifactsPort {
   #copy(blobs: readonly OfferedBlob[], from: string, delta?: StoredDelta): Promise<void> {
     const holders = this.#others().filter(({ nodeId }) => nodeId === from);
     const source = { holders, clock: this.#options.platform.clock, signal: this.#stopped.signal };
-    const rebuild = ({ content }: OfferedBlob): AsyncIterable<Uint8Array> | undefined =>
-      content === undefined
-        ? delta && this.basesOf(delta.bases).unpack(fetchBlob({ digest: delta.digest }, source))
-        : Readable.from([Buffer.from(content, "base64")]);
+    const rebuild = ({ digest }: BlobReference): AsyncIterable<Uint8Array> | undefined => {
+      const content = blobs.find((blob) => blob.digest === digest)?.content;
+      if (content !== undefined) return Readable.from([Buffer.from(content, "base64")]);
+      return delta && this.basesOf(delta.bases).unpack(fetchBlob({ digest: delta.digest }, source));
+    };
     return this.#checkSpaceAfter(this.own.fetch(blobs, holders, rebuild));
   }
 

@@ -88,17 +88,17 @@ export class LocalBlobs implements BlobReplica {
    * @param rebuild - A cheaper source of a blob's content. If it has none, fails, or gives other
    *   bytes, the holders are asked.
    */
-  async fetch<Blob extends BlobReference>(
-    blobs: readonly Blob[],
+  async fetch(
+    blobs: readonly BlobReference[],
     holders: readonly BlobReplica[],
-    rebuild?: (blob: Blob) => AsyncIterable<Uint8Array> | undefined,
+    rebuild?: (blob: BlobReference) => AsyncIterable<Uint8Array> | undefined,
   ): Promise<void> {
     const { files, clock, logger, signal } = this.#options;
     const waiting = [...blobs];
     const work = async (): Promise<void> => {
       for (let blob; (blob = waiting.shift());) await fetchOne(blob);
     };
-    const fetchOne = (blob: Blob): Promise<void> => {
+    const fetchOne = (blob: BlobReference): Promise<void> => {
       const { digest } = blob;
       this.want(digest);
       return singleFlight(this.#fetches, digest, async () => {
