@@ -1,7 +1,8 @@
 import { execFile, execFileSync } from "node:child_process";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { installProgram } from "@waggle/local-swarm/testing";
+import { buildCommit } from "../support/build-commit.ts";
 
 const app = resolve(import.meta.dirname, "../../apps/swarm-node");
 
@@ -22,6 +23,11 @@ export function buildNode(): string {
 /** The option `program` of a `HostSwarm`: a copy of the built program. */
 export async function installNode(folder: string): Promise<readonly string[]> {
   return [process.execPath, await installProgram(folder)];
+}
+
+/** Like {@link installNode}, for the program of an earlier commit. */
+export function installCommit(commit: string): typeof installNode {
+  return async (folder) => [process.execPath, await buildCommit(commit, dirname(folder))];
 }
 
 /** Packs the running Node for `machine add --node-archive`, and resolves to the file. */

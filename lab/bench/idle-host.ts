@@ -1,10 +1,8 @@
-import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { HostSwarm, type SwarmNode, waitUntil } from "@waggle/local-swarm/testing";
 import { loadTestImage, missingForHosts } from "@waggle/test-hosts";
-import { buildCommit } from "../support/build-commit.ts";
 import { DOCKER_SWARM } from "../support/docker-swarm.ts";
-import { installNode } from "./built-node.ts";
+import { installCommit, installNode } from "./built-node.ts";
 import { type PartOptions, type Report, textRow } from "./figures.ts";
 import { describeCost, watchHost } from "./idle/host-cost.ts";
 
@@ -14,15 +12,10 @@ const EARLIER_RELEASE = "9127566";
 const SETTLE_MS = 60_000;
 const WAIT = { timeoutMs: 300_000, pollMs: 1_000 };
 
-const installEarlier = async (folder: string) => [
-  process.execPath,
-  await buildCommit(EARLIER_RELEASE, dirname(folder)),
-];
-
 const SIDES = [
   { side: "Waggle", nodes: { program: installNode } },
   { side: "Docker Swarm", nodes: { orchestrator: DOCKER_SWARM } },
-  { side: EARLIER_RELEASE, nodes: { program: installEarlier } },
+  { side: EARLIER_RELEASE, nodes: { program: installCommit(EARLIER_RELEASE) } },
 ];
 
 export function missingForIdleHost(): string | undefined {

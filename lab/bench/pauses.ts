@@ -1,11 +1,9 @@
-import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StackServiceJson, StackSpecJson } from "@waggle/client";
 import { HostSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import { STANDBY_EVERY_LABEL, STANDBY_KEEP_LABEL } from "@waggle/swarm-state";
 import { loadPostgresImage } from "@waggle/test-hosts";
-import { buildCommit } from "../support/build-commit.ts";
-import { installNode } from "./built-node.ts";
+import { installCommit, installNode } from "./built-node.ts";
 import { type PartOptions, type Report, row } from "./figures.ts";
 import { WAIT } from "./volumes/site.ts";
 
@@ -57,11 +55,7 @@ export async function measurePauses(options: PartOptions): Promise<Report> {
 }
 
 function createSwarm(release: string): Promise<HostSwarm> {
-  const installEarlier = async (folder: string) => [
-    process.execPath,
-    await buildCommit(release, dirname(folder)),
-  ];
-  const program = release === EARLIER_RELEASE ? installEarlier : installNode;
+  const program = release === EARLIER_RELEASE ? installCommit(release) : installNode;
   return HostSwarm.create({ managers: 1, workers: 2, engines: ["h2", "h3"], program });
 }
 

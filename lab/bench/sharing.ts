@@ -2,22 +2,21 @@ import { execFile } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { Readable } from "node:stream";
 import { promisify } from "node:util";
 import type { FullClient } from "@waggle/client";
-import { type Machine, waitUntil } from "@waggle/local-swarm/testing";
+import { waitUntil } from "@waggle/local-swarm/testing";
 import { BUNDLE_MEDIA_TYPE } from "@waggle/swarm-state/internal";
 import { missingForHosts } from "@waggle/test-hosts";
-import { buildCommit } from "../support/build-commit.ts";
-import { installNode } from "./built-node.ts";
+import { installCommit, installNode } from "./built-node.ts";
 import { type PartOptions, type Report, seconds, textRow } from "./figures.ts";
+import { limitUplink, sentBytes } from "./uplinks.ts";
 import { LargeSwarm } from "./workers/swarm.ts";
 import { SERVICE, WAIT } from "./workers/watched-swarm.ts";
 
 /** The last release in which only the managers serve blobs. */
 const EARLIER_RELEASE = "9127566";
-const UPLINK = ["tbf", "rate", "20mbit", "burst", "32kb", "latency", "100ms"];
 
 interface Figures {
   readonly ms: number;
@@ -39,12 +38,11 @@ export async function measureSharing(options: PartOptions): Promise<Report> {
     megabytes = isQuick ? 1 : 10,
   } = options;
   const layer = await packRandomFile(megabytes * 1e6);
-  const installEarlier = async (folder: string) => [
-    process.execPath,
-    await buildCommit(EARLIER_RELEASE, dirname(folder)),
-  ];
   const results: Record<string, Figures> = {};
-  const releases = { "this release": installNode, [EARLIER_RELEASE]: installEarlier };
+  const releases = {
+    "this release": installNode,
+    [EARLIER_RELEASE]: installCommit(EARLIER_RELEASE),
+  };
   for (const release of ["this release", EARLIER_RELEASE] as const) {
     say(`starting ${workers} workers of ${release}`);
     await using opened = new AsyncDisposableStack();
@@ -72,10 +70,9 @@ async function distribute(swarm: LargeSwarm, layer: Buffer): Promise<Figures> {
     return (await Promise.all(lists)).flat().length === 0 || undefined;
   };
   await waitUntil("all managers to have the bundle", isCopied, WAIT);
-  for (const { host } of machines) {
-    await host.run(["tc", "qdisc", "add", "dev", "eth0", "root", ...UPLINK]);
-  }
-  const [termBefore, sentBefore] = [await swarm.term(), await sentBytes(managers)];
+  for (const { host } of machines) await limitUplink(host);
+  const managerHosts = managers.map(({ host }) => host);
+  const [termBefore, sentBefore] = [await swarm.term(), await sentBytes(managerHosts)];
   const startMs = performance.now();
   await swarm.api.services.create({
     Name: SERVICE,
@@ -90,7 +87,7 @@ async function distribute(swarm: LargeSwarm, layer: Buffer): Promise<Figures> {
   await waitUntil("all tasks to run", allRun, { ...WAIT, pollMs: 200 });
   return {
     ms: performance.now() - startMs,
-    managerCopies: ((await sentBytes(managers)) - sentBefore) / layer.length,
+    managerCopies: ((await sentBytes(managerHosts)) - sentBefore) / layer.length,
     elections: (await swarm.term()) - termBefore,
   };
 }
@@ -123,13 +120,4 @@ async function uploadBundle({ artifacts }: FullClient, layer: Buffer): Promise<s
 
 function digestOf(bytes: Buffer): string {
   return `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
-}
-
-async function sentBytes(machines: readonly Machine[]): Promise<number> {
-  let bytes = 0;
-  for (const { host } of machines) {
-    const text = await host.run(["ip", "-s", "-j", "link", "show", "eth0"]);
-    bytes += (JSON.parse(text) as [{ stats64: { tx: { bytes: number } } }])[0].stats64.tx.bytes;
-  }
-  return bytes;
 }

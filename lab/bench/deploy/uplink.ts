@@ -3,10 +3,10 @@ import { mkdir, readdir, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { median, row } from "../figures.ts";
+import { limitUplink, sentBytes } from "../uplinks.ts";
 import { docker, type Side, timeChange } from "./sides.ts";
 
 const PACKAGES = resolve(import.meta.dirname, "../../../node_modules/.pnpm");
-const UPLINK = ["tbf", "rate", "20mbit", "burst", "32kb", "latency", "100ms"];
 
 interface Sample {
   readonly ms: number;
@@ -32,7 +32,7 @@ export async function measureUplink(options: UplinkOptions) {
   const [code, dependencies] = [packages.take(megabytes / 4), packages.take(megabytes * 0.75)];
   for (const side of sides) {
     side.endRequests();
-    await side.laptop.host.run(["tc", "qdisc", "add", "dev", "eth0", "root", ...UPLINK]);
+    await limitUplink(side.laptop.host);
     await run("cp", ["-R", ...code, join(side.folder, "www")]);
     await writeFile(join(side.folder, "Dockerfile"), "FROM dependencies\nCOPY www /www\n");
     await install(side, dependencies);
@@ -44,9 +44,9 @@ export async function measureUplink(options: UplinkOptions) {
     const lists = samples.get(what) ?? [[], [], []];
     samples.set(what, lists);
     for (const [at, side] of (tasks === 1 ? [...sides, alone] : sides).entries()) {
-      const before = await sentBytes(side);
+      const before = await sentBytes([side.laptop.host]);
       const ms = await timeChange(side, `uplink-${(version += 1)}`, tasks);
-      lists[at]!.push({ ms, bytes: (await sentBytes(side)) - before });
+      lists[at]!.push({ ms, bytes: (await sentBytes([side.laptop.host])) - before });
     }
   };
   await measure(`first deployment of ${megabytes} MB`, 3);
@@ -118,9 +118,4 @@ async function install({ laptop }: Side, packages: readonly string[]): Promise<v
     "FROM waggle-test:1\nCOPY node_modules /node_modules\n",
   );
   await docker(laptop, "build", "--quiet", "--tag", "dependencies", folder);
-}
-
-async function sentBytes({ laptop }: Side): Promise<number> {
-  const text = await laptop.host.run(["ip", "-s", "-j", "link", "show", "eth0"]);
-  return (JSON.parse(text) as [{ stats64: { tx: { bytes: number } } }])[0].stats64.tx.bytes;
 }

@@ -1,0 +1,18 @@
+import type { Host } from "@waggle/test-hosts";
+
+const SLOW_UPLINK = ["tbf", "rate", "20mbit", "burst", "32kb", "latency", "100ms"];
+
+/** Lets the host send only 20 Mbit/s. */
+export async function limitUplink(host: Host): Promise<void> {
+  await host.run(["tc", "qdisc", "add", "dev", "eth0", "root", ...SLOW_UPLINK]);
+}
+
+/** All that the network cards of these hosts have sent. */
+export async function sentBytes(hosts: readonly Host[]): Promise<number> {
+  let bytes = 0;
+  for (const host of hosts) {
+    const text = await host.run(["ip", "-s", "-j", "link", "show", "eth0"]);
+    bytes += (JSON.parse(text) as [{ stats64: { tx: { bytes: number } } }])[0].stats64.tx.bytes;
+  }
+  return bytes;
+}
