@@ -89,11 +89,10 @@ export class SimulatedTasks {
     this.volumes.loadImage = async ({ image }) => {
       const digest = storedImageDigest(image);
       if (digest === undefined) return;
-      await downloadArtifact(this.#artifacts, digest, new AbortController().signal).catch(
-        (error: unknown) => {
-          throw new TaskAccessError("unavailable", messageOf(error));
-        },
-      );
+      const { signal } = new AbortController();
+      await downloadArtifact(this.#artifacts, digest, signal).catch((error: unknown) => {
+        throw new TaskAccessError("unavailable", messageOf(error));
+      });
     };
   }
 

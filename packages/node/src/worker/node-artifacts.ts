@@ -6,10 +6,11 @@ import { messageOf } from "../base/errors.ts";
 import { type Identity, workersAtLeast } from "../base/identity/identity.ts";
 import { counter, type MetricFamily } from "../base/metrics-registry.ts";
 import { SHARED_BLOB_FOLDER } from "../member-files.ts";
+import type { GossipNetwork } from "../peer/gossip/gossip-network.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { SHARED_BLOB_BYTES_MIN, SHARING_WORKERS_MIN } from "../protocols/blob-sharing/limits.ts";
 import type { BlobSharing } from "../protocols/blob-sharing/sharing.ts";
-import { type BlobDialer, createRemoteReplica } from "../protocols/blobs/client.ts";
+import { createRemoteReplica } from "../protocols/blobs/client.ts";
 import { fetchBlob, type FetchOptions } from "../protocols/blobs/fetch.ts";
 import type { BlobReplica } from "../protocols/blobs/messages.ts";
 import { spareBytesOf } from "./space-conditions.ts";
@@ -17,7 +18,7 @@ import { spareBytesOf } from "./space-conditions.ts";
 export interface NodeArtifactsOptions {
   readonly identity: () => Identity;
   readonly network: NodeNetwork;
-  readonly gossip: BlobDialer["gossip"];
+  readonly gossip: Pick<GossipNetwork, "addressOf" | "stateOf">;
   readonly managers: () => readonly ManagerPeer[];
   /** The blobs of this node, while it is a manager. */
   readonly ownBlobs: () => BlobReplica | undefined;

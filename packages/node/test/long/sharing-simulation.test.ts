@@ -14,10 +14,10 @@ import { runSharingSeed } from "../simulation/sharing/sharing-simulation.ts";
 const FIRST_SEED = Number(process.env["TEST_SEED"] ?? 1);
 const never = new AbortController().signal;
 
-/** One link carries the image in 1.6 s. */
-async function prepare(managers: number, workers: number, layerBytes = 1_000_000) {
+/** One link carries the image in 0.8 s. */
+async function prepare(managers: number, workers: number, layerBytes = 2_000_000) {
   const run = await startScenario(managers, workers);
-  const rollout = new Rollout(run.swarm, await uploadImage(run.swarm, [layerBytes]), 200e6);
+  const rollout = new Rollout(run.swarm, await uploadImage(run.swarm, [layerBytes]), 100e6);
   const sharedFiles = async (hosts = rollout.workers) => {
     const lists = hosts.map(({ disk }) => disk.list(`${DATA_DIRECTORY}/shared-blobs`));
     return (await run.settle(Promise.all(lists))).flat();
@@ -27,7 +27,7 @@ async function prepare(managers: number, workers: number, layerBytes = 1_000_000
 
 const dialerOf = ({ member }: SimulatedHost) => ({
   network: member!.network,
-  gossip: { addressOf: () => undefined },
+  gossip: { addressOf: () => undefined, stateOf: () => undefined },
   managers: () => member!.knownManagers(),
 });
 

@@ -5,7 +5,6 @@ import {
   withResolvers,
 } from "@waggle/swarm-state/internal";
 import { messageOf } from "../../base/errors.ts";
-import type { Logger } from "../../base/logger.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { readRemoteBlob } from "../blobs/client.ts";
 import { fetchBlob, type FetchOptions } from "../blobs/fetch.ts";
@@ -22,7 +21,6 @@ export interface DownloadOptions extends TrackerClientOptions {
   readonly cache: Pick<SharedBlobCache, "add">;
   /** The managers' replicas, in the order in which to try them now. */
   readonly managerReplicas: () => Pick<FetchOptions, "holders" | "onFailed">;
-  readonly logger: Logger;
 }
 
 /** The source that the tracker has chosen. */

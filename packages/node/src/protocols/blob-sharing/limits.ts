@@ -4,9 +4,6 @@ export const SHARING_WORKERS_MIN = 3;
 /** Workers read smaller blobs from the managers: asking for a source would cost as much. */
 export const SHARED_BLOB_BYTES_MIN: number = 256 * 1024;
 
-/** Bytes in one frame between workers. They must pass a slow link in `SOURCE_SILENCE_MS`. */
-export const SHARED_CHUNK_BYTES: number = 64 * 1024;
-
 /** Interval at which a reader reports its progress to the tracker. */
 export const REPORT_INTERVAL_MS = 2_000;
 

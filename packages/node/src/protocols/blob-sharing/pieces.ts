@@ -1,7 +1,7 @@
 // A blob is checked piece by piece, so that a worker can pass on its start while the rest arrives.
 import { createHash } from "node:crypto";
 import { NodeError } from "../../base/errors.ts";
-import { SHARED_CHUNK_BYTES } from "./limits.ts";
+import { BLOB_CHUNK_BYTES } from "../blobs/limits.ts";
 
 /** Each worker delays a blob by one piece, so there are many. Very large blobs have more. */
 const PIECES_PER_BLOB = 256;
@@ -57,8 +57,8 @@ export async function* checkPieces(
 }
 
 function pieceBytesOf(size: number): number {
-  const chunks = Math.ceil(size / PIECES_PER_BLOB / SHARED_CHUNK_BYTES);
-  return Math.min(chunks * SHARED_CHUNK_BYTES, PIECE_BYTES_MAX);
+  const chunks = Math.ceil(size / PIECES_PER_BLOB / BLOB_CHUNK_BYTES);
+  return Math.min(chunks * BLOB_CHUNK_BYTES, PIECE_BYTES_MAX);
 }
 
 async function* splitIntoPieces(
@@ -67,20 +67,20 @@ async function* splitIntoPieces(
   offset: number,
 ): AsyncGenerator<Uint8Array, void> {
   let left = size - offset;
-  const allocate = (): Buffer => Buffer.allocUnsafe(Math.min(pieceBytesOf(size), left));
-  let piece = allocate();
+  let parts: Uint8Array[] = [];
   let filled = 0;
   for await (let chunk of content) {
     while (chunk.length > 0) {
-      const part = chunk.subarray(0, piece.length - filled);
-      piece.set(part, filled);
+      const pieceBytes = Math.min(pieceBytesOf(size), left);
+      const part = chunk.subarray(0, pieceBytes - filled);
+      parts.push(part);
       filled += part.length;
       chunk = chunk.subarray(part.length);
-      if (filled < piece.length) break;
-      yield piece;
+      if (filled < pieceBytes) break;
+      yield parts.length === 1 ? part : Buffer.concat(parts);
       left -= filled;
       if (left === 0) return;
-      [piece, filled] = [allocate(), 0];
+      [parts, filled] = [[], 0];
     }
   }
   throw new NodeError("unavailable", "its copy ends too early");

@@ -3,7 +3,8 @@ import type { Vfs, VfsFile } from "@waggle/raft-storage/file";
 import { orTimeout, withResolvers } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
-import { SHARED_CHUNK_BYTES, SOURCE_SILENCE_MS } from "./limits.ts";
+import { BLOB_CHUNK_BYTES } from "../blobs/limits.ts";
+import { SOURCE_SILENCE_MS } from "./limits.ts";
 
 /** Interval of the empty chunks that a reader gets while it waits for the next piece. */
 const KEEPALIVE_MS = SOURCE_SILENCE_MS / 3;
@@ -29,6 +30,8 @@ export class SharedBlob {
   readonly #options: SharedBlobOptions;
   readonly #discarded = new AbortController();
   #file: VfsFile | undefined;
+  /** The last piece of a growing blob. Readers that keep up get it without the disk. */
+  #newest: Uint8Array = new Uint8Array();
   #writing: Promise<unknown> = Promise.resolve();
   #changed = withResolvers<undefined>();
 
@@ -62,8 +65,15 @@ export class SharedBlob {
           if (waited === "timeout" || at > this.length) yield new Uint8Array();
           continue;
         }
+        const inNewest = at - (this.length - this.#newest.length);
+        if (inNewest >= 0) {
+          const chunk = this.#newest.subarray(inNewest, inNewest + BLOB_CHUNK_BYTES);
+          at += chunk.length;
+          yield chunk;
+          continue;
+        }
         file ??= await vfs.open(this.path, "read");
-        const chunk = Buffer.allocUnsafe(Math.min(SHARED_CHUNK_BYTES, this.length - at));
+        const chunk = Buffer.allocUnsafe(Math.min(BLOB_CHUNK_BYTES, this.length - at));
         const count = await file.read(chunk, at);
         if (count === 0) throw new NodeError("unavailable", "its copy ends too early");
         at += count;
@@ -89,6 +99,7 @@ export class SharedBlob {
       at += await file.write(piece.subarray(at), this.length + at);
     }
     this.length += piece.length;
+    this.#newest = this.length < this.size ? piece : new Uint8Array();
     this.#changed.resolve(undefined);
     this.#changed = withResolvers();
     if (this.length < this.size) return;

@@ -1,29 +1,38 @@
 import { createHash } from "node:crypto";
 import type { ManagerPeer } from "@waggle/swarm-state";
 import type { Client } from "@waggle/swarm-state/calls";
-import { sleep } from "@waggle/swarm-state/internal";
-import { isTransportError, parseAddress } from "@waggle/transport";
+import { sleep, withDeadline } from "@waggle/swarm-state/internal";
+import { type Connection, isTransportError, parseAddress } from "@waggle/transport";
+import { messageOf } from "../../base/errors.ts";
+import type { Logger } from "../../base/logger.ts";
+import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import { dialMoved } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
-import { clientOf, RemoteError, RpcClient } from "../../peer/rpc/client.ts";
+import { clientOf, RemoteError, RpcClient, RpcLostError } from "../../peer/rpc/client.ts";
 import type { BlobDialer } from "../blobs/client.ts";
 import { type TrackedBlob, TRACKER_CALLS, type WorkerSource } from "./calls.ts";
 import type { PieceList } from "./pieces.ts";
 import type { Progress } from "./source-tree.ts";
 
-const TRACKER_CALL_TIMEOUT_MS = 3_000;
+/**
+ * Timeout of a handshake or a call. It is long, because workers that give up on a busy tracker form
+ * a second tree at the next manager.
+ */
+const TRACKER_TIMEOUT_MS = 7_000;
 
 /** Rounds over the managers for the pieces. Thousands of workers may overload them for a moment. */
 const PIECES_ROUNDS = 3;
 const PIECES_ROUND_PAUSE_MS = 1_000;
 
 /** Time in which a manager must have read the blob to compute its pieces, besides 1 s per 10 MB. */
-const PIECES_TIMEOUT_MS = 5_000;
+const PIECES_TIMEOUT_MS = 10_000;
 const PIECES_BYTES_PER_MS = 10_000;
 
 export interface TrackerClientOptions extends BlobDialer {
   readonly network: Pick<NodeNetwork, "dial" | "clock" | "random">;
+  readonly gossip: Pick<GossipNetwork, "addressOf" | "stateOf">;
+  readonly logger: Logger;
   readonly managers: () => readonly ManagerPeer[];
 }
 
@@ -50,8 +59,9 @@ export class TrackerClient {
   /** `undefined` if no manager tracks the blob, as with managers of earlier releases. */
   async pieces(): Promise<PieceList | undefined> {
     const { clock, random } = this.#options.network;
+    const { logger } = this.#options;
     const blob = this.#blob;
-    for (let round = 1; round <= PIECES_ROUNDS; round++) {
+    for (let round = 1; !this.#closed.signal.aborted; round++) {
       const { answer, errors } = await this.#ask(async ({ pieces }) => {
         const deadlineMs = clock.awake() + PIECES_TIMEOUT_MS + blob.size / PIECES_BYTES_PER_MS;
         while (clock.awake() < deadlineMs) {
@@ -61,7 +71,11 @@ export class TrackerClient {
         throw new RemoteError({ name: "Error", code: "timeout", message: "its disk is too slow" });
       });
       if (answer !== undefined) return { size: blob.size, digests: Buffer.from(answer, "base64") };
-      if (errors.some(isRefusal)) break;
+      if (round === PIECES_ROUNDS || errors.every(isRefusal)) {
+        const fields = { digest: blob.digest, errors: errors.map(messageOf) };
+        logger.info("no manager tracks a blob; reading it from the managers", fields);
+        return undefined;
+      }
       await sleep(clock, random.next() * PIECES_ROUND_PAUSE_MS, this.#closed.signal);
     }
     return undefined;
@@ -93,7 +107,7 @@ export class TrackerClient {
       try {
         return { answer: await call(this.#tracker.calls), errors };
       } catch (error) {
-        errors.push(error);
+        errors.push(error instanceof RpcLostError ? (error.cause ?? error) : error);
         this.#tracker.close();
         this.#tracker = undefined;
       }
@@ -101,12 +115,12 @@ export class TrackerClient {
     return { errors };
   }
 
-  /** Rendezvous hashing. Managers that gossip does not know as alive come last. */
+  /** Rendezvous hashing. Managers that gossip has declared dead come last. */
   #rankManagers(): ManagerPeer[] {
     const { managers, gossip } = this.#options;
     const rankOf = ({ nodeId }: ManagerPeer): number => {
       const hash = createHash("sha256").update(`${this.#blob.digest} ${nodeId}`).digest();
-      return hash.readUInt32BE() + (gossip.addressOf(nodeId) === undefined ? 2 ** 32 : 0);
+      return hash.readUInt32BE() + (gossip.stateOf(nodeId) === "dead" ? 2 ** 32 : 0);
     };
     return [...managers()].sort((a, b) => rankOf(a) - rankOf(b));
   }
@@ -115,11 +129,17 @@ export class TrackerClient {
     const { network, gossip } = this.#options;
     const { signal } = this.#closed;
     const addresses = { stored: parseAddress(address), announced: gossip.addressOf(nodeId) };
+    const dial = (signal: AbortSignal): Promise<Connection> =>
+      dialMoved(network, addresses, PROTOCOLS.blobTracker.name, {
+        nodeId,
+        signal,
+        hasDeadline: true,
+      });
     const rpc = new RpcClient(
-      () => dialMoved(network, addresses, PROTOCOLS.blobTracker.name, { nodeId, signal }),
+      () => withDeadline(network.clock, TRACKER_TIMEOUT_MS, dial, signal),
       network.clock,
     );
-    const options = { timeoutMs: TRACKER_CALL_TIMEOUT_MS, signal };
+    const options = { timeoutMs: TRACKER_TIMEOUT_MS, signal };
     return {
       calls: clientOf(TRACKER_CALLS, (method, params) => rpc.call(method, params, options)),
       close: () => rpc.close(),
@@ -129,6 +149,5 @@ export class TrackerClient {
 
 /** Whether a manager has declined, as opposed to not answering. */
 function isRefusal(error: unknown): boolean {
-  const cause = error instanceof Error ? error.cause : undefined;
-  return error instanceof RemoteError || (isTransportError(cause) && cause.reason !== undefined);
+  return error instanceof RemoteError || (isTransportError(error) && error.reason !== undefined);
 }

@@ -30,9 +30,9 @@ class Run extends RandomRun {
   async go(): Promise<void> {
     const { swarm, random } = this;
     const sizes = Array.from({ length: random.pick([1, 1, 2]) }, () =>
-      Math.floor(random.range(600_000, 1_200_000)),
+      Math.floor(random.range(1_000_000, 2_000_000)),
     );
-    const bytes = random.pick([50e6, 200e6, 500e6]);
+    const bytes = random.pick([20e6, 80e6, 200e6]);
     const rollout = new Rollout(swarm, await uploadImage(swarm, sizes), bytes);
     const { workers, managers, copyMs } = rollout;
     this.#allowedMs += COPY_TIMES_MAX * copyMs;
@@ -95,8 +95,8 @@ class Run extends RandomRun {
 /** Runs one seed. */
 export async function runSharingSeed(seed: number): Promise<SwarmOutcome> {
   const random = createRandom(seed).fork("sharing");
-  const managers = random.pick([1, 3]);
-  const swarm = await createSimulatedSwarm({ seed, managers, workers: 6 + random.integer(7) });
+  const managers = random.pick([1, 1, 3]);
+  const swarm = await createSimulatedSwarm({ seed, managers, workers: 6 + random.integer(5) });
   const run = new Run(swarm, random);
   const violation = await run.go().catch(String);
   const facts = { digest: swarm.digest(), coverage: run.coverage, trace: swarm.trace };
