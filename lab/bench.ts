@@ -5,7 +5,7 @@
 //     locks,forward,objects,leases,small,host,idle,workers,thousand,memory,failover,offsite,
 //     sharing,sharing-model]
 //     [--rounds 5] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE]
-//     [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]
+//     [--megabits RATE] [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]
 import { parseArgs } from "node:util";
 import { measureContainers, missingForContainers } from "./bench/containers.ts";
 import { measureDashboard, missingForDashboard } from "./bench/dashboard.ts";
@@ -98,7 +98,7 @@ const parts = new Map<string, Part>([
   ["sharing-model", { measure: measureSharingModel }],
   ["memory", { measure: measureMemory, missing: missingForMemory, isLong: true }],
 ]);
-const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--rounds COUNT] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]`;
+const USAGE = `usage: npm run bench [-- --only ${[...parts.keys()].join()}] [--rounds COUNT] [--agents COUNT] [--killed COUNT] [--rest SECONDS] [--megabytes SIZE] [--megabits RATE] [--networks] [--replicas COUNT] [--computing COUNT] [--quick] [--json]`;
 const usualParts = [...parts].flatMap(([name, { isLong }]) => (isLong === true ? [] : [name]));
 
 function parse() {
@@ -110,6 +110,7 @@ function parse() {
       killed: { type: "string" },
       rest: { type: "string" },
       megabytes: { type: "string" },
+      megabits: { type: "string" },
       networks: { type: "boolean", default: false },
       replicas: { type: "string" },
       computing: { type: "string" },
@@ -122,7 +123,7 @@ function parse() {
   if (unknown !== undefined) throw new RangeError(`--only does not know "${unknown}"`);
   const rounds = countOf("--rounds", values.rounds ?? "5");
   const optional = (
-    name: "agents" | "killed" | "rest" | "megabytes" | "replicas" | "computing",
+    name: "agents" | "killed" | "rest" | "megabytes" | "megabits" | "replicas" | "computing",
   ): number | undefined =>
     values[name] === undefined ? undefined : countOf(`--${name}`, values[name]);
   const sizes = {
@@ -130,6 +131,7 @@ function parse() {
     killed: optional("killed"),
     restSeconds: optional("rest"),
     megabytes: optional("megabytes"),
+    megabits: optional("megabits"),
     replicas: optional("replicas"),
     computing: optional("computing"),
     hasNetworks: values.networks,

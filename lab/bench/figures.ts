@@ -74,6 +74,8 @@ export interface PartOptions {
    * bundle of `sharing` 10, and the image of `sharing-model` 500.
    */
   readonly megabytes?: number | undefined;
+  /** The uplink of each node in `sharing`, in Mbit/s. Default: 20. */
+  readonly megabits?: number | undefined;
   /**
    * Only checks that the benchmark works: `orchestration`, `fleet` and `dials` then use small
    * swarms.

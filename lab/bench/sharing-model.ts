@@ -4,7 +4,7 @@ import { type PartOptions, type Report, seconds, textRow } from "./figures.ts";
 import { countJoins } from "./workers/notes.ts";
 
 /** The real size of the layer. Each of its bytes counts many times on the links. */
-const LAYER_BYTES = 2_000_000;
+const LAYER_BYTES = 2_500_000;
 
 /** Brings an image to many whole nodes in virtual time, over links of 1 Gbit/s. */
 export async function measureSharingModel(options: PartOptions): Promise<Report> {

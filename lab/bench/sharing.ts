@@ -1,7 +1,8 @@
 import { execFile } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { promisify } from "node:util";
@@ -17,6 +18,7 @@ import { SERVICE, WAIT } from "./workers/watched-swarm.ts";
 
 /** The last release in which only the managers serve blobs. */
 const EARLIER_RELEASE = "9127566";
+const WORKER_NICENESS = 15;
 
 interface Figures {
   readonly ms: number;
@@ -29,13 +31,14 @@ export function missingForSharing(): string | undefined {
   return missingForHosts({ engines: false, programs: { curl: "curl", tc: "iproute2" } });
 }
 
-/** Brings one bundle to many real workers, while each node can send only 20 Mbit/s. */
+/** Brings one bundle to many real workers, while the uplink of each node is limited. */
 export async function measureSharing(options: PartOptions): Promise<Report> {
   const {
     isQuick,
     say,
     agents: workers = isQuick ? 8 : 100,
     megabytes = isQuick ? 1 : 10,
+    megabits = 20,
   } = options;
   const layer = await packRandomFile(megabytes * 1e6);
   const results: Record<string, Figures> = {};
@@ -48,20 +51,20 @@ export async function measureSharing(options: PartOptions): Promise<Report> {
     await using opened = new AsyncDisposableStack();
     const swarm = await LargeSwarm.start(workers, opened, releases[release]);
     await swarm.join(say);
-    results[release] = await distribute(swarm, layer);
+    results[release] = await distribute(swarm, layer, megabits);
     say(`all run after ${seconds(results[release].ms)}`);
   }
   const rows = Object.entries(results).map(([release, { ms, managerCopies, elections }]) => {
     const ratio = (ms / results[EARLIER_RELEASE]!.ms).toFixed(2);
     return textRow(
-      `${megabytes} MB to ${workers} workers, ${release}`,
+      `${megabytes} MB to ${workers} workers at ${megabits} Mbit/s, ${release}`,
       `${seconds(ms)}, ${ratio} of ${EARLIER_RELEASE}; the managers sent ${managerCopies.toFixed(1)} copies; ${elections} elections`,
     );
   });
   return { rows, json: { sharing: results } };
 }
 
-async function distribute(swarm: LargeSwarm, layer: Buffer): Promise<Figures> {
+async function distribute(swarm: LargeSwarm, layer: Buffer, megabits: number): Promise<Figures> {
   const { managers, machines, workers } = swarm;
   const Bundle = await uploadBundle(managers[0]!.node.client, layer);
   // Without this wait, the last manager's own copy would count.
@@ -70,7 +73,8 @@ async function distribute(swarm: LargeSwarm, layer: Buffer): Promise<Figures> {
     return (await Promise.all(lists)).flat().length === 0 || undefined;
   };
   await waitUntil("all managers to have the bundle", isCopied, WAIT);
-  for (const { host } of machines) await limitUplink(host);
+  for (const { host } of machines) await limitUplink(host, megabits);
+  for (const { node } of workers) await lowerPriority(node.pid!);
   const managerHosts = managers.map(({ host }) => host);
   const [termBefore, sentBefore] = [await swarm.term(), await sentBytes(managerHosts)];
   const startMs = performance.now();
@@ -90,6 +94,14 @@ async function distribute(swarm: LargeSwarm, layer: Buffer): Promise<Figures> {
     managerCopies: ((await sentBytes(managerHosts)) - sentBefore) / layer.length,
     elections: (await swarm.term()) - termBefore,
   };
+}
+
+/** On machines of their own, busy workers would not take the CPU from the managers. */
+async function lowerPriority(pid: number): Promise<void> {
+  setPriority(pid, WORKER_NICENESS);
+  // Where the kernel groups processes by session, only the niceness of the group counts.
+  const group = `/proc/${pid}/autogroup`;
+  if (existsSync(group)) await writeFile(group, String(WORKER_NICENESS));
 }
 
 /** A tar archive that cannot be compressed. */

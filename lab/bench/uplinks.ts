@@ -1,10 +1,9 @@
 import type { Host } from "@waggle/test-hosts";
 
-const SLOW_UPLINK = ["tbf", "rate", "20mbit", "burst", "32kb", "latency", "100ms"];
-
-/** Lets the host send only 20 Mbit/s. */
-export async function limitUplink(host: Host): Promise<void> {
-  await host.run(["tc", "qdisc", "add", "dev", "eth0", "root", ...SLOW_UPLINK]);
+/** Lets the host send only this many Mbit/s. */
+export async function limitUplink(host: Host, megabits: number): Promise<void> {
+  const filter = ["tbf", "rate", `${megabits}mbit`, "burst", "32kb", "latency", "100ms"];
+  await host.run(["tc", "qdisc", "add", "dev", "eth0", "root", ...filter]);
 }
 
 /** All that the network cards of these hosts have sent. */

@@ -32,7 +32,7 @@ export async function measureUplink(options: UplinkOptions) {
   const [code, dependencies] = [packages.take(megabytes / 4), packages.take(megabytes * 0.75)];
   for (const side of sides) {
     side.endRequests();
-    await limitUplink(side.laptop.host);
+    await limitUplink(side.laptop.host, 20);
     await run("cp", ["-R", ...code, join(side.folder, "www")]);
     await writeFile(join(side.folder, "Dockerfile"), "FROM dependencies\nCOPY www /www\n");
     await install(side, dependencies);
