@@ -51,7 +51,7 @@ export class TreeNode {
   servesUntilMs = 0;
   /** The ids of the readers that have blamed it. */
   readonly complaints = new Set<string>();
-  /** Sources that have failed since its last progress. */
+  /** Sources that have failed since its last progress. It is never reset from `FAILURES_MAX`. */
   failures = 0;
   /** When it arrived, or last got a byte. */
   advancedAtMs = 0;
@@ -89,7 +89,7 @@ export class SourceTree {
     const offset = Math.min(progress.offset, this.#size);
     const isNew = node.source === undefined;
     const isComplete = offset === this.#size;
-    if (offset > node.offset) node.failures = 0;
+    if (offset > node.offset && node.failures < FAILURES_MAX) node.failures = 0;
     node.offset = offset;
     node.key = progress.key;
     if (isNew || gain > 0) node.advancedAtMs = nowMs;
@@ -100,7 +100,7 @@ export class SourceTree {
 
     if (isComplete) attach(node, undefined);
     else if (failedSourceId !== undefined) this.#replaceFailedSource(node, failedSourceId, nowMs);
-    else if (isNew) this.#reassign(node, nowMs);
+    else if (isNew || isUselessSeed(node, nowMs)) this.#reassign(node, nowMs);
     else this.#checkPace(node, progress, nowMs);
   }
 
@@ -178,6 +178,11 @@ function attach(node: TreeNode, source: TreeNode["source"]): void {
 
 function isServing({ key, servesUntilMs, complaints }: TreeNode, nowMs: number): boolean {
   return key !== undefined && nowMs < servesUntilMs && complaints.size < COMPLAINTS_MAX;
+}
+
+/** Whether it takes the managers' bandwidth only for itself, although it could read elsewhere. */
+function isUselessSeed(node: TreeNode, nowMs: number): boolean {
+  return node.source === "managers" && node.failures < FAILURES_MAX && !isServing(node, nowMs);
 }
 
 /** Whether the bytes of `node` pass through `other`. */

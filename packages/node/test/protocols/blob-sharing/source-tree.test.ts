@@ -24,6 +24,17 @@ test("a thousand readers form three shallow trees", () => {
   expect(Math.max(...nodes.map((node) => pathOf(node).length))).toBe(8);
 });
 
+test("a seed that two readers have blamed leaves the managers to its successor", () => {
+  const tree = new SourceTree(SIZE);
+  const nodes = Array.from({ length: 5 }, (_, at) => new TreeNode(`w${at}`));
+  const progress = { offset: 0, gain: 0, key: "key", isWaiting: true };
+  for (const node of nodes) tree.report(node, progress, 0);
+  for (const node of nodes.slice(3)) tree.report(node, { ...progress, failedSourceId: "w0" }, 0);
+  tree.report(nodes[0]!, { ...progress, offset: 10, gain: 10 }, 0);
+  const seeds = nodes.filter(({ source }) => source === "managers");
+  expect(seeds.map(({ nodeId }) => nodeId)).toEqual(["w1", "w2", "w4"]);
+});
+
 test.each([1, 2])(
   "whatever readers report, none reads from itself, and none serves more than two: seed %i",
   (seed) => {
