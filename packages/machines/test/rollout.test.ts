@@ -2,7 +2,7 @@ import type { NodeJson } from "@waggle/client";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { rollOut, type RolloutOptions } from "../src/rollout.ts";
 
-beforeEach(() => void vi.useFakeTimers({ now: 0 }));
+beforeEach(() => void vi.useFakeTimers({ now: 0, toFake: ["setTimeout", "Date"] }));
 afterEach(() => void vi.useRealTimers());
 
 /**
