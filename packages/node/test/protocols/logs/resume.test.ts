@@ -5,7 +5,9 @@ import type { LogRange } from "../../../src/protocols/logs/position.ts";
 import { readResumed, type ResumedLogOptions } from "../../../src/protocols/logs/resume.ts";
 import { systemClock } from "../../../src/system/clock.ts";
 
-beforeEach(() => void vi.useFakeTimers());
+beforeEach(
+  () => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date", "performance"] }),
+);
 afterEach(() => void vi.useRealTimers());
 
 const START_MS = 100;
