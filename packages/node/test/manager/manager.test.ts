@@ -90,7 +90,7 @@ it("a manager that stops serves its peers until Raft has ended, and no other cli
     if (protocol === "raft/1") hasRaftEnded = refuses(handlers.get(protocol)!);
   });
   const manager = await start(LOG_KEY);
-  expect(served.size).toBe(8);
+  expect(served.size).toBe(9);
   const stopped = manager.stop();
   expect([...served.keys()]).toEqual(["raft/1", "raft-snapshot/1"]);
   await stopped;
