@@ -64,6 +64,7 @@ const page = await build({
   metafile: true,
 });
 await stop();
+writeFileSync(join(outdir, "dashboard/package.json"), '{ "type": "module" }\n');
 mkdirSync(join(outdir, "counter"));
 for (const name of ["compose.yaml", "compose.route.yaml", "web.mjs", "counter.mjs"]) {
   copyFileSync(join(app, "../../examples/counter", name), join(outdir, "counter", name));
@@ -95,7 +96,7 @@ async function writeProgram() {
     // Short lines keep stack traces readable.
     const style = { minifyWhitespace: true, lineLimit: 160 };
     const { code } = await transform(toChunkFunction(texts.get(name), facts), style);
-    writeFileSync(join(outdir, name), code);
+    writeFileSync(join(outdir, name), `module.exports=${code}`);
     const entry = Object.keys(entryPoints).find((key) => entryPoints[key] === facts.entryPoint);
     if (entry === undefined) return;
     const start = entry === "main" ? "startProgram" : "startHelper";

@@ -45,6 +45,8 @@ export async function loadDashboardPage(): Promise<ReadonlyMap<string, Uint8Arra
   }
   const files = new Map<string, Uint8Array>();
   for (const name of await readdir(fileOf("./dashboard"))) {
+    // It only tells tools that these files are ES modules.
+    if (name === "package.json") continue;
     files.set(name, await readFile(fileOf(`./dashboard/${name}`)));
   }
   return files;

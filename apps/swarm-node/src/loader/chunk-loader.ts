@@ -14,6 +14,9 @@ type Chunk = (
   importMeta: { readonly url: string },
 ) => Promise<unknown>;
 
+/** Each file is a CommonJS module that exports a chunk. Without this, it is a script. */
+const EXPORT = /^module\.exports=/;
+
 /** A chunk that the cache lacks. */
 interface Uncached {
   readonly name: string;
@@ -52,7 +55,7 @@ export class ChunkLoader {
   readonly load = async (name: string): Promise<unknown> => {
     if (!this.#chunks.has(name)) {
       // A chunk that cannot be read is not remembered, so the next import tries again.
-      const source = readFileSync(join(this.#bundle, name), "utf8");
+      const source = readFileSync(join(this.#bundle, name), "utf8").replace(EXPORT, "");
       this.#chunks.set(name, this.#run(name, source));
     }
     return this.#chunks.get(name);
