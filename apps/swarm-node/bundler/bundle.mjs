@@ -87,6 +87,7 @@ async function writeProgram() {
     platform: "node",
     target: "node20",
     plugins: [{ name: "packages", setup: resolvePackages }],
+    nodePaths: [libraries],
     logLevel: "warning",
   });
   writeFileSync(join(outdir, "package.json"), '{ "type": "commonjs" }\n');
