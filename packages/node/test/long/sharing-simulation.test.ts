@@ -27,7 +27,7 @@ async function prepare(managers: number, workers: number, layerBytes = 2_000_000
 
 const dialerOf = ({ member }: SimulatedHost) => ({
   network: member!.network,
-  gossip: { addressOf: () => undefined, stateOf: () => undefined },
+  gossip: { addressOf: () => undefined, stateOf: () => "alive" as const },
   logger: console,
   managers: () => member!.knownManagers(),
 });
