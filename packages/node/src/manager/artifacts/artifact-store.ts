@@ -71,7 +71,7 @@ export class ArtifactStore implements ArtifactsPort {
     this.own = own;
     this.#replicator = new ArtifactReplicator({ ...options, files, own, others, clock, signal });
     const copy = this.#copy.bind(this);
-    network.serve(PROTOCOLS.blobs.name, createBlobServer({ store, own, copy, platform }));
+    network.serve(PROTOCOLS.blobs.name, createBlobServer({ store, own, copy, platform, logger }));
     network.serve(PROTOCOLS.blobTracker.name, createTracker({ store, own, clock, signal }));
   }
 

@@ -158,20 +158,31 @@ class Download {
   #withCheckedPieces(replica: BlobReplica): BlobReplica {
     const read: BlobReplica["read"] = async (blob, offset, signal) => {
       const pieces = this.#check((await replica.read(blob, offset, signal)).chunks, offset);
+      const reportDamage = (): Promise<void> => this.#reportDamage(replica, signal);
       async function* chunks(): AsyncGenerator<Uint8Array> {
         try {
           yield* pieces;
         } catch (error) {
-          // The manager replaces its file. If the request is lost, its weekly check does.
-          if (error instanceof DamagedPieceError) {
-            replica.verify(blob, signal).catch(() => undefined);
-          }
+          if (error instanceof DamagedPieceError) void reportDamage();
           throw error;
         }
       }
       return { size: this.#parts.blob.size, chunks: chunks() };
     };
     return { ...replica, read };
+  }
+
+  /** The manager then replaces its file. If the request is lost, its weekly check does. */
+  async #reportDamage(replica: BlobReplica, signal: AbortSignal): Promise<void> {
+    const { blob, logger } = this.#parts;
+    const { artifact, digest } = blob;
+    try {
+      await replica.verify({ artifact, digest }, signal);
+    } catch (error) {
+      if (signal.aborted) return;
+      const fields = { digest, nodeId: replica.nodeId, error: messageOf(error) };
+      logger.warn("cannot tell a manager that its copy of a blob is damaged", fields);
+    }
   }
 
   #check(chunks: AsyncIterable<Uint8Array>, offset: number): AsyncGenerator<Uint8Array, void> {

@@ -2,9 +2,8 @@ import { timingSafeEqual } from "node:crypto";
 import { withPeriodicGc } from "@waggle/swarm-agent/internal";
 import { onAbort } from "@waggle/swarm-state/internal";
 import { NodeError } from "../../base/errors.ts";
-import type { Platform } from "../../base/platform.ts";
 import type { ConnectionHandler } from "../../peer/network/node-network.ts";
-import { createResponder } from "../blobs/responder.ts";
+import { createResponder, type ResponderOptions } from "../blobs/responder.ts";
 import { ticketFor } from "./calls.ts";
 import { countBytes } from "./count-bytes.ts";
 import { READERS_PER_WORKER_MAX } from "./limits.ts";
@@ -13,16 +12,15 @@ import type { SharedBlobCache } from "./shared-blob-cache.ts";
 /** Time for which a worker waits for another that does not read. That one can go elsewhere. */
 const READER_IDLE_MS = 30_000;
 
-export interface SharedBlobServerOptions {
+export interface SharedBlobServerOptions extends ResponderOptions {
   readonly cache: Pick<SharedBlobCache, "get">;
-  readonly platform: Pick<Platform, "clock" | "load">;
   readonly onSent: (bytes: number) => void;
 }
 
 /** Serves `shared-blobs/1`: the `read` of `blobs/1`, for workers that have a ticket. */
 export function createSharedBlobServer(options: SharedBlobServerOptions): ConnectionHandler {
-  const { cache, platform, onSent } = options;
-  const respond = createResponder(platform, READER_IDLE_MS);
+  const { cache, onSent } = options;
+  const respond = createResponder(options, READER_IDLE_MS);
   let readers = 0;
   return (connection, peer) =>
     respond(connection, (request, ended) => {

@@ -1,8 +1,9 @@
 import { compressForLink, type CompressionOptions } from "@waggle/client/internal/packing";
 import { oneAtATime } from "@waggle/swarm-state/internal";
-import type { Connection } from "@waggle/transport";
+import { type Connection, isTransportError } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
+import type { Logger } from "../../base/logger.ts";
 import type { Platform } from "../../base/platform.ts";
 import { decodeJson } from "../../peer/json.ts";
 import { BLOB_BUSY_INTERVAL_MS } from "./limits.ts";
@@ -20,12 +21,17 @@ export type BlobHandler = (
   ended: AbortSignal,
 ) => OpenBlob | undefined | Promise<OpenBlob | undefined>;
 
+export interface ResponderOptions {
+  readonly platform: Pick<Platform, "clock" | "load">;
+  readonly logger: Logger;
+}
+
 /**
  * Returns a function that reads the request of a connection, and sends the handler's answer.
  * @param idleMs - Time for which it waits for a dialer that neither sends nor reads.
  */
 export function createResponder(
-  { clock, load }: Pick<Platform, "clock" | "load">,
+  { platform: { clock, load }, logger }: ResponderOptions,
   idleMs: number,
 ): (connection: Connection, handler: BlobHandler) => void {
   // Compress one chunk at a time, to leave the rest of the thread pool to the Raft log.
@@ -64,13 +70,18 @@ export function createResponder(
   }
 
   return (connection, handler) => {
-    respond(connection, handler).catch(() => connection.destroy());
+    respond(connection, handler).catch((error: unknown) => {
+      connection.destroy();
+      // Readers leave at any time. Other failures are this node's own, such as those of its disk.
+      if (!isTransportError(error)) logger.warn("cannot send a blob", { error: messageOf(error) });
+    });
   };
 }
 
 function withKeepalive<T>(connection: Connection, clock: Clock, work: Promise<T>): Promise<T> {
   const later = (): (() => void) =>
     clock.setTimer(BLOB_BUSY_INTERVAL_MS, () => {
+      // If the connection is lost, sending the answer fails too.
       connection.send(encode({ type: "busy" })).catch(() => undefined);
       cancel = later();
     });

@@ -1,16 +1,15 @@
 import type { BlobReference, SwarmStore } from "@waggle/swarm-state";
-import type { Platform } from "../../base/platform.ts";
 import type { ConnectionHandler } from "../../peer/network/node-network.ts";
 import { assertNeeded, limitPerWorker } from "./access.ts";
 import { BLOB_CHUNK_BYTES } from "./limits.ts";
 import type { BlobReplica, StoredDelta } from "./messages.ts";
-import { createResponder } from "./responder.ts";
+import { createResponder, type ResponderOptions } from "./responder.ts";
 import { createTurns } from "./turns.ts";
 
 /** Time for which a manager waits for a node that does not read. The node can continue later. */
 const BLOB_READER_IDLE_MS = 120_000;
 
-export interface BlobServerOptions {
+export interface BlobServerOptions extends ResponderOptions {
   readonly store: Pick<SwarmStore, "view">;
   readonly own: BlobReplica;
   /** Fetches blobs from the manager with this id. */
@@ -19,13 +18,12 @@ export interface BlobServerOptions {
     from: string,
     delta?: StoredDelta,
   ) => Promise<void>;
-  readonly platform: Pick<Platform, "clock" | "load">;
 }
 
 /** Serves `blobs/1`. Without a peer, the connection has the shared key of managers. */
 export function createBlobServer(options: BlobServerOptions): ConnectionHandler {
   const { store, own, copy, platform } = options;
-  const respond = createResponder(platform, BLOB_READER_IDLE_MS);
+  const respond = createResponder(options, BLOB_READER_IDLE_MS);
   const inTurns = createTurns(platform.clock);
   return limitPerWorker((connection, peer) =>
     respond(connection, async (request, ended) => {

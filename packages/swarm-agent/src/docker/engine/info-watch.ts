@@ -1,8 +1,9 @@
 import { runPeriodically } from "@waggle/swarm-state/internal";
+import { textOf } from "../../errors.ts";
 import type { AgentLogger } from "../../events.ts";
 import type { EngineContext } from "./client.ts";
 import { jsonLines } from "./connection.ts";
-import { ignoreOutage } from "./errors.ts";
+import { ignoreOutage, isEngineUnreachable } from "./errors.ts";
 import { type EngineInfo, readEngineInfo } from "./info.ts";
 
 /**
@@ -21,7 +22,7 @@ interface InfoWatchOptions extends EngineContext {
  * reload changes its labels, and users install plugins.
  */
 export function watchInfo(options: InfoWatchOptions, onInfo: (info: EngineInfo) => void): void {
-  const { engine, signal } = options;
+  const { engine, logger, signal } = options;
   const action = "read the Engine's properties";
   const reading = runPeriodically(options, action, INFO_INTERVAL_MS, async () => {
     const info = await readEngineInfo(engine, signal).catch(ignoreOutage);
@@ -32,6 +33,11 @@ export function watchInfo(options: InfoWatchOptions, onInfo: (info: EngineInfo) 
     const events = jsonLines(await engine.stream("GET", "/events", { query, signal }));
     while ((await events.next()).done !== true) reading.wake();
   };
-  // Podman refuses these types. The watch of the containers reports an Engine that is unreachable.
-  follow().catch(() => undefined);
+  follow().catch((error: unknown) => {
+    // The watch of the containers reports an outage.
+    if (signal.aborted || isEngineUnreachable(error)) return;
+    // Podman refuses these types of events.
+    const message = "the Engine does not announce its changes; they show within a minute";
+    logger.info(message, { error: textOf(error) });
+  });
 }
