@@ -3,7 +3,7 @@ import { createRelay } from "@waggle/relay";
 import { readTcpSockets } from "@waggle/swarm-agent/internal";
 import { type Logger, silentLogger } from "../base/logger.ts";
 import type { HostNetworkPort } from "../base/platform.ts";
-import { removeOverlayNetworks } from "../task-networks/overlay/node-networks.ts";
+import { removeOverlayNetworks } from "../task-networks/overlay/open-networks.ts";
 import { createNftablesFences } from "./fences.ts";
 import { httpProbe } from "./http-probe.ts";
 import { readKernelRoutes, readIpv6KernelRoutes } from "./kernel-routes.ts";

@@ -1,11 +1,5 @@
-import { isIP, isIPv6 } from "node:net";
-import {
-  type HostCapabilities,
-  HostNetworkError,
-  isHostNetworkError,
-  type MissingPart,
-} from "@waggle/host-network";
-import type { HostNetwork, HostNetworkOptions } from "@waggle/host-network";
+import { isIPv6 } from "node:net";
+import type { HostNetwork, MissingPart } from "@waggle/host-network";
 import { ExecutorError, type NetworkUpdate } from "@waggle/swarm-agent";
 import type { TaskNetwork, TaskNetworks } from "@waggle/swarm-agent/docker";
 import type { NetworkAddress, NodeCondition, NodeDescription, Task } from "@waggle/swarm-state";
@@ -13,23 +7,19 @@ import { directNetworkOf, localSourcesOf, orTimeout, sleep } from "@waggle/swarm
 import { isLoopback } from "../../base/addresses.ts";
 import type { NodeContext } from "../../base/context.ts";
 import { messageOf } from "../../base/errors.ts";
-import type { Platform } from "../../base/platform.ts";
 import {
   LOOPBACK_NETWORK_MTU,
   NAT_NETWORK_MTU_MAX,
   NETWORK_CHANGES_WAIT_MS,
   TRAFFIC_DRAIN_MS,
 } from "../limits.ts";
-import type { Logger } from "../../base/logger.ts";
 import { NetworkMetrics } from "../network-metrics.ts";
 import type { MetricFamily } from "../../base/metrics-registry.ts";
 import { ChangeQueue } from "./change-queue.ts";
 import { networkConditions } from "./network-conditions.ts";
 import { createNetworkTranslator } from "./network-state.ts";
-import { hasMarker, setMarker } from "./overlay-marker.ts";
-import { fallbackDnsOptions } from "./fallback-dns.ts";
+import { setMarker } from "./overlay-marker.ts";
 import { KnownHostRoutes } from "./host-routes.ts";
-import { storedKeyOptions } from "./stored-key.ts";
 import { ingressRedirectOf, toTaskNetwork } from "./task-network.ts";
 
 export interface NodeNetworksOptions extends Pick<
@@ -53,11 +43,6 @@ export interface NodeNetworksOptions extends Pick<
   readonly finishRequests?: TaskNetworks["leave"];
   /** Whether routes send requests to the task. Default: yes. */
   readonly isRouted?: (task: Task) => boolean;
-}
-
-interface HostContext {
-  readonly platform: Pick<Platform, "hostNetwork">;
-  readonly logger: Logger;
 }
 
 /** What keeps a node from having all features of networks, for `doctor network`. */
@@ -113,116 +98,12 @@ export interface NodeNetworks extends TaskNetworks {
   close(options: { readonly keep: boolean }): Promise<void>;
 }
 
-const ADVERTISES_NAME = "The node advertises a host name: give --advertise-addr an IP address.";
-
-/**
- * Opens the node's overlay networks. If this host does not support overlay networks, `drivers` is
- * empty and the log contains the reason.
- */
-export async function openNodeNetworks(options: NodeNetworksOptions): Promise<NodeNetworks> {
-  const fallbackDns = fallbackDnsOptions(options);
-  const keys = await storedKeyOptions(options);
-  if (options.usesOverlay === false) {
-    await options.platform.disk.remove(fallbackDns.file).catch(() => undefined);
-    if ((await hasMarker(options)) && (await removeOverlayNetworks(options))) {
-      await setMarker(options, false);
-    }
-    return withoutOverlay({ reason: "The node runs with --no-overlay.", isExpected: true });
-  }
-  try {
-    if (isIP(options.address) === 0) throw new HostNetworkError("unsupported", ADVERTISES_NAME);
-    const host = await createCapableHostNetwork(options, {
-      ...keys,
-      underlayAddress: options.localAddress ?? options.address,
-      standIn: fallbackDns,
-      ...(options.dataPathPort !== undefined && { vxlanPort: options.dataPathPort }),
-    });
-    await setMarker(options, true);
-    return new HostNodeNetworks(host, options);
-  } catch (error) {
-    if (!isHostNetworkError(error)) throw error;
-    const reason = error.message;
-    options.logger.info("this node does not support overlay networks", { reason });
-    if (process.platform !== "linux") {
-      return withoutOverlay({ reason: "They need Linux.", isExpected: true });
-    }
-    const missing = error instanceof UnableHostError ? error.missing : undefined;
-    return withoutOverlay({ reason, missing, isExpected: process.getuid?.() !== 0 });
-  }
-}
-
-/**
- * Removes the devices and rules that an earlier process left on this machine. Those of a running
- * node stay.
- * @returns False if it failed. The log then has the reason.
- */
-export async function removeOverlayNetworks(context: HostContext): Promise<boolean> {
-  const { logger } = context;
-  try {
-    // Any address of this host will do, and the advertised one may be gone.
-    const host = await createCapableHostNetwork(context, { underlayAddress: "127.0.0.1" });
-    await host.close({ keep: false });
-    logger.info("removed the overlay networks of an earlier run");
-    return true;
-  } catch (error) {
-    if (isHostNetworkError(error) && error.code === "in-use") return true;
-    const message = "could not remove earlier overlay networks; the next start tries again";
-    logger.warn(message, { error: messageOf(error) });
-    return false;
-  }
-}
-
-/** This host does not support overlay networks. */
-class UnableHostError extends HostNetworkError {
-  readonly missing: MissingPart | undefined;
-
-  constructor({ reason = "", missing }: HostCapabilities) {
-    super("unsupported", reason);
-    this.missing = missing;
-  }
-}
-
-/** @throws HostNetworkError with the reason if this host does not support overlay networks. */
-async function createCapableHostNetwork(
-  { platform, logger }: HostContext,
-  options: HostNetworkOptions,
-): Promise<HostNetwork> {
-  const host = await platform.hostNetwork.open({ ...options, partial: true, logger });
-  if (host.capabilities.overlay) return host;
-  await host.close({ keep: true });
-  throw new UnableHostError(host.capabilities);
-}
-
-function withoutOverlay(noOverlay: NetworkDiagnosis["noOverlay"]): NodeNetworks {
-  return { ...withoutNetworks, diagnose: () => ({ noOverlay, portProblems: [] }) };
-}
-
-const withoutNetworks: Omit<NodeNetworks, "diagnose"> = {
-  drivers: [],
-  update: () => undefined,
-  applied: () => Promise.resolve(),
-  hostChanged: () => undefined,
-  networksAt: () => Promise.resolve([]),
-  gatewayOf: () => undefined,
-  containerStarted: () => Promise.resolve(),
-  useResolvers: () => Promise.resolve(),
-  describeHost: () => ({}),
-  join: (task) =>
-    task.addresses === undefined
-      ? Promise.resolve([])
-      : Promise.reject(
-          new ExecutorError("platform-unsupported", "this node does not support overlay networks"),
-        ),
-  started: () => Promise.resolve(),
-  leave: () => Promise.resolve(),
-  close: () => Promise.resolve(),
-};
-
 const NEW_KEY =
   "waiting until the managers pass on this node's new key for encrypted networks. To keep the key over a reboot, run the" +
   " node with --store-secrets";
 
-class HostNodeNetworks implements NodeNetworks {
+/** The networks of a host that supports them. */
+export class HostNodeNetworks implements NodeNetworks {
   readonly drivers: readonly string[];
   readonly wireGuardKey: string | undefined;
   readonly #host: HostNetwork;

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { createConditions } from "../../../src/base/conditions.ts";
 import { silentLogger as logger } from "../../../src/base/logger.ts";
 import { systemPlatform } from "../../../src/system/platform.ts";
-import { openNodeNetworks } from "../../../src/task-networks/overlay/node-networks.ts";
+import { openNodeNetworks } from "../../../src/task-networks/overlay/open-networks.ts";
 import { WIREGUARD_KEY_FILE } from "../../../src/task-networks/overlay/stored-key.ts";
 
 const addresses = [{ networkId: "private", address: "10.0.0.2" }];
