@@ -51,7 +51,7 @@ async function startService(): Promise<Scenario> {
   return run;
 }
 
-test("nodes that are silent or stopped at first are named, delay nobody, and catch up", async () => {
+test("following logs names unreachable nodes, shows the others, and adds their lines later", async () => {
   const run = await startService();
   run.cutOff(2);
   run.host(3).crash("process");

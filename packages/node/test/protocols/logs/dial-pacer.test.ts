@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { createDialPacer } from "../../../src/protocols/logs/dial-pacer.ts";
 import { systemClock } from "../../../src/system/clock.ts";
 
-test("dials take turns, and those of a client that has left delay nobody", async () => {
+test("dials take turns, and those of a client that has left are skipped", async () => {
   let nowMs = 0;
   const untilTurn = createDialPacer({
     ...systemClock,
