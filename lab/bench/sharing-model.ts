@@ -6,6 +6,8 @@ import { countJoins } from "./workers/notes.ts";
 /** The real size of the layer. Each of its bytes counts many times on the links. */
 const LAYER_BYTES = 2_500_000;
 
+const PROGRESS_INTERVAL_MS = 15_000;
+
 /** Brings an image to many whole nodes in virtual time, over links of 1 Gbit/s. */
 export async function measureSharingModel(options: PartOptions): Promise<Report> {
   const { isQuick, say, agents: workers = isQuick ? 12 : 1_000, megabytes = 500 } = options;
@@ -17,10 +19,10 @@ export async function measureSharingModel(options: PartOptions): Promise<Report>
   }
   const rollout = new Rollout(swarm, await uploadImage(swarm, [LAYER_BYTES]), megabytes * 1e6);
   const { managers, links, term } = rollout;
-  say("the image travels");
+  const showing = setInterval(() => say(describeProgress(rollout)), PROGRESS_INTERVAL_MS);
   await rollout.start();
   const figures = {
-    ms: await rollout.untilRunning(),
+    ms: await rollout.untilRunning().finally(() => clearInterval(showing)),
     managerCopies: rollout.copiesSentBy(managers),
     elections: rollout.term - term,
     longestQueueMs: Math.max(...managers.map(({ ip }) => links.longestQueueMs.get(ip) ?? 0)),
@@ -33,4 +35,11 @@ export async function measureSharingModel(options: PartOptions): Promise<Report>
     rows: [textRow(`simulated: ${megabytes} MB to ${workers} workers`, text)],
     json: { sharingModel: figures },
   };
+}
+
+function describeProgress(rollout: Rollout): string {
+  const { elapsedMs, managers, workers } = rollout;
+  const copies = rollout.copiesSentBy([...managers, ...workers]).toFixed(0);
+  const running = workers.filter(({ tasks }) => tasks.running().length > 0).length;
+  return `after ${seconds(elapsedMs)}: ${copies} copies sent, ${running} tasks run`;
 }
