@@ -151,6 +151,18 @@ test("workers that can store nothing still get the image", async () => {
   expect(await sharedFiles()).toEqual([]);
 });
 
+test("a worker that reaches no other waits for them once, not for each layer", async () => {
+  const { swarm } = await startScenario(1, 8);
+  const image = await uploadImage(swarm, Array(5).fill(300_000));
+  const rollout = new Rollout(swarm, image, 20e6);
+  await rollout.start();
+  await rollout.untilRunning();
+  const late = swarm.addHost();
+  for (const other of rollout.workers) swarm.network.cut(late, other);
+  await swarm.settle(swarm.join(late, "worker"));
+  await rollout.untilRunning([late], rollout.elapsedMs + 12_000);
+});
+
 test("workers that cannot reach each other get the image from the managers", async () => {
   const { run, rollout } = await prepare(1, 6);
   for (const from of rollout.workers) {

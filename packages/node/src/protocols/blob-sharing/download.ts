@@ -4,6 +4,7 @@ import {
   runPeriodically,
   withResolvers,
 } from "@waggle/swarm-state/internal";
+import { isTransportError } from "@waggle/transport";
 import { messageOf } from "../../base/errors.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { readRemoteBlob } from "../blobs/client.ts";
@@ -12,6 +13,7 @@ import type { BlobReplica } from "../blobs/messages.ts";
 import type { TrackedBlob, WorkerSource } from "./calls.ts";
 import { REPORT_INTERVAL_MS, SOURCE_SILENCE_MS } from "./limits.ts";
 import { countBytes } from "./count-bytes.ts";
+import type { Isolation } from "./isolation.ts";
 import { checkPieces, DamagedPieceError, type PieceList } from "./pieces.ts";
 import type { SharedBlobCache, SharedBlobWriter } from "./shared-blob-cache.ts";
 import type { Progress } from "./source-tree.ts";
@@ -19,6 +21,7 @@ import { TrackerClient, type TrackerClientOptions } from "./tracker-client.ts";
 
 export interface DownloadOptions extends TrackerClientOptions {
   readonly cache: Pick<SharedBlobCache, "add">;
+  readonly isolation: Isolation;
   /** The managers' replicas, in the order in which to try them now. */
   readonly managerReplicas: () => Pick<FetchOptions, "holders" | "onFailed">;
 }
@@ -130,11 +133,19 @@ class Download {
     { ticket, ...node }: WorkerSource,
     signal: AbortSignal,
   ): AsyncGenerator<Uint8Array, void> {
-    const { blob } = this.#parts;
+    const { blob, isolation } = this.#parts;
     const offset = this.#offset;
     const server = { ...node, protocol: PROTOCOLS.sharedBlobs.name, silenceMs: SOURCE_SILENCE_MS };
     const request = { digest: blob.digest, offset, ticket };
-    const { chunks } = await readRemoteBlob(this.#parts, server, request, signal);
+    const { chunks } = await readRemoteBlob(this.#parts, server, request, signal).catch(
+      (error: unknown) => {
+        // A dial also counts if the tracker has moved this reader before the timeout.
+        const isUnreachable = isTransportError(error) && !this.#ended.signal.aborted;
+        if (isUnreachable) isolation.recordUnreachable(node.nodeId);
+        throw error;
+      },
+    );
+    isolation.recordAnswer();
     yield* this.#check(chunks, offset);
   }
 
@@ -215,10 +226,11 @@ class Download {
   }
 
   #takeProgress(): Progress {
+    const { isolation, writer } = this.#parts;
     const progress = {
       offset: this.#offset,
       gain: this.#gain,
-      key: this.#parts.writer?.key(),
+      key: isolation.isActive ? undefined : writer?.key(),
       isWaiting: this.#isWaiting,
       failedSourceId: this.#failedSourceId,
     };
@@ -230,7 +242,8 @@ class Download {
   /** Without an answer, a working source stays, and the managers replace a failed one. */
   #follow(answer: WorkerSource | null | undefined): void {
     const current = this.#assignment;
-    const worker = answer === undefined ? (current?.worker ?? null) : answer;
+    const named = answer === undefined ? (current?.worker ?? null) : answer;
+    const worker = this.#parts.isolation.isActive ? null : named;
     if (current !== undefined && current.worker?.nodeId === worker?.nodeId) return;
     this.#assignment = { worker, ended: new AbortController() };
     this.#assigned.resolve(this.#assignment);
