@@ -38,7 +38,7 @@ export async function measureSharing(options: PartOptions): Promise<Report> {
     say,
     agents: workers = isQuick ? 8 : 100,
     megabytes = isQuick ? 1 : 10,
-    megabits = 20,
+    megabits = 8,
   } = options;
   const layer = await packRandomFile(megabytes * 1e6);
   const results: Record<string, Figures> = {};
