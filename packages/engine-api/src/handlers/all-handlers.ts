@@ -97,18 +97,23 @@ export function createSwarmRouter(): Router {
 export function createHandlerFinder(): HandlerFinder {
   // Built for the first request, which a worker may never get.
   let router: Router | undefined;
-  const withoutEngine = createRouter();
-  addHandlersWithoutEngine(withoutEngine);
+  let withoutEngine: Router | undefined;
   return (method, path, ports) => {
     router ??= createSwarmRouter();
     const found = router.find(method, path);
     if (found !== undefined || SWARM_PATH.test(path)) return found;
     const ofEngine: FoundHandler | undefined =
       ports.engine?.() === undefined
-        ? withoutEngine.find(method, path)
+        ? (withoutEngine ??= createRouterWithoutEngine()).find(method, path)
         : { method, path, access: "admin", handler: engineHandler(method, path), params: {} };
     return ofEngine && { ...ofEngine, action: BUILD_PATH.test(path) ? BUILD : USE_ENGINE };
   };
+}
+
+function createRouterWithoutEngine(): Router {
+  const router = createRouter();
+  addHandlersWithoutEngine(router);
+  return router;
 }
 
 /** The handler of a request that the node's Docker Engine answers. */
