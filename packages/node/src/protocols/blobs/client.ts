@@ -1,10 +1,11 @@
 import { decodeBlock } from "@waggle/client/internal/packing";
 import { withPeriodicGc } from "@waggle/swarm-agent/internal";
 import type { BlobReference, ManagerPeer } from "@waggle/swarm-state";
-import { parseAddress } from "@waggle/transport";
-import { NodeError } from "../../base/errors.ts";
+import { parseAddress, TransportError } from "@waggle/transport";
+import { codeOf, NodeError } from "../../base/errors.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import { decodeJson } from "../../peer/json.ts";
+import { DIAL_TIMEOUT_MS } from "../../peer/limits.ts";
 import { dialMoved } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { type ProtocolName, PROTOCOLS } from "../../peer/network/protocols.ts";
@@ -95,7 +96,13 @@ async function sendBlobRequest(
   signal: AbortSignal,
 ): Promise<BlobResponseStream> {
   const addresses = { stored: parseAddress(address), announced: gossip.addressOf(nodeId) };
-  const connection = await dialMoved(network, addresses, protocol, { nodeId, signal });
+  const connection = await dialMoved(network, addresses, protocol, { nodeId, signal }).catch(
+    (cause: unknown) => {
+      if (codeOf(cause) !== "aborted" || signal.aborted) throw cause;
+      const message = `no answer from ${address} within ${DIAL_TIMEOUT_MS / 1_000} s`;
+      throw new TransportError("timeout", message, { cause });
+    },
+  );
   const close = (): void => {
     signal.removeEventListener("abort", close);
     connection.destroy();
