@@ -36,7 +36,11 @@ export async function openNodeNetworks(options: NodeNetworksOptions): Promise<No
   const fallbackDns = fallbackDnsOptions(options);
   const keys = await storedKeyOptions(options);
   if (options.usesOverlay === false) {
-    await options.platform.disk.remove(fallbackDns.file).catch(() => undefined);
+    const { file } = fallbackDns;
+    await options.platform.disk.remove(file).catch((error: unknown) => {
+      const message = "cannot delete the DNS records of earlier overlay networks";
+      options.logger.warn(message, { file, error: messageOf(error) });
+    });
     if ((await hasMarker(options)) && (await removeOverlayNetworks(options))) {
       await setMarker(options, false);
     }
