@@ -65,6 +65,7 @@ export {
   PROMOTABLE_LABEL,
   promotionCandidates,
 } from "./manager-count.ts";
+export { isUnsupportedRelease, OLDEST_RELEASE, UPGRADE_STEP } from "./oldest-release.ts";
 export { type OutageRetryPolicy, retryDuringOutage } from "./outage.ts";
 export { mapLimited } from "./map-limited.ts";
 export { type FirewalldZone, parseZones, sourceContains, zonesFor } from "./firewalld-zones.ts";
