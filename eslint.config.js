@@ -39,7 +39,7 @@ const coreGlobals = [
 
 /** Only files whose every export is public may be exported as a whole. */
 const exportAll = {
-  selector: "ExportAllDeclaration:not([source.value=/^\\.\\x2f(deprecated\\.ts$|types\\x2f)/])",
+  selector: "ExportAllDeclaration:not([source.value=/^\\.\\x2ftypes\\x2f/])",
   message: "Name what you export.",
 };
 const exportDefault = { selector: "ExportDefaultDeclaration", message: "Named exports only." };

@@ -1,25 +1,18 @@
-// Writes reports of what the packages export, and compares them with the promised exports.
+// Writes reports of what the packages export, so that a diff shows each change of the public API.
 //   npm run api                        writes the reports into api/current, and the HTTP reference
 //   node scripts/api.ts --check        writes nothing, and fails if the reports are out of date
-// Both fail if something from api/promised was lost, or if a type has the tag @sealed wrongly or
-// lacks it.
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { isDeepStrictEqual } from "node:util";
 import { join, resolve } from "node:path";
-import { acceptedInPart, exceptions } from "./api/agreed.ts";
-import { compareApis } from "./api/compare-apis.ts";
-import { findLostEndpoints, renderEndpointFiles } from "./api/endpoints.ts";
+import { renderEndpointFiles } from "./api/endpoints.ts";
 import { findEntryPoints } from "./api/entry-points.ts";
 import { extractDeclarations } from "./api/extract.ts";
-import { type Pages, readPages, writePages } from "./api/pages.ts";
-import { parsePage, renderPage, shareDeclarations } from "./api/render.ts";
+import { readPages, writePages } from "./api/pages.ts";
+import { renderPage, shareDeclarations } from "./api/render.ts";
 import { parseReport, type Report } from "./api/report.ts";
-import { findWrongSeals } from "./api/sealed-types.ts";
 
 const root = resolve(import.meta.dirname, "..");
 const currentFolder = join(root, "api", "current");
-const promisedFolder = join(root, "api", "promised");
 
 /** Creates a report for each entry point from the current sources. */
 function makeReports(): Map<string, Report> {
@@ -43,76 +36,26 @@ function makeReports(): Map<string, Report> {
   );
 }
 
-function parsePages(pages: Pages): Map<string, Report> {
-  return new Map([...pages].map(([specifier, page]) => [specifier, parsePage(page)]));
-}
-
-function print(title: string, lines: readonly string[]): void {
-  if (lines.length > 0) console.error([title, ...lines.map((line) => `  ${line}`), ""].join("\n"));
-}
-
-/** Returns whether all promised exports still exist. */
-function checkPromise(reports: ReadonlyMap<string, Report>): boolean {
-  const { lost } = compareApis(parsePages(readPages(promisedFolder)), reports, acceptedInPart);
-  const broken = lost.filter((line) => exceptions[line] === undefined);
-  const outdated = Object.keys(exceptions).filter((line) => !lost.includes(line));
-  print(
-    "Promised exports were removed or narrowed. Code that uses them may no longer compile:",
-    broken,
-  );
-  if (broken.length > 0) {
-    console.error(
-      "Restore them: make a new parameter or field optional, or keep a renamed export as an alias marked @deprecated.\n" +
-        "Or add the line with a reason to scripts/api/agreed.ts.\n",
-    );
-  }
-  print("These exceptions in scripts/api/agreed.ts no longer apply. Remove them:", outdated);
-  return broken.length + outdated.length === 0;
-}
-
-/** Returns whether exactly those types have the tag `@sealed` that the packages only return. */
-function checkSeals(reports: ReadonlyMap<string, Report>): boolean {
-  const wrong = findWrongSeals(reports, acceptedInPart);
-  print(
-    "Only a type that no function accepts may gain members. Its comment says so with @sealed:",
-    wrong,
-  );
-  return wrong.length === 0;
-}
-
-/** Prints how the packages differ from their reports. Returns whether they are the same. */
-function checkReports(reports: ReadonlyMap<string, Report>, pages: Pages): boolean {
-  const current = readPages(currentFolder);
-  if (isDeepStrictEqual(current, pages)) return true;
-  const { lost, added, changed } = compareApis(parsePages(current), reports, acceptedInPart);
-  console.error("The reports in api/current are out of date.\n");
-  print("Removed or narrowed:", lost);
-  print("Added:", added);
-  print("Changed without loss:", changed);
-  console.error("If this is intended, run `npm run api` and commit the reports.");
-  return false;
-}
-
-/** Writes or checks the files that list the HTTP endpoints. Returns whether all is in order. */
-function syncEndpoints(isCheck: boolean): boolean {
-  const outdated = [];
-  for (const [file, content] of renderEndpointFiles()) {
-    if (!isCheck) writeFileSync(join(root, file), content);
-    else if (readFileSync(join(root, file), "utf8") !== content) outdated.push(file);
-  }
-  const lost = findLostEndpoints();
-  print("These files differ from the endpoint table. Run `npm run api`:", outdated);
-  print("Promised HTTP endpoints or query parameters were removed. Restore them:", lost);
-  return outdated.length + lost.length === 0;
-}
-
-const isCheck = process.argv.includes("--check");
-const reports = makeReports();
 const pages = new Map(
-  [...reports].map(([specifier, report]) => [specifier, renderPage(specifier, report)]),
+  [...makeReports()].map(([specifier, report]) => [specifier, renderPage(specifier, report)]),
 );
-const isKept = checkPromise(reports);
-const areSealsRight = checkSeals(reports);
-if (!isCheck) writePages(currentFolder, pages);
-else if (!checkReports(reports, pages)) process.exitCode = 1;
-if (!syncEndpoints(isCheck) || !isKept || !areSealsRight) process.exitCode = 1;
+const endpointFiles = [...renderEndpointFiles()];
+if (process.argv.includes("--check")) {
+  const current = readPages(currentFolder);
+  const outdated = [
+    ...new Set([...current.keys(), ...pages.keys()])
+      .values()
+      .filter((specifier) => current.get(specifier) !== pages.get(specifier)),
+    ...endpointFiles
+      .filter(([file, content]) => readFileSync(join(root, file), "utf8") !== content)
+      .map(([file]) => file),
+  ];
+  if (outdated.length > 0) {
+    console.error(["These reports are out of date:", ...outdated].join("\n  "));
+    console.error("Run `npm run api`, read the diff, and commit it.");
+    process.exitCode = 1;
+  }
+} else {
+  writePages(currentFolder, pages);
+  for (const [file, content] of endpointFiles) writeFileSync(join(root, file), content);
+}

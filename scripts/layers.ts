@@ -25,7 +25,6 @@ const node: Layers = [
   "node.ts",
   "maintenance.ts",
   ["internal.ts", "internal-backups.ts"],
-  "deprecated.ts",
   "host.ts",
   "index.ts",
   "testing",
@@ -91,7 +90,6 @@ const manager: Layers = [
   ["api", "recovery"],
   "manager",
   "internal.ts",
-  "deprecated.ts",
   "index.ts",
 ];
 
@@ -108,7 +106,6 @@ const engineApi: Layers = [
   ["exec", "server"],
   "handlers",
   ["engine-api.ts", "internal.ts"],
-  "deprecated.ts",
   "index.ts",
 ];
 
@@ -136,7 +133,7 @@ const dockerExecutor: Layers = [
   ["container", "volume-access.ts"],
   "attachments",
   "executor.ts",
-  ["abandoned.ts", "deprecated.ts"],
+  "abandoned.ts",
   "index.ts",
 ];
 
@@ -157,7 +154,6 @@ const state: Layers = [
   "core",
   ["object-store", "swarm"],
   ["calls.ts", "internal.ts", "schema.ts", "turns.ts"],
-  "deprecated.ts",
   "index.ts",
 ];
 

@@ -6,7 +6,7 @@ import { setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { promisify } from "node:util";
-import type { FullClient } from "@waggle/client";
+import type { Client } from "@waggle/client";
 import { waitUntil } from "@waggle/local-swarm/testing";
 import { BUNDLE_MEDIA_TYPE } from "@waggle/swarm-state/internal";
 import { missingForHosts } from "@waggle/test-hosts";
@@ -117,7 +117,7 @@ async function packRandomFile(bytes: number): Promise<Buffer> {
 }
 
 /** Resolves to the digest of the bundle. */
-async function uploadBundle({ artifacts }: FullClient, layer: Buffer): Promise<string> {
+async function uploadBundle({ artifacts }: Client, layer: Buffer): Promise<string> {
   const upload = async (bytes: Buffer) => {
     const blob = { digest: digestOf(bytes), size: bytes.length };
     await artifacts.upload({ ...blob, content: Readable.from([bytes]) });

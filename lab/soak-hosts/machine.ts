@@ -1,6 +1,6 @@
 import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { FullClient } from "@waggle/client";
+import type { Client } from "@waggle/client";
 import { foldersInMemory, forgetBoot, type LocalNode } from "@waggle/local-swarm/testing";
 import type { Disk, Host } from "@waggle/test-hosts";
 import type { Run } from "./run.ts";
@@ -68,7 +68,7 @@ export class Machine {
   }
 
   /** Calls the node, within the time limit of the run. */
-  ask<T>(call: (client: FullClient) => Promise<T>): Promise<T> {
+  ask<T>(call: (client: Client) => Promise<T>): Promise<T> {
     return this.#parts.run.limit(call(this.node.client));
   }
 

@@ -1,4 +1,4 @@
-import type { FullClient, NodeJson } from "@waggle/client";
+import type { Client, NodeJson } from "@waggle/client";
 import { HostSwarm, installProgram } from "@waggle/local-swarm/testing";
 import { loadPostgresImage, loadTestImage, mountDisk } from "@waggle/test-hosts";
 import { buildCommit } from "../support/build-commit.ts";
@@ -99,7 +99,7 @@ export class Swarm {
     return running[this.#requests++ % running.length] ?? this.managers[0]!;
   }
 
-  ask<T>(request: (client: FullClient) => Promise<T>): Promise<T> {
+  ask<T>(request: (client: Client) => Promise<T>): Promise<T> {
     return this.nextManager().ask(request);
   }
 

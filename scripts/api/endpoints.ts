@@ -26,13 +26,6 @@ export function renderEndpointFiles(): Map<string, string> {
   ]);
 }
 
-/** Returns the promised endpoints and query parameters that the table no longer has. */
-export function findLostEndpoints(table: Table = endpoints): string[] {
-  const current = new Set(listEndpoints(table));
-  const promised = readFileSync(join(root, "api/promised/endpoints.txt"), "utf8");
-  return promised.split("\n").filter((line) => line !== "" && !current.has(line));
-}
-
 /** Returns one line for each endpoint, and one for each query parameter. */
 function listEndpoints(table: Table): string[] {
   return Object.values(table)

@@ -1,5 +1,5 @@
 import { packageOf } from "./entry-points.ts";
-import { namesWithin, parseReport, type Report } from "./report.ts";
+import { namesWithin, type Report } from "./report.ts";
 
 const FENCE = "```";
 
@@ -15,7 +15,7 @@ export function renderPage(specifier: string, report: Report): string {
 }
 
 /** Returns the code of the module that a report describes. */
-export function codeOf({ exports, declarations, imports, sealed }: Report): string {
+function codeOf({ exports, declarations, imports }: Report): string {
   const isMarked = (name: string): boolean =>
     declarations.get(name)?.startsWith("export ") ?? false;
   const listed = [...exports].filter(
@@ -23,18 +23,13 @@ export function codeOf({ exports, declarations, imports, sealed }: Report): stri
   );
   return [
     [...new Set([...imports.values()].map(({ text }) => text))].sort().join("\n"),
-    ...[...declarations].map(([name, text]) => (sealed.has(name) ? `// @sealed\n${text}` : text)),
+    ...declarations.values(),
     ...listed.map(([outside, inside]) =>
       outside === inside ? `export { ${outside} };` : `export { ${inside} as ${outside} };`,
     ),
   ]
     .filter((text) => text !== "")
     .join("\n\n");
-}
-
-export function parsePage(page: string): Report {
-  const start = page.indexOf(`${FENCE}ts\n`);
-  return parseReport(start < 0 ? "" : page.slice(start + 6, page.lastIndexOf(FENCE)));
 }
 
 /**
@@ -69,9 +64,7 @@ function importCopies(report: Report, siblings: readonly [string, Report][]): Re
   }
   // Declarations that only the copies used are no longer needed.
   const whole = { ...report, declarations, imports };
-  const needed = new Set(
-    [...exported].flatMap((name) => [...namesWithin(whole, name, () => true)]),
-  );
+  const needed = new Set([...exported].flatMap((name) => [...namesWithin(whole, name)]));
   const keepNeeded = <Value>(all: ReadonlyMap<string, Value>): Map<string, Value> =>
     new Map([...all].filter(([name]) => needed.has(name)));
   return { ...whole, declarations: keepNeeded(declarations), imports: keepNeeded(imports) };

@@ -10,11 +10,9 @@ export interface Report {
    */
   readonly declarations: ReadonlyMap<string, string>;
   readonly imports: ReadonlyMap<string, Import>;
-  /** The names of the declarations that have the tag `@sealed`. */
-  readonly sealed: ReadonlySet<string>;
 }
 
-export interface Import {
+interface Import {
   readonly from: string;
   /** Its name in the other module. */
   readonly name: string;
@@ -23,16 +21,12 @@ export interface Import {
 
 const printer = ts.createPrinter({ removeComments: true });
 
-/**
- * Parses TypeScript declarations. Removes comments, notes the tag `@sealed`, and normalises the
- * format.
- */
+/** Parses TypeScript declarations. Removes comments, and normalises the format. */
 export function parseReport(code: string): Report {
   const file = ts.createSourceFile("report.d.ts", code, ts.ScriptTarget.Latest);
   const exports = new Map<string, string>();
   const declarations = new Map<string, string>();
   const imports = new Map<string, Import>();
-  const sealed = new Set<string>();
   for (const statement of file.statements) {
     const text = printer.printNode(ts.EmitHint.Unspecified, statement, file);
     if (ts.isImportDeclaration(statement)) {
@@ -45,16 +39,10 @@ export function parseReport(code: string): Report {
         const before = declarations.get(name);
         declarations.set(name, before === undefined ? text : `${before}\n${text}`);
         if (isExported(statement)) exports.set(name, name);
-        if (isSealed(statement, code)) sealed.add(name);
       }
     }
   }
-  return { exports, declarations, imports, sealed };
-}
-
-function isSealed(statement: ts.Statement, code: string): boolean {
-  const comments = ts.getLeadingCommentRanges(code, statement.pos) ?? [];
-  return comments.some(({ pos, end }) => /@sealed\b/.test(code.slice(pos, end)));
+  return { exports, declarations, imports };
 }
 
 function importedNames({ importClause }: ts.ImportDeclaration): [string, string][] {
@@ -94,17 +82,12 @@ function isExported(statement: ts.Statement): boolean {
 }
 
 /**
- * Returns the name of a declaration and all names that it uses, recursively where `isOpen` returns
- * true. A property with the name of a declaration counts as a use.
+ * Returns the name of a declaration and all names that it uses, recursively. A property with the
+ * name of a declaration counts as a use.
  */
-export function namesWithin(
-  { declarations, imports }: Report,
-  start: string,
-  isOpen: (name: string) => boolean,
-): Set<string> {
+export function namesWithin({ declarations, imports }: Report, start: string): Set<string> {
   const found = new Set([start]);
   for (const name of found) {
-    if (name !== start && !isOpen(name)) continue;
     for (const [word] of (declarations.get(name) ?? "").matchAll(/[\p{L}_$][\p{L}\d_$]*/gu)) {
       if (declarations.has(word) || imports.has(word)) found.add(word);
     }

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { FullClient, ServiceSpecJson, StandbyCopyJson } from "@waggle/client";
+import type { Client, ServiceSpecJson, StandbyCopyJson } from "@waggle/client";
 import { HostSwarm, type Machine, waitUntil } from "@waggle/local-swarm/testing";
 import {
   STANDBY_EVERY_LABEL,
@@ -28,7 +28,7 @@ export const WAIT = { timeoutMs: 1_800_000, pollMs: 250 };
  */
 export class Site {
   readonly swarm: HostSwarm;
-  readonly api: FullClient;
+  readonly api: Client;
   /** For how long the next copies keep points in time. Default: they keep none. */
   keep: string | undefined;
 

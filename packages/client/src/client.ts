@@ -13,7 +13,6 @@ import {
   createNodes,
   createTasks,
   type Files,
-  type FullNetworks,
   type Networks,
   type Nodes,
   type Tasks,
@@ -34,7 +33,7 @@ import type { InfoJson, VersionJson } from "./types/swarm.ts";
 import type { NodeDisksJson } from "./types/disks.ts";
 import { createUsers, type Users } from "./users.ts";
 import { createVariables, type Variables } from "./variables.ts";
-import { createVolumes, type FullVolumes, type VolumeRestores } from "./volumes.ts";
+import { createVolumes, type Volumes } from "./volumes.ts";
 
 /** The API of one node. Most calls need a manager. All of them fail with a {@link ClientError}. */
 export interface Client {
@@ -48,11 +47,14 @@ export interface Client {
   readonly configs: Files;
   readonly networks: Networks;
   readonly users: Users;
-  readonly volumes: FullVolumes;
+  readonly volumes: Volumes;
   readonly artifacts: Artifacts;
   readonly routes: Routes;
   readonly certificates: Certificates;
   readonly alerts: Alerts;
+  readonly variables: Variables;
+  readonly logs: Logs;
+  readonly offsite: OffsiteBackups;
   info(options?: CallOptions): Promise<InfoJson>;
   version(options?: CallOptions): Promise<VersionJson>;
   /** Streams events. The request starts when the first event is read. */
@@ -66,6 +68,19 @@ export interface Client {
    * It runs at most once. Resolves when the streams are connected.
    */
   once(config: OneOffConfigJson, options?: OneOffOptions): Promise<OneOff>;
+  /** Returns the disks of all nodes, or of one node, and what uses their space. */
+  disks(options?: CallOptions & { readonly node?: string | undefined }): Promise<NodeDisksJson[]>;
+  /**
+   * Returns the problems and risks of the swarm, or of one stack, and what the loss of each machine
+   * would cost. A manager also responds without a quorum.
+   */
+  status(options?: CallOptions & { readonly stack?: string | undefined }): Promise<StatusJson>;
+  /**
+   * Reaches a TCP port of a task on any node, also one that is not published. `task` is an id, or a
+   * replica such as `db.1`. Fails with the status 404 if the task does not run, or does not listen
+   * there. Aborting `signal` closes all connections.
+   */
+  forwardPort(task: string, port: number, options?: CallOptions): Promise<PortForward>;
   /** Previews a change without applying it. */
   plan(change: PlanRequestJson, options?: CallOptions): Promise<PlanJson>;
   /**
@@ -81,38 +96,13 @@ export interface Client {
   close(): void;
 }
 
-/**
- * A {@link Client} with the methods added in later releases, which a wrapper need not implement.
- * @sealed
- */
-export interface FullClient extends Client {
-  readonly networks: FullNetworks;
-  readonly volumes: FullVolumes & VolumeRestores;
-  /** Returns the disks of all nodes, or of one node, and what uses their space. */
-  disks(options?: CallOptions & { readonly node?: string | undefined }): Promise<NodeDisksJson[]>;
-  /**
-   * Returns the problems and risks of the swarm, or of one stack, and what the loss of each machine
-   * would cost. A manager also responds without a quorum.
-   */
-  status(options?: CallOptions & { readonly stack?: string | undefined }): Promise<StatusJson>;
-  readonly variables: Variables;
-  readonly logs: Logs;
-  readonly offsite: OffsiteBackups;
-  /**
-   * Reaches a TCP port of a task on any node, also one that is not published. `task` is an id, or a
-   * replica such as `db.1`. Fails with the status 404 if the task does not run, or does not listen
-   * there. Aborting `signal` closes all connections.
-   */
-  forwardPort(task: string, port: number, options?: CallOptions): Promise<PortForward>;
-}
-
 /** Creates a client. It connects with its first call. */
-export function createClient(clientOptions: ClientOptions): FullClient {
+export function createClient(clientOptions: ClientOptions): Client {
   const http = new Connection(clientOptions);
   return createClientFromConnection(http, () => http);
 }
 
-export function createClientFromConnection(http: Connection, sameNode: PinConnection): FullClient {
+export function createClientFromConnection(http: Connection, sameNode: PinConnection): Client {
   return {
     swarm: createSwarm(http),
     nodes: createNodes(http),

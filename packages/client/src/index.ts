@@ -2,7 +2,7 @@
  * A typed client for the API of a Waggle node.
  * @packageDocumentation
  */
-export { type Client, type FullClient, createClient } from "./client.ts";
+export { type Client, createClient } from "./client.ts";
 export { ClientError, type ClientErrorCode, isClientError } from "./errors.ts";
 export type { Artifacts, BlobUpload } from "./artifacts.ts";
 export type { Clock } from "./clock.ts";
@@ -10,15 +10,7 @@ export type { Exec } from "./exec.ts";
 export type { PortForward } from "./forward/port-forward.ts";
 export type { Output } from "./frames.ts";
 export type { JobRunOptions, Jobs, JobWaitOptions } from "./jobs.ts";
-export type {
-  Collection,
-  Files,
-  FullNetworks,
-  Networks,
-  Nodes,
-  Tasks,
-  UsageOptions,
-} from "./objects.ts";
+export type { Collection, Files, Networks, Nodes, Tasks, UsageOptions } from "./objects.ts";
 export type { OneOff, OneOffOptions } from "./one-off/one-off.ts";
 export type {
   CallOptions,
@@ -63,16 +55,14 @@ export type * from "./types/usage.ts";
 export type * from "./types/user.ts";
 export type * from "./types/volume.ts";
 export type {
-  FullVolumes,
+  Volumes,
   VolumeExportOptions,
   VolumeFailoverOptions,
   VolumeImportOptions,
   VolumeRestoreOptions,
-  VolumeRestores,
   VolumeListOptions,
   VolumeMoveOptions,
   VolumeRemoveOptions,
-  Volumes,
   VolumeSnapshotOptions,
   VolumeWaitOptions,
 } from "./volumes.ts";

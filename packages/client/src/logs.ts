@@ -24,7 +24,7 @@ export interface LogSearchOptions extends LogOptions {
   readonly resumed?: boolean | undefined;
 }
 
-/** The logs of current tasks, and the retained logs of removed tasks. @sealed */
+/** The logs of current tasks, and the retained logs of removed tasks. */
 export interface Logs {
   /**
    * Yields the lines in the order of time, and an entry for each node or task that cannot be read.

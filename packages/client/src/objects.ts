@@ -83,10 +83,6 @@ export interface Networks extends Collection<NetworkJson> {
     options?: CallOptions,
   ): Promise<{ readonly Id: string; readonly Warning: string }>;
   remove(name: string, options?: CallOptions): Promise<void>;
-}
-
-/** {@link Networks} with all its methods, as a client has them. @sealed */
-export interface FullNetworks extends Networks {
   /**
    * Replaces the ingress network with a larger one. Routes, published ports and tasks keep working.
    * The default `subnet` is a free one of the address pool.
@@ -158,7 +154,7 @@ export function createFiles(http: Connection, path: "/secrets" | "/configs"): Fi
   };
 }
 
-export function createNetworks(http: Connection): FullNetworks {
+export function createNetworks(http: Connection): Networks {
   const { list, inspect, remove } = commonCalls<NetworkJson>(http, "/networks");
   return {
     list,

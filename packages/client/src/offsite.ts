@@ -3,7 +3,7 @@ import { endpoints } from "./endpoints/table.ts";
 import type { CallOptions } from "./options.ts";
 import type { OffsiteJson, OffsiteRequestJson, OffsiteUpdateJson } from "./types/offsite.ts";
 
-/** The backups that the leader makes in a bucket. Only administrators may change them. @sealed */
+/** The backups that the leader makes in a bucket. Only administrators may change them. */
 export interface OffsiteBackups {
   inspect(options?: CallOptions): Promise<OffsiteJson>;
   /**

@@ -6,7 +6,6 @@ import type { VariableJson, VariableUpdateJson } from "./types/variable.ts";
 /**
  * The values that the managers store for the Compose files of a stack, which need not exist. Only
  * for users who may deploy it.
- * @sealed
  */
 export interface Variables {
   /** Sorted by name. */

@@ -121,11 +121,8 @@ export interface VolumeWaitOptions extends CallOptions {
   readonly onProgress?: ((volume: PinnedVolumeJson) => void) | undefined;
 }
 
-/**
- * The methods for pinned volumes that a wrapper must implement. Methods added in later releases are
- * optional.
- */
-export interface Volumes extends Partial<LaterVolumeMethods> {
+/** The volumes that are pinned to nodes. */
+export interface Volumes {
   list(options?: VolumeListOptions): Promise<PinnedVolumeJson[]>;
   inspect(name: string, options?: CallOptions): Promise<PinnedVolumeJson>;
   /**
@@ -148,9 +145,6 @@ export interface Volumes extends Partial<LaterVolumeMethods> {
   waitForMove(begun: PinnedVolumeJson, options?: VolumeWaitOptions): Promise<PinnedVolumeJson>;
   /** Removes the pin, so that the next task chooses a node. Deletes no data. */
   release(name: string, options?: CallOptions): Promise<void>;
-}
-
-interface LaterVolumeMethods {
   /**
    * Starts a move to the standby copy of the volume, and of those that were copied with it. Their
    * tasks lose all later writes.
@@ -170,10 +164,6 @@ interface LaterVolumeMethods {
    * its tasks still stop.
    */
   remove(name: string, options?: VolumeRemoveOptions): Promise<void>;
-}
-
-/** Methods for listing and restoring earlier states of a volume. @sealed */
-export interface VolumeRestores {
   /**
    * Queries the nodes for the recovery points of a volume, and for its other copies. Managers of
    * earlier releases respond with status 404.
@@ -192,10 +182,7 @@ export interface VolumeRestores {
   ): Promise<PinnedVolumeJson>;
 }
 
-/** {@link Volumes} with all its methods, as a client has them. */
-export interface FullVolumes extends Omit<Volumes, keyof LaterVolumeMethods>, LaterVolumeMethods {}
-
-export function createVolumes(http: Connection): FullVolumes & VolumeRestores {
+export function createVolumes(http: Connection): Volumes {
   return {
     list: ({ all, size, ...options } = {}) =>
       http.call(endpoints.listVolumes, { ...options, query: { all, size } }),

@@ -5,8 +5,6 @@ export {
   isComposeError,
   type Notice,
   type SourceLocation,
-  /** @deprecated Use `SourceLocation`. */
-  type SourceLocation as Place,
 } from "./errors.ts";
 export { type FileSystem, nodeFileSystem } from "./file-system.ts";
 export { findProject, type ProjectOutline } from "./load/find-project.ts";

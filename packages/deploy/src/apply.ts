@@ -15,7 +15,7 @@ import { createWatch, followRevision } from "./follow.ts";
 import type { DeployOptions, RollbackOptions } from "./options.ts";
 import type { PreparedFolders, VolumeSeeder } from "./volumes/volume-seeder.ts";
 
-/** A deployment or a rollback that has succeeded. @sealed */
+/** A deployment or a rollback that has succeeded. */
 export interface DeployResult {
   readonly stack: string;
   readonly plan: StackPlanJson;

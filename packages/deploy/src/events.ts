@@ -10,7 +10,7 @@ import type {
 import type { Notice } from "@waggle/compose";
 import type { FolderVolume, Translation } from "@waggle/compose/stack";
 
-/** A new volume to be seeded with the files of a project folder. @sealed */
+/** A new volume to be seeded with the files of a project folder. */
 export interface VolumeFill {
   readonly folder: FolderVolume;
   readonly node: Pick<VolumeNodeJson, "ID" | "Hostname">;
@@ -18,7 +18,7 @@ export interface VolumeFill {
   readonly bytes: number;
 }
 
-/** What a deployment does with the folders of the project that are volumes. @sealed */
+/** What a deployment does with the folders of the project that are volumes. */
 export interface FolderPlan {
   readonly fills: readonly VolumeFill[];
   readonly leftVolumes: Translation["leftVolumes"];
@@ -28,7 +28,6 @@ export interface FolderPlan {
  * The progress of a deployment, roughly in this order. A `source` is an image or a folder, named
  * after the first service that uses it. Texts can come from other machines, and can contain control
  * characters. Later releases may add types.
- * @sealed
  */
 export type DeployEvent =
   /** The swarm can run the project. `notices` name what will differ from Compose. */

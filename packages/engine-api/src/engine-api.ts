@@ -15,7 +15,7 @@ import {
 } from "./server/server.ts";
 import { createUserServer } from "./server/user-server.ts";
 
-/** The Docker Engine API of one node. @sealed */
+/** The Docker Engine API of one node. */
 export interface EngineApi {
   /** Handles requests on an HTTP server of your own. */
   readonly listener: RequestListener;

@@ -151,4 +151,3 @@ export type {
   WaitingTaskJson,
   WhoAmIJson,
 } from "@waggle/client";
-export * from "./deprecated.ts";

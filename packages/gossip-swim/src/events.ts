@@ -31,7 +31,7 @@ export type MemberEvent =
   /** The member left gracefully. */
   | { readonly type: "leave"; readonly member: Member };
 
-/** Events of the core that are not about other members. @sealed */
+/** Events of the core that are not about other members. */
 export type CoreEvent =
   /** The leave message was broadcast often enough. */
   | { readonly type: "leave-spread" }

@@ -28,11 +28,7 @@ export type {
   UserMessage,
 } from "./codec/wire-messages.ts";
 export type { Effect, StreamId, Timer } from "./core/effects.ts";
-export type {
-  SuspicionRecord,
-  /** @deprecated Use `SuspicionRecord`. */
-  SuspicionRecord as SuspicionStory,
-} from "./core/members/suspicion-history.ts";
+export type { SuspicionRecord } from "./core/members/suspicion-history.ts";
 export type { CodecErrorCode, SwimErrorCode } from "./errors.ts";
 export type { CoreEvent, MemberEvent, SuspicionReason } from "./events.ts";
 export type { SwimHooks } from "./hooks.ts";

@@ -5,7 +5,7 @@ import type { Effect, StreamId, Timer } from "./core/effects.ts";
 import type { SuspicionRecord } from "./core/members/suspicion-history.ts";
 import type { Member, MemberState } from "./member.ts";
 
-/** Counters since the start, and current sizes. @sealed */
+/** Counters since the start, and current sizes. */
 export interface SwimCounts {
   /** Packets, messages and parts of messages that could not be decoded. */
   readonly malformed: number;
@@ -39,7 +39,6 @@ export interface BroadcastOptions {
  * SWIM membership without I/O. Each input carries the current time of a monotonic clock in
  * milliseconds. After each input, the driver calls {@link SwimCore.drain} and executes the effects.
  * Inputs never throw because of data from other nodes.
- * @sealed
  */
 export interface SwimCore {
   readonly name: string;

@@ -16,28 +16,14 @@ export type {
   ServiceAddress,
 } from "./types.ts";
 export type { HostNetwork, HostNetworkProblem, NetworkBridge } from "./host-network.ts";
-export type {
-  HostNetworkLogger,
-  HostNetworkOptions,
-  FallbackDnsOptions,
-  /** @deprecated Use `FallbackDnsOptions`. */
-  FallbackDnsOptions as NameStandInOptions,
-} from "./options.ts";
+export type { HostNetworkLogger, HostNetworkOptions, FallbackDnsOptions } from "./options.ts";
 export type { HostNetworkClock } from "./clock.ts";
 export type { HostCapabilities, MissingPart } from "./capabilities.ts";
 export type { HostSystem, ProgramResult, RunningProgram } from "./system.ts";
 export { HostNetworkError, type HostNetworkErrorCode, isHostNetworkError } from "./errors.ts";
 export { isDnsName, isIpAddress } from "./core/check-values.ts";
 export { createHostNetwork } from "./driver/create-host-network.ts";
-export {
-  startFallbackDns,
-  /** @deprecated Use `startFallbackDns`. */
-  startFallbackDns as startNameStandIn,
-} from "./dns/fallback-server.ts";
-export {
-  runFallbackDns,
-  /** @deprecated Use `runFallbackDns`. */
-  runFallbackDns as runNameStandIn,
-} from "./dns/fallback-program.ts";
+export { startFallbackDns } from "./dns/fallback-server.ts";
+export { runFallbackDns } from "./dns/fallback-program.ts";
 export { VXLAN_PORT_DEFAULT, WIREGUARD_PORT_DEFAULT } from "./limits.ts";
 export type { MemberNamespace } from "./types.ts";

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { openSync, closeSync, readFileSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { type FullClient, createClient } from "@waggle/client";
+import { type Client, createClient } from "@waggle/client";
 import { waitFor } from "@waggle/client/internal";
 import { NodeError } from "@waggle/node/host";
 import { messageOf } from "@waggle/node/internal";
@@ -38,7 +38,7 @@ export class LocalNode {
   readonly dataDirectory: string;
   readonly socketPath: string;
   readonly logFile: string;
-  readonly client: FullClient;
+  readonly client: Client;
   readonly #options: LocalNodeOptions;
   #process: ChildProcess | undefined;
 

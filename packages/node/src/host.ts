@@ -24,4 +24,3 @@ export {
 } from "./system/find-engine.ts";
 export { SYSTEM_DATA_DIRECTORY, sharedSocketOf } from "./system/shared-socket.ts";
 export { isServed } from "./system/socket-path.ts";
-export * from "./deprecated.ts";

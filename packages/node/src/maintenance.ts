@@ -7,18 +7,12 @@ export { assertCanListen } from "./peer/network/cannot-listen.ts";
 export {
   DEFAULT_PORT,
   parseAddressOption,
-  /** @deprecated Use `parseAddressOption`. */
-  parseAddressOption as readTypedAddress,
   resolveListenAddress,
 } from "./peer/network/address-option.ts";
 export { runProgram } from "./protocols/doctor/run-program.ts";
 export { probeManager, type ManagerProbe } from "./system/probe-manager.ts";
 export { CLOCK_DIFFERENCE_MS_MAX, DOCTOR_ANSWER_MS } from "./protocols/limits.ts";
-export {
-  removeLeftoverNetworks,
-  /** @deprecated Use `removeLeftoverNetworks`. */
-  removeLeftoverNetworks as removeLeftNetworks,
-} from "./system/host-network.ts";
+export { removeLeftoverNetworks } from "./system/host-network.ts";
 export { systemNetwork } from "./system/network.ts";
 export { describeLostAddress } from "./membership/address/problems.ts";
 export { isLost, readAddressRecord } from "./peer/network/address-record.ts";

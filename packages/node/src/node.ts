@@ -17,7 +17,7 @@ export interface NodeOptions
   readonly isDirectoryLocked?: boolean;
 }
 
-/** A running node with its API. @sealed */
+/** A running node with its API. */
 export interface RunningNode {
   /** For `docker -H unix://…` and `@waggle/client`. */
   readonly socketPath: string;

@@ -17,7 +17,7 @@ export interface InitialState {
   readonly entries: readonly Entry[];
 }
 
-/** The progress of a peer, as the leader knows it. @sealed */
+/** The progress of a peer, as the leader knows it. */
 export interface PeerStatus {
   readonly id: NodeId;
   /** The last entry that is known to be durable on the peer. */
@@ -50,7 +50,7 @@ export interface InflightLimits {
   readonly bytes: number;
 }
 
-/** A copy of the state, for logs and metrics. @sealed */
+/** A copy of the state, for logs and metrics. */
 export interface RaftStatus {
   readonly id: NodeId;
   readonly role: Role;
@@ -82,7 +82,6 @@ export interface RaftStatus {
 /**
  * One member of a Raft group, without clock, disk or network. All methods are synchronous;
  * {@link RaftCore.ready} returns the effects as plain data.
- * @sealed
  */
 export interface RaftCore {
   readonly id: NodeId;

@@ -9,14 +9,14 @@ import type { StorageRequest } from "./storage-messages.ts";
  */
 export type Role = "follower" | "pre-candidate" | "candidate" | "leader";
 
-/** State that need not be stored; for drivers and users to observe. @sealed */
+/** State that need not be stored; for drivers and users to observe. */
 export interface SoftState {
   /** The leader of the current term; 0 when it is unknown. */
   readonly leader: NodeId;
   readonly role: Role;
 }
 
-/** A confirmed linearizable read: serve it once `index` is applied. @sealed */
+/** A confirmed linearizable read: serve it once `index` is applied. */
 export interface ReadState {
   readonly index: LogIndex;
   /** The bytes passed to `readIndex`. */
@@ -37,7 +37,6 @@ export interface ReadState {
  * With `asyncStorageWrites`: send `messages`, and pass each request in `storage` to its thread.
  * There is no `advance()`, and `messagesAfterPersist` is empty; `storage` contains everything to
  * write and apply.
- * @sealed
  */
 export interface Ready {
   /** Undefined when neither leader nor role changed. May be handled at any time. */

@@ -6,7 +6,6 @@ import type { AppendResponse, Message, VoteResponse } from "./messages.ts";
  * This node → {@link APPEND_THREAD}: make everything durable, in one write where possible, then
  * deliver `responses` in order. Handle requests one after the other and lose none. A request
  * without responses needs no sync.
- * @sealed
  */
 export interface StorageAppend {
   readonly type: "storage-append";
@@ -45,7 +44,6 @@ export interface StorageAppendResponse {
 /**
  * This node → {@link APPLY_THREAD}: apply the entries in order, then deliver `responses`. No sync
  * needed.
- * @sealed
  */
 export interface StorageApply {
   readonly type: "storage-apply";

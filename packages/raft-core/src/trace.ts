@@ -33,7 +33,7 @@ interface SnapshotTaken extends LogEnd {
   readonly term: Term;
 }
 
-/** The core was created. Follows the first `members` and `role` events. @sealed */
+/** The core was created. Follows the first `members` and `role` events. */
 export interface StartedTrace extends LogEnd {
   readonly type: "started";
   readonly voters: readonly NodeId[];
@@ -58,7 +58,7 @@ export type VoteRefusal =
   | "priority"
   | "earlier-term";
 
-/** Events of roles, elections and terms. @sealed */
+/** Events of roles, elections and terms. */
 export type ElectionTrace =
   | {
       readonly type: "role";
@@ -132,14 +132,14 @@ export type ElectionTrace =
       readonly outcome: "campaigns" | "ignored";
     };
 
-/** Why a membership change cannot be proposed now. @sealed */
+/** Why a membership change cannot be proposed now. */
 export type ChangeObstacle =
   | { readonly kind: "unapplied"; readonly index: LogIndex; readonly applied: LogIndex }
   | { readonly kind: "joint" }
   | { readonly kind: "not-joint" }
   | { readonly kind: "unsupported"; readonly reason: UnsupportedChange };
 
-/** Events of proposals and membership changes. @sealed */
+/** Events of proposals and membership changes. */
 export type ProposalTrace =
   | {
       readonly type: "proposal-dropped";
@@ -168,7 +168,7 @@ export type ProposalTrace =
   | { readonly type: "members"; readonly confState: ConfState }
   | { readonly type: "commit"; readonly index: LogIndex; readonly term: Term };
 
-/** Events of the leader and its peers. `peer` is a copy from the time of the event. @sealed */
+/** Events of the leader and its peers. `peer` is a copy from the time of the event. */
 export type ReplicationTrace =
   | { readonly type: "unknown-peer"; readonly from: NodeId }
   /** A response from a node that is not a member was ignored. */
@@ -204,7 +204,7 @@ export type ReplicationTrace =
       readonly term: Term;
     };
 
-/** Events of this node's log. @sealed */
+/** Events of this node's log. */
 export type LogTrace =
   /** `ownTerm` is this node's term at `index`; 0 when there is no such entry. */
   | ({
@@ -258,7 +258,7 @@ export type LogTrace =
       readonly restored: boolean;
     };
 
-/** Events of leadership transfers, forgotten leaders and reads. @sealed */
+/** Events of leadership transfers, forgotten leaders and reads. */
 export type LeadershipTrace =
   | {
       readonly type: "transfer";
@@ -292,7 +292,7 @@ export type LeadershipTrace =
       readonly reason: "read-limit" | "not-a-member";
     };
 
-/** An event inside the core, for logs and tests. Nothing depends on it. @sealed */
+/** An event inside the core, for logs and tests. Nothing depends on it. */
 export type RaftTrace =
   | StartedTrace
   | ElectionTrace

@@ -70,7 +70,7 @@ export const channels: {
   "waggle:raft:snapshot": channel("waggle:raft:snapshot"),
 };
 
-/** A snapshot transfer in progress. @sealed */
+/** A snapshot transfer in progress. */
 export interface SnapshotTransfer {
   readonly direction: "sending" | "receiving";
   readonly peer: NodeId;

@@ -2,7 +2,7 @@ import type { ConfChange, ConfState, LogIndex, NodeId, Role, Term } from "@waggl
 import { notify } from "./guards/observers.ts";
 import type { StateDifference } from "./state-machine.ts";
 
-/** Events of a node. @sealed */
+/** Events of a node. */
 export type RaftNodeEvent =
   /**
    * This node's role or the known leader changed, or that leader was elected again. `leader` is

@@ -30,8 +30,6 @@ export {
   DIAL_TIMEOUT_MS,
   DISK_STALL_MS_DEFAULT,
   REMOVAL_GRACE_ELECTION_TIMEOUTS,
-  /** @deprecated Use `REMOVAL_GRACE_ELECTION_TIMEOUTS`. */
-  REMOVAL_GRACE_ELECTION_TIMEOUTS as FAREWELL_ELECTIONS,
   INBOUND_BYTES_MAX_DEFAULT,
   INBOUND_CONNECTIONS_MAX,
   LEADER_TIMEOUT_MS_DEFAULT,
@@ -52,8 +50,6 @@ export {
   STOP_STORE_MS,
   STOP_TRANSFER_MS,
   WRITE_BATCH_BYTES_MAX_LIMIT,
-  /** @deprecated Use `WRITE_BATCH_BYTES_MAX_LIMIT`. */
-  WRITE_BATCH_BYTES_MAX_LIMIT as TURN_BYTES_MAX_LIMIT,
 } from "./limits.ts";
 export type {
   RaftCoreSettings,
@@ -82,11 +78,7 @@ export type {
   StateHash,
   StateMachine,
 } from "./state-machine.ts";
-export type {
-  ProposalResult,
-  /** @deprecated Use `ProposalResult`. */
-  ProposalResult as Applied,
-} from "./replica/proposals/proposals.ts";
+export type { ProposalResult } from "./replica/proposals/proposals.ts";
 export type {
   CallOptions,
   LeaderWork,
@@ -100,8 +92,6 @@ export type {
   StopTask,
   StorageStatus,
   LeadershipTerm,
-  /** @deprecated Use `LeadershipTerm`. */
-  LeadershipTerm as Tenure,
 } from "./node.ts";
 export type { ElectionSettings } from "./options.ts";
 export type { RaftNodeEvent, RaftNodeListener } from "./events.ts";

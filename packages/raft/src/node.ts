@@ -31,7 +31,7 @@ export interface ReadOptions extends CallOptions {
   readonly timeoutMs?: number;
 }
 
-/** Writes that the disk has not completed. @sealed */
+/** Writes that the disk has not completed. */
 export interface StorageStatus {
   /** Number of writes that are not durable. */
   readonly pendingRequests: number;
@@ -43,7 +43,7 @@ export interface StorageStatus {
   readonly isStalled: boolean;
 }
 
-/** A copy of a node's state, for users and metrics. @sealed */
+/** A copy of a node's state, for users and metrics. */
 export interface RaftNodeStatus {
   readonly id: NodeId;
   /** The group's random ID, the same on all members. Undefined until a quorum has agreed on it. */
@@ -89,7 +89,7 @@ export interface RaftNodeStatus {
  */
 export type ProposalOutcome = "applied" | "lost" | "forgotten";
 
-/** A member's position, and the age of its information. @sealed */
+/** A member's position, and the age of its information. */
 export interface StaleRead {
   /** Index of the last applied entry. */
   readonly index: number;
@@ -101,7 +101,7 @@ export interface StaleRead {
   readonly leaderHeardMs: number | undefined;
 }
 
-/** One period during which this node is the leader. @sealed */
+/** One period during which this node is the leader. */
 export interface LeadershipTerm {
   /**
    * Aborts when the node learns that it is no longer the leader, or begins to stop. A node that is
@@ -118,7 +118,7 @@ export interface LeadershipTerm {
 /** Work that only the leader may do. */
 export type LeaderWork = (tenure: LeadershipTerm) => unknown;
 
-/** What a task of {@link RaftNode.beforeStop} can still do. @sealed */
+/** What a task of {@link RaftNode.beforeStop} can still do. */
 export interface StopContext {
   /** Like {@link RaftNode.submit}, which already rejects with `stopped`. */
   readonly submit: (data: Uint8Array) => Promise<ProposalResult>;
@@ -130,7 +130,6 @@ export type StopTask = (context: StopContext) => unknown;
 /**
  * A running member of a Raft group. `R` is the result of its state machine. All methods reject with
  * RaftNodeError.
- * @sealed
  */
 export interface RaftNode<R = unknown> extends AsyncDisposable {
   readonly id: NodeId;

@@ -343,7 +343,7 @@ export function checkInteger(name: string, value: number, minimum: number, maxim
   throw invalidArgument(`${name} must be an integer: ${range}`);
 }
 
-/** Election settings of a node. They should be the same on all members. @sealed */
+/** Election settings of a node. They should be the same on all members. */
 export interface ElectionSettings {
   readonly tickMs: number;
   readonly electionTicks: number;

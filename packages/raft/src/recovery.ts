@@ -95,7 +95,7 @@ export interface RestoreGroupOptions<R = unknown> extends NewGroupOptions<R> {
   readonly last: LogPosition;
 }
 
-/** What {@link recoverGroup} found and wrote. @sealed */
+/** What {@link recoverGroup} found and wrote. */
 export interface RecoveryReport {
   /**
    * The last entry of the old log. Recover from the survivor with the highest term here, then the

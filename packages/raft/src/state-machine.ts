@@ -76,7 +76,7 @@ export interface StateFormats {
   readonly required: number;
 }
 
-/** The newest format that a member's state machine can apply. @sealed */
+/** The newest format that a member's state machine can apply. */
 export interface MemberFormat {
   readonly id: NodeId;
   /** As last seen by any member. Undefined if it is not known. */
@@ -91,7 +91,7 @@ export interface StateHash {
   readonly hash: string;
 }
 
-/** A state divergence: members have different states after applying the same entries. @sealed */
+/** A state divergence: members have different states after applying the same entries. */
 export interface StateDifference {
   /** The index at which it was found. It may have begun earlier. */
   readonly index: number;
@@ -101,7 +101,7 @@ export interface StateDifference {
   readonly hasMajority: boolean;
 }
 
-/** The result of the leader's comparison of state hashes. @sealed */
+/** The result of the leader's comparison of state hashes. */
 export interface StateCheckStatus {
   /** The last index at which all members, and at least two, had the same hash. */
   readonly agreedIndex: number | undefined;

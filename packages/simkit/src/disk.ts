@@ -8,7 +8,6 @@ import type { Random } from "./prng.ts";
  * bytes (what readers see). After a crash, the live bytes are the durable ones and, depending on
  * the fault plan, a part of the unsynced data. Synced bytes are never lost, unless they were
  * overwritten or truncated. Creations, deletions and renames are durable immediately.
- * @sealed
  */
 export interface SimulatedDisk {
   /** Names of existing files, sorted. */

@@ -3,7 +3,6 @@ import type { Random } from "./prng.ts";
 /**
  * The faults of one run as a plain object. It is derived from a seed, printed with a failure, and
  * can be written by hand.
- * @sealed
  */
 export interface FaultPlan {
   readonly network: NetworkFaults;
@@ -54,7 +53,7 @@ export interface DiskFaults {
   readonly tear: number;
 }
 
-/** Process faults. The caller creates them. @sealed */
+/** Process faults. The caller creates them. */
 export interface ProcessFaults {
   /** Mean time between crashes in milliseconds; 0 for none. */
   readonly crashEveryMs: number;

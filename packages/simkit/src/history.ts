@@ -1,10 +1,7 @@
 import { assert } from "./internal/assert.ts";
 import { historyLinesMaxDefault } from "./limits.ts";
 
-/**
- * The events of a run as lines of text. Two runs with the same seed must give the same lines.
- * @sealed
- */
+/** The events of a run as lines of text. Two runs with the same seed must give the same lines. */
 export interface History {
   /** Adds a line with time, source and event. Times have three decimals. */
   record(timeMs: number, who: string, what: string): void;

@@ -15,12 +15,7 @@ export {
   historyLinesMaxDefault,
   linearizationStatesMaxDefault,
 } from "./limits.ts";
-export {
-  checkLinearizable,
-  type LinearizabilityResult,
-  /** @deprecated Use `LinearizabilityResult`. */
-  type LinearizabilityResult as Verdict,
-} from "./linearizability/check.ts";
+export { checkLinearizable, type LinearizabilityResult } from "./linearizability/check.ts";
 export { mapModel, registerModel, versionedStoreModel } from "./linearizability/models.ts";
 export { createPacketSimulator } from "./packet-simulator.ts";
 export { createRandom, type Random } from "./prng.ts";

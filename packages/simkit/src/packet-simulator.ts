@@ -3,7 +3,7 @@ import { noNetworkFaults, type NetworkFaults } from "./fault-plan.ts";
 import type { Random } from "./prng.ts";
 import type { Scheduler } from "./scheduler.ts";
 
-/** Number of packets by result since the start. @sealed */
+/** Number of packets by result since the start. */
 export interface PacketCounts {
   readonly sent: number;
   readonly delivered: number;
@@ -16,7 +16,7 @@ export interface PacketCounts {
   readonly unreachable: number;
 }
 
-/** A network of named nodes. It does not interpret packets. @sealed */
+/** A network of named nodes. It does not interpret packets. */
 export interface PacketSimulator<P> {
   /**
    * Registers the receiver of a node; replaces an earlier one. Returns a function that detaches it.

@@ -6,13 +6,13 @@ export type SeedOutcome =
   | { readonly ok: true; readonly events: number }
   | { readonly ok: false; readonly violation: string };
 
-/** A failed seed and the reason. @sealed */
+/** A failed seed and the reason. */
 export interface SeedFailure {
   readonly seed: number;
   readonly violation: string;
 }
 
-/** Result of a series of runs. @sealed */
+/** Result of a series of runs. */
 export interface RunSummary {
   readonly name: string;
   /** Number of runs. */

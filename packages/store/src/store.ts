@@ -1,7 +1,7 @@
 import type { RaftNode } from "@waggle/raft";
 import type { Kinds, ObjectStore } from "@waggle/swarm-state/store";
 
-/** A member of the group. @sealed */
+/** A member of the group. */
 export interface MemberInfo {
   /** Its `name`, or its id as text while this member has not learned the name. */
   readonly name: string;
@@ -21,7 +21,7 @@ export interface SetMembersOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A running member: an object store, and the methods for its group. @sealed */
+/** A running member: an object store, and the methods for its group. */
 export interface Store<K extends Kinds> extends ObjectStore<K>, AsyncDisposable {
   /** The Raft node, for its status and backups. */
   readonly raft: RaftNode;

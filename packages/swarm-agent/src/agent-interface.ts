@@ -40,10 +40,7 @@ export interface AttachedClient {
   readonly signal: AbortSignal;
 }
 
-/**
- * The agent of a node: keeps a session with a manager and runs the tasks that it assigns.
- * @sealed
- */
+/** The agent of a node: keeps a session with a manager and runs the tasks that it assigns. */
 export interface Agent {
   /**
    * Continues recorded tasks and starts to connect to the managers. Resolves without waiting for a

@@ -1,16 +1,13 @@
 import type { ManagerPeer, TaskStatus } from "@waggle/swarm-state";
 
-/** A manager accepted the session. @sealed */
+/** A manager accepted the session. */
 export interface SessionOpenedEvent {
   readonly type: "session:opened";
   readonly manager: ManagerPeer;
   readonly sessionId: string;
 }
 
-/**
- * A session ended, or could not be opened. The agent connects to another manager by itself.
- * @sealed
- */
+/** A session ended, or could not be opened. The agent connects to another manager by itself. */
 export interface SessionLostEvent {
   readonly type: "session:lost";
   readonly manager: ManagerPeer;
@@ -22,7 +19,6 @@ export interface SessionLostEvent {
 /**
  * A manager refused the session. `fatal`: the node is unknown or was removed. The agent then stops
  * its tasks, and retries only at the longest interval.
- * @sealed
  */
 export interface SessionRefusedEvent {
   readonly type: "session:refused";
@@ -36,27 +32,27 @@ export interface RestartRecordedEvent {
   readonly type: "restart:recorded";
 }
 
-/** The list of known managers changed. @sealed */
+/** The list of known managers changed. */
 export interface ManagersChangedEvent {
   readonly type: "managers:changed";
   readonly managers: readonly ManagerPeer[];
 }
 
-/** The agent is isolated: it has not heard from a manager with a quorum for ten seconds. @sealed */
+/** The agent is isolated: it has not heard from a manager with a quorum for ten seconds. */
 export interface ManagersLostEvent {
   readonly type: "managers:lost";
   /** The time of the last contact, in Unix milliseconds. */
   readonly sinceMs: number;
 }
 
-/** The agent is no longer isolated. @sealed */
+/** The agent is no longer isolated. */
 export interface ManagersReturnedEvent {
   readonly type: "managers:returned";
   /** The `sinceMs` of the preceding `managers:lost` event. */
   readonly sinceMs: number;
 }
 
-/** The state, message or error of a task changed. @sealed */
+/** The state, message or error of a task changed. */
 export interface TaskStatusEvent {
   readonly type: "task:status";
   readonly taskId: string;
@@ -66,7 +62,6 @@ export interface TaskStatusEvent {
 /**
  * A task whose state is still `running` must get no traffic, because it is ending. `isServing`: it
  * continues after all.
- * @sealed
  */
 export interface TaskServingEvent {
   readonly type: "task:serving";
@@ -74,7 +69,7 @@ export interface TaskServingEvent {
   readonly isServing: boolean;
 }
 
-/** The task and all of its data were removed from the node. @sealed */
+/** The task and all of its data were removed from the node. */
 export interface TaskRemovedEvent {
   readonly type: "task:removed";
   readonly taskId: string;

@@ -26,7 +26,7 @@ import { formatTime } from "./x509/time.ts";
 
 export type { Authority };
 
-/** The public details of a certificate authority (CA). @sealed */
+/** The public details of a certificate authority (CA). */
 export interface AuthorityDetails {
   /** The name of the authority in DER. It is the issuer in the certificates that it signs. */
   readonly subject: Uint8Array;

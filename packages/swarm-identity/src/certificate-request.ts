@@ -18,7 +18,7 @@ import { exportKey, parsePrivateKey } from "./x509/private-key.ts";
 import { algorithmOf, signStructure } from "./x509/signer.ts";
 import { sha256 } from "./x509/certificate.ts";
 
-/** A certificate signing request (CSR), and its private key. @sealed */
+/** A certificate signing request (CSR), and its private key. */
 export interface CertificateRequest {
   /** The request as PEM (PKCS#10), for the authority. */
   readonly request: string;
@@ -26,7 +26,7 @@ export interface CertificateRequest {
   readonly key: string;
 }
 
-/** The public key from a certificate signing request, which is all that the CA uses. @sealed */
+/** The public key from a certificate signing request, which is all that the CA uses. */
 export interface RequestedKey {
   /** The public key in DER (SPKI). */
   readonly publicKey: Uint8Array;

@@ -5,7 +5,7 @@ import { createCertifiedKey, parseLeaf } from "./x509/certificate.ts";
 import { AUTHORITY_EXTENSIONS, serverExtensions } from "./x509/extensions.ts";
 import { encodeName } from "./x509/name.ts";
 
-/** The details of a web server certificate. @sealed */
+/** The details of a web server certificate. */
 export interface HostCertificate {
   /** The common name of its issuer, or else its organization. */
   readonly issuerName: string;

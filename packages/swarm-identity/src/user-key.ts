@@ -5,7 +5,7 @@ import { createCertifiedKey, sha256 } from "./x509/certificate.ts";
 import { nodeExtensions } from "./x509/extensions.ts";
 import { encodeName } from "./x509/name.ts";
 
-/** A certificate and its private key, both as PEM. @sealed */
+/** A certificate and its private key, both as PEM. */
 export interface CertifiedKey {
   readonly certificate: string;
   readonly key: string;

@@ -43,7 +43,7 @@ const CODES: readonly ControlErrorCode[] = [
   "unknown-outcome",
 ];
 
-/** A {@link ControlError} as plain data, for sending it to another manager. @sealed */
+/** A {@link ControlError} as plain data, for sending it to another manager. */
 export interface ControlErrorData {
   readonly name: "ControlError";
   readonly code: ControlErrorCode;

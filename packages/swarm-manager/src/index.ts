@@ -3,18 +3,16 @@
  * dispatcher that serves agents, and the detection of failed nodes.
  * @packageDocumentation
  */
-import type { ChangedIds } from "./planner/planner.ts";
 
-export type { ControlApi, FullControlApi } from "./api/control-api.ts";
+export type { ControlApi } from "./api/control-api.ts";
 export type {
   AttachmentRequest,
-  FullServiceView,
+  ServiceView,
   ManagerView,
   NodeView,
   ReadOptions,
   Rebalance,
   ObjectName,
-  ServiceView,
   NetworkSelection,
   NodeSelection,
   ObjectSelection,
@@ -39,8 +37,6 @@ export type {
   Planner,
   Reason,
   ScheduledRecheck,
-  /** @deprecated Use `ScheduledRecheck`. */
-  ScheduledRecheck as Wake,
 } from "./planner/planner.ts";
 export {
   createPlannerLoop,
@@ -82,12 +78,7 @@ export type {
   RootAndKey,
   SignedCertificate,
 } from "./ports/crypto.ts";
-export type {
-  CertificateRequester,
-  /** @deprecated Use `CertificateRequester`. */
-  CertificateRequester as Applicant,
-  NodeChain,
-} from "./authority/issue.ts";
+export type { CertificateRequester, NodeChain } from "./authority/issue.ts";
 export { type ProvenKey } from "./authority/node-key.ts";
 export type { RootRequest } from "./authority/root-rotation.ts";
 export type { Joiner, JoinService } from "./membership/join-service.ts";
@@ -146,45 +137,23 @@ export type {
   SessionOpened,
   SessionsAnnounced,
 } from "./dispatcher/leader-port.ts";
-export {
-  createLeaderService,
-  /** @deprecated Use `createLeaderService`. */
-  createLeaderService as createLeaderDesk,
-} from "./dispatcher/leader-service.ts";
-export type {
-  LeaderServiceOptions,
-  /** @deprecated Use `LeaderServiceOptions`. */
-  LeaderServiceOptions as LeaderDeskOptions,
-  SessionObserver,
-} from "./dispatcher/leader-service.ts";
+export { createLeaderService } from "./dispatcher/leader-service.ts";
+export type { LeaderServiceOptions, SessionObserver } from "./dispatcher/leader-service.ts";
 export { createRemoteLeader, dispatchLeaderCall, LEADER_CALLS } from "./dispatcher/leader-calls.ts";
 export type { LeaderCall } from "./dispatcher/leader-calls.ts";
-export {
-  decideNodeLiveness,
-  /** @deprecated Use `decideNodeLiveness`. */
-  decideNodeLiveness as decide,
-} from "./liveness/decide.ts";
-export type {
-  NodeFacts,
-  LivenessDecision,
-  /** @deprecated Use `LivenessDecision`. */
-  LivenessDecision as Verdict,
-} from "./liveness/decide.ts";
+export { decideNodeLiveness } from "./liveness/decide.ts";
+export type { NodeFacts, LivenessDecision } from "./liveness/decide.ts";
 export type {
   GossipPort,
   GossipState,
   PortState,
   GossipSilence,
-  /** @deprecated Use `GossipSilence`. */
-  GossipSilence as Silence,
   Suspicion,
 } from "./ports/gossip.ts";
 export { createNodeMonitor } from "./liveness/node-monitor.ts";
 export type { NodeMonitor, NodeMonitorOptions } from "./liveness/node-monitor.ts";
 export { LIVENESS_DEFAULTS, type LivenessOptions } from "./liveness/options.ts";
 
-/** @deprecated Renamed to {@link ChangedIds}. */
-export type Dirty = ChangedIds;
 export type {
   ChangePreview,
   Explanation,
@@ -230,4 +199,3 @@ export type { IngressWrites } from "./features/ingress/api.ts";
 export type { FailoverObstacle, FailoverStatus, StandbyStatus } from "./rules/standby.ts";
 export type { NewInvitation, UserReads, UserWrites } from "./features/users/api.ts";
 export type { LeasePort, OpenData, OpenVolumes } from "./ports/volumes.ts";
-export * from "./deprecated.ts";

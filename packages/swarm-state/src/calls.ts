@@ -15,7 +15,6 @@ export type Check<T> = Schema<T> | { parse(value: unknown): T };
 /**
  * The schemas of one RPC method. Without `request`, it has no parameters. Without `answer`, its
  * response is not validated and has the type `unknown`.
- * @sealed
  */
 export interface Call {
   readonly request?: Check<unknown>;

@@ -175,8 +175,6 @@ export {
   STANDBY_MAX_PAUSE_LABEL,
 } from "./swarm/objects/standby.ts";
 export type {
-  /** @deprecated Use `RetiredCopyStore`. */
-  RetiredCopyStore as EarlierStore,
   RetiredCopyStore,
   StandbyCopy,
   StandbyPoints,
@@ -217,9 +215,6 @@ export { ROLES } from "./swarm/objects/user.ts";
 export type { Caller, Role, User, UserInvitation, UserKey } from "./swarm/objects/user.ts";
 export type { Variable, Variables } from "./swarm/objects/variables.ts";
 export type {
-  /** @deprecated Use `CopyInventory`. */
-  CopyInventory as CopySurvey /** @deprecated Use `CopyInventoryEntry`. */,
-  CopyInventoryEntry as SurveyedCopy,
   CopyInventory,
   CopyInventoryEntry,
   Volume,
@@ -230,20 +225,8 @@ export type {
 } from "./swarm/objects/volume.ts";
 export { VOLUME_MOMENTS_FEATURE } from "./swarm/ports/copy-barriers.ts";
 export type { AdvanceRequest, CopyBarrier } from "./swarm/ports/copy-barriers.ts";
-export type {
-  /** @deprecated Use `NodeDataAccess`. */
-  NodeDataAccess as DataAccess,
-  DataFacts,
-  NodeDataAccess,
-} from "./swarm/ports/data-access.ts";
-export type {
-  /** @deprecated Use `DiskSpace`. */
-  DiskSpace as DiskRoom,
-  DiskReport,
-  DiskSpace,
-  DiskUse,
-  NodeDisk,
-} from "./swarm/ports/disk-report.ts";
+export type { DataFacts, NodeDataAccess } from "./swarm/ports/data-access.ts";
+export type { DiskReport, DiskSpace, DiskUse, NodeDisk } from "./swarm/ports/disk-report.ts";
 export type {
   LogFinding,
   LogOrigin,
@@ -366,10 +349,9 @@ export type { SwarmStoreOptions } from "./swarm/store/options.ts";
 export type {
   Change,
   ChangeEvent,
-  FullSwarmStore,
+  SwarmStore,
   Proposer,
   StateFork,
-  SwarmStore,
   Transaction,
   UserAction,
   View,
@@ -399,4 +381,3 @@ export {
   TEMPLATES_FEATURE,
   withTemplates,
 } from "./swarm/templates/spec-templates.ts";
-export * from "./deprecated.ts";

@@ -4,11 +4,4 @@
  * @packageDocumentation
  */
 
-export {
-  type TimeSliceClock,
-  /** @deprecated Use `TimeSliceClock`. */
-  type TimeSliceClock as TurnClock,
-  TimeSlicer,
-  /** @deprecated Use `TimeSlicer`. */
-  TimeSlicer as Turns,
-} from "./helpers/time-slicer.ts";
+export { type TimeSliceClock, TimeSlicer } from "./helpers/time-slicer.ts";

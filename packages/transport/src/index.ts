@@ -16,12 +16,7 @@ export type {
 export type { Address } from "./address.ts";
 export type { TransportErrorCode, TransportErrorDetails } from "./errors.ts";
 export { resolveLimits, type TransportLimits } from "./options.ts";
-export type {
-  BoundPort,
-  /** @deprecated Use `BoundPort`. */
-  BoundPort as Presence,
-  ListenAndBindOptions,
-} from "./listen-and-bind.ts";
+export type { BoundPort, ListenAndBindOptions } from "./listen-and-bind.ts";
 export type { Frame, FrameDecoder, FrameDecoderLimits } from "./framing/decode.ts";
 export { TransportError, isTransportError } from "./errors.ts";
 export { parseAddress } from "./parse-address.ts";

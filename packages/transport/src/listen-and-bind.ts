@@ -14,7 +14,7 @@ export interface ListenAndBindOptions extends ListenOptions, BindOptions {
   readonly address: Address;
 }
 
-/** A stream listener and a datagram socket on the same port. @sealed */
+/** A stream listener and a datagram socket on the same port. */
 export interface BoundPort {
   readonly listener: Listener;
   readonly socket: DatagramSocket;

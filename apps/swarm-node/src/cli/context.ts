@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { connectFailure } from "@waggle/node/internal";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { type FullClient, ClientError, createClient, isClientError } from "@waggle/client";
+import { type Client, ClientError, createClient, isClientError } from "@waggle/client";
 import {
   type Context,
   currentContext,
@@ -159,7 +159,7 @@ export class CliCommand extends Command {
   /** The action of a command that reads data from the node, and prints them as text or as JSON. */
   printAction<T>(
     render: (data: T, options: TableOptions) => string,
-    read: (client: FullClient, ...args: never[]) => Promise<T>,
+    read: (client: Client, ...args: never[]) => Promise<T>,
   ): this {
     return this.formatOption().clientAction(async (client, ...args) =>
       print(await read(client, ...args), render, this.opts(), this.#io),
@@ -170,7 +170,7 @@ export class CliCommand extends Command {
    * Like `action`, with a client of the node before the arguments and options. Short names arrive
    * as full names.
    */
-  clientAction(run: (client: FullClient, ...args: never[]) => Promise<void>): this {
+  clientAction(run: (client: Client, ...args: never[]) => Promise<void>): this {
     return this.action(() =>
       withClient(this, this.#io, async (client) => {
         await expandArguments(this, client, this.#io);
@@ -190,7 +190,7 @@ export class CliCommand extends Command {
 export async function withClient<T>(
   command: Command,
   io: CliIo,
-  use: (client: FullClient) => Promise<T>,
+  use: (client: Client) => Promise<T>,
   { connectsAhead = false } = {},
 ): Promise<T> {
   const options = command.optsWithGlobals<GlobalOptions>();
@@ -211,7 +211,7 @@ export async function withClient<T>(
 async function withLocalClient<T>(
   options: GlobalOptions,
   io: CliIo,
-  use: (client: FullClient) => Promise<T>,
+  use: (client: Client) => Promise<T>,
 ): Promise<T> {
   const path = clientSocketPath(options, io);
   await awaitStartingNode(path, directoryOf(options, path, io), io);

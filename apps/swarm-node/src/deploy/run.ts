@@ -1,7 +1,7 @@
 // What `deploy` and `stack rollback` add to `@waggle/deploy`: the confirmation prompt, the
 // progress, and the addresses at the end.
 import { InvalidArgumentError } from "commander";
-import type { Client, FullClient } from "@waggle/client";
+import type { Client } from "@waggle/client";
 import type { LoadOptions } from "@waggle/compose";
 import {
   type ApplyOptions,
@@ -57,7 +57,7 @@ interface ReportOptions {
 }
 
 export async function runDeploy(
-  client: FullClient,
+  client: Client,
   files: LoadOptions,
   flags: DeployFlags,
   io: CliIo & ReportOptions,

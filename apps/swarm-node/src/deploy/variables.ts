@@ -1,6 +1,6 @@
 // How commands read a project with the variables that the swarm stores for its stack.
 import { relative } from "node:path";
-import type { FullClient } from "@waggle/client";
+import type { Client } from "@waggle/client";
 import { ignoreNotFound } from "@waggle/client/internal";
 import {
   findProject,
@@ -27,7 +27,7 @@ export interface StoredProject extends Project {
  * Fetches a stack's stored variables. A manager of an earlier release lacks the endpoint, and so
  * stores none.
  */
-export async function fetchStoredVariables(client: FullClient, stack: string): Promise<Values> {
+export async function fetchStoredVariables(client: Client, stack: string): Promise<Values> {
   return (await client.variables.values(stack).catch(ignoreNotFound)) ?? {};
 }
 
@@ -49,10 +49,7 @@ export async function readProject(
  * Like {@link readProject}. If the swarm does not answer, the error also names mistakes in the
  * files.
  */
-export function readForDeployment(
-  client: FullClient,
-  options: LoadOptions,
-): Promise<StoredProject> {
+export function readForDeployment(client: Client, options: LoadOptions): Promise<StoredProject> {
   return readProject(options, (stack) =>
     fetchStoredVariables(client, stack).catch(async (error: unknown) => {
       throw await withComposeErrors(error, options);

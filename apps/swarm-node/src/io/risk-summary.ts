@@ -1,4 +1,4 @@
-import type { FullClient } from "@waggle/client";
+import type { Client } from "@waggle/client";
 import { hasReason } from "@waggle/client/internal";
 import type { CliIo } from "./cli-io.ts";
 import { counted, describeError, oneLine } from "./output.ts";
@@ -11,7 +11,7 @@ const RISKS_TIMEOUT_MS = 10_000;
  * because the command that calls it has done its work.
  */
 export async function printRiskSummary(
-  client: Pick<FullClient, "status">,
+  client: Pick<Client, "status">,
   stack: string,
   io: Pick<CliIo, "err" | "signal">,
 ): Promise<void> {

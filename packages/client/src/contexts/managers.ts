@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { createClientFromConnection, type FullClient } from "../client.ts";
+import { createClientFromConnection, type Client } from "../client.ts";
 import { Connection } from "../connection.ts";
 import { messageOf } from "../errors.ts";
 import { onAbort } from "../helpers.ts";
@@ -8,7 +8,7 @@ import { MACHINE_HEAD_START_MS, MACHINE_SILENCE_MS, SSH_DIALS_AT_ONCE } from "./
 import { type Machine, MachineFailure, SERVING, Tunnel } from "./tunnel.ts";
 
 /** A client of the machines of a context. `close()` is final. */
-export interface RemoteClient<M extends Machine = Machine> extends FullClient {
+export interface RemoteClient<M extends Machine = Machine> extends Client {
   /** The machine that gets the requests now. */
   machine(): M;
   /**

@@ -1,4 +1,4 @@
-import type { FullClient } from "../client.ts";
+import type { Client } from "../client.ts";
 import { ClientError, isClientError } from "../errors.ts";
 import { type Environment, onAbort } from "../helpers.ts";
 import { invalidArgument } from "./errors.ts";
@@ -56,7 +56,7 @@ export interface ContextOptions {
  */
 export async function withContext<T>(
   name: string,
-  use: (client: FullClient) => Promise<T>,
+  use: (client: Client) => Promise<T>,
   { env = process.env, signal = new AbortController().signal, allowPrompts }: ContextOptions = {},
 ): Promise<T> {
   const context = findContext(name, env);

@@ -8,10 +8,7 @@ import type { CallOptions } from "../options.ts";
 import { CLIENT_WINDOW_FRAMES } from "./limits.ts";
 import { Multiplexer } from "./multiplexer.ts";
 
-/**
- * Opens TCP connections to one port of one task. They share a single connection to a manager.
- * @sealed
- */
+/** Opens TCP connections to one port of one task. They share a single connection to a manager. */
 export interface PortForward {
   /**
    * Resolves when the task has accepted a connection. As with a socket, `end()` closes only the

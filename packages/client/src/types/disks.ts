@@ -1,6 +1,6 @@
 // The response of `GET /disks`, which is not part of Docker's API.
 
-/** A node's disks and what uses their space. @sealed */
+/** A node's disks and what uses their space. */
 export interface NodeDisksJson {
   readonly ID: string;
   readonly Hostname: string;
@@ -12,7 +12,7 @@ export interface NodeDisksJson {
   readonly Warnings: readonly string[];
 }
 
-/** A file system on which a node or its tasks keep data. @sealed */
+/** A file system on which a node or its tasks keep data. */
 export interface DiskJson {
   readonly MountPoint: string;
   /**
@@ -26,7 +26,7 @@ export interface DiskJson {
   readonly ReadOnly?: boolean;
 }
 
-/** An item that uses disk space on a node. @sealed */
+/** An item that uses disk space on a node. */
 export interface DiskUseJson {
   /**
    * `volume`, `other-volume`, `path`, `copy`, `images`, `build-cache`, `containers`, `logs`,

@@ -1,4 +1,4 @@
-/** A line that a search has found. Its task and its service may be gone. @sealed */
+/** A line that a search has found. Its task and its service may be gone. */
 export interface FoundLineJson {
   /** The service name. */
   readonly service: string;
@@ -15,7 +15,7 @@ export interface FoundLineJson {
   readonly text: string;
 }
 
-/** Logs that a search could not read. @sealed */
+/** Logs that a search could not read. */
 export interface MissingLogsJson {
   /** The node's host name. */
   readonly node: string;
@@ -32,7 +32,7 @@ export interface MissingLogsJson {
   readonly interruption?: "began" | "ended" | undefined;
 }
 
-/** The result of pruning one node's retained logs. @sealed */
+/** The result of pruning one node's retained logs. */
 export interface PrunedLogsJson {
   /** The node's host name. */
   readonly node: string;

@@ -37,7 +37,7 @@ export interface OffsiteUpdateJson extends OffsiteSettingsJson {
   readonly Key?: string | undefined;
 }
 
-/** A volume in a backup. @sealed */
+/** A volume in a backup. */
 export interface SavedVolumeJson {
   readonly Name: string;
   /** The size of its archive. */
@@ -46,7 +46,7 @@ export interface SavedVolumeJson {
   readonly CopyTime?: string | undefined;
 }
 
-/** A backup that the leader has uploaded, read back and checked. @sealed */
+/** A backup that the leader has uploaded, read back and checked. */
 export interface CheckedBackupJson {
   readonly Name: string;
   /** When it began. */
@@ -68,7 +68,7 @@ export interface CheckedBackupJson {
   readonly Shrunk?: boolean | undefined;
 }
 
-/** The response of `GET /swarm/offsite`. @sealed */
+/** The response of `GET /swarm/offsite`. */
 export interface OffsiteJson {
   /** Whether a bucket is set. */
   readonly Configured: boolean;

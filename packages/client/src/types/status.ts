@@ -1,4 +1,4 @@
-/** A problem or a risk. Its texts are for people. @sealed */
+/** A problem or a risk. Its texts are for people. */
 export interface ConcernJson {
   /** The code of a risk, or the cause of a problem. Later releases add codes. */
   Code: string;
@@ -9,7 +9,7 @@ export interface ConcernJson {
   Advice: string;
 }
 
-/** A service of which no task would be left. @sealed */
+/** A service of which no task would be left. */
 export interface ServiceLossJson {
   Name: string;
   Stack: string;
@@ -20,7 +20,7 @@ export interface ServiceLossJson {
   Reasons: string[];
 }
 
-/** A volume or host path that would be lost. @sealed */
+/** A volume or host path that would be lost. */
 export interface DataLossJson {
   Name: string;
   Stack: string;
@@ -30,7 +30,7 @@ export interface DataLossJson {
   AgeSeconds?: number | undefined;
 }
 
-/** What the loss of one machine would cost. @sealed */
+/** What the loss of one machine would cost. */
 export interface MachineLossJson {
   NodeID: string;
   Name: string;
@@ -42,13 +42,13 @@ export interface MachineLossJson {
   Data: DataLossJson[];
 }
 
-/** How many objects of one kind work. @sealed */
+/** How many objects of one kind work. */
 export interface WorkingCountJson {
   Working: number;
   Total: number;
 }
 
-/** Whether everything runs, what the loss of each machine would cost, and what to do. @sealed */
+/** Whether everything runs, what the loss of each machine would cost, and what to do. */
 export interface StatusJson {
   Nodes: WorkingCountJson;
   Managers: WorkingCountJson;

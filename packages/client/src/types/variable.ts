@@ -1,4 +1,4 @@
-/** A stored variable of a stack, without its value. @sealed */
+/** A stored variable of a stack, without its value. */
 export interface VariableJson {
   readonly Name: string;
   /** Whether its value is the empty text. */

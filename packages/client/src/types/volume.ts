@@ -100,7 +100,6 @@ export interface OtherStoreJson {
 /**
  * An earlier state of a volume: a recovery point, or a whole volume left behind by a restore,
  * failover or move.
- * @sealed
  */
 export interface VolumeHistoryEntryJson {
   /**
@@ -140,7 +139,7 @@ export interface VolumeHistoryEntryJson {
   readonly Damage?: string | undefined;
 }
 
-/** A volume's recovery points and other copies, excluding the data in use. @sealed */
+/** A volume's recovery points and other copies, excluding the data in use. */
 export interface VolumeHistoryJson {
   /** Latest first. */
   readonly Entries: readonly VolumeHistoryEntryJson[];

@@ -14,7 +14,6 @@ type Section = "services" | "networks" | "volumes";
  * The name of a project, and the keys that its files declare in each section. The value of a key is
  * its own `name`, if it has one. Services of all profiles are listed. Entries of included files are
  * not.
- * @sealed
  */
 export interface ProjectOutline extends Readonly<
   Record<Section, ReadonlyMap<string, string | undefined>>

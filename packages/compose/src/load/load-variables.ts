@@ -6,7 +6,7 @@ import { LoadContext } from "../load-context.ts";
 import { readEnvFile } from "../variables/env-file.ts";
 import { shellVariables } from "./find-files.ts";
 
-/** The content of a file of variables. @sealed */
+/** The content of a file of variables. */
 export interface LoadedVariables {
   readonly values: ReadonlyMap<string, string>;
   readonly notices: readonly Notice[];

@@ -1,10 +1,3 @@
 export { serviceName } from "./text.ts";
 export { translateProject } from "./translate.ts";
-export type {
-  DeployedResources,
-  /** @deprecated Use `DeployedResources`. */
-  DeployedResources as Deployed,
-  FolderVolume,
-  Source,
-  Translation,
-} from "./translation.ts";
+export type { DeployedResources, FolderVolume, Source, Translation } from "./translation.ts";

@@ -60,7 +60,7 @@ export interface DeployedResources {
   readonly volumes: readonly Pick<PinnedVolumeJson, "Name" | "Node">[];
 }
 
-/** A folder of the project that is a volume in the swarm. @sealed */
+/** A folder of the project that is a volume in the swarm. */
 export interface FolderVolume {
   /** The volume name, such as `shop_data-1a2b3c`. */
   readonly name: string;
@@ -79,7 +79,7 @@ export interface FolderVolume {
   readonly isFilled: boolean;
 }
 
-/** A project as a stack, except for the final names of its images and folders. @sealed */
+/** A project as a stack, except for the final names of its images and folders. */
 export interface Translation {
   /**
    * What a stack does differently from Compose. The notices of the project itself are not repeated.

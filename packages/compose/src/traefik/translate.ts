@@ -12,7 +12,7 @@ import { buildRoutes } from "./route-table.ts";
 import { readRouters } from "./routers.ts";
 import { note, type Remark, todo } from "./settings.ts";
 
-/** The result of {@link translateTraefik}. @sealed */
+/** The result of {@link translateTraefik}. */
 export interface TraefikOverride {
   /** A Compose file to merge over the project. It has the remarks as comments. */
   readonly text: string;

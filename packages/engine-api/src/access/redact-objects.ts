@@ -1,6 +1,6 @@
 // Redacts objects outside a user's stacks. Each function lists the fields that it keeps, so new
 // fields are hidden by default.
-import type { FullServiceView } from "@waggle/swarm-manager";
+import type { ServiceView } from "@waggle/swarm-manager";
 import { defaultTaskSpec, STACK_LABEL } from "@waggle/swarm-state";
 import type {
   Annotations,
@@ -63,11 +63,7 @@ function publicSpec(spec: ServiceSpec): ServiceSpec {
 }
 
 /** Redacts a service's specs, the only part that users write. The managers compute the rest. */
-export function redactService({
-  service,
-  failedTask,
-  ...counts
-}: FullServiceView): FullServiceView {
+export function redactService({ service, failedTask, ...counts }: ServiceView): ServiceView {
   const { spec, previousSpec, updateStatus: status } = service;
   return {
     ...counts,

@@ -5,7 +5,7 @@ import { truncateForEvent } from "../history/swarm-event.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import { RECORDED_REFUSALS_MAX, RECORDED_REFUSALS_MS } from "../limits.ts";
 import type { EnginePorts } from "../ports.ts";
-import { controlOf, requireControl } from "./control.ts";
+import { requireControl } from "./control.ts";
 
 type AuditContext = Pick<Exchange, "ports" | "caller" | "request">;
 
@@ -31,7 +31,8 @@ function tryToRecord(
   more?: Record<string, string>,
 ): void {
   const action = { name, attributes: { request: requestText(request), ...more } };
-  controlOf(ports)
+  ports
+    .control()
     ?.recordAction({ action })
     .catch(() => undefined);
 }

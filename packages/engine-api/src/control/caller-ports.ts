@@ -1,9 +1,8 @@
-import type { FullControlApi, ReadOptions } from "@waggle/swarm-manager";
+import type { ControlApi, ReadOptions } from "@waggle/swarm-manager";
 import type { Caller, VolumeAccess } from "@waggle/swarm-state";
 import { isRestricted, accessDenied, requireAccess, requireOwnService } from "../access/access.ts";
 import type { EnginePorts } from "../ports.ts";
 import { logsFor } from "./caller-logs.ts";
-import { controlOf } from "./control.ts";
 import { type ResultFilter, METHODS } from "./methods.ts";
 
 /** The docker command prints it in place of a join token. */
@@ -19,7 +18,7 @@ type EveryPort = { readonly [K in keyof Required<EnginePorts>]: EnginePorts[K] |
 export function portsFor(ports: EnginePorts, caller: Caller | undefined): EnginePorts {
   if (caller === undefined) return ports;
   const control: EnginePorts["control"] = () => {
-    const api = controlOf(ports);
+    const api = ports.control();
     return api && controlFor(api, caller);
   };
   if (!isRestricted(caller)) return { ...ports, control };
@@ -93,10 +92,10 @@ type AnyMethod = (request: unknown, options?: ReadOptions) => Promise<unknown>;
  * Wraps the control API to enforce the caller's rights. A handler that uses only this API cannot
  * reveal or change more than the caller may.
  */
-function controlFor(control: FullControlApi, caller: Caller): FullControlApi {
+function controlFor(control: ControlApi, caller: Caller): ControlApi {
   const methods = control as unknown as Readonly<Record<string, AnyMethod>>;
   const api: Record<string, AnyMethod> = {};
-  for (const [method, { rule }] of Object.entries(METHODS)) {
+  for (const [method, rule] of Object.entries(METHODS)) {
     api[method] = async (request, options) => {
       if (rule === "write") return control.writeAs({ caller, method, request });
       if (rule === "plan") return control.readAs({ caller, method, request }, options);
@@ -106,6 +105,6 @@ function controlFor(control: FullControlApi, caller: Caller): FullControlApi {
       return (rule as ResultFilter<unknown, unknown>)(result, { caller, request, control });
     };
   }
-  // The table has exactly the methods of FullControlApi.
-  return api as unknown as FullControlApi;
+  // The table has exactly the methods of ControlApi.
+  return api as unknown as ControlApi;
 }

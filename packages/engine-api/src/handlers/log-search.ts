@@ -1,6 +1,6 @@
 import type { PrunedLogsJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
-import type { FullControlApi } from "@waggle/swarm-manager";
+import type { ControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, type LogSearch, type Node, type Task } from "@waggle/swarm-state";
 import { LOG_SEARCH_TEXT_BYTES_MAX, logOriginOf, selectsLog } from "@waggle/swarm-state/internal";
 import { requireOwnService, requireOwnStack } from "../access/access.ts";
@@ -101,7 +101,7 @@ function searchParameters(query: URLSearchParams): LogSearch {
 
 /** Returns the matching tasks, or `undefined` if neither a task nor a service matches. */
 async function selectTasks(
-  control: FullControlApi,
+  control: ControlApi,
   search: LogSearch,
 ): Promise<readonly Task[] | undefined> {
   const { stack = "", names } = search;
@@ -136,7 +136,7 @@ function nodesToQuery(
   return nodes.filter(({ id }) => used.has(id));
 }
 
-async function listNodes(control: FullControlApi, ids?: readonly string[]): Promise<Node[]> {
+async function listNodes(control: ControlApi, ids?: readonly string[]): Promise<Node[]> {
   return (await control.listNodes(ids ? { idPrefixes: ids } : {})).map(({ node }) => node);
 }
 

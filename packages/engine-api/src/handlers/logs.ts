@@ -1,5 +1,5 @@
 import { endpoints } from "@waggle/client/internal/endpoints";
-import type { FullControlApi } from "@waggle/swarm-manager";
+import type { ControlApi } from "@waggle/swarm-manager";
 import { hasEnded, STACK_LABEL, type Task } from "@waggle/swarm-state";
 import { requireOwnService, requireOwnStack } from "../access/access.ts";
 import { requireControl } from "../control/control.ts";
@@ -76,7 +76,7 @@ async function streamStack(
 
 /** The tasks with the stack's label. `undefined` if neither a task nor a service has it. */
 export async function listStackTasks(
-  control: FullControlApi,
+  control: ControlApi,
   stack: string,
 ): Promise<readonly Task[] | undefined> {
   const selection = { labels: [`${STACK_LABEL}=${stack}`] };

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { FullControlApi, ServiceView } from "@waggle/swarm-manager";
+import type { ControlApi, ServiceView } from "@waggle/swarm-manager";
 import type { NetworkAddress, Service, ServiceSpec } from "@waggle/swarm-state";
 import { imageRepository, localSourcesOf } from "@waggle/swarm-state/internal";
 import { isRestricted } from "../access/access.ts";
@@ -95,7 +95,7 @@ async function create(exchange: Exchange): Promise<Reply> {
  * only if they could remove a warning. If a read fails, the warnings are kept.
  */
 async function fetchVolumeWarnings(
-  control: FullControlApi,
+  control: ControlApi,
   { spec }: Service,
 ): Promise<readonly string[]> {
   if (serviceWarnings(spec) === null) return [];
@@ -112,7 +112,7 @@ async function fetchVolumeWarnings(
  * already stored.
  */
 async function fetchNodeWarnings(
-  control: FullControlApi,
+  control: ControlApi,
   { id, endpoint, spec }: Service,
 ): Promise<readonly string[]> {
   if (endpoint === undefined && spec.task.container.hostname === "") return [];

@@ -1,6 +1,5 @@
 import type { IncomingHttpHeaders } from "node:http";
 import type { InfoJson, SwarmInfoJson } from "@waggle/client";
-import { controlOf } from "../control/control.ts";
 import { queryEngine, queryEngineJson } from "../engine/query-engine.ts";
 import { messageOf } from "../errors.ts";
 import { API_VERSION, commonApiVersion } from "../http/api-version.ts";
@@ -136,7 +135,7 @@ const TWO_MANAGERS_WARNING =
  * quorum.
  */
 async function fetchSwarmInfo(ports: EnginePorts): Promise<Partial<SwarmInfoJson>> {
-  const api = controlOf(ports);
+  const api = ports.control();
   if (api === undefined || !ports.swarm.status().controlAvailable) return {};
   try {
     const [cluster, { nodes, managers }] = await Promise.all([api.getCluster(), api.countNodes()]);

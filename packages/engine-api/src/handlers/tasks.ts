@@ -1,5 +1,5 @@
 import type { TaskJson } from "@waggle/client";
-import type { FullControlApi, TaskSelection } from "@waggle/swarm-manager";
+import type { ControlApi, TaskSelection } from "@waggle/swarm-manager";
 import { type Task, TASK_STATES } from "@waggle/swarm-state";
 import { requireControl } from "../control/control.ts";
 import {
@@ -57,10 +57,7 @@ async function list({ ports, query }: Exchange): Promise<Reply> {
  * Converts filters to a task selection, and resolves service and node names. The docker command
  * sends `_up-to-date` while it waits for an update.
  */
-async function resolveTaskSelection(
-  control: FullControlApi,
-  filters: Filters,
-): Promise<TaskSelection> {
+async function resolveTaskSelection(control: ControlApi, filters: Filters): Promise<TaskSelection> {
   const findAll = (kind: "node" | "service", names: readonly string[]) =>
     Promise.all(names.map((name) => findId(control, kind, name)));
   const names = filters.get("service") ?? [];

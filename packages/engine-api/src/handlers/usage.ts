@@ -1,6 +1,6 @@
 import type { UsageJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
-import type { FullControlApi } from "@waggle/swarm-manager";
+import type { ControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, type Node, STACK_LABEL, type Task, type TaskUsage } from "@waggle/swarm-state";
 import { groupBy, USAGE_POINTS_MAX, USAGE_STEP_MS } from "@waggle/swarm-state/internal";
 import { requireControl } from "../control/control.ts";
@@ -56,10 +56,7 @@ async function measure({ ports, query }: ExchangeFor<"getUsage">): Promise<Reply
   } satisfies UsageJson);
 }
 
-async function selectTasks(
-  control: FullControlApi,
-  query: URLSearchParams,
-): Promise<readonly Task[]> {
+async function selectTasks(control: ControlApi, query: URLSearchParams): Promise<readonly Task[]> {
   const [service, node, stack] = ["service", "node", "stack"].map((key) => query.get(key) ?? "");
   return control.listTasks({
     ...(service && { serviceIds: [await findId(control, "service", service)] }),

@@ -1,4 +1,4 @@
-import type { FullControlApi } from "@waggle/swarm-manager";
+import type { ControlApi } from "@waggle/swarm-manager";
 import type { ContainerSpec, Network, NetworkReference, ServiceSpec } from "@waggle/swarm-state";
 import { requireControl } from "../control/control.ts";
 import { findNodeNetwork } from "../engine/node-networks.ts";
@@ -18,7 +18,7 @@ export function asEngineNetwork(name: string): EngineNetwork | undefined {
 
 /** All networks that {@link lookUpNetwork} could find for these texts. */
 export async function listNetworkCandidates(
-  control: Pick<FullControlApi, "listNetworks">,
+  control: Pick<ControlApi, "listNetworks">,
   texts: readonly string[],
 ): Promise<readonly Network[]> {
   const lists = await Promise.all([

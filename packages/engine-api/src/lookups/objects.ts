@@ -1,5 +1,5 @@
 import type {
-  FullControlApi,
+  ControlApi,
   NodeView,
   ObjectName,
   ReadOptions,
@@ -26,7 +26,7 @@ export function lookUp<T extends Named>(objects: readonly T[], kind: string, wan
  * @throws EngineApiError 404 if nothing matches, 400 if several objects do.
  */
 export async function findId(
-  control: Pick<FullControlApi, "findIds">,
+  control: Pick<ControlApi, "findIds">,
   kind: ObjectName["kind"],
   text: string,
 ): Promise<string> {
@@ -35,7 +35,7 @@ export async function findId(
 
 /** Reads the networks in which the objects have addresses. */
 export async function findAttachedNetworks<T>(
-  control: Pick<FullControlApi, "listNetworks">,
+  control: Pick<ControlApi, "listNetworks">,
   objects: readonly T[],
   addressesOf: (object: T) => readonly NetworkAddress[] | undefined,
 ): Promise<NetworksById> {

@@ -1,6 +1,5 @@
-import type { FullControlApi } from "@waggle/swarm-manager";
+import type { ControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, replicaNumber, type Task, type TaskAccess } from "@waggle/swarm-state";
-import { controlOf } from "../control/control.ts";
 import { queryEngine } from "../engine/query-engine.ts";
 import { forwardToEngine } from "../engine/forward.ts";
 import { proxyWithNetworkNames } from "../engine/network-names.ts";
@@ -36,7 +35,7 @@ export function taskHandler(handler: (exchange: Exchange, task: Task) => Promise
 }
 
 /** Finds a running task by the names that `exec` accepts. @throws EngineApiError 400, 404 */
-export async function requireRunningTask(control: FullControlApi, name: string): Promise<Task> {
+export async function requireRunningTask(control: ControlApi, name: string): Promise<Task> {
   const task = newestRunning(await tasksNamed(control, name), name);
   if (task !== undefined) return task;
   throw new EngineApiError(404, `no running task has the name ${name}`, {
@@ -79,7 +78,7 @@ function forwardContainer(exchange: Exchange, name: string): Promise<Reply> {
  * the swarm.
  */
 async function findTasks(ports: EnginePorts, name: string): Promise<readonly Task[]> {
-  const control = controlOf(ports);
+  const control = ports.control();
   if (ports.tasks === undefined || control === undefined) return [];
   if (!ports.swarm.status().controlAvailable) return [];
   try {
@@ -91,7 +90,7 @@ async function findTasks(ports: EnginePorts, name: string): Promise<readonly Tas
   }
 }
 
-async function tasksNamed(control: FullControlApi, name: string): Promise<readonly Task[]> {
+async function tasksNamed(control: ControlApi, name: string): Promise<readonly Task[]> {
   if (ID_OR_PREFIX.test(name) || FULL_NAME.test(name)) {
     const ids = await control.findIds({ kind: "task", text: name });
     return ids.length === 0 ? [] : control.listTasks({ idPrefixes: ids });
@@ -103,7 +102,7 @@ async function tasksNamed(control: FullControlApi, name: string): Promise<readon
  * All tasks of the replica with this name, including those that have ended. None for other names.
  */
 export async function listReplicaTasks(
-  control: FullControlApi,
+  control: ControlApi,
   name: string,
 ): Promise<readonly Task[]> {
   const [, service, replica = ""] = REPLICA.exec(name) ?? [];
@@ -118,7 +117,7 @@ export async function listReplicaTasks(
 
 /** The id of the only node with this hostname. */
 async function nodeWithHostname(
-  control: FullControlApi,
+  control: ControlApi,
   hostname: string,
 ): Promise<string | undefined> {
   const [id, other] = await control.findIds({ kind: "node", text: hostname });

@@ -33,7 +33,7 @@ const REQUESTS_TURN_MS = 5;
  */
 const HALF_CLOSED_IDLE_MS = 10_000;
 
-/** Handlers for an HTTP server. @sealed */
+/** Handlers for an HTTP server. */
 export interface HttpListeners {
   readonly request: RequestListener;
   /** For requests that upgrade their connection to a byte stream. */

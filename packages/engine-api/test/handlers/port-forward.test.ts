@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import { type Duplex, PassThrough, Readable } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { finished, pipeline } from "node:stream/promises";
-import { createClient, type FullClient } from "@waggle/client";
+import { createClient, type Client } from "@waggle/client";
 import { TaskAccessError, type TaskConnection } from "@waggle/swarm-state";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { FORWARDED_CONNECTIONS_MAX } from "../../src/limits.ts";
@@ -12,7 +12,7 @@ import { type Engine, openEngine } from "../support/engine.ts";
 import { addTasks, serviceSpec, taskDraft } from "../support/samples.ts";
 
 let engine: Engine;
-let client: FullClient;
+let client: Client;
 /** How the task treats the next connection. */
 let accept: () => TaskConnection;
 let nodeFailure: Error | undefined;

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import {
   type Clock,
-  type FullControlApi,
+  type ControlApi,
   createControlApi,
   createOrchestrator,
   createPlannerLoop,
@@ -62,7 +62,7 @@ export function description(hostname: string): NodeDescription {
  */
 export interface Swarm {
   readonly store: SwarmStore;
-  readonly control: FullControlApi;
+  readonly control: ControlApi;
   readonly managers: Map<string, ManagerView>;
   /** Starts the real planners, and agents that run whatever they are given. */
   readonly run: () => void;

@@ -30,7 +30,6 @@ export type Timer = TimerPurpose & { readonly dueMs: number; readonly isRepeated
 /**
  * An instruction for the driver, as plain data. Execute effects in order. The core copes with
  * effects that are late or fail.
- * @sealed
  */
 export type Effect =
   | { readonly type: "send-packet"; readonly to: Address; readonly bytes: Uint8Array }

@@ -5,7 +5,7 @@ import type { Member } from "../member.ts";
 import type { BroadcastOptions, SwimCounts } from "../swim.ts";
 import type { StreamConnection } from "./ports.ts";
 
-/** Counters of a driver since its start. @sealed */
+/** Counters of a driver since its start. */
 export interface SwimDriverCounts extends SwimCounts {
   readonly packetsSent: number;
   readonly packetsReceived: number;
@@ -24,7 +24,6 @@ export interface CallOptions {
 /**
  * A running cluster member. Call `start` after creation. At the end, call `leave` (so that the
  * others learn it at once), then `stop`.
- * @sealed
  */
 export interface SwimDriver extends Disposable {
   readonly name: string;

@@ -58,7 +58,6 @@ export interface TablesOptions {
 /**
  * Tables that all members replicate: `topic → key → value`. An entry belongs to the member that
  * wrote it. While its owner is suspected or dead, the entry is hidden, not deleted.
- * @sealed
  */
 export interface Tables extends Disposable {
   /**

@@ -4,7 +4,7 @@ import type { StreamConnection } from "../driver/ports.ts";
 import { SocketError, toSocketError } from "./errors.ts";
 import { lingerMs } from "./limits.ts";
 
-/** A TCP connection as a byte stream. `frames` yields chunks as they arrive. @sealed */
+/** A TCP connection as a byte stream. `frames` yields chunks as they arrive. */
 export interface SwimConnection extends StreamConnection {
   readonly remote: Address;
 }

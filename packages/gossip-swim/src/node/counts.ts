@@ -1,4 +1,4 @@
-/** Counters of the sockets since they were opened. @sealed */
+/** Counters of the sockets since they were opened. */
 export interface SwimSocketsCounts {
   readonly packetsReceived: number;
   readonly packetsSent: number;

@@ -25,7 +25,7 @@ export interface SwimMemberOptions
   readonly advertise?: Address | undefined;
 }
 
-/** A member with its own sockets. @sealed */
+/** A member with its own sockets. */
 export interface SwimMember {
   readonly driver: SwimDriver;
   /** The address it listens on, with the actual port. */

@@ -15,7 +15,7 @@ import {
 import { bindPackets, type PacketSocket } from "./packet-socket.ts";
 import { StreamListener } from "./stream-listener.ts";
 
-/** UDP and TCP on one port, as in memberlist. @sealed */
+/** UDP and TCP on one port, as in memberlist. */
 export interface SwimSockets {
   /** The address they listen on, with the actual port. */
   readonly address: Address;

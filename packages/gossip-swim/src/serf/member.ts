@@ -19,7 +19,7 @@ import { memberRetentionMs, responseBytesMax } from "./core/limits.ts";
 import { Serf } from "./core/serf.ts";
 import { encodeTags, type Tags } from "./core/tags.ts";
 
-/** A running member of a Serf cluster. @sealed */
+/** A running member of a Serf cluster. */
 export interface SerfMember {
   /**
    * The underlying SWIM member, for probes, suspicion details and counters. Do not use it for

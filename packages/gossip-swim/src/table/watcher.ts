@@ -1,6 +1,6 @@
 import { isSameBytes } from "../internal/bytes.ts";
 
-/** The value of a key, as applications see it. @sealed */
+/** The value of a key, as applications see it. */
 export interface TableValue {
   readonly topic: string;
   readonly key: string;
@@ -8,10 +8,7 @@ export interface TableValue {
   readonly owner: string;
 }
 
-/**
- * A change of the visible entries. Reports the current state: intermediate changes are skipped.
- * @sealed
- */
+/** A change of the visible entries. Reports the current state: intermediate changes are skipped. */
 export type TableChange =
   | ({ readonly type: "put" } & TableValue)
   | { readonly type: "delete"; readonly topic: string; readonly key: string };

@@ -6,7 +6,7 @@ import { isTls } from "../protocols/join/token-proof.ts";
 import { DOCTOR_ANSWER_MS } from "../protocols/limits.ts";
 import { systemNetwork } from "./network.ts";
 
-/** The result of asking a manager which swarm it belongs to. @sealed */
+/** The result of asking a manager which swarm it belongs to. */
 export type ManagerProbe = { readonly address: string } & (
   | { readonly type: "no-connection" | "no-answer"; readonly error: string }
   | {

@@ -1,6 +1,6 @@
 import { createServer } from "node:http";
 import { Duplex, PassThrough } from "node:stream";
-import { type FullClient, createClient } from "@waggle/client";
+import { type Client, createClient } from "@waggle/client";
 import { createEngineApi, type EnginePorts, type SwarmPort } from "@waggle/engine-api";
 import type { Random } from "@waggle/simkit";
 import type { ResumeTasks } from "@waggle/swarm-agent";
@@ -94,7 +94,7 @@ export class SimulatedHost {
   readonly tables = new NetworkTables();
   readonly fences: SimulatedFences;
   /** Calls the node's Engine API. Pass its promises to `settle`. */
-  readonly client: FullClient;
+  readonly client: Client;
   /** How far the system clock is ahead of the others. */
   clockAheadMs = 0;
   /** `--resume-tasks` for the next start. */

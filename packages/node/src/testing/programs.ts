@@ -23,7 +23,6 @@ export interface MountedVolume {
 
 /**
  * The program of a task has started, has ended by itself or after the stop signal, or was killed.
- * @sealed
  */
 export interface ProgramEvent {
   readonly type: "start" | "exit" | "kill";

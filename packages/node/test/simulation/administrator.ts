@@ -1,5 +1,5 @@
 import type { Random } from "@waggle/simkit";
-import { type FullControlApi, isControlError } from "@waggle/swarm-manager";
+import { type ControlApi, isControlError } from "@waggle/swarm-manager";
 import { type Node, type Service, type ServiceSpec, STACK_LABEL } from "@waggle/swarm-state";
 import type { Deployer } from "./deployer.ts";
 import {
@@ -53,7 +53,7 @@ export class Administrator {
   readonly #busy = new Set<string>();
   #writes = 0;
   /** The manager of each request that has no answer yet. */
-  readonly #waiting = new Map<symbol, FullControlApi>();
+  readonly #waiting = new Map<symbol, ControlApi>();
 
   constructor(options: AdministratorOptions) {
     this.#options = options;
@@ -87,7 +87,7 @@ export class Administrator {
   }
 
   /** Lets a user work with any manager. Never rejects. */
-  async use(work: (control: FullControlApi) => Promise<void>): Promise<void> {
+  async use(work: (control: ControlApi) => Promise<void>): Promise<void> {
     const control = this.#host()?.manager?.control;
     if (control) await this.#try(control, () => work(control));
   }
@@ -178,7 +178,7 @@ export class Administrator {
   }
 
   /** Returns whether no request was refused. */
-  async #try(control: FullControlApi, run: () => Promise<void>): Promise<boolean> {
+  async #try(control: ControlApi, run: () => Promise<void>): Promise<boolean> {
     const request = Symbol();
     this.#waiting.set(request, control);
     try {
@@ -193,7 +193,7 @@ export class Administrator {
     }
   }
 
-  async #create(control: FullControlApi): Promise<void> {
+  async #create(control: ControlApi): Promise<void> {
     if (this.#written.size >= SERVICES_MAX) return;
     const number = (this.#writes += 1);
     const { random } = this.#options;
@@ -206,13 +206,13 @@ export class Administrator {
     if (schedule !== undefined) await this.#runJob(control, id);
   }
 
-  async #runJob(control: FullControlApi, id: string): Promise<void> {
+  async #runJob(control: ControlApi, id: string): Promise<void> {
     this.#options.count("run a scheduled job");
     await control.runJob({ id, replace: this.#options.random.chance(0.5) });
   }
 
   /** Gives some services a secret of their own, and some one of two networks. */
-  async #equip(control: FullControlApi, spec: ServiceSpec): Promise<ServiceSpec> {
+  async #equip(control: ControlApi, spec: ServiceSpec): Promise<ServiceSpec> {
     const { random } = this.#options;
     let equipped = spec;
     if (random.chance(0.5)) {
@@ -240,7 +240,7 @@ export class Administrator {
     return writes;
   }
 
-  async #changeService(control: FullControlApi): Promise<void> {
+  async #changeService(control: ControlApi): Promise<void> {
     const { random, count } = this.#options;
     const id = random.pick([...this.#written.keys()]);
     if (this.#busy.has(id)) return;
@@ -268,7 +268,7 @@ export class Administrator {
     }
   }
 
-  async #remove(control: FullControlApi, id: string): Promise<void> {
+  async #remove(control: ControlApi, id: string): Promise<void> {
     const writes = this.#writesOf(id);
     const { mayBeRemoved } = writes;
     // A manager that crashes never answers.
@@ -295,7 +295,7 @@ export class Administrator {
   }
 
   async #update(
-    control: FullControlApi,
+    control: ControlApi,
     service: Service,
     change: (spec: ServiceSpec) => ServiceSpec,
   ): Promise<void> {
@@ -315,7 +315,7 @@ export class Administrator {
     }
   }
 
-  async #changeNode(control: FullControlApi): Promise<void> {
+  async #changeNode(control: ControlApi): Promise<void> {
     const { random, count } = this.#options;
     const { node } = random.pick(await control.listNodes());
     const change = random.pick<Partial<Node["spec"]>>([
@@ -329,7 +329,7 @@ export class Administrator {
     if (change.labels !== undefined) await this.#changeProxies(control);
   }
 
-  async #changeProxies(control: FullControlApi): Promise<void> {
+  async #changeProxies(control: ControlApi): Promise<void> {
     this.#options.count("change the trusted proxies");
     const { version, spec } = await control.getCluster();
     const trustedProxies =
@@ -338,11 +338,7 @@ export class Administrator {
     await control.updateCluster({ version, spec: { ...spec, trustedProxies }, rotate });
   }
 
-  async #updateNode(
-    control: FullControlApi,
-    node: Node,
-    change: Partial<Node["spec"]>,
-  ): Promise<void> {
+  async #updateNode(control: ControlApi, node: Node, change: Partial<Node["spec"]>): Promise<void> {
     const { id, version, spec } = node;
     await control.updateNode({ id, version, spec: { ...spec, ...change } });
   }

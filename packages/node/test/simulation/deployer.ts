@@ -1,5 +1,5 @@
 import type { Random } from "@waggle/simkit";
-import type { DeployRequest, FullControlApi } from "@waggle/swarm-manager";
+import type { DeployRequest, ControlApi } from "@waggle/swarm-manager";
 import { type Caller, type Deployment, STACK_LABEL, type View } from "@waggle/swarm-state";
 import type { RunningManager } from "../../src/manager/manager.ts";
 import type { SimulatedSwarm } from "../../src/testing/index.ts";
@@ -91,7 +91,7 @@ export class Deployer {
     return (await this.#deploy(manager, wish, { withoutPoint })).state === "deployed";
   }
 
-  async runBackup(control: FullControlApi): Promise<void> {
+  async runBackup(control: ControlApi): Promise<void> {
     const [id] = await control.findIds({ kind: "service", text: BACKUP });
     if (id !== undefined) await control.runJob({ id, replace: false });
   }
@@ -121,7 +121,7 @@ export class Deployer {
   }
 
   /** Removes the stack, and returns what is left of it. */
-  async remove(control: FullControlApi, view: () => View): Promise<string | undefined> {
+  async remove(control: ControlApi, view: () => View): Promise<string | undefined> {
     if (this.#wish !== undefined) await control.removeStack({ name });
     const labelled = (["service", "network", "secret"] as const).find(
       (kind) => view().countBy(kind, "label", STACK_LABEL) > 0,
@@ -182,19 +182,19 @@ export class Deployer {
     return this.#submit(control, { name, spec: specOf(wish), ...options });
   }
 
-  async #submit(control: FullControlApi, order: DeployRequest): Promise<Deployment> {
+  async #submit(control: ControlApi, order: DeployRequest): Promise<Deployment> {
     const request = { ...order, timeoutMs: TIMEOUT_MS };
     if (!this.#isAda) return control.deployStack(request);
     return (await control.writeAs({ caller: ADA, method: "deployStack", request })) as Deployment;
   }
 
-  async #regret(control: FullControlApi, deployment: Promise<unknown>): Promise<void> {
+  async #regret(control: ControlApi, deployment: Promise<unknown>): Promise<void> {
     await deployment;
     await this.#swarm.sleep(this.#random.range(0, this.#random.pick([300, 3_000])));
     await this.#rollBack(control);
   }
 
-  async #rollBack(control: FullControlApi): Promise<void> {
+  async #rollBack(control: ControlApi): Promise<void> {
     const withData = this.wantsPoints && this.#random.chance(0.7);
     if (withData) this.#ledger.expectRestore("stack");
     const force = withData && this.#random.chance(0.3);
@@ -202,7 +202,7 @@ export class Deployer {
     if (data !== undefined) this.#count("roll back with data");
   }
 
-  async #bounce(control: FullControlApi): Promise<void> {
+  async #bounce(control: ControlApi): Promise<void> {
     const [id] = await control.findIds({ kind: "service", text: this.#wish?.database ?? "" });
     if (id === undefined) return;
     for (const replicas of [0, 1]) {

@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 import type { Random } from "@waggle/simkit";
-import type { FullControlApi } from "@waggle/swarm-manager";
+import type { ControlApi } from "@waggle/swarm-manager";
 import { isOneOff } from "@waggle/swarm-state/internal";
 import type { ProgramEvent, SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 import { SHOP, TOOLS, toolsSpec } from "./shop.ts";
@@ -38,7 +38,7 @@ interface Options {
  * Runs one command of the shop. Unlike the real client, it attaches again and again, and often
  * vanishes.
  */
-export async function runOneOff(options: Options, control: FullControlApi): Promise<void> {
+export async function runOneOff(options: Options, control: ControlApi): Promise<void> {
   const { swarm, random, checker, count } = options;
   const env = [`SIMULATED_RUN_MS=${random.pick([100, 2_000, 600_000])}`];
   const command = { args: ["migrate"], env, user: "", dir: "", stdin: false, tty: false };

@@ -1,5 +1,5 @@
 import type { Random } from "@waggle/simkit";
-import type { FullControlApi } from "@waggle/swarm-manager";
+import type { ControlApi } from "@waggle/swarm-manager";
 import type { ClusterSpec, NodeRole } from "@waggle/swarm-state";
 import { codeOf } from "../../src/base/errors.ts";
 import { formatUnlockKey } from "../../src/base/identity/autolock.ts";
@@ -93,7 +93,7 @@ export class Operator {
   }
 
   /** Of any manager that knows a leader. */
-  get #control(): FullControlApi {
+  get #control(): ControlApi {
     const { swarm, random } = this.#options;
     const managers = swarm.hosts.flatMap(({ manager }) =>
       manager?.hasLeader() === true ? manager : [],

@@ -1,5 +1,5 @@
 import type { Client } from "@waggle/client";
-import type { FullControlApi } from "@waggle/swarm-manager";
+import type { ControlApi } from "@waggle/swarm-manager";
 import {
   type ClusterSpec,
   defaultServiceSpec,
@@ -34,7 +34,7 @@ export class Scenario {
     this.everDown = everDown;
   }
 
-  get control(): FullControlApi {
+  get control(): ControlApi {
     return this.swarm.leader!.manager!.control;
   }
 

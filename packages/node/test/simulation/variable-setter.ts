@@ -1,4 +1,4 @@
-import type { FullControlApi } from "@waggle/swarm-manager";
+import type { ControlApi } from "@waggle/swarm-manager";
 import type { View } from "@waggle/swarm-state";
 import { SHOP } from "./shop.ts";
 
@@ -9,7 +9,7 @@ export class VariableSetter {
   readonly #confirmed: string[] = [];
   #count = 0;
 
-  async act(control: FullControlApi): Promise<void> {
+  async act(control: ControlApi): Promise<void> {
     const set = async (name: string): Promise<void> => {
       await control.updateVariables!({ stack: SHOP, set: [{ name, value: name }], remove: [] });
       this.#confirmed.push(name);

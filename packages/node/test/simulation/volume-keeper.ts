@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import type { PinnedVolumeJson } from "@waggle/client";
 import type { Random } from "@waggle/simkit";
-import type { FullControlApi } from "@waggle/swarm-manager";
+import type { ControlApi } from "@waggle/swarm-manager";
 import type { Node, Volume } from "@waggle/swarm-state";
 import { blockOf, stagingVolumeName } from "@waggle/swarm-state/internal";
 import { connectVolumes } from "../../src/protocols/volumes/client.ts";
@@ -144,7 +144,7 @@ export class VolumeKeeper {
   /**
    * The backup needs both of its volumes on one node. Returns whether they were not moved for that.
    */
-  async #reunite(control: FullControlApi, volumes: readonly Volume[]): Promise<boolean> {
+  async #reunite(control: ControlApi, volumes: readonly Volume[]): Promise<boolean> {
     const [data, backups] = ["shop_data", "shop_backups"].map((name) =>
       volumes.find((volume) => volume.name === name),
     );
@@ -156,7 +156,7 @@ export class VolumeKeeper {
 
   async #rescue(
     via: SimulatedHost,
-    control: FullControlApi,
+    control: ControlApi,
     { name, nodeId, partialImportId }: Volume,
     nodes: readonly Node[],
   ): Promise<void> {

@@ -6,7 +6,6 @@ import { ENCODER_BLOCK_BYTES } from "./limits.ts";
 /**
  * An encoder that packs small messages into shared buffers, because allocating a buffer takes
  * longer than filling it.
- * @sealed
  */
 export interface MessageEncoder {
   /**

@@ -20,7 +20,7 @@ export interface WideIds {
   fromWire(wire: bigint): NodeId | undefined;
 }
 
-/** {@link WideIds} as a table that can grow. @sealed */
+/** {@link WideIds} as a table that can grow. */
 export interface WideIdTable extends WideIds {
   /**
    * Adds a pair. Call it for a new member before any message names that member.

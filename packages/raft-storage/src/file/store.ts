@@ -40,7 +40,7 @@ export interface FileStoreDependencies {
   readonly catalog: SnapshotCatalog;
 }
 
-/** A store on disk. @sealed */
+/** A store on disk. */
 export interface FileRaftStore extends RaftStore {
   /**
    * Wraps all data keys with the provider's current key, and uses a new data key for new data.

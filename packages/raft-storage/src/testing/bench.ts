@@ -12,7 +12,7 @@ export interface AppendBenchOptions {
   readonly nowMs: () => number;
 }
 
-/** The result of the append benchmark. @sealed */
+/** The result of the append benchmark. */
 export interface AppendBenchResult {
   /** Counts only the time of the appends, not of creating the entries. */
   readonly appendsPerSecond: number;

@@ -14,7 +14,7 @@ export interface StoreUnderTest {
   readonly reopen?: ((store: RaftStore) => Promise<RaftStore>) | undefined;
 }
 
-/** One requirement for every store. @sealed */
+/** One requirement for every store. */
 export interface ComplianceCase {
   readonly name: string;
   readonly needsReopen: boolean;

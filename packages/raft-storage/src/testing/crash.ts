@@ -23,7 +23,7 @@ export interface CrashSubject {
   open(vfs: Vfs): Promise<RaftStore>;
 }
 
-/** One kind of failure of disk or power. @sealed */
+/** One kind of failure of disk or power. */
 export interface CrashCase {
   readonly name: string;
   /** Rejects if the store loses durable data, or does not report the failure. */

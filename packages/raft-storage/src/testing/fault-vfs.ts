@@ -43,7 +43,6 @@ export interface FaultVfsOptions {
  * survive, in any order, and unsynced changes of names as configured. A failed sync loses sectors
  * permanently, although reads still return their new content and the next sync succeeds, as on
  * Linux.
- * @sealed
  */
 export interface FaultVfs extends Vfs {
   /** Number of operations so far. */

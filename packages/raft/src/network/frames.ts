@@ -98,7 +98,7 @@ export function splitFrame(received: Uint8Array): readonly Uint8Array[] {
   return messages;
 }
 
-/** The notice (a `verdict` frame) that tells a node that it is not a member. @sealed */
+/** The notice (a `verdict` frame) that tells a node that it is not a member. */
 export interface NonMemberNotice {
   /** Index of the last entry that the peer has applied. */
   readonly index: LogIndex;

@@ -44,7 +44,7 @@ export interface BookTransportOptions extends Omit<PeerTransportOptions, "resolv
   readonly clock?: Clock | undefined;
 }
 
-/** A transport with its own port, which serves only this node. @sealed */
+/** A transport with its own port, which serves only this node. */
 export interface PeerTransport extends RaftTransport {
   /** The address it listens on; undefined while the node is not running. */
   readonly address: Address | undefined;

@@ -5,10 +5,7 @@ import { encodeEnvelope } from "./envelope.ts";
 /** Accepts proposals: the leader's node, or your own connection to it. */
 export type Proposer = Pick<RaftNode, "propose">;
 
-/**
- * A command of a session. It can be proposed repeatedly, on any leader, and is applied once.
- * @sealed
- */
+/** A command of a session. It can be proposed repeatedly, on any leader, and is applied once. */
 export interface SessionCommand {
   readonly sequence: number;
   /**
@@ -35,7 +32,6 @@ export interface SessionCommand {
 /**
  * Numbers the commands of one client. Use it in one process only. It has no data that must survive
  * a restart.
- * @sealed
  */
 export interface Session {
   readonly id: number;

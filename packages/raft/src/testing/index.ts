@@ -9,19 +9,7 @@ export { createTestCluster } from "./cluster.ts";
 export { TestClusterError, type TestClusterErrorCode } from "./errors.ts";
 export { checkLinearizable, createRandom, mapModel, registerModel } from "#simkit";
 
-export type {
-  CrashKind,
-  DiskFaultOptions,
-  /** @deprecated Use `DiskFaultOptions`. */
-  DiskFaultOptions as DiskTrouble,
-  TestMember,
-} from "./member.ts";
+export type { CrashKind, DiskFaultOptions, TestMember } from "./member.ts";
 export type { TestCluster, TestClusterOptions, WaitOptions } from "./cluster.ts";
 export type { TestNetwork, TestNetworkOptions } from "./network.ts";
-export type {
-  Operation,
-  SequentialModel,
-  LinearizabilityResult,
-  /** @deprecated Use `LinearizabilityResult`. */
-  LinearizabilityResult as Verdict,
-} from "#simkit";
+export type { Operation, SequentialModel, LinearizabilityResult } from "#simkit";

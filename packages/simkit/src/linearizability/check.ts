@@ -2,7 +2,7 @@ import { linearizationStatesMaxDefault } from "../limits.ts";
 import type { Operation, SequentialModel } from "./operation.ts";
 import { Search } from "./search.ts";
 
-/** Result of a check. @sealed */
+/** Result of a check. */
 export type LinearizabilityResult<Input, Output> =
   | { readonly kind: "linearizable" }
   /** No order of the operations explains their outputs. */

@@ -1,6 +1,6 @@
 import type { SequentialModel } from "./operation.ts";
 
-/** Operations on a single value. `compare-and-set` returns whether the value was set. @sealed */
+/** Operations on a single value. `compare-and-set` returns whether the value was set. */
 export type RegisterInput =
   | { readonly kind: "read" }
   | { readonly kind: "write"; readonly value: string }
@@ -34,7 +34,7 @@ function stepRegister(
   }
 }
 
-/** Operations on one of many keys. Initially, no key exists (undefined). @sealed */
+/** Operations on one of many keys. Initially, no key exists (undefined). */
 export interface MapInput {
   readonly key: string;
   readonly operation: RegisterInput | { readonly kind: "delete" };
@@ -54,10 +54,7 @@ export function mapModel(): SequentialModel<string, MapInput, RegisterOutput> {
   };
 }
 
-/**
- * Operations of a store with versioned objects. Writes contain the version that they read.
- * @sealed
- */
+/** Operations of a store with versioned objects. Writes contain the version that they read. */
 export type VersionedInput =
   | { readonly kind: "get"; readonly id: string }
   | { readonly kind: "create"; readonly id: string; readonly value: string }
@@ -72,17 +69,13 @@ export type VersionedInput =
 /**
  * `found`: result of a get · `absent`: the object does not exist · `written`: with the new version
  * · `removed` · `stepRefusedWrite`: the version was outdated, or the object already exists.
- * @sealed
  */
 export type VersionedOutput =
   | { readonly kind: "found"; readonly version: number; readonly value: string }
   | { readonly kind: "written"; readonly version: number }
   | { readonly kind: "absent" | "removed" | "refused" };
 
-/**
- * `exact` is false after a write with an unknown outcome. Then any higher version is possible.
- * @sealed
- */
+/** `exact` is false after a write with an unknown outcome. Then any higher version is possible. */
 export interface VersionedObject {
   readonly value: string | undefined;
   readonly version: number;

@@ -10,4 +10,3 @@ export type {
   PreparedEndpoint,
   WantedEndpoint,
 } from "./attachments/types.ts";
-export * from "./deprecated.ts";

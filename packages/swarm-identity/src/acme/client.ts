@@ -16,10 +16,7 @@ export interface Registration {
   readonly externalAccount?: { readonly keyId: string; readonly hmacKey: string } | undefined;
 }
 
-/**
- * The period in which the CA wants a certificate to be renewed, in milliseconds since 1970.
- * @sealed
- */
+/** The period in which the CA wants a certificate to be renewed, in milliseconds since 1970. */
 export interface RenewalWindow {
   readonly startMs: number;
   readonly endMs: number;
@@ -29,7 +26,6 @@ export interface RenewalWindow {
 
 /**
  * An ACME client for one account. Make one call at a time. Each rejects with an {@link AcmeError}.
- * @sealed
  */
 export interface AcmeClient {
   /** Reads the directory. It needs no account. */

@@ -15,11 +15,4 @@ export {
 } from "./client.ts";
 export { AcmeError, type AcmeErrorCode, isAcmeError } from "./errors.ts";
 export { accountThumbprint } from "./jws.ts";
-export type {
-  AcmeResponse,
-  /** @deprecated Use `AcmeResponse`. */
-  AcmeResponse as AcmeAnswer,
-  AcmeHttp,
-  AcmeOptions,
-  AcmeRequest,
-} from "./session.ts";
+export type { AcmeResponse, AcmeHttp, AcmeOptions, AcmeRequest } from "./session.ts";

@@ -31,7 +31,6 @@ export interface AcmeOrder {
 /**
  * The chain as PEM, checked against the order's names and key; or how long the authority wants the
  * client to wait.
- * @sealed
  */
 export type OrderProgress =
   | { readonly chain: string }

@@ -3,7 +3,7 @@ import type { ReadOptions } from "../control/api.ts";
 import { managersTooOld } from "../control/managers-too-old.ts";
 import type { ControlContext } from "../control/method.ts";
 import { ControlError, controlErrorOf, isControlError } from "../errors.ts";
-import type { FullControlApi } from "./control-api.ts";
+import type { ControlApi } from "./control-api.ts";
 import { READ_METHODS, WRITE_METHODS } from "./control-methods.ts";
 
 /** Options of {@link createControlApi}. */
@@ -25,7 +25,7 @@ export interface ControlApiOptions extends Omit<ControlContext, "askFailingWork"
  * only on the leader; elsewhere they fail with `no-leader` and change nothing.
  * {@link createForwardingControlApi} forwards them to the leader.
  */
-export function createControlApi(options: ControlApiOptions): FullControlApi {
+export function createControlApi(options: ControlApiOptions): ControlApi {
   const api: Record<string, (request: unknown, options?: ReadOptions) => Promise<unknown>> = {};
   for (const [name, read] of Object.entries(READ_METHODS)) {
     api[name] = async (request, { seenVersion = Infinity } = {}) => {
@@ -47,8 +47,8 @@ export function createControlApi(options: ControlApiOptions): FullControlApi {
       }
     };
   }
-  // The tables contain exactly the methods of FullControlApi; the type system cannot express that.
-  return api as unknown as FullControlApi;
+  // The tables contain exactly the methods of ControlApi; the type system cannot express that.
+  return api as unknown as ControlApi;
 }
 
 /**

@@ -8,7 +8,7 @@ import {
 } from "../control/limits.ts";
 import { ControlError, isControlError } from "../errors.ts";
 import type { CallerCall } from "./caller.ts";
-import type { ControlApi, FullControlApi } from "./control-api.ts";
+import type { ControlApi } from "./control-api.ts";
 import { CONTROL_WRITES, READ_METHODS, WRITE_METHODS } from "./control-methods.ts";
 import type { ControlWrite } from "./control-methods.ts";
 
@@ -49,8 +49,8 @@ export interface ForwardingOptions {
  * that `options.local` has.
  */
 export function createForwardingControlApi(
-  options: ForwardingOptions & { readonly local: FullControlApi },
-): FullControlApi;
+  options: ForwardingOptions & { readonly local: ControlApi },
+): ControlApi;
 export function createForwardingControlApi(options: ForwardingOptions): ControlApi;
 export function createForwardingControlApi(options: ForwardingOptions): ControlApi {
   const local = options.local as unknown as Methods;
@@ -70,7 +70,7 @@ export function createForwardingControlApi(options: ForwardingOptions): ControlA
         );
       });
   }
-  // The tables contain exactly the methods of FullControlApi.
+  // The tables contain exactly the methods of ControlApi.
   return api as unknown as ControlApi;
 }
 
@@ -130,5 +130,5 @@ export function dispatchControlCall(
   params: unknown,
 ): Promise<unknown> {
   // The server refuses methods that `api` lacks.
-  return createServer(WRITE_METHODS, api as Required<FullControlApi>, ControlError)(method, params);
+  return createServer(WRITE_METHODS, api as ControlApi, ControlError)(method, params);
 }

@@ -47,21 +47,13 @@ export interface ServiceView {
   readonly runningTasks: number;
   /** How many tasks should run; in a replicated job, how many may run at the same time. */
   readonly desiredTasks: number;
-  /**
-   * Replicas that have completed in the current run of a job, or in a one-time setup service.
-   * Default: 0.
-   */
-  readonly completedTasks?: number;
+  /** Replicas that have completed in the current run of a job, or in a one-time setup service. */
+  readonly completedTasks: number;
   /**
    * Present if the run of a job is over although not all replicas have completed: one of the tasks
    * that failed.
    */
   readonly failedTask?: Task | undefined;
-}
-
-/** A {@link ServiceView} as this package returns it. */
-export interface FullServiceView extends ServiceView {
-  readonly completedTasks: number;
 }
 
 /** Tasks that move to other nodes, so that services are spread evenly. */
@@ -198,8 +190,8 @@ export interface CoreReads {
    * name.
    */
   getNode(id: string, options?: ReadOptions): Promise<NodeView>;
-  listServices(selection?: ServiceSelection): Promise<readonly FullServiceView[]>;
-  getService(id: string, options?: ReadOptions): Promise<FullServiceView>;
+  listServices(selection?: ServiceSelection): Promise<readonly ServiceView[]>;
+  getService(id: string, options?: ReadOptions): Promise<ServiceView>;
   /** Warnings about what will not work for the service, because nodes have no overlay networks. */
   getServiceWarnings(id: string): Promise<readonly string[]>;
   listTasks(selection?: TaskSelection): Promise<readonly Task[]>;

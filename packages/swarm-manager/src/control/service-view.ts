@@ -3,15 +3,15 @@ import { mayComplete } from "@waggle/swarm-state/internal";
 import { addCount } from "../internal/maps.ts";
 import { groupReplicas, isInCurrentRun, isResult } from "../planner/replicas.ts";
 import { isLive } from "../planner/task-predicates.ts";
-import type { FullServiceView } from "./api.ts";
+import type { ServiceView } from "./api.ts";
 
 /** Adds the task counts to a service. For a job, only the tasks of its current run count. */
-export function serviceView(view: View, service: Service): FullServiceView {
+export function serviceView(view: View, service: Service): ServiceView {
   return withCounts(view, service, tasksOnDownNodes(view, [service]));
 }
 
 /** As {@link serviceView}, for several services. */
-export function serviceViews(view: View, services: readonly Service[]): readonly FullServiceView[] {
+export function serviceViews(view: View, services: readonly Service[]): readonly ServiceView[] {
   const unreachable = tasksOnDownNodes(view, services);
   return services.map((service) => withCounts(view, service, unreachable));
 }
@@ -20,7 +20,7 @@ function withCounts(
   view: View,
   service: Service,
   unreachable: ReadonlyMap<string, number>,
-): FullServiceView {
+): ServiceView {
   const running = view.countBy("task", "running", service.id);
   return {
     service,
@@ -61,10 +61,7 @@ function shorterLists(view: View, services: readonly Service[]): readonly Iterab
  * Counts desired and completed tasks. Reads the tasks only where the spec does not have their
  * number: for global services and for jobs.
  */
-function progressOf(
-  view: View,
-  service: Service,
-): Omit<FullServiceView, "service" | "runningTasks"> {
+function progressOf(view: View, service: Service): Omit<ServiceView, "service" | "runningTasks"> {
   const { mode } = service.spec;
   if (mode.type === "replicated") {
     return {

@@ -66,7 +66,7 @@ export interface DispatcherOptions {
     | undefined;
 }
 
-/** Serves the agents that are connected to this manager, on the leader and on followers. @sealed */
+/** Serves the agents that are connected to this manager, on the leader and on followers. */
 export interface Dispatcher {
   /**
    * Serves one connection until it ends. In a swarm with certificates, the agent must be `peer`.

@@ -47,7 +47,6 @@ export interface NodeFacts {
 /**
  * The result of a liveness check. `down`: mark the node down, or with `isRestart` as restarting.
  * `keep`: change nothing, and decide again at `wakeAtMs` even if nothing changes until then.
- * @sealed
  */
 export type LivenessDecision =
   | { readonly type: "keep"; readonly wakeAtMs: number | undefined }

@@ -61,7 +61,6 @@ export interface NodeMonitorOptions {
 /**
  * Marks failed nodes as down. Runs only on the leader. The leader service reports sessions to it,
  * and marks nodes ready.
- * @sealed
  */
 export interface NodeMonitor extends SessionObserver {
   sessionsLate(report: LateSessions): void;

@@ -18,7 +18,7 @@ const CONFLICT_RETRY_MS = 100;
 /** The parts of a store that the planner loop uses. */
 export type PlannerStore = Pick<SwarmStore, "view" | "update" | "subscribe">;
 
-/** One run of a planner. @sealed */
+/** One run of a planner. */
 export interface PlannerRun {
   readonly planner: string;
   /** Time for the plan, without writing it. */
@@ -49,7 +49,6 @@ export interface PlannerLoopOptions {
  * If a planner throws, or the store refuses its changes, it runs again after a delay that grows
  * from 0.1 to 10 seconds. Other planners continue. If an object changed while a change to it was
  * planned, the change is dropped and planned again.
- * @sealed
  */
 export interface PlannerLoop {
   /**

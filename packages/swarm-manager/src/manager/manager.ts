@@ -1,7 +1,7 @@
 import type { SwarmStore } from "@waggle/swarm-state";
 import { orAborted } from "@waggle/swarm-state/internal";
 import { contentTooNew } from "../api/content-too-new.ts";
-import type { FullControlApi } from "../api/control-api.ts";
+import type { ControlApi } from "../api/control-api.ts";
 import { WRITE_METHODS } from "../api/control-methods.ts";
 import { createForwardingControlApi, type ForwardingOptions } from "../api/forwarding.ts";
 import { managersTooOld } from "../control/managers-too-old.ts";
@@ -22,10 +22,10 @@ import { LogWatch } from "./log-watch.ts";
 import type { EndReason, ManagerOptions } from "./options.ts";
 import { createServices } from "./services.ts";
 
-/** A manager of a swarm, leader or follower. @sealed */
+/** A manager of a swarm, leader or follower. */
 export interface Manager {
   /** The control API. Writes are forwarded to the leader. */
-  readonly control: FullControlApi;
+  readonly control: ControlApi;
   readonly joins: JoinService;
   readonly certificates: CertificateService;
   /**

@@ -18,7 +18,6 @@ import type { NextTime } from "../rules/schedules/occurrences.ts";
 /**
  * Why this node stopped being a manager. `removed`: it was removed from the Raft group. Otherwise
  * its log or its state machine failed.
- * @sealed
  */
 export type EndReason = "removed" | { readonly error: unknown };
 

@@ -1,6 +1,6 @@
 import { STATE_VERSION } from "@waggle/swarm-state";
 import { createServer, type Server } from "@waggle/swarm-state/calls";
-import type { FullControlApi } from "../api/control-api.ts";
+import type { ControlApi } from "../api/control-api.ts";
 import { createControlApi } from "../api/create-control-api.ts";
 import { AuthorityReconciler } from "../authority/authority-reconciler.ts";
 import { createDispatcher, type Dispatcher } from "../dispatcher/dispatcher.ts";
@@ -32,7 +32,7 @@ import type { ManagerOptions } from "./options.ts";
 /** The parts of a manager. */
 export interface ManagerComponents {
   /** The control API of this manager's own store. */
-  readonly local: FullControlApi;
+  readonly local: ControlApi;
   readonly joins: JoinService;
   readonly certificates: Certificates;
   readonly dispatcher: Dispatcher;
@@ -78,7 +78,7 @@ export function createServices(
     leader: managerClient(CERTIFICATE_CALLS, (...call) => leader.call(...call)),
   });
   const handlers = {
-    ...(local as Required<FullControlApi>),
+    ...(local as ControlApi),
     ...service,
     ...certificates.handlers,
     getStateVersion: stateVersion,

@@ -15,7 +15,7 @@ import type { CertificateRequester, NodeChain } from "../authority/issue.ts";
 import { PEM_LENGTH_MAX } from "../authority/limits.ts";
 import { anyText, requestId } from "../requests.ts";
 
-/** The certificate authority's response to a node. @sealed */
+/** The certificate authority's response to a node. */
 export interface Grant {
   readonly trust: Trust;
   readonly certificate?: NodeChain | undefined;

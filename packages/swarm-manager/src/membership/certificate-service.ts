@@ -30,7 +30,6 @@ import { retireMember, type RetireMemberOptions } from "./retire-member.ts";
  * as PEM.
  * @throws ControlError on every asynchronous method: `not-found` if the node was removed,
  *   `failed-precondition` if the key is not the node's. After other errors, repeat the call.
- * @sealed
  */
 export interface CertificateService {
   /**

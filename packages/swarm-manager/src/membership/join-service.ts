@@ -33,7 +33,6 @@ export interface Joiner {
 
 /**
  * Adds machines to the swarm. Runs on the leader. The caller has already checked the join token.
- * @sealed
  */
 export interface JoinService {
   /**

@@ -21,7 +21,7 @@ export interface RoleReconcilerOptions {
   readonly logger?: Logger;
 }
 
-/** Applies promotions and demotions to the Raft group. Runs only on the leader. @sealed */
+/** Applies promotions and demotions to the Raft group. Runs only on the leader. */
 export interface RoleReconciler {
   /** Call it when this manager becomes the leader. */
   start(): void;

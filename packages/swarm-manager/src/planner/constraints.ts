@@ -2,7 +2,7 @@ import type { Node } from "@waggle/swarm-state";
 import { parseIpv4, parseIpv6 } from "@waggle/swarm-state/internal";
 import { hostOf } from "../addressing/host-port.ts";
 
-/** A placement constraint: a node attribute must, or must not, have a value. @sealed */
+/** A placement constraint: a node attribute must, or must not, have a value. */
 export interface Constraint {
   readonly key: string;
   readonly operator: "==" | "!=";

@@ -12,7 +12,7 @@ export interface RootAndKey {
   readonly key: string;
 }
 
-/** What a new certificate says about its node. @sealed */
+/** What a new certificate says about its node. */
 export interface CertificateSubject {
   readonly clusterId: string;
   readonly nodeId: string;

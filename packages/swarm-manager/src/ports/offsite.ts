@@ -8,7 +8,7 @@ import type {
   UncheckedBackup,
 } from "@waggle/swarm-state";
 
-/** One attempt to make an off-site backup. @sealed */
+/** One attempt to make an off-site backup. */
 export interface OffsiteAttempt {
   readonly settings: OffsiteSettings;
   /** The name of the object, without the prefix. */

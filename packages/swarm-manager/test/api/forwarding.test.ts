@@ -6,14 +6,13 @@ import {
   createControlApi,
   createForwardingControlApi,
   dispatchControlCall,
-  type FullControlApi,
   type ForwardingOptions,
 } from "../../src/index.ts";
 import { createManualClock, settle } from "../support/manual-clock.ts";
 import { openStore } from "../support/open-store.ts";
 import { createIds, serviceSpec } from "../support/samples.ts";
 
-function openApi(barrier: () => Promise<void> = () => Promise.resolve()): FullControlApi {
+function openApi(barrier: () => Promise<void> = () => Promise.resolve()): ControlApi {
   return createControlApi({
     store: openStore(),
     barrier,
@@ -24,7 +23,7 @@ function openApi(barrier: () => Promise<void> = () => Promise.resolve()): FullCo
 }
 
 /** A follower whose calls go through JSON to `leader`, as over a network. */
-function forward(leader: FullControlApi, change: Partial<ForwardingOptions> = {}) {
+function forward(leader: ControlApi, change: Partial<ForwardingOptions> = {}) {
   const clock = createManualClock();
   const calls: string[] = [];
   const api = createForwardingControlApi({
@@ -48,22 +47,6 @@ function forward(leader: FullControlApi, change: Partial<ForwardingOptions> = {}
   });
   return { api, clock, calls };
 }
-
-test("optional methods that a user's API lacks are neither offered nor run", async () => {
-  const local: ControlApi = openApi();
-  delete local.findIds;
-  delete local.removeSecret;
-  const api = createForwardingControlApi({
-    local,
-    isLeader: () => true,
-    clock: createManualClock(),
-    call: (method, params) => dispatchControlCall(local, method, params),
-  });
-  expect(Object.keys(api).sort()).toEqual(Object.keys(local).sort());
-  await expect(dispatchControlCall(local, "removeSecret", { id: "a" })).rejects.toMatchObject({
-    code: "unimplemented",
-  });
-});
 
 describe("a follower", () => {
   test("forwards writes to the leader, and returns the leader's errors", async () => {

@@ -14,7 +14,7 @@ import { followsCompose } from "@waggle/swarm-state/internal";
 import { createLeaderService } from "../../src/dispatcher/leader-service.ts";
 import { createControlApi } from "../../src/index.ts";
 import type {
-  FullControlApi,
+  ControlApi,
   Explanation,
   GossipPort,
   GossipState,
@@ -54,7 +54,7 @@ export function spec(
 export class StagedSwarm {
   readonly clock = createManualClock();
   readonly store: SwarmStore = openStore(() => this.clock.now());
-  readonly api: FullControlApi = this.#controlOf(this.store);
+  readonly api: ControlApi = this.#controlOf(this.store);
   behaviour: Behaviour = () => ({ state: "running" });
   /** Plays the nodes when a manager asks them for their data. */
   openData: OpenData = () => {
@@ -206,7 +206,7 @@ export class StagedSwarm {
     return [summary, ...lines].join("\n").replaceAll(/task0+(\d+)/g, "T$1");
   }
 
-  #controlOf(store: SwarmStore): FullControlApi {
+  #controlOf(store: SwarmStore): ControlApi {
     return createControlApi({
       store,
       clock: this.clock,

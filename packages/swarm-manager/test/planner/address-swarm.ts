@@ -8,7 +8,7 @@ import type {
   TaskState,
 } from "@waggle/swarm-state";
 import { addressesOf, holdsAddresses } from "@waggle/swarm-state/internal";
-import { createControlApi, type FullControlApi, initialiseCluster } from "../../src/index.ts";
+import { createControlApi, type ControlApi, initialiseCluster } from "../../src/index.ts";
 import { writePlan } from "../../src/loop/plan-writer.ts";
 import { PlannerQueue } from "../../src/loop/planner-queue.ts";
 import { createPlanners } from "../../src/planner/create-planners.ts";
@@ -25,7 +25,7 @@ const agentSteps: readonly TaskState[] = ["assigned", "preparing", "starting", "
 export class AddressSwarm {
   readonly random: () => number;
   readonly store: SwarmStore;
-  readonly api: FullControlApi;
+  readonly api: ControlApi;
   nowMs = 1_000_000;
   readonly #newId = createIds();
   #queues: readonly PlannerQueue[] = [];

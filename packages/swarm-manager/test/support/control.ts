@@ -1,6 +1,6 @@
 import type { SwarmStore } from "@waggle/swarm-state";
 import {
-  type FullControlApi,
+  type ControlApi,
   type ControlApiOptions,
   type ControlError,
   createControlApi,
@@ -12,7 +12,7 @@ import { createIds, idOf } from "./samples.ts";
 /** The control API of a leader, `m1`, on a store of its own. */
 export function openControl(
   options: Partial<Pick<ControlApiOptions, "barrier" | "membership" | "clock">> = {},
-): { readonly store: SwarmStore; readonly api: FullControlApi } {
+): { readonly store: SwarmStore; readonly api: ControlApi } {
   const store = openStore();
   const leader = {
     leader: true,

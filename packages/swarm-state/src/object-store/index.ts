@@ -43,8 +43,6 @@ export type {
 export type { ObjectStoreOptions, StoreClock, WaitOptions } from "./options.ts";
 export type {
   WritePrecondition,
-  /** @deprecated Use `WritePrecondition`. */
-  WritePrecondition as Expected,
   LeaseAttachment,
   Log,
   ObjectChange,
@@ -55,7 +53,5 @@ export type {
   StoreMachine,
   StoreUsage,
   TransactionResult,
-  /** @deprecated Use `TransactionResult`. */
-  TransactionResult as Updated,
   WatchOptions,
 } from "./store.ts";

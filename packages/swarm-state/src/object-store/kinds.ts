@@ -103,7 +103,7 @@ export type PatchOf<K extends Kinds, N extends keyof K> =
 export type IndexOf<K extends Kinds, N extends keyof K> = keyof NonNullable<K[N]["indexes"]> &
   string;
 
-/** An object of a store. It is deeply frozen. @sealed */
+/** An object of a store. It is deeply frozen. */
 export interface StoredObject<Value = unknown, Name extends string = string> {
   readonly kind: Name;
   readonly id: string;

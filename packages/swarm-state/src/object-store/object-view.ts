@@ -39,7 +39,7 @@ export interface PageCursor {
   readonly id: string;
 }
 
-/** The result of {@link ObjectView.pageBy}. @sealed */
+/** The result of {@link ObjectView.pageBy}. */
 export interface Page<T> {
   readonly objects: readonly T[];
   /** The cursor to pass as `after` for the next page. Undefined on the last page. */
@@ -49,7 +49,6 @@ export interface Page<T> {
 /**
  * Reads the objects of this member. It copies nothing, so it is consistent only until your next
  * `await`.
- * @sealed
  */
 export interface ObjectView<K extends Kinds> {
   /**

@@ -16,7 +16,7 @@ export interface LeaseAttachment {
   readonly lease?: LeaseRef | null | undefined;
 }
 
-/** A view that can write. Its reads include its own writes. @sealed */
+/** A view that can write. Its reads include its own writes. */
 export interface ObjectTransaction<K extends Kinds> extends ObjectView<K> {
   /** Unix milliseconds at the start of the transaction, by this member's clock. */
   readonly nowMs: number;
@@ -65,7 +65,7 @@ export interface ObjectTransaction<K extends Kinds> extends ObjectView<K> {
   assertLease(lease: LeaseRef): void;
 }
 
-/** The outcome of a transaction. @sealed */
+/** The outcome of a transaction. */
 export interface TransactionResult<T> {
   /** What the function returned. */
   readonly result: T;
@@ -76,7 +76,7 @@ export interface TransactionResult<T> {
   readonly index: number;
 }
 
-/** A change to one object. @sealed */
+/** A change to one object. */
 export interface ObjectChange<O = StoredObject> {
   readonly type: "create" | "update" | "delete";
   /** The new object, or for `delete` the last one. */
@@ -85,7 +85,7 @@ export interface ObjectChange<O = StoredObject> {
   readonly previous: O | undefined;
 }
 
-/** The changes of one transaction. @sealed */
+/** The changes of one transaction. */
 export interface ObjectEvent<O = StoredObject> {
   /** The same on all members. Pass it as `after` to resume a watch. */
   readonly index: number;
@@ -100,7 +100,7 @@ export interface ReaderOptions {
   readonly requireLeader?: boolean | undefined;
 }
 
-/** The size of a store. @sealed */
+/** The size of a store. */
 export interface StoreUsage {
   /** The approximate size of all objects as JSON, with their ids and metadata. */
   readonly bytes: number;
@@ -152,7 +152,7 @@ export interface StoreMachine {
   restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
 }
 
-/** One member's copy of the replicated objects. @sealed */
+/** One member's copy of the replicated objects. */
 export interface ObjectStore<K extends Kinds> extends StoreMachine, LeaseMethods<K> {
   /**
    * Attaches the log whose state machine this store is. Call it once, before `update` and `read`.

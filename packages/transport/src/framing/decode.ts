@@ -1,7 +1,7 @@
 import { TransportError } from "../errors.ts";
 import { FRAME_HEADER_BYTES, FrameKind } from "./encode.ts";
 
-/** A frame from a byte stream. The payload may be a view of the received chunk. @sealed */
+/** A frame from a byte stream. The payload may be a view of the received chunk. */
 export interface Frame {
   readonly kind: FrameKind;
   readonly payload: Uint8Array;
@@ -15,7 +15,7 @@ export interface FrameDecoderLimits {
   readonly controlBytesMax: number;
 }
 
-/** Splits a byte stream into frames, independent of the chunk boundaries. @sealed */
+/** Splits a byte stream into frames, independent of the chunk boundaries. */
 export interface FrameDecoder {
   /**
    * Accepts the next bytes and returns the frames that they complete. Never throws; once

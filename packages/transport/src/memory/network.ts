@@ -7,7 +7,7 @@ import type { MemoryNetworkOptions, PartitionOptions } from "./options.ts";
 import { checkMemoryOptions, createLossGenerator, systemTimers } from "./options.ts";
 import { MemoryTransport } from "./transport.ts";
 
-/** Counters of a memory network since its creation. @sealed */
+/** Counters of a memory network since its creation. */
 export interface MemoryNetworkStats {
   /** Number of open connection ends; two per connection. */
   readonly connectionEnds: number;
@@ -18,7 +18,7 @@ export interface MemoryNetworkStats {
   readonly datagramsDropped: number;
 }
 
-/** A network within one process. @sealed */
+/** A network within one process. */
 export interface MemoryNetwork {
   /**
    * Creates a transport for a host. It can listen only under this name. Call it again for a host

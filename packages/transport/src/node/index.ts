@@ -7,8 +7,4 @@ export type { SharedPorts, SharedPortsStats, WireKind } from "./shared-ports.ts"
 export type { SocketReceiver, TcpPort } from "./tcp-port.ts";
 export type { NodeTransport, NodeTransportStats } from "./transport.ts";
 export { createSharedPorts } from "./shared-ports.ts";
-export {
-  createTcpTransport,
-  /** @deprecated Use `createTcpTransport`. */
-  createTcpTransport as createNodeTransport,
-} from "./transport.ts";
+export { createTcpTransport } from "./transport.ts";

@@ -35,7 +35,7 @@ export interface NodeTransportStats {
   readonly datagramsDropped: number;
 }
 
-/** A transport over TCP and UDP. @sealed */
+/** A transport over TCP and UDP. */
 export interface NodeTransport extends Transport {
   /** Listens on TCP and binds UDP on the same port. See `listenAndBind` of `@waggle/transport`. */
   listenAndBind(options: ListenAndBindOptions): Promise<BoundPort>;

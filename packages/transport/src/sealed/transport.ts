@@ -25,7 +25,7 @@ import { HANDSHAKE_BYTES_MAX, RECORD_OVERHEAD_BYTES } from "./limits.ts";
 import type { SealedSettings, SealedTransportOptions } from "./options.ts";
 import { resolveSealedOptions } from "./options.ts";
 
-/** Counters of a sealed transport since its creation. @sealed */
+/** Counters of a sealed transport since its creation. */
 export interface SealedTransportStats {
   /** Number of incoming connections in the handshake. */
   readonly pendingHandshakes: number;
@@ -37,7 +37,7 @@ export interface SealedTransportStats {
   readonly datagramsDropped: number;
 }
 
-/** A transport with authenticated peers and encryption. @sealed */
+/** A transport with authenticated peers and encryption. */
 export interface SealedTransport extends Transport {
   /**
    * Replaces all keys. For a rotation without an interruption: first, all nodes accept both the old

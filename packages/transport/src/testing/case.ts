@@ -23,7 +23,7 @@ export interface ComplianceNetwork {
 /** Creates the network for one case. */
 export type ComplianceSetup = () => Promise<ComplianceNetwork>;
 
-/** A requirement for every transport. @sealed */
+/** A requirement for every transport. */
 export interface ComplianceCase {
   readonly name: string;
   /**

@@ -1,6 +1,6 @@
 // Prints the logs of several services concurrently.
 import { setTimeout as sleep } from "node:timers/promises";
-import { type FoundLineJson, type FullClient, isClientError } from "@waggle/client";
+import { type FoundLineJson, type Client, isClientError } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
 import { describeError, oneLine } from "../../io/output.ts";
 import { readTime } from "../arguments.ts";
@@ -26,7 +26,7 @@ interface Selection {
  * left.
  */
 export async function printAllLogs(
-  client: FullClient,
+  client: Client,
   selection: Selection,
   given: LogOptions,
   io: CliIo,
@@ -45,7 +45,7 @@ export async function printAllLogs(
  * includes its new tasks.
  */
 async function followLogs(
-  client: FullClient,
+  client: Client,
   { sources, list }: Selection,
   options: LogOptions,
   io: CliIo,

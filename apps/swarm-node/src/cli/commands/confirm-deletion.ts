@@ -1,6 +1,6 @@
 // Confirmation prompts that list the data a command would delete, with its size. They appear only
 // in a terminal.
-import type { Client, VolumeRestores, PinnedVolumeJson, VolumeCopyJson } from "@waggle/client";
+import type { Client, PinnedVolumeJson, VolumeCopyJson } from "@waggle/client";
 import { ignoreNotFound } from "@waggle/client/internal";
 import type { CliIo } from "../../io/cli-io.ts";
 import { counted, oneLine, renderLines, sizeText } from "../../io/output.ts";
@@ -12,7 +12,7 @@ export const YES_OPTION_HELP = "do not prompt for confirmation";
 /** The parts of a command that a confirmation prompt needs. */
 export interface PromptContext {
   readonly client: {
-    readonly volumes: Pick<Client["volumes"], "list"> & Partial<Pick<VolumeRestores, "history">>;
+    readonly volumes: Pick<Client["volumes"], "list"> & Partial<Pick<Client["volumes"], "history">>;
     readonly nodes: Pick<Client["nodes"], "inspect">;
   };
   readonly io: Pick<CliIo, "err" | "confirm">;

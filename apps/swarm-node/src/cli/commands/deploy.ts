@@ -1,4 +1,4 @@
-import type { FullClient } from "@waggle/client";
+import type { Client } from "@waggle/client";
 import type { JsonReport } from "../../deploy/json-report.ts";
 import type { DeployFlags } from "../../deploy/run.ts";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
@@ -34,7 +34,7 @@ function deployProject(
   io: CliIo,
   report?: JsonReport,
 ): Promise<void> {
-  const deploy = async (client: FullClient): Promise<void> => {
+  const deploy = async (client: Client): Promise<void> => {
     const { runDeploy } = await import("../../deploy/run.ts");
     await runDeploy(client, await loadOptions(command, io), flags, { ...io, report });
   };

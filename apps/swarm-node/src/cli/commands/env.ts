@@ -1,6 +1,6 @@
 // Variable values may be secret, so no message in this file quotes an argument that could be one.
 import { type Command, InvalidArgumentError } from "commander";
-import type { FullClient, VariableJson } from "@waggle/client";
+import type { Client, VariableJson } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
 import { ago, counted, renderLines } from "../../io/output.ts";
 import { readKey } from "../../io/read-file.ts";
@@ -12,7 +12,7 @@ import { shouldPrompt, YES_OPTION_HELP } from "./confirm-deletion.ts";
 
 /** What the commands that change variables work on. */
 interface Target {
-  readonly client: FullClient;
+  readonly client: Client;
   readonly command: Command;
   readonly stack: string;
   readonly io: CliIo;
@@ -26,7 +26,7 @@ export function addEnvCommands(program: CliCommand, io: CliIo): void {
   );
   const onStack =
     <T>(run: (target: Target, argument: T) => Promise<void>) =>
-    async (client: FullClient, argument: T, _options: unknown, command: Command) =>
+    async (client: Client, argument: T, _options: unknown, command: Command) =>
       run({ client, command, stack: await requireStack(command, io), io }, argument);
   env
     .subcommand("set", "store variables for future deployments")
@@ -59,10 +59,7 @@ export function addEnvCommands(program: CliCommand, io: CliIo): void {
  * Describes the variables that remain after `stack rm`. Ignores errors, because the removal has
  * already succeeded.
  */
-export async function describeKeptVariables(
-  { variables }: FullClient,
-  stack: string,
-): Promise<string> {
+export async function describeKeptVariables({ variables }: Client, stack: string): Promise<string> {
   const { length } = await variables.list(stack).catch(() => []);
   if (length === 0) return "";
   return `${stack} keeps ${counted(length, "stored variable")}. To delete them all: swarm-node env rm --all -p ${stack}\n`;

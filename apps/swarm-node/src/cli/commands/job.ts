@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { InvalidArgumentError } from "commander";
-import type { FullClient, JobJson, JobRunJson } from "@waggle/client";
+import type { Client, JobJson, JobRunJson } from "@waggle/client";
 import { messageOf } from "../../errors.ts";
 import { type CliIo, explainInterrupt, type FormatOptions, print } from "../../io/cli-io.ts";
 import { ago, byName, formatAge, oneLine } from "../../io/output.ts";
@@ -50,7 +50,7 @@ function readRun(text: string): Run {
   throw new InvalidArgumentError("A run is a number or `last`.");
 }
 
-async function findRun(client: FullClient, name: string, wanted: Run): Promise<JobRunJson> {
+async function findRun(client: Client, name: string, wanted: Run): Promise<JobRunJson> {
   const runs = (await client.jobs.runs(name)).filter(({ State }) => State !== "skipped");
   const found = runs.find((run) => wanted === "last" || run.Number === wanted);
   if (found !== undefined) return found;
@@ -114,7 +114,7 @@ const STARTED = ["running", "complete", "failed", "shutdown"];
  * task's exit code, or 1 if that is unknown.
  */
 async function followRun(
-  client: FullClient,
+  client: Client,
   name: string,
   begun: JobRunJson,
   io: CliIo,
@@ -164,7 +164,7 @@ const RESULTS: Partial<Record<JobRunJson["State"], string>> = {
 
 /** Prints the logs of a run, one task at a time. Continues if a task's log cannot be read. */
 async function printRunLogs(
-  client: FullClient,
+  client: Client,
   { TaskIDs: ids, Message: message }: JobRunJson,
   { format }: FormatOptions,
   io: CliIo,

@@ -1,10 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
-import {
-  type FoundLineJson,
-  type FullClient,
-  isClientError,
-  type ServiceJson,
-} from "@waggle/client";
+import { type FoundLineJson, type Client, isClientError, type ServiceJson } from "@waggle/client";
 import { isNotFound, listStackServices, STACK_LABEL } from "@waggle/client/internal";
 import type { CliIo } from "../../io/cli-io.ts";
 import { shortId } from "../../io/output.ts";
@@ -62,7 +57,7 @@ export function addProjectLogsCommand(program: CliCommand, io: CliIo): void {
 }
 
 async function printProjectLogs(
-  client: FullClient,
+  client: Client,
   { names, command }: { readonly names: readonly string[]; readonly command: Command },
   options: ComposeLogOptions,
   io: CliIo,
@@ -115,7 +110,7 @@ async function printProjectLogs(
  * something else.
  */
 export async function printStackLogs(
-  client: FullClient,
+  client: Client,
   { stack, notFound }: { readonly stack: string; readonly notFound?: Error },
   optionsFor: (services: readonly ServiceJson[]) => LogOptions,
   io: CliIo,

@@ -1,6 +1,6 @@
 import { waitFor } from "@waggle/client/internal";
 import { type Command, InvalidArgumentError } from "commander";
-import { type FullClient, type OffsiteJson } from "@waggle/client";
+import { type Client, type OffsiteJson } from "@waggle/client";
 import type { BucketOptions } from "../../bucket.ts";
 import { messageOf, unavailable } from "../../errors.ts";
 import { type CliIo, type FormatOptions, print, progressLines } from "../../io/cli-io.ts";
@@ -103,7 +103,7 @@ export function addOffsiteCommands(program: CliCommand, io: CliIo): void {
     );
   const run =
     (resume: boolean) =>
-    async (client: FullClient, { detach }: Detach) => {
+    async (client: Client, { detach }: Detach) => {
       await client.offsite.run({ resume });
       if (!detach) await followBackup(client, io);
     };
@@ -132,15 +132,11 @@ function parseCount(text: string): number {
   return Number(text);
 }
 
-function inspect({ offsite }: FullClient): Promise<OffsiteJson> {
+function inspect({ offsite }: Client): Promise<OffsiteJson> {
   return offsite.inspect();
 }
 
-async function confirmBackups(
-  client: FullClient,
-  names: readonly string[],
-  io: CliIo,
-): Promise<void> {
+async function confirmBackups(client: Client, names: readonly string[], io: CliIo): Promise<void> {
   for (const name of new Set(names)) {
     await client.offsite.confirm(name);
     const reasons = rowsOf(await inspect(client)).find(({ Name }) => Name === name)?.KeptFor;
@@ -153,7 +149,7 @@ async function confirmBackups(
 }
 
 /** Waits for the requested backup, whose deadline the leader enforces. */
-async function followBackup(client: FullClient, io: CliIo): Promise<void> {
+async function followBackup(client: Client, io: CliIo): Promise<void> {
   const say = progressLines(io);
   const status = await waitFor({ pollMs: POLL_MS, signal: io.signal }, async () => {
     const current = await readDuringOutage(io, () => client.offsite.inspect());

@@ -2,7 +2,6 @@ import { once } from "node:events";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import {
   type Client,
-  type FullClient,
   isClientError,
   type OneOff,
   type OneOffConfigJson,
@@ -98,7 +97,7 @@ function configOf(argv: readonly string[], flags: OnceFlags): Omit<OneOffConfigJ
 async function findService(
   command: Command,
   key: string,
-  { client, io }: { readonly client: FullClient; readonly io: CliIo },
+  { client, io }: { readonly client: Client; readonly io: CliIo },
 ): Promise<Pick<OneOffConfigJson, "Service" | "Stack">> {
   const [name = key] = await expandNames(command, "service", [key], { client, io });
   try {

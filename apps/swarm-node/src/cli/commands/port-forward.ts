@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { InvalidArgumentError } from "commander";
-import type { FullClient } from "@waggle/client";
+import type { Client } from "@waggle/client";
 import { hasReason, onAbort } from "@waggle/client/internal";
 import { LOOPBACK } from "@waggle/node/internal";
 import { codeOf, messageOf } from "../../errors.ts";
@@ -16,7 +16,7 @@ interface PortPair {
 }
 
 interface Target {
-  readonly client: FullClient;
+  readonly client: Client;
   /** A service or a task. */
   readonly name: string;
   readonly index: number | undefined;

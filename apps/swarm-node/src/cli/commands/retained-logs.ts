@@ -1,6 +1,6 @@
 // Log searches by name, which include the retained logs of removed services and stacks.
 import type { Command } from "commander";
-import type { FullClient, LogSearchOptions, PrunedLogsJson } from "@waggle/client";
+import type { Client, LogSearchOptions, PrunedLogsJson } from "@waggle/client";
 import { hasReason } from "@waggle/client/internal";
 import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
 import { oneLine, sizeText } from "../../io/output.ts";
@@ -20,7 +20,7 @@ export function isSearch({ follow, grep, since, tail = "all" }: LogOptions): boo
  * and nothing was printed.
  */
 export async function printSearch(
-  client: FullClient,
+  client: Client,
   selection: Pick<LogSearchOptions, "stack" | "names">,
   options: LogOptions,
   io: CliIo,
@@ -52,7 +52,7 @@ export async function printSearch(
  * line.
  */
 export async function printRemoved(
-  client: FullClient,
+  client: Client,
   { name, command }: { readonly name: string; readonly command: Command },
   options: LogOptions,
   io: CliIo,
@@ -65,7 +65,7 @@ export async function printRemoved(
 
 /** `logs --prune` */
 export async function pruneLogs(
-  client: FullClient,
+  client: Client,
   options: FormatOptions & { readonly node?: string },
   io: CliIo,
 ): Promise<void> {

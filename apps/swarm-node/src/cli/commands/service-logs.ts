@@ -2,7 +2,6 @@ import { type Command, InvalidArgumentError } from "commander";
 import type {
   Client,
   FoundLineJson,
-  FullClient,
   LogLine,
   LogOptions as ReadOptions,
   ServiceJson,
@@ -69,7 +68,7 @@ function readTail(text: string): number | "all" {
 
 /** Prints the output of a service or a task. */
 export async function printLogs(
-  client: FullClient,
+  client: Client,
   name: string,
   options: LogOptions,
   io: CliIo,

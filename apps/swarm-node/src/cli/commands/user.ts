@@ -1,11 +1,5 @@
 import { InvalidArgumentError, Option } from "commander";
-import type {
-  FullClient,
-  InvitationJson,
-  UserJson,
-  UserRightsJson,
-  WhoAmIJson,
-} from "@waggle/client";
+import type { Client, InvitationJson, UserJson, UserRightsJson, WhoAmIJson } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
 import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
 import { describeUser } from "../../io/describe.ts";
@@ -98,7 +92,7 @@ function addChangeCommands(group: CliCommand, io: CliIo): void {
  * reused name may expose another team's passwords.
  */
 async function mentionVariables(
-  { variables }: FullClient,
+  { variables }: Client,
   user: string,
   stacks: readonly string[],
   io: CliIo,

@@ -1,4 +1,4 @@
-import type { Client, FullClient, VolumeHistoryEntryJson } from "@waggle/client";
+import type { Client, VolumeHistoryEntryJson } from "@waggle/client";
 import { ignoreNotFound } from "@waggle/client/internal";
 import { findEntry } from "./volume-history.ts";
 
@@ -35,7 +35,7 @@ export interface MemberPoint {
  * which selected `own`.
  */
 export async function findMemberPoints(
-  client: FullClient,
+  client: Client,
   own: MemberPoint,
   point: string,
 ): Promise<MemberPoint[]> {

@@ -1,4 +1,4 @@
-import type { FullClient, PinnedVolumeJson, VolumeHistoryEntryJson } from "@waggle/client";
+import type { Client, PinnedVolumeJson, VolumeHistoryEntryJson } from "@waggle/client";
 import { ignoreNotFound } from "@waggle/client/internal";
 import { type CliIo, confirmStart } from "../../io/cli-io.ts";
 import { formatAge, renderLines } from "../../io/output.ts";
@@ -47,7 +47,7 @@ export function addFailoverCommand(volume: CliCommand, nameHelp: string, io: Cli
  * unless it is the standby's own.
  */
 export async function confirmFailover(
-  { volumes }: { readonly volumes: Pick<FullClient["volumes"], "history" | "list"> },
+  { volumes }: { readonly volumes: Pick<Client["volumes"], "history" | "list"> },
   { name, yes }: { readonly name: string; readonly yes: boolean },
   io: Pick<CliIo, "err" | "confirm">,
 ): Promise<string | undefined> {

@@ -1,5 +1,5 @@
 import { InvalidArgumentError, Option } from "commander";
-import type { FullClient, PinnedVolumeJson } from "@waggle/client";
+import type { Client, PinnedVolumeJson } from "@waggle/client";
 import type { BucketOptions } from "../../bucket.ts";
 import { type CliIo, confirmStart } from "../../io/cli-io.ts";
 import { ago, renderLines } from "../../io/output.ts";
@@ -103,7 +103,7 @@ export function addRestoreCommands(volume: CliCommand, nameHelp: string, io: Cli
 }
 
 async function restore(
-  client: FullClient,
+  client: Client,
   { name, point }: { readonly name: string; readonly point: string | undefined },
   options: RestoreOptions,
   io: CliIo,
@@ -149,7 +149,7 @@ async function restore(
 }
 
 async function pointSource(
-  client: FullClient,
+  client: Client,
   { name, point }: { readonly name: string; readonly point: string | undefined },
   { into, only, alone, allMembers }: RestoreOptions,
 ): Promise<Source> {
@@ -186,7 +186,7 @@ async function pointSource(
 }
 
 async function backupSource(
-  { volumes }: FullClient,
+  { volumes }: Client,
   name: string,
   { backup, alone, into = name, ...options }: RestoreOptions & { readonly backup: string },
   io: CliIo,

@@ -1,5 +1,5 @@
 import { mkdir, rm, writeFile } from "node:fs/promises";
-import { ClientError, type FullClient } from "@waggle/client";
+import { ClientError, type Client } from "@waggle/client";
 import { describe, expect, test } from "vitest";
 import { fetchStoredVariables } from "../../../src/deploy/variables.ts";
 import { TIMEOUT_MS, useLocalNode } from "../local-node.ts";
@@ -73,7 +73,7 @@ describe("stored variables", { timeout: TIMEOUT_MS }, () => {
   test("are none on a manager of an earlier release, but not after another error", async () => {
     const read = (status: number) => {
       const values = () => Promise.reject(new ClientError("refused", "no", { status }));
-      return fetchStoredVariables({ variables: { values } } as unknown as FullClient, "shop");
+      return fetchStoredVariables({ variables: { values } } as unknown as Client, "shop");
     };
     expect(await read(404)).toEqual({});
     await expect(read(503)).rejects.toThrow("no");

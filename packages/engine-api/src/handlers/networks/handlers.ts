@@ -1,7 +1,7 @@
 import type { NetworkJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
 import type { Network, Task } from "@waggle/swarm-state";
-import { controlOf, requireControl } from "../../control/control.ts";
+import { requireControl } from "../../control/control.ts";
 import { forwardToEngine } from "../../engine/forward.ts";
 import {
   ENGINE_NETWORK_PREFIX,
@@ -41,7 +41,7 @@ export function addNetworkHandlers(router: Router): void {
 }
 
 async function list({ ports, query, request }: Exchange): Promise<Reply> {
-  const control = controlOf(ports);
+  const control = ports.control();
   const filters = parseNetworkFilters(query);
   const ofNode = await listNodeNetworks(ports, request.url ?? "");
   const used = control && filters.has("dangling") ? await listUsedNetworkIds(control) : undefined;
@@ -65,7 +65,7 @@ function networksOfWorker(ports: EnginePorts): readonly Network[] {
 async function findInSwarm({ ports, params, query }: Exchange): Promise<Network | undefined> {
   const wanted = params["*"] ?? "";
   const scope = query.get("scope") ?? "";
-  const control = controlOf(ports);
+  const control = ports.control();
   const networks = control
     ? await listNetworkCandidates(control, [wanted])
     : networksOfWorker(ports);
@@ -101,7 +101,7 @@ async function describe(
   network: Network,
   { ports, query }: Pick<Exchange, "ports" | "query">,
 ): Promise<NetworkJson> {
-  const control = controlOf(ports);
+  const control = ports.control();
   if (control === undefined) {
     const ofNode = await findNodeNetwork(ports, ENGINE_NETWORK_PREFIX + network.id);
     return { ...writeNetwork(network), Containers: ofNode?.Containers ?? {} };

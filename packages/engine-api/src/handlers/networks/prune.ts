@@ -1,6 +1,5 @@
 import type { TextMap } from "@waggle/client";
-import type { FullControlApi } from "@waggle/swarm-manager";
-import { controlOf } from "../../control/control.ts";
+import type { ControlApi } from "@waggle/swarm-manager";
 import { listUnusedNodeNetworks, removeNodeNetwork } from "../../engine/node-networks.ts";
 import { toApiError } from "../../errors.ts";
 import { matchesLabels, parseFilters } from "../../filters.ts";
@@ -19,7 +18,7 @@ export async function pruneNetworks({ ports, query }: Exchange): Promise<Reply> 
     matchesLabels(filters, "label", labels) &&
     (!filters.has("label!") || !matchesLabels(filters, "label!", labels));
   const removed: string[] = [];
-  const control = controlOf(ports);
+  const control = ports.control();
   if (control !== undefined) {
     const used = await listUsedNetworkIds(control);
     for (const { id, spec, createdAtMs } of await control.listNetworks()) {
@@ -35,7 +34,7 @@ export async function pruneNetworks({ ports, query }: Exchange): Promise<Reply> 
 }
 
 /** Returns false if the network is in use by now. */
-async function removeSwarmNetwork(control: FullControlApi, id: string): Promise<boolean> {
+async function removeSwarmNetwork(control: ControlApi, id: string): Promise<boolean> {
   try {
     await control.removeNetwork({ id });
     return true;
@@ -47,7 +46,7 @@ async function removeSwarmNetwork(control: FullControlApi, id: string): Promise<
 }
 
 /** Ids of the networks in the specs of all services, and of those with attached containers. */
-export async function listUsedNetworkIds(control: FullControlApi): Promise<ReadonlySet<string>> {
+export async function listUsedNetworkIds(control: ControlApi): Promise<ReadonlySet<string>> {
   const [services, nodes] = await Promise.all([control.listServices(), control.listNodes()]);
   const users = [
     ...services.flatMap(({ service }) => service.spec.task.networks ?? []),

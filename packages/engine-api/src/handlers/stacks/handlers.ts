@@ -1,6 +1,6 @@
 import type { ExplanationJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
-import type { FullControlApi } from "@waggle/swarm-manager";
+import type { ControlApi } from "@waggle/swarm-manager";
 import { requireControl } from "../../control/control.ts";
 import { empty, json, listOf } from "../../http/exchange.ts";
 import { writeExplanation } from "../../objects/explanation.ts";
@@ -39,7 +39,7 @@ export function addStackHandlers(router: Router): void {
 
 /** Explains a service that a stack has, but that does not exist. */
 export async function explainUncreated(
-  control: FullControlApi,
+  control: ControlApi,
   name: string,
 ): Promise<ExplanationJson | undefined> {
   if ((await control.findIds({ kind: "service", text: name })).length > 0) return undefined;

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { PinnedVolumeJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
-import type { FullControlApi } from "@waggle/swarm-manager";
+import type { ControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, type Labels } from "@waggle/swarm-state";
 import {
   chooseCopyMethod,
@@ -238,11 +238,7 @@ async function readVolumeLabels(exchange: Exchange, name: string): Promise<Label
   return facts?.labels ?? found.labels;
 }
 
-async function resolveTargetNode(
-  control: FullControlApi,
-  name: string,
-  node: string,
-): Promise<string> {
+async function resolveTargetNode(control: ControlApi, name: string, node: string): Promise<string> {
   if (node !== "") return findId(control, "node", node);
   const found = (await control.listVolumes()).find(({ volume }) => volume.name === name);
   if (found !== undefined && found.volume.nodeId !== "") return found.volume.nodeId;

@@ -7,7 +7,7 @@ import type {
   VolumeStandbyJson,
 } from "@waggle/client";
 import type {
-  FullControlApi,
+  ControlApi,
   StandbyStatus,
   VolumeCopyView,
   VolumeHistory,
@@ -20,7 +20,7 @@ import { escapeControls } from "../../json/escape-controls.ts";
 
 /** Converts volumes, with the names and states of their nodes. */
 export async function writeVolumes(
-  control: FullControlApi,
+  control: ControlApi,
   views: readonly VolumeView[],
 ): Promise<PinnedVolumeJson[]> {
   const nodeOf = await createNodeWriter(control, new Set(views.flatMap(nodeIdsOf)));
@@ -144,7 +144,7 @@ function writeStandby(
 }
 
 export async function writeHistory(
-  control: FullControlApi,
+  control: ControlApi,
   { entries, warnings, isIncomplete, completeAfterMs }: VolumeHistory,
   nowMs: number,
 ): Promise<VolumeHistoryJson> {
@@ -174,7 +174,7 @@ export async function writeHistory(
 }
 
 async function createNodeWriter(
-  control: FullControlApi,
+  control: ControlApi,
   ids: Set<string>,
 ): Promise<(id: string) => VolumeNodeJson> {
   ids.delete("");

@@ -1,4 +1,4 @@
-/** The history of a suspicion. @sealed */
+/** The history of a suspicion. */
 export interface SuspicionRecord {
   /** Names of the members that suspected it, the first accuser first. Unknown ones are left out. */
   readonly accusers: readonly string[];

@@ -4,7 +4,7 @@ import { INTERNAL, type Query, type Response } from "./messages.ts";
 import { SwimError } from "../../errors.ts";
 import { openQueriesMax, queryTimeoutMsMax } from "./limits.ts";
 
-/** A response to a query: an ack, or a response of the application. @sealed */
+/** A response to a query: an ack, or a response of the application. */
 export type SerfQueryResponse =
   | { readonly type: "ack"; readonly from: string }
   | { readonly type: "response"; readonly from: string; readonly payload: Uint8Array };

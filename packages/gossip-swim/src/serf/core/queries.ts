@@ -10,7 +10,7 @@ import { matchesFilters } from "./filters.ts";
 import { responseBytesMax } from "./limits.ts";
 import { encodeRelay, encodeResponse, encodeSerf, INTERNAL, serfTypes } from "./messages.ts";
 
-/** A query from an application on any member. @sealed */
+/** A query from an application on any member. */
 export interface SerfQuery {
   readonly name: string;
   readonly payload: Uint8Array;

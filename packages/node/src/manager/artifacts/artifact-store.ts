@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import type { ArtifactsPort, UploadBases } from "@waggle/engine-api";
-import type { FullControlApi } from "@waggle/swarm-manager";
+import type { ControlApi } from "@waggle/swarm-manager";
 import { type BlobReference, findArtifact, hostnameOf, type SwarmStore } from "@waggle/swarm-state";
 import type { NodeContext } from "../../base/context.ts";
 import { messageOf, NodeError } from "../../base/errors.ts";
@@ -42,7 +42,7 @@ export interface ArtifactStoreOptions extends Pick<
   readonly network: NodeNetwork;
   readonly gossip: BlobDialer["gossip"];
   readonly store: Pick<SwarmStore, "view" | "subscribe">;
-  readonly control: FullControlApi;
+  readonly control: ControlApi;
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { FullControlApi } from "@waggle/swarm-manager";
+import type { ControlApi } from "@waggle/swarm-manager";
 import type { Artifact, SwarmStore } from "@waggle/swarm-state";
 import { holdersOf, type Reconciler, WorkQueue } from "@waggle/swarm-state/internal";
 import { type Clock, queueClock } from "../../base/clock.ts";
@@ -17,7 +17,7 @@ const STORE_RETRY_MS = 10_000;
 
 export interface ArtifactReplicatorOptions {
   readonly store: Pick<SwarmStore, "view" | "subscribe">;
-  readonly control: Pick<FullControlApi, "getCluster" | "updateArtifact">;
+  readonly control: Pick<ControlApi, "getCluster" | "updateArtifact">;
   readonly files: BlobFiles;
   readonly own: LocalBlobs;
   /** The other managers. */

@@ -1,4 +1,4 @@
-import { ControlError, type FullControlApi } from "@waggle/swarm-manager";
+import { ControlError, type ControlApi } from "@waggle/swarm-manager";
 import { isKeyOfNode } from "@waggle/swarm-manager/internal";
 import type { SwarmStore } from "@waggle/swarm-state";
 import { createServer, type Server } from "@waggle/swarm-state/calls";
@@ -12,7 +12,7 @@ import { ATTACH_CALL_TIMEOUT_MS } from "../limits.ts";
 
 /** The request of a method of the control API, without `nodeId`. The control API checks it. */
 const requestOf = <M extends `${"create" | "update" | "remove"}Attachment`>() =>
-  z.custom<Omit<Parameters<FullControlApi[M]>[0], "nodeId">>();
+  z.custom<Omit<Parameters<ControlApi[M]>[0], "nodeId">>();
 
 const attachment = {
   parse: (value: unknown) => (value === null ? null : attachmentSchema.read(value, "attachment")),
@@ -30,7 +30,7 @@ export const ATTACH_CALLS = {
 };
 
 /** Runs the calls of a node. They concern only this node's attachments. */
-export function attachmentServer(control: FullControlApi, nodeId: string): Server {
+export function attachmentServer(control: ControlApi, nodeId: string): Server {
   return createServer(
     ATTACH_CALLS,
     {
@@ -45,7 +45,7 @@ export function attachmentServer(control: FullControlApi, nodeId: string): Serve
 
 interface AttachmentServerOptions {
   readonly store: Pick<SwarmStore, "view">;
-  readonly control: FullControlApi;
+  readonly control: ControlApi;
   readonly clock: Clock;
 }
 

@@ -1,5 +1,5 @@
 import type { AttachmentStore } from "@waggle/swarm-agent/docker";
-import { type FullControlApi, ControlError } from "@waggle/swarm-manager";
+import { type ControlApi, ControlError } from "@waggle/swarm-manager";
 import { messageOf, NodeError } from "../../base/errors.ts";
 import { callAnyManager, createManagerSenders } from "../../peer/rpc/call-managers.ts";
 import { ATTACH_CALL_TIMEOUT_MS } from "../limits.ts";
@@ -13,7 +13,7 @@ export interface ManagerStoreOptions {
   readonly nodeId: string;
   readonly network: Pick<NodeNetwork, "dial" | "clock" | "random">;
   /** The control API, while this node is a manager. */
-  readonly control: () => FullControlApi | undefined;
+  readonly control: () => ControlApi | undefined;
   readonly managers: () => readonly NodeAddresses[];
   /** Ends all calls. */
   readonly signal: AbortSignal;

@@ -1,7 +1,7 @@
 import { createCertificateRequest, createObjectId, readCertificate } from "@waggle/swarm-identity";
 import {
   type CertificateRequester,
-  type FullControlApi,
+  type ControlApi,
   createLocalRaft,
   createManager,
   type Manager,
@@ -149,7 +149,7 @@ export class LocalSwarm {
 
   async update(
     spec: object,
-    rotate: Partial<Parameters<FullControlApi["updateCluster"]>[0]["rotate"]> = {},
+    rotate: Partial<Parameters<ControlApi["updateCluster"]>[0]["rotate"]> = {},
   ): Promise<Cluster> {
     const { version, spec: before } = this.cluster;
     const tokens = { workerToken: false, managerToken: false };

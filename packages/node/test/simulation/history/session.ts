@@ -1,5 +1,5 @@
 import type { Random } from "@waggle/simkit";
-import { type FullControlApi, isControlError } from "@waggle/swarm-manager";
+import { type ControlApi, isControlError } from "@waggle/swarm-manager";
 import type { SimulatedHost, SimulatedSwarm } from "../../../src/testing/index.ts";
 import type { Application, Settings } from "./application.ts";
 import { check, type Model, type Revision, timeText, VOLUMES } from "./model.ts";
@@ -10,7 +10,7 @@ const WAIT_MS = 180_000;
 /** What the commands of one seed share. They run while the caller lets virtual time pass. */
 export interface Session {
   readonly swarm: SimulatedSwarm;
-  readonly control: FullControlApi;
+  readonly control: ControlApi;
   readonly random: Random;
   readonly model: Model;
   readonly application: Application;

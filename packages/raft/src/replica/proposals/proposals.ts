@@ -9,7 +9,7 @@ export interface EntryPosition extends ProposalPlace {
   readonly term: Term;
 }
 
-/** The result of a proposal. @sealed */
+/** The result of a proposal. */
 export interface ProposalResult<R = unknown> {
   readonly index: LogIndex;
   /** The value that the state machine's `apply` returned for it. */

@@ -63,7 +63,7 @@ function certifiedRoute(view: View, held: readonly OwnedRoute[]): Route | undefi
     .sort((a, b) => ageOf(b) - ageOf(a))[0];
 }
 
-/** A user's own certificate. Its times are in Unix milliseconds. @sealed */
+/** A user's own certificate. Its times are in Unix milliseconds. */
 export interface OwnCertificate {
   readonly secretName: string;
   readonly notBeforeMs: number;

@@ -1,17 +1,13 @@
 import type { NetworkSpec, SwarmStore } from "@waggle/swarm-state";
 import { beforeEach, expect, test } from "vitest";
 import { describeAttachments } from "../../../src/dispatcher/networks/describe.ts";
-import {
-  type AttachmentRequest,
-  type FullControlApi,
-  initialiseCluster,
-} from "../../../src/index.ts";
+import { type AttachmentRequest, type ControlApi, initialiseCluster } from "../../../src/index.ts";
 import { createNodeAddressPlanner } from "../../../src/planner/node-addresses.ts";
 import { openControl, refused } from "../../support/control.ts";
 import { create } from "../../support/open-store.ts";
 import { createIds, idOf, node, serviceSpec } from "../../support/samples.ts";
 
-let api: FullControlApi;
+let api: ControlApi;
 let store: SwarmStore;
 const nodeId = idOf("w1");
 

@@ -1,15 +1,11 @@
 import { type NetworkSpec, STATE_VERSION, type SwarmStore } from "@waggle/swarm-state";
 import { beforeEach, describe, expect, test } from "vitest";
-import {
-  type FullControlApi,
-  initialiseCluster,
-  type NewClusterSettings,
-} from "../../../src/index.ts";
+import { type ControlApi, initialiseCluster, type NewClusterSettings } from "../../../src/index.ts";
 import { openControl, refused, rejection } from "../../support/control.ts";
 import { createIds, idOf } from "../../support/samples.ts";
 
 let store: SwarmStore;
-let api: FullControlApi;
+let api: ControlApi;
 
 beforeEach(() => {
   ({ store, api } = openControl());

@@ -1,10 +1,10 @@
 import type { FileContent, ServiceSpec } from "@waggle/swarm-state";
 import { beforeEach, expect, test } from "vitest";
-import type { FullControlApi } from "../../../src/index.ts";
+import type { ControlApi } from "../../../src/index.ts";
 import { openControl, refused } from "../../support/control.ts";
 import { serviceSpec } from "../../support/samples.ts";
 
-let api: FullControlApi;
+let api: ControlApi;
 
 beforeEach(() => {
   ({ api } = openControl());

@@ -11,13 +11,13 @@ import {
   type Subnet,
 } from "../../../src/addressing/ipv4.ts";
 import { addNode } from "../../../src/membership/joining.ts";
-import { type FullControlApi, initialiseCluster } from "../../../src/index.ts";
+import { type ControlApi, initialiseCluster } from "../../../src/index.ts";
 import { validateNewCluster } from "../../../src/internal.ts";
 import { openControl, refused } from "../../support/control.ts";
 import { create, openStore } from "../../support/open-store.ts";
 import { createIds, idOf, node } from "../../support/samples.ts";
 
-let api: FullControlApi;
+let api: ControlApi;
 let store: SwarmStore;
 
 beforeEach(async () => {

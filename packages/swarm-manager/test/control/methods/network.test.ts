@@ -1,11 +1,11 @@
 import type { NetworkSpec, PortConfig, ServiceSpec, SwarmStore } from "@waggle/swarm-state";
 import { beforeEach, describe, expect, test } from "vitest";
-import { type FullControlApi, initialiseCluster } from "../../../src/index.ts";
+import { type ControlApi, initialiseCluster } from "../../../src/index.ts";
 import { openControl, refused } from "../../support/control.ts";
 import { create } from "../../support/open-store.ts";
 import { createIds, idOf, node, serviceSpec, task } from "../../support/samples.ts";
 
-let api: FullControlApi;
+let api: ControlApi;
 let store: SwarmStore;
 
 beforeEach(async () => {

@@ -1,12 +1,12 @@
 import type { SwarmStore } from "@waggle/swarm-state";
 import { beforeEach, describe, expect, test } from "vitest";
-import type { FullControlApi } from "../../../src/index.ts";
+import type { ControlApi } from "../../../src/index.ts";
 import { openControl, refused, rejection } from "../../support/control.ts";
 import { change, create } from "../../support/open-store.ts";
 import { description, idOf, managerNode, node, task } from "../../support/samples.ts";
 
 let store: SwarmStore;
-let api: FullControlApi;
+let api: ControlApi;
 let removable: boolean;
 
 beforeEach(() => {

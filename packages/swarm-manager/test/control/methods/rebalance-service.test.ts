@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Task } from "@waggle/swarm-state";
 import { initialiseCluster } from "../../../src/index.ts";
-import type { FullControlApi } from "../../../src/index.ts";
+import type { ControlApi } from "../../../src/index.ts";
 import { openControl, refused } from "../../support/control.ts";
 import { change, create } from "../../support/open-store.ts";
 import { createIds, description, idOf, node, serviceSpec, task } from "../../support/samples.ts";
@@ -30,7 +30,7 @@ async function setup() {
   return { store, api, web, marked };
 }
 
-const move = (api: FullControlApi, serviceIds: readonly string[], dryRun = false) =>
+const move = (api: ControlApi, serviceIds: readonly string[], dryRun = false) =>
   api.rebalanceService({ serviceIds, dryRun });
 
 test("a preview changes nothing; then the same tasks are marked, and the updater can start", async () => {

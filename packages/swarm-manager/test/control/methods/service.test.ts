@@ -1,12 +1,12 @@
 import type { ServiceSpec, SwarmStore } from "@waggle/swarm-state";
 import { beforeEach, describe, expect, test } from "vitest";
-import { type FullControlApi, initialiseCluster } from "../../../src/index.ts";
+import { type ControlApi, initialiseCluster } from "../../../src/index.ts";
 import { openControl, refused, rejection } from "../../support/control.ts";
 import { change, create } from "../../support/open-store.ts";
 import { createIds, idOf, node, serviceSpec, task } from "../../support/samples.ts";
 
 let store: SwarmStore;
-let api: FullControlApi;
+let api: ControlApi;
 
 beforeEach(() => {
   ({ store, api } = openControl());

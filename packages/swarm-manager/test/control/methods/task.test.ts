@@ -1,13 +1,13 @@
 import { FORKS_MAX, type SwarmStore } from "@waggle/swarm-state";
 import { beforeEach, expect, test } from "vitest";
 import { TASKS_PER_LIST_SLICE_MAX } from "../../../src/control/limits.ts";
-import type { FullControlApi, TaskSelection } from "../../../src/index.ts";
+import type { ControlApi, TaskSelection } from "../../../src/index.ts";
 import { openControl } from "../../support/control.ts";
 import { create } from "../../support/open-store.ts";
 import { idOf, node, serviceSpec, task } from "../../support/samples.ts";
 
 let store: SwarmStore;
-let api: FullControlApi;
+let api: ControlApi;
 
 beforeEach(async () => {
   ({ store, api } = openControl());

@@ -2,7 +2,7 @@ import { type Cluster, defaultClusterSpec, STATE_VERSION } from "@waggle/swarm-s
 import { beforeEach, expect, test } from "vitest";
 import { beginRotation, completeRotation } from "../../../src/authority/root-rotation.ts";
 import { securedCluster } from "../../../src/authority/secured-cluster.ts";
-import { createControlApi, type CryptoPort, type FullControlApi } from "../../../src/index.ts";
+import { createControlApi, type CryptoPort, type ControlApi } from "../../../src/index.ts";
 import { USER_KEYS_MAX } from "../../../src/features/users/limits.ts";
 import { refused } from "../../support/control.ts";
 import { openStore } from "../../support/open-store.ts";
@@ -19,7 +19,7 @@ const invitation = (number: number) => ({ secretHash: hash(number), validityMs: 
 
 let nowMs: number;
 let store: ReturnType<typeof openStore>;
-let api: FullControlApi;
+let api: ControlApi;
 
 beforeEach(async () => {
   nowMs = 0;

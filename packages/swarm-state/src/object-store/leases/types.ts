@@ -5,7 +5,7 @@ import type { WaitOptions } from "../options.ts";
 /** A lease or its id. */
 export type LeaseRef = number | { readonly id: number };
 
-/** A lease that this process holds. Its objects are deleted when it ends. @sealed */
+/** A lease that this process holds. Its objects are deleted when it ends. */
 export interface Lease {
   /** Valid on every member, and never reused. */
   readonly id: number;
@@ -28,7 +28,7 @@ export interface Lease {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** A lease that holds a lock, or has won an election. @sealed */
+/** A lease that holds a lock, or has won an election. */
 export interface Lock extends Lease {
   /**
    * The fencing token, which is the id of the lease. Each later holder has a higher one. Send it
@@ -64,7 +64,7 @@ export interface RenewOptions extends WaitOptions {
   readonly ttlMs?: number | undefined;
 }
 
-/** A lease of any member. @sealed */
+/** A lease of any member. */
 export interface LeaseInfo {
   readonly id: number;
   readonly ttlMs: number;
@@ -74,7 +74,7 @@ export interface LeaseInfo {
   readonly election: { readonly kind: string; readonly id: string } | undefined;
 }
 
-/** The leases, locks and elections of a store. @sealed */
+/** The leases, locks and elections of a store. */
 export interface LeaseMethods<K extends Kinds> {
   /**
    * Creates a lease. Pass it to `put` or `create`, to attach objects.

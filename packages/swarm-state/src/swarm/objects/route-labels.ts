@@ -23,7 +23,7 @@ type SecretKey = (typeof ROUTE_SECRETS)[number];
 export type RouteSpec = Omit<Route, SecretKey> &
   Readonly<Partial<Record<SecretKey, string | undefined>>>;
 
-/** Result of {@link readRouteLabels}. @sealed */
+/** Result of {@link readRouteLabels}. */
 export interface LabelledRoutes {
   /** Sorted by host name and path. Empty if there is a problem. */
   readonly routes: readonly RouteSpec[];

@@ -46,30 +46,21 @@ export interface LeaseReport {
   readonly error?: string | undefined;
 }
 
-/**
- * A lease for the volume's node.
- * @sealed
- */
+/** A lease for the volume's node. */
 export interface LeaseGrant {
   readonly id: string;
   readonly volume: string;
   readonly standby: { readonly nodeId: string; readonly address: string };
 }
 
-/**
- * A lease for the standby's node.
- * @sealed
- */
+/** A lease for the standby's node. */
 export interface LeaseRenewalOrder {
   readonly id: string;
   readonly holderId: string;
   readonly isRevoked: boolean;
 }
 
-/**
- * All leases of a node, from a state that a quorum has confirmed after the node's report.
- * @sealed
- */
+/** All leases of a node, from a state that a quorum has confirmed after the node's report. */
 export interface LeaseUpdate {
   readonly ticket: string;
   readonly grants: readonly LeaseGrant[];

@@ -10,7 +10,7 @@ import { FORKS_MAX } from "../limits.ts";
 import type { SwarmObject } from "../objects/object.ts";
 import { type ResolvedOptions, resolveOptions, type SwarmStoreOptions } from "./options.ts";
 import { Pipeline } from "./pipeline.ts";
-import type { ChangeEvent, FullSwarmStore, StateFork, Transaction, View } from "./store.ts";
+import type { ChangeEvent, SwarmStore, StateFork, Transaction, View } from "./store.ts";
 import { TablesView } from "./view.ts";
 
 /**
@@ -33,7 +33,7 @@ import { TablesView } from "./view.ts";
  *
  * **Objects** are deeply frozen, including those passed to `create` and `update`.
  */
-export function createSwarmStore(options: SwarmStoreOptions): FullSwarmStore {
+export function createSwarmStore(options: SwarmStoreOptions): SwarmStore {
   return new ReplicatedStore(options);
 }
 
@@ -42,7 +42,7 @@ class SwarmState extends CommittedState<SwarmObject, SwarmPosition> implements S
   timeUs = 0;
 }
 
-class ReplicatedStore implements FullSwarmStore {
+class ReplicatedStore implements SwarmStore {
   /** The pipeline reads it too. */
   readonly #state = new SwarmState(swarmModel);
   #pipeline: Pipeline;

@@ -6,7 +6,7 @@ export interface LocalProposerOptions {
   readonly index?: number;
 }
 
-/** A single-node log without persistence; see {@link createLocalProposer}. @sealed */
+/** A single-node log without persistence; see {@link createLocalProposer}. */
 export interface LocalProposer extends Proposer {
   /** Index of the newest entry. */
   readonly index: number;

@@ -169,15 +169,16 @@ export interface SwarmStore {
   watch(): AsyncIterableIterator<ChangeEvent>;
   /** Calls `listener` synchronously after each applied entry. Returns an unsubscribe function. */
   subscribe(listener: (event: ChangeEvent) => void): () => void;
-  /** See {@link FullSwarmStore}. Without it, `explain` and plans are unavailable. */
-  fork?(options: { readonly now: () => number }): StateFork;
   /**
-   * See {@link FullSwarmStore}. Without it, a new leader does not advance its clock to the time of
-   * the state.
+   * Forks the committed state, also on a follower. It takes constant time. `now` returns the time
+   * of the fork's transactions.
+   * @throws StoreError `busy` if {@link FORKS_MAX} forks are open.
    */
-  readonly latestMs?: number;
-  /** See {@link FullSwarmStore}. Without it, managers do not compare their states. */
-  stateHash?(): StateHash;
+  fork(options: { readonly now: () => number }): StateFork;
+  /** The latest `updatedAtMs` that was ever applied, or `-Infinity` in a new store. */
+  readonly latestMs: number;
+  /** A hash of all committed objects. Managers that have applied the same entries have the same. */
+  stateHash(): StateHash;
   /**
    * Accepts writes from now on. Call it when this node is the leader and has applied all entries of
    * earlier terms. `now` replaces the option of the same name.
@@ -204,18 +205,4 @@ export interface SwarmStore {
    * @throws StoreError `damaged`, `misuse`, and errors of `chunks`.
    */
   restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
-}
-
-/** A {@link SwarmStore} with all optional members, as `createSwarmStore` returns it. @sealed */
-export interface FullSwarmStore extends SwarmStore {
-  /**
-   * Forks the committed state, also on a follower. It takes constant time. `now` returns the time
-   * of the fork's transactions.
-   * @throws StoreError `busy` if {@link FORKS_MAX} forks are open.
-   */
-  fork(options: { readonly now: () => number }): StateFork;
-  /** The latest `updatedAtMs` that was ever applied, or `-Infinity` in a new store. */
-  readonly latestMs: number;
-  /** A hash of all committed objects. Managers that have applied the same entries have the same. */
-  stateHash(): StateHash;
 }

@@ -1,15 +1,15 @@
 import { type Caller, STACK_LABEL } from "@waggle/swarm-state";
-import type { FullControlApi } from "../../../../src/index.ts";
+import type { ControlApi } from "../../../../src/index.ts";
 
 export const CI: Caller = { name: "ci", role: "deploy", stacks: ["shop"] };
 
 export const inStack = (name: string) => ({ labels: { [STACK_LABEL]: name } });
 
 /** Calls a method as the Engine API does for a user. */
-export function asUser<M extends keyof FullControlApi>(
-  api: FullControlApi,
+export function asUser<M extends keyof ControlApi>(
+  api: ControlApi,
   method: M,
-  request: Parameters<Required<FullControlApi>[M]>[0],
+  request: Parameters<ControlApi[M]>[0],
   caller = CI,
 ): Promise<unknown> {
   const isPlan = method === "planStack" || method === "previewChange";

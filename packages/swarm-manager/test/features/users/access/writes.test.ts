@@ -9,14 +9,14 @@ import type {
 } from "@waggle/swarm-state";
 import { storedImageName } from "@waggle/swarm-state/internal";
 import { beforeEach, expect, test } from "vitest";
-import type { FullControlApi } from "../../../../src/index.ts";
+import type { ControlApi } from "../../../../src/index.ts";
 import { StagedSwarm } from "../../../explain/staged-swarm.ts";
 import { file, network } from "../../stacks/staged-stack.ts";
 import { refused } from "../../../support/control.ts";
 import { asUser, CI, inStack } from "./as-user.ts";
 
 let swarm: StagedSwarm;
-let api: FullControlApi;
+let api: ControlApi;
 
 beforeEach(async () => {
   swarm = await StagedSwarm.start(["a"]);
