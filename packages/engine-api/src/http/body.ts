@@ -58,13 +58,6 @@ export function limitRequestTime(request: IncomingMessage): void {
  * @throws EngineApiError 413 if it is too large, 400 if it is nested too deeply.
  */
 export function readBytes(request: IncomingMessage, limits?: BodyLimits): Promise<Buffer> {
-  const { readableLength, headers } = request;
-  // Most bodies arrive with their headers, and need neither a timer nor an iterator.
-  if (readableLength > 0 && readableLength === Number(headers["content-length"])) {
-    const body: unknown = request.read();
-    request.resume();
-    return collectJson([body], limits);
-  }
   limitRequestTime(request);
   // Do not destroy the request: that would close the connection before the response is sent.
   return collectJson(request.iterator({ destroyOnReturn: false }), limits);
@@ -72,7 +65,7 @@ export function readBytes(request: IncomingMessage, limits?: BodyLimits): Promis
 
 /** Like {@link readBytes}, for a body from another source and without a time limit. */
 export async function collectJson(
-  body: AsyncIterable<unknown> | Iterable<unknown>,
+  body: AsyncIterable<unknown>,
   limits: BodyLimits = DEFAULT_BODY_LIMITS,
 ): Promise<Buffer> {
   const chunks: Buffer[] = [];
