@@ -175,15 +175,19 @@ export class HttpProxy {
    */
   #acceptPlain(client: Client): void {
     const { socket } = client;
-    socket.once("data", (first: Buffer) => {
-      socket.pause().unshift(first);
-      if (first.toString("latin1", 0, 4) === "PRI ") this.#http2(client);
+    let head: Buffer | undefined;
+    const detect = (chunk: Buffer): void => {
+      head = head === undefined ? chunk : Buffer.concat([head, chunk]);
+      const start = head.toString("latin1", 0, 4);
+      if (start.length < 4 && "PRI ".startsWith(start)) return;
+      socket.off("data", detect).pause().unshift(head);
+      if (start === "PRI ") this.#http2(client);
       else {
         this.#http1(client);
         socket.resume();
       }
-    });
-    socket.resume();
+    };
+    socket.on("data", detect).resume();
   }
 
   #track(socket: Socket, remote: Remote, tcp: Socket): Client {

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { readlink } from "node:fs/promises";
 import { Socket } from "node:net";
-import { TASK_CONNECT_TIMEOUT_MS } from "../limits.ts";
+import { ERROR_TEXT_CHARS_MAX, TASK_CONNECT_TIMEOUT_MS } from "../limits.ts";
 import { connectDirectly } from "./socket-connection.ts";
 
 /** Time without a new connection after which the helper in a task's network namespace ends. */
@@ -52,9 +52,11 @@ class Helper {
     const env = { PATH: process.env["PATH"] };
     const child = spawn("nsenter", args, { env, stdio: ["ignore", "ignore", "pipe", "ipc"] });
     let errors = "";
-    child.stderr?.once("data", (text: Buffer) => (errors = text.toString().trim()));
+    child.stderr?.setEncoding("utf8").on("data", (text: string) => {
+      errors = (errors + text).slice(0, ERROR_TEXT_CHARS_MAX);
+    });
     child.on("error", ({ message }) => this.#end(message));
-    child.on("close", () => this.#end(errors || "it has ended"));
+    child.on("close", () => this.#end(errors.trim() || "it has ended"));
     child.on("message", ({ id, message }: { id: number; message?: string }, handle) => {
       const socket = handle instanceof Socket ? handle.on("error", () => undefined) : undefined;
       if (socket !== undefined) socket.allowHalfOpen = true;

@@ -43,7 +43,11 @@ export async function inTerminal(
 /** Resolves to the path of the terminal, or to "" if the command ended before it had one. */
 export function readTerminalName(stream: Readable): Promise<string> {
   return new Promise((resolve) => {
-    stream.once("data", (data: Buffer) => resolve(data.toString("utf8").trim()));
+    let line = "";
+    stream.setEncoding("utf8").on("data", (text: string) => {
+      line += text;
+      if (line.endsWith("\n")) resolve(line.trim());
+    });
     stream.once("close", () => resolve("")).on("error", () => resolve(""));
   });
 }
