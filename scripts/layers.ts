@@ -68,7 +68,7 @@ const machines: Layers = [
 ];
 
 const manager: Layers = [
-  "feature-names.ts",
+  "setting-names.ts",
   ["limits.ts", "logger.ts", "errors.ts", "internal", "addressing"],
   ["clock.ts", "requests.ts", "require.ts"],
   ["ports", "steady-clock.ts"],
@@ -149,8 +149,7 @@ const processExecutor: Layers = [
 ];
 
 const state: Layers = [
-  // The core takes one type from the swarm: a `StoreError` can name a kind of object.
-  ["helpers", "swarm/object-kind.ts"],
+  "helpers",
   "core",
   ["object-store", "swarm"],
   ["calls.ts", "internal.ts", "schema.ts", "turns.ts"],
@@ -158,7 +157,7 @@ const state: Layers = [
 ];
 
 const swarmState: Layers = [
-  ["limits.ts", "object-kind.ts", "ports/task-access.ts"],
+  ["limits.ts", "ports/task-access.ts"],
   ["objects", "tar"],
   ["defaults.ts", "earlier-releases.ts"],
   ["session", "task-reason.ts", "templates"],
@@ -172,8 +171,8 @@ const swarmStore: Layers = [
   "tables",
   "store.ts",
   ["codec", "speculative-state.ts", "lookups.ts", "subnet-lookups.ts", "view.ts"],
-  ["local-proposer.ts", "options.ts"],
-  ["entry-changes.ts", "indexed-view.ts", "transaction.ts"],
+  ["errors.ts", "local-proposer.ts", "options.ts"],
+  ["entry-changes.ts", "transaction.ts"],
   ["fork.ts", "pipeline.ts"],
   "create-store.ts",
 ];

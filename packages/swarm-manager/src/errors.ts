@@ -1,6 +1,6 @@
 import { isStoreError } from "@waggle/swarm-state";
 import { FieldShapeError } from "@waggle/swarm-state/internal";
-import { settingName } from "./feature-names.ts";
+import { settingName } from "./setting-names.ts";
 
 /**
  * Codes of {@link ControlError}:

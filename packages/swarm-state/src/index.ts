@@ -1,5 +1,5 @@
 export { isStoreError, StoreError } from "./core/errors.ts";
-export type { StoreErrorCode, StoreErrorOptions } from "./core/errors.ts";
+export type { StoreErrorCode } from "./core/errors.ts";
 export {
   OBJECT_BYTES_MAX,
   SNAPSHOT_CHUNK_BYTES_MAX,

@@ -47,7 +47,7 @@ export {
   localVolumesOf,
 } from "./swarm/mounts/local-volumes.ts";
 export { addressesOf, holdsAddresses } from "./swarm/objects/address-holders.ts";
-export { ALERTS_ID, CAUSE_CODES_SINCE } from "./swarm/objects/alerts.ts";
+export { ALERTS_ID } from "./swarm/objects/alerts.ts";
 export {
   artifactIdOf,
   artifactsOf,
@@ -60,9 +60,7 @@ export {
 } from "./swarm/objects/artifact.ts";
 export { signingRoot } from "./swarm/objects/authority.ts";
 export { BUNDLE_MEDIA_TYPE, bundlesOf } from "./swarm/objects/bundle.ts";
-export { CAUSES_SINCE, RESTART_LOOPS_SINCE } from "./swarm/objects/causes.ts";
 export { directNetworkOf } from "./swarm/objects/client-address.ts";
-export { BACKUP_RECORDS_SINCE } from "./swarm/objects/cluster.ts";
 export {
   COMPOSE_LABEL,
   followsCompose,
@@ -71,10 +69,9 @@ export {
   PULL_POLICY_LABEL,
   restartConditionOf,
 } from "./swarm/objects/compose-rules.ts";
-export { EXPLICIT_SIGTERM, IMAGE_COPY_SINCE } from "./swarm/objects/container-spec.ts";
+export { EXPLICIT_SIGTERM } from "./swarm/objects/container-spec.ts";
 export { platformFor } from "./swarm/objects/engine-platform.ts";
 export { imageRepository } from "./swarm/objects/executors.ts";
-export { AUTO_FAILOVER_SINCE } from "./swarm/objects/failover.ts";
 export { HOST_PID_FEATURE, needsHostAccess } from "./swarm/objects/host-access.ts";
 export { formatIpv4, macOf, parseIpv4 } from "./swarm/objects/ipv4.ts";
 export { formatIpv6, ipv6AddressOf, parseIpv6 } from "./swarm/objects/ipv6.ts";
@@ -95,7 +92,6 @@ export {
   ONE_OFF_FEATURE,
   ONE_OFF_LABEL,
   ONE_OFF_SIZE_LABEL,
-  ONE_OFFS_SINCE,
 } from "./swarm/objects/one-off.ts";
 export { portRanges, portSpan } from "./swarm/objects/port-ranges.ts";
 export { processFeaturesOf, whyNoProcess } from "./swarm/objects/process-features.ts";
@@ -109,26 +105,15 @@ export {
   isWildcard,
   needsCertificate,
   PROXY_OPTIONS_FEATURE,
-  PROXY_OPTIONS_SINCE,
-  ROUTE_CHECKS_SINCE,
   routedPortsOf,
-  ROUTES_SINCE,
   secretsOfRoute,
   wildcardOf,
-  WILDCARDS_SINCE,
 } from "./swarm/objects/route.ts";
-export { SCHEDULES_SINCE } from "./swarm/objects/schedule.ts";
 export { isScaledToZero, openRunOf } from "./swarm/objects/service.ts";
-export {
-  isStackPattern,
-  matchesStack,
-  STACK_PATTERNS_SINCE,
-} from "./swarm/objects/stack-patterns.ts";
-export { deploymentSourceSchema, KEPT_IMAGES_SINCE, SOURCES_SINCE } from "./swarm/objects/stack.ts";
-export { MOMENTS_SINCE, POINTS_SINCE, STANDBYS_SINCE } from "./swarm/objects/standby.ts";
+export { isStackPattern, matchesStack } from "./swarm/objects/stack-patterns.ts";
+export { deploymentSourceSchema } from "./swarm/objects/stack.ts";
 export { targetPortsOf } from "./swarm/objects/target-ports.ts";
 export { annotationsOf, shownDesiredState } from "./swarm/objects/task.ts";
-export { ADDED_STACKS_SINCE } from "./swarm/objects/user.ts";
 export { blockOf, type VolumeBlock, withBlock } from "./swarm/objects/volume-block.ts";
 export {
   createMove,
@@ -143,14 +128,7 @@ export type {
   RestoreOperation,
   VolumeOperation,
 } from "./swarm/objects/volume-operation.ts";
-export {
-  COPY_SURVEYS_SINCE,
-  LEFTOVERS_SINCE,
-  OWN_DATA_SINCE,
-  VOLUME_GROUPS_SINCE,
-  volumeId,
-  VOLUMES_SINCE,
-} from "./swarm/objects/volume.ts";
+export { volumeId } from "./swarm/objects/volume.ts";
 export { COPY_BARRIERS, CopyBarriers } from "./swarm/ports/copy-barriers.ts";
 export { chooseCopyMethod, type CopyMethod } from "./swarm/ports/copy-methods.ts";
 export { LOG_SEARCH_TEXT_BYTES_MAX, logOriginOf, selectsLog } from "./swarm/ports/log-search.ts";
@@ -185,8 +163,8 @@ export {
 } from "./swarm/session/network-digest.ts";
 export { lockRoute, unlockRoute } from "./swarm/session/route-lock.ts";
 export { isSameTrust } from "./swarm/session/trust.ts";
-export { indexedView } from "./swarm/store/indexed-view.ts";
-export { holdersOf, invitedUser, understoodVersion, userWithKey } from "./swarm/store/lookups.ts";
+export { isManagersTooOldError } from "./swarm/store/errors.ts";
+export { holdersOf, invitedUser, swarmStateVersion, userWithKey } from "./swarm/store/lookups.ts";
 export {
   findFullBlock,
   findHostRoute,

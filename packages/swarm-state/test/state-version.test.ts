@@ -1,18 +1,14 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import {
+  clusterOf,
   createLocalProposer,
   createSwarmStore,
   isStoreError,
   STATE_VERSION,
 } from "../src/index.ts";
-import type {
-  Network,
-  ObjectDraft,
-  Service,
-  ServiceMode,
-  SwarmStore,
-  Transaction,
-} from "../src/index.ts";
+import type { SwarmStore, Task, Transaction } from "../src/index.ts";
+import { swarmStateVersion } from "../src/internal.ts";
+import { KINDS } from "../src/swarm/objects/object.ts";
 import { clusterDraft, idOf, nodeDraft, serviceDraft, taskDraft } from "./objects.ts";
 
 function openStore(): SwarmStore {
@@ -33,73 +29,43 @@ async function outcome(store: SwarmStore, write: (tx: Transaction) => void): Pro
   }
 }
 
-const network: ObjectDraft<Network> = {
-  kind: "network",
-  id: idOf("net1"),
-  spec: {
-    name: "front",
-    labels: {},
-    driver: { name: "overlay", options: {} },
-    internal: false,
-    attachable: false,
-    ingress: false,
-  },
-  vxlanId: 4097,
-  subnet: "10.0.1.0/24",
-  engineRange: "10.0.1.248/29",
-};
+const NEXT = STATE_VERSION + 1;
 
-const withMounts = (): ObjectDraft<Service> => {
-  const draft = serviceDraft("s1", "web");
-  const container = {
-    ...draft.spec.task.container,
-    image: "redis",
-    mounts: [{ type: "volume", source: "data", target: "/data", readOnly: false }] as const,
-  };
-  return { ...draft, spec: { ...draft.spec, task: { ...draft.spec.task, container } } };
-};
-
-function jobDraft(word: string, mode: ServiceMode): ObjectDraft<Service> {
-  const draft = serviceDraft(word, word);
-  const jobStatus = { iteration: 0, startedAtMs: 1 };
-  return { ...draft, spec: { ...draft.spec, mode }, jobStatus };
+/** Marks a kind or its schema as a later release would, until the test ends. */
+function mark(target: object, key: "newest" | "since", value: unknown): void {
+  Reflect.set(target, key, value);
+  onTestFinished(() => void Reflect.deleteProperty(target, key));
 }
 
-test("new kinds, values and fields are refused until all managers understand them", async () => {
+test("new kinds and fields are refused until all managers understand them", async () => {
+  mark(KINDS.node, "since", NEXT);
+  mark(KINDS.task.schema, "newest", ({ mustMove }: Task) =>
+    mustMove === undefined ? undefined : { stateVersion: NEXT, path: "mustMove" },
+  );
   const store = openStore();
-  await store.update((tx) => tx.create(clusterDraft()));
-  const global = serviceDraft("s2", "everywhere");
+  await store.update((tx) => tx.create({ ...clusterDraft(), stateVersion: STATE_VERSION }));
   const writes: readonly ((tx: Transaction) => void)[] = [
-    (tx) => tx.create(network),
-    (tx) => tx.create(withMounts()),
-    (tx) => tx.create<Service>({ ...global, spec: { ...global.spec, mode: { type: "global" } } }),
-    (tx) => tx.create(jobDraft("s4", { type: "global-job" })),
-    (tx) =>
-      tx.create(jobDraft("s5", { type: "replicated-job", maxConcurrent: 2, totalCompletions: 5 })),
-    (tx) => tx.create({ ...taskDraft("t4"), jobIteration: 0 }),
+    (tx) => tx.create(nodeDraft("n1")),
+    (tx) => tx.create({ ...taskDraft("t1"), mustMove: true }),
   ];
-  for (const write of writes) expect(await outcome(store, write)).toBe("managers-too-old");
-  expect(await outcome(store, (tx) => tx.create(serviceDraft("s3", "old")))).toBe("written");
-  await store.update((tx) => {
-    for (const cluster of tx.list("cluster")) {
-      tx.update({ ...cluster, stateVersion: STATE_VERSION });
-    }
-  });
+  const refusals = writes.map((write) => store.update(write).catch((error: unknown) => error));
+  expect(await Promise.all(refusals)).toMatchObject([
+    { code: "managers-too-old", newContent: { kind: "node", stateVersion: NEXT, path: "" } },
+    { code: "managers-too-old", newContent: { kind: "task", path: "mustMove" } },
+  ]);
+  expect(await outcome(store, (tx) => tx.create(taskDraft("t2")))).toBe("written");
+  await store.update((tx) => tx.update({ ...clusterOf(tx)!, stateVersion: NEXT }));
   for (const write of writes) expect(await outcome(store, write)).toBe("written");
 });
 
-test("a refusal names the content that the managers do not understand", async () => {
-  const store = openStore();
-  await store.update((tx) => tx.create(clusterDraft()));
-  const refusals = await Promise.all([
-    store.update((tx) => tx.create(network)).catch((error: unknown) => error),
-    store.update((tx) => tx.create(withMounts())).catch((error: unknown) => error),
-  ]);
-  expect(refusals).toMatchObject([
-    { newContent: { kind: "network", stateVersion: 2, path: "" } },
-    { newContent: { kind: "service", stateVersion: 2, path: "spec.task.container.mounts" } },
-  ]);
-});
+test.each([undefined, 19])(
+  "a swarm with the stored version %s counts as 20",
+  async (stateVersion) => {
+    const store = openStore();
+    await store.update((tx) => tx.create({ ...clusterDraft(), stateVersion }));
+    expect(swarmStateVersion(store.view())).toBe(20);
+  },
+);
 
 test("no two holders have the same address in a network", async () => {
   const store = openStore();

@@ -1,6 +1,6 @@
 import { pipeline } from "node:stream/promises";
 import { endpoints } from "@waggle/client/internal/endpoints";
-import { IMAGE_COPY_SINCE, isDigest } from "@waggle/swarm-state/internal";
+import { isDigest } from "@waggle/swarm-state/internal";
 import { isRestricted, requireAccess } from "../access/access.ts";
 import { recordRequest } from "../control/audit.ts";
 import { requireControl } from "../control/control.ts";
@@ -78,10 +78,6 @@ async function copy(exchange: ExchangeFor<"copyImage">): Promise<ReplyFor<"copyI
   const [store, engine] = [storeOf(exchange), requireEngine(ports)];
   const stop = new AbortController();
   response.on("close", () => stop.abort());
-  const { stateVersion = 1 } = await requireControl(ports).getCluster();
-  if (stateVersion < IMAGE_COPY_SINCE) {
-    throw new EngineApiError(501, "copies of images need a newer release on every manager");
-  }
   const [registryAuth = ""] = request.headersDistinct["x-registry-auth"] ?? [];
   const { copyImage } = await import("../engine/copy-image.ts");
   const made = await copyImage({ engine, store, image, registryAuth, signal: stop.signal });

@@ -1,7 +1,6 @@
 import { createHash } from "node:crypto";
 import { buffer } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
-import { clusterOf, STATE_VERSION } from "@waggle/swarm-state";
 import { artifactIdOf, IMAGE_MARKER_REPOSITORIES } from "@waggle/swarm-state/internal";
 import { pack } from "tar-stream";
 import { expect, onTestFinished, test } from "vitest";
@@ -32,7 +31,7 @@ function save(isOld: boolean, layer: Buffer): Promise<Buffer> {
 }
 
 /** A manager whose Engine lacks the image until it has answered a pull with `pulled`. */
-async function setup(archive: Buffer, pulled = "{}", stateVersion = STATE_VERSION) {
+async function setup(archive: Buffer, pulled = "{}") {
   const blobs = new Map<string, Buffer>();
   const store: ArtifactsPort = {
     missing: (digests) => Promise.resolve(digests.filter((digest) => !blobs.has(digest))),
@@ -46,7 +45,6 @@ async function setup(archive: Buffer, pulled = "{}", stateVersion = STATE_VERSIO
   const users = await openUsers({ artifacts: () => store });
   onTestFinished(() => users.close());
   const { control, store: state } = users.engine.swarm;
-  await state.update((tx) => tx.update({ ...clusterOf(tx)!, stateVersion }));
   let isHere = false;
   users.docker.answer = ({ url = "" }, response) => {
     isHere ||= url.startsWith("/images/create");
@@ -86,11 +84,6 @@ test("nothing is copied if the registry refuses the user, or if the export is cu
   const cut = await setup(archive.subarray(0, 100_000));
   expect((await cut.users.call("admin", COPY)).status).toBe(500);
   expect(refused.blobs.size + cut.blobs.size).toBe(0);
-});
-
-test("a copy needs this release on every manager", async () => {
-  const { users } = await setup(Buffer.alloc(0), "{}", 10);
-  expect((await users.call("admin", COPY)).status).toBe(501);
 });
 
 test("only an administrator gets a copy, and only of a name with a digest", async () => {

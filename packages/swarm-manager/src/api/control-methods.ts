@@ -1,4 +1,4 @@
-import { type ReadMethods, since, type WriteMethods } from "../control/method.ts";
+import { type ReadMethods, type WriteMethods } from "../control/method.ts";
 import { attachmentWrites } from "../control/methods/attachment.ts";
 import { clusterReads, clusterWrites } from "../control/methods/cluster.ts";
 import { fileReads, fileWrites } from "../control/methods/file.ts";
@@ -35,14 +35,11 @@ export const WRITE_METHODS: WriteMethods<ControlWrites> = {
   ...clusterWrites,
   ...nodeWrites,
   ...serviceWrites,
-  ...since(2, networkWrites),
-  ...since(2, fileWrites),
-  ...since(3, rebalanceWrites),
-  ...since(5, attachmentWrites),
-  ...since(
-    9,
-    callerWrites(() => WRITE_METHODS),
-  ),
+  ...networkWrites,
+  ...fileWrites,
+  ...rebalanceWrites,
+  ...attachmentWrites,
+  ...callerWrites(() => WRITE_METHODS),
   ...FEATURE_WRITES,
 };
 

@@ -1,4 +1,5 @@
-import { isStoreError, type View } from "@waggle/swarm-state";
+import type { View } from "@waggle/swarm-state";
+import { isManagersTooOldError } from "@waggle/swarm-state/internal";
 import type { ReadOptions } from "../control/api.ts";
 import { managersTooOld } from "../control/managers-too-old.ts";
 import type { ControlContext } from "../control/method.ts";
@@ -57,8 +58,8 @@ export function createControlApi(options: ControlApiOptions): ControlApi {
  */
 function asTooOld(view: View, error: unknown): ControlError | undefined {
   const refusal = isControlError(error) ? error.cause : error;
-  const newContent = isStoreError(refusal) ? refusal.newContent : undefined;
-  return newContent && managersTooOld(view, newContent);
+  if (!isManagersTooOldError(refusal)) return undefined;
+  return managersTooOld(view, refusal.newContent.stateVersion);
 }
 
 async function passBarrier(barrier: () => Promise<void>): Promise<void> {

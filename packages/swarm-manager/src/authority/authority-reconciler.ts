@@ -1,7 +1,6 @@
 import { clusterOf } from "@waggle/swarm-state";
 import type { Change, Cluster, Transaction, View } from "@waggle/swarm-state";
 import { signingRoot } from "@waggle/swarm-state/internal";
-import { stateVersionOf } from "../internal/state-version-of.ts";
 import type { LeaderContext, LeaderReconciler } from "../loop/reconcilers.ts";
 import type { CryptoPort } from "../ports/crypto.ts";
 import { AwaitedNodes } from "./awaited-nodes.ts";
@@ -10,12 +9,7 @@ import { PROPAGATION_MS } from "./limits.ts";
 import { completeRotation } from "./root-rotation.ts";
 import { type SecuredCluster, securedCluster } from "./secured-cluster.ts";
 import { roundedSwarmSize } from "./node-trust.ts";
-import {
-  AUTHORITY_STATE_VERSION,
-  beginSwitch,
-  completeSwitch,
-  createAuthority,
-} from "./upgrade.ts";
+import { beginSwitch, completeSwitch, createAuthority } from "./upgrade.ts";
 
 /**
  * Additional time per node of the swarm in which nodes move their sessions to TLS, in milliseconds.
@@ -115,7 +109,7 @@ export class AuthorityReconciler implements LeaderReconciler {
       return [this.#gossipStep(secured), ...this.#certificateSteps(view, secured)];
     }
     const cluster = clusterOf(view);
-    if (cluster === undefined || stateVersionOf(view) < AUTHORITY_STATE_VERSION) return [];
+    if (cluster === undefined) return [];
     const { crypto, sharedSecret } = this.#options;
     return [{ dueMs: 0, apply: (nowMs) => createAuthority(cluster, nowMs, crypto, sharedSecret) }];
   }

@@ -2,9 +2,6 @@ import type { Cluster, Node } from "@waggle/swarm-state";
 import type { CryptoPort } from "../ports/crypto.ts";
 import type { SecuredCluster } from "./secured-cluster.ts";
 
-/** The state version that added certificates. */
-export const AUTHORITY_STATE_VERSION = 4;
-
 /**
  * Creates the swarm's CA. If the swarm uses the shared secret of an earlier release, this begins
  * the upgrade to certificates.

@@ -86,19 +86,11 @@ export type WriteMethods<T> = {
     readonly answer?: Check<ResultOf<T[K]>>;
     readonly run: (context: ControlContext, request: RequestOf<T[K]>) => Promise<ResultOf<T[K]>>;
     /**
-     * State version of the release that added the method. Leaders on an older release do not know
-     * it. Absent means 1.
+     * The state version that added the method, if later than `OLDEST_STATE_VERSION`. Leaders with a
+     * lower version do not know it.
      */
     readonly since?: number;
     /** Timeout for the leader's response, if the method takes longer than a write. */
     readonly timeoutMs?: number;
   };
 };
-
-/** Marks writes with the state version of the release that added them. */
-export function since<T extends object>(stateVersion: number, writes: T): T {
-  const entries = Object.entries<object>(writes as Record<string, object>);
-  return Object.fromEntries(
-    entries.map(([name, write]) => [name, { since: stateVersion, ...write }]),
-  ) as T;
-}

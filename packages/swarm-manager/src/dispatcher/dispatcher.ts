@@ -8,12 +8,11 @@ import {
   type SwarmStore,
   type Trust,
 } from "@waggle/swarm-state";
-import { RESTART_RECORDED } from "@waggle/swarm-state/internal";
+import { RESTART_RECORDED, swarmStateVersion } from "@waggle/swarm-state/internal";
 import type { TimeSlicer } from "@waggle/swarm-state/turns";
 import { roundedSwarmSize, trustOf } from "../authority/node-trust.ts";
 import { type Clock, createTimeSlicer } from "../clock.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
-import { stateVersionOf } from "../internal/state-version-of.ts";
 import { silentLogger, type Logger } from "../logger.ts";
 import { Admission, isAuthentic, isSameProcess } from "./admission.ts";
 import { AssignmentSource } from "./assignments.ts";
@@ -137,7 +136,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     this.#reporter = new SessionReporter({ managerId, leader, clock, stateVersion });
     this.#lateSessions = new LateSessionWatch(options);
     this.#managers = options.managers();
-    this.#stateVersion = stateVersionOf(options.store.view());
+    this.#stateVersion = swarmStateVersion(options.store.view());
     this.#unsubscribe = options.store.subscribe((event) => this.#onEvent(event));
   }
 
@@ -260,7 +259,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
         if (type !== "delete") this.#confirmRestart(object);
         trustChanged ||= roundedSwarmSize(this.#options.store.view()) !== this.#swarmSize;
       } else if (object.kind === "cluster") {
-        this.#onStateVersion(object.stateVersion);
+        this.#onStateVersion();
         trustChanged = true;
       }
     }
@@ -293,7 +292,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
    * from the agent's previous session. The agent reconnects, and sends its current description.
    */
   #checkDescription({ description: before }: Node, { id, description }: Node): void {
-    // A leader of an earlier release leaves out new fields.
+    // A leader with a lower state version leaves out new fields.
     if (this.#stateVersion < STATE_VERSION) return;
     const session = before === description ? undefined : this.#byNode.get(id);
     if (session === undefined || deepEqual(session.description, description)) return;
@@ -320,10 +319,11 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
   }
 
   /**
-   * Leaders of the earlier release dropped unknown fields of node descriptions, so report the
-   * descriptions again.
+   * Reports the descriptions again if the state version has risen, because leaders with the lower
+   * version dropped their unknown fields.
    */
-  #onStateVersion(stateVersion = 1): void {
+  #onStateVersion(): void {
+    const stateVersion = swarmStateVersion(this.#options.store.view());
     if (stateVersion <= this.#stateVersion) return;
     this.#stateVersion = stateVersion;
     this.#stopRepeating?.();
@@ -356,6 +356,6 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
       else this.#checkHolder(node);
     }
     this.managersChanged();
-    this.#onStateVersion(stateVersionOf(view));
+    this.#onStateVersion();
   }
 }

@@ -1,6 +1,5 @@
 import { taskStateRank } from "@waggle/swarm-state";
 import type { Node, NodeStatus, SwarmStore, Transaction } from "@waggle/swarm-state";
-import { understoodVersion } from "@waggle/swarm-state/internal";
 import { ControlError, throwAsControlError } from "../errors.ts";
 import { chunksOf } from "../internal/chunks.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
@@ -143,11 +142,8 @@ export function markReady(tx: Transaction, nodeId: string): void {
   tx.update(withStatus(tx, node, { ...node.status, state: "ready", message: "" }));
 }
 
-/** The state version that added `Node.returnedAtMs`. */
-const RETURNS_SINCE = 15;
-
 function withStatus(tx: Transaction, node: Node, status: NodeStatus): Node {
   const wasAway = node.status.state !== "ready" && node.description !== undefined;
-  const isRecorded = wasAway && status.state === "ready" && understoodVersion(tx) >= RETURNS_SINCE;
+  const isRecorded = wasAway && status.state === "ready";
   return { ...node, status, ...(isRecorded && { returnedAtMs: tx.nowMs }) };
 }

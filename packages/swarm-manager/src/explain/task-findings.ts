@@ -71,7 +71,7 @@ export function lazyTaskFindings(
         context,
         explainEnded(view, task, history),
         task,
-        restartLoopAfter(view, task, task.status.appliedAtMs),
+        restartLoopAfter(task, task.status.appliedAtMs),
       ),
       ...(rolledBack && { severity: rolledBack.severity }),
     }));

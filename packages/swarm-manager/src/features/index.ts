@@ -1,5 +1,5 @@
 // The list of features. docs/development/EXTENDING.md says how to add one.
-import { type ReadMethods, since, type WriteMethods } from "../control/method.ts";
+import { type ReadMethods, type WriteMethods } from "../control/method.ts";
 import type { LeaderReconciler } from "../loop/reconcilers.ts";
 import type { AlertReads, AlertWrites } from "./alerts/api.ts";
 import { alertReads, alertWrites } from "./alerts/methods.ts";
@@ -99,33 +99,33 @@ export interface FeatureWrites
     VolumeWrites {}
 
 const FEATURES = [
-  { writes: since(8, artifactWrites), reconciler: createArtifactReconciler },
-  { reads: stackReads, writes: since(8, stackWrites), reconciler: createStackReconciler },
-  { reads: jobReads, writes: since(9, jobWrites), reconciler: createScheduleReconciler },
-  { reads: volumeReads, writes: since(8, volumeWrites), reconciler: createVolumeReconciler },
-  { writes: since(10, volumeRemovals) },
-  { writes: since(13, volumeFailovers), reconciler: createStandbyReconciler },
+  { writes: artifactWrites, reconciler: createArtifactReconciler },
+  { reads: stackReads, writes: stackWrites, reconciler: createStackReconciler },
+  { reads: jobReads, writes: jobWrites, reconciler: createScheduleReconciler },
+  { reads: volumeReads, writes: volumeWrites, reconciler: createVolumeReconciler },
+  { writes: volumeRemovals },
+  { writes: volumeFailovers, reconciler: createStandbyReconciler },
   { reconciler: createVolumeCleaner },
   { reconciler: createFailoverReconcilers },
   { reconciler: createRecoveryReconciler },
   { reconciler: createCopyStoreMover },
   { reconciler: createStandbyImageLoader },
   { reconciler: createVolumeLocationVerifier },
-  { writes: since(14, backupWrites) },
-  { reads: offsiteReads, writes: since(19, offsiteWrites), reconciler: createOffsiteReconciler },
+  { writes: backupWrites },
+  { reads: offsiteReads, writes: offsiteWrites, reconciler: createOffsiteReconciler },
   { reconciler: createSpaceWatch },
-  { reads: volumeHistories, writes: since(14, volumeRestores) },
+  { reads: volumeHistories, writes: volumeRestores },
   { reads: routeReads },
-  { writes: since(18, ingressWrites), reconciler: createIngressReconciler },
+  { writes: ingressWrites, reconciler: createIngressReconciler },
   {
     reads: certificateReads,
-    writes: since(9, certificateWrites),
+    writes: certificateWrites,
     reconciler: createHttpsReconciler,
   },
-  { reads: userReads, writes: since(9, userWrites) },
-  { reads: variableReads, writes: since(15, variableWrites) },
-  { writes: since(11, oneOffWrites), reconciler: createOneOffReconciler },
-  { reads: alertReads, writes: since(13, alertWrites), reconciler: createAlertReconciler },
+  { reads: userReads, writes: userWrites },
+  { reads: variableReads, writes: variableWrites },
+  { writes: oneOffWrites, reconciler: createOneOffReconciler },
+  { reads: alertReads, writes: alertWrites, reconciler: createAlertReconciler },
   { reads: statusReads },
 ];
 

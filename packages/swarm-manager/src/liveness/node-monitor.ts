@@ -12,7 +12,7 @@ import type {
 import { deepEqual } from "../internal/deep-equal.ts";
 import { getOrInsert } from "../internal/maps.ts";
 import { silentLogger, type Logger } from "../logger.ts";
-import { ifStorable, wasShutDown } from "../planner/causes.ts";
+import { wasShutDown } from "../planner/causes.ts";
 import { servesBehindBrokenLink } from "../rules/failover.ts";
 import { ReplacementRateLimiter } from "./replacement-rate-limiter.ts";
 import { decideNodeLiveness, type NodeFacts, type LivenessDecision } from "./decide.ts";
@@ -390,13 +390,13 @@ class Monitor implements NodeMonitor {
       tx.update({ ...node, status: { ...node.status, state: "disconnected", message } });
       return;
     }
-    const outage = ifStorable(tx, {
+    const outage = {
       atMs: tx.nowMs,
       message,
       sessionLostAtMs: this.#factsOf(node).sessionLostAtMs,
       ...accusers,
       ...(!wasShutDown({ message }) && !mayReplace() && { isHeld: true }),
-    });
+    };
     tx.update({ ...node, status: { ...node.status, state: "down", message }, outage });
   }
 }

@@ -19,14 +19,11 @@ const FAILING_WORK_TIMEOUT_MS = 2_000;
 
 /** The calls that every manager serves, not only the leader. */
 interface PeerCalls {
-  /** The manager's `STATE_VERSION`. Earlier releases do not know this call. */
+  /** The state version that the manager announces. Only managers of 0.30.0 make this call. */
   readonly getStateVersion: { readonly answer: Schema<number> };
   /** Responds once a leader and a quorum have confirmed a read on that manager. */
   readonly confirmQuorum: { readonly answer: Schema<boolean> };
-  /**
-   * The failing background work. Empty unless the manager is the leader. Earlier releases do not
-   * know this call.
-   */
+  /** The failing background work. Empty unless the manager is the leader. */
   readonly getFailingWork: {
     readonly request: Schema<WorkSelection>;
     readonly answer: Schema<readonly FailingWork[]>;
@@ -72,10 +69,7 @@ export function peerClient(
   return managerClient(PEER_CALLS, (...call) => channels.call(raftId, ...call));
 }
 
-/**
- * Fetches the leader's failing work. Returns nothing if the leader does not respond in time, or
- * runs an earlier release.
- */
+/** Fetches the leader's failing work. Returns nothing if the leader does not respond in time. */
 export function fetchFailingWork(
   leader: Pick<LeaderRoute, "call">,
   clock: Clock,

@@ -1,6 +1,6 @@
 import type { SwarmStore } from "@waggle/swarm-state";
 import { orAborted } from "@waggle/swarm-state/internal";
-import { contentTooNew } from "../api/content-too-new.ts";
+import { missingStateVersion } from "../api/content-too-new.ts";
 import type { ControlApi } from "../api/control-api.ts";
 import { WRITE_METHODS } from "../api/control-methods.ts";
 import { createForwardingControlApi, type ForwardingOptions } from "../api/forwarding.ts";
@@ -15,7 +15,7 @@ import { isRaftMember } from "../membership/raft-membership.ts";
 import type { RaftPort } from "../ports/raft.ts";
 import { managerClient } from "../requests.ts";
 import { createSteadyClock } from "../steady-clock.ts";
-import { type PeerQueryOptions, fetchStateVersions, findQuorum } from "./peer-queries.ts";
+import { findQuorum } from "./peer-queries.ts";
 import { followRaft } from "./follow-raft.ts";
 import type { LeaderRoute } from "./leader-route.ts";
 import { LogWatch } from "./log-watch.ts";
@@ -95,20 +95,12 @@ export function createManager(options: ManagerOptions): Manager {
       options.onEnded?.(reason);
     },
   });
-  const others = {
-    store,
-    peers,
-    channels,
-    clock,
-    selfId: self.nodeId,
-    isHeld: options.holdStateVersion,
-  };
   const logWatch = new LogWatch({ raft, peers, gossip, dispatcher, clock, logger });
   return {
     control: createForwardingControlApi({
       local,
       isLeader: watchRole(raft),
-      call: forwardTo(leader, others),
+      call: forwardTo(leader, store),
       clock,
       isOver: () => end !== undefined,
       onLeaderChanged: (changed) => onLeaderChanged(raft, changed),
@@ -119,7 +111,7 @@ export function createManager(options: ManagerOptions): Manager {
     answer,
     initialised: (signal) => untilInitialised(store, signal),
     hasLeader: () => raft.status().leader !== undefined,
-    findQuorum: () => findQuorum(others),
+    findQuorum: () => findQuorum({ peers, channels, clock, selfId: self.nodeId }),
     isMember: () => isRaftMember(raft, self.raftId),
     isRemoved: () => end === "removed",
     sessions: () => dispatcher.nodes().length,
@@ -141,14 +133,13 @@ export function createManager(options: ManagerOptions): Manager {
  */
 function forwardTo(
   leader: Pick<LeaderRoute, "call">,
-  managers: PeerQueryOptions,
+  store: SwarmStore,
 ): ForwardingOptions["call"] {
   const writes = managerClient(WRITE_METHODS, (...call) => leader.call(...call));
   return async (method, params, options) => {
-    const content = contentTooNew(managers.store.view(), method, params);
-    if (content === undefined) return writes[method](params as never, options);
-    const versions = await fetchStateVersions(managers);
-    throw managersTooOld(managers.store.view(), content, versions);
+    const needed = missingStateVersion(store.view(), method, params);
+    if (needed !== undefined) throw managersTooOld(store.view(), needed);
+    return await writes[method](params as never, options);
   };
 }
 

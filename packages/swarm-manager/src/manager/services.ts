@@ -1,5 +1,6 @@
 import { STATE_VERSION } from "@waggle/swarm-state";
 import { createServer, type Server } from "@waggle/swarm-state/calls";
+import { swarmStateVersion } from "@waggle/swarm-state/internal";
 import type { ControlApi } from "../api/control-api.ts";
 import { createControlApi } from "../api/create-control-api.ts";
 import { AuthorityReconciler } from "../authority/authority-reconciler.ts";
@@ -9,7 +10,6 @@ import { ControlError, noLeader } from "../errors.ts";
 import { dropExposedIssuers } from "../features/https/writes.ts";
 import { createFeatureReconcilers } from "../features/index.ts";
 import { createCallBatcher } from "../loop/call-batcher.ts";
-import { stateVersionOf } from "../internal/state-version-of.ts";
 import { createNodeMonitor } from "../liveness/node-monitor.ts";
 import { silentLogger } from "../logger.ts";
 import type { WorkSelection } from "../loop/reconcilers.ts";
@@ -52,7 +52,7 @@ export function createServices(
   const barrier = (): Promise<void> => passBarrier(raft);
   const shared = { ...options, clock, systemClock: options.clock, peers, logger, barrier };
   const stateVersion = (): number =>
-    options.holdStateVersion === true ? stateVersionOf(store.view()) : STATE_VERSION;
+    options.holdStateVersion === true ? swarmStateVersion(store.view()) : STATE_VERSION;
   const membership = createRaftMembership(raft, peers);
   const monitor = createNodeMonitor({ ...shared, isInContact: (id) => isInContact(options, id) });
   const versions = new StateVersionReconciler(shared);

@@ -1,4 +1,3 @@
-import { clusterOf } from "@waggle/swarm-state";
 import type {
   Availability,
   ManagerMembership,
@@ -8,7 +7,6 @@ import type {
 } from "@waggle/swarm-state";
 import { deleteNode, revokeManagerKeys } from "../authority/node-key.ts";
 import { precondition, throwAsControlError } from "../errors.ts";
-import { stateVersionOf } from "../internal/state-version-of.ts";
 import { requireObject } from "../require.ts";
 
 /**
@@ -44,12 +42,6 @@ export async function addNode(
     readonly onCreated?: ((tx: Transaction, nodeId: string) => void) | undefined;
   },
 ): Promise<Node> {
-  const cluster = clusterOf(store.view());
-  if (cluster?.dataPathPort !== undefined && (request.stateVersion ?? 1) < 5) {
-    throw precondition(
-      `this swarm uses the data path port ${cluster.dataPathPort}, which the machine's release cannot use. Nothing changed. Update it and join again.`,
-    );
-  }
   const id = options.newId();
   await store
     .update((tx) => {
@@ -58,8 +50,7 @@ export async function addNode(
         id,
         spec: { name: "", labels: {}, role: request.role, availability: request.availability },
         description: undefined,
-        // Earlier releases do not know this field.
-        hostname: stateVersionOf(tx) < 3 ? undefined : request.hostname,
+        hostname: request.hostname,
         status: { state: "unknown", message: "", address: request.address },
         manager: undefined,
       });

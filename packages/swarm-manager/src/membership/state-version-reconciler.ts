@@ -1,7 +1,7 @@
 import { clusterOf } from "@waggle/swarm-state";
 import type { Change, SwarmObject, SwarmStore, Transaction, View } from "@waggle/swarm-state";
+import { swarmStateVersion } from "@waggle/swarm-state/internal";
 import { type ControlError, invalid } from "../errors.ts";
-import { stateVersionOf } from "../internal/state-version-of.ts";
 import type { LeaderReconciler } from "../loop/reconcilers.ts";
 import type { RaftPort } from "../ports/raft.ts";
 
@@ -81,7 +81,7 @@ export class StateVersionReconciler implements LeaderReconciler {
    */
   async whileJoining<T>(stateVersion: number, join: () => Promise<T>): Promise<T> {
     while (this.#write !== undefined) await this.#write;
-    if (stateVersion < stateVersionOf(this.#options.store.view())) throw joinerTooOld();
+    if (stateVersion < swarmStateVersion(this.#options.store.view())) throw joinerTooOld();
     const joiner = { stateVersion };
     this.#joining.add(joiner);
     try {
@@ -100,7 +100,8 @@ export class StateVersionReconciler implements LeaderReconciler {
     });
     if (news.length > 0) return (tx) => news.forEach((each) => writeVersion(tx, ...each));
     const cluster = clusterOf(view);
-    const lowest = this.#lowestVersion(view);
+    // This also raises the version of data from before 0.23.0, even if the update is held.
+    const lowest = Math.max(this.#lowestVersion(view), swarmStateVersion(view));
     if (cluster === undefined || lowest <= (cluster.stateVersion ?? 1)) return undefined;
     return (tx) => {
       const newest = clusterOf(tx);

@@ -1,18 +1,5 @@
-import type {
-  NodeStatus,
-  StopCause,
-  Task,
-  TaskOrigin,
-  UpdateFailure,
-  View,
-} from "@waggle/swarm-state";
-import { CAUSES_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
+import type { NodeStatus, StopCause, Task, TaskOrigin, UpdateFailure } from "@waggle/swarm-state";
 import { UPDATE_ERROR_CHARS_MAX } from "./limits.ts";
-
-/** Returns the cause if the state can store it: all managers must understand it. */
-export function ifStorable<T>(view: Pick<View, "list">, cause: T): T | undefined {
-  return understoodVersion(view) < CAUSES_SINCE ? undefined : cause;
-}
 
 /**
  * `NodeStatus.message` of a node that is down, by cause. These texts are the stored form of the

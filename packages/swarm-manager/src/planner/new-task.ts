@@ -1,7 +1,6 @@
 import type { ObjectDraft, Task, TaskOrigin, TaskState, TaskStatus } from "@waggle/swarm-state";
 import { annotationsOf } from "@waggle/swarm-state/internal";
 import { taskSpecOf } from "../rules/schedules/task-spec.ts";
-import { ifStorable } from "./causes.ts";
 import type { ServiceContext } from "./plan-builder.ts";
 import { replicaGroup, type ReplicaName } from "./replicas.ts";
 import { hostPortsForTask, startsInTwoSteps } from "./task-predicates.ts";
@@ -55,9 +54,9 @@ export function draftTask(
     startAfterMs,
     restarts,
     jobIteration: service.jobStatus?.iteration,
-    hostPorts: like === undefined ? hostPortsForTask(view, service) : like.hostPorts,
+    hostPorts: like === undefined ? hostPortsForTask(service) : like.hostPorts,
     ...(keptVolumes && { keptVolumes }),
-    ...(movedFrom && { movedFrom: ifStorable(view, movedFrom) }),
+    ...(movedFrom && { movedFrom }),
     ...(restartLoop && { restartLoop }),
   };
 }

@@ -1,6 +1,6 @@
 import { clusterOf, DEFAULT_TASK_HISTORY_LIMIT, hasEnded, replicaKey } from "@waggle/swarm-state";
 import type { Service, Task, View } from "@waggle/swarm-state";
-import { KEPT_RUNS_MAX, indexedView } from "@waggle/swarm-state/internal";
+import { KEPT_RUNS_MAX } from "@waggle/swarm-state/internal";
 import { createPlanBuilder, type PlanBuilder } from "./plan-builder.ts";
 import type { ChangedIds, Planner } from "./planner.ts";
 import { byAge, isResult } from "./replicas.ts";
@@ -30,8 +30,7 @@ export function createReaper(): Planner {
     name,
     portionsOf: ["task"],
     readsTasksOfNodes: true,
-    plan(given, nowMs, changed) {
-      const view = indexedView(given);
+    plan(view, nowMs, changed) {
       const out = createPlanBuilder(name, nowMs);
       const limit = clusterOf(view)?.spec.taskHistoryLimit ?? DEFAULT_TASK_HISTORY_LIMIT;
       for (const tasks of replicasToTrim(view, changed)) trim(view, out, tasks, limit);

@@ -1,6 +1,6 @@
 import { hasEnded, replicaKey, type StopCause, type Task, type View } from "@waggle/swarm-state";
 import { hasReferences } from "../rules/references.ts";
-import { ifStorable, originOf } from "./causes.ts";
+import { originOf } from "./causes.ts";
 import { STOP_WAIT_MS_MAX } from "./limits.ts";
 import { createTask } from "./new-task.ts";
 import type { PlanBuilder, ServiceContext } from "./plan-builder.ts";
@@ -86,7 +86,7 @@ function promote({ view, service, out }: ServiceContext, replica: Replica, task:
   if (shared !== undefined && shared.status.state !== "ready") return;
   const stopping = replica.tasks.filter((other) => isStopping(view, other));
   // A successor may have fetched its image for minutes before the old task was told to stop.
-  const stopsMs = preparesFirst(view, service) ? stopping.map((old) => old.updatedAtMs) : [];
+  const stopsMs = preparesFirst(service) ? stopping.map((old) => old.updatedAtMs) : [];
   // The node may have just returned.
   if (shared !== undefined) stopsMs.push(shared.updatedAtMs);
   const dueAtMs = Math.max(
@@ -115,7 +115,7 @@ export function shutDown(
   task: Task,
   cause: StopCause | undefined,
 ): void {
-  const stopCause = hasEnded(task) ? undefined : ifStorable(view, cause);
+  const stopCause = hasEnded(task) ? undefined : cause;
   const stopped: Task = {
     ...task,
     desiredState: "shutdown",
@@ -164,7 +164,7 @@ function createReplacement(context: ServiceContext, replica: Replica, old: Task)
     startAfterMs: delayMs > 0 ? out.nowMs + delayMs : undefined,
     restarts: restartsAfter(old, replica.tasks),
     like,
-    restartLoop: isSameSpec ? restartLoopAfter(view, old, out.nowMs) : undefined,
+    restartLoop: isSameSpec ? restartLoopAfter(old, out.nowMs) : undefined,
     movedFrom: originOf(old, causeToLeave(view, old)),
   });
   if (delayMs > 0) out.wakeAt(out.nowMs + delayMs, draft);

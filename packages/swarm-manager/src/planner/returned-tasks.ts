@@ -1,5 +1,4 @@
 import { hasEnded, type Service, type Task, type View } from "@waggle/swarm-state";
-import { stateVersionOf } from "../internal/state-version-of.ts";
 import { wasShutDown } from "./causes.ts";
 import type { ServiceContext } from "./plan-builder.ts";
 import { isInCurrentRun, type Replica, replicaGroup } from "./replicas.ts";
@@ -18,9 +17,6 @@ const RETURNED_REPORT_WAIT_MS = 1_000;
  */
 const KEEP_RETURNED_LABEL = "waggle.keep-returned-tasks";
 
-/** The state version from which all dispatchers know `Task.mayStayOnReturn`. */
-const MAY_STAY_STATE_VERSION = 6;
-
 /**
  * Whether a task that is stopped because its node is down may be kept if the node returns in time.
  * Such a task gets `Task.mayStayOnReturn`.
@@ -29,7 +25,6 @@ export function mayStayOnReturn(view: View, task: Task): boolean {
   const node = view.get("node", task.nodeId);
   return (
     task.status.state === "running" &&
-    stateVersionOf(view) >= MAY_STAY_STATE_VERSION &&
     view.get("service", task.serviceId)?.spec.labels[KEEP_RETURNED_LABEL] !== "false" &&
     // An agent that shuts down stops its tasks.
     (node === undefined || !wasShutDown(node.status))

@@ -2,13 +2,10 @@
 // runs. So the node has the image and the bundles before the downtime begins, and an image that
 // cannot be fetched stops nothing. Such a task is a successor.
 import type { Service, Task, View } from "@waggle/swarm-state";
-import { followsCompose, understoodVersion } from "@waggle/swarm-state/internal";
+import { followsCompose } from "@waggle/swarm-state/internal";
 import { mayStillRun } from "./task-predicates.ts";
 import { updateConfigOf } from "./updater/update-progress.ts";
 import { mustStopFirst } from "./volumes/own-data.ts";
-
-/** The leader of an earlier release would start a successor beside the old task. */
-const SUCCESSORS_SINCE = 11;
 
 /** Whether the old tasks of a replica must stop before its new one starts. */
 export function stopsFirst(view: View, service: Service, tasks: readonly Task[]): boolean {
@@ -19,8 +16,8 @@ export function stopsFirst(view: View, service: Service, tasks: readonly Task[])
 }
 
 /** Whether an update with the order stop-first creates successors. */
-export function preparesFirst(view: View, service: Service): boolean {
-  return followsCompose(service.spec) && understoodVersion(view) >= SUCCESSORS_SINCE;
+export function preparesFirst(service: Service): boolean {
+  return followsCompose(service.spec);
 }
 
 /** The running task whose place this one will take, if it is a successor. */

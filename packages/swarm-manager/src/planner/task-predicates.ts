@@ -8,7 +8,6 @@ import type {
   Task,
   View,
 } from "@waggle/swarm-state";
-import { understoodVersion } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "./placement.ts";
 
 const assignedRank = taskStateRank("assigned");
@@ -92,10 +91,10 @@ export function hostPortsOf({ endpoint }: ServiceSpec): readonly PortConfig[] {
   return (endpoint?.ports ?? []).filter((port) => port.publishMode === "host");
 }
 
-/** The value of `Task.hostPorts`. Absent while a manager's release does not know this field. */
-export function hostPortsForTask(view: View, service: Service): readonly PortConfig[] | undefined {
+/** The value of `Task.hostPorts`. */
+export function hostPortsForTask(service: Service): readonly PortConfig[] | undefined {
   const ports = hostPortsOf(service.spec);
-  return ports.length === 0 || understoodVersion(view) < 2 ? undefined : ports;
+  return ports.length === 0 ? undefined : ports;
 }
 
 /**

@@ -1,13 +1,9 @@
 import { executorFor, routesOf } from "@waggle/swarm-state";
 import type { Node, Service, Task, TaskSpec, View } from "@waggle/swarm-state";
 import { offersOverlay, targetPortsOf } from "@waggle/swarm-state/internal";
-import { stateVersionOf } from "../internal/state-version-of.ts";
 import { type Capability, isEncryptedBySwarm } from "./network-needs.ts";
 import { hasPlatform, meetsConstraints } from "./placement.ts";
 import { hasOverlay, networksOf } from "./task-networks.ts";
-
-/** The state version from which all managers know tasks that are reached through relays. */
-const RELAY_STATE_VERSION = 5;
 
 const OVERLAY =
   "overlay networks, which the service uses: `swarm-node doctor network` names what a node lacks for them";
@@ -32,7 +28,6 @@ export function overlayOrRelay(view: View, spec: TaskSpec): Capability {
 
 /** Whether the spec allows nodes without overlay networks. */
 export function canUseRelay(view: View, { container, networks = [] }: TaskSpec): boolean {
-  if (stateVersionOf(view) < RELAY_STATE_VERSION) return false;
   // Only processes get the variables that replace the names of services.
   if (executorFor(container.image) !== "process") {
     return networks.length === 0 && (container.engineNetwork ?? "bridge") === "bridge";
@@ -60,12 +55,11 @@ export function fitsOverlayNode(view: View, spec: TaskSpec): boolean {
 
 /** The fields that a task gets together with its node, besides its addresses. */
 export function relayFieldsOf(
-  view: View,
   { spec }: Task,
   { node, service }: { readonly node: Node; readonly service: Service | undefined },
 ): Pick<Task, "relayNetworkIds" | "targetPorts"> {
   const networkIds = networksOf(spec, service);
-  if (networkIds.length === 0 || stateVersionOf(view) < RELAY_STATE_VERSION) return {};
+  if (networkIds.length === 0) return {};
   const isRelayed = !hasOverlay(node);
   const needsPorts = isRelayed || executorFor(spec.container.image) === "process";
   const targetPorts = needsPorts

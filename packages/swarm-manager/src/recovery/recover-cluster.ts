@@ -1,8 +1,8 @@
 import type { Node, SwarmStore, View } from "@waggle/swarm-state";
+import { swarmStateVersion } from "@waggle/swarm-state/internal";
 import { deleteNode } from "../authority/node-key.ts";
 import { precondition, throwAsControlError } from "../errors.ts";
 import { interruptMoves } from "../features/volumes/interrupt.ts";
-import { stateVersionOf } from "../internal/state-version-of.ts";
 import type { KnownManager } from "../membership/peer-directory.ts";
 import { requireObject } from "../require.ts";
 import { markPinsUnconfirmed, lastWriteOf } from "./unconfirmed-pins.ts";
@@ -55,7 +55,7 @@ export async function becomeOnlyManager(
         ...node,
         spec: { ...node.spec, role: "manager" },
         // The manager announces a higher version itself, unless `holdStateVersion` is set.
-        manager: { raftId, address, stateVersion: stateVersionOf(tx) },
+        manager: { raftId, address, stateVersion: swarmStateVersion(tx) },
       });
       interruptMoves(tx);
       return removed;

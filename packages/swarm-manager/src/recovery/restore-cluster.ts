@@ -1,17 +1,10 @@
 import { hasEnded } from "@waggle/swarm-state";
 import type { Availability, SwarmStore, Task, Transaction, Volume } from "@waggle/swarm-state";
-import {
-  BACKUP_RECORDS_SINCE,
-  blockOf,
-  pathOfPin,
-  understoodVersion,
-  withBlock,
-} from "@waggle/swarm-state/internal";
+import { blockOf, pathOfPin, withBlock } from "@waggle/swarm-state/internal";
 import { deleteNode } from "../authority/node-key.ts";
 import { requireCluster } from "../control/methods/cluster.ts";
 import { writeWithSplitting } from "../internal/write-with-splitting.ts";
 import type { KnownManager } from "../membership/peer-directory.ts";
-import { ifStorable } from "../planner/causes.ts";
 import { isLive, wasAssigned } from "../planner/task-predicates.ts";
 import { requireObject } from "../require.ts";
 import { withBackup } from "../rules/backups.ts";
@@ -86,7 +79,7 @@ export async function restoreCluster(
     );
   }
   await store.update((tx) => {
-    if (backupAtMs !== undefined && understoodVersion(tx) >= BACKUP_RECORDS_SINCE) {
+    if (backupAtMs !== undefined) {
       tx.update(withBackup(requireCluster(tx), backupAtMs, volumesOfMs !== undefined));
     }
     const node = requireObject(tx, "node", self.nodeId);
@@ -129,7 +122,7 @@ function endTask(tx: Transaction, task: Task): void {
   const stopped = {
     desiredState: "shutdown",
     startAfterMs: undefined,
-    stopCause: ifStorable(tx, "restore"),
+    stopCause: "restore",
   } as const;
   tx.update({
     ...task,

@@ -19,7 +19,6 @@ test("a leader that finds an exposed gossip key lets nodes connect before it rep
       id: idOf("cluster"),
       spec: defaultClusterSpec(),
       joinSecrets: { worker: "w", manager: "m" },
-      stateVersion: 4,
       authority: { root, retired: [], revoked: [] },
       keys: { root: "", gossip, isGossipExposed: true },
     }),

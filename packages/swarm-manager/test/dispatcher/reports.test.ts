@@ -246,15 +246,15 @@ describe("a leader", () => {
     const plugins = [{ type: "Network", name: "overlay" }];
     channel.say({ type: "description", description: { ...rest, engine: { ...engine, plugins } } });
     await settle();
-    // As the leader of an earlier release writes it.
+    // As a leader with a lower state version writes it.
     const stored = () => rig.store.view().get("node", N1)!.description!.engine;
     await change(rig.store, ["node", N1], (node) => ({ ...node, description: description() }));
     expect(stored().plugins).toBeUndefined();
-    await change(rig.store, ["cluster", cluster], (object) => ({ ...object, stateVersion: 2 }));
+    await change(rig.store, ["cluster", cluster], (object) => ({ ...object, stateVersion: 21 }));
     await settle();
     expect(stored().plugins).toEqual(plugins);
     const before = rig.calls.length;
-    await change(rig.store, ["cluster", cluster], (object) => ({ ...object, stateVersion: 2 }));
+    await change(rig.store, ["cluster", cluster], (object) => ({ ...object, stateVersion: 21 }));
     await settle();
     expect(rig.calls).toHaveLength(before);
   });

@@ -387,15 +387,6 @@ describe("a task that moved", () => {
     expect(swarm.tasks()).toHaveLength(1);
     expect(await swarm.explain("service")).toContain("because node b was drained.");
   });
-
-  it("moves without a stored cause while a manager has an earlier release", async () => {
-    const swarm = await withTaskOnB(spec(1), { stateVersion: 4 });
-    await swarm.disconnect("b", "bye");
-    await swarm.pass();
-    expect(await swarm.explain("service")).toBe("Running: 1 of 1 task.");
-    expect(await swarm.explain("task", swarm.tasks()[0]!.id)).toContain("The cause is not stored");
-    expect(await swarm.explain("node", "b")).toContain("because its agent was shut down");
-  });
 });
 
 describe("an update", () => {

@@ -46,9 +46,3 @@ test("a replica that has used up its attempts shows its first failure", async ()
   await crash(swarm, "one", 9);
   expect(await swarm.explain("service")).toMatch(/first failure of 8 .*: one/);
 });
-
-test("tasks restart while a manager of an earlier release cannot store loops", async () => {
-  const swarm = await started({ stateVersion: 14 });
-  await crash(swarm, "one", 3);
-  expect(await swarm.explain("service")).toContain("Running: 1 of 1");
-});

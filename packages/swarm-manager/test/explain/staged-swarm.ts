@@ -77,10 +77,7 @@ export class StagedSwarm {
     now: () => this.clock.now(),
   });
 
-  static async start(
-    nodes = ["a", "b", "c"],
-    { stateVersion = STATE_VERSION, taskHistoryLimit = 5 } = {},
-  ): Promise<StagedSwarm> {
+  static async start(nodes = ["a", "b", "c"], { taskHistoryLimit = 5 } = {}): Promise<StagedSwarm> {
     const swarm = new StagedSwarm();
     await swarm.store.update((tx) =>
       tx.create<Cluster>({
@@ -88,7 +85,7 @@ export class StagedSwarm {
         id: idOf("cluster"),
         spec: { ...defaultClusterSpec(), taskHistoryLimit },
         joinSecrets: { worker: "w", manager: "m" },
-        stateVersion,
+        stateVersion: STATE_VERSION,
       }),
     );
     let serial = 0;

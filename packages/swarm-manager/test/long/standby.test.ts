@@ -1,12 +1,7 @@
 // The labels of standbys, and the choice of a node. The simulations of `@waggle/node` test copies
 // and failovers.
 import { Readable } from "node:stream";
-import {
-  defaultTaskSpec,
-  STATE_VERSION,
-  VOLUME_COPIES_FEATURE,
-  VOLUMES_FEATURE,
-} from "@waggle/swarm-state";
+import { defaultTaskSpec, VOLUME_COPIES_FEATURE, VOLUMES_FEATURE } from "@waggle/swarm-state";
 import type { CopyRequest, Mount, Node, VolumeAccess } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { createStandbyReconciler } from "../../src/features/volumes/standby/reconciler.ts";
@@ -30,8 +25,8 @@ function service(name: string, sources: string[], labels: Record<string, string>
 }
 
 /** Only node `b` can copy volumes at first. A copy of the volume `slow` never ends. */
-async function start(stateVersion = STATE_VERSION) {
-  const swarm = await StagedSwarm.start(["a"], { stateVersion });
+async function start() {
+  const swarm = await StagedSwarm.start(["a"]);
   await swarm.join("b", { engine });
   const requests: CopyRequest[] = [];
   const engines = new Map<string, string>();
@@ -88,14 +83,6 @@ test("a standby is refused for a service whose volumes are not pinned", async ()
   for (const spec of [{ ...db, mode: { type: "global" } as const }, unpinned]) {
     await expect(swarm.deploy(spec)).rejects.toThrow("only pinned volumes");
   }
-});
-
-test("a standby is refused while a manager runs an earlier release", async () => {
-  const { swarm } = await start(12);
-  await swarm.deploy(service("db", ["data"], {}));
-  await expect(swarm.deploy(service("db", ["data"], { [EVERY]: "5m" }))).rejects.toThrow(
-    "standby copies need a newer release on every manager",
-  );
 });
 
 test("a group is copied at once, with its shortest values, and compared once a day", async () => {

@@ -1,5 +1,7 @@
 import { createLocalProposer, createSwarmStore, STATE_VERSION } from "@waggle/swarm-state";
-import { describe, expect, it, vi } from "vitest";
+import { secretSchema } from "@waggle/swarm-state/schema";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { WRITE_METHODS } from "../../src/api/control-methods.ts";
 import {
   CONTROL_WRITES,
   ControlError,
@@ -24,7 +26,7 @@ import {
 import { createMemoryChannel } from "../support/memory-channel.ts";
 
 /** Manager `m1` on a store and a Raft group of its own; `called` has what it asked of others. */
-function setup() {
+function setup({ holdStateVersion = false } = {}) {
   const proposer = createLocalProposer();
   const store = createSwarmStore({ proposer, now: () => 1_000 });
   proposer.bind((index, data) => store.apply(index, data));
@@ -47,6 +49,7 @@ function setup() {
     newId: createIds(),
     newRaftId: () => 2,
     clock,
+    holdStateVersion,
     onEnded: (reason) => ended.push(reason),
   });
   return {
@@ -273,10 +276,10 @@ describe("background work that fails", () => {
     expect(failingOf(await manager.control.explainStack("bad"))).toEqual([finding]);
   });
 
-  it("is left out if the leader has an earlier release, or does not answer", async () => {
+  it("is left out if the leader fails, or does not answer", async () => {
     const { manager, follow, other, clock } = await withFailingStack();
     follow(2);
-    other.answer = () => Promise.reject(new ControlError("unimplemented", "no such call"));
+    other.answer = () => Promise.reject(new ControlError("unavailable", "down"));
     expect(failingOf(await manager.control.explainStack("bad"))).toEqual([]);
     other.answer = (_raftId, _method, _params, options) =>
       new Promise((_resolve, reject) => options?.signal?.addEventListener("abort", reject));
@@ -286,77 +289,72 @@ describe("background work that fails", () => {
   });
 });
 
-describe("a manager among managers of an earlier release", () => {
+describe("content of a later state version", () => {
   const file = { name: "key", labels: {}, data: "a2V5" };
-  const spec = serviceSpec("web", { mode: { type: "global" } });
+  const [NEXT, LATER] = [STATE_VERSION + 1, STATE_VERSION + 2];
+  const newest = () => ({ stateVersion: LATER, path: "spec" });
 
-  async function setupMixed() {
-    const parts = setup();
-    await parts.lead();
-    await create(parts.store, { ...managerNode("m2", 2), description: description("manager-2") });
-    await parts.store.update((tx) => {
-      for (const cluster of tx.list("cluster")) tx.update({ ...cluster, stateVersion: undefined });
-    });
-    return parts;
+  /** Marks a schema or a method as a later release would, until the test ends. */
+  function mark(target: object, key: "newest" | "since", value: unknown): void {
+    Reflect.set(target, key, value);
+    onTestFinished(() => void Reflect.deleteProperty(target, key));
   }
 
-  it("names the unsupported content and the managers to update", async () => {
-    const { manager } = await setupMixed();
+  /** The swarm and `manager-2` have the version `NEXT`. The other manager has `LATER`. */
+  async function setupMixed(options?: { holdStateVersion: boolean }) {
+    const parts = setup(options);
+    await parts.lead();
+    await create(parts.store, { ...managerNode("m2", 2), description: description("manager-2") });
+    parts.raft.voters.push(2);
+    const announce = async (id: string, stateVersion: number): Promise<void> => {
+      const announcement = { managerId: idOf(id), sessions: [], stateVersion };
+      await parts.manager.answer("announceSessions", announcement);
+      await settle();
+    };
+    await announce("m2", NEXT);
+    await announce("m1", LATER);
+    return { ...parts, announce };
+  }
+
+  it("is refused with the managers to update, until the last of them has that version", async () => {
+    mark(secretSchema, "newest", newest);
+    const { manager, announce } = await setupMixed();
     await expect(manager.control.createSecret({ spec: file })).rejects.toMatchObject({
       code: "failed-precondition",
       message:
-        "secrets need a newer release on every manager. Not updated yet: manager-2." +
+        "this change needs a newer release on every manager. Not updated yet: manager-2." +
         " Nothing was changed. Update them and try again. If an update is held, end that with `swarm-node machine update --finalize`.",
     });
-    await expect(manager.control.createService({ spec })).rejects.toThrow(
-      "services with global mode need a newer release on every manager",
-    );
-    const restart = { ...spec.task.restart, condition: "none" } as const;
-    const job = { ...spec, mode: { type: "global-job" }, task: { ...spec.task, restart } } as const;
-    await expect(manager.control.createService({ spec: job })).rejects.toThrow(
-      "services with global-job mode need a newer release on every manager",
-    );
-    const digest = `sha256:${"0".repeat(64)}`;
-    await expect(manager.control.keepArtifact({ digest })).rejects.toThrow(
-      "images and bundles need a newer release on every manager. Not updated yet: manager-2.",
-    );
+    const spec = { services: [service("web")], networks: [], secrets: [file], configs: [] };
+    await expect(manager.control.planStack({ name: "shop", spec })).rejects.toThrow("manager-2");
+    await announce("m2", LATER);
+    expect(await manager.control.createSecret({ spec: file })).toMatchObject({ kind: "secret" });
   });
 
-  it("sends nothing to an older leader that it would ignore or not know", async () => {
-    const { manager, called, follow, other, store } = await setupMixed();
-    await create(store, { ...managerNode("m3", 3), description: description("manager-3") });
+  it("is not sent to a leader that would ignore it, or not know its method", async () => {
+    mark(WRITE_METHODS.createSecret.request, "newest", newest);
+    mark(WRITE_METHODS.createConfig, "since", LATER);
+    const { manager, called, follow } = await setupMixed();
     follow(2);
     await settle();
     called.splice(0);
-    // Their leader has not recorded that manager-3 is updated already.
-    other.answer = (raftId) =>
-      raftId === 3
-        ? Promise.resolve(STATE_VERSION)
-        : Promise.reject(new ControlError("unimplemented", "no such method"));
+    const caller = { name: "ann", role: "admin", stacks: [] } as const;
     for (const write of [
       () => manager.control.createSecret({ spec: file }),
-      () => manager.control.createService({ spec }),
+      () => manager.control.createConfig({ spec: file }),
+      () => manager.control.writeAs({ caller, method: "createSecret", request: { spec: file } }),
     ]) {
       await expect(write()).rejects.toThrow("Not updated yet: manager-2. Nothing was changed.");
     }
-    expect(new Set(called)).toEqual(new Set(["2 getStateVersion", "3 getStateVersion"]));
-    other.answer = () => Promise.reject(new ControlError("already-exists", "it exists"));
-    await expect(manager.control.createService({ spec: serviceSpec() })).rejects.toThrow(
-      "it exists",
-    );
-    expect(called.at(-1)).toBe("2 createService");
+    await manager.control.removeService({ id: "any" });
+    expect(called).toEqual(["2 removeService"]);
   });
 
-  it("raises the swarm's state version when the last of them announces a newer one", async () => {
-    const { manager, raft } = await setupMixed();
-    raft.voters.push(2);
-    const announcement = { managerId: idOf("m2"), sessions: [] };
-    await manager.answer("announceSessions", announcement);
-    await expect(manager.control.createSecret({ spec: file })).rejects.toThrow("manager-2");
-    await manager.answer("announceSessions", { ...announcement, stateVersion: STATE_VERSION });
-    await settle();
-    expect(await manager.control.createSecret({ spec: file })).toMatchObject({ kind: "secret" });
-    expect(await manager.control.getCluster()).toMatchObject({ stateVersion: STATE_VERSION });
+  it("is held back by a manager that announces the swarm's version instead of its own", async () => {
+    const { manager } = await setupMixed({ holdStateVersion: true });
+    expect(await manager.answer("getStateVersion", null)).toBe(NEXT);
+    const withoutState = setup({ holdStateVersion: true }).manager;
+    expect(await withoutState.answer("getStateVersion", null)).toBe(20);
   });
 });
 

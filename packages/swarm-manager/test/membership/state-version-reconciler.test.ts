@@ -49,6 +49,7 @@ beforeEach(async () => {
     raft,
   });
   running = startReconcilers([versions], { store, clock, logger: { warn: () => undefined } });
+  await settle();
 });
 
 const swarmVersion = (): number | undefined => store.view().get("cluster", CLUSTER)?.stateVersion;
@@ -61,74 +62,79 @@ async function announce(stateVersion: number, ...managers: readonly string[]): P
 }
 
 describe("the state version of a swarm", () => {
+  it("rises to 20 in old data at once, whatever its managers have announced", async () => {
+    expect([versionOf("m1"), swarmVersion()]).toEqual([undefined, 20]);
+    await expect(versions.whileJoining(19, () => Promise.resolve())).rejects.toThrow("too old");
+  });
+
   it("rises once every manager understands a newer one", async () => {
-    await announce(2, "m1", "m3");
-    expect([versionOf("m1"), versionOf("m2"), versionOf("m3")]).toEqual([2, undefined, 2]);
-    expect(swarmVersion()).toBeUndefined();
-    await announce(1, "m2");
-    expect(swarmVersion()).toBeUndefined();
-    await announce(2, "m2");
-    expect(swarmVersion()).toBe(2);
+    await announce(21, "m1", "m3");
+    expect([versionOf("m1"), versionOf("m2"), versionOf("m3")]).toEqual([21, undefined, 21]);
+    expect(swarmVersion()).toBe(20);
+    await announce(20, "m2");
+    expect(swarmVersion()).toBe(20);
+    await announce(21, "m2");
+    expect(swarmVersion()).toBe(21);
   });
 
   it("rises to what the oldest manager understands, and never falls", async () => {
-    await announce(4, "m1", "m2");
-    await announce(3, "m3");
-    expect(swarmVersion()).toBe(3);
-    await announce(1, "m3");
-    expect([versionOf("m3"), swarmVersion()]).toEqual([1, 3]);
+    await announce(23, "m1", "m2");
+    await announce(22, "m3");
+    expect(swarmVersion()).toBe(22);
+    await announce(20, "m3");
+    expect([versionOf("m3"), swarmVersion()]).toEqual([20, 22]);
   });
 
   it("rises when the last manager of an earlier release is demoted or removed", async () => {
-    await announce(2, "m1", "m2");
+    await announce(21, "m1", "m2");
     raft.voters.splice(raft.voters.indexOf(3), 1);
     await change(store, ["node", idOf("m3")], (node) => ({ ...node, manager: undefined }));
     await settle();
-    expect(swarmVersion()).toBe(2);
+    expect(swarmVersion()).toBe(21);
   });
 
   it("waits for a member of the group that the state does not have yet", async () => {
     raft.learners.push(4);
-    await announce(2, ...MANAGERS, "m4");
-    expect(swarmVersion()).toBeUndefined();
+    await announce(21, ...MANAGERS, "m4");
+    expect(swarmVersion()).toBe(20);
     await create(store, managerNode("m4", 4));
     await settle();
-    expect([versionOf("m4"), swarmVersion()]).toEqual([2, 2]);
+    expect([versionOf("m4"), swarmVersion()]).toEqual([21, 21]);
   });
 
   it("is written later if the write fails, and never without leadership", async () => {
     failures = 1;
-    await announce(2, ...MANAGERS);
+    await announce(21, ...MANAGERS);
     expect(versionOf("m1")).toBeUndefined();
     await clock.advance(1_000);
-    expect(swarmVersion()).toBe(2);
+    expect(swarmVersion()).toBe(21);
     failures = 1;
-    await announce(3, ...MANAGERS);
+    await announce(22, ...MANAGERS);
     running.stop();
     await clock.advance(1_000);
-    expect([swarmVersion(), clock.timers]).toEqual([2, 0]);
+    expect([swarmVersion(), clock.timers]).toEqual([21, 0]);
   });
 });
 
 describe("the join of a manager", () => {
   it("keeps the version from rising beyond what the joiner understands", async () => {
     const joined = Promise.withResolvers<string>();
-    const joining = versions.whileJoining(1, () => joined.promise);
-    await announce(2, ...MANAGERS);
-    expect(swarmVersion()).toBeUndefined();
+    const joining = versions.whileJoining(20, () => joined.promise);
+    await announce(21, ...MANAGERS);
+    expect(swarmVersion()).toBe(20);
     joined.resolve("joined");
     expect(await joining).toBe("joined");
     await settle();
-    expect(swarmVersion()).toBe(2);
+    expect(swarmVersion()).toBe(21);
   });
 
   it("is refused when the swarm's version is newer, also while that is being written", async () => {
     const written = Promise.withResolvers<undefined>();
-    beforeWrite = () => (versionOf("m1") === 2 ? written.promise : undefined);
-    await announce(2, ...MANAGERS);
+    beforeWrite = () => (versionOf("m1") === 21 ? written.promise : undefined);
+    await announce(21, ...MANAGERS);
     let isAsked = false;
-    const joining = versions.whileJoining(1, () => Promise.resolve((isAsked = true)));
-    expect(swarmVersion()).toBeUndefined();
+    const joining = versions.whileJoining(20, () => Promise.resolve((isAsked = true)));
+    expect(swarmVersion()).toBe(20);
     written.resolve(undefined);
     await expect(joining).rejects.toMatchObject({
       name: "ControlError",
@@ -136,6 +142,6 @@ describe("the join of a manager", () => {
       message: expect.stringContaining("Update it to the release of the managers") as string,
     });
     expect(isAsked).toBe(false);
-    expect(await versions.whileJoining(2, () => Promise.resolve("joined"))).toBe("joined");
+    expect(await versions.whileJoining(21, () => Promise.resolve("joined"))).toBe("joined");
   });
 });

@@ -14,12 +14,9 @@ import {
 const none = { services: new Set<string>(), nodes: new Set<string>(), tasks: new Set<string>() };
 
 /** Task `a` ran on `n1`, which is down. Its replacement is `t000001`. */
-function setup({
-  spec = {},
-  stateVersion = 6,
-}: { spec?: Partial<ServiceSpec>; stateVersion?: number } = {}) {
+function setup({ spec = {} }: { spec?: Partial<ServiceSpec> } = {}) {
   const service = makeService("web", 1, spec);
-  const state = new FakeState({ ...makeCluster(5), stateVersion }, makeNode("n2"), service);
+  const state = new FakeState(makeCluster(5), makeNode("n2"), service);
   state.put(makeTask("a", 1, { spec: service.spec.task }));
   const orchestrator = createOrchestrator({ newId: createIds() });
   const setNode = (nodeState: Node["status"]["state"], rest: Partial<Node> = {}): string[] => {
@@ -96,10 +93,4 @@ test.each<[string, (run: ReturnType<typeof setup>) => Partial<Node>]>([
   run.comeBack(change(run));
   expect(run.state.task("a")).toMatchObject({ desiredState: "shutdown", mayStay: undefined });
   expect(run.state.task("t000001").desiredState).toBe("running");
-});
-
-test("no task stays while a manager of an earlier release could become the leader", () => {
-  const { state } = setup({ stateVersion: 5 });
-  expect(state.task("a").desiredState).toBe("shutdown");
-  expect(state.task("a").mayStay).toBeUndefined();
 });

@@ -1,4 +1,4 @@
-import { defaultTaskSpec, STATE_VERSION } from "@waggle/swarm-state";
+import { defaultTaskSpec } from "@waggle/swarm-state";
 import type { Node, ObjectDraft, PortConfig, ServiceSpec, Task } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { AssignmentSource } from "../../src/dispatcher/assignments.ts";
@@ -34,12 +34,9 @@ function inNetwork(networkId: string, image: string, ...constraints: string[]): 
   });
 }
 
-async function setup(nodes: readonly ObjectDraft<Node>[], stateVersion = STATE_VERSION) {
+async function setup(nodes: readonly ObjectDraft<Node>[]) {
   const swarm = new AddressSwarm(1);
   await swarm.initialise(...nodes);
-  await swarm.store.update((tx) => {
-    for (const cluster of tx.list("cluster")) tx.update({ ...cluster, stateVersion });
-  });
   const live = (id: string): Task[] => [...swarm.store.view().tasksOfService(id)].filter(isLive);
   const run = async (spec: ServiceSpec) => {
     const { id } = await swarm.api.createService({ spec });
@@ -66,11 +63,6 @@ test("a published service uses nodes with a relay, but not those of earlier rele
     { nodeId: idOf("n2"), relayNetworkIds: [expect.any(String)], targetPorts },
   ]);
   expect(tasks[1]!.addresses).toBeUndefined();
-});
-
-test("it waits while a manager has an earlier release", async () => {
-  const { run } = await setup([relayNode("n1")], 4);
-  expect((await run(publishing(port(8080)))).nodeIds).toEqual(new Set([""]));
 });
 
 test("processes are replaced for a new target port, but not for a new published one", async () => {

@@ -111,12 +111,6 @@ test.each<[string, Partial<Mount>, Partial<ServiceSpec>]>([
   expect([places(swarm).includes("-"), pins(swarm)]).toEqual([false, []]);
 });
 
-test("nothing is pinned until all managers know volumes", async () => {
-  const swarm = await start({ stateVersion: 7 });
-  await swarm.deploy(service("db", ["data"]));
-  expect([places(swarm), pins(swarm)]).toEqual(["a", []]);
-});
-
 test("a new volume avoids a node of an earlier release", async () => {
   const swarm = await StagedSwarm.start([]);
   await swarm.join("a", { engine: { ...engine, features: [] } });

@@ -1,6 +1,3 @@
-import type { ObjectKind } from "../swarm/object-kind.ts";
-import type { NewContent } from "../helpers/schema/schema.ts";
-
 /**
  * Codes of {@link StoreError}:
  *
@@ -49,16 +46,6 @@ export type StoreErrorCode =
 
 const STORE_ERROR = Symbol.for("@waggle/swarm-state.StoreError");
 
-/** Details of a {@link StoreError}. */
-export interface StoreErrorOptions {
-  readonly cause?: unknown;
-  /**
-   * With `managers-too-old`: the kind of object, and the part of it that some managers do not
-   * understand.
-   */
-  readonly newContent?: NewContent & { readonly kind: ObjectKind };
-}
-
 /**
  * Every error of the store. {@link StoreErrorCode} says for each `code` whether the state changed
  * and whether to retry.
@@ -66,12 +53,10 @@ export interface StoreErrorOptions {
 export class StoreError extends Error {
   override readonly name = "StoreError";
   readonly code: StoreErrorCode;
-  readonly newContent: StoreErrorOptions["newContent"];
 
-  constructor(code: StoreErrorCode, message: string, options: StoreErrorOptions = {}) {
+  constructor(code: StoreErrorCode, message: string, options?: ErrorOptions) {
     super(message, options);
     this.code = code;
-    this.newContent = options.newContent;
     Object.defineProperty(this, STORE_ERROR, { value: true });
   }
 }

@@ -1,21 +1,24 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeEntry, encodeEntry } from "../../src/swarm/store/codec/entry.ts";
-import { wholeChange } from "../../src/swarm/store/codec/logged-change.ts";
+import { compactChange } from "../../src/swarm/store/codec/logged-change.ts";
 import { createSwarmStore } from "../../src/swarm/store/create-store.ts";
 import { isStoreError } from "../../src/core/errors.ts";
+import { createTables } from "../../src/core/tables.ts";
+import { swarmIndexing } from "../../src/swarm/store/tables/tables.ts";
 import { encodeUtf8 } from "../../src/helpers/utf8.ts";
 import { TRANSACTION_BYTES_MAX } from "../../src/core/limits.ts";
 import { createLocalProposer } from "../../src/swarm/store/local-proposer.ts";
 import type { Node } from "../../src/swarm/objects/node.ts";
 import type { Task } from "../../src/swarm/objects/task.ts";
 import type { Change, SwarmStore } from "../../src/swarm/store/store.ts";
-import { clusterDraft, idOf, nodeDraft, serviceDraft, taskDraft } from "../objects.ts";
+import { idOf, nodeDraft, serviceDraft, taskDraft } from "../objects.ts";
 
 const META = { version: -3, createdAtMs: 1, updatedAtMs: 2 };
 
 function encode(token: number, after: number, changes: readonly Change[]): Uint8Array {
-  const logged = changes.map((change) => wholeChange(change));
+  // Without stored objects, each change has its whole object.
+  const logged = changes.map((change) => compactChange(change, createTables(swarmIndexing)));
   return encodeEntry({ token, after, changes: logged }, TRANSACTION_BYTES_MAX);
 }
 
@@ -108,7 +111,7 @@ test("an entry that does not decode or does not fit the state is damaged, and no
   expect(() => store.apply(1, encode(2, 1, changes))).toThrow("in order");
 });
 
-test("the log has only what the managers do not have yet, once all of them understand that", async () => {
+test("the log has only what the managers do not have yet", async () => {
   const proposer = createLocalProposer();
   const store = createSwarmStore({ proposer, now: () => 1 });
   const follower = empty();
@@ -119,11 +122,7 @@ test("the log has only what the managers do not have yet, once all of them under
     follower.apply(index, data);
   });
   store.startLeading();
-  const cluster = clusterDraft();
-  await store.update((tx) => {
-    tx.create({ ...cluster, stateVersion: 2 });
-    tx.create(serviceDraft("s1", "web"));
-  });
+  await store.update((tx) => tx.create(serviceDraft("s1", "web")));
   const spec = store.view().get("service", idOf("s1"))!.spec.task;
   const runTask = async (name: string): Promise<void> => {
     const draft = taskDraft(name, { service: "s1" });
@@ -134,16 +133,15 @@ test("the log has only what the managers do not have yet, once all of them under
     });
   };
   await runTask("t1");
-  await store.update((tx) => tx.update({ ...tx.get("cluster", cluster.id)!, stateVersion: 3 }));
-  await runTask("t2");
-  const [, created, started, , createdShort, startedShort] = log;
-  expect(log.map(({ format }) => format)).toEqual([1, 1, 1, 1, 2, 2]);
-  expect(createdShort!.length).toBeLessThan(created!.length / 2);
-  expect(startedShort!.length).toBeLessThan(started!.length / 3);
+  const [, created, started] = log;
+  const wholeBytes = JSON.stringify(store.view().get("task", idOf("t1"))).length;
+  expect(log.map(({ format }) => format)).toEqual([1, 2, 2]);
+  expect(created!.length).toBeLessThan(wholeBytes * 0.6);
+  expect(started!.length).toBeLessThan(wholeBytes * 0.4);
   const tasks = [...follower.view().list("task")];
   expect(tasks).toEqual([...store.view().list("task")]);
   // Otherwise the specs would take most of the memory.
-  expect(tasks[1]!.spec).toBe(follower.view().get("service", idOf("s1"))!.spec.task);
+  expect(tasks[0]!.spec).toBe(follower.view().get("service", idOf("s1"))!.spec.task);
 });
 
 test("an entry that was not built on the present state changes only the index", () => {

@@ -74,9 +74,6 @@ export function writeStackPlan({
   waitsFor,
   present,
   restores,
-  recordsSource,
-  keepsStandbys,
-  keepsPoints,
   point,
 }: StackPlan): StackPlanJson {
   return {
@@ -114,9 +111,10 @@ export function writeStackPlan({
     WaitsFor: waitsFor,
     Present: present && writeRevision(present),
     Restores: restores && writeRevision(restores),
-    RecordsSource: recordsSource,
-    KeepsStandbys: keepsStandbys,
-    KeepsPoints: keepsPoints,
+    // The CLI of 0.30.0 reads these three.
+    RecordsSource: true,
+    KeepsStandbys: true,
+    KeepsPoints: true,
     Point: point && { Name: point.name, Volumes: point.volumes },
   };
 }

@@ -1,4 +1,5 @@
 import { clusterOf } from "@waggle/swarm-state";
+import { swarmStateVersion } from "@waggle/swarm-state/internal";
 import { NodeError } from "../../base/errors.ts";
 import { encodeIdentity } from "../../base/identity/identity-file.ts";
 import { parseUnlockKey } from "../../base/identity/autolock.ts";
@@ -49,10 +50,9 @@ export async function createBackup(
     yield* snapshot;
     yield* blobParts(blobs, (digest) => artifacts.read(digest));
   }
-  const { stateVersion = 1 } = cluster ?? {};
   const header = {
     createdAtMs: member.network.clock.now(),
-    stateVersion,
+    stateVersion: swarmStateVersion(view),
     usesUnlockKey: givenKey === "",
   };
   return sealBackup(header, key, parts(), member.network.clock);

@@ -11,11 +11,7 @@ import {
 import { PEM_LENGTH_MAX } from "../../authority/limits.ts";
 import { beginRotation, type RootRequest } from "../../authority/root-rotation.ts";
 import { requireCertificates, withoutKeys } from "../../authority/secured-cluster.ts";
-import {
-  AUTHORITY_STATE_VERSION,
-  finishUpgrade,
-  lacksCertificate,
-} from "../../authority/upgrade.ts";
+import { finishUpgrade, lacksCertificate } from "../../authority/upgrade.ts";
 import { ControlError, precondition } from "../../errors.ts";
 import type { CertificateAndKey } from "../../ports/crypto.ts";
 import { requireSpecSeen } from "../../require.ts";
@@ -56,8 +52,8 @@ export const clusterWrites: WriteMethods<
       rotate: record<ClusterUpdate["rotate"]>({
         workerToken: flag,
         managerToken: flag,
-        unlockKey: optional(flag, { since: AUTHORITY_STATE_VERSION }),
-        root: optional(rootRequest, { since: AUTHORITY_STATE_VERSION }),
+        unlockKey: optional(flag),
+        root: optional(rootRequest),
       }),
     }),
     answer: clusterSchema,

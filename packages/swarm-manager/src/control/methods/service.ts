@@ -17,7 +17,6 @@ import {
 } from "@waggle/swarm-state/schema";
 import { ControlError, precondition } from "../../errors.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
-import { stateVersionOf } from "../../internal/state-version-of.ts";
 import { hasSameChecks, hasSameSpec } from "../../planner/dirty-tasks.ts";
 import { hostPortsOf } from "../../planner/task-predicates.ts";
 import { readParameters, requestId } from "../../requests.ts";
@@ -30,7 +29,6 @@ import { changedJobFields, newJobFields } from "../../rules/schedules/job-fields
 import { isScheduled } from "../../rules/schedules/labels.ts";
 import { validateTimes } from "../../rules/schedules/occurrences.ts";
 import type { CoreReads, CoreWrites } from "../api.ts";
-import { requireStandbys } from "../managers-too-old.ts";
 import { validateFailover } from "../validate/failover.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
 import { serviceView, serviceViews } from "../service-view.ts";
@@ -41,11 +39,6 @@ import { requireIngress } from "./network.ts";
 import { withAnyKey } from "./read-list.ts";
 import { selectObjects } from "./select-objects.ts";
 import { serviceWarnings } from "./service-warnings.ts";
-
-/**
- * The state version that added `isSpecRepeated`. Managers of earlier releases would not clear it.
- */
-const REPEATED_SPEC_STATE_VERSION = 7;
 
 interface ServiceUpdate {
   readonly id: string;
@@ -138,7 +131,6 @@ export function writeNewService(
     );
   }
   validateStopping(spec.task.container, undefined);
-  requireStandbys(tx, spec);
   validateFailover(tx, { id, spec, stack });
   validateReferences(tx, spec.task);
   validateProtocols(spec.endpoint, undefined);
@@ -200,7 +192,6 @@ export function writeServiceUpdate(
     throw new ControlError("unimplemented", "renaming services is not supported");
   }
   validateStopping(spec.task.container, service.spec.task.container);
-  requireStandbys(tx, spec);
   validateFailover(tx, { id, spec, stack: request.stack });
   validateReferences(tx, spec.task);
   validateProtocols(spec.endpoint, stored.endpoint);
@@ -212,9 +203,7 @@ export function writeServiceUpdate(
     spec,
     specVersion: sameTasks ? service.specVersion : service.specVersion + 1,
     ...previousOf(service, spec, sameTasks),
-    isSpecRepeated:
-      (deepEqual(spec, service.spec) && stateVersionOf(tx) >= REPEATED_SPEC_STATE_VERSION) ||
-      undefined,
+    isSpecRepeated: deepEqual(spec, service.spec) || undefined,
     updateStatus:
       isRollback && service.jobStatus === undefined ? rollbackStarted(tx.nowMs) : undefined,
     endpoint: allocateEndpoint(tx, {

@@ -1,5 +1,5 @@
 import { type Node, type ServiceSpec, type View, volumeNamed } from "@waggle/swarm-state";
-import { AUTO_FAILOVER_SINCE, understoodVersion, whyNoFence } from "@waggle/swarm-state/internal";
+import { whyNoFence } from "@waggle/swarm-state/internal";
 import { invalid, precondition } from "../../errors.ts";
 import { clusterOfService } from "../../planner/clusters/lookup.ts";
 import { meetsConstraints } from "../../planner/placement.ts";
@@ -7,7 +7,6 @@ import { isAvailable } from "../../planner/task-predicates.ts";
 import { volumesOf } from "../../planner/volumes/consumers.ts";
 import { asksForFailover, IN_CLUSTER, LACKS_LEASES, offersLeases } from "../../rules/failover.ts";
 import { namedNode } from "../../rules/format.ts";
-import { managersTooOld } from "../managers-too-old.ts";
 
 interface ServiceWrite {
   readonly id: string;
@@ -22,13 +21,6 @@ interface ServiceWrite {
  */
 export function validateFailover(view: View, { id, spec, stack }: ServiceWrite): void {
   if (!asksForFailover(spec)) return;
-  if (understoodVersion(view) < AUTO_FAILOVER_SINCE) {
-    throw managersTooOld(view, {
-      kind: "service",
-      path: "autoFailover",
-      stateVersion: AUTO_FAILOVER_SINCE,
-    });
-  }
   const { container, networks = [] } = spec.task;
   const isInIngress = spec.endpoint?.ports.some(({ publishMode }) => publishMode === "ingress");
   const reason = whyNoFence(container, networks.length > 0 || isInIngress === true);

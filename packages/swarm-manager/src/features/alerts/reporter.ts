@@ -1,10 +1,8 @@
 import type { Alerts, OpenAlert } from "@waggle/swarm-state";
 import {
   ALERTS_ID,
-  CAUSE_CODES_SINCE,
   groupBy,
   OPEN_ALERTS_MAX,
-  understoodVersion,
   WAITING_MESSAGES_MAX,
 } from "@waggle/swarm-state/internal";
 import { followUpKey, isStillFiring, newCausesOf, problemKeyOf } from "./coverage.ts";
@@ -147,9 +145,8 @@ export class AlertReporter {
    * causes.
    */
   #withCauses(alert: OpenAlert, causeCodes: readonly string[]): OpenAlert {
-    const isStorable = understoodVersion(this.#context.store.view()) >= CAUSE_CODES_SINCE;
     const hasFew = causeCodes.length > 0 && causeCodes.length <= ALERT_CAUSES_MAX;
-    return isStorable && hasFew ? { ...alert, causeCodes } : alert;
+    return hasFew ? { ...alert, causeCodes } : alert;
   }
 
   /**

@@ -1,7 +1,6 @@
 import { findArtifact, type Transaction } from "@waggle/swarm-state";
-import { artifactIdOf, holdersOf, understoodVersion } from "@waggle/swarm-state/internal";
+import { artifactIdOf, holdersOf } from "@waggle/swarm-state/internal";
 import { blobReferenceSchema, digestSchema, flag, list, record } from "@waggle/swarm-state/schema";
-import { managersTooOld } from "../../control/managers-too-old.ts";
 import type { WriteMethods } from "../../control/method.ts";
 import { invalid, precondition } from "../../errors.ts";
 import { requestId } from "../../requests.ts";
@@ -18,8 +17,6 @@ import { ARTIFACT_BLOBS_MAX, ARTIFACTS_MAX } from "./limits.ts";
 const ARTIFACT_RENEW_MS = 3_600_000;
 
 type Request<Name extends keyof ArtifactWrites> = Parameters<ArtifactWrites[Name]>[0];
-
-const ARTIFACTS = { kind: "artifact", path: "", stateVersion: 8 } as const;
 
 export const artifactWrites: WriteMethods<ArtifactWrites> = {
   createArtifact: {
@@ -48,9 +45,6 @@ export const artifactWrites: WriteMethods<ArtifactWrites> = {
     answer: flag,
     run: ({ store, caller }, { digest }) =>
       store.update((tx) => {
-        // Clients call this before an upload, so check the version here. During the upload, an
-        // older manager would refuse the blobs without giving a reason.
-        if (understoodVersion(tx) < ARTIFACTS.stateVersion) throw managersTooOld(tx, ARTIFACTS);
         const artifact = findArtifact(tx, digest);
         if (artifact === undefined) return false;
         if (isRestricted(caller) && !mayUseArtifact({ view: tx, caller }, digest)) return false;

@@ -1,16 +1,12 @@
 import { type AcmeAccount, issuersOf } from "@waggle/swarm-state";
 import { withDeadline } from "@waggle/swarm-state/internal";
-import { managersTooOld } from "../../control/managers-too-old.ts";
 import type { ControlContext } from "../../control/method.ts";
 import { ControlError, invalid, isControlError, precondition } from "../../errors.ts";
-import { stateVersionOf } from "../../internal/state-version-of.ts";
 import type { AcmePort, IssuerPort } from "../../ports/issuer.ts";
 import type { AcmeRequest } from "./api.ts";
 import { ACME_STEP_MS, DIRECTORY_URL_LENGTH_MAX, TRUSTED_ROOTS_LENGTH_MAX } from "./limits.ts";
 import { detailOf, failureOf } from "./outcomes.ts";
 import { writeIssuers } from "./writes.ts";
-
-const ISSUERS = { kind: "issuers", path: "", stateVersion: 9 } as const;
 
 /**
  * Registers with the CA, and then stores the account. So a wrong address or root changes nothing.
@@ -23,9 +19,6 @@ export async function setAuthority(
     throw new ControlError("unimplemented", "this manager cannot get certificates for routes");
   }
   validate(request, issuer);
-  if (stateVersionOf(store.view()) < ISSUERS.stateVersion) {
-    throw managersTooOld(store.view(), ISSUERS);
-  }
   const { directoryUrl, trustedRoots, email } = request;
   // Read in a transaction, so that a follower fails here, before any request is sent to the CA.
   const current = await store.update((tx) => issuersOf(tx)?.acme);

@@ -1,11 +1,6 @@
 import { STACK_LABEL } from "@waggle/swarm-state";
 import type { Service, ServiceSpec, TerminalSize, Transaction, View } from "@waggle/swarm-state";
-import {
-  isOneOff,
-  ONE_OFF_LABEL,
-  ONE_OFFS_SINCE,
-  understoodVersion,
-} from "@waggle/swarm-state/internal";
+import { isOneOff, ONE_OFF_LABEL } from "@waggle/swarm-state/internal";
 import {
   flag,
   integer,
@@ -15,7 +10,6 @@ import {
   serviceSchema,
   text,
 } from "@waggle/swarm-state/schema";
-import { managersTooOld } from "../../control/managers-too-old.ts";
 import type { ControlContext, WriteMethods } from "../../control/method.ts";
 import { writeNewNetwork } from "../../control/methods/network.ts";
 import { validSpec, writeNewService } from "../../control/methods/service.ts";
@@ -90,9 +84,6 @@ export const oneOffWrites: WriteMethods<OneOffWrites> = {
 };
 
 function requireOneOffAllowed(view: View): void {
-  if (understoodVersion(view) < ONE_OFFS_SINCE) {
-    throw managersTooOld(view, { kind: "service", path: "oneOff", stateVersion: ONE_OFFS_SINCE });
-  }
   if (view.countBy("service", "label", ONE_OFF_LABEL) >= ONE_OFFS_MAX) {
     throw precondition(
       `${ONE_OFFS_MAX} one-off commands already run in this swarm. Nothing changed. Try again later.`,

@@ -8,7 +8,6 @@ import type {
   Transaction,
   View,
 } from "@waggle/swarm-state";
-import { KEPT_IMAGES_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { DEFAULT_INGRESS } from "../../control/methods/network.ts";
 import { controlErrorOf, isControlError } from "../../errors.ts";
 import { requireObject } from "../../require.ts";
@@ -257,7 +256,7 @@ function rollbackAfter(context: WriteContext, stack: Stack): Target | undefined 
 
 /**
  * Stores the content of a partial rollback. It is a revision of its own, so a later failure returns
- * to it. A leader of an earlier release can deploy it too.
+ * to it.
  */
 function writePartialRollback(
   { tx, newId }: WriteContext,
@@ -265,8 +264,7 @@ function writePartialRollback(
 ): Target {
   const revisionId = newId();
   tx.create<Revision>({ kind: "revision", id: revisionId, spec: content });
-  const isRecorded = keptImages.length > 0 && understoodVersion(tx) >= KEPT_IMAGES_SINCE;
-  return { revisionId, keptImages: isRecorded ? keptImages : undefined };
+  return { revisionId, keptImages: keptImages.length > 0 ? keptImages : undefined };
 }
 
 /**

@@ -151,14 +151,8 @@ export interface StackPlan {
   readonly present?: Deployment | undefined;
   /** The deployment that a rollback restores. Absent otherwise. */
   readonly restores?: Deployment | undefined;
-  /** Whether all managers can store the source of a request. */
-  readonly recordsSource?: boolean | undefined;
   /** The recovery point that is taken first. */
   readonly point?: { readonly name: string; readonly volumes: readonly string[] } | undefined;
-  /** Whether all managers can keep recovery points. */
-  readonly keepsPoints?: boolean | undefined;
-  /** Whether all managers can keep standby copies. */
-  readonly keepsStandbys?: boolean | undefined;
 }
 
 /** The progress of one service of a stack. */

@@ -1,5 +1,4 @@
 import type { Deployment, Revision, RevisionSpec, Stack, Transaction } from "@waggle/swarm-state";
-import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { ControlError, precondition } from "../../errors.ts";
 import { withFork } from "../../explain/fork.ts";
@@ -11,7 +10,7 @@ import { pinAhead } from "./data/pin-ahead.ts";
 import type { RollbackData } from "./data/rollback-data.ts";
 import { chooseRollbackData } from "./data/rollback-points.ts";
 import { beginRestoringData } from "./data/rollback-steps.ts";
-import { beginDeployment, recordsSource } from "./deployments.ts";
+import { beginDeployment } from "./deployments.ts";
 import { requireNoAwaitedJob } from "./earlier-jobs.ts";
 import { writeFile } from "./files.ts";
 import { joinDeployment } from "./join-deployment.ts";
@@ -136,12 +135,11 @@ function writeDeployment(
       ...settings,
       caller,
       revisionId,
-      source: recordsSource(tx) ? source : undefined,
+      source,
       isForced: request.force === true || undefined,
       newPaths: request.newPaths,
       rollbackTo: restores?.number,
-      skipsPoint:
-        (request.withoutPoint === true && understoodVersion(tx) >= POINTS_SINCE) || undefined,
+      skipsPoint: request.withoutPoint === true || undefined,
       data: data && beginRestoringData(tx, name, data, newId),
     },
   );

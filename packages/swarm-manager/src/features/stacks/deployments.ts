@@ -5,7 +5,6 @@ import {
   type Transaction,
   type View,
 } from "@waggle/swarm-state";
-import { MOMENTS_SINCE, SOURCES_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { runsImmediately } from "../../control/methods/service.ts";
 import { deploymentOfRun, isUntouched } from "../../rules/revision-runs.ts";
 import { cancelJobs } from "./earlier-jobs.ts";
@@ -14,15 +13,8 @@ import { DEPLOYMENTS_KEPT } from "./limits.ts";
 import { contentOf, deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
 import { Rollout } from "./rollout.ts";
 
-const FORCE_STATE_VERSION = 10;
-
 /** The parameters of a new deployment, set by the user or by an automatic rollback. */
 export type DeploymentIntent = Omit<Deployment, "number" | "createdAtMs" | "state" | "failure">;
-
-/** Whether all managers can store the source of a deployment. */
-export function recordsSource(view: View): boolean {
-  return understoodVersion(view) >= SOURCES_SINCE;
-}
 
 /**
  * Begins the next deployment, and returns the stack fields to store. Deletes the revisions that
@@ -36,7 +28,7 @@ export function beginDeployment(
   const number = (before.at(-1)?.number ?? 0) + 1;
   const deployment: Deployment = { ...intent, number, createdAtMs: tx.nowMs, state: "deploying" };
   const good = lastGoodOf(before);
-  const marksLast = stack && isUntouched(stack) && understoodVersion(tx) >= MOMENTS_SINCE;
+  const marksLast = stack && isUntouched(stack);
   const history = before
     .filter((each) => each === good || each.number > number - DEPLOYMENTS_KEPT)
     .map((each) => (marksLast && each === before.at(-1) ? { ...each, isUntouched: true } : each))
@@ -49,14 +41,7 @@ export function beginDeployment(
   const rollout = Rollout.of(tx, { ...stack, deployment, progress });
   // In this transaction, so that no job begins in between.
   cancelJobs(tx, rollout);
-  // Managers of earlier releases cannot store `isForced`. The jobs were cancelled above in either
-  // case.
-  const isForced = understoodVersion(tx) >= FORCE_STATE_VERSION ? intent.isForced : undefined;
-  return {
-    deployment: { ...deployment, isForced },
-    history,
-    progress: [...rollout.progress.values()],
-  };
+  return { deployment, history, progress: [...rollout.progress.values()] };
 }
 
 /**
@@ -64,7 +49,6 @@ export function beginDeployment(
  * relies on those of its target.
  */
 export function jobRunsOf(view: View, stack: Stack): readonly number[] | undefined {
-  if (understoodVersion(view) < MOMENTS_SINCE) return undefined;
   const all = deploymentsOf(stack);
   const { rollbackTo } = stack.deployment;
   if (rollbackTo !== undefined) return all.find(({ number }) => number === rollbackTo)?.jobsRanIn;

@@ -1,5 +1,4 @@
 import type { RevisionSpec, ServiceProgress, Stack, StackService, View } from "@waggle/swarm-state";
-import { KEPT_IMAGES_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { needsSameTasks } from "../../control/methods/service.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { hasRunIn } from "./last-run.ts";
@@ -16,7 +15,6 @@ export function initialProgress(
 ): ServiceProgress[] {
   const earlier = stack && Rollout.of(view, stack);
   const byName = new Map(services.map((service) => [service.spec.name, service]));
-  const recordsRuns = understoodVersion(view) >= KEPT_IMAGES_SINCE;
   const lastRunOf = (name: string): number | undefined =>
     earlier && hasRunIn(earlier, name)
       ? stack.deployment.number
@@ -31,7 +29,7 @@ export function initialProgress(
       sinceMs: nowMs,
       restartsAfter: unreached && earlier.restartCauseOf(unreached),
       hasRunAhead: earlier && next && hasRunFor(earlier, name, next),
-      lastRanIn: recordsRuns ? lastRunOf(name) : undefined,
+      lastRanIn: lastRunOf(name),
     };
   });
 }

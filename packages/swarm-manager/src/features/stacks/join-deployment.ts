@@ -1,5 +1,4 @@
 import type { Deployment, Transaction } from "@waggle/swarm-state";
-import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { findStack } from "../../rules/stack-members.ts";
 import type { DeployRequest } from "./api.ts";
@@ -17,7 +16,7 @@ export function joinDeployment(
   const current = stack?.deployment;
   if (stack === undefined || current?.number !== joined.number) return joined;
   if (current.state !== "deploying") return current;
-  const maySkipPoint = current.point?.isTaken !== true && understoodVersion(tx) >= POINTS_SINCE;
+  const maySkipPoint = current.point?.isTaken !== true;
   const deployment: Deployment = {
     ...current,
     ...(timeoutMs !== undefined && { timeoutMs }),

@@ -1,4 +1,4 @@
-import { deploymentSourceSchema, MOMENTS_SINCE, POINTS_SINCE } from "@waggle/swarm-state/internal";
+import { deploymentSourceSchema } from "@waggle/swarm-state/internal";
 import {
   deploymentSchema,
   fileContentSchema,
@@ -64,8 +64,8 @@ const deployRequest = record<DeployRequest>({
   force: optional(flag),
   newPaths: optional(list(anyText, STACK_OBJECTS_MAX)),
   withoutPoint: optional(flag),
-  withData: optional(flag, { since: POINTS_SINCE }),
-  points: optional(list(shortText, STACK_OBJECTS_MAX), { since: MOMENTS_SINCE }),
+  withData: optional(flag),
+  points: optional(list(shortText, STACK_OBJECTS_MAX)),
 });
 
 /** Plans and explanations are loaded on demand, as for other objects. */

@@ -1,12 +1,6 @@
 import { findArtifact } from "@waggle/swarm-state";
 import type { RevisionSpec, Service, Stack, Transaction, View } from "@waggle/swarm-state";
-import {
-  artifactIdOf,
-  artifactsOf,
-  POINTS_SINCE,
-  STANDBYS_SINCE,
-  understoodVersion,
-} from "@waggle/swarm-state/internal";
+import { artifactIdOf, artifactsOf } from "@waggle/swarm-state/internal";
 import { serviceWarnings } from "../../control/methods/service-warnings.ts";
 import type { ExplainContext } from "../../explain/context.ts";
 import type { ForkWork } from "../../explain/fork.ts";
@@ -32,7 +26,6 @@ import { dataLocationsOf } from "./data/data-locations.ts";
 import { neededPoint } from "./data/pre-deploy-point.ts";
 import { rollbackDataWarnings } from "./data/rollback-data.ts";
 import { chooseRollbackData } from "./data/rollback-points.ts";
-import { recordsSource } from "./deployments.ts";
 import { earlierImageWarnings } from "./earlier-images.ts";
 import { jobWarnings, requireNoAwaitedJob } from "./earlier-jobs.ts";
 import { socketWarnings } from "./engine-socket.ts";
@@ -130,10 +123,7 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
     newPaths: newPaths.length === 0 ? undefined : newPaths,
     present: latest,
     restores: proposal.restores,
-    recordsSource: recordsSource(view),
     point: changes.length === 0 ? undefined : point,
-    keepsPoints: understoodVersion(view) >= POINTS_SINCE,
-    keepsStandbys: understoodVersion(view) >= STANDBYS_SINCE,
   };
 }
 

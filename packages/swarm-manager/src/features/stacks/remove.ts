@@ -7,7 +7,7 @@ import type {
   Transaction,
   View,
 } from "@waggle/swarm-state";
-import { orTimeout, understoodVersion } from "@waggle/swarm-state/internal";
+import { orTimeout } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { requireNetworkUnused } from "../../control/methods/network.ts";
 import { ControlError, isControlError, precondition } from "../../errors.ts";
@@ -32,8 +32,6 @@ import {
 } from "../../rules/stack-members.ts";
 import type { Rollout } from "./rollout.ts";
 import { dependentsIn } from "./stop-order.ts";
-
-const ORDERED_REMOVAL_SINCE = 11;
 
 type Context = Pick<ControlContext, "store" | "clock">;
 
@@ -70,7 +68,7 @@ export async function removeStack({ store, clock }: Context, name: string): Prom
 function beginRemoval(tx: Transaction, name: string): boolean {
   const stack = hasMembers(tx, name) ? findStack(tx, name) : requireStack(tx, name);
   if (stack === undefined) return false;
-  if (understoodVersion(tx) < ORDERED_REMOVAL_SINCE || dependentsIn(tx, stack).size === 0) {
+  if (dependentsIn(tx, stack).size === 0) {
     deleteStack(tx, stack);
     return false;
   }

@@ -1,12 +1,6 @@
 import { ROLES } from "@waggle/swarm-state";
 import type { Caller, Transaction, User, UserInvitation, View } from "@waggle/swarm-state";
-import {
-  invitedUser,
-  understoodVersion,
-  userWithKey,
-  ADDED_STACKS_SINCE,
-  STACK_PATTERNS_SINCE,
-} from "@waggle/swarm-state/internal";
+import { invitedUser, userWithKey } from "@waggle/swarm-state/internal";
 import {
   flag,
   list,
@@ -17,7 +11,6 @@ import {
   userSchema,
 } from "@waggle/swarm-state/schema";
 import { requireCertificates } from "../../authority/secured-cluster.ts";
-import { managersTooOld } from "../../control/managers-too-old.ts";
 import type { ControlContext, ReadMethods, WriteMethods } from "../../control/method.ts";
 import { validateName } from "../../control/validate/values.ts";
 import { ControlError, invalid, precondition } from "../../errors.ts";
@@ -27,7 +20,6 @@ import type { NewInvitation, UserReads, UserWrites } from "./api.ts";
 
 type Request<Name extends keyof UserWrites> = Parameters<UserWrites[Name]>[0];
 
-const USERS = { kind: "user", path: "", stateVersion: 9 } as const;
 const USER_NAME = /^[a-z\d][\w.@-]{0,62}$/i;
 const STACK_PATTERN = /^[a-z\d][\w-]{0,61}\*$/i;
 
@@ -59,7 +51,7 @@ export const userWrites: WriteMethods<UserWrites> = {
       await store.update((tx) => {
         const user = requireUser(tx, request.name);
         const { role = user.role, stacks = role === "deploy" ? user.stacks : [] } = request;
-        const rights = rightsOf(tx, { role, stacks });
+        const rights = rightsOf({ role, stacks });
         tx.update({ ...user, ...rights, addedStacks: addedStacksOf(tx, user, rights.stacks) });
       });
       return requireUser(store.view(), request.name);
@@ -94,7 +86,6 @@ function addedStacksOf(
   user: User,
   stacks: readonly string[],
 ): User["addedStacks"] {
-  if (understoodVersion(tx) < ADDED_STACKS_SINCE) return undefined;
   const added = stacks.flatMap((name) =>
     user.stacks.includes(name)
       ? (user.addedStacks?.find((each) => each.name === name) ?? [])
@@ -105,7 +96,6 @@ function addedStacksOf(
 
 function create(tx: Transaction, request: Request<"createUser">, context: ControlContext): void {
   const { name } = request;
-  if (understoodVersion(tx) < USERS.stateVersion) throw managersTooOld(tx, USERS);
   if (!USER_NAME.test(name)) {
     throw invalid(
       `the name of a user has up to 63 letters, digits and ".-_@", and begins with a letter or digit; not ${JSON.stringify(name)}`,
@@ -125,7 +115,7 @@ function create(tx: Transaction, request: Request<"createUser">, context: Contro
     kind: "user",
     id: context.newId(),
     name,
-    ...rightsOf(tx, request),
+    ...rightsOf(request),
     keys: [],
     invitation: invitationOf(tx, request.invitation),
   });
@@ -177,7 +167,7 @@ function invitationOf(tx: Transaction, { secretHash, validityMs }: NewInvitation
   return { secretHash, expiresAtMs: tx.nowMs + validityMs };
 }
 
-function rightsOf(view: View, { role, stacks }: Omit<Caller, "name">): Omit<Caller, "name"> {
+function rightsOf({ role, stacks }: Omit<Caller, "name">): Omit<Caller, "name"> {
   if (role === "deploy" && stacks.length === 0) {
     throw invalid("the role deploy needs at least one stack: add --stack NAME");
   }
@@ -188,23 +178,16 @@ function rightsOf(view: View, { role, stacks }: Omit<Caller, "name">): Omit<Call
     throw invalid(`a user has at most ${USER_STACKS_MAX} stacks`);
   }
   for (const stack of stacks) {
-    if (stack.includes("*")) validatePattern(view, stack);
+    if (stack.includes("*")) validatePattern(stack);
     else validateName(stack);
   }
   return { role, stacks: [...new Set(stacks)].sort() };
 }
 
-function validatePattern(view: View, pattern: string): void {
+function validatePattern(pattern: string): void {
   if (!STACK_PATTERN.test(pattern)) {
     throw invalid(
       `a pattern of stacks is the start of a name and one "*", such as shop-pr-*; not ${JSON.stringify(pattern)}`,
     );
-  }
-  if (understoodVersion(view) < STACK_PATTERNS_SINCE) {
-    throw managersTooOld(view, {
-      ...USERS,
-      path: "stackPatterns",
-      stateVersion: STACK_PATTERNS_SINCE,
-    });
   }
 }

@@ -6,12 +6,7 @@ import {
   type Volume,
   volumeNamed,
 } from "@waggle/swarm-state";
-import {
-  blockOf,
-  COPY_SURVEYS_SINCE,
-  understoodVersion,
-  withBlock,
-} from "@waggle/swarm-state/internal";
+import { blockOf, withBlock } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
 import { isPinUnconfirmed } from "../../rules/newer-copies.ts";
@@ -95,7 +90,7 @@ function record(tx: Transaction, volume: Volume, survey: CopyInventory): void {
     copies: survey.copies.slice(0, COPY_SCAN_NODES_MAX),
     silentNodeIds: survey.silentNodeIds.slice(0, COPY_SCAN_NODES_MAX),
   };
-  if (understoodVersion(tx) >= COPY_SURVEYS_SINCE && !deepEqual(stored, volume.survey)) {
+  if (!deepEqual(stored, volume.survey)) {
     tx.update({ ...volume, survey: stored });
   }
 }

@@ -1,10 +1,5 @@
 import type { Transaction } from "@waggle/swarm-state";
-import {
-  understoodVersion,
-  VOLUME_GROUPS_SINCE,
-  type VolumeBlock,
-  withBlock,
-} from "@waggle/swarm-state/internal";
+import { type VolumeBlock, withBlock } from "@waggle/swarm-state/internal";
 import { choiceOfCopies } from "../../rules/volume-advice.ts";
 import { namedNode } from "../../rules/format.ts";
 import { withCopiesKept } from "./leftovers.ts";
@@ -30,10 +25,7 @@ export function interruptMoves(tx: Transaction): void {
     stopConsumers(tx, name);
     const choice = choiceOfCopies(tx, volume, move.toNodeId).join(" ");
     const failure = `${ended.failure}, and node ${namedNode(tx, move.toNodeId).name} may have newer data. No task starts until you choose. ${choice}`;
-    const block: VolumeBlock =
-      understoodVersion(tx) < VOLUME_GROUPS_SINCE
-        ? { type: "overwritten", moveId: move.id }
-        : { type: "interrupted", moveId: move.id, newerNodeId: move.toNodeId };
+    const block: VolumeBlock = { type: "interrupted", moveId: move.id, newerNodeId: move.toNodeId };
     tx.update(withBlock({ ...ended, failure }, block));
   }
 }

@@ -1,12 +1,7 @@
 // Records what an operation leaves on nodes, in the transaction that ends it. `cleaner.ts` does
 // the rest.
 import type { View, Volume, VolumeLeftover } from "@waggle/swarm-state";
-import {
-  LEFTOVERS_SINCE,
-  operationOf,
-  STANDBYS_SINCE,
-  understoodVersion,
-} from "@waggle/swarm-state/internal";
+import { operationOf } from "@waggle/swarm-state/internal";
 import { isNodeLost } from "../../rules/volume-advice.ts";
 import { LEFTOVERS_MAX } from "./limits.ts";
 import { groupIdOf, isMoving, isOverwrittenBy, type MovingVolume } from "./moving.ts";
@@ -20,18 +15,14 @@ export function withoutMove(
 ): Volume {
   if (!isMoving(volume)) return volume;
   const { nodeId, sinceMs, standby, leftovers = [], move } = volume;
-  const version = understoodVersion(view);
-  let ended: Volume = { ...volume, move: undefined };
-  if (version >= LEFTOVERS_SINCE) {
-    const added = leftoverTypesOf(view, volume, hasArrived).map((type) => ({
-      type,
-      nodeId: move.toNodeId,
-      moveId: move.id,
-    }));
-    ended = withLeftovers(ended, [...leftovers, ...added]);
-  }
+  const added = leftoverTypesOf(view, volume, hasArrived).map((type) => ({
+    type,
+    nodeId: move.toNodeId,
+    moveId: move.id,
+  }));
+  const ended = withLeftovers({ ...volume, move: undefined }, [...leftovers, ...added]);
   const leavesOldCopy = hasArrived && nodeId !== "" && nodeId !== move.toNodeId;
-  if (!leavesOldCopy || version < STANDBYS_SINCE) return ended;
+  if (!leavesOldCopy) return ended;
   return withStandby(ended, { departures: [...(standby?.departures ?? []), { nodeId, sinceMs }] });
 }
 

@@ -1,5 +1,5 @@
 import { type Transaction, type View, type Volume, volumeNamed } from "@waggle/swarm-state";
-import { isVolumeName, MOMENTS_SINCE, pathOfPin, POINTS_SINCE } from "@waggle/swarm-state/internal";
+import { isVolumeName, pathOfPin } from "@waggle/swarm-state/internal";
 import { flag, list, optional, record, volumeSchema } from "@waggle/swarm-state/schema";
 import { precondition } from "../../errors.ts";
 import { otherMembersOf } from "../../planner/clusters/data.ts";
@@ -87,7 +87,7 @@ export const volumeFailovers: WriteMethods<VolumeFailovers> = {
       name: anyText,
       // A leader on an older release would start from another copy than the one that the user has
       // chosen.
-      storeId: optional(requestId, { since: POINTS_SINCE }),
+      storeId: optional(requestId),
       allowDamage: optional(flag),
       alone: optional(flag),
     }),
@@ -128,9 +128,7 @@ export const volumeRestores: WriteMethods<VolumeRestores> = {
       only: optional(flag),
       alone: optional(flag),
       // A leader on an older release would take only one member back.
-      members: optional(list(record({ name: anyText, point: anyText }), CLUSTER_MEMBERS_MAX), {
-        since: MOMENTS_SINCE,
-      }),
+      members: optional(list(record({ name: anyText, point: anyText }), CLUSTER_MEMBERS_MAX)),
     }),
     answer: volumeSchema,
     timeoutMs: RESTORE_REQUEST_TIMEOUT_MS,

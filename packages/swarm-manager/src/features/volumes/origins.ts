@@ -1,7 +1,7 @@
 // Records which revision has run on the data of a volume, across restores and failovers.
 import { STACK_LABEL } from "@waggle/swarm-state";
 import type { DataOrigin, Stack, Transaction, View, Volume } from "@waggle/swarm-state";
-import { MOMENTS_SINCE, operationOf, understoodVersion } from "@waggle/swarm-state/internal";
+import { operationOf } from "@waggle/swarm-state/internal";
 import { allConsumersOf } from "../../planner/volumes/consumers.ts";
 import { hasBegunJobs, hasRunJobs, runsOf } from "../../rules/revision-runs.ts";
 import { deploymentsOf, findStack } from "../../rules/stack-members.ts";
@@ -44,17 +44,12 @@ export function mayLackDeployment(
   return number > revision || (number === revision && !isComplete) || undone.includes(number);
 }
 
-/** The origin for a move, if all managers can store it. */
-export function storableOrigin(view: View, origin: DataOrigin | undefined): DataOrigin | undefined {
-  return understoodVersion(view) >= MOMENTS_SINCE ? origin : undefined;
-}
-
 /** The volume with the records of a restore or a failover whose data have just arrived. */
 export function withOriginRecords(tx: Transaction, volume: MovingVolume): MovingVolume {
   const { move, nodeId, asides = [] } = volume;
   const operation = operationOf(volume);
   const goesBack = operation.type === "restore" || operation.type === "failover";
-  if (!goesBack || understoodVersion(tx) < MOMENTS_SINCE) return volume;
+  if (!goesBack) return volume;
   const replacedAtMs =
     operation.type === "failover" ? (operation.fencedAtMs ?? tx.nowMs) : tx.nowMs;
   const restored = {

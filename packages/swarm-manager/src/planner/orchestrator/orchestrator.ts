@@ -1,5 +1,5 @@
 import { hasEnded, type Service, type StopCause, type Task, type View } from "@waggle/swarm-state";
-import { groupBy, indexedView } from "@waggle/swarm-state/internal";
+import { groupBy } from "@waggle/swarm-state/internal";
 import { isBetweenRuns } from "../../rules/schedules/runs.ts";
 import { modeOf } from "../modes/mode-of.ts";
 import type { Decision } from "../modes/mode.ts";
@@ -44,8 +44,7 @@ export function createOrchestrator(options: OrchestratorOptions): Planner {
     name,
     portionsOf: ["service", "task"],
     readsTasksOfNodes: true,
-    plan(given, nowMs, changed) {
-      const view = indexedView(given);
+    plan(view, nowMs, changed) {
       const out = createPlanBuilder(name, nowMs);
       steady.refresh(view, changed);
       const { services, replicas } =

@@ -1,5 +1,4 @@
 import { hasEnded, type Task, type View } from "@waggle/swarm-state";
-import { indexedView } from "@waggle/swarm-state/internal";
 import { AddressAllocator } from "../address-allocator.ts";
 import { claimUnits } from "../generic-resources.ts";
 import {
@@ -71,8 +70,7 @@ export function createScheduler(): Planner {
   return {
     name,
     portionsOf: ["node", "task"],
-    plan(given, nowMs, changed) {
-      const view = indexedView(given);
+    plan(view, nowMs, changed) {
       const out = createPlanBuilder(name, nowMs);
       plannedAtMs = nowMs;
       usage.update(view, changed);
@@ -96,8 +94,7 @@ export function createScheduler(): Planner {
       usage.endPlan();
       return out.build();
     },
-    amend(given, nowMs, changed, changes) {
-      const view = indexedView(given);
+    amend(view, nowMs, changed, changes) {
       const groups = usage.isComplete ? groupsOfNewTasks(view, nowMs, changes) : [];
       if (groups.length === 0) return changes;
       plannedAtMs = nowMs;
@@ -335,7 +332,7 @@ function assign(context: PlacementContext, task: Task, usage: UsedNode): boolean
     nodeId: node.id,
     status: newStatus("assigned", "scheduler assigned task to node", context.out.nowMs),
     addresses: addresses.length > 0 ? addresses : undefined,
-    ...relayFieldsOf(context.view, task, { node, service }),
+    ...relayFieldsOf(task, { node, service }),
     genericResources: claimUnits(usage.node, usage.generic, task.spec),
     ...(claim?.required && requiredFieldsOf(context.view, claim.required)),
   };

@@ -8,7 +8,7 @@ import type {
   View,
 } from "@waggle/swarm-state";
 import { deepEqual } from "../../internal/deep-equal.ts";
-import { failureOf, ifStorable, originOf } from "../causes.ts";
+import { failureOf, originOf } from "../causes.ts";
 import { clusterOfService } from "../clusters/lookup.ts";
 import { disruptionAllowedAtMs } from "../clusters/disruption-budget.ts";
 import { createTask } from "../new-task.ts";
@@ -151,7 +151,7 @@ function replace(context: ServiceContext, updated: UpdatedReplica): void {
   const startFirst = !stopsFirst(view, service, replica.tasks);
   const stopping = replica.tasks.some((task) => mayStillRun(view, task));
   // Nothing waits for a task on a node that is down, so it can have no successor.
-  const keepsOld = startFirst || (stopping && preparesFirst(view, service));
+  const keepsOld = startFirst || (stopping && preparesFirst(service));
   for (const task of replica.live) {
     if (!keepsOld || task.status.state !== "running") {
       shutDown(context, task, causeToReplace(context, task));
@@ -214,7 +214,7 @@ function complete(context: ServiceContext, tracker: UpdateTracker): void {
 function stopUpdate(context: ServiceContext, failed: Task, tracker: UpdateTracker): void {
   const { view, service, out } = context;
   const cause = `due to failure or early termination of task ${failed.id}`;
-  const failure = ifStorable(view, failureOf(failed));
+  const failure = failureOf(failed);
   const rollback = tracker.phase === "rolling-back";
   const startedAtMs = service.updateStatus?.startedAtMs ?? out.nowMs;
   out.addReason(service.id, `${rollback ? "rollback" : "update"} stopped ${cause}`);

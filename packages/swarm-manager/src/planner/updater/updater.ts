@@ -1,5 +1,4 @@
 import type { Task, View } from "@waggle/swarm-state";
-import { indexedView } from "@waggle/swarm-state/internal";
 import { clusterOfService } from "../clusters/lookup.ts";
 import { UPDATE_TASKS_PER_PLAN_MAX } from "../limits.ts";
 import { isCrowdedOut } from "../node-filters.ts";
@@ -44,8 +43,7 @@ export function createUpdater(options: UpdaterOptions): Planner {
     name,
     portionsOf: ["service"],
     readsTasksOfNodes: true,
-    plan(given, nowMs, changed) {
-      const view = indexedView(given);
+    plan(view, nowMs, changed) {
       const out = createPlanBuilder(name, nowMs);
       if (changed === undefined || changed.portion?.isFirst === true) {
         trackers.clear();

@@ -2,7 +2,7 @@
 // volumes.
 import { STORE_TRANSFERS_FEATURE } from "@waggle/swarm-state";
 import type { Node, StoreTransfer, View, Volume, VolumeUser } from "@waggle/swarm-state";
-import { conditionsOf, MOMENTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
+import { conditionsOf } from "@waggle/swarm-state/internal";
 import { pointStoresOf, receivesCopies } from "../../rules/copy-stores.ts";
 import { nodeStateText } from "../../rules/volume-advice.ts";
 import { hasPlatform, meetsConstraints } from "../placement.ts";
@@ -52,9 +52,6 @@ export function whyNoTransfer(view: View, node: Node): string | undefined {
   }
   if (node.description?.engine.features?.includes(STORE_TRANSFERS_FEATURE) !== true) {
     return "Their node runs an earlier release, or cannot reach its Docker Engine. Update it, or start the Engine.";
-  }
-  if (understoodVersion(view) < MOMENTS_SINCE) {
-    return "A manager runs an earlier release. Update all managers.";
   }
   return undefined;
 }

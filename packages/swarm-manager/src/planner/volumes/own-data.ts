@@ -12,12 +12,7 @@ import {
   type Volume,
   type VolumeUser,
 } from "@waggle/swarm-state";
-import {
-  hostPathsOf,
-  OWN_DATA_SINCE,
-  pathOfPin,
-  understoodVersion,
-} from "@waggle/swarm-state/internal";
+import { hostPathsOf, pathOfPin } from "@waggle/swarm-state/internal";
 import type { ReplicaName } from "../replicas.ts";
 
 type WithSpec = Pick<Service, "spec">;
@@ -28,10 +23,7 @@ type WithSpec = Pick<Service, "spec">;
  */
 export function keepsOwnData(view: View, service: WithSpec | undefined): boolean {
   const { [STACK_LABEL]: stack, [PIN_VOLUMES_LABEL]: pins } = service?.spec.labels ?? {};
-  if (stack === undefined || pins === "false" || view.byName("stack", stack) === undefined) {
-    return false;
-  }
-  return understoodVersion(view) >= OWN_DATA_SINCE;
+  return stack !== undefined && pins !== "false" && view.byName("stack", stack) !== undefined;
 }
 
 /** The value of `Task.keptVolumes` for a new task. Each task of a job begins with empty volumes. */

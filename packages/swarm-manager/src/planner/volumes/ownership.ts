@@ -1,24 +1,12 @@
-import { STACK_LABEL, type View, type Volume, type VolumeUser } from "@waggle/swarm-state";
-import {
-  externalSourcesOf,
-  hostPathsOf,
-  localVolumesOf,
-  OWN_DATA_SINCE,
-  understoodVersion,
-} from "@waggle/swarm-state/internal";
+import { STACK_LABEL, type Volume, type VolumeUser } from "@waggle/swarm-state";
+import { externalSourcesOf, hostPathsOf, localVolumesOf } from "@waggle/swarm-state/internal";
 
 /**
  * Who the task's volume or path belongs to. A stack owns a named volume only if it has put its
  * label on the mount: otherwise the volume may be external, and must outlive `stack rm --volumes`.
  */
-export function ownershipOf(
-  view: View,
-  task: VolumeUser,
-  name: string,
-): Pick<Volume, "owner" | "replica"> {
-  if (understoodVersion(view) < OWN_DATA_SINCE || externalSourcesOf(task.spec).includes(name)) {
-    return {};
-  }
+export function ownershipOf(task: VolumeUser, name: string): Pick<Volume, "owner" | "replica"> {
+  if (externalSourcesOf(task.spec).includes(name)) return {};
   const { service, slot, spec } = task;
   const stack = service.labels[STACK_LABEL];
   const kept = task.keptVolumes?.find((each) => each.name === name);

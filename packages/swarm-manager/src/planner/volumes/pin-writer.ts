@@ -6,8 +6,6 @@ import {
   isVolumeName,
   localSourcesOf,
   pinNamesOf,
-  understoodVersion,
-  VOLUME_GROUPS_SINCE,
   volumeId,
 } from "@waggle/swarm-state/internal";
 import type { PlanBuilder } from "../plan-builder.ts";
@@ -131,7 +129,7 @@ export class PinWriter {
   #write(group: string, task: Task, place: Pin): void {
     const { view } = this.#pins;
     const stored = volumeNamed(view, place.name);
-    const ownership = stored?.owner === undefined ? ownershipOf(view, task, place.name) : {};
+    const ownership = stored?.owner === undefined ? ownershipOf(task, place.name) : {};
     const pin = { ...place, ...ownership };
     const sinceMs = stored?.nodeId === pin.nodeId ? stored.sinceMs : this.#out.nowMs;
     if (stored === undefined) {
@@ -173,7 +171,6 @@ export function requiredFieldsOf(
   view: View,
   requiredVolumes: readonly string[],
 ): Pick<Task, "requiredVolumes" | "pins"> {
-  if (understoodVersion(view) < VOLUME_GROUPS_SINCE) return { requiredVolumes };
   const volumes = requiredVolumes.flatMap((name) => volumeNamed(view, name) ?? []);
   return { requiredVolumes, pins: volumes.map(({ name, sinceMs }) => ({ name, sinceMs })) };
 }

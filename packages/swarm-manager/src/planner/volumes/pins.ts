@@ -13,9 +13,7 @@ import {
   pathOfPin,
   pathsOverlap,
   pinNamesOf,
-  understoodVersion,
   volumeId,
-  VOLUMES_SINCE,
 } from "@waggle/swarm-state/internal";
 import { getOrInsert } from "../../internal/maps.ts";
 import { isLive, wasAssigned } from "../task-predicates.ts";
@@ -28,7 +26,7 @@ type WithSpec = Pick<Service, "spec">;
  * Whether the service asks for pins, by its label, by a standby, or by the setting of the swarm.
  */
 export function wantsPins(view: View, service: WithSpec | undefined): boolean {
-  if (service === undefined || understoodVersion(view) < VOLUMES_SINCE) return false;
+  if (service === undefined) return false;
   const label = service.spec.labels[PIN_VOLUMES_LABEL];
   if (label !== undefined) return label === "true";
   return clusterOf(view)?.spec.pinVolumes === true || STANDBY_EVERY_LABEL in service.spec.labels;

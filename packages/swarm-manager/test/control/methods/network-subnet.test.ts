@@ -10,9 +10,7 @@ import {
   parseSubnet,
   type Subnet,
 } from "../../../src/addressing/ipv4.ts";
-import { addNode } from "../../../src/membership/joining.ts";
 import { type ControlApi, initialiseCluster } from "../../../src/index.ts";
-import { validateNewCluster } from "../../../src/internal.ts";
 import { openControl, refused } from "../../support/control.ts";
 import { create, openStore } from "../../support/open-store.ts";
 import { createIds, idOf, node } from "../../support/samples.ts";
@@ -191,17 +189,4 @@ test("refuses an MTU that nodes cannot use", async () => {
   const options = { "com.docker.network.driver.mtu": "100" };
   const request = { spec: { ...spec("a"), driver: { name: "overlay", options } } } as const;
   expect(await refused(api.createNetwork(request))).toMatch(/MTU must be a number from 576/);
-});
-
-test("another data path port has a range, and keeps earlier releases from joining", async () => {
-  expect(() => validateNewCluster({ dataPathPort: 80 })).toThrow(/not in valid range/);
-  const request = {
-    role: "worker",
-    availability: "active",
-    hostname: "old",
-    address: "a:1",
-  } as const;
-  expect(
-    await refused(addNode(store, { ...request, stateVersion: 4 }, { newId: createIds() })),
-  ).toMatch(/uses the data path port 7789/);
 });

@@ -72,14 +72,3 @@ test("services are moved one after the other, and not during an update", async (
   });
   expect(marked()).toEqual([]);
 });
-
-test("an old release among the managers cannot keep the marks, so nothing is marked", async () => {
-  const { store, api, web, marked } = await setup();
-  const [cluster] = store.view().list("cluster");
-  await change(store, ["cluster", cluster!.id], (found) => ({
-    ...found,
-    stateVersion: 2,
-  }));
-  expect(await refused(move(api, [web]))).toMatch(/need a newer release on every manager/);
-  expect(marked()).toEqual([]);
-});

@@ -1,9 +1,9 @@
 import type { ServiceSpec, SwarmStore } from "@waggle/swarm-state";
 import { beforeEach, describe, expect, test } from "vitest";
-import { type ControlApi, initialiseCluster } from "../../../src/index.ts";
+import { type ControlApi } from "../../../src/index.ts";
 import { openControl, refused, rejection } from "../../support/control.ts";
 import { change, create } from "../../support/open-store.ts";
-import { createIds, idOf, node, serviceSpec, task } from "../../support/samples.ts";
+import { idOf, node, serviceSpec, task } from "../../support/samples.ts";
 
 let store: SwarmStore;
 let api: ControlApi;
@@ -154,20 +154,6 @@ describe("services", () => {
       previousSpec: { task: { forceUpdate: 1 } },
       updateStatus: { state: "rollback-started", message: "manually requested rollback" },
     });
-  });
-
-  test("are not marked as updated without a change until all managers know the mark", async () => {
-    const founder = {
-      id: idOf("m1"),
-      raftId: 1,
-      address: "10.0.0.1:1",
-      availability: "active",
-    } as const;
-    const cluster = await initialiseCluster(store, { node: founder, newId: createIds() });
-    await change(store, ["cluster", cluster.id], (each) => ({ ...each, stateVersion: 6 }));
-    const { id, version, spec } = await api.createService({ spec: serviceSpec() });
-    const updated = await api.updateService({ id, version, spec });
-    expect([updated.isSpecRepeated, updated.previousSpec]).toEqual([undefined, spec]);
   });
 
   test("run again as jobs only if their tasks change", async () => {

@@ -1,8 +1,7 @@
-import { defaultClusterSpec, defaultTaskSpec, type ServiceSpec } from "@waggle/swarm-state";
+import { defaultTaskSpec, type ServiceSpec } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { contentTooNew } from "../../../src/api/content-too-new.ts";
 import { openControl, refused } from "../../support/control.ts";
-import { idOf, serviceSpec } from "../../support/samples.ts";
+import { serviceSpec } from "../../support/samples.ts";
 
 function withEnv(...env: string[]): ServiceSpec {
   return serviceSpec("web", { task: defaultTaskSpec({ image: "nginx", env }) });
@@ -60,24 +59,3 @@ test.each(["createSecret", "createConfig"] as const)(
     await expect(api[call]({ spec })).resolves.toBeDefined();
   },
 );
-
-test("no template is stored or forwarded while a manager would treat it as text", async () => {
-  const { api, store } = openControl();
-  await store.update((tx) =>
-    tx.create({
-      kind: "cluster",
-      id: idOf("c"),
-      spec: defaultClusterSpec(),
-      stateVersion: 6,
-      joinSecrets: { worker: "w", manager: "m" },
-    }),
-  );
-  const spec = withEnv("A={{1}}");
-  expect(await refused(api.createService({ spec }))).toContain(
-    "services with templates need a newer release on every manager",
-  );
-  expect(contentTooNew(store.view(), "createService", { spec })).toMatchObject({ stateVersion: 7 });
-  const plain = { spec: withEnv("A={{.Task.Slot}}") };
-  expect(contentTooNew(store.view(), "createService", plain)).toBeUndefined();
-  await expect(api.createService(plain)).resolves.toBeDefined();
-});

@@ -319,13 +319,6 @@ describe("the URLs", () => {
     },
   );
 
-  it("refuses them while a manager has an earlier release", async () => {
-    const { api } = await StagedSwarm.start(["a"], { stateVersion: 12 });
-    expect(await refused(api.setAlerts!({ urls: { webhook: WEBHOOK } }))).toContain(
-      "alerts need a newer release",
-    );
-  });
-
   it("reports a redirect as the failure of a test", async () => {
     const { api, receiver } = await startAlertedSwarm();
     expect(await api.testAlerts!(SWARM)).toEqual({ webhook: 200 });

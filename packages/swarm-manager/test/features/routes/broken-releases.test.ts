@@ -1,7 +1,6 @@
 import { ROUTES_FEATURE } from "@waggle/swarm-state";
 import { ROUTE_CHECKS_FEATURE, routeChecksOf } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
-import { contentTooNew } from "../../../src/api/content-too-new.ts";
 import { startAlertedSwarm } from "../alerts/alerted-swarm.ts";
 import { ROLLED_BACK, service, stack, StagedStack } from "../stacks/staged-stack.ts";
 import { routed, routeLabels, serving, startServing } from "./support.ts";
@@ -27,15 +26,6 @@ test("a wrong check that is added alone is tried, and rolled back", async () => 
   await run.submit(web({ check: "/typo" }));
   expect(await run.finish()).toEqual(ROLLED_BACK);
   expect((await run.failure())?.message).toContain("is failing /typo");
-});
-
-test("a check is refused while a manager has an earlier release", async () => {
-  const swarm = await startServing({ stateVersion: 15 });
-  const request = { spec: routed("web", { check: "/up" }) };
-  await expect(swarm.api.createService(request)).rejects.toThrow(
-    "services with route checks need a newer release",
-  );
-  expect(contentTooNew(swarm.store.view(), "createService", request)?.stateVersion).toBe(16);
 });
 
 test("a task with a check does not run on a node that would ignore it", async () => {

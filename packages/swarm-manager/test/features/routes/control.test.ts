@@ -1,18 +1,9 @@
 import { routesOf } from "@waggle/swarm-state";
 import type { ServiceSpec } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { contentTooNew } from "../../../src/api/content-too-new.ts";
 import { spec } from "../../explain/staged-swarm.ts";
 import { port } from "../../support/network-samples.ts";
-import {
-  createPair,
-  createSecret,
-  HTPASSWD,
-  routed,
-  serving,
-  startServing,
-  trust,
-} from "./support.ts";
+import { createPair, createSecret, HTPASSWD, routed, serving, startServing } from "./support.ts";
 
 const publishing = (name: string, published: number): ServiceSpec =>
   spec(1, {}, { name, endpoint: { mode: "vip", ports: [port(published, "ingress")] } });
@@ -68,32 +59,6 @@ test("a port that serves routes cannot be published", async () => {
   await expect(swarm.deploy(publishing("proxy", 443))).rejects.toThrow("port 443 serves routes");
   await swarm.deploy(publishing("proxy", 8443));
   await swarm.deploy(publishing("web", 443));
-});
-
-test("routes are refused while a manager has an earlier release", async () => {
-  const swarm = await startServing({ stateVersion: 8 });
-  const request = { spec: routed("web", {}) };
-  await expect(swarm.api.createService(request)).rejects.toThrow(
-    "services with routes need a newer release",
-  );
-  expect(contentTooNew(swarm.store.view(), "createService", request)).toMatchObject({
-    stateVersion: 9,
-  });
-});
-
-test("wildcards and trusted proxies are refused while a manager has an earlier release", async () => {
-  const swarm = await startServing({ stateVersion: 11 });
-  const request = { spec: routed("web", { host: "*.example.com", tls: "false" }) };
-  await expect(swarm.api.createService(request)).rejects.toThrow(
-    "services with wildcards need a newer release",
-  );
-  expect(contentTooNew(swarm.store.view(), "createService", request)).toMatchObject({
-    stateVersion: 12,
-  });
-  await expect(trust(swarm, ["10.1.0.1"])).rejects.toThrow(
-    "with trusted proxies need a newer release",
-  );
-  await swarm.deploy(routed("web", {}));
 });
 
 test("a task does not run behind the relay of an earlier release", async () => {

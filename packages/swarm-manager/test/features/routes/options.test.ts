@@ -1,23 +1,7 @@
 import { PROXY_OPTIONS_FEATURE, unlockRoute } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
-import { contentTooNew } from "../../../src/api/content-too-new.ts";
 import { describeSite } from "../../../src/rules/routes/sites.ts";
 import { createSecret, HTPASSWD, routed, serving, startServing } from "./support.ts";
-
-const OPTIONS: Record<string, string>[] = [
-  { sticky: "address" },
-  { path: "/api", "strip-prefix": "true" },
-  { compress: "true" },
-  { allow: "10.0.0.0/8" },
-  { "response-headers": "A: b" },
-];
-
-test.for(OPTIONS)("%j is refused while a manager has an earlier release", async (keys) => {
-  const swarm = await startServing({ stateVersion: 17 });
-  const request = { spec: routed("web", keys) };
-  await expect(swarm.api.createService(request)).rejects.toThrow("need a newer release");
-  expect(contentTooNew(swarm.store.view(), "createService", request)?.stateVersion).toBe(18);
-});
 
 test.for<[Record<string, string>, object]>([
   [{}, { port: 3000, htpasswd: undefined }],

@@ -31,8 +31,8 @@ export function serving(more: Partial<NodeDescription> = {}): Partial<NodeDescri
   return { engine, routePorts: { http: 80, https: 443 }, ...more };
 }
 
-export async function startServing(options?: { stateVersion: number }): Promise<StagedSwarm> {
-  const swarm = await StagedSwarm.start([], options);
+export async function startServing(): Promise<StagedSwarm> {
+  const swarm = await StagedSwarm.start([]);
   for (const name of ["a", "b"]) await swarm.join(name, serving());
   return swarm;
 }

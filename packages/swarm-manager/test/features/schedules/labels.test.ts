@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { contentTooNew } from "../../../src/api/content-too-new.ts";
 import { parseSchedule } from "../../../src/rules/schedules/labels.ts";
 import { spec, StagedSwarm } from "../../explain/staged-swarm.ts";
 import { openControl, refused } from "../../support/control.ts";
@@ -43,14 +42,6 @@ test.each([
   expect(await refused(api.createService({ spec: wrong }))).toContain(message);
   const { id, version } = await api.createService({ spec: job() });
   expect(await refused(api.updateService({ id, version, spec: wrong }))).toContain(message);
-});
-
-test("schedules are refused while a manager is too old, and are not sent to an old leader", async () => {
-  const { api, store } = await StagedSwarm.start([], { stateVersion: 8 });
-  expect(await refused(api.createService({ spec: job() }))).toContain(
-    "scheduled jobs need a newer release on every manager",
-  );
-  expect(contentTooNew(store.view(), "createService", { spec: job() })?.path).toBe("schedule");
 });
 
 test("a manager that cannot compute times refuses schedules", async () => {

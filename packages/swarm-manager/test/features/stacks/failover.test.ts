@@ -21,17 +21,10 @@ interface Case {
   readonly names?: readonly string[];
   /** The nodes that run this release. */
   readonly updated?: readonly string[];
-  readonly stateVersion?: number;
 }
 
-async function plan({
-  labels,
-  container,
-  names = ["db"],
-  updated = ["a", "b", "c"],
-  stateVersion,
-}: Case) {
-  const data = await StagedData.start(stateVersion === undefined ? undefined : { stateVersion });
+async function plan({ labels, container, names = ["db"], updated = ["a", "b", "c"] }: Case) {
+  const data = await StagedData.start();
   const features = [HOST_ACCESS_FEATURE, VOLUMES_FEATURE, VOLUME_LEASES_FEATURE];
   const engine = {
     version: "28",
@@ -74,7 +67,6 @@ test.each<[Case, string]>([
     "kv1 is a member of a cluster",
   ],
   [{ updated: ["a", "b"] }, "node c cannot fence tasks"],
-  [{ stateVersion: 18 }, "need a newer release on every manager"],
   [{ labels: { "waggle.standby.failover": "yes" } }, "must be auto or manual"],
   [{ labels: { "waggle.standby.max-age": "10s" } }, "at least the interval"],
 ])("automatic failover is refused with %j", async (given, message) => {

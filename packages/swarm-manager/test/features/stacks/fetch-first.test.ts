@@ -19,8 +19,8 @@ const states = (run: StagedStack): string[] =>
   run.swarm.tasks("db").map((task) => `${task.desiredState} ${task.status.state}`);
 
 /** Deploys version 1, and begins version 2, whose image is slow. */
-async function fetching(parts?: Parts, options?: { stateVersion: number }) {
-  const run = await StagedStack.start(options);
+async function fetching(parts?: Parts) {
+  const run = await StagedStack.start();
   for (const name of ["b", "c"]) await run.swarm.updateNode(name, { availability: "drain" });
   await run.deploy(db("1", parts));
   run.swarm.preparation = () => ({ state: "preparing" });
@@ -91,11 +91,8 @@ test("two services can swap their ports of the host", async () => {
   expect(await run.deploy(pair(81, 80))).toEqual(["1 deployed", "2 deployed"]);
 });
 
-test.each<[string, Parts, number]>([
-  ["a service of Docker's API", { labels: {} }, 11],
-  ["a swarm with an earlier manager", {}, 10],
-])("in %s, the old task stops at once", async (_, parts, stateVersion) => {
-  const run = await fetching(parts, { stateVersion });
+test("in a service of Docker's API, the old task stops at once", async () => {
+  const run = await fetching({ labels: {} });
   expect(states(run)).toEqual(["shutdown shutdown", "running running"]);
 });
 

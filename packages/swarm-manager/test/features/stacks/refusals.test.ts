@@ -27,12 +27,3 @@ test("a spec that cannot be deployed is refused as a whole", async () => {
   );
   expect(run.swarm.store.view().index).toBe(index);
 });
-
-test("with a manager of an earlier release, the plan and the deployment are refused alike", async () => {
-  const staged = await StagedStack.start({ stateVersion: 7 });
-  const spec = stack([service("web")], { secrets: [file("key", "1")] });
-  const refusal = await refused(staged.submit(spec));
-  expect(refusal).toContain("stacks need a newer release on every manager");
-  expect(await refused(staged.plan(spec))).toBe(refusal);
-  expect(staged.names("secret")).toEqual([]);
-});

@@ -69,13 +69,6 @@ test("the plan warns of a scheduled job that would fit on no node", async () => 
   expect(warning).toContain("1 task of backup would stay pending");
 });
 
-test("the plan names the reason while a manager is too old for schedules", async () => {
-  const run = await StagedStack.start({ stateVersion: 8 });
-  expect(await refused(run.plan(stack([backup("1")])))).toContain(
-    "a newer release on every manager",
-  );
-});
-
 test.each([
   [[service("api", "1", after("backup", "started")), backup("1")], "api depends on backup, but"],
   [[backup("1", { preStart: [service("step")] })], "backup has a schedule, so it cannot"],

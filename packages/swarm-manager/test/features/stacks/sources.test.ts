@@ -25,12 +25,6 @@ test("another commit without a change makes no revision", async () => {
   expect(await messagesOf(run)).toEqual(["commit a"]);
 });
 
-test("with a manager of an earlier release, the deployment works and has no source", async () => {
-  const run = await StagedStack.start({ stateVersion: 10 });
-  expect(await run.deploy(web("1"), from("a"))).toEqual(["1 deployed"]);
-  expect(await messagesOf(run)).toEqual([undefined]);
-});
-
 test("a malformed commit and a long message are refused", async () => {
   const run = await StagedStack.start();
   expect(await refused(run.submit(web("1"), { source: { commit: "main" } }))).toContain(

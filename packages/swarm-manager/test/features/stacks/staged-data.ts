@@ -100,8 +100,8 @@ export class StagedData {
     });
   }
 
-  static async start(options?: { stateVersion: number }): Promise<StagedData> {
-    const data = new StagedData(await StagedStack.start(options));
+  static async start(): Promise<StagedData> {
+    const data = new StagedData(await StagedStack.start());
     for (const name of NODES) await data.report(name);
     return data;
   }

@@ -47,7 +47,7 @@ test("a plan names all volumes that are copied together", async () => {
     rows: 60_000,
     log: 60_000,
   });
-  expect(plan).toMatchObject({ keepsStandbys: true, warnings: [] });
+  expect(plan).toMatchObject({ warnings: [] });
 });
 
 test.each([

@@ -66,9 +66,3 @@ test("the removal ends a deployment, which then creates nothing", async () => {
   expect(run.created).toEqual(["db:1", "api:slow"]);
   expect(run.names("service")).toEqual([]);
 });
-
-test("with managers of an earlier release, all services are removed at once", async () => {
-  const { run, outcome } = await startRemoval({ stateVersion: 10 });
-  expect(await outcome).toBe("removed");
-  expect(run.names("service")).toEqual([]);
-});

@@ -128,11 +128,7 @@ test.each(["*", "*-pr", "shop-*-eu", "shop-**"])("%s is no pattern of stacks", a
   );
 });
 
-test("a pattern of stacks needs managers that understand it", async () => {
-  const grant = () => api.updateUser({ name: "ci", stacks: ["shop-pr-*"] });
-  expect((await grant()).stacks).toEqual(["shop-pr-*"]);
-  await store.update((tx) =>
-    tx.update({ ...tx.get("cluster", idOf("cluster"))!, stateVersion: 17 }),
-  );
-  await expect(grant()).rejects.toThrow("need a newer release on every manager");
+test("a user can get a pattern of stacks", async () => {
+  const user = await api.updateUser({ name: "ci", stacks: ["shop-pr-*"] });
+  expect(user.stacks).toEqual(["shop-pr-*"]);
 });

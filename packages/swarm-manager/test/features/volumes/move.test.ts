@@ -1,7 +1,6 @@
 import { Readable } from "node:stream";
 import {
   defaultTaskSpec,
-  STATE_VERSION,
   TaskAccessError,
   volumeNamed,
   VOLUMES_FEATURE,
@@ -34,8 +33,8 @@ const stopped = (running: ServiceSpec): ServiceSpec => ({
 });
 
 /** The services run on node `a`. Node `b` has no volumes. */
-async function start(services: ServiceSpec[], stateVersion = STATE_VERSION) {
-  const swarm = await StagedSwarm.start([], { stateVersion });
+async function start(services: ServiceSpec[]) {
+  const swarm = await StagedSwarm.start([]);
   const { store, clock, api } = swarm;
   await swarm.join("a", { engine });
   for (const each of services) await swarm.deploy(each);
@@ -83,19 +82,16 @@ async function start(services: ServiceSpec[], stateVersion = STATE_VERSION) {
   return { swarm, mover, target, move, outcome };
 }
 
-test.each([9, STATE_VERSION])(
-  "a move takes along all volumes of all users, also of stopped ones (state version %i)",
-  async (version) => {
-    const backup = service("backup", ["log", "dumps"]);
-    const all = [service("db", ["data", "log"]), backup, stopped(backup), service("web", ["own"])];
-    const { move, outcome } = await start(all, version);
-    await move("data");
-    expect(await outcome()).toEqual({
-      moved: ["data", "dumps", "log"],
-      running: ["db@b", "web@a"],
-    });
-  },
-);
+test("a move takes along all volumes of all users, also of stopped ones", async () => {
+  const backup = service("backup", ["log", "dumps"]);
+  const all = [service("db", ["data", "log"]), backup, stopped(backup), service("web", ["own"])];
+  const { move, outcome } = await start(all);
+  await move("data");
+  expect(await outcome()).toEqual({
+    moved: ["data", "dumps", "log"],
+    running: ["db@b", "web@a"],
+  });
+});
 
 test("a replica's volumes move together, and those of other replicas stay", async () => {
   const sources = ["data-{{.Task.Slot}}", "log-{{.Task.Slot}}"];
@@ -190,14 +186,10 @@ test("a volume shows why its tasks do not run after a move", async () => {
   expect((await swarm.api.getVolume("data")).waiting).toEqual([]);
 });
 
-test.each([
-  [9, "b"],
-  [STATE_VERSION, "a"],
-  [STATE_VERSION, "b"],
-])(
-  "a recovery ends a move, and the task waits for a choice (version %i, node %s)",
-  async (version, node) => {
-    const { swarm, mover, target, move, outcome } = await start([service("db", ["data"])], version);
+test.each(["a", "b"])(
+  "a recovery ends a move, and the task waits for a choice (node %s)",
+  async (node) => {
+    const { swarm, mover, target, move, outcome } = await start([service("db", ["data"])]);
     await move("data");
     target.volumes.add("data");
     // A recovery works on a state that no mover follows.

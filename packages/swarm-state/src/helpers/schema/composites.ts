@@ -203,15 +203,20 @@ export function variants<T extends object, const K extends keyof T & string>(
     const found = typeof name === "string" ? known.get(name) : undefined;
     return found?.schema ?? fail(pathOf(path, key), expected);
   };
+  const isVersioned = known
+    .values()
+    .some(({ schema, since = 1 }) => since > 1 || "newest" in schema);
   return {
     check: (value, path) => find(value, path).check(value, path),
     read: (value, path) => find(value, path).read(value, path),
-    newest: (value) => {
-      const name = String(value[key]);
-      const found = known.get(name);
-      const { since = 1 } = found ?? {};
-      const whole = since > 1 ? { stateVersion: since, path: name } : undefined;
-      return newerOf(whole, found?.schema.newest?.(value));
-    },
+    ...(isVersioned && {
+      newest: (value: T): NewContent | undefined => {
+        const name = String(value[key]);
+        const found = known.get(name);
+        const { since = 1 } = found ?? {};
+        const whole = since > 1 ? { stateVersion: since, path: name } : undefined;
+        return newerOf(whole, found?.schema.newest?.(value));
+      },
+    }),
   };
 }

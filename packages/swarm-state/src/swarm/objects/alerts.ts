@@ -8,9 +8,6 @@ import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 /** The id of the only object of the kind `alerts`. */
 export const ALERTS_ID: string = "alerts".padStart(25, "0");
 
-/** The state version from which an alert records the causes that it has reported. */
-export const CAUSE_CODES_SINCE = 14;
-
 /** A problem that has been reported to the webhook, but not yet reported as resolved. */
 export interface OpenAlert {
   readonly key: string;
@@ -61,7 +58,7 @@ export const alertsSchema: Schema<Alerts> = record<Alerts>({
       key: shortText,
       subject: shortText,
       cause: shortText,
-      causeCodes: optional(list(shortText, LIST_ITEMS_MAX), { since: CAUSE_CODES_SINCE }),
+      causeCodes: optional(list(shortText, LIST_ITEMS_MAX)),
       sinceMs: number(),
       hasReturned: flag,
     }),

@@ -120,5 +120,5 @@ export const artifactSchema: Schema<Artifact> = record<Artifact>({
   blobs: list(blobReferenceSchema, LIST_ITEMS_MAX),
   holders: list(objectId, LIST_ITEMS_MAX),
   unusedSinceMs: optional(amount),
-  stacks: optional(list(requiredName, LIST_ITEMS_MAX), { since: 9 }),
+  stacks: optional(list(requiredName, LIST_ITEMS_MAX)),
 });

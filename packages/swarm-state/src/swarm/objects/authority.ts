@@ -179,7 +179,7 @@ export const swarmKeysSchema: Schema<SwarmKeys> = record<SwarmKeys>({
   isGossipExposed: flag,
   unlock: optional(shortText),
   sharedSecret: optional(shortText),
-  userAuthority: optional(record({ certificate: longText, key: longText }), { since: 9 }),
+  userAuthority: optional(record({ certificate: longText, key: longText })),
 });
 
 export const issuedCertificateSchema: Schema<IssuedCertificate> = record<IssuedCertificate>({

@@ -4,12 +4,6 @@ import { flag, number, oneOf } from "../../helpers/schema/scalars.ts";
 import type { Schema } from "../../helpers/schema/schema.ts";
 import { count, shortText } from "./fields.ts";
 
-/** The first state version whose objects have the causes of this file. */
-export const CAUSES_SINCE = 5;
-
-/** The first state version with {@link RestartLoop}. */
-export const RESTART_LOOPS_SINCE = 15;
-
 const STOP_CAUSES = [
   "node-down",
   "node-drained",
@@ -95,7 +89,7 @@ export interface NodeOutage {
 
 /** A field that is stored only to explain a decision. */
 export function cause<T>(schema: Schema<T>): Schema<T | undefined> {
-  return optional(schema, { since: CAUSES_SINCE });
+  return optional(schema);
 }
 
 export const stopCauseSchema: Schema<StopCause> = oneOf(STOP_CAUSES);
@@ -114,7 +108,6 @@ export const updateFailureSchema: Schema<UpdateFailure> = record<UpdateFailure>(
 
 export const restartLoopSchema: Schema<RestartLoop | undefined> = optional(
   record<RestartLoop>({ first: updateFailureSchema, count }),
-  { since: RESTART_LOOPS_SINCE },
 );
 
 export const nodeOutageSchema: Schema<NodeOutage> = record<NodeOutage>({

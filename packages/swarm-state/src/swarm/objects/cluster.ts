@@ -8,9 +8,6 @@ import { amount, count, requiredName, shortText } from "./fields.ts";
 import { annotationFields, type Annotations, metaFields, type ObjectMeta } from "./meta.ts";
 import { type TrustedProxies, trustedProxiesSchema } from "./route.ts";
 
-/** The first state version with `Cluster.lastBackup` and `ClusterSpec.expectBackupMs`. */
-export const BACKUP_RECORDS_SINCE = 14;
-
 /** Settings of the swarm. */
 export interface ClusterSpec extends Annotations {
   /** Tasks kept per replica, including the current one. Default 5; a negative number keeps all. */
@@ -95,15 +92,15 @@ export const clusterSpecSchema: Schema<ClusterSpec> = record<ClusterSpec>({
   taskHistoryLimit: integer(),
   raftSnapshotIntervalEntries: count,
   raftTrailingEntries: count,
-  nodeCertificateMs: optional(amount, { since: 4 }),
-  forceRotate: optional(count, { since: 4 }),
-  autolock: optional(flag, { since: 4 }),
-  encryptNetworks: optional(flag, { since: 12 }),
-  nodeDownMs: optional(amount, { since: 6 }),
-  nodeRestartMs: optional(amount, { since: 6 }),
-  pinVolumes: optional(flag, { since: 8 }),
-  trustedProxies: optional(trustedProxiesSchema, { since: 12 }),
-  expectBackupMs: optional(amount, { since: BACKUP_RECORDS_SINCE }),
+  nodeCertificateMs: optional(amount),
+  forceRotate: optional(count),
+  autolock: optional(flag),
+  encryptNetworks: optional(flag),
+  nodeDownMs: optional(amount),
+  nodeRestartMs: optional(amount),
+  pinVolumes: optional(flag),
+  trustedProxies: optional(trustedProxiesSchema),
+  expectBackupMs: optional(amount),
 });
 
 /** Schema of {@link Cluster}. */
@@ -116,11 +113,8 @@ export const clusterSchema: Schema<Cluster> = record<Cluster>({
   addressPool: optional(
     record<AddressPool>({ subnets: list(shortText, LIST_ITEMS_MAX), networkBits: integer(8, 30) }),
   ),
-  dataPathPort: optional(integer(1, 65_535), { since: 5 }),
-  authority: optional(swarmAuthoritySchema, { since: 4 }),
-  keys: optional(swarmKeysSchema, { since: 4 }),
-  lastBackup: optional(
-    record<LastBackup>({ atMs: number(), withVolumesAtMs: optional(number()) }),
-    { since: BACKUP_RECORDS_SINCE },
-  ),
+  dataPathPort: optional(integer(1, 65_535)),
+  authority: optional(swarmAuthoritySchema),
+  keys: optional(swarmKeysSchema),
+  lastBackup: optional(record<LastBackup>({ atMs: number(), withVolumesAtMs: optional(number()) })),
 });

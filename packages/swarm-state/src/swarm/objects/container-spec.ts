@@ -83,9 +83,6 @@ export interface Privileges {
  */
 export const EXPLICIT_SIGTERM = "SIGterm";
 
-/** The state version from which a spec can have an {@link ImageCopy}. */
-export const IMAGE_COPY_SINCE = 11;
-
 /** The managers' copy of an image whose registry needs a login. */
 export interface ImageCopy {
   /** The original image. The copy applies only while the spec names this image. */
@@ -168,8 +165,6 @@ export interface ContainerSpec {
   readonly templates?: readonly string[] | undefined;
 }
 
-const since2 = { since: 2 } as const;
-
 const fileReferences = list(
   record<FileReference>({
     id: objectId,
@@ -199,7 +194,7 @@ const privilegesSchema = record<Privileges>({
   ),
 });
 
-export const containerFieldsSchema: Schema<ContainerSpec> = record<ContainerSpec>({
+export const containerSpecSchema: Schema<ContainerSpec> = record<ContainerSpec>({
   image: shortText,
   labels,
   command: longTexts,
@@ -207,17 +202,17 @@ export const containerFieldsSchema: Schema<ContainerSpec> = record<ContainerSpec
   hostname: shortText,
   env: longTexts,
   dir: longText,
-  bundle: optional(shortText, { since: 8 }),
+  bundle: optional(shortText),
   user: shortText,
   stopSignal: shortText,
   stopGracePeriodMs: amount,
   tty: flag,
   init: optional(flag),
   readOnly: flag,
-  groups: optional(longTexts, since2),
-  openStdin: optional(flag, since2),
-  engineNetwork: optional(oneOf(["host", "bridge", "none"]), since2),
-  mounts: optional(list(mountSchema, LIST_ITEMS_MAX), since2),
+  groups: optional(longTexts),
+  openStdin: optional(flag),
+  engineNetwork: optional(oneOf(["host", "bridge", "none"])),
+  mounts: optional(list(mountSchema, LIST_ITEMS_MAX)),
   healthCheck: optional(
     record<HealthCheck>({
       test: longTexts,
@@ -227,44 +222,39 @@ export const containerFieldsSchema: Schema<ContainerSpec> = record<ContainerSpec
       startIntervalMs: amount,
       retries: count,
     }),
-    since2,
   ),
-  hosts: optional(longTexts, since2),
+  hosts: optional(longTexts),
   dns: optional(
     record<NonNullable<ContainerSpec["dns"]>>({
       servers: optional(longTexts),
       search: optional(longTexts),
       options: optional(longTexts),
     }),
-    since2,
   ),
-  secrets: optional(fileReferences, since2),
-  configs: optional(fileReferences, since2),
-  sysctls: optional(labels, since2),
-  capabilityAdd: optional(longTexts, since2),
-  capabilityDrop: optional(longTexts, since2),
+  secrets: optional(fileReferences),
+  configs: optional(fileReferences),
+  sysctls: optional(labels),
+  capabilityAdd: optional(longTexts),
+  capabilityDrop: optional(longTexts),
   ulimits: optional(
     list(
       record<ResourceLimit>({ name: shortText, soft: integer(-1), hard: integer(-1) }),
       LIST_ITEMS_MAX,
     ),
-    since2,
   ),
-  oomScoreAdjust: optional(integer(-1000, 1000), since2),
-  privileges: optional(privilegesSchema, since2),
-  privileged: optional(flag, { since: 8 }),
-  hostPid: optional(flag, { since: 15 }),
+  oomScoreAdjust: optional(integer(-1000, 1000)),
+  privileges: optional(privilegesSchema),
+  privileged: optional(flag),
+  hostPid: optional(flag),
   devices: optional(
     list(
       record<Device>({ source: longText, target: longText, permissions: shortText }),
       LIST_ITEMS_MAX,
     ),
-    { since: 8 },
   ),
-  registryAuth: optional(longText, since2),
+  registryAuth: optional(longText),
   imageCopy: optional(
     record<ImageCopy>({ image: longText, digest: shortText, architecture: shortText }),
-    { since: IMAGE_COPY_SINCE },
   ),
-  templates: optional(longTexts, { since: 7 }),
+  templates: optional(longTexts),
 });

@@ -3,9 +3,6 @@ import { flag, number, oneOf } from "../../helpers/schema/scalars.ts";
 import type { Schema } from "../../helpers/schema/schema.ts";
 import { longText, objectId } from "./fields.ts";
 
-/** The first state version with automatic failover. */
-export const AUTO_FAILOVER_SINCE = 19;
-
 /** Service label: with `auto`, its volumes fail over by themselves. Default: `manual`. */
 export const STANDBY_FAILOVER_LABEL = "waggle.standby.failover";
 

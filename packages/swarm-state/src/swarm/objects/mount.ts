@@ -46,10 +46,7 @@ export interface Mount {
 }
 
 export const mountSchema: Schema<Mount> = record<Mount>({
-  type: {
-    ...oneOf(["bind", "volume", "tmpfs", "image", "bundle"]),
-    newest: (type) => (type === "bundle" ? { stateVersion: 8, path: "" } : undefined),
-  },
+  type: oneOf(["bind", "volume", "tmpfs", "image", "bundle"]),
   source: longText,
   target: longText,
   readOnly: flag,
@@ -79,7 +76,7 @@ export const mountSchema: Schema<Mount> = record<Mount>({
     record<NonNullable<Mount["tmpfs"]>>({
       sizeBytes: optional(count),
       mode: optional(count),
-      options: optional(longTexts, { since: 8 }),
+      options: optional(longTexts),
     }),
   ),
 });

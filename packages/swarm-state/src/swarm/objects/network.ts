@@ -69,9 +69,9 @@ export const networkSpecSchema: Schema<NetworkSpec> = record<NetworkSpec>({
   internal: flag,
   attachable: flag,
   ingress: flag,
-  encrypted: optional(flag, { since: 5 }),
-  ipv6: optional(flag, { since: 5 }),
-  ipv6Subnet: optional(shortText, { since: 5 }),
+  encrypted: optional(flag),
+  ipv6: optional(flag),
+  ipv6Subnet: optional(shortText),
   addressing: optional(
     record<NonNullable<NetworkSpec["addressing"]>>({
       subnet: shortText,
@@ -89,7 +89,7 @@ export const networkSchema: Schema<Network> = record<Network>({
   vxlanId: integer(1, 2 ** 24 - 1),
   subnet: shortText,
   engineRange: shortText,
-  ipv6Subnet: optional(shortText, { since: 5 }),
-  overIpv6: optional(flag, { since: 5 }),
-  isRetired: optional(flag, { since: 18 }),
+  ipv6Subnet: optional(shortText),
+  overIpv6: optional(flag),
+  isRetired: optional(flag),
 });

@@ -326,7 +326,7 @@ export const nodeSchema: Schema<Node> = record<Node>({
   kind: oneOf(["node"]),
   spec: nodeSpecSchema,
   description: optional(nodeDescriptionSchema),
-  hostname: optional(shortText, { since: 3 }),
+  hostname: optional(shortText),
   status: record<NodeStatus>({
     state: oneOf(["unknown", "down", "ready", "disconnected"]),
     message: longText,
@@ -339,9 +339,9 @@ export const nodeSchema: Schema<Node> = record<Node>({
       stateVersion: optional(integer(1)),
     }),
   ),
-  addresses: optional(list(networkAddressSchema, LIST_ITEMS_MAX), { since: 2 }),
-  attachments: optional(list(attachmentSchema, LIST_ITEMS_MAX), { since: 5 }),
-  certificate: optional(issuedCertificateSchema, { since: 4 }),
+  addresses: optional(list(networkAddressSchema, LIST_ITEMS_MAX)),
+  attachments: optional(list(attachmentSchema, LIST_ITEMS_MAX)),
+  certificate: optional(issuedCertificateSchema),
   outage: cause(nodeOutageSchema),
-  returnedAtMs: optional(amount, { since: 15 }),
+  returnedAtMs: optional(amount),
 });

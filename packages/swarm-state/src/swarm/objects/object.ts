@@ -1,5 +1,4 @@
 import type { Schema } from "../../helpers/schema/schema.ts";
-import type { ObjectKind } from "../object-kind.ts";
 import { type Alerts, alertsSchema } from "./alerts.ts";
 import { type Artifact, artifactSchema } from "./artifact.ts";
 import { type Certificate, certificateSchema } from "./certificate.ts";
@@ -36,7 +35,8 @@ export type SwarmObject =
   | Alerts
   | Offsite
   | Variables;
-export type { ObjectKind };
+/** The kinds of objects. */
+export type ObjectKind = SwarmObject["kind"];
 /** The type of the objects of kind `K`. */
 export type ObjectOf<K extends ObjectKind> = Extract<SwarmObject, { readonly kind: K }>;
 
@@ -47,31 +47,31 @@ export type ObjectDraft<T extends SwarmObject> = T extends SwarmObject
 
 interface KindDefinition<K extends ObjectKind> {
   readonly schema: Schema<ObjectOf<K>>;
-  /** The state version that added the kind. */
-  readonly since: number;
+  /** The state version that added the kind, if later than `OLDEST_STATE_VERSION`. */
+  readonly since?: number;
   /** Whether names are unique within the kind. */
   readonly uniqueName: boolean;
 }
 
 /** The properties of each kind, in the order in which snapshots contain them. */
 export const KINDS: { readonly [K in ObjectKind]: KindDefinition<K> } = {
-  cluster: { schema: clusterSchema, since: 1, uniqueName: true },
-  node: { schema: nodeSchema, since: 1, uniqueName: false },
-  service: { schema: serviceSchema, since: 1, uniqueName: true },
-  task: { schema: taskSchema, since: 1, uniqueName: false },
-  network: { schema: networkSchema, since: 2, uniqueName: true },
-  secret: { schema: secretSchema, since: 2, uniqueName: true },
-  config: { schema: configSchema, since: 2, uniqueName: true },
-  stack: { schema: stackSchema, since: 8, uniqueName: true },
-  revision: { schema: revisionSchema, since: 8, uniqueName: false },
-  artifact: { schema: artifactSchema, since: 8, uniqueName: false },
-  volume: { schema: volumeSchema, since: 8, uniqueName: false },
-  certificate: { schema: certificateSchema, since: 9, uniqueName: true },
-  issuers: { schema: issuersSchema, since: 9, uniqueName: false },
-  user: { schema: userSchema, since: 9, uniqueName: true },
-  alerts: { schema: alertsSchema, since: 13, uniqueName: false },
-  variables: { schema: variablesSchema, since: 15, uniqueName: true },
-  offsite: { schema: offsiteSchema, since: 19, uniqueName: false },
+  cluster: { schema: clusterSchema, uniqueName: true },
+  node: { schema: nodeSchema, uniqueName: false },
+  service: { schema: serviceSchema, uniqueName: true },
+  task: { schema: taskSchema, uniqueName: false },
+  network: { schema: networkSchema, uniqueName: true },
+  secret: { schema: secretSchema, uniqueName: true },
+  config: { schema: configSchema, uniqueName: true },
+  stack: { schema: stackSchema, uniqueName: true },
+  revision: { schema: revisionSchema, uniqueName: false },
+  artifact: { schema: artifactSchema, uniqueName: false },
+  volume: { schema: volumeSchema, uniqueName: false },
+  certificate: { schema: certificateSchema, uniqueName: true },
+  issuers: { schema: issuersSchema, uniqueName: false },
+  user: { schema: userSchema, uniqueName: true },
+  alerts: { schema: alertsSchema, uniqueName: false },
+  variables: { schema: variablesSchema, uniqueName: true },
+  offsite: { schema: offsiteSchema, uniqueName: false },
 };
 
 export const OBJECT_KINDS: readonly ObjectKind[] = Object.keys(KINDS) as ObjectKind[];

@@ -16,9 +16,6 @@ export const ONE_OFF_SIZE_LABEL = "waggle.one-off.size";
  */
 export const ONE_OFF_FEATURE = "one-off/1";
 
-/** The state version from which leaders remove abandoned one-off commands. */
-export const ONE_OFFS_SINCE = 11;
-
 interface Labelled {
   readonly labels: Labels;
 }

@@ -104,15 +104,7 @@ export function whyNoProcess(
 
 /** The features that a task with this spec needs from its node. Empty for containers. */
 export function processFeaturesOf(container: ContainerSpec): readonly ProcessFeature[] {
-  return [...new Set(fieldsWithFeatures(container).map(([, feature]) => feature))];
-}
-
-/** The first field that needs a feature, if any. */
-export function firstFieldWithFeature(container: ContainerSpec): string | undefined {
-  return fieldsWithFeatures(container)[0]?.[0];
-}
-
-function fieldsWithFeatures(container: ContainerSpec): typeof FEATURE_FIELDS {
   if (executorFor(container.image) !== "process") return [];
-  return FEATURE_FIELDS.filter(([field]) => container[field] !== undefined);
+  const used = FEATURE_FIELDS.filter(([field]) => container[field] !== undefined);
+  return [...new Set(used.map(([, feature]) => feature))];
 }

@@ -77,18 +77,6 @@ export const ROUTE_LABEL = "waggle.route";
 /** The keys of a route that name secrets. */
 export const ROUTE_SECRETS = ["password", "certificate", "key"] as const;
 
-/** The state version that added routes. */
-export const ROUTES_SINCE = 9;
-
-/** The state version that added wildcards in the host names of routes. */
-export const WILDCARDS_SINCE = 12;
-
-/** The state version that added the checks of routes. */
-export const ROUTE_CHECKS_SINCE = 16;
-
-/** The state version that added the options in {@link hasProxyOptions}. */
-export const PROXY_OPTIONS_SINCE = 18;
-
 /** Feature flag of a node that applies the options in {@link hasProxyOptions}. */
 export const PROXY_OPTIONS_FEATURE = "route-options";
 
@@ -142,8 +130,6 @@ export function secretsOfRoute({ password, certificate, key }: Route): readonly 
 
 const secret = optional(record<RouteSecret>({ id: objectId, name: shortText }));
 
-const proxyOption = { since: PROXY_OPTIONS_SINCE };
-
 /** The route fields that are sent to nodes unchanged. */
 export type SentRouteFields = Omit<
   Route,
@@ -157,25 +143,18 @@ export const routeFields: Fields<SentRouteFields> = {
   redirect: optional(shortText),
   tls: flag,
   bodyBytesMax: optional(integer(1)),
-  holdMs: optional(integer(0, ROUTE_HOLD_MS_MAX), { since: 11 }),
-  sticky: optional(oneOf(["cookie", "address"]), proxyOption),
-  stripPrefix: optional(shortText, proxyOption),
-  compress: optional(flag, proxyOption),
-  responseHeaders: optional(labels, proxyOption),
+  holdMs: optional(integer(0, ROUTE_HOLD_MS_MAX)),
+  sticky: optional(oneOf(["cookie", "address"])),
+  stripPrefix: optional(shortText),
+  compress: optional(flag),
+  responseHeaders: optional(labels),
 };
 
 export const routeSchema: Schema<Route> = record<Route>({
   ...routeFields,
-  host: {
-    ...shortText,
-    newest: (host) =>
-      isWildcard(host) ? { stateVersion: WILDCARDS_SINCE, path: "wildcards" } : undefined,
-  },
-  check: optional({
-    ...shortText,
-    newest: () => ({ stateVersion: ROUTE_CHECKS_SINCE, path: "routeChecks" }),
-  }),
-  allow: optional(list(shortText, LIST_ITEMS_MAX), proxyOption),
+  host: shortText,
+  check: optional(shortText),
+  allow: optional(list(shortText, LIST_ITEMS_MAX)),
   password: secret,
   certificate: secret,
   key: secret,

@@ -4,9 +4,6 @@ import { integer, number, oneOf } from "../../helpers/schema/scalars.ts";
 import type { Schema } from "../../helpers/schema/schema.ts";
 import { amount, count, longText, objectId, shortText } from "./fields.ts";
 
-/** The first state version with schedules. */
-export const SCHEDULES_SINCE = 9;
-
 /**
  * The label with the cron text of a job. The labels of the other settings start with this name and
  * a dot.

@@ -6,8 +6,8 @@ import { cause, type UpdateFailure, updateFailureSchema } from "./causes.ts";
 import { amount, count, longText, portNumber, requiredName, shortText } from "./fields.ts";
 import { annotationFields, type Annotations, metaFields, type ObjectMeta } from "./meta.ts";
 import { type NetworkAddress, networkAddressSchema } from "./network-address.ts";
-import { type Route, ROUTES_SINCE, routeSchema } from "./route.ts";
-import { type JobRun, type Schedule, SCHEDULES_SINCE, scheduleSchema } from "./schedule.ts";
+import { type Route, routeSchema } from "./route.ts";
+import { type JobRun, type Schedule, scheduleSchema } from "./schedule.ts";
 import { type TaskSpec, taskSpecSchema } from "./task-spec.ts";
 
 /** Runs a fixed number of tasks. */
@@ -155,20 +155,8 @@ export const portSchema: Schema<PortConfig> = record<PortConfig>({
   targetPort: portNumber,
   publishedPort: portNumber,
   publishMode: oneOf(["ingress", "host"]),
-  address: optional(shortText, { since: 8 }),
+  address: optional(shortText),
 });
-
-const ports = list(portSchema, LIST_ITEMS_MAX);
-
-/**
- * Managers with state version 1 store ports but do not publish them, so a list with ports needs
- * version 2.
- */
-const portsToPublish: Schema<readonly PortConfig[]> = {
-  ...ports,
-  newest: (all) =>
-    ports.newest?.(all) ?? (all.length === 0 ? undefined : { stateVersion: 2, path: "" }),
-};
 
 /** Schema of {@link ServiceSpec}. */
 export const serviceSpecSchema: Schema<ServiceSpec> = record<ServiceSpec>({
@@ -179,21 +167,23 @@ export const serviceSpecSchema: Schema<ServiceSpec> = record<ServiceSpec>({
     replicated: {
       schema: record<ReplicatedMode>({ type: oneOf(["replicated"]), replicas: count }),
     },
-    global: { schema: record<GlobalMode>({ type: oneOf(["global"]) }), since: 2 },
+    global: { schema: record<GlobalMode>({ type: oneOf(["global"]) }) },
     "replicated-job": {
       schema: record<ReplicatedJobMode>({
         type: oneOf(["replicated-job"]),
         maxConcurrent: count,
         totalCompletions: count,
       }),
-      since: 3,
     },
-    "global-job": { schema: record<GlobalJobMode>({ type: oneOf(["global-job"]) }), since: 3 },
+    "global-job": { schema: record<GlobalJobMode>({ type: oneOf(["global-job"]) }) },
   }),
   update: optional(updateConfig),
   rollback: optional(updateConfig),
   endpoint: optional(
-    record<EndpointSpec>({ mode: oneOf(["vip", "dnsrr"]), ports: portsToPublish }),
+    record<EndpointSpec>({
+      mode: oneOf(["vip", "dnsrr"]),
+      ports: list(portSchema, LIST_ITEMS_MAX),
+    }),
   ),
 });
 
@@ -205,7 +195,7 @@ export const serviceSchema: Schema<Service> = record<Service>({
   specVersion: count,
   previousSpec: optional(serviceSpecSchema),
   previousSpecVersion: optional(count),
-  isSpecRepeated: optional(flag, { since: 7 }),
+  isSpecRepeated: optional(flag),
   updateStatus: optional(
     record<UpdateStatus>({
       state: oneOf([
@@ -225,14 +215,13 @@ export const serviceSchema: Schema<Service> = record<Service>({
   endpoint: optional(
     record<ServiceEndpoint>({
       virtualAddresses: list(networkAddressSchema, LIST_ITEMS_MAX),
-      ports,
-      proxyProtocol: optional(integer(1, 2), { since: 5 }),
-      routes: optional(list(routeSchema, LIST_ITEMS_MAX), { since: ROUTES_SINCE }),
+      ports: list(portSchema, LIST_ITEMS_MAX),
+      proxyProtocol: optional(integer(1, 2)),
+      routes: optional(list(routeSchema, LIST_ITEMS_MAX)),
     }),
-    { since: 2 },
   ),
-  jobStatus: optional(record<JobStatus>({ iteration: count, startedAtMs: number() }), { since: 3 }),
-  schedule: optional(scheduleSchema, { since: SCHEDULES_SINCE }),
+  jobStatus: optional(record<JobStatus>({ iteration: count, startedAtMs: number() })),
+  schedule: optional(scheduleSchema),
 });
 
 /** The run under way, if the service is a scheduled job and has one. */

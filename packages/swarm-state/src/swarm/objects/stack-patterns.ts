@@ -1,8 +1,5 @@
 // The entries of `Caller.stacks`: names, and patterns such as `shop-pr-*`.
 
-/** The state version that added patterns. */
-export const STACK_PATTERNS_SINCE = 18;
-
 /** Whether an entry is a pattern, which is the start of a name and `*`. */
 export function isStackPattern(entry: string): boolean {
   return entry.endsWith("*");

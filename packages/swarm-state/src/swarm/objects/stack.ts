@@ -4,12 +4,7 @@ import { flag, matching, number, oneOf, text } from "../../helpers/schema/scalar
 import type { Schema } from "../../helpers/schema/schema.ts";
 import { amount, count, longText, objectId, requiredName, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
-import {
-  MOMENTS_SINCE,
-  POINTS_SINCE,
-  type StandbySettings,
-  standbySettingsSchema,
-} from "./standby.ts";
+import { type StandbySettings, standbySettingsSchema } from "./standby.ts";
 import { type Caller, callerSchema } from "./user.ts";
 
 /** Why a service did not become ready. */
@@ -19,9 +14,6 @@ export interface DeploymentFailure {
   readonly taskId?: string | undefined;
 }
 
-/** The state version from which a deployment has a source. */
-export const SOURCES_SINCE = 11;
-
 /** Where the content of a deployment comes from, as its author reports it. */
 export interface DeploymentSource {
   /** The full id of a Git commit. */
@@ -30,9 +22,6 @@ export interface DeploymentSource {
   readonly isClean?: boolean | undefined;
   readonly message?: string | undefined;
 }
-
-/** The state version from which a rollback records the images that it keeps. */
-export const KEPT_IMAGES_SINCE = 14;
 
 /**
  * A stateful service whose image a rollback leaves in place instead of restoring the target
@@ -213,26 +202,25 @@ export const deploymentSchema: Schema<Deployment> = record<Deployment>({
   revisionId: objectId,
   createdAtMs: number(),
   author: shortText,
-  source: optional(deploymentSourceSchema, { since: SOURCES_SINCE }),
-  caller: optional(callerSchema, { since: 9 }),
+  source: optional(deploymentSourceSchema),
+  caller: optional(callerSchema),
   state: oneOf(["deploying", "deployed", "failed", "replaced"]),
   rollbackTo: optional(count),
-  keptImages: optional(list(keptImageSchema, LIST_ITEMS_MAX), { since: KEPT_IMAGES_SINCE }),
+  keptImages: optional(list(keptImageSchema, LIST_ITEMS_MAX)),
   onFailure: oneOf(["rollback", "stop"]),
   timeoutMs: amount,
-  isForced: optional(flag, { since: 10 }),
-  newPaths: optional(list(longText, LIST_ITEMS_MAX), { since: 11 }),
-  skipsPoint: optional(flag, { since: POINTS_SINCE }),
+  isForced: optional(flag),
+  newPaths: optional(list(longText, LIST_ITEMS_MAX)),
+  skipsPoint: optional(flag),
   point: optional(
     record<DeploymentPoint>({
       askedAtMs: number(),
       volumes: list(requiredName, LIST_ITEMS_MAX),
       settings: standbySettingsSchema,
-      isOptional: optional(flag, { since: MOMENTS_SINCE }),
+      isOptional: optional(flag),
       isTaken: optional(flag),
-      moment: optional(objectId, { since: MOMENTS_SINCE }),
+      moment: optional(objectId),
     }),
-    { since: POINTS_SINCE },
   ),
   data: optional(
     record<DeploymentData>({
@@ -240,12 +228,11 @@ export const deploymentSchema: Schema<Deployment> = record<Deployment>({
       points: list(record({ volume: requiredName, atMs: number() }), LIST_ITEMS_MAX),
       phase: oneOf(DATA_PHASES),
       stopped: optional(list(objectId, LIST_ITEMS_MAX)),
-      replaces: optional(count, { since: MOMENTS_SINCE }),
+      replaces: optional(count),
     }),
-    { since: POINTS_SINCE },
   ),
-  isUntouched: optional(flag, { since: MOMENTS_SINCE }),
-  jobsRanIn: optional(list(count, LIST_ITEMS_MAX), { since: MOMENTS_SINCE }),
+  isUntouched: optional(flag),
+  jobsRanIn: optional(list(count, LIST_ITEMS_MAX)),
   failure,
 });
 
@@ -259,7 +246,7 @@ const progressSchema = record<ServiceProgress>({
   restartsAfter: optional(shortText),
   hasRunAhead: optional(flag),
   hasNewTasks: optional(flag),
-  lastRanIn: optional(count, { since: KEPT_IMAGES_SINCE }),
+  lastRanIn: optional(count),
   failingSinceMs: optional(number()),
   failure,
 });
@@ -272,5 +259,5 @@ export const stackSchema: Schema<Stack> = record<Stack>({
   deployment: deploymentSchema,
   history: list(deploymentSchema, LIST_ITEMS_MAX),
   progress: list(progressSchema, LIST_ITEMS_MAX),
-  isRemoving: optional(flag, { since: 11 }),
+  isRemoving: optional(flag),
 });

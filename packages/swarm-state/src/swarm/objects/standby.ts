@@ -3,31 +3,9 @@ import { list, optional, record } from "../../helpers/schema/composites.ts";
 import { flag, number } from "../../helpers/schema/scalars.ts";
 import type { Schema } from "../../helpers/schema/schema.ts";
 import type { TaskAccessErrorReason } from "../ports/task-access.ts";
-import {
-  AUTO_FAILOVER_SINCE,
-  automaticFailoverSchema,
-  volumeLeaseSchema,
-  volumeOutageSchema,
-} from "./failover.ts";
+import { automaticFailoverSchema, volumeLeaseSchema, volumeOutageSchema } from "./failover.ts";
 import type { AutomaticFailover, VolumeLease, VolumeOutage } from "./failover.ts";
 import { count, longText, objectId, shortText } from "./fields.ts";
-
-/**
- * The first state version with standby copies, failovers, and moves that copy while the tasks run.
- */
-export const STANDBYS_SINCE = 13;
-
-/**
- * The first state version with recovery points, restores of volumes, and copies that outlast their
- * standby.
- */
-export const POINTS_SINCE = 14;
-
-/**
- * The first state version that records which revision and which instant (`moment`) copied data
- * belongs to.
- */
-export const MOMENTS_SINCE = 17;
 
 /**
  * Service label with a duration such as `5m`: another node keeps a copy of its volumes that is at
@@ -201,19 +179,17 @@ export interface VolumeStandby {
 
 const storeFields = { nodeId: objectId, storeId: objectId };
 
-const since = { since: POINTS_SINCE };
-
 export const standbySettingsSchema: Schema<StandbySettings> = record<StandbySettings>({
   everyMs: count,
   maxPauseMs: count,
-  keepMs: optional(count, since),
-  failover: optional(record({ maxAgeMs: count }), { since: AUTO_FAILOVER_SINCE }),
+  keepMs: optional(count),
+  failover: optional(record({ maxAgeMs: count })),
 });
 
 const retiredCopyStoreSchema = record<RetiredCopyStore>({
   ...storeFields,
   untilMs: number(),
-  lastAtMs: optional(number(), { since: MOMENTS_SINCE }),
+  lastAtMs: optional(number()),
 });
 
 const pointsSchema = record<StandbyPoints>({
@@ -249,8 +225,8 @@ export const standbySchema: Schema<VolumeStandby> = record<VolumeStandby>({
       comparedAtMs: number(),
       source: optional(record({ sinceMs: number(), identity: shortText })),
       isLost: optional(flag),
-      isDamaged: optional(flag, since),
-      points: optional(pointsSchema, since),
+      isDamaged: optional(flag),
+      points: optional(pointsSchema),
     }),
   ),
   problem: optional(
@@ -263,13 +239,13 @@ export const standbySchema: Schema<VolumeStandby> = record<VolumeStandby>({
       nodeId: optional(objectId),
     }),
   ),
-  lease: optional(volumeLeaseSchema, { since: AUTO_FAILOVER_SINCE }),
-  lastFailover: optional(automaticFailoverSchema, { since: AUTO_FAILOVER_SINCE }),
+  lease: optional(volumeLeaseSchema),
+  lastFailover: optional(automaticFailoverSchema),
   // These two need no new state version: a leader that does not know them keeps them unchanged.
   outage: optional(volumeOutageSchema),
   requestedAtMs: optional(number()),
-  earlier: optional(list(retiredCopyStoreSchema, LIST_ITEMS_MAX), since),
-  transfers: optional(list(transferSchema, LIST_ITEMS_MAX), { since: MOMENTS_SINCE }),
+  earlier: optional(list(retiredCopyStoreSchema, LIST_ITEMS_MAX)),
+  transfers: optional(list(transferSchema, LIST_ITEMS_MAX)),
   obsolete: optional(list(record(storeFields), LIST_ITEMS_MAX)),
   departures: optional(list(record({ nodeId: objectId, sinceMs: number() }), LIST_ITEMS_MAX)),
 });

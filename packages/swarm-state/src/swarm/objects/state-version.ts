@@ -9,12 +9,14 @@ import { KINDS, type SwarmObject } from "./object.ts";
 export const STATE_VERSION = 20;
 
 /**
- * The part of the object that managers of earlier releases do not understand. For a kind added
- * after state version 1, it returns that kind's version and an empty path, without inspecting the
- * fields.
+ * The state version of the oldest release that can run in a swarm with this one. Every manager
+ * understands it, so only content of a later version needs a `since` mark.
  */
+export const OLDEST_STATE_VERSION = 20;
+
+/** The part of the object that needs the newest state version, if any part is marked. */
 export function newContentOf(object: SwarmObject): NewContent | undefined {
   const { since, schema } = KINDS[object.kind];
-  if (since > 1) return { stateVersion: since, path: "" };
-  return (schema as Schema<SwarmObject>).newest?.(object);
+  const content = (schema as Schema<SwarmObject>).newest?.(object);
+  return content ?? (since === undefined ? undefined : { stateVersion: since, path: "" });
 }

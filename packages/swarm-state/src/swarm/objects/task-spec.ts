@@ -2,10 +2,9 @@ import { LIST_ITEMS_MAX } from "../limits.ts";
 import { list, optional, record } from "../../helpers/schema/composites.ts";
 import { oneOf } from "../../helpers/schema/scalars.ts";
 import type { Schema } from "../../helpers/schema/schema.ts";
-import { containerFieldsSchema, type ContainerSpec } from "./container-spec.ts";
+import { containerSpecSchema, type ContainerSpec } from "./container-spec.ts";
 import { amount, count, labels, type Labels, longTexts, objectId, shortText } from "./fields.ts";
 import { type GenericResource, genericResources } from "./generic-resource.ts";
-import { firstFieldWithFeature } from "./process-features.ts";
 
 /** A task's resource reservations or limits. */
 export interface ResourceAmounts {
@@ -73,21 +72,9 @@ export interface TaskSpec {
 const resourceAmounts = record<ResourceAmounts>({
   nanoCpus: amount,
   memoryBytes: amount,
-  pids: optional(count, { since: 2 }),
-  generic: optional(genericResources, { since: 3 }),
+  pids: optional(count),
+  generic: optional(genericResources),
 });
-
-export const containerSpecSchema: Schema<ContainerSpec> = {
-  ...containerFieldsSchema,
-  newest: (container) => {
-    // A leader on an older release would assign such a process to a node that ignores the field.
-    const path = firstFieldWithFeature(container);
-    const newest = containerFieldsSchema.newest?.(container);
-    return path === undefined || (newest?.stateVersion ?? 1) > 5
-      ? newest
-      : { stateVersion: 5, path };
-  },
-};
 
 export const taskSpecSchema: Schema<TaskSpec> = record<TaskSpec>({
   container: containerSpecSchema,
@@ -115,10 +102,9 @@ export const taskSpecSchema: Schema<TaskSpec> = record<TaskSpec>({
       record<NetworkReference>({
         networkId: objectId,
         aliases: longTexts,
-        driverOptions: optional(labels, { since: 7 }),
+        driverOptions: optional(labels),
       }),
       LIST_ITEMS_MAX,
     ),
-    { since: 2 },
   ),
 });

@@ -52,9 +52,6 @@ export interface User extends ObjectWithoutSpec, Caller {
   readonly invitation?: UserInvitation | undefined;
 }
 
-/** The state version that added `User.addedStacks`. */
-export const ADDED_STACKS_SINCE = 15;
-
 const hash = matching(/^[0-9a-f]{64}$/, "a SHA-256 hash in hexadecimal digits");
 
 const callerFields: Fields<Caller> = {
@@ -72,8 +69,6 @@ export const userSchema: Schema<User> = record<User>({
   kind: oneOf(["user"]),
   ...callerFields,
   keys: list(record<UserKey>({ keyHash: hash, addedAtMs: number() }), LIST_ITEMS_MAX),
-  addedStacks: optional(list(record({ name: requiredName, sinceMs: number() }), LIST_ITEMS_MAX), {
-    since: ADDED_STACKS_SINCE,
-  }),
+  addedStacks: optional(list(record({ name: requiredName, sinceMs: number() }), LIST_ITEMS_MAX)),
   invitation: optional(record<UserInvitation>({ secretHash: hash, expiresAtMs: number() })),
 });

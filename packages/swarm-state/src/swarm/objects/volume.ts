@@ -4,31 +4,9 @@ import { flag, number, oneOf } from "../../helpers/schema/scalars.ts";
 import type { Schema } from "../../helpers/schema/schema.ts";
 import { dataOriginSchema, setAsideDataSchema } from "./data-origin.ts";
 import type { DataOrigin, SetAsideData } from "./data-origin.ts";
-import { AUTO_FAILOVER_SINCE } from "./failover.ts";
 import { count, longText, objectId, requiredName, shortText } from "./fields.ts";
 import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
-import {
-  MOMENTS_SINCE,
-  POINTS_SINCE,
-  standbySchema,
-  STANDBYS_SINCE,
-  type VolumeStandby,
-} from "./standby.ts";
-
-/** The first state version with volumes. */
-export const VOLUMES_SINCE = 8;
-
-/** The first state version with `VolumeMove.groupId`, `Volume.newerNodeId` and `Task.pins`. */
-export const VOLUME_GROUPS_SINCE = 10;
-
-/** The first state version in which volumes have owners, and replicas keep their own data. */
-export const OWN_DATA_SINCE = 10;
-
-/** The first state version with `Volume.survey`. */
-export const COPY_SURVEYS_SINCE = 14;
-
-/** The first state version with `Volume.leftovers`. */
-export const LEFTOVERS_SINCE = 20;
+import { standbySchema, type VolumeStandby } from "./standby.ts";
 
 const LEFTOVER_TYPES = ["staging", "store", "copy"] as const;
 
@@ -208,20 +186,19 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
   move: optional(
     record<VolumeMove>({
       id: objectId,
-      groupId: optional(objectId, { since: VOLUME_GROUPS_SINCE }),
+      groupId: optional(objectId),
       toNodeId: objectId,
       source: optional(record({ nodeId: objectId, name: requiredName })),
       replaces: flag,
-      isEarly: optional(flag, { since: STANDBYS_SINCE }),
+      isEarly: optional(flag),
       failover: optional(
         record({
           storeId: objectId,
           atMs: number(),
-          allowsDamage: optional(flag, { since: POINTS_SINCE }),
-          hasPoints: optional(flag, { since: POINTS_SINCE }),
-          fencedAtMs: optional(number(), { since: AUTO_FAILOVER_SINCE }),
+          allowsDamage: optional(flag),
+          hasPoints: optional(flag),
+          fencedAtMs: optional(number()),
         }),
-        { since: STANDBYS_SINCE },
       ),
       restore: optional(
         record<VolumeRestore>({
@@ -229,9 +206,8 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
           atMs: optional(number()),
           stack: optional(shortText),
         }),
-        { since: POINTS_SINCE },
       ),
-      origin: optional(dataOriginSchema, { since: MOMENTS_SINCE }),
+      origin: optional(dataOriginSchema),
       attempt: count,
       phase: oneOf(MOVE_PHASES),
       copiedBytes: count,
@@ -239,7 +215,7 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
     }),
   ),
   partialImportId: optional(objectId),
-  newerNodeId: optional(objectId, { since: VOLUME_GROUPS_SINCE }),
+  newerNodeId: optional(objectId),
   survey: optional(
     record<CopyInventory>({
       copies: list(
@@ -252,17 +228,14 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
       ),
       silentNodeIds: list(objectId, LIST_ITEMS_MAX),
     }),
-    { since: COPY_SURVEYS_SINCE },
   ),
-  owner: optional(shortText, { since: OWN_DATA_SINCE }),
-  replica: optional(record<VolumeReplica>({ service: shortText, slot: count, target: longText }), {
-    since: OWN_DATA_SINCE,
-  }),
+  owner: optional(shortText),
+  replica: optional(record<VolumeReplica>({ service: shortText, slot: count, target: longText })),
   failure: optional(longText),
-  leftovers: optional(list(leftoverSchema, LIST_ITEMS_MAX), { since: LEFTOVERS_SINCE }),
-  standby: optional(standbySchema, { since: STANDBYS_SINCE }),
-  restoredFrom: optional(dataOriginSchema, { since: MOMENTS_SINCE }),
-  asides: optional(list(setAsideDataSchema, LIST_ITEMS_MAX), { since: MOMENTS_SINCE }),
+  leftovers: optional(list(leftoverSchema, LIST_ITEMS_MAX)),
+  standby: optional(standbySchema),
+  restoredFrom: optional(dataOriginSchema),
+  asides: optional(list(setAsideDataSchema, LIST_ITEMS_MAX)),
 });
 
 const FNV_OFFSET = 0x6c62272e07bb014262b821756295c58dn;

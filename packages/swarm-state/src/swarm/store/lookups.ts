@@ -3,7 +3,7 @@ import { type Artifact, artifactIdOf } from "../objects/artifact.ts";
 import type { Certificate } from "../objects/certificate.ts";
 import type { Cluster } from "../objects/cluster.ts";
 import type { Issuers } from "../objects/issuers.ts";
-import { STATE_VERSION } from "../objects/state-version.ts";
+import { OLDEST_STATE_VERSION } from "../objects/state-version.ts";
 import type { User } from "../objects/user.ts";
 import { type Volume, volumeId } from "../objects/volume.ts";
 import type { View } from "./store.ts";
@@ -55,10 +55,10 @@ export function volumeNamed(view: Pick<View, "get">, name: string): Volume | und
 }
 
 /**
- * The state version that all managers of the swarm understand. Without a cluster object, that of
- * this release.
+ * The state version that all managers of the swarm understand. Data from before 0.23.0 has a lower
+ * version, or none, until the leader raises it. Managers of such releases cannot run in this swarm,
+ * so the result is at least `OLDEST_STATE_VERSION`.
  */
-export function understoodVersion(view: Pick<View, "list">): number {
-  const cluster = clusterOf(view);
-  return cluster === undefined ? STATE_VERSION : (cluster.stateVersion ?? 1);
+export function swarmStateVersion(view: Pick<View, "list">): number {
+  return Math.max(clusterOf(view)?.stateVersion ?? 1, OLDEST_STATE_VERSION);
 }

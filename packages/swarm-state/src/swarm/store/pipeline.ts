@@ -1,19 +1,17 @@
 import { equalBytes } from "../../helpers/bytes.ts";
 import { describeValue, isRefusal } from "../../helpers/values.ts";
 import { type Attribution, encodeEntry, eventCount, type LogEntry } from "./codec/entry.ts";
-import { COMPACT_SINCE, compactChange, wholeChange } from "./codec/logged-change.ts";
+import { compactChange } from "./codec/logged-change.ts";
 import type { LoggedChange } from "./codec/logged-change.ts";
 import type { SwarmPosition } from "./codec/swarm-model.ts";
 import type { CommittedState } from "../../core/committed.ts";
 import { checkedTime } from "../../core/options.ts";
 import { StoreError } from "../../core/errors.ts";
 import { SpeculativeState } from "./speculative-state.ts";
-import { understoodVersion } from "./lookups.ts";
 import type { SwarmObject } from "../objects/object.ts";
 import type { ResolvedOptions } from "./options.ts";
 import type { Change, Transaction } from "./store.ts";
 import { OpenTransaction } from "./transaction.ts";
-import { TablesView } from "./view.ts";
 
 /** The committed state that transactions are built on. */
 export type CommittedSwarmState = Readonly<CommittedState<SwarmObject, SwarmPosition>> &
@@ -196,11 +194,7 @@ export class Pipeline {
   /** The changes as they are logged, relative to the state before them. */
   #describe(changes: readonly Change[]): readonly LoggedChange[] {
     const { tables } = this.#speculative;
-    const view = new TablesView(tables, () => this.#committed.index);
-    const isCompact = understoodVersion(view) >= COMPACT_SINCE;
-    return changes.map((change) =>
-      isCompact ? compactChange(change, tables) : wholeChange(change),
-    );
+    return changes.map((change) => compactChange(change, tables));
   }
 
   #waitFor<T>(entry: InFlightTransaction | undefined, result: T): Promise<T> {

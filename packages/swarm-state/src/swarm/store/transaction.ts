@@ -1,12 +1,13 @@
-import { ACTIONS_SINCE, actionSchema, type Attribution } from "./codec/entry.ts";
+import { actionSchema, type Attribution } from "./codec/entry.ts";
 import { WriteSet } from "../../core/write-set.ts";
 import { StoreError } from "../../core/errors.ts";
 import { OBJECT_BYTES_MAX } from "../../core/limits.ts";
-import { understoodVersion } from "./lookups.ts";
+import { swarmStateVersion } from "./lookups.ts";
+import { ManagersTooOldError } from "./errors.ts";
 import { addressesOf, holdsAddresses } from "../objects/address-holders.ts";
 import { isObjectKind, KINDS, objectKey } from "../objects/object.ts";
 import type { ObjectDraft, ObjectKind, SwarmObject } from "../objects/object.ts";
-import { newContentOf, STATE_VERSION } from "../objects/state-version.ts";
+import { newContentOf } from "../objects/state-version.ts";
 import { validateAndMeasure } from "../objects/validate-object.ts";
 import { jsonBytes, type PlainSize } from "../../helpers/schema/plain.ts";
 import type { Change, Transaction, UserAction } from "./store.ts";
@@ -34,8 +35,6 @@ export interface TransactionSetup {
 export class OpenTransaction extends TablesView implements Transaction {
   readonly #setup: TransactionSetup;
   readonly #writes: WriteSet<SwarmObject>;
-  /** The state version that all managers understand, cached until the cluster object is written. */
-  #understood: number | undefined;
   attribution: Attribution = {};
 
   constructor(setup: TransactionSetup) {
@@ -100,14 +99,10 @@ export class OpenTransaction extends TablesView implements Transaction {
     const stored = isObjectKind(kind) ? this.#writes.tables.of(kind).get(id) : undefined;
     if (stored === undefined) throw notFound(kind, id);
     this.#writes.delete(stored);
-    if (kind === "cluster") this.#understood = undefined;
   }
 
   attribute(user: string, action?: UserAction): void {
     this.#writes.assertOpen();
-    if (action !== undefined && understoodVersion(this) < ACTIONS_SINCE) {
-      throw new StoreError("managers-too-old", "some managers do not understand actions of users");
-    }
     this.attribution = { user, action: action && actionSchema.read(action, "action") };
   }
 
@@ -138,7 +133,6 @@ export class OpenTransaction extends TablesView implements Transaction {
     this.#checkName(object);
     this.#checkAddresses(object);
     this.#writes.put(type, object);
-    if (object.kind === "cluster") this.#understood = undefined;
   }
 
   #checkName(object: SwarmObject): void {
@@ -173,16 +167,15 @@ export class OpenTransaction extends TablesView implements Transaction {
 
   /** Refuses content that some managers do not understand: they would stop at the log entry. */
   #checkUnderstood(object: SwarmObject): void {
-    const understood = (this.#understood ??= understoodVersion(this));
-    if (understood >= STATE_VERSION) return;
     const content = newContentOf(object);
-    if (content === undefined) return;
+    // A store without a cluster object has no other managers.
+    if (content === undefined || this.count("cluster") === 0) return;
     const { stateVersion: needed, path } = content;
+    const understood = swarmStateVersion(this);
     if (needed > understood) {
-      throw new StoreError(
-        "managers-too-old",
+      throw new ManagersTooOldError(
         `${object.kind} ${object.id}${path && `, ${path},`} needs state version ${needed}; the managers share version ${understood}`,
-        { newContent: { kind: object.kind, ...content } },
+        { kind: object.kind, ...content },
       );
     }
   }

@@ -1,11 +1,5 @@
 import type { HostPath, RevisionSpec, ServiceSpec, View, VolumeUser } from "@waggle/swarm-state";
-import {
-  externalSourcesOf,
-  hostPathsOf,
-  localVolumesOf,
-  OWN_DATA_SINCE,
-  understoodVersion,
-} from "@waggle/swarm-state/internal";
+import { externalSourcesOf, hostPathsOf, localVolumesOf } from "@waggle/swarm-state/internal";
 import type { ReplicaName } from "../../../planner/replicas.ts";
 import { isLive } from "../../../planner/task-predicates.ts";
 import { keptVolumesFor } from "../../../planner/volumes/own-data.ts";
@@ -71,13 +65,12 @@ function locationsOfReplica(view: View, replica: PlannedReplica): DataLocation[]
       };
     },
   );
-  const getsPin = followsPins && understoodVersion(view) >= OWN_DATA_SINCE;
   const paths = hostPathsOf(replica).map((path): DataLocation => ({
     name: path.name,
     kind: "path",
     path,
     isExternal: false,
-    getsPin,
+    getsPin: followsPins,
     users,
   }));
   return [...volumes, ...paths];

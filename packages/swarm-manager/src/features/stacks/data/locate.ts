@@ -60,7 +60,7 @@ export async function locateData(
         : choosePath({ homes, places, warnings }, { ...place, path: place.path }, measurements);
     if (node === undefined) continue;
     const { name, users } = place;
-    const pin = { name, nodeId: node.id, isCreated: true, ...ownershipOf(view, users[0], name) };
+    const pin = { name, nodeId: node.id, isCreated: true, ...ownershipOf(users[0], name) };
     homes.plan(pin);
     pins.push(pin);
   }

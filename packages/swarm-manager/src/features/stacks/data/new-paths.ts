@@ -1,7 +1,7 @@
 // Finds the host paths that nodes may create. Compose creates the missing source of a bind mount.
 // In a swarm, an empty folder must not hide the files of another node.
 import { type RevisionSpec, type ServiceSpec, type View, volumeNamed } from "@waggle/swarm-state";
-import { followsCompose, understoodVersion } from "@waggle/swarm-state/internal";
+import { followsCompose } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../../planner/placement.ts";
 import { whyUnknown } from "../../../planner/volumes/copies.ts";
 import { creatablePathOf } from "../../../rules/new-paths.ts";
@@ -10,15 +10,12 @@ import { type MeasureContext, isEmpty, measureData } from "../../volumes/measure
 import { STACK_OBJECTS_MAX } from "../limits.ts";
 import { dataLocationsOf } from "./data-locations.ts";
 
-const NEW_PATHS_SINCE = 11;
-
 /** The paths of the host that a revision needs, and at which no node has files. */
 export async function findNewPaths(
   context: MeasureContext,
   view: View,
   content: RevisionSpec,
 ): Promise<string[]> {
-  if (understoodVersion(view) < NEW_PATHS_SINCE) return [];
   const uses = content.services.flatMap(({ spec }) =>
     pathsOf(spec).map((path) => ({ spec, path })),
   );

@@ -21,7 +21,7 @@ export function pinAhead(tx: Transaction, content: RevisionSpec, located: readon
     const pin =
       nodeId === undefined
         ? located.find((each) => each.name === name)
-        : { name, nodeId, isCreated, ...ownershipOf(tx, users[0], name) };
+        : { name, nodeId, isCreated, ...ownershipOf(users[0], name) };
     if (pin === undefined) continue;
     const stored = volumeNamed(tx, name);
     const placed = { ...pin, sinceMs: tx.nowMs };
@@ -38,6 +38,6 @@ function updateOwner(tx: Transaction, { name, isExternal, users: [user] }: DataL
   const stored = volumeNamed(tx, name);
   if (stored === undefined) return;
   const isGivenUp = isExternal && stored.owner === user.service.labels[STACK_LABEL];
-  const owner = isGivenUp ? undefined : (stored.owner ?? ownershipOf(tx, user, name).owner);
+  const owner = isGivenUp ? undefined : (stored.owner ?? ownershipOf(user, name).owner);
   if (owner !== stored.owner) tx.update({ ...stored, owner });
 }

@@ -10,7 +10,6 @@ import type {
   View,
   Volume,
 } from "@waggle/swarm-state";
-import { MOMENTS_SINCE, POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { runsImmediately } from "../../../control/methods/service.ts";
 import { volumesOf } from "../../../planner/volumes/consumers.ts";
 import { deployedServices } from "../../../rules/stack-members.ts";
@@ -37,7 +36,6 @@ export function neededPoint(
   nowMs: number,
 ): DeploymentPoint | undefined {
   const { view, content, isRollback, isForced } = rollout;
-  if (understoodVersion(view) < POINTS_SINCE) return undefined;
   const live = deployedServices(view, rollout.name).map(({ spec }) => spec);
   // The labels of this revision count too, so that `keep` can come with the migration that needs
   // it.
@@ -47,7 +45,7 @@ export function neededPoint(
   // A forced deployment, or the rollback of an unsuccessful one, must not wait for an optional
   // recovery point.
   const isUrgent = isForced || (isRollback && running?.state !== "deployed");
-  if (isUrgent || understoodVersion(view) < MOMENTS_SINCE) return undefined;
+  if (isUrgent) return undefined;
   const optional = pointOf(view, live, nowMs);
   return optional && { ...optional, isOptional: true };
 }

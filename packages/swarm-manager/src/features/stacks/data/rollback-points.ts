@@ -1,6 +1,5 @@
 // Chooses the recovery points that `stack rollback --with-data` restores.
 import type { Deployment, Stack, View } from "@waggle/swarm-state";
-import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { type ControlError, precondition } from "../../../errors.ts";
 import { volumesOf } from "../../../planner/volumes/consumers.ts";
 import { exactTimeText } from "../../../rules/exact-time.ts";
@@ -39,11 +38,6 @@ export async function chooseRollbackData(
 ): Promise<RollbackData | undefined> {
   if (request.withData !== true || target === undefined) return undefined;
   const stack = requireStack(view, request.name);
-  if (understoodVersion(view) < POINTS_SINCE) {
-    throw precondition(
-      "a rollback with data needs Waggle 0.12.0 or later on every manager. Nothing changed.",
-    );
-  }
   const mounted = contentOf(view, target).services.flatMap(({ spec }) =>
     volumesOf(view, { id: view.byName("service", spec.name)?.id ?? "", spec }),
   );

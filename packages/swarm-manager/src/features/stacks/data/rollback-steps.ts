@@ -3,7 +3,7 @@
 // the other.
 import { volumeNamed } from "@waggle/swarm-state";
 import type { DeploymentData, Transaction, View, Volume } from "@waggle/swarm-state";
-import { MOMENTS_SINCE, operationOf, understoodVersion } from "@waggle/swarm-state/internal";
+import { operationOf } from "@waggle/swarm-state/internal";
 import { runsOf } from "../../../rules/revision-runs.ts";
 import { requireStack } from "../../../rules/stack-members.ts";
 import { beginRestore, restorationOf } from "../../volumes/restore/begin.ts";
@@ -29,7 +29,7 @@ export function beginRestoringData(
     moveId,
     points: points.map(({ volume, entry }) => ({ volume, atMs: timeOf(entry) })),
     phase: "staging",
-    replaces: understoodVersion(tx) >= MOMENTS_SINCE ? running?.number : undefined,
+    replaces: running?.number,
   };
 }
 

@@ -111,7 +111,7 @@ function startAgain(tx: Transaction, service: Service, task: Task, newId: () => 
     waits: mayStillRun(tx, task),
     restarts: 0,
     like: isPaused && hasReferences(tx, task.spec) ? task : undefined,
-    restartLoop: restartLoopAfter(tx, task, task.status.appliedAtMs),
+    restartLoop: restartLoopAfter(task, task.status.appliedAtMs),
   });
   tx.create<Task>(draft);
 }

@@ -1,6 +1,5 @@
 import { volumeNamed } from "@waggle/swarm-state";
 import type { Transaction, View, Volume, VolumeStore } from "@waggle/swarm-state";
-import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { precondition } from "../../../errors.ts";
 import { isAvailable } from "../../../planner/task-predicates.ts";
 import { consistencyGroupOf } from "../../../planner/volumes/consumers.ts";
@@ -12,7 +11,6 @@ import { exactTimeText } from "../../../rules/exact-time.ts";
 import { shellQuote } from "../../../rules/format.ts";
 import type { HistoryEntry, VolumeFailoverRequest, VolumeHistory } from "../api.ts";
 import { requireMoveCapacity, requireNotMoving } from "../move/begin.ts";
-import { storableOrigin } from "../origins.ts";
 import { notPinnedError, validateRoom, validateTarget } from "../validate.ts";
 import { beginOperation, cancelCompanions } from "../writes.ts";
 
@@ -83,7 +81,7 @@ export function beginFailover(
       hasPoints,
       allowsDamage: request.allowDamage === true || undefined,
       fencedAtMs,
-      origin: storableOrigin(tx, point?.origin),
+      origin: point?.origin,
     });
   }
 }
@@ -117,7 +115,7 @@ function chooseCopy(
   }
   const chosen = storeId === undefined ? newest : copies.find((each) => each.storeId === storeId);
   const mayMissNewer = storeId === undefined && isIncomplete === true;
-  if (chosen?.storeId === undefined || mayMissNewer || understoodVersion(view) < POINTS_SINCE) {
+  if (chosen?.storeId === undefined || mayMissNewer) {
     if (volume === undefined && warnings.length === 0) throw notPinnedError(name);
     const cause =
       chosen !== undefined && mayMissNewer

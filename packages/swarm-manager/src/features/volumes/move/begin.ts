@@ -4,9 +4,6 @@ import {
   blockOf,
   isVolumeName,
   pathOfPin,
-  STANDBYS_SINCE,
-  understoodVersion,
-  VOLUME_GROUPS_SINCE,
   type VolumeOperation,
 } from "@waggle/swarm-state/internal";
 import { invalid, precondition } from "../../../errors.ts";
@@ -47,9 +44,8 @@ export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: ()
   if (stored !== undefined && operation.type === "move") {
     validateRoom(tx, [stored, ...companions], target);
   }
-  const version = understoodVersion(tx);
-  const isGroup = companions.length > 0 && version >= VOLUME_GROUPS_SINCE;
-  const copiesWhileTasksRun = operation.type === "move" && version >= STANDBYS_SINCE;
+  const isGroup = companions.length > 0;
+  const copiesWhileTasksRun = operation.type === "move";
   const start = {
     id,
     groupId: isGroup ? id : undefined,

@@ -17,7 +17,6 @@ import { requireMoveCapacity, requireNotMoving } from "../move/begin.ts";
 import { asideNameOf } from "../history.ts";
 import { withoutMove } from "../leftovers.ts";
 import { offersPoints } from "../nodes.ts";
-import { storableOrigin } from "../origins.ts";
 import { validateTarget } from "../validate.ts";
 import { beginOperation, cancelCompanions } from "../writes.ts";
 
@@ -145,7 +144,7 @@ export function beginRestore(
     beginOperation(tx, name, start, {
       ...restore,
       type: "restore",
-      origin: storableOrigin(tx, origin),
+      origin,
     });
   }
 }

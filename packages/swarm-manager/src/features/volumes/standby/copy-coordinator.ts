@@ -2,7 +2,7 @@
 // across volumes.
 import { TaskAccessError, volumeNamed } from "@waggle/swarm-state";
 import type { CopyBarrier, SwarmStore, View } from "@waggle/swarm-state";
-import { MOMENTS_SINCE, onAbort, orAborted, understoodVersion } from "@waggle/swarm-state/internal";
+import { onAbort, orAborted } from "@waggle/swarm-state/internal";
 import { getOrInsert } from "../../../internal/maps.ts";
 import { createGroupNamer } from "../../../planner/volumes/consumers.ts";
 import type { WantedPoint } from "../../../rules/deployment-points.ts";
@@ -158,7 +158,6 @@ export function usesBarriers(view: View, point: WantedPoint): boolean {
   }
   const counts = Array.from(groupsByNode.values(), ({ size }) => size);
   return (
-    understoodVersion(view) >= MOMENTS_SINCE &&
     counts.reduce((sum, count) => sum + count, 0) > 1 &&
     Math.max(...counts) <= COORDINATED_COPIES_PER_NODE_MAX &&
     [...groupsByNode.keys()].every((id) => offersCopyBarriers(view.get("node", id)))

@@ -3,18 +3,11 @@ import type {
   RetiredCopyStore,
   StoreTransfer,
   Transaction,
-  View,
   Volume,
   VolumeStandby,
   VolumeStore,
 } from "@waggle/swarm-state";
-import {
-  MOMENTS_SINCE,
-  operationOf,
-  POINTS_SINCE,
-  understoodVersion,
-  volumeId,
-} from "@waggle/swarm-state/internal";
+import { operationOf, volumeId } from "@waggle/swarm-state/internal";
 import { STANDBY_UNWANTED_MS } from "../../../rules/limits.ts";
 import { pointStoresOf, receivesCopies } from "../../../rules/copy-stores.ts";
 import { LEFTOVERS_MAX } from "../limits.ts";
@@ -85,11 +78,7 @@ export function withStandby<T extends Volume>(volume: T, change: VolumeStandby):
  * The earlier stores of the volume, with that of its last copy. That one stays for its points, and
  * at least until `untilMs`.
  */
-export function withCopyAsEarlier(
-  view: View,
-  { standby }: Volume,
-  untilMs = 0,
-): readonly RetiredCopyStore[] {
+export function withCopyAsEarlier({ standby }: Volume, untilMs = 0): readonly RetiredCopyStore[] {
   const { copy, earlier = [] } = standby ?? {};
   if (copy === undefined || copy.isLost === true) return earlier;
   const pointsEndMs = copy.points === undefined ? 0 : copy.atMs + copy.points.keepMs;
@@ -97,20 +86,13 @@ export function withCopyAsEarlier(
     nodeId: copy.nodeId,
     storeId: copy.storeId,
     untilMs: Math.max(untilMs, pointsEndMs),
-    ...lastCopyAt(view, copy),
+    lastAtMs: copy.atMs,
   };
   const isKeptLonger = earlier.some(
     (each) => each.storeId === kept.storeId && each.untilMs >= kept.untilMs,
   );
   if (kept.untilMs === 0 || isKeptLonger) return earlier;
   return [...earlier.filter(({ storeId }) => storeId !== kept.storeId), kept];
-}
-
-function lastCopyAt(
-  view: View,
-  { atMs }: { readonly atMs: number },
-): Pick<RetiredCopyStore, "lastAtMs"> {
-  return understoodVersion(view) < MOMENTS_SINCE ? {} : { lastAtMs: atMs };
 }
 
 /** The volume's standby after the data of its operation have arrived. */
@@ -120,27 +102,26 @@ export function afterArrival(tx: Transaction, volume: MovingVolume): Volume {
   const { copy, earlier = [], obsolete = [] } = volume.standby ?? {};
   // If the user has chosen other data than those of the copy, the copy stays for a change of mind.
   const untilMs = tx.nowMs + STANDBY_UNWANTED_MS;
-  const withOldCopy = withCopyAsEarlier(tx, volume, untilMs);
+  const withOldCopy = withCopyAsEarlier(volume, untilMs);
   const restart = (change: VolumeStandby): Volume =>
     withStandby(volume, { target: undefined, problem: undefined, ...change });
   switch (operation.type) {
     case "no-copy":
     case "import":
-      if (understoodVersion(tx) < POINTS_SINCE) return volume;
       return withStandby(volume, { earlier: withOldCopy });
     case "restore":
       return restart({ copy: undefined, earlier: withOldCopy });
     case "move":
       if (copy?.nodeId !== toNodeId) return restart({});
       // A copy store on the volume's new node cannot serve as its standby copy.
-      return restart({ copy: undefined, earlier: withCopyAsEarlier(tx, volume) });
+      return restart({ copy: undefined, earlier: withCopyAsEarlier(volume) });
     case "failover": {
       const { storeId, hasPoints } = operation;
       const isOther = (store: VolumeStore): boolean => store.storeId !== storeId;
       if (storeId === copy?.storeId) {
         if (copy.nodeId !== toNodeId) return restart({});
         // Without recovery points, the store may share its files with the volume.
-        const kept = copy.points ? withCopyAsEarlier(tx, volume) : earlier.filter(isOther);
+        const kept = copy.points ? withCopyAsEarlier(volume) : earlier.filter(isOther);
         return restart({ copy: undefined, earlier: kept });
       }
       const others = withOldCopy.filter(isOther);
@@ -148,7 +129,7 @@ export function afterArrival(tx: Transaction, volume: MovingVolume): Volume {
       return hasPoints === true
         ? restart({
             copy: undefined,
-            earlier: [...others, { ...used, ...lastCopyAt(tx, operation) }],
+            earlier: [...others, { ...used, lastAtMs: operation.atMs }],
           })
         : restart({ copy: undefined, earlier: others, obsolete: [...obsolete, used] });
     }

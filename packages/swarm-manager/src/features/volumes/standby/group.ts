@@ -1,11 +1,5 @@
 import type { StandbySettings, View, Volume, VolumeUser } from "@waggle/swarm-state";
-import {
-  AUTO_FAILOVER_SINCE,
-  operationOf,
-  pathOfPin,
-  POINTS_SINCE,
-  understoodVersion,
-} from "@waggle/swarm-state/internal";
+import { operationOf, pathOfPin } from "@waggle/swarm-state/internal";
 import { blockedReasonOf } from "../../../planner/volumes/filters.ts";
 import { allConsumersOf, volumesOf } from "../../../planner/volumes/consumers.ts";
 import { wantedPointsFor } from "../../../rules/deployment-points.ts";
@@ -42,12 +36,11 @@ export function readGroup(view: View, volumes: readonly Volume[]): ConsistencyGr
   if (all.length === 0) return { volumes, created, users, settings: undefined, askedBy };
   const keepMs = Math.max(...all.map((each) => each.keepMs ?? 0));
   const maxAgeMs = Math.min(...requests.map(({ failover }) => failover?.maxAgeMs ?? Infinity));
-  const failsOver = maxAgeMs < Infinity && understoodVersion(view) >= AUTO_FAILOVER_SINCE;
   const settings = {
     everyMs: Math.min(...all.map(({ everyMs }) => everyMs)),
     maxPauseMs: Math.min(...all.map(({ maxPauseMs }) => maxPauseMs)),
-    ...(keepMs > 0 && understoodVersion(view) >= POINTS_SINCE && { keepMs }),
-    ...(failsOver && { failover: { maxAgeMs } }),
+    ...(keepMs > 0 && { keepMs }),
+    ...(maxAgeMs < Infinity && { failover: { maxAgeMs } }),
   };
   return { volumes, created, users, settings, askedBy: askedBy ?? users[0]?.service.name };
 }

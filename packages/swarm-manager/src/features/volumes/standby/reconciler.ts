@@ -1,11 +1,6 @@
 import { STANDBY_EVERY_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Change, Node, Service, Stack, View, Volume } from "@waggle/swarm-state";
-import {
-  type QueuePosition,
-  STANDBYS_SINCE,
-  understoodVersion,
-  withScope,
-} from "@waggle/swarm-state/internal";
+import { type QueuePosition, withScope } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
 import { consistencyGroupOf, volumesOf } from "../../../planner/volumes/consumers.ts";
@@ -133,7 +128,7 @@ class StandbyReconciler implements LeaderReconciler {
     // The leader remembers a group only as long as it has runs.
     const retries = this.#retries.get(name) ?? new RetryState();
     this.#retries.delete(name);
-    if (volume === undefined || understoodVersion(view) < STANDBYS_SINCE) return undefined;
+    if (volume === undefined) return undefined;
 
     const volumes = volume.nodeId === "" ? [volume] : consistencyGroupOf(view, volume);
     const [first = volume] = volumes;

@@ -6,7 +6,6 @@ import type {
   Volume,
   VolumeStandby,
 } from "@waggle/swarm-state";
-import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import { STANDBY_UNWANTED_MS } from "../../../rules/limits.ts";
 import type { ArrivedCopy } from "./copy.ts";
@@ -36,19 +35,13 @@ export async function recordSettings(run: StandbyRun): Promise<void> {
     }));
     return;
   }
-  // Managers of earlier releases do not know `standby.earlier`, so the copy is not retired until
-  // all managers are updated.
-  const canEnd = ({ standby }: Volume): boolean =>
-    standby?.copy === undefined || understoodVersion(store.view()) >= POINTS_SINCE;
-  const turnedOff = group.volumes.filter(
-    (volume) => isTurnedOff(store.view(), group, volume) && canEnd(volume),
-  );
+  const turnedOff = group.volumes.filter((volume) => isTurnedOff(store.view(), group, volume));
   const turnedOffIds = new Set(turnedOff.map(({ id }) => id));
   await writeStandbys(run, (volume) =>
     turnedOffIds.has(volume.id)
       ? {
           ...NO_STANDBY,
-          earlier: withCopyAsEarlier(store.view(), volume, clock.now() + STANDBY_UNWANTED_MS),
+          earlier: withCopyAsEarlier(volume, clock.now() + STANDBY_UNWANTED_MS),
         }
       : { settings: undefined, problem: undefined, outage: undefined, requestedAtMs: undefined },
   );
@@ -83,8 +76,7 @@ export async function recordStoreCheck(
   state: "whole" | "damaged" | "lost",
 ): Promise<void> {
   const isLost = state === "lost" || undefined;
-  const isDamaged =
-    (state === "damaged" && understoodVersion(run.store.view()) >= POINTS_SINCE) || undefined;
+  const isDamaged = state === "damaged" || undefined;
   await writeStandbys(run, ({ standby }) => {
     if (standby?.copy?.storeId === storeId) return { copy: { ...standby.copy, isLost, isDamaged } };
     return isLost ? { earlier: standby?.earlier?.filter((each) => each.storeId !== storeId) } : {};
@@ -129,9 +121,7 @@ export async function recordCopy(
     if (copied === undefined) return { problem: undefined, requestedAtMs };
     const source = { sinceMs, identity: copied.identity };
     const earlier =
-      standby?.copy?.storeId === storeId
-        ? standby.earlier
-        : withCopyAsEarlier(run.store.view(), volume);
+      standby?.copy?.storeId === storeId ? standby.earlier : withCopyAsEarlier(volume);
     return { problem: undefined, requestedAtMs, copy: { ...copy, source }, earlier };
   });
 }

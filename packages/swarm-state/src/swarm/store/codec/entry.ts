@@ -11,17 +11,10 @@ import { isCompact, type LoggedChange } from "./logged-change.ts";
 
 /**
  * First byte of an entry: its format. Format 2 has compact changes, which omit data that every
- * manager already stores; see {@link LoggedChange}. Earlier releases reject it, so it is written
- * only when all managers understand it.
+ * manager already stores; see {@link LoggedChange}.
  */
 const WHOLE_OBJECTS = 1;
 const COMPACT = 2;
-
-/**
- * The first state version that allows an entry with only a user action. Earlier releases ignore an
- * entry's user, but reject an entry without changes.
- */
-export const ACTIONS_SINCE = 9;
 
 /** Schema of {@link UserAction}. */
 export const actionSchema: Schema<UserAction> = record<UserAction>({
@@ -39,7 +32,7 @@ export type Attribution = Pick<ChangeEvent, "user" | "action">;
 export interface LogEntry extends Attribution {
   readonly token: number;
   readonly after: number;
-  /** See `ChangeEvent.timeUs`. Earlier releases ignore it and write none. */
+  /** See `ChangeEvent.timeUs`. Absent in data from before 0.1.0. */
   readonly timeUs?: number | undefined;
   readonly changes: readonly LoggedChange[];
 }
@@ -130,8 +123,8 @@ function isTexts(value: unknown): value is readonly string[] {
 }
 
 /**
- * The time of an entry's last change, always after `beforeUs`. Entries of earlier releases have no
- * time, so it is estimated from their token.
+ * The time of an entry's last change, always after `beforeUs`. For an entry without a time, it is
+ * estimated from the token.
  */
 export function timeOf(entry: LogEntry, beforeUs: number): number {
   return Math.max(entry.timeUs ?? entry.token * 1_000, beforeUs + eventCount(entry));

@@ -5,9 +5,6 @@ import { annotationsOf } from "../../objects/task.ts";
 import type { Change } from "../store.ts";
 import type { SwarmTables } from "../tables/tables.ts";
 
-/** The first state version whose managers understand all of {@link LoggedChange}. */
-export const COMPACT_SINCE = 3;
-
 type Values = Readonly<Record<string, unknown>>;
 
 /**
@@ -18,8 +15,7 @@ type Values = Readonly<Record<string, unknown>>;
  * - A task with `sharesSpec` has the task spec that its service had before the entry. If it has no
  *   field `service`, the same applies to the name and labels.
  *
- * Managers with an earlier state version than {@link COMPACT_SINCE} understand only whole objects:
- * `create` without `sharesSpec`, and `update`.
+ * An `update` has the whole object. Logs from before state version 3 have one for each change.
  */
 export type LoggedChange =
   | { readonly type: "create"; readonly object: Values; readonly sharesSpec?: boolean }
@@ -33,15 +29,13 @@ export type LoggedChange =
     }
   | { readonly type: "delete"; readonly kind: ObjectKind; readonly id: string };
 
-/**
- * Whether managers with an earlier state version than {@link COMPACT_SINCE} cannot read the change.
- */
+/** Whether the change omits data, which needs format 2 of an entry. */
 export function isCompact(change: LoggedChange): boolean {
   return change.type === "change" || (change.type === "create" && change.sharesSpec === true);
 }
 
-/** Describes a change for managers that understand only whole objects. */
-export function wholeChange({ type, object }: Change): LoggedChange {
+/** Describes a change without reference to the state. */
+function wholeChange({ type, object }: Change): LoggedChange {
   if (type === "delete") return { type, kind: object.kind, id: object.id };
   return { type, object: withoutVersion(fieldsOf(object)) };
 }

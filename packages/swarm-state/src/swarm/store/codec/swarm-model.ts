@@ -11,8 +11,8 @@ export interface SwarmPosition {
   /** Token of the last entry that took effect; see `entry.ts`. */
   readonly lineage: number;
   /**
-   * Time of that entry's last change; see `ChangeEvent.timeUs`. Earlier releases ignore it and
-   * write none.
+   * Time of that entry's last change; see `ChangeEvent.timeUs`. Absent in snapshots from before
+   * 0.1.0.
    */
   readonly timeUs: number;
 }
