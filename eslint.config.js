@@ -2,6 +2,7 @@ import node from "eslint-plugin-n";
 import { defineConfig, globalIgnores } from "eslint/config";
 import tseslint from "typescript-eslint";
 import { catchRule } from "./scripts/catch-rule.ts";
+import { fileHandleRule } from "./scripts/file-handle-rule.ts";
 import {
   allowedImports,
   coreFolders,
@@ -215,6 +216,7 @@ export default defineConfig(
           layers: layerRule,
           codes: messageRule,
           catches: catchRule,
+          "file-handles": fileHandleRule,
           "volume-fields": volumeFieldRule,
         },
       },
@@ -232,6 +234,10 @@ export default defineConfig(
     files: ["{packages,apps}/*/src/**/*.{ts,tsx}"],
     ignores: ["packages/swarm-state/src/swarm/objects/volume{,-block,-operation}.ts"],
     rules: { "waggle/volume-fields": "error" },
+  },
+  {
+    files: ["{packages,apps}/*/src/**/*.ts", "{scripts,lab}/**/*.ts"],
+    rules: { "waggle/file-handles": "error" },
   },
   {
     // This code changes users' data, so it must not take an error of the disk for a missing file.

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { rmSync } from "node:fs";
+import { existsSync, globSync, readlinkSync, realpathSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import type { RelayChange, RelayOptions } from "../src/index.ts";
@@ -231,4 +231,16 @@ test("ids can have any characters", async () => {
   const id = "a\n\r\u2028\u2029b";
   await relay.apply({ listeners: { put: [{ ...WEB, id }] } });
   expect(relay.portOf(id)).toBeGreaterThan(0);
+});
+
+test("a command that cannot be started leaves the log closed", async () => {
+  const directory = realpathSync(temporaryDirectory());
+  // With a null byte, `spawn` throws instead of emitting an error.
+  const relay = await openRelay({ directory, command: ["relay\0"] });
+  await expect(relay.apply({ listeners: { put: [WEB] } })).rejects.toThrow();
+  const openFiles = () =>
+    globSync("/proc/self/fd/*")
+      .filter((link) => existsSync(link))
+      .map((link) => readlinkSync(link));
+  await expect.poll(openFiles).not.toContainEqual(expect.stringContaining(directory));
 });

@@ -135,10 +135,10 @@ export interface Controller {
   logs(options: LogOptions): AsyncIterable<LogLine>;
   /**
    * Opens the files with the same output, oldest first, in the format of Docker's `json-file` or of
-   * the executor for processes. The caller closes them. Optional: without files, the agent searches
-   * and keeps the output through `logs`.
+   * the executor for processes. Optional: without files, the agent searches and keeps the output
+   * through `logs`.
    */
-  logFiles?(options: StepOptions): Promise<readonly FileHandle[] | undefined>;
+  logFiles?(options: StepOptions): Promise<OpenLogFiles | undefined>;
   /** The part of the output that the next `reset` of the executor deletes. Optional. */
   previousLogs?(options: LogOptions): AsyncIterable<LogLine>;
   /**
@@ -272,3 +272,6 @@ export interface Executor {
   /** Called when the agent stops. Must not stop tasks. */
   close?(): Promise<void>;
 }
+
+/** The open files of a log, oldest first. Disposing the list closes them. */
+export type OpenLogFiles = readonly FileHandle[] & AsyncDisposable;

@@ -31,6 +31,7 @@ export type {
   FileContents,
   LogLine,
   LogOptions,
+  OpenLogFiles,
   RunningContainer,
   StepOptions,
   TaskContext,

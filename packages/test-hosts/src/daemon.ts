@@ -38,12 +38,11 @@ export class Daemon {
    * @throws with the end of its log if it exits first or times out.
    */
   static async start({ what, argv, logFile, timeoutMs, isReady }: DaemonOptions): Promise<Daemon> {
-    const log = await open(logFile, "a");
+    await using log = await open(logFile, "a");
     const [file, ...args] = argv;
     const daemon = new Daemon(
       spawn(file, args, { detached: true, stdio: ["ignore", log.fd, log.fd] }),
     );
-    await log.close();
     try {
       await poll(`${what} to be ready`, timeoutMs, async () => {
         if (!daemon.#isRunning) throw new Error(`${what} ended at its start`);

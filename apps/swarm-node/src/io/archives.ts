@@ -1,5 +1,6 @@
-import { existsSync } from "node:fs";
-import { open, writeFile } from "node:fs/promises";
+import { once } from "node:events";
+import { createReadStream, existsSync } from "node:fs";
+import { stat, writeFile } from "node:fs/promises";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { writeFileAtomically } from "@waggle/client/internal";
@@ -32,10 +33,11 @@ export async function openArchive(file = "-"): Promise<Readable> {
     }
     return process.stdin;
   }
-  const handle = await open(file).catch((cause: unknown) => {
+  const stream = createReadStream(file);
+  const [stats] = await Promise.all([stat(file), once(stream, "ready")]).catch((cause: unknown) => {
     throw refusal(`cannot read ${file} (${codeOf(cause)}). Nothing changed.`);
   });
-  if (!(await handle.stat()).isDirectory()) return handle.createReadStream();
-  await handle.close();
+  if (!stats.isDirectory()) return stream;
+  stream.destroy();
   throw refusal(`${file} is a folder. Pack it with \`tar -C FOLDER -cf FILE .\`. Nothing changed.`);
 }

@@ -45,12 +45,12 @@ export class DetachedNode {
   /** Resolves when the node serves its socket. */
   async start([file, ...args]: readonly [string, ...string[]], socket: string): Promise<void> {
     await mkdir(dirname(this.logFile), { recursive: true, mode: 0o700 });
-    const log = await open(this.logFile, "a", 0o600);
+    await using log = await open(this.logFile, "a", 0o600);
     const { size: start } = await log.stat();
     const child = spawn(file, args, { detached: true, stdio: ["ignore", log.fd, log.fd] });
     child.unref();
     try {
-      await once(child, "spawn").finally(() => log.close());
+      await once(child, "spawn");
       await writeFile(this.#pidFile, String(child.pid));
     } catch (cause) {
       // Kill the child, because no later run would find it.

@@ -16,8 +16,10 @@ export async function writeFileAtomically(
   const partial = `${file}.${process.pid}.partial`;
   try {
     await write(partial);
-    const handle = await open(partial, "r");
-    await handle.sync().finally(() => handle.close());
+    {
+      await using handle = await open(partial, "r");
+      await handle.sync();
+    }
     await rename(partial, file);
   } catch (cause) {
     // `rm` fails in a folder that may not be read, and would hide the first error.

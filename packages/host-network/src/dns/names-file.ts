@@ -47,14 +47,10 @@ export async function appendNames(
     services: changesOf(ids.services, services, (each) => each),
   };
   const text = Buffer.from(`\n,${JSON.stringify(change)}${END}`);
-  const handle = await open(file, "r+");
-  try {
-    const { size } = await handle.stat();
-    const { bytesWritten } = await handle.write(text, 0, text.length, size - END.length);
-    if (bytesWritten < text.length) throw new Error(`${file} could be written only in part`);
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(file, "r+");
+  const { size } = await handle.stat();
+  const { bytesWritten } = await handle.write(text, 0, text.length, size - END.length);
+  if (bytesWritten < text.length) throw new Error(`${file} could be written only in part`);
 }
 
 export async function readNames(file: string): Promise<NameSettings & NetworkState> {

@@ -21,16 +21,12 @@ export async function writePrivate(
   content: string | AsyncIterable<Uint8Array>,
   name = path,
 ): Promise<void> {
-  const handle = await open(path, "wx", 0o600).catch((cause: unknown) => {
+  await using handle = await open(path, "wx", 0o600).catch((cause: unknown) => {
     const message = `cannot create ${name} (${codeOf(cause)}). No backup was written. Choose a folder that exists and that you may write to.`;
     throw new NodeError("invalid-argument", message, { cause });
   });
-  try {
-    await writeFile(handle, content);
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await writeFile(handle, content);
+  await handle.sync();
 }
 
 /** Reads a whole backup, and checks its checksum. @throws NodeError */

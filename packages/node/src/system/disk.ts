@@ -9,23 +9,19 @@ export const systemDisk: Disk = {
   },
   replace: async (path, text) => {
     const temporary = `${path}.new`;
-    const file = await open(temporary, "w", 0o600);
-    try {
-      // An existing file keeps its old mode.
-      await file.chmod(0o600);
-      await file.writeFile(text);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
+    await using file = await open(temporary, "w", 0o600);
+    // An existing file keeps its old mode.
+    await file.chmod(0o600);
+    await file.writeFile(text);
+    await file.sync();
     await rename(temporary, path);
     await systemDisk.sync(dirname(path));
   },
   remove: (path) => rm(path, { recursive: true, force: true }),
   list: (folder) => readdir(folder),
   sync: async (folder) => {
-    const handle = await open(folder, "r");
-    await handle.sync().finally(() => handle.close());
+    await using handle = await open(folder, "r");
+    await handle.sync();
   },
   freeBytes: async (folder) => (await measure(folder)).freeBytes,
   totalBytes: async (folder) => (await measure(folder)).totalBytes,

@@ -47,18 +47,16 @@ export class AddressFile {
     if (this.#saved === undefined || text === this.#saved) return;
     const directory = dirname(this.#path);
     await mkdir(directory, { recursive: true });
-    const file = await open(`${this.#path}.new`, "w");
-    try {
+    {
+      await using file = await open(`${this.#path}.new`, "w");
       await file.writeFile(text);
       await file.sync();
-    } finally {
-      await file.close();
     }
     await rename(`${this.#path}.new`, this.#path);
     // Windows cannot sync a directory.
     if (process.platform !== "win32") {
-      const parent = await open(directory);
-      await parent.sync().finally(() => parent.close());
+      await using parent = await open(directory);
+      await parent.sync();
     }
     this.#saved = text;
   }

@@ -287,7 +287,7 @@ async function startRelay(settings: RelaySettings): Promise<ControlConnection> {
   // Every user who can reach the socket can redirect traffic.
   await mkdir(directory, { recursive: true });
   await chmod(directory, 0o700);
-  const log = await open(logFileOf(directory), "a", 0o600);
+  await using log = await open(logFileOf(directory), "a", 0o600);
   const child = spawn(command[0], command.slice(1), {
     cwd: directory,
     detached: true,
@@ -301,7 +301,6 @@ async function startRelay(settings: RelaySettings): Promise<ControlConnection> {
     child.once("exit", (code, signal) => resolve(`it ended with ${signal ?? `code ${code ?? 0}`}`));
     child.once("spawn", () => child.send({ role: "primary", settings }));
   });
-  await log.close();
   const failure = await started;
   clearTimeout(timer);
   if (child.connected) child.disconnect();

@@ -20,12 +20,8 @@ export async function* copyLog(
   log: ReadableLog,
   options: CopyOptions,
 ): AsyncGenerator<Uint8Array | string> {
-  const files = await log.logFiles?.(options);
-  try {
-    yield* files === undefined ? copyLines(log, options) : copyFiles(files, options);
-  } finally {
-    await Promise.all((files ?? []).map((file) => file.close()));
-  }
+  await using files = await log.logFiles?.(options);
+  yield* files === undefined ? copyLines(log, options) : copyFiles(files, options);
 }
 
 /**

@@ -46,18 +46,14 @@ export async function readRetainedLog(
   folder: string,
   name: string,
 ): Promise<RetainedLog | undefined> {
-  const file = await open(join(folder, name));
-  try {
-    const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(KEPT_HEADER_BYTES_MAX) });
-    const headerBytes = buffer.indexOf(NEWLINE) + 1;
-    const header = parseHeader(buffer.toString("utf8", 0, headerBytes));
-    const { size: bytes } = await file.stat();
-    const isCached = bytesRead === bytes && bytes - headerBytes <= KEPT_CACHED_BYTES_MAX;
-    const cachedRecords = isCached ? buffer.toString("latin1", headerBytes, bytes) : undefined;
-    return header && { ...header, name, headerBytes, bytes, cachedRecords };
-  } finally {
-    await file.close();
-  }
+  await using file = await open(join(folder, name));
+  const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(KEPT_HEADER_BYTES_MAX) });
+  const headerBytes = buffer.indexOf(NEWLINE) + 1;
+  const header = parseHeader(buffer.toString("utf8", 0, headerBytes));
+  const { size: bytes } = await file.stat();
+  const isCached = bytesRead === bytes && bytes - headerBytes <= KEPT_CACHED_BYTES_MAX;
+  const cachedRecords = isCached ? buffer.toString("latin1", headerBytes, bytes) : undefined;
+  return header && { ...header, name, headerBytes, bytes, cachedRecords };
 }
 
 function parseHeader(json: string): RetainedLogHeader | undefined {

@@ -21,8 +21,7 @@ export function createMatcher(filter: LineFilter): (line: LogLine) => boolean {
 }
 
 /**
- * Yields the matching lines of the files of one log, and closes the files. Each read yields, also
- * without a match.
+ * Yields the matching lines of the files of one log. Each read yields, also without a match.
  * @param start - Bytes to skip in each file.
  */
 export async function* scanFiles(
@@ -31,12 +30,8 @@ export async function* scanFiles(
   start = 0,
 ): AsyncGenerator<readonly LogLine[]> {
   const scanner = new Scanner(filter);
-  try {
-    for (const file of files) yield* scanFile(file, scanner, start);
-    yield scanner.rest();
-  } finally {
-    await Promise.all(files.map((file) => file.close()));
-  }
+  for (const file of files) yield* scanFile(file, scanner, start);
+  yield scanner.rest();
 }
 
 /**

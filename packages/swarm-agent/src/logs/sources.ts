@@ -45,8 +45,8 @@ export function retainedSource(store: RetainedLogStore, log: RetainedLog): LogSo
         if (lines !== undefined && lines.length > 0) yield lines;
         return;
       }
-      const file = await store.open(log);
-      if (file !== undefined) yield* scanFiles([file], filter, offset);
+      await using files = await store.open(log).catch(ignoreMissing);
+      if (files !== undefined) yield* scanFiles(files, filter, offset);
     },
   };
 }
@@ -100,7 +100,7 @@ export async function* withRetainedFallback<T>(
 
 async function* readHeld(held: HeldTask, filter: LineFilter, signal: AbortSignal) {
   const log = await held.controller();
-  const files = await log.logFiles?.({ signal });
+  await using files = await log.logFiles?.({ signal });
   if (files !== undefined) {
     if (files.length > 0) yield* scanFiles(files, filter);
     return;

@@ -10,8 +10,10 @@ import {
 } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import { AgentError } from "../errors.ts";
+import type { OpenLogFiles } from "../executor.ts";
 import { readDiskSpace } from "../system/disk-space.ts";
 import { ignoreMissing, syncEntries } from "../system/files.ts";
+import { moveFilesTo } from "../system/open-files.ts";
 import {
   budgetOf,
   bytesOf,
@@ -67,9 +69,10 @@ export class RetainedLogStore {
     return join(this.#folder, name);
   }
 
-  /** `undefined` if the log was deleted meanwhile. */
-  open(log: RetainedLog): Promise<FileHandle | undefined> {
-    return open(this.pathOf(log)).catch(ignoreMissing);
+  /** Rejects with `ENOENT` if the log was deleted meanwhile. */
+  async open(log: RetainedLog): Promise<OpenLogFiles> {
+    await using opened = new AsyncDisposableStack();
+    return moveFilesTo([opened.use(await open(this.pathOf(log)))], opened);
   }
 
   /** Stores a log durably, unless it is empty or is there already. */
@@ -153,20 +156,17 @@ function headerOf(task: Task, logs: readonly RetainedLog[], keptAtMs: number): R
 
 /** Resolves to whether there were records. */
 async function writeLog(path: string, header: RetainedLogHeader, records: ReturnType<Content>) {
+  await using opened = new AsyncDisposableStack();
   let file: FileHandle | undefined;
-  try {
-    for await (const data of records) {
-      if (file === undefined) {
-        file = await open(path, "w", 0o600);
-        await file.writeFile(`${JSON.stringify(header)}\n`);
-      }
-      await file.writeFile(data);
+  for await (const data of records) {
+    if (file === undefined) {
+      file = opened.use(await open(path, "w", 0o600));
+      await file.writeFile(`${JSON.stringify(header)}\n`);
     }
-    await file?.sync();
-    return file !== undefined;
-  } finally {
-    await file?.close();
+    await file.writeFile(data);
   }
+  await file?.sync();
+  return file !== undefined;
 }
 
 async function readDiskBytes(folder: string): Promise<DiskBytes> {

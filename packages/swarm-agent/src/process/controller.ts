@@ -1,4 +1,3 @@
-import type { FileHandle } from "node:fs/promises";
 import { constants } from "node:os";
 import type { ContainerStatus, PortConfig, Task, TaskAccess } from "@waggle/swarm-state";
 import { followsCompose, orAborted } from "@waggle/swarm-state/internal";
@@ -17,10 +16,12 @@ import type {
   Controller,
   LogLine,
   LogOptions,
+  OpenLogFiles,
   StepOptions,
   TaskExit,
   UsageReading,
 } from "../executor.ts";
+import { moveFilesTo } from "../system/open-files.ts";
 import { GRACE_PERIOD_MS_MAX, KILL_TIMEOUT_MS } from "../limits.ts";
 import type { PortSource } from "../ports/task-port.ts";
 import { killExecs } from "./access/exec-records.ts";
@@ -223,11 +224,13 @@ class ProcessController implements Controller {
     return readLog({ collector: this.#collector, options, ended });
   }
 
-  async logFiles(): Promise<readonly FileHandle[]> {
+  async logFiles(): Promise<OpenLogFiles> {
     // On a full disk, the lines that were collected before can still be read.
     await this.#collector.collect().catch(() => undefined);
-    const { previous, current } = await this.#collector.openFiles();
-    return [previous, current].filter((file) => file !== undefined);
+    await using opened = new AsyncDisposableStack();
+    const { previous, current } = opened.use(await this.#collector.openFiles());
+    const files = [previous, current].filter((file) => file !== undefined);
+    return moveFilesTo(files, opened);
   }
 
   async access({ signal }: StepOptions): Promise<TaskAccess> {

@@ -60,8 +60,8 @@ export async function launch(
       throw startFailed(textOf(error), error);
     });
   }
-  const stdout = await open(spec.keepsOutput ? files.stdout : devNull, "a");
-  const stderr = await open(spec.keepsOutput ? files.stderr : devNull, "a");
+  await using stdout = await open(spec.keepsOutput ? files.stdout : devNull, "a");
+  await using stderr = await open(spec.keepsOutput ? files.stderr : devNull, "a");
   try {
     await launchSlicer.pause();
     const child = spawn("/bin/sh", args, {
@@ -75,9 +75,6 @@ export async function launch(
     child.unref();
   } catch (error) {
     throw startFailed(textOf(error), error);
-  } finally {
-    await stdout.close();
-    await stderr.close();
   }
 }
 

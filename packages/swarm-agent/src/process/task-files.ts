@@ -104,7 +104,7 @@ export function createTaskFiles(directory: string, table: ProcessTable): TaskFil
         await mkdir(at(name), { recursive: true, mode: 0o700 });
       }
       for (const name of ["stdout", "stderr"]) {
-        await (await open(at(`output/${name}`), "a", 0o600)).close();
+        await writeFile(at(`output/${name}`), "", { flag: "a", mode: 0o600 });
       }
     },
     launchedInBoot: async () => (launchedIn ??= await readLines(at("launch"))),
@@ -150,13 +150,9 @@ async function removeRunFiles(directory: string): Promise<void> {
  * Reads a small file without its last line feed. `undefined` if it does not exist or is incomplete.
  */
 async function readLines(path: string): Promise<string | undefined> {
-  const file = await open(path, "r").catch(ignoreMissing);
+  await using file = await open(path, "r").catch(ignoreMissing);
   if (file === undefined) return undefined;
-  try {
-    const { bytesRead, buffer } = await file.read({ buffer: Buffer.alloc(SMALL_FILE_BYTES_MAX) });
-    const text = buffer.toString("utf8", 0, bytesRead);
-    return text.endsWith("\n") ? text.slice(0, -1) : undefined;
-  } finally {
-    await file.close();
-  }
+  const { bytesRead, buffer } = await file.read({ buffer: Buffer.alloc(SMALL_FILE_BYTES_MAX) });
+  const text = buffer.toString("utf8", 0, bytesRead);
+  return text.endsWith("\n") ? text.slice(0, -1) : undefined;
 }

@@ -1,5 +1,5 @@
 import { lstatSync, readFileSync } from "node:fs";
-import { access, lstat, open, opendir, readFile, rename } from "node:fs/promises";
+import { access, lstat, open, opendir, readFile, rename, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { systemCodeOf } from "../errors.ts";
 
@@ -49,21 +49,15 @@ export function isAccessible(path: string, mode?: number): Promise<boolean> {
  */
 export async function writeFileAtomically(path: string, content: string): Promise<void> {
   const beside = `${path}.new`;
-  const file = await open(beside, "w", 0o600);
-  try {
-    await file.writeFile(content);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+  await writeFile(beside, content, { mode: 0o600, flush: true });
   await rename(beside, path);
   await syncEntries(dirname(path));
 }
 
 /** Syncs a folder, making its entries durable. */
 export async function syncEntries(folder: string): Promise<void> {
-  const handle = await open(folder, "r");
-  await handle.sync().finally(() => handle.close());
+  await using handle = await open(folder, "r");
+  await handle.sync();
 }
 
 /** The text of a file. Empty if the file does not exist. Rejects after any other error. */
@@ -102,8 +96,9 @@ const ignoreHidden = ignoreCodes("ENOENT", "ESRCH", "EACCES", "EPERM", "ENODEV",
  */
 export async function isEmptyFolder(path: string): Promise<boolean | "missing" | undefined> {
   try {
+    await using folder = await opendir(path);
     // A new file system has this folder.
-    for await (const { name } of await opendir(path)) if (name !== "lost+found") return false;
+    for await (const { name } of folder) if (name !== "lost+found") return false;
     return true;
   } catch (error) {
     const code = systemCodeOf(error);

@@ -12,6 +12,7 @@ import { KEEP_MS_MAX, KEPT_LOG_MS, SEARCH_STEP_MS_MAX } from "../../src/logs/lim
 import { encodeRecord } from "../../src/logs/records.ts";
 import type { HeldTask } from "../../src/logs/sources.ts";
 import { RetainedLogStore } from "../../src/logs/store.ts";
+import { moveFilesTo } from "../../src/system/open-files.ts";
 import { createManualClock } from "../support/clock.ts";
 import { collectAll, testFolder } from "../support/folder.ts";
 import { never } from "../support/processes.ts";
@@ -95,7 +96,11 @@ test.each(["files", "lines"])(
     const lines = Array.from({ length: 6_000 }, (_, at) => lineOf(`${at}`, at));
     const path = join(await testFolder(), "log");
     await writeFile(path, lines.map(encodeRecord).join(""));
-    const logFiles = async () => (kind === "files" ? [await open(path)] : undefined);
+    const logFiles = async () => {
+      if (kind !== "files") return undefined;
+      await using opened = new AsyncDisposableStack();
+      return moveFilesTo([opened.use(await open(path))], opened);
+    };
     await keeper.beforeRemoval(failed("web", 1, { ...logOf(lines), logFiles }));
     expect((await find()).join()).toMatch(/^0,1,[\d,]+\[waggle: [^,]+,[\d,]+,5999$/);
     expect((await store.list())[0]!.bytes).toBeLessThan(201_000);

@@ -13,9 +13,10 @@ function docker(log: string, stream = "stdout"): string {
 
 async function find(text: string, ...contents: string[]): Promise<string[]> {
   const folder = await testFolder();
+  await using opened = new AsyncDisposableStack();
   const files = contents.map(async (content, at) => {
     await writeFile(join(folder, `${at}`), content);
-    return open(join(folder, `${at}`));
+    return opened.use(await open(join(folder, `${at}`)));
   });
   const batches = await collectAll(scanFiles(await Promise.all(files), { text }));
   return batches.flat().map((line) => Buffer.from(line.text).toString());

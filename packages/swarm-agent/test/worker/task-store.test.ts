@@ -1,10 +1,9 @@
 import { expect, test } from "vitest";
-import { existsSync, readdirSync, readlinkSync } from "node:fs";
 import { mkdir, readdir, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { openTaskStore } from "../../src/worker/task-store.ts";
-import { testFolder } from "../support/folder.ts";
+import { openFilesIn, testFolder } from "../support/folder.ts";
 import { id, testTask } from "../support/tasks.ts";
 
 test("loads the stored assignment, and the task's own status if there is one", async () => {
@@ -81,21 +80,6 @@ test("thousands of records do not open thousands of files", async () => {
   expect(most).toBeLessThanOrEqual(32);
   expect((await store.load()).tasks).toHaveLength(400);
 });
-
-/**
- * How many files of the folder this process has open, where the system tells. Synchronous, because
- * a write that closes one file and opens another meanwhile would count twice.
- */
-function openFilesIn(folder: string): number {
-  if (!existsSync("/proc/self/fd")) return 0;
-  return readdirSync("/proc/self/fd").filter((name) => {
-    try {
-      return readlinkSync(`/proc/self/fd/${name}`).startsWith(folder);
-    } catch {
-      return false;
-    }
-  }).length;
-}
 
 test("no partly written file remains", async () => {
   const folder = await testFolder();

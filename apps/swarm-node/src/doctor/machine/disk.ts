@@ -42,7 +42,7 @@ export async function checkDisk(dataDirectory: string, isWorker: boolean): Promi
 /** Overwrites a block and syncs it, as the Raft log does. Returns the durations in milliseconds. */
 async function measureSyncs(directory: string): Promise<number[]> {
   const path = join(directory, `.doctor-${process.pid}`);
-  const file = await open(path, "wx", 0o600);
+  await using file = await open(path, "wx", 0o600);
   try {
     await file.writeFile(Buffer.alloc(BLOCK_BYTES * limits.DOCTOR_SYNCS_MAX));
     await file.sync();
@@ -57,7 +57,6 @@ async function measureSyncs(directory: string): Promise<number[]> {
     } while (durations.length < limits.DOCTOR_SYNCS_MAX && performance.now() < endMs);
     return durations;
   } finally {
-    await file.close();
     await rm(path, { force: true });
   }
 }

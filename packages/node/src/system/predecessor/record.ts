@@ -32,14 +32,10 @@ function pathOf(dataDirectory: string): string {
 export async function readTenants(dataDirectory: string): Promise<readonly DataDirectoryOwner[]> {
   try {
     const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
-    const file = await open(pathOf(dataDirectory), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
-    try {
-      if ((await file.stat()).uid !== process.getuid?.()) return [];
-      const { directory, tenants } = recordSchema.parse(JSON.parse(await file.readFile("utf8")));
-      return directory === resolve(dataDirectory) ? tenants : [];
-    } finally {
-      await file.close();
-    }
+    await using file = await open(pathOf(dataDirectory), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
+    if ((await file.stat()).uid !== process.getuid?.()) return [];
+    const { directory, tenants } = recordSchema.parse(JSON.parse(await file.readFile("utf8")));
+    return directory === resolve(dataDirectory) ? tenants : [];
   } catch {
     return [];
   }

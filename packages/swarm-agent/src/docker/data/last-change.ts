@@ -23,7 +23,8 @@ export async function findLastChange(
   };
   const read = async (path: string): Promise<void> => {
     await recordMtime(path);
-    for await (const entry of await opendir(path)) {
+    await using entries = await opendir(path);
+    for await (const entry of entries) {
       if (isLate()) throw new Error("the search takes too long");
       const child = join(path, entry.name);
       if (entry.isDirectory()) unread.push(child);

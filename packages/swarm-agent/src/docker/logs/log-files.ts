@@ -1,6 +1,7 @@
 import { type FileHandle, open } from "node:fs/promises";
-import type { StepOptions } from "../../executor.ts";
+import type { OpenLogFiles, StepOptions } from "../../executor.ts";
 import { ignoreMissing } from "../../system/files.ts";
+import { moveFilesTo } from "../../system/open-files.ts";
 import type { EngineClient } from "../engine/client.ts";
 import type { Container } from "../engine/container.ts";
 import { inspectContainer } from "../engine/containers.ts";
@@ -14,10 +15,11 @@ export async function openLogFiles(
   engine: EngineClient,
   names: readonly string[],
   { signal }: StepOptions,
-): Promise<FileHandle[] | undefined> {
+): Promise<OpenLogFiles | undefined> {
   const found = await Promise.all(names.map((name) => inspectContainer(engine, name, { signal })));
   const containers = found.filter((each) => each !== undefined);
   if (!containers.every(hasPlainFiles)) return undefined;
+  await using opened = new AsyncDisposableStack();
   const files = new Map<bigint, FileHandle>();
   try {
     for (const { logFiles } of containers.toReversed()) {
@@ -25,18 +27,16 @@ export async function openLogFiles(
       // opened twice.
       for (let number = 0; number < logFiles.count; number++) {
         const { path } = logFiles;
-        const file = await (number === 0
-          ? open(path)
-          : open(`${path}.${number}`).catch(ignoreMissing));
+        const file = opened.use(
+          await (number === 0 ? open(path) : open(`${path}.${number}`).catch(ignoreMissing)),
+        );
         if (file === undefined) continue;
         const { ino } = await file.stat({ bigint: true });
-        if (files.has(ino)) await file.close();
-        else files.set(ino, file);
+        if (!files.has(ino)) files.set(ino, file);
       }
     }
-    return [...files.values()].reverse();
+    return moveFilesTo([...files.values()].reverse(), opened);
   } catch {
-    await Promise.all([...files.values()].map((file) => file.close()));
     return undefined;
   }
 }

@@ -26,23 +26,21 @@ export async function openSubpath(
   const wanted = join(root, subpath);
   const names = relative(root, await realpath(wanted).catch(() => wanted)).split("/");
   if (names[0] === "..") throw new Error("leads out of the volume");
-  let handle = await open(root, O_PATH);
+  await using opened = new AsyncDisposableStack();
+  let handle = opened.use(await open(root, O_PATH));
   try {
     for (const name of names.filter((each) => each !== "")) {
-      const parent = handle;
-      const path = `${pathOfHandle(parent)}/${name}`;
+      const path = `${pathOfHandle(handle)}/${name}`;
       const isNew = creates && (await mkdir(path).then(() => true, ignoreCodes("EEXIST")));
-      handle = await open(path, O_PATH | constants.O_NOFOLLOW);
-      await parent.close();
+      handle = opened.use(await open(path, O_PATH | constants.O_NOFOLLOW));
       const stats = await handle.stat();
       if (!stats.isDirectory() && !stats.isFile()) throw new Error("is no file or folder");
       // Use the mode that the Engine gives a missing bind source, regardless of this process's
       // umask.
       if (isNew === true && stats.isDirectory()) await chmod(pathOfHandle(handle), 0o755);
     }
-    return handle;
+    return await open(pathOfHandle(handle), O_PATH);
   } catch (cause) {
-    await handle.close();
     const code = systemCodeOf(cause);
     if (code === undefined) throw cause;
     throw new Error(code === "ENOENT" ? "does not exist" : `cannot be opened (${code})`, { cause });

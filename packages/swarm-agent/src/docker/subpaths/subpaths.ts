@@ -46,20 +46,16 @@ export async function provideSubpaths(
   let folder: string | undefined;
   for (const [index, mount] of container.mounts.entries()) {
     const isNeeded = hasSubpath(mount) && (!isNative || creates(mount));
-    const handle = isNeeded ? await open(engine, mount, expanderOf(task, node)) : undefined;
-    try {
-      if (isNative || !isNeeded) mounts.push(mount);
-      else if (handle === undefined) {
-        throw unsupported(
-          `the Docker Engine of this node (API 1.${apiMinor}) does not support mounting a subpath of a volume, which needs API 1.${SUBPATHS_SINCE}.` +
-            " The node can do that instead for a named local volume, if it runs as root on the machine of the Engine",
-        );
-      } else {
-        folder ??= await createFolder(task.id);
-        mounts.push(...(await bind(mount, handle, folder, String(index))));
-      }
-    } finally {
-      await handle?.close();
+    await using handle = isNeeded ? await open(engine, mount, expanderOf(task, node)) : undefined;
+    if (isNative || !isNeeded) mounts.push(mount);
+    else if (handle === undefined) {
+      throw unsupported(
+        `the Docker Engine of this node (API 1.${apiMinor}) does not support mounting a subpath of a volume, which needs API 1.${SUBPATHS_SINCE}.` +
+          " The node can do that instead for a named local volume, if it runs as root on the machine of the Engine",
+      );
+    } else {
+      folder ??= await createFolder(task.id);
+      mounts.push(...(await bind(mount, handle, folder, String(index))));
     }
   }
   if (folder === undefined) return task;

@@ -65,7 +65,8 @@ async function* readMetadata(root: string): AsyncGenerator<string> {
   const options = { encoding: "latin1", bufferSize: BATCH } as const;
   yield* await describeBatch();
   for (let folder = unreadFolders.pop(); folder !== undefined; folder = unreadFolders.pop()) {
-    for await (const { name } of await opendir(pathOf(folder), options)) {
+    await using entries = await opendir(pathOf(folder), options);
+    for await (const { name } of entries) {
       batch.push(`${folder}/${name}`);
       if (batch.length === BATCH) yield* await describeBatch();
     }

@@ -9,6 +9,7 @@ import { logSlicer } from "../../execution/time-slicers.ts";
 import type { LogLine } from "../../executor.ts";
 import { LOG_LINE_BYTES_MAX } from "../../limits.ts";
 import { ignoreMissing, readText } from "../../system/files.ts";
+import { moveFilesTo } from "../../system/open-files.ts";
 import {
   LOG_CHUNK_BYTES,
   LOG_FILE_BYTES_MAX,
@@ -58,8 +59,8 @@ export interface CollectorLimits {
   readonly linesPerLookMax: number;
 }
 
-/** The log files at one moment. */
-export interface LogFiles {
+/** The open log files at one moment. */
+export interface LogFiles extends AsyncDisposable {
   /** Increases with each rotation. */
   readonly generation: number;
   readonly previous: FileHandle | undefined;
@@ -132,14 +133,18 @@ export class LogCollector {
     for (const listener of [...this.#listeners]) listener();
   }
 
-  /** Opens the log files. The caller must close them. */
+  /** Opens the log files. */
   openFiles(): Promise<LogFiles> {
-    return this.#exclusively(async () => ({
-      generation: this.#generation,
-      previous: await openIfExists(this.#previousPath),
-      current: await openIfExists(this.#currentPath),
-      currentBytes: (this.#state ??= await this.#recover()).logBytes,
-    }));
+    return this.#exclusively(async () => {
+      await using opened = new AsyncDisposableStack();
+      const files = {
+        generation: this.#generation,
+        previous: opened.use(await openIfExists(this.#previousPath)),
+        current: opened.use(await openIfExists(this.#currentPath)),
+        currentBytes: (this.#state ??= await this.#recover()).logBytes,
+      };
+      return moveFilesTo(files, opened);
+    });
   }
 
   /** Increases with each rotation. */
@@ -207,36 +212,32 @@ export class LogCollector {
     from: number,
     final: boolean,
   ): Promise<{ readonly lines: readonly LogLine[]; readonly offset: number }> {
-    const file = await openIfExists(this.#options[stream], "r+");
+    await using file = await openIfExists(this.#options[stream], "r+");
     if (file === undefined) return { lines: [], offset: 0 };
-    try {
-      const { size } = await file.stat();
-      // The file was truncated: by the task, or by us before the new position was saved.
-      const offset = size < from ? 0 : from;
-      if (size - offset > this.#limits.rawBytesMax) {
-        ftruncateSync(file.fd);
-        return { lines: [this.#line("stderr", droppedText(size - offset))], offset: 0 };
-      }
-      const { lineBytesMax } = this.#limits;
-      let split: SplitLines;
-      for (let length = LOG_CHUNK_BYTES; ; length = lineBytesMax + 1) {
-        const { bytesRead, buffer } = await file.read({
-          buffer: Buffer.allocUnsafe(Math.min(length, size - offset)),
-          position: offset,
-        });
-        split = splitLines(buffer.subarray(0, bytesRead), {
-          lineBytesMax,
-          linesMax: LOG_LINES_PER_READ_MAX,
-          final: final && offset + bytesRead === size,
-        });
-        // Only a longer line needs more than a chunk.
-        if (split.consumedBytes > 0 || bytesRead < length || length > lineBytesMax) break;
-      }
-      const lines = split.lines.map((text) => this.#line(stream, text));
-      return { lines, offset: offset + split.consumedBytes };
-    } finally {
-      await file.close();
+    const { size } = await file.stat();
+    // The file was truncated: by the task, or by us before the new position was saved.
+    const offset = size < from ? 0 : from;
+    if (size - offset > this.#limits.rawBytesMax) {
+      ftruncateSync(file.fd);
+      return { lines: [this.#line("stderr", droppedText(size - offset))], offset: 0 };
     }
+    const { lineBytesMax } = this.#limits;
+    let split: SplitLines;
+    for (let length = LOG_CHUNK_BYTES; ; length = lineBytesMax + 1) {
+      const { bytesRead, buffer } = await file.read({
+        buffer: Buffer.allocUnsafe(Math.min(length, size - offset)),
+        position: offset,
+      });
+      split = splitLines(buffer.subarray(0, bytesRead), {
+        lineBytesMax,
+        linesMax: LOG_LINES_PER_READ_MAX,
+        final: final && offset + bytesRead === size,
+      });
+      // Only a longer line needs more than a chunk.
+      if (split.consumedBytes > 0 || bytesRead < length || length > lineBytesMax) break;
+    }
+    const lines = split.lines.map((text) => this.#line(stream, text));
+    return { lines, offset: offset + split.consumedBytes };
   }
 
   #line(stream: "stdout" | "stderr", text: Uint8Array): LogLine {
@@ -253,14 +254,10 @@ export class LogCollector {
       // Save the state first: unsaved lines in the new file are read again after a crash.
       await this.#save({ ...state, logBytes: 0 });
     }
-    const file = await open(this.#currentPath, "a", 0o600);
-    try {
-      // Remove the remains of a failed write, e.g. on a full disk.
-      if ((await file.stat()).size > before) await file.truncate(before);
-      await file.writeFile(data);
-    } finally {
-      await file.close();
-    }
+    await using file = await open(this.#currentPath, "a", 0o600);
+    // Remove the remains of a failed write, e.g. on a full disk.
+    if ((await file.stat()).size > before) await file.truncate(before);
+    await file.writeFile(data);
     const to = before + data.length;
     const isFollowed = this.#listeners.size > 0;
     this.#lastLines = isFollowed
@@ -273,14 +270,10 @@ export class LogCollector {
     for (const stream of streams) {
       const state = this.#state;
       if (state === undefined || state.offsets[stream] < this.#limits.rawTruncateBytes) continue;
-      const file = await openIfExists(this.#options[stream], "r+");
+      await using file = await openIfExists(this.#options[stream], "r+");
       if (file === undefined) continue;
-      try {
-        if (fstatSync(file.fd).size !== state.offsets[stream]) continue;
-        ftruncateSync(file.fd);
-      } finally {
-        await file.close();
-      }
+      if (fstatSync(file.fd).size !== state.offsets[stream]) continue;
+      ftruncateSync(file.fd);
       await this.#save({ ...state, offsets: { ...state.offsets, [stream]: 0 } });
     }
   }

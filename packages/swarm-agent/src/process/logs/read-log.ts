@@ -21,28 +21,21 @@ export async function* readLog(read: ReadLogOptions): AsyncGenerator<LogLine> {
     throw new ExecutorError("logs-invalid", "tail must be an integer from 0");
   }
   await collector.collect();
-  const files = await collector.openFiles();
+  await using files = await collector.openFiles();
   const previous = new RecordReader(files.previous);
   const current = new RecordReader(files.current);
-  let following: LogFollower | undefined;
-  try {
-    const isWanted = filterOf(options);
-    if (options.tail !== undefined || options.onBacklog !== undefined) {
-      const inCurrent = await current.seekLast(tail, files.currentBytes, isWanted);
-      const rest = tail - inCurrent;
-      const inPrevious = await previous.seekLast(rest, await previous.size(), isWanted);
-      options.onBacklog?.(inCurrent + inPrevious);
-    }
-    yield* linesOf(previous, options, isWanted);
-    yield* linesOf(current, options, isWanted, files.currentBytes);
-    if (!options.follow) return;
-    following = new LogFollower(collector, current, files.generation);
-    yield* followLog(read, following, isWanted);
-  } finally {
-    await previous.close();
-    await current.close();
-    await following?.close();
+  const isWanted = filterOf(options);
+  if (options.tail !== undefined || options.onBacklog !== undefined) {
+    const inCurrent = await current.seekLast(tail, files.currentBytes, isWanted);
+    const rest = tail - inCurrent;
+    const inPrevious = await previous.seekLast(rest, await previous.size(), isWanted);
+    options.onBacklog?.(inCurrent + inPrevious);
   }
+  yield* linesOf(previous, options, isWanted);
+  yield* linesOf(current, options, isWanted, files.currentBytes);
+  if (!options.follow) return;
+  await using following = new LogFollower(collector, current, files.generation);
+  yield* followLog(read, following, isWanted);
 }
 
 async function* linesOf(
@@ -93,6 +86,7 @@ class LogFollower {
   readonly #collector: LogCollector;
   #reader: RecordReader;
   #generation: number;
+  #opened = new AsyncDisposableStack();
 
   constructor(collector: LogCollector, reader: RecordReader, generation: number) {
     this.#collector = collector;
@@ -118,14 +112,17 @@ class LogFollower {
     return this.#reader.isOpen ? [] : undefined;
   }
 
-  close(): Promise<void> {
-    return this.#reader.close();
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#opened.disposeAsync();
   }
 
   /** Opens the file after the current one, or the oldest one that still exists. */
   async #openNext(): Promise<void> {
+    // An open file would keep its disk space after the next rotation.
     await this.#reader.close();
-    const files = await this.#collector.openFiles();
+    await this.#opened.disposeAsync();
+    this.#opened = new AsyncDisposableStack();
+    const files = this.#opened.use(await this.#collector.openFiles());
     const isTwoBehind = files.generation >= this.#generation + 2;
     await (isTwoBehind ? files.current : files.previous)?.close();
     this.#reader = new RecordReader(isTwoBehind ? files.previous : files.current);

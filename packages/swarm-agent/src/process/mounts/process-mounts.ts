@@ -83,12 +83,8 @@ function inNamespace(options: ProcessMountsOptions, need: "needed" | "optional")
     ],
     create: async (step, launch) => {
       const { createMountNamespace } = await import("./namespace.ts");
-      const namespace = await createMountNamespace(options, step);
-      try {
-        await launch(namespace.fd);
-      } finally {
-        await namespace.close();
-      }
+      await using namespace = await createMountNamespace(options, step);
+      await launch(namespace.fd);
     },
     // The namespace ends with the task's last process, and its memory is freed.
     remove: () => Promise.resolve(),

@@ -1,13 +1,14 @@
 import { expect, onTestFinished, test } from "vitest";
 import { appendFile, mkdir, readFile, rm, stat, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { queryObjects } from "node:v8";
 import type { LogLine, LogOptions } from "../../../src/executor.ts";
 import { LogCollector } from "../../../src/process/logs/collector.ts";
 import type { CollectorLimits } from "../../../src/process/logs/collector.ts";
 import { readLog } from "../../../src/process/logs/read-log.ts";
 import { createManualClock } from "../../support/clock.ts";
 import type { ManualClock } from "../../support/clock.ts";
-import { collectAll, testFolder } from "../../support/folder.ts";
+import { collectAll, openFilesIn, testFolder } from "../../support/folder.ts";
 import { describeLine, never } from "../../support/processes.ts";
 
 interface Setup {
@@ -272,4 +273,30 @@ test("followers that are up to date read new lines from memory", async () => {
   abort.abort();
   await following;
   expect(collector.lastLines()).toBeUndefined();
+});
+
+test("a state that cannot be read leaves no file open", async () => {
+  const { collector, folder } = await setup();
+  await writeFile(join(folder, "log/previous.jsonl"), "");
+  await writeFile(join(folder, "log/current.jsonl"), "");
+  await mkdir(join(folder, "log/state.json"));
+  await expect(collector.openFiles()).rejects.toMatchObject({ code: "EISDIR" });
+  expect(openFilesIn(folder)).toBe(0);
+});
+
+test("a reader that is dropped in the middle of the log does not end the process", async () => {
+  const { collector, folder, write } = await setup();
+  await write("one\ntwo\n");
+  const options = { stdout: true, stderr: true, follow: false, signal: never };
+  const readOneLine = () => readLog({ collector, options, ended: () => true }).next();
+  await readOneLine();
+  // The queue of the collector refers to its last result.
+  await collector.collect();
+  await expect
+    .poll(() => {
+      // This collects all garbage.
+      queryObjects(LogCollector);
+      return openFilesIn(folder);
+    })
+    .toBe(0);
 });
