@@ -3,6 +3,7 @@
  * any release may change it.
  * @packageDocumentation
  */
+export { OLDEST_STATE_VERSION } from "./swarm/objects/state-version.ts";
 export { forwardAbort, onAbort, sleep, withDeadline, withScope } from "./helpers/abort.ts";
 export { assert } from "./helpers/assert.ts";
 export { Backoff, backoffMs, type BackoffRange } from "./helpers/backoff.ts";

@@ -141,13 +141,13 @@ function statusOf({ conditions }: NodeContext, state: NodeState): LocalSwarmStat
   const { identity, manager } = member;
   const error = state.error || member.problem || managerProblem(conditions);
   const hasLeader = manager?.hasLeader() ?? true;
-  const moved = conditions.all().find(({ kind }) => kind === "address");
+  const notice = conditions.all().find(({ kind }) => kind === "address" || kind === "release");
   return {
     state: error === "" ? "active" : "error",
     nodeId: identity.nodeId,
     nodeAddress: identity.advertiseAddress.replace(/:\d+$/, ""),
     controlAvailable: manager?.hasLeader() ?? false,
-    error: error || (moved?.message ?? (hasLeader ? "" : NO_LEADER)),
+    error: error || (notice?.message ?? (hasLeader ? "" : NO_LEADER)),
     ...(state.error === "" && member.wasRemoved && { errorReason: "removed" }),
     aloneSinceMs: member.problem === "" ? member.agent.aloneSinceMs() : undefined,
     raft: manager?.raftStatus(),

@@ -43,4 +43,6 @@ export const RAFT_CALLS = {
   /** Term and index of the last entry of the manager's log. */
   getLogPosition: { answer: z.object({ term: number, index: number }) },
   getRaftReport: { answer: raftReport },
+  /** The manager's `PEER_VERSION`. Managers of 0.30.0 do not know this call. */
+  getPeerVersion: { answer: number },
 };

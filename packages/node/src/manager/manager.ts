@@ -53,6 +53,7 @@ import { httpsIssuer } from "./https-issuer.ts";
 import { webhookCaller } from "./webhook-caller.ts";
 import { createManagerChannels } from "../peer/rpc/manager-channels.ts";
 import { ArtifactStore } from "./artifacts/artifact-store.ts";
+import { ReleaseGuard } from "./release-guard.ts";
 import { serveManager } from "./serve-manager.ts";
 import { hadLog, logFolderOf, witnessFilePath } from "../member-files.ts";
 import { connectData } from "../protocols/data/calls.ts";
@@ -61,6 +62,12 @@ import { connectLeases } from "../protocols/leases/calls.ts";
 
 /** How long a running manager applies entries before yielding to the event loop. */
 const APPLY_SLICE_MS = 5;
+
+/**
+ * When a manager checks the releases of all others once. One that has just joined had no state to
+ * check them with when it connected.
+ */
+const RELEASE_CHECK_MS = 15_000;
 
 export type ManagerIdentity = Identity & {
   readonly manager: ManagerKeys;
@@ -159,7 +166,8 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
     known: identity.managers.filter(isKnownManager),
     onChange: options.onManagersChanged,
   });
-  const dialer = new ManagerDialer({ network, gossip, peers });
+  const releases = new ReleaseGuard({ ...options, store, peers, clock });
+  const dialer = new ManagerDialer({ network, gossip, peers, releases });
   const { storage, spaceGuard } = await openStorage(options, () => raft.transferLeadership());
   const dialForCalls = (raftId: number) => dialer.dial(raftId, PROTOCOLS.managerCalls.name);
   const { nodeId } = identity;
@@ -179,11 +187,17 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
     raft,
     peers,
     channels,
+    checkRelease: (hello) => releases.checkSession(hello),
     admitWrite: () => spaceGuard.check(),
     onPlannerRun,
   });
   const monitor = prepared.start(raft, manager);
-  const service = serveManager({ ...options, raft, dialer, store, manager, monitor, swarmSecret });
+  const parts = { raft, dialer, store, manager, monitor, releases };
+  const service = serveManager({ ...options, ...parts, swarmSecret });
+  const cancelCheck = clock.setTimer(RELEASE_CHECK_MS, () => {
+    const others = peers.all().filter((peer) => peer.nodeId !== nodeId);
+    void Promise.allSettled(others.map(({ raftId }) => dialer.checkRelease(raftId)));
+  });
   const artifacts = new ArtifactStore({ ...options, nodeId, store, control: manager.control });
   return {
     ...manager,
@@ -204,6 +218,7 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
     hasQuorum: (timeoutMs) => hasQuorum(raft, timeoutMs),
     transferLeadership: () => transferLeadership(raft, logger),
     stop: async () => {
+      cancelCheck();
       service.endCalls();
       await Promise.all([artifacts.stop(), manager.stop()]);
       monitor.close();

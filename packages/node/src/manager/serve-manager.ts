@@ -4,6 +4,7 @@ import { clusterOf, type SwarmStore, type View } from "@waggle/swarm-state";
 import { createServer, type Server } from "@waggle/swarm-state/calls";
 import { FRAME_BYTES_MAX_DEFAULT, parseAddress } from "@waggle/transport";
 import { isUnspecified } from "../base/addresses.ts";
+import { PEER_VERSION } from "../base/oldest-peer.ts";
 import type { Platform } from "../base/platform.ts";
 import { serveAttachments } from "../protocols/attachments/calls.ts";
 import { serveRenewal } from "../protocols/certificates/server.ts";
@@ -16,6 +17,7 @@ import type { Peer } from "../peer/network/peer.ts";
 import { isLocalAddress } from "../peer/network/member-addresses.ts";
 import { logPosition } from "./raft/log-position.ts";
 import type { ManagerDialer } from "./raft/manager-dialer.ts";
+import type { ReleaseGuard } from "./release-guard.ts";
 import { serveRpc } from "../peer/rpc/server.ts";
 
 export interface ServeManagerOptions {
@@ -26,7 +28,8 @@ export interface ServeManagerOptions {
   readonly store: Pick<SwarmStore, "view" | "subscribe">;
   readonly manager: Manager;
   readonly monitor: Pick<ManagerMonitor, "raftReport">;
-  /** The secret in the identity of a manager from an earlier release. */
+  readonly releases: Pick<ReleaseGuard, "checkJoiner">;
+  /** The shared secret in the identity, while the swarm changes to certificates. */
   readonly swarmSecret: Uint8Array | undefined;
 }
 
@@ -51,6 +54,7 @@ export function serveManager(options: ServeManagerOptions): ManagerService {
     cluster,
     swarmSecret,
     clock,
+    checkJoiner: (nodeId) => options.releases.checkJoiner(nodeId),
     probe: (address) => platform.network.probe(parseAddress(address)),
     isThisMachine: (host) =>
       isUnspecified(network.address.host) && isLocalAddress(host, platform.network),
@@ -105,7 +109,7 @@ function serveAll(
   };
 }
 
-/** Handles `manager/1`. Only `getLogPosition` is open to a manager that the state does not have. */
+/** Handles `manager/1`. Only two calls are open to a manager that the state does not have. */
 function managerServer(
   { raft, store, manager, monitor }: ServeManagerOptions,
   peer: Peer | undefined,
@@ -113,10 +117,12 @@ function managerServer(
   const handlers = {
     getLogPosition: () => logPosition(raft),
     getRaftReport: () => monitor.raftReport(),
+    getPeerVersion: () => PEER_VERSION,
   };
   const own = createServer(RAFT_CALLS, handlers, ControlError);
   return async (method, params) => {
-    if (peer !== undefined && method !== "getLogPosition") assertManager(store.view(), peer);
+    const isOpen = method === "getLogPosition" || method === "getPeerVersion";
+    if (peer !== undefined && !isOpen) assertManager(store.view(), peer);
     return Object.hasOwn(RAFT_CALLS, method) ? own(method, params) : manager.answer(method, params);
   };
 }

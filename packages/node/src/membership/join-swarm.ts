@@ -4,8 +4,10 @@ import { timeoutSignal } from "../base/clock.ts";
 import { messageOf, NodeError } from "../base/errors.ts";
 import { writeIdentity } from "../base/identity/identity-file.ts";
 import { createLogKey, fromBase64, type Identity } from "../base/identity/identity.ts";
+import { PEER_VERSION } from "../base/oldest-peer.ts";
+import { isUnsupportedManager } from "../peer/network/manager-release.ts";
 import { createJoinDialer } from "../protocols/join/dialer.ts";
-import { type AcceptedJoin, requestJoin } from "../protocols/join/client.ts";
+import { type AcceptedJoin, requestJoin, unsupportedManager } from "../protocols/join/client.ts";
 import type { JoinMessageOf } from "../protocols/join/messages.ts";
 import { JOIN_TIMEOUT_MS } from "../protocols/limits.ts";
 import { openNodeNetwork } from "../peer/network/node-network.ts";
@@ -51,6 +53,7 @@ export async function joinSwarm(context: NodeContext, options: JoinSwarmOptions)
         hostname,
         address: addresses.advertiseAddress,
         stateVersion: STATE_VERSION,
+        peerVersion: PEER_VERSION,
         certificateRequest,
       },
       token,
@@ -58,6 +61,11 @@ export async function joinSwarm(context: NodeContext, options: JoinSwarmOptions)
       signal: timeoutSignal(clock, JOIN_TIMEOUT_MS),
     });
     const identity = identityOf(join.answer, addresses, key, context);
+    network.setIdentity(identity);
+    const isUnknown = join.answer.peerVersion === undefined;
+    if (isUnknown && (await isUnsupportedManager(network, join.remote))) {
+      throw unsupportedManager(join.remote);
+    }
     await deleteMemberData(disk, dataDirectory);
     await writeIdentity(disk, dataDirectory, identity);
     const member = await startMember(context, { network, identity, isFirst: false, availability });
@@ -82,7 +90,7 @@ function identityOf(
   answer: JoinMessageOf<"accepted">,
   addresses: MemberAddresses,
   key: string,
-  { holdsUpgrade = false, platform: { random } }: NodeContext,
+  { platform: { random } }: NodeContext,
 ): Identity {
   const { nodeId, nodeKey, manager, managers, grant } = answer;
   return {
@@ -92,7 +100,7 @@ function identityOf(
     manager: manager && {
       raftId: manager.raftId,
       swarmSecret: bytes(manager.swarmSecret),
-      logKey: holdsUpgrade && grant === undefined ? undefined : createLogKey(random),
+      logKey: createLogKey(random),
       unlockKey: grant?.trust.unlockKey,
     },
     credentials: grant?.certificate && { ...grant.certificate, key, isProvisional: false },

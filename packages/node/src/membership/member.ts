@@ -207,7 +207,7 @@ export class Member {
       if (this.#peers.hasMoved(peerId)) agent.retrySession();
     });
     const parts = { agent, identity: this.#identity, renewer: this.#renewer, gossip, attachments };
-    this.#session = new SessionWatch(context, parts);
+    this.#session = new SessionWatch(context, { ...parts, network });
     if (networks.drivers.length > 0) context.tenancy?.ownOverlay(nodeId);
     this.#watching = this.#watchAddress();
   }

@@ -9,6 +9,7 @@ import {
   VOLUME_LEASES_FEATURE,
 } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../base/context.ts";
+import { PEER_VERSION } from "../base/oldest-peer.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 
 const NANO_CPUS_PER_CPU = 1e9;
@@ -68,6 +69,7 @@ export function describeNode(
     },
     address,
     version,
+    peerVersion: PEER_VERSION,
     routePorts,
   };
 }

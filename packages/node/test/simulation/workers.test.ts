@@ -1,5 +1,10 @@
 // Nodes that join, are drained, leave or are removed, and what becomes of their tasks.
+import { UPGRADE_STEP } from "@waggle/client/internal";
+import { decodeDispatcherMessage, encodeAgentMessage } from "@waggle/swarm-state";
+import { parseAddress } from "@waggle/transport";
 import { expect, test } from "vitest";
+import { descriptionWith } from "../support/descriptions.ts";
+import { frameReader } from "../support/memory-pair.ts";
 import { replicas, type Scenario, startScenario } from "./scenario.ts";
 
 const tasksOn = (run: Scenario, host: number) => run.host(host).tasks.running();
@@ -100,4 +105,22 @@ test("a rebalance moves tasks back to a node that was drained, one at a time", a
   });
   expect([tasksOn(run, 1).length, tasksOn(run, 2).length]).toEqual([2, 2]);
   expect(await rebalance(true)).toEqual([]);
+});
+
+test("the session of an old release is refused with the upgrade step, but not as a removal", async () => {
+  const run = await startScenario(1, 1);
+  const { network, identity } = run.host(2).member!;
+  const manager = parseAddress(identity.managers[0]!.address);
+  const connection = await run.settle(network.dial(manager, "session/1"));
+  // The same process, so that the manager does not take it for a copy.
+  const { address, runId } = run.node(2).description!;
+  const description = { ...descriptionWith(undefined, []), address, runId };
+  await run.settle(
+    connection.send(encodeAgentMessage({ type: "hello", nodeId: identity.nodeId, description })),
+  );
+  expect(decodeDispatcherMessage((await run.settle(frameReader(connection)()))!)).toEqual({
+    type: "refused",
+    fatal: false,
+    reason: expect.stringContaining(UPGRADE_STEP) as string,
+  });
 });

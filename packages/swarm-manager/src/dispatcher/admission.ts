@@ -12,6 +12,7 @@ interface AdmissionOptions {
   readonly hasOtherHolder?:
     | ((node: Node, claimed: NodeDescription, host: string) => Promise<boolean>)
     | undefined;
+  readonly checkRelease?: ((hello: SessionHello) => string | undefined) | undefined;
 }
 
 /** Decides whether an agent gets a session with this manager. */
@@ -66,7 +67,12 @@ export class Admission {
       const fields = { nodeId: hello.nodeId, holderAddress, from: session.channel.remote.host };
       logger.warn(fields, "session refused: it comes from a copy of a running node");
       session.refuse(true, IDENTITY_IN_USE + holderAddress);
-    } else open();
+    } else {
+      const refusal = this.#options.checkRelease?.(hello);
+      // Not fatal, or the node would stop its tasks as after its removal.
+      if (refusal === undefined) open();
+      else session.refuse(false, refusal);
+    }
   }
 
   /**
@@ -83,7 +89,7 @@ export class Admission {
   }
 }
 
-/** Whether two descriptions come from the same process. Earlier releases have no `runId`. */
+/** Whether two descriptions come from the same process. */
 export function isSameProcess(
   a: NodeDescription | undefined,
   b: NodeDescription | undefined,

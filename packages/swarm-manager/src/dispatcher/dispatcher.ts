@@ -63,6 +63,11 @@ export interface DispatcherOptions {
   readonly hasOtherHolder?:
     | ((node: Node, claimed: NodeDescription, host: string) => Promise<boolean>)
     | undefined;
+  /**
+   * Returns why a node of the swarm gets no session with its release, if so. The node keeps its
+   * tasks, and tries again. Must not throw. Default: every release is accepted.
+   */
+  readonly checkRelease?: ((hello: SessionHello) => string | undefined) | undefined;
 }
 
 /** Serves the agents that are connected to this manager, on the leader and on followers. */

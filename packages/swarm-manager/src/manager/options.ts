@@ -76,6 +76,8 @@ export interface ManagerOptions {
   readonly admitWrite?: () => Promise<void>;
   /** See {@link DispatcherOptions.hasOtherHolder}. */
   readonly hasOtherHolder?: DispatcherOptions["hasOtherHolder"];
+  /** See {@link DispatcherOptions.checkRelease}. */
+  readonly checkRelease?: DispatcherOptions["checkRelease"];
   /**
    * Called on the leader after each run of a planner, for metrics. Must not throw. Default:
    * nothing.

@@ -4,12 +4,14 @@ import { NodeError } from "../../base/errors.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import { dialMoved } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
-import type { ProtocolName } from "../../peer/network/protocols.ts";
+import { type ProtocolName, PROTOCOLS } from "../../peer/network/protocols.ts";
+import type { ReleaseGuard } from "../release-guard.ts";
 
 export interface ManagerDialerOptions {
   readonly network: Pick<NodeNetwork, "dial" | "clock" | "address">;
   readonly gossip: Pick<GossipNetwork, "addressOf">;
   readonly peers: Pick<PeerDirectory, "all">;
+  readonly releases: Pick<ReleaseGuard, "checkManager">;
 }
 
 /** A manager that has connected to this one. Its certificate proves the node id. */
@@ -40,8 +42,19 @@ export class ManagerDialer {
     void connection.closed.then(() => this.#senders.delete(connection));
   }
 
-  /** Connects to a manager, which must prove its node id. */
+  /** Connects to a manager, which must prove its node id and run a supported release. */
   async dial(raftId: number, protocol: ProtocolName): Promise<Connection> {
+    await this.checkRelease(raftId);
+    return this.#connect(raftId, protocol);
+  }
+
+  /** See {@link ReleaseGuard.checkManager}. */
+  async checkRelease(raftId: number): Promise<void> {
+    const connect = () => this.#connect(raftId, PROTOCOLS.managerCalls.name);
+    await this.#options.releases.checkManager(this.#find(raftId).nodeId, connect);
+  }
+
+  #connect(raftId: number, protocol: ProtocolName): Promise<Connection> {
     const { network, gossip } = this.#options;
     const { nodeId, stored } = this.#find(raftId);
     const announced = gossip.addressOf(nodeId);

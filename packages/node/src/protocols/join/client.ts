@@ -8,6 +8,7 @@ import {
   parseAddress,
 } from "@waggle/transport";
 import { NodeError, type NodeErrorCode, codeOf, messageOf } from "../../base/errors.ts";
+import { describeUnsupported } from "../../base/oldest-peer.ts";
 import { JOIN_REDIRECTS_MAX } from "../limits.ts";
 import {
   decodeJoinMessage,
@@ -16,7 +17,7 @@ import {
   type JoinMessageOf,
 } from "./messages.ts";
 import { checkManager, impostor } from "./check-manager.ts";
-import { isSameProof, isTls, TOKEN_ADVICE, tokenProof } from "./token-proof.ts";
+import { isSameProof, TOKEN_ADVICE, tokenProof } from "./token-proof.ts";
 
 export interface JoinOptions {
   readonly remotes: readonly Address[];
@@ -31,6 +32,8 @@ export interface JoinOptions {
 /** An accepted join. A manager calls `ready` when its Raft protocols listen. */
 export interface AcceptedJoin {
   readonly answer: JoinMessageOf<"accepted">;
+  /** The address of the manager that has accepted it. */
+  readonly remote: Address;
   /**
    * `complete`: this node is a member. `lost`: there was no response, so it may be one, and must
    * continue. If the others count it as a voter and it stops, the swarm can lose its quorum
@@ -117,31 +120,30 @@ interface ManagerConnection {
 
 /**
  * Connects to a manager, and sends nothing about this machine before the manager has named the
- * swarm of the token. A manager of an earlier release cannot name it; its join secret is the only
- * proof then.
+ * swarm of the token.
  * @throws NodeError `bad-token` if it is another swarm.
  */
 async function dialSwarm(remote: Address, options: JoinOptions): Promise<ManagerConnection> {
-  const open = async (): Promise<ManagerConnection> => {
-    const connection = await dialWithToken(remote, options);
-    return { connection, inbox: connection.frames[Symbol.asyncIterator]() };
-  };
-  const opened = await open();
+  const connection = await dialWithToken(remote, options);
+  const inbox = connection.frames[Symbol.asyncIterator]();
   try {
-    await opened.connection.send(encodeJoinMessage({ type: "identify" }));
-    const answer = await receive(opened.inbox, options.signal);
-    if (answer.type === "identity") {
-      checkManager(opened.connection, answer, options.token, options.now());
-      return opened;
-    }
-    const isEarlierRelease = answer.type === "refused" && answer.code === "protocol";
-    if (!isEarlierRelease || isTls(opened.connection)) throw refusal(answer);
+    await connection.send(encodeJoinMessage({ type: "identify" }));
+    const answer = await receive(inbox, options.signal);
+    // Managers of 0.0.0 do not know the message.
+    if (answer.type === "refused" && answer.code === "protocol") throw unsupportedManager(remote);
+    if (answer.type !== "identity") throw refusal(answer);
+    checkManager(connection, answer, options.token, options.now());
+    return { connection, inbox };
   } catch (error) {
-    opened.connection.destroy();
+    connection.destroy();
     throw toNodeError(error);
   }
-  opened.connection.destroy();
-  return open();
+}
+
+/** The error of a join at a manager of an unsupported release. */
+export function unsupportedManager(remote: Address): NodeError {
+  const message = describeUnsupported(`The manager at ${formatAddress(remote)}`);
+  return new NodeError("invalid-argument", message);
 }
 
 /** Converts an error of the connection into an error of this node. */
@@ -219,6 +221,7 @@ function acceptedJoin(
 ): AcceptedJoin {
   return {
     answer,
+    remote: connection.remote,
     ready: async () => {
       try {
         await connection.send(encodeJoinMessage({ type: "ready" }));

@@ -6,8 +6,11 @@ import { JOIN_MESSAGE_BYTES_MAX } from "../limits.ts";
 const address = z.string().min(3).max(300);
 const bytes = z.base64().max(1_024);
 
+/** `PEER_VERSION` of the sender. 0.30.0 sends none. */
+const peerVersion = z.number().optional();
+
 const schema = z.discriminatedUnion("type", [
-  /** Joiner → manager: asks for the swarm's fingerprint. Managers of earlier releases refuse it. */
+  /** Joiner → manager: asks for the swarm's fingerprint. */
   z.object({ type: z.literal("identify") }),
   /**
    * Manager → joiner: the fingerprint, as in the join tokens of the swarm. Over TLS, also its root
@@ -25,9 +28,10 @@ const schema = z.discriminatedUnion("type", [
     availability: z.enum(["active", "pause", "drain"]),
     hostname: z.string().max(255),
     address,
-    /** `STATE_VERSION` of the joiner's release. Earlier releases do not send it. */
-    stateVersion: z.number().int().positive().optional(),
-    /** For the node's certificate. Earlier releases do not send it. */
+    /** `STATE_VERSION` of the joiner's release. The default lets 0.0.0 learn why it is refused. */
+    stateVersion: z.number().int().positive().default(1),
+    peerVersion,
+    /** For the node's certificate. Optional for the same reason. */
     certificateRequest: z.string().optional(),
     /** Over TLS: proves the secret of the join token. */
     proof: bytes.optional(),
@@ -39,6 +43,7 @@ const schema = z.discriminatedUnion("type", [
   z.object({
     type: z.literal("accepted"),
     nodeId: z.string(),
+    peerVersion,
     grant: grantSchema.optional(),
     proof: bytes.optional(),
     nodeKey: bytes.optional(),

@@ -1,10 +1,12 @@
 import { authorityFingerprint, swarmFingerprint } from "@waggle/swarm-identity";
 import type { Joiner, Manager } from "@waggle/swarm-manager";
 import type { Cluster, NodeRole } from "@waggle/swarm-state";
+import { OLDEST_STATE_VERSION } from "@waggle/swarm-state/internal";
 import type { Connection } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import { fromBase64, toBase64 } from "../../base/identity/identity.ts";
+import { describeUnsupported, PEER_VERSION } from "../../base/oldest-peer.ts";
 import { CONCURRENT_JOINS_MAX, JOIN_TIMEOUT_MS } from "../limits.ts";
 import { nodeKeyOf } from "../../peer/network/shared-keys.ts";
 import { assertReachable, type ReachabilityOptions } from "./assert-reachable.ts";
@@ -22,7 +24,9 @@ type JoinedCluster = Pick<Cluster, "joinSecrets" | "authority" | "keys">;
 export interface JoinServerOptions extends ReachabilityOptions {
   readonly manager: Pick<Manager, "joins" | "managers" | "certificates">;
   readonly cluster: () => JoinedCluster | undefined;
-  /** The secret of an earlier release, for the time before the state has it. */
+  /** Rejects if the session of a joining manager shows an unsupported release. */
+  readonly checkJoiner: (nodeId: string) => Promise<void>;
+  /** The shared secret in the identity, for the time before the state has it. */
   readonly swarmSecret: Uint8Array | undefined;
   readonly clock: Clock;
 }
@@ -81,6 +85,9 @@ async function handleJoin(
   const { joinSecrets } = requireCluster(options);
   const role = roleOf(connection, request, joinSecrets);
   onProved();
+  if (request.stateVersion < OLDEST_STATE_VERSION || request.certificateRequest === undefined) {
+    throw new NodeError("invalid-argument", describeUnsupported("This machine"));
+  }
   const leader = joins.leaderElsewhere();
   if (leader !== undefined) {
     await reply({ type: "redirect", address: leader });
@@ -94,6 +101,7 @@ async function handleJoin(
     await reply({ ...acceptance(joiner, options), proof });
     if (role === "manager") {
       expectType(await nextMessage(inbox), "ready");
+      if (request.peerVersion === undefined) await options.checkJoiner(joiner.nodeId);
       const outcome = await joins.activate(joiner);
       isMember = true;
       // If the joiner gets no response, it continues as a member.
@@ -145,15 +153,10 @@ function acceptance(
   const secret = usesSharedKeys ? sharedSecret(options) : undefined;
   const trust = certificate && manager.certificates.trustOf(nodeId);
   const grant = trust && { trust, certificate };
-  if (secret === undefined && grant === undefined) {
-    throw new NodeError(
-      "invalid-argument",
-      "this swarm uses certificates, which the release on this machine does not support. Nothing changed. Update it, and join again.",
-    );
-  }
   return {
     type: "accepted",
     nodeId,
+    peerVersion: PEER_VERSION,
     grant,
     nodeKey: secret && toBase64(nodeKeyOf(secret)),
     manager: raftId === undefined ? undefined : { raftId, swarmSecret: secret && toBase64(secret) },

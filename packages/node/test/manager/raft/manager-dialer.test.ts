@@ -5,7 +5,10 @@ import { ManagerDialer } from "../../../src/manager/raft/manager-dialer.ts";
 import { systemClock } from "../../../src/system/clock.ts";
 
 /** A dialer whose directory has only manager 1. */
-function setup(announced: Readonly<Record<string, Address>> = {}) {
+function setup(
+  announced: Readonly<Record<string, Address>> = {},
+  checkManager = () => Promise.resolve(),
+) {
   let dialled = "";
   const dial: NodeNetwork["dial"] = (to, _, options) => {
     dialled = `${options?.nodeId} at ${formatAddress(to)}`;
@@ -14,6 +17,7 @@ function setup(announced: Readonly<Record<string, Address>> = {}) {
   const dialer = new ManagerDialer({
     network: { dial, clock: systemClock, address: { host: "0.0.0.0", port: 2377 } },
     gossip: { addressOf: (nodeId) => announced[nodeId] },
+    releases: { checkManager },
     peers: { all: () => [{ raftId: 1, nodeId: "known", address: "10.0.0.1:1" }] },
   });
   /** Returns a function that closes the connection. */
@@ -32,6 +36,11 @@ test("an unknown sender is dialled at its address in gossip, or else at its host
   connect(3, "silent");
   expect(await target(2)).toBe("announced at 10.0.0.2:2");
   expect(await target(3)).toBe("silent at 10.0.0.9:2377");
+});
+
+test("a manager of an unsupported release is not dialled", async () => {
+  const { target } = setup({}, () => Promise.reject(new Error("too old")));
+  await expect(target(1)).rejects.toThrow("too old");
 });
 
 test("a sender does not replace a known manager", async () => {

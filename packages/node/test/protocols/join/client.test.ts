@@ -51,7 +51,8 @@ async function setup(
       availability: "active",
       hostname: "machine",
       address: "10.0.0.9:2377",
-      stateVersion: 2,
+      stateVersion: 20,
+      certificateRequest: "request",
     },
     token: { fingerprint: FINGERPRINT, secret: "s".repeat(25) },
     signal: abort.signal,
@@ -178,16 +179,14 @@ describe("requestJoin", () => {
     expect(connectionEnds()).toBe(0);
   });
 
-  it("joins a manager of an earlier release, which cannot name its swarm", async () => {
-    const { options, heard } = await setup({ a: accept }, (_message, connection) => {
-      void connection
-        .send(encodeJoinMessage({ type: "refused", code: "protocol", message: "none" }))
-        .then(() => connection.close());
-      return undefined;
-    });
-    const join = await requestJoin(options("a"));
-    expect(heard).toEqual(["a: join"]);
-    await join.close();
+  it("names the upgrade step at a manager of 0.0.0, which cannot name its swarm", async () => {
+    const { options, heard } = await setup({ a: () => ACCEPTED_WORKER }, () => ({
+      type: "refused",
+      code: "protocol",
+      message: "invalid join message",
+    }));
+    await expect(requestJoin(options("a"))).rejects.toThrow("Update all machines to 0.30.0 first");
+    expect(heard).toEqual([]);
   });
 
   it("needs at least one address", async () => {

@@ -41,6 +41,7 @@ async function setup() {
     manager,
     cluster: () => swarm.cluster,
     swarmSecret: undefined,
+    checkJoiner: () => Promise.resolve(),
     probe: () => Promise.resolve(),
     isThisMachine: () => false,
   });

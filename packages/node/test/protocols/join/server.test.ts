@@ -1,3 +1,4 @@
+import { UPGRADE_STEP } from "@waggle/client/internal";
 import { swarmFingerprint } from "@waggle/swarm-identity";
 import type { Joiner, JoinService } from "@waggle/swarm-manager";
 import { afterEach, describe, expect, it, vi } from "vitest";
@@ -29,6 +30,7 @@ async function setup(
   role: "worker" | "manager",
   changes: Partial<JoinService> = {},
   probe: (address: string) => Promise<void> = () => Promise.resolve(),
+  checkJoiner = () => Promise.resolve(),
 ) {
   const { near, far } = await createMemoryPair();
   const asked: string[] = [];
@@ -61,6 +63,7 @@ async function setup(
     cluster: () => ({ joinSecrets: { worker: "w".repeat(25), manager: "m".repeat(25) } }),
     isThisMachine: () => false,
     probe,
+    checkJoiner,
     swarmSecret,
   })(Object.assign(far, { keyId: `join-${role}` }));
   const read = frameReader(near);
@@ -100,20 +103,45 @@ describe("a join with a token of the old form", () => {
     expect(await hear()).toEqual({ ...ACCEPTED_WORKER, nodeKey });
     await near.close();
     await served;
-    expect(asked).toEqual(["register worker machine 2"]);
+    expect(asked).toEqual(["register worker machine 20"]);
   });
 
   it("adds a manager to the Raft group only after it reported that it is ready", async () => {
     const { say, hear, asked, near, served } = await setup("manager");
     await say(JOIN);
     expect(await hear()).toEqual({ ...ACCEPTED_MANAGER, nodeKey });
-    expect(asked).toEqual(["register manager machine 2"]);
+    expect(asked).toEqual(["register manager machine 20"]);
     await say({ type: "ready" });
     expect(await hear()).toEqual({ type: "complete" });
     expect(asked.at(-1)).toBe("activate 12 10.0.0.9:2377");
     await near.close();
     await served;
     expect(asked).not.toContain("withdraw");
+  });
+
+  it.each([
+    ["0.22.2", { stateVersion: 19 }],
+    ["0.0.0", { stateVersion: undefined as never, certificateRequest: undefined }],
+  ])("refuses a machine with %s, and names the upgrade step", async (_, sent) => {
+    const { say, hear, asked, served } = await setup("worker");
+    await say({ ...JOIN, ...sent });
+    expect(await hear()).toMatchObject({
+      code: "invalid-argument",
+      message: expect.stringContaining(UPGRADE_STEP) as string,
+    });
+    await served;
+    expect(asked).toEqual([]);
+  });
+
+  it("keeps a manager out of the Raft group if its session shows an unsupported release", async () => {
+    const refuse = () => Promise.reject(new NodeError("invalid-argument", "too old"));
+    const { say, hear, asked, served } = await setup("manager", {}, undefined, refuse);
+    await say(JOIN);
+    await hear();
+    await say({ type: "ready" });
+    expect(await hear()).toMatchObject({ type: "refused", message: "too old" });
+    await served;
+    expect(asked).toEqual(["register manager machine 20", "withdraw"]);
   });
 
   it("redirects to the leader without registering the node", async () => {
@@ -181,7 +209,7 @@ describe("a join with a token of the old form", () => {
     await hear();
     await near.close();
     await served;
-    expect(asked).toEqual(["register manager machine 2", "withdraw"]);
+    expect(asked).toEqual(["register manager machine 20", "withdraw"]);
   });
 
   it("removes the registration of a manager that sends another message than ready", async () => {
@@ -231,7 +259,7 @@ describe("a join with a token of the old form", () => {
     await near.closed;
     registered.resolve(WORKER);
     await served;
-    expect(asked).toEqual(["register worker machine 2", "withdraw"]);
+    expect(asked).toEqual(["register worker machine 20", "withdraw"]);
   });
 
   it.each([

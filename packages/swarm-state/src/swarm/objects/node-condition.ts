@@ -26,6 +26,7 @@ import { shortText } from "./fields.ts";
  * - `users`: a manager cannot open a port for users.
  * - `identity`: another machine uses the node's identity.
  * - `address`: the node's address no longer leads to its machine.
+ * - `release`: a manager that the node needs runs a release that is too old.
  */
 export type NodeConditionKind =
   | "engine"
@@ -40,7 +41,8 @@ export type NodeConditionKind =
   | "certificate"
   | "users"
   | "identity"
-  | "address";
+  | "address"
+  | "release";
 
 /** A problem that a node has now. It reports the problem until it is solved. */
 export interface NodeCondition {

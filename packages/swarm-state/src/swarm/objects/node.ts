@@ -115,6 +115,8 @@ export interface NodeDescription {
    * Absent in earlier releases.
    */
   readonly version?: string | undefined;
+  /** The version of the node's protocols as a whole. Absent up to 0.30.0. */
+  readonly peerVersion?: number | undefined;
   /**
    * A random id of the agent's process. It distinguishes a cloned node from the original, even at
    * the same address.
@@ -302,6 +304,7 @@ export const nodeDescriptionSchema: Schema<NodeDescription> = record<NodeDescrip
   }),
   address: shortText,
   version: optional(shortText),
+  peerVersion: optional(integer(1)),
   runId: optional(shortText),
   dashboardPort: optional(integer(1, 65_535)),
   userPorts: optional(record({ api: optional(shortText), dashboard: optional(shortText) })),
