@@ -35,5 +35,3 @@ publicHoistPattern:
   - "vitest"
   - "ws"
   - "@types/ws"
-minimumReleaseAgeExclude:
-  - zod@4.7.4
