@@ -13,8 +13,10 @@ import {
 import { visitPage } from "../reach/pages.ts";
 import { routePortsOf, type RouteProbeResult, probeRoute } from "../reach/routes.ts";
 
-/** An application's HTTP response. Empty if no request was sent, or it does not speak HTTP. */
+/** The result of a request to an application. Empty if none was sent. */
 export interface PageResult {
+  /** Only if the request has failed. It overrides the result of an earlier probe. */
+  readonly answers?: false;
   readonly status?: number;
   readonly problem?: string;
 }
@@ -85,33 +87,32 @@ export class AddressProber {
     // reaching the application.
     if (visit === undefined || route.HasPassword || route.Redirect !== undefined) return {};
     const url = new URL(route.URL.replace("//*.", "//waggle-check."));
-    if (visit.address !== undefined) return this.#requestPage(visit.address, url, route);
+    if (visit.address !== undefined) {
+      return this.#requestPage(visit.address, url, route.ServiceName);
+    }
     const target = targets.find((each) => routePortsOf(each, route).length > 0);
     if (target === undefined || visit.obstacles.some(({ check }) => check === "outside-port")) {
       return {};
     }
     url.port = String(routePortsOf(target, route)[0]);
-    return this.#requestPage(target.address, url, route);
+    return this.#requestPage(target.address, url, route.ServiceName);
   }
 
   /** Requests the page of a published port that has accepted a connection. */
-  requestPortPage(url: URL): Promise<PageResult> {
-    return this.#requestPage(url.hostname.replaceAll(/[[\]]/g, ""), url);
+  requestPortPage(url: URL, service: string): Promise<PageResult> {
+    return this.#requestPage(url.hostname.replaceAll(/[[\]]/g, ""), url, service);
   }
 
-  /**
-   * Requests a page. No response is a problem only for a route, because a published port may not
-   * serve HTTP.
-   */
-  async #requestPage(address: string, url: URL, route?: RouteJson): Promise<PageResult> {
+  async #requestPage(address: string, url: URL, service: string): Promise<PageResult> {
     if (++this.#pages > 2 * REACH_PORTS_MAX) return {};
     const page = await visitPage(address, url);
     if (isFailure(page)) {
-      if (!route || page.step === "port" || page.code !== "ETIMEDOUT") return {};
-      const problem = `no answer within ${REACH_RESPONSE_TIMEOUT_MS / 1000} s`;
-      const fix = `if the application is not just slow, see \`swarm-node service logs --tail 50 ${route.ServiceName}\``;
+      const isSlow = page.step === "request" && page.code === "ETIMEDOUT";
+      const problem = `no answer ${isSlow ? `within ${REACH_RESPONSE_TIMEOUT_MS / 1000} s` : `(${page.code})`}`;
+      const condition = isSlow ? "is not just slow" : "should answer a GET request there";
+      const fix = `if the application ${condition}, see \`swarm-node service logs --tail 50 ${service}\``;
       this.#obstacles.push({ check: "outside-port", message: `${url.href} gave ${problem}`, fix });
-      return { problem };
+      return { answers: false, problem };
     }
     const { status, excerpt } = page;
     if (status < 500) return { status };

@@ -95,7 +95,9 @@ export async function describeAddresses(
     }
     const ingress = ports.filter(({ PublishMode }) => PublishMode !== "host");
     const ranges = rangesOf(ingress).flatMap((range) => splitByNodes(nodes, range));
-    const described = await Promise.all(ranges.map((range) => describeRange(nodes, range, prober)));
+    const described = await Promise.all(
+      ranges.map((range) => describeRange(spec.Name, nodes, range, prober)),
+    );
     if (described.some(({ isOpen }) => !isOpen)) silent.push(spec.Name);
     const ofHost = await describeHostPorts(client, service, prober);
     return [...described, ...ofHost];
@@ -133,7 +135,12 @@ function splitByNodes(nodes: readonly NodeJson[], range: PortRange): PortRange[]
   return [...parts.values()];
 }
 
-async function describeRange(nodes: readonly NodeJson[], range: PortRange, prober: AddressProber) {
+async function describeRange(
+  service: string,
+  nodes: readonly NodeJson[],
+  range: PortRange,
+  prober: AddressProber,
+) {
   const [port] = range;
   const open = nodes.filter((node) => whyClosed(node, port) === undefined);
   // Nodes can share a machine, as in the demo. One of them then has the port.
@@ -143,7 +150,7 @@ async function describeRange(nodes: readonly NodeJson[], range: PortRange, probe
   const responding = await prober.tryPort(probeTargets, port);
   const [shown = probeTargets[0]] = responding;
   const [first] = closed;
-  const result = await probeAddress(shown, range, responding, prober);
+  const result = await probeAddress(service, shown, range, responding, prober);
   const answers = `${verbOf(result)} at ${addressOf(shown, range)}`;
   const isAlike = responding.length === 0 || responding.length === open.length;
   const everywhere = `${isAlike ? "and" : "and is published"} on every other node`;
@@ -180,7 +187,7 @@ async function describeHostPorts(
   });
   const describe = async (range: PortRange): Promise<DescribedAddress> => {
     const responding = await prober.tryPort(probeTargets, range[0]);
-    const result = await probeAddress(probeTargets[0], range, responding, prober);
+    const result = await probeAddress(spec.Name, probeTargets[0], range, responding, prober);
     const where = `${addressOf(probeTargets[0], range)} on ${node.Description.Hostname}`;
     return { ...result, text: `${verbOf(result)} at ${where}` };
   };
@@ -188,6 +195,7 @@ async function describeHostPorts(
 }
 
 async function probeAddress(
+  service: string,
   probeTarget: ProbeTarget | undefined,
   range: PortRange,
   responding: readonly ProbeTarget[],
@@ -196,7 +204,8 @@ async function probeAddress(
   const address = addressOf(probeTarget, range);
   const url = probeTarget !== undefined && address.includes("://") ? address : undefined;
   const answers = responding.length > 0 && range.length === 1;
-  const page = answers && url !== undefined ? await prober.requestPortPage(new URL(url)) : {};
+  const page =
+    answers && url !== undefined ? await prober.requestPortPage(new URL(url), service) : {};
   return { url, port: portText(range), answers, ...page };
 }
 

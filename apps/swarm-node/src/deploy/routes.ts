@@ -2,7 +2,6 @@ import type { RouteJson } from "@waggle/client";
 import { waitFor } from "@waggle/client/internal";
 import { repeatWhileDown } from "@waggle/deploy/internal";
 import { renderRouteProblems } from "../io/describe.ts";
-import { listRoutes } from "../reach/routes.ts";
 import {
   type Addresses,
   type AddressReport,
@@ -29,7 +28,9 @@ export async function printRoutes(
   prober: AddressProber,
 ): Promise<AddressReport> {
   const read = async (): Promise<RouteJson[]> =>
-    (await repeatWhileDown(io, () => listRoutes(io.client))).filter(({ Stack }) => Stack === stack);
+    (await repeatWhileDown(io, () => io.client.routes.list())).filter(
+      ({ Stack }) => Stack === stack,
+    );
   let routes = await read();
   if (routes.length === 0) return { addresses: [], silent: [] };
   const waitWhile = async (
@@ -54,8 +55,7 @@ export async function printRoutes(
         isOpen && !idle.has(route.ServiceID)
           ? await prober.requestRoutePage(route, probeTargets)
           : {};
-      const isSilent = page.problem !== undefined && page.status === undefined;
-      return { route, answers: answers && !isSilent, ...page };
+      return { route, answers, ...page };
     }),
   );
   const silent: string[] = [];

@@ -9,14 +9,14 @@ import {
   tryPort,
 } from "../reach/nodes.ts";
 import { rangesOf } from "../reach/port-ranges.ts";
-import { listRoutes, routePortsOf, probeRoute } from "../reach/routes.ts";
+import { routePortsOf, probeRoute } from "../reach/routes.ts";
 
 /**
  * Tries the published ports of each node, and each name of a route, as a client on this machine. It
  * finds only warnings, because clients elsewhere may get through.
  */
 export async function checkFromOutside(client: Client, env: Environment): Promise<Finding[]> {
-  const [paths, published] = await Promise.all([listRoutes(client), listPorts(client)]);
+  const [paths, published] = await Promise.all([client.routes.list(), listPorts(client)]);
   const routes = [...new Map(paths.map((route) => [route.Host, route])).values()];
   if (routes.length === 0 && published.length === 0) return [];
   const nodes = (await client.nodes.list()).filter(({ Status }) => Status.State === "ready");

@@ -23,7 +23,8 @@ const REACH_RETRIES_MS: readonly number[] = [50, 150, 300, 500];
  * balancer.
  */
 const HEALTH = "/.well-known/waggle/health?once";
-const HEALTH_RESPONSE = /^(?:ok|draining)\n$/;
+const HEALTH_RESPONSE = /^(?:ok|draining|no routes)\n$/;
+const HEALTH_RESPONSE_CHARS_MAX = 10;
 
 /** Why a probe got no response. */
 export interface ProbeFailure {
@@ -68,10 +69,14 @@ export function probeTcpPort(host: string, port: number): Promise<ProbeFailure |
 export function probeRelay(address: string, url: URL): Promise<RelayProbeResult | ProbeFailure> {
   const probe = async (plain: Socket): Promise<RelayProbeResult> => {
     const { socket, response } = await get(plain, new URL(HEALTH, url));
-    const [start] = (await response.setEncoding("utf8").take(1).toArray()) as string[];
+    let start = "";
+    for await (const text of response.setEncoding("utf8") as AsyncIterable<string>) {
+      start += text;
+      if (start.length > HEALTH_RESPONSE_CHARS_MAX) break;
+    }
     const isDistrusted = socket instanceof TLSSocket && !socket.authorized;
     return {
-      isRelay: HEALTH_RESPONSE.test(start ?? ""),
+      isRelay: HEALTH_RESPONSE.test(start),
       distrust: isDistrusted ? String(socket.authorizationError) : undefined,
     };
   };
@@ -80,7 +85,7 @@ export function probeRelay(address: string, url: URL): Promise<RelayProbeResult 
 
 /** Requests a page from the application at `address`, whatever the URL's name resolves to. */
 export function requestPage(address: string, url: URL): Promise<Page | ProbeFailure> {
-  return withConnection(address, portOfUrl(url), async (plain) => {
+  const probe = async (plain: Socket): Promise<Page> => {
     const { response } = await get(plain, url);
     const { statusCode: status = 0, headers } = response;
     return {
@@ -88,7 +93,8 @@ export function requestPage(address: string, url: URL): Promise<Page | ProbeFail
       location: status >= 300 && status < 400 ? headers.location : undefined,
       excerpt: status >= 500 ? await readExcerpt(response, headers) : "",
     };
-  });
+  };
+  return retryProbe(() => withConnection(address, portOfUrl(url), probe));
 }
 
 async function get(
@@ -98,12 +104,15 @@ async function get(
   const servername = /^[\d.]+$|:/.test(url.hostname) ? "" : url.hostname;
   // The certificate is verified afterwards, and the request has no secret.
   const tls = { socket: plain, servername, rejectUnauthorized: false };
-  const socket = url.protocol === "https:" ? connectTls(tls) : plain;
+  const socket = url.protocol === "https:" ? connectTls(tls).on("error", () => undefined) : plain;
+  const signal = AbortSignal.timeout(REACH_RESPONSE_TIMEOUT_MS);
+  // On a socket that was connected before, a write during the handshake can close the connection.
+  if (socket !== plain) await once(socket, "secureConnect", { signal });
   const sent = request({
     createConnection: () => socket,
     path: url.pathname + url.search,
     headers: { host: url.host, accept: "*/*", "user-agent": "waggle-check" },
-    signal: AbortSignal.timeout(REACH_RESPONSE_TIMEOUT_MS),
+    signal,
   });
   // Errors after the response's head also end its body.
   sent.on("error", () => undefined).end();

@@ -1,7 +1,6 @@
 // Probes a route from the user's machine: its host name, port and certificate.
 import { isIPv6 } from "node:net";
-import type { Client, RouteJson } from "@waggle/client";
-import { ignoreNotFound } from "@waggle/client/internal";
+import type { RouteJson } from "@waggle/client";
 import { REACH_NODES_MAX } from "../limits.ts";
 import {
   lookUpHost,
@@ -23,11 +22,6 @@ export interface RouteProbeResult {
 
 /** The error codes for connecting to an IPv6 address from a machine without IPv6. */
 const NO_IPV6 = ["ENETUNREACH", "EHOSTUNREACH", "EADDRNOTAVAIL", "EAFNOSUPPORT"];
-
-export async function listRoutes({ routes }: Client): Promise<RouteJson[]> {
-  // Managers of earlier releases have no routes.
-  return (await routes.list().catch(ignoreNotFound)) ?? [];
-}
 
 /**
  * The ports on which a node serves a route. Plain HTTP counts for all routes: it has the redirect,
@@ -137,14 +131,14 @@ function diagnoseAddress(
 ): ConnectivityProblem | undefined {
   const port = portOfUrl(new URL(route.URL));
   const leads = `the DNS record of ${route.Host} leads to ${address}`;
-  if (!isFailure(result)) {
-    // Relays of earlier releases have no health check.
-    if (result.isRelay || place !== undefined) return diagnoseCertificate(route, result.distrust);
-    return { check: "outside-name", message: `${leads}, where another server answers`, fix };
-  }
-  const message = `${leads}, whose port ${port} gives no answer (${result.code})`;
+  if (!isFailure(result) && result.isRelay) return diagnoseCertificate(route, result.distrust);
+  const message = isFailure(result)
+    ? `${leads}, whose port ${port} gives no answer (${result.code})`
+    : `${leads}, where another server answers`;
   if (place === undefined) return { check: "outside-name", message, fix };
-  if (result.step === "port") return closedPort({ ...place, address }, port, result, true);
+  if (isFailure(result) && result.step === "port") {
+    return closedPort({ ...place, address }, port, result, true);
+  }
   return { check: "outside-port", message, fix: `swarm-node explain node ${place.name}` };
 }
 

@@ -17,13 +17,14 @@ async function deploy({
   listens = true,
   rangeOf = 0,
   status = 200,
+  isCut = false,
 }) {
   // It stands for the node b.
-  const server = createServer(({ url }, response) =>
-    url === "/"
-      ? response.writeHead(status).end("<h1>Cannot select database</h1>")
-      : response.end("ok\n"),
-  ).listen(0, "127.0.0.1");
+  const server = createServer(({ url }, response) => {
+    if (url !== "/") response.end("ok\n");
+    else if (isCut) response.destroy();
+    else response.writeHead(status).end("<h1>Cannot select database</h1>");
+  }).listen(0, "127.0.0.1");
   await once(server, "listening");
   onTestFinished(() => void server.close());
   const port = listens ? (server.address() as AddressInfo).port : 1;
@@ -85,6 +86,15 @@ test("a node that does not answer this machine is named, and another is shown", 
 test("what does not answer this machine is only published, which is no failure", async () => {
   const printed = await deploy({ listens: false });
   expect(printed).toContain("web is published at http://shop.localhost:PORT\n");
+  expect(printed).not.toMatch(/answers at|error/);
+});
+
+test("a request that fails is a warning with its reason, and no answer", async () => {
+  const printed = await deploy({ takenOn: "a", isCut: true });
+  for (const url of ["http://127.0.0.1:PORT", "http://shop.localhost:PORT"]) {
+    expect(printed).toContain(`web is published at ${url}`);
+    expect(printed).toContain(`Warning: ${url}/ gave no answer (ECONNRESET). Fix: `);
+  }
   expect(printed).not.toMatch(/answers at|error/);
 });
 

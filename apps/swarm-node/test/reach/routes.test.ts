@@ -44,6 +44,19 @@ test("a name that leads to another server is blamed, with the right address", as
   );
 });
 
+test("another server at the port of a node is no answer", async () => {
+  expect(await visit(await serve(stranger), "127.0.0.1")).toMatch(
+    /^false\n.* leads to 127.0.0.1, where another server answers: swarm-node explain node a$/,
+  );
+});
+
+test("the relay's answer may arrive in pieces", async () => {
+  const url = await serve((_, response) => {
+    response.write("o", () => setImmediate(() => setImmediate(() => response.end("k\n"))));
+  });
+  expect(await visit(url, "127.0.0.2")).toBe("true");
+});
+
 test("a server that breaks its answer off is no answer", async () => {
   const url = await serve(({ socket }) =>
     socket.end("HTTP/1.1 200 OK\r\ncontent-length: 3\r\n\r\n"),
