@@ -61,7 +61,6 @@ export async function applyToStack(
   // Managers of earlier releases refuse the field.
   const request = force ? { ...given, Force: true } : given;
   const planned = await planWhenIdle(deployment, request);
-  requireStandbys(request, planned);
   const skipsPoint = options.withoutPoint === true && planned.KeepsPoints === true;
   const plan = skipsPoint ? { ...planned, Point: undefined } : planned;
   // Managers of earlier releases refuse this field too.
@@ -114,26 +113,6 @@ async function warnOfCommitOrder(
   if (changes.length === 0 || !current || commit === undefined || directory === undefined) return;
   const warning = await commitOrderWarning(deployment, { directory, commit, current });
   if (warning !== undefined) deployment.emit({ type: "warning", message: `Warning: ${warning}` });
-}
-
-/**
- * Throws if the stack needs standby copies and the manager lacks them. An earlier release would
- * accept the labels, but never copy.
- */
-export function requireStandbys(
-  { Spec: spec }: DeployRequestJson,
-  plan: Pick<StackPlanJson, "KeepsStandbys" | "KeepsPoints">,
-): void {
-  const requirements = [
-    { label: "waggle.standby.every", what: "a standby copy", isPossible: plan.KeepsStandbys },
-    { label: "waggle.standby.keep", what: "points in time", isPossible: plan.KeepsPoints },
-  ];
-  for (const { label, what, isPossible } of requirements) {
-    const requester = spec?.Services.find(({ Spec }) => Spec.Labels?.[label]);
-    if (requester === undefined || isPossible === true) continue;
-    const message = `${requester.Spec.Name} asks for ${what}, which needs a newer release on every manager. Nothing was deployed. Update them and try again.`;
-    throw new DeployError("unsupported", message);
-  }
 }
 
 /**

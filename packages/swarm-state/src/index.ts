@@ -38,7 +38,6 @@ export type { HostPath } from "./swarm/mounts/host-paths.ts";
 export { PIN_VOLUMES_LABEL, SHARE_VOLUMES_LABEL } from "./swarm/mounts/local-volumes.ts";
 export type { VolumeUser } from "./swarm/mounts/local-volumes.ts";
 export type { Alerts, OpenAlert } from "./swarm/objects/alerts.ts";
-export { STORED_IMAGES_FEATURE } from "./swarm/objects/artifact.ts";
 export type { Artifact, BlobReference } from "./swarm/objects/artifact.ts";
 export type { AttachedContainer, Attachment } from "./swarm/objects/attachment.ts";
 export type {
@@ -96,7 +95,7 @@ export type { NetworkAddress } from "./swarm/objects/network-address.ts";
 export type { Network, NetworkSpec } from "./swarm/objects/network.ts";
 export type { NodeCondition, NodeConditionKind } from "./swarm/objects/node-condition.ts";
 export type { NodeVolume, NodeVolumes } from "./swarm/objects/node-volumes.ts";
-export { hostnameOf, ROUTES_FEATURE, SERVE_ROUTES_LABEL } from "./swarm/objects/node.ts";
+export { hostnameOf, SERVE_ROUTES_LABEL } from "./swarm/objects/node.ts";
 export type {
   Availability,
   EnginePlugin,
@@ -223,7 +222,6 @@ export type {
   VolumeReplica,
   VolumeRestore,
 } from "./swarm/objects/volume.ts";
-export { VOLUME_MOMENTS_FEATURE } from "./swarm/ports/copy-barriers.ts";
 export type { AdvanceRequest, CopyBarrier } from "./swarm/ports/copy-barriers.ts";
 export type { DataFacts, NodeDataAccess } from "./swarm/ports/data-access.ts";
 export type { DiskReport, DiskSpace, DiskUse, NodeDisk } from "./swarm/ports/disk-report.ts";
@@ -254,7 +252,6 @@ export type {
 export type { TaskUsage, UsagePoint } from "./swarm/ports/task-usage.ts";
 export { VOLUMES_FEATURE } from "./swarm/ports/volume-access.ts";
 export type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "./swarm/ports/volume-access.ts";
-export { VOLUME_COPIES_FEATURE } from "./swarm/ports/volume-copies.ts";
 export type {
   CopiedVolume,
   CopyRequest,
@@ -266,7 +263,6 @@ export type {
   UnpackOptions,
   VolumeCopies,
 } from "./swarm/ports/volume-copies.ts";
-export { VOLUME_FILES_FEATURE } from "./swarm/ports/volume-files.ts";
 export type {
   MoveAttempt,
   VolumeDeparture,
@@ -282,11 +278,6 @@ export type {
   LeaseUpdate,
   RenewedLeaseStatus,
 } from "./swarm/ports/volume-leases.ts";
-export {
-  STORE_HOLDS_FEATURE,
-  STORE_TRANSFERS_FEATURE,
-  VOLUME_POINTS_FEATURE,
-} from "./swarm/ports/volume-points.ts";
 export type {
   CopyHoldRequest,
   CopySpace,

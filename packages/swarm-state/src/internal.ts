@@ -73,39 +73,30 @@ export {
 export { EXPLICIT_SIGTERM } from "./swarm/objects/container-spec.ts";
 export { platformFor } from "./swarm/objects/engine-platform.ts";
 export { imageRepository } from "./swarm/objects/executors.ts";
-export { HOST_PID_FEATURE, needsHostAccess } from "./swarm/objects/host-access.ts";
+export { needsHostAccess } from "./swarm/objects/host-access.ts";
 export { formatIpv4, macOf, parseIpv4 } from "./swarm/objects/ipv4.ts";
 export { formatIpv6, ipv6AddressOf, parseIpv6 } from "./swarm/objects/ipv6.ts";
 export { CREATE_SUBPATH_LABEL } from "./swarm/objects/mount.ts";
 export { conditionConcerns, limitConditions } from "./swarm/objects/node-condition.ts";
 export { isReportedVolume } from "./swarm/objects/node-volumes.ts";
-export {
-  BALANCERS_FEATURE,
-  conditionsOf,
-  INGRESS_GROWTH_FEATURE,
-  offersOverlay,
-  routePortsOf,
-} from "./swarm/objects/node.ts";
+export { conditionsOf, offersOverlay, routePortsOf } from "./swarm/objects/node.ts";
 export { OFFSITE_ID, offsiteSettingsSchema } from "./swarm/objects/offsite.ts";
 export {
   firstTerminalSize,
   isOneOff,
-  ONE_OFF_FEATURE,
   ONE_OFF_LABEL,
   ONE_OFF_SIZE_LABEL,
 } from "./swarm/objects/one-off.ts";
 export { portRanges, portSpan } from "./swarm/objects/port-ranges.ts";
 export { processFeaturesOf, whyNoProcess } from "./swarm/objects/process-features.ts";
 export { toStackService } from "./swarm/objects/revision.ts";
-export { ROUTE_CHECKS_FEATURE, routeChecksOf } from "./swarm/objects/route-checks.ts";
+export { routeChecksOf } from "./swarm/objects/route-checks.ts";
 export type { RouteCheck } from "./swarm/objects/route-checks.ts";
 export { isRouteLabel, readRouteLabels, renameRouteSecrets } from "./swarm/objects/route-labels.ts";
 export {
-  hasProxyOptions,
   isProtected,
   isWildcard,
   needsCertificate,
-  PROXY_OPTIONS_FEATURE,
   routedPortsOf,
   secretsOfRoute,
   wildcardOf,
@@ -131,6 +122,7 @@ export type {
 } from "./swarm/objects/volume-operation.ts";
 export { volumeId } from "./swarm/objects/volume.ts";
 export { COPY_BARRIERS, CopyBarriers } from "./swarm/ports/copy-barriers.ts";
+export { UNREAD_FEATURES } from "./swarm/objects/unread-features.ts";
 export { chooseCopyMethod, type CopyMethod } from "./swarm/ports/copy-methods.ts";
 export { LOG_SEARCH_TEXT_BYTES_MAX, logOriginOf, selectsLog } from "./swarm/ports/log-search.ts";
 export { deserializeError, serializeError } from "./swarm/ports/serialized-error.ts";

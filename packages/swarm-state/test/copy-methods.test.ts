@@ -8,11 +8,6 @@ const filesWith = (obstacle?: string) => ({ obstacle: () => Promise.resolve(obst
 test.each([
   { access: { files: filesWith(), copies }, way: { name: "changes" } },
   {
-    access: { files: filesWith() },
-    way: { name: "archive", reason: "it runs an earlier release" },
-  },
-  { access: {}, way: { name: "engine", reason: "it runs an earlier release" } },
-  {
     access: { files: filesWith("it does not run as root"), copies },
     way: { name: "engine", reason: "it does not run as root" },
   },

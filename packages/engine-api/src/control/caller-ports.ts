@@ -67,14 +67,16 @@ function uploadsOnly(access: VolumeAccess, caller: Caller): VolumeAccess {
   const refuse = (): never => {
     throw accessDenied(caller, "admin", "read or replace a volume");
   };
-  const { files } = access;
+  const refuseAll = <T extends object>(methods: T): T =>
+    Object.fromEntries(Object.keys(methods).map((name) => [name, refuse])) as T;
+  const { files, copies, points } = access;
   return {
     inspect: (name) => access.inspect(name),
     write: (name, archive, options) => access.write(name, archive, { ...options, replaces: false }),
     discard: (name, moveId) => access.discard(name, moveId),
     read: refuse,
     checksums: refuse,
-    files: files && {
+    files: {
       obstacle: () => files.obstacle(),
       stage: (name, archive, options) => files.stage(name, archive, options),
       stateOf: refuse,
@@ -83,6 +85,8 @@ function uploadsOnly(access: VolumeAccess, caller: Caller): VolumeAccess {
       swap: refuse,
       leave: refuse,
     },
+    copies: refuseAll(copies),
+    points: refuseAll(points),
   };
 }
 

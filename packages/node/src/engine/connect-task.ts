@@ -10,7 +10,7 @@ import { createRemoteAccess } from "../protocols/task-access/client.ts";
 
 /**
  * Reaches a task from this manager, on any node.
- * @throws TaskAccessError `unavailable`, `unimplemented`
+ * @throws TaskAccessError `unavailable`
  */
 export function connectTask(
   { member }: NodeState,
@@ -25,11 +25,7 @@ export function connectTask(
       `the task's node ${task.nodeId} is down or was removed`,
     );
   }
-  const { hostname, engine } = node.description;
-  if (engine.features?.includes(PROTOCOLS.taskAccess.name) !== true) {
-    const message = `node ${hostname} has a release without exec and cp for tasks: update it`;
-    throw new TaskAccessError("unimplemented", message);
-  }
+  const { hostname } = node.description;
   const dial = (protocol: ProtocolName) =>
     dials
       .run(node.id, () => dialNode(member.network, node, protocol, { signal }), signal)
@@ -46,13 +42,7 @@ export function connectTask(
       signal,
       dial: (request) => dial(PROTOCOLS[request === "attach" ? "oneOff" : "taskAccess"].name),
     }),
-    port: (port) => {
-      const { name } = PROTOCOLS.portForward;
-      if (engine.features?.includes(name) !== true) {
-        const message = `node ${hostname} has a release without port forwarding: update it`;
-        throw new TaskAccessError("unimplemented", message);
-      }
-      return createRemotePort({ taskId, port, signal, dial: () => dial(name) });
-    },
+    port: (port) =>
+      createRemotePort({ taskId, port, signal, dial: () => dial(PROTOCOLS.portForward.name) }),
   };
 }

@@ -12,18 +12,18 @@ import type { Random } from "@waggle/simkit";
 import {
   BUNDLES_FEATURE,
   executorFor,
-  STORE_HOLDS_FEATURE,
-  STORE_TRANSFERS_FEATURE,
-  VOLUME_COPIES_FEATURE,
-  VOLUME_FILES_FEATURE,
-  VOLUME_MOMENTS_FEATURE,
-  VOLUME_POINTS_FEATURE,
   taskName,
   VOLUMES_FEATURE,
   type Task,
   TaskAccessError,
 } from "@waggle/swarm-state";
-import { artifactsOf, onAbort, sleep, storedImageDigest } from "@waggle/swarm-state/internal";
+import {
+  artifactsOf,
+  onAbort,
+  sleep,
+  storedImageDigest,
+  UNREAD_FEATURES,
+} from "@waggle/swarm-state/internal";
 import { messageOf } from "../base/errors.ts";
 import { downloadArtifact } from "./artifacts.ts";
 import { SimulatedOutput } from "./output.ts";
@@ -180,13 +180,7 @@ export class SimulatedTasks {
         describe: () => ({
           features: [
             VOLUMES_FEATURE,
-            VOLUME_FILES_FEATURE,
-            VOLUME_COPIES_FEATURE,
-            ...(this.volumes.knowsPoints ? [VOLUME_POINTS_FEATURE, VOLUME_MOMENTS_FEATURE] : []),
-            ...(this.volumes.knowsPoints && this.volumes.knowsTransfers
-              ? [STORE_TRANSFERS_FEATURE]
-              : []),
-            ...(this.volumes.knowsPoints && this.volumes.knowsHolds ? [STORE_HOLDS_FEATURE] : []),
+            ...UNREAD_FEATURES.withEngine,
             "process-files",
             BUNDLES_FEATURE,
           ],

@@ -9,7 +9,7 @@ const BYTE_MS = 100;
 /** The free space of a disk for which a test has set none. */
 const DISK_BYTES = 100e9;
 
-type Holds = Required<Pick<VolumePoints, "space" | "holdTemporary" | "holdCopy" | "packHeld">>;
+type Holds = Pick<VolumePoints, "space" | "holdTemporary" | "holdCopy" | "packHeld">;
 
 /** What exports hold on one host. */
 export class SimulatedHolds {

@@ -129,7 +129,9 @@ export class SimulatedStores {
     this.#paused.clear();
   }
 
-  points(host: StoreHost): VolumePoints {
+  points(
+    host: StoreHost,
+  ): Pick<VolumePoints, "history" | "read" | "check" | "sendStore" | "receiveStore"> {
     return {
       history: async (storeId) => {
         await host.pause(0);

@@ -6,7 +6,6 @@ import type {
   NodeVolumes,
   Task,
   VolumeAccess,
-  VolumeCopies,
   MoveAttempt,
   VolumeFiles,
   VolumeWriteOptions,
@@ -97,17 +96,6 @@ export class SimulatedVolumes {
   /** The data of each staging volume, by the id of its move. After the swap, the old data. */
   readonly staged: Map<string, string> = new Map<string, string>();
   readonly stores: SimulatedStores;
-  /** Set it to `false`, and restart the node, to simulate a release without recovery points. */
-  knowsPoints = true;
-  /**
-   * Set it to `false`, and restart the node, to simulate a release whose recovery points cannot
-   * move to another node.
-   */
-  knowsTransfers = true;
-  /**
-   * Set it to `false`, and restart the node, to simulate a release whose copies no export can hold.
-   */
-  knowsHolds = true;
   /**
    * Set it to simulate a node that copies through its Engine, and so writes straight into a volume.
    */
@@ -182,19 +170,16 @@ export class SimulatedVolumes {
   inventory(identity: string): NodeVolumes {
     const names = [...this.contents.keys()].filter(isReportedVolume).sort();
     const items = names.map((name) => ({ name, identity, stack: /^(.+?)_/.exec(name)?.[1] }));
-    return { items, stored: this.knowsPoints ? this.stores.inventory() : undefined };
+    return { items, stored: this.stores.inventory() };
   }
 
   /** `pause` lets virtual time pass. It does not resolve once the agent's process has ended. */
   access(pause: Pause, usersOf: UsersOf = () => []): VolumeAccess {
     const host = this.#storeHost(pause, usersOf);
-    const copies = this.stores.access(host);
     return {
       files: this.#files(pause, usersOf),
-      copies: this.knowsPoints ? copies : withoutPoints(copies),
-      points: this.knowsPoints
-        ? { ...this.stores.points(host), ...this.#holds.access(host) }
-        : undefined,
+      copies: this.stores.access(host),
+      points: { ...this.stores.points(host), ...this.#holds.access(host) },
       inspect: async (name) => {
         await pause(BYTE_MS);
         this.#requireDisksOf([name]);
@@ -379,19 +364,6 @@ export class SimulatedVolumes {
 
 function requireNoUsers(name: string, users: readonly string[]): void {
   if (users.length > 0) throw failed(`a container uses volume ${name}`);
-}
-
-/**
- * Simulates a node of an earlier release, which ignores the request fields that it does not know.
- */
-function withoutPoints(copies: VolumeCopies): VolumeCopies {
-  const unknown = { keepMs: undefined, name: undefined, restored: undefined };
-  return {
-    ...copies,
-    receive: (request, ...rest) => copies.receive({ ...request, ...unknown }, ...rest),
-    copyHere: (request, progress) => copies.copyHere({ ...request, ...unknown }, progress),
-    unpack: (storeId, stages, progress) => copies.unpack(storeId, stages, progress),
-  };
 }
 
 function failed(message: string): TaskAccessError {

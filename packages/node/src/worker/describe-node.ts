@@ -1,16 +1,8 @@
-import { CLIENT_ADDRESS_LABEL, ROUTES_FEATURE, STORED_IMAGES_FEATURE } from "@waggle/swarm-state";
+import { CLIENT_ADDRESS_LABEL } from "@waggle/swarm-state";
 import type { NodeDescription, RoutePorts } from "@waggle/swarm-state";
-import {
-  BALANCERS_FEATURE,
-  INGRESS_GROWTH_FEATURE,
-  ONE_OFF_FEATURE,
-  PROXY_OPTIONS_FEATURE,
-  ROUTE_CHECKS_FEATURE,
-  VOLUME_LEASES_FEATURE,
-} from "@waggle/swarm-state/internal";
+import { UNREAD_FEATURES, VOLUME_LEASES_FEATURE } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../base/context.ts";
 import { PEER_VERSION } from "../base/oldest-peer.ts";
-import { PROTOCOLS } from "../peer/network/protocols.ts";
 
 const NANO_CPUS_PER_CPU = 1e9;
 
@@ -53,15 +45,7 @@ export function describeNode(
       networks,
       wireGuardKey,
       features: [
-        PROTOCOLS.taskAccess.name,
-        PROTOCOLS.portForward.name,
-        ONE_OFF_FEATURE,
-        STORED_IMAGES_FEATURE,
-        ROUTES_FEATURE,
-        BALANCERS_FEATURE,
-        ROUTE_CHECKS_FEATURE,
-        PROXY_OPTIONS_FEATURE,
-        INGRESS_GROWTH_FEATURE,
+        ...UNREAD_FEATURES.always,
         ...(hasOverlay ? [CLIENT_ADDRESS_LABEL] : []),
         ...(hasOverlay && platform.hostNetwork.fences ? [VOLUME_LEASES_FEATURE] : []),
       ],

@@ -7,7 +7,6 @@ import { connectTask } from "../../src/engine/connect-task.ts";
 import type { NodeState } from "../../src/membership/node-state.ts";
 import { CONCURRENT_DIALS_MAX, DIAL_TIMEOUT_MS, DIAL_WAIT_MS } from "../../src/peer/limits.ts";
 import { DialQueue } from "../../src/peer/network/dial-queue.ts";
-import { PROTOCOLS } from "../../src/peer/network/protocols.ts";
 import { systemClock } from "../../src/system/clock.ts";
 
 beforeEach(() => void vi.useFakeTimers());
@@ -31,11 +30,10 @@ function setup() {
     handshakes -= 1;
     throw neededMs < DIAL_TIMEOUT_MS ? new Error("reached") : new TransportError("aborted", "");
   };
-  const engine = { features: [PROTOCOLS.taskAccess.name, PROTOCOLS.portForward.name] };
   const get = (_kind: string, id: string) => ({
     id,
     status: { state: "ready" },
-    description: { hostname: id, address: `${id}:2377`, engine },
+    description: { hostname: id, address: `${id}:2377` },
   });
   const member = { network: { dial }, manager: { store: { view: () => ({ get }) } } };
   const dials = new DialQueue(systemClock);

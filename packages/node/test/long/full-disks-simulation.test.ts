@@ -144,15 +144,6 @@ test.each<[string, (run: Scenario) => Promise<unknown>]>([
         await optionsOf(run).pause!(5_000);
       }),
   ],
-  [
-    "is on a node of an earlier release",
-    async (run) => {
-      volumesOn(run, WORKER).knowsHolds = false;
-      run.kill(WORKER);
-      await run.settle(run.host(WORKER).start());
-      await run.advance(5_000);
-    },
-  ],
 ])("a backup does not save a standby copy that %s", async (_kind, change) => {
   const run = await startFullShop();
   volumesOn(run, WORKER).stores.isFull = true;

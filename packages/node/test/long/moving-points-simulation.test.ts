@@ -148,22 +148,6 @@ test("points stay while all other disks are full, and `explain` says so", async 
   await expectRestorable(shop, point);
 });
 
-test("points stay on a node of an earlier release, and the plan says so", async () => {
-  const shop = await Bookshop.start(1, 3);
-  const { run, standby } = shop;
-  const point = await shop.mark("good");
-  standby.tasks.volumes.knowsTransfers = false;
-  standby.crash("power");
-  await run.start(standby.number);
-  await run.advance(20_000);
-  expect((await planDrain(shop, standby)).Problems).toMatchObject([
-    { Cause: "points-stay", Advice: [expect.stringContaining("earlier release")] },
-  ]);
-  await setAvailability(shop, standby, "drain");
-  await run.advance(60_000);
-  expect(await placesOf(shop, point)).toEqual([standby.name]);
-});
-
 test("the plan of a drain names the data that a restore has set aside", async () => {
   const shop = await Bookshop.start(1, 2);
   await expectRestorable(shop, await shop.mark("good"));

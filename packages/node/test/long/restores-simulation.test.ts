@@ -177,32 +177,6 @@ test("a volume whose node is lost is restored on the node of its points", async 
   );
 });
 
-test("a worker of an earlier release keeps no points, and restores nothing", async () => {
-  const shop = await Bookshop.start(1, 2, { every: null });
-  const { run, home } = shop;
-  const old = run.host(5 - home.number);
-  old.tasks.volumes.knowsPoints = false;
-  await run.restart(old.number);
-  await shop.deploy({});
-  await shop.mark("copied");
-  expect([shop.standby, shop.volume()?.standby?.copy?.points]).toEqual([old, undefined]);
-  const { warnings } = await run.settle(run.control.getVolumeHistory!(DATA));
-  expect(warnings.join()).toContain("it needs Waggle 0.12.0 or later");
-  const failed = await shop.deploy({ version: 2, migratesTo: "second" });
-  expect(failed.failure?.message).toMatch(/keeps no points in time.* --no-point/);
-
-  const request = { point: "now", into: "staging", nodeId: old.nodeId };
-  await expect(shop.beginRestore(request)).rejects.toThrow(
-    "needs Waggle 0.12.0 or later to restore",
-  );
-  await run.settle(run.control.failoverVolume!({ name: DATA }));
-  expect([await shop.untilMoved(), shop.texts(old), shop.texts(home)]).toEqual([
-    undefined,
-    ["copied", "copied"],
-    ["copied", "copied"],
-  ]);
-});
-
 test("the role deploy needs both volumes of a restore, and the stack of a rollback", async () => {
   const shop = await Bookshop.start(1, 2);
   const { run } = shop;

@@ -4,12 +4,7 @@
 import { readFileSync } from "node:fs";
 import { PassThrough, Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import {
-  TaskAccessError,
-  VOLUME_COPIES_FEATURE,
-  VOLUME_FILES_FEATURE,
-  VOLUME_POINTS_FEATURE,
-} from "@waggle/swarm-state";
+import { TaskAccessError } from "@waggle/swarm-state";
 import type { CommandStreams, Node, TaskAccess, TaskPort, VolumeAccess } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import { expect, onTestFinished, test } from "vitest";
@@ -127,8 +122,7 @@ function fastClock(): Clock {
 
 /** The volumes of a node that has only these methods, as a manager reaches them. */
 function remoteVolumes(recording: Recording, methods: object): VolumeAccess {
-  const features = [VOLUME_FILES_FEATURE, VOLUME_COPIES_FEATURE, VOLUME_POINTS_FEATURE];
-  const description = { hostname: "far", address: "far:1", engine: { features } };
+  const description = { hostname: "far", address: "far:1" };
   const node = { id, description } as unknown as Node;
   const access = { ...methods, files: methods, copies: methods, points: methods } as VolumeAccess;
   const open = () => Promise.resolve(access);

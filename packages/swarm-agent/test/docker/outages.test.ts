@@ -142,11 +142,12 @@ test("the loss of an Engine is reported, and so is the next Engine", async () =>
       { type: "Network", name: "bridge" },
       { type: "Log", name: "json-file" },
     ],
+    // Managers of 0.30.0 read all of these.
     features: [
       "host-access",
-      "host-pid",
       "go-templates",
       "volumes",
+      "host-pid",
       "volume-files",
       "volume-copies",
       "volume-points",

@@ -3,22 +3,10 @@ import {
   CLIENT_ADDRESS_LABEL,
   executorFor,
   HOST_ACCESS_FEATURE,
-  ROUTES_FEATURE,
-  STORED_IMAGES_FEATURE,
   TEMPLATES_FEATURE,
 } from "@waggle/swarm-state";
 import type { Node, ProcessFeature, Service, Task, TaskSpec, View } from "@waggle/swarm-state";
-import {
-  bundlesOf,
-  HOST_PID_FEATURE,
-  isOneOff,
-  needsHostAccess,
-  offersOverlay,
-  ONE_OFF_FEATURE,
-  processFeaturesOf,
-  ROUTE_CHECKS_FEATURE,
-  storedImageDigest,
-} from "@waggle/swarm-state/internal";
+import { bundlesOf, needsHostAccess, processFeaturesOf } from "@waggle/swarm-state/internal";
 import { type Capability, networkNeeds } from "./network-needs.ts";
 import { networksOf } from "./task-networks.ts";
 import { overlayOrRelay } from "./task-relay.ts";
@@ -37,16 +25,6 @@ const BUILT_IN_LOG_DRIVERS: ReadonlySet<string> = new Set([
   "splunk",
   "syslog",
 ]);
-
-/**
- * The capability to relay routed ports. The relay of an earlier release does not let other nodes
- * reach a port that only a route names.
- */
-const ROUTED_PORTS: Capability = {
-  isOffered: (engine) =>
-    engine.features?.includes(ROUTES_FEATURE) === true || offersOverlay(engine),
-  name: "support for routes: update the node",
-};
 
 /** The fields that determine a task's requirements. */
 type Demands = Pick<Task, "spec" | "hostPorts">;
@@ -72,12 +50,6 @@ export function capabilitiesFor(
         },
   ];
   if (usesOverlay(spec, service)) needs.push(overlayOrRelay(view, spec));
-  if (service?.endpoint?.routes?.some(({ port }) => port !== undefined) === true) {
-    needs.push(ROUTED_PORTS);
-  }
-  if (service?.endpoint?.routes?.some(({ check }) => check !== undefined) === true) {
-    needs.push(feature(ROUTE_CHECKS_FEATURE));
-  }
   for (const id of networksOf(spec, service)) {
     const network = view.get("network", id);
     if (network !== undefined) needs.push(...networkNeeds(network));
@@ -85,15 +57,12 @@ export function capabilitiesFor(
   if (service?.spec.labels[CLIENT_ADDRESS_LABEL] === "keep") {
     needs.push(feature(CLIENT_ADDRESS_LABEL));
   }
-  if (service !== undefined && isOneOff(service.spec)) needs.push(feature(ONE_OFF_FEATURE));
   if (spec.container.templates !== undefined) needs.push(feature(TEMPLATES_FEATURE));
-  if (storedImageDigest(image) !== undefined) needs.push(feature(STORED_IMAGES_FEATURE));
   if (bundlesOf(spec.container).length > 0) needs.push(feature(BUNDLES_FEATURE));
   if (isProcess) {
     return [...needs, ...processLimits(spec), ...processFeaturesOf(spec.container).map(feature)];
   }
   if (needsHostAccess(task)) needs.push(feature(HOST_ACCESS_FEATURE));
-  if (spec.container.hostPid === true) needs.push(feature(HOST_PID_FEATURE));
   for (const { volume } of spec.container.mounts ?? []) {
     const driver = volume?.driver?.name ?? "";
     if (driver !== "" && driver !== "local") needs.push(plugin("Volume", driver));
@@ -106,27 +75,23 @@ export function capabilitiesFor(
 }
 
 const PROCESS_FEATURES: Readonly<Partial<Record<ProcessFeature, string>>> = {
-  "process-files": "secrets and configs for processes: update the node",
+  "process-files": "secrets and configs for processes",
   "process-mounts":
-    "mounts, hosts and DNS settings for processes: run Waggle 0.1.0 or later as root on Linux, with util-linux",
-  "process-ulimits": "ulimits for processes: run Waggle 0.1.0 or later on Linux, with util-linux",
-  "process-oom-score": "OOM score for processes: run Waggle 0.1.0 or later on Linux",
+    "mounts, hosts and DNS settings for processes: run the node as root on Linux, with util-linux",
+  "process-ulimits": "ulimits for processes: run the node on Linux, with util-linux",
+  "process-oom-score": "OOM score for processes: run the node on Linux",
   "process-privileges":
-    "way to change the groups and privileges of processes: run Waggle 0.1.0 or later as root on Linux, with util-linux",
+    "way to change the groups and privileges of processes: run the node as root on Linux, with util-linux",
 };
 
 /** The value of `Capability.name` for each feature that a node reports. */
 const FEATURES: Readonly<Partial<Record<string, string>>> = {
   ...PROCESS_FEATURES,
-  [CLIENT_ADDRESS_LABEL]: `support for the label ${CLIENT_ADDRESS_LABEL}: update the node, and run it as root on Linux`,
-  [TEMPLATES_FEATURE]: "support for templates beyond single fields: update the node",
-  [STORED_IMAGES_FEATURE]: "support for images that the managers store: update the node",
-  [ONE_OFF_FEATURE]: "support for one-off commands: update the node",
-  [ROUTE_CHECKS_FEATURE]: "support for the `check` of a route: update the node",
-  [BUNDLES_FEATURE]: "support for bundles: update the node",
-  [HOST_PID_FEATURE]: "support for `pid: host`: update the node",
+  [CLIENT_ADDRESS_LABEL]: `support for the label ${CLIENT_ADDRESS_LABEL}: run the node as root on Linux`,
+  [TEMPLATES_FEATURE]: "executor that supports templates beyond single fields",
+  [BUNDLES_FEATURE]: "executor that supports bundles",
   [HOST_ACCESS_FEATURE]:
-    "support for privileged containers, devices, options of a tmpfs and ports on one address: update the node",
+    "executor that supports privileged containers, `pid: host`, devices, options of a tmpfs and ports on one address",
 };
 
 function feature(id: string): Capability {

@@ -24,13 +24,13 @@ export function networkNeeds({ spec, ipv6Subnet, overIpv6 = false }: Network): C
       // The tunnels of a node that has only a relay use TLS, which meets the swarm's setting.
       isOffered: (engine) =>
         engine.wireGuardKey !== undefined || (isEncryptedBySwarm(spec) && !offersOverlay(engine)),
-      name: `WireGuard, which the encrypted network ${spec.name} needs: install wireguard-tools (and wireguard-go, if the kernel has no WireGuard), then restart the node with Waggle 0.1.0 or later`,
+      name: `WireGuard, which the encrypted network ${spec.name} needs: install wireguard-tools (and wireguard-go, if the kernel has no WireGuard), then restart the node`,
     });
   }
   if (ipv6Subnet !== undefined) {
     needs.push({
       isOffered: ({ networks = [] }) => networks.includes("ipv6"),
-      name: `IPv6, which network ${spec.name} has: run Waggle 0.1.0 or later on a kernel with IPv6`,
+      name: `IPv6, which network ${spec.name} has: run the node on a kernel with IPv6`,
     });
   }
   return needs;

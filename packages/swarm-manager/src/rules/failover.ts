@@ -48,8 +48,7 @@ export function offersLeases(node: Node | undefined): boolean {
 }
 
 /** What to do about a node without leases. It continues a sentence about that node. */
-export const LACKS_LEASES =
-  "cannot fence tasks. It must run Waggle 0.22.0 or later as root, with overlay networks";
+export const LACKS_LEASES = "cannot fence tasks. It must run as root, with overlay networks";
 
 /** Why a member of a cluster cannot fail over. It continues a sentence about its service. */
 export const IN_CLUSTER =

@@ -4,7 +4,6 @@ import {
   STANDBY_KEEP_LABEL,
   STANDBY_FAILOVER_LABEL,
   STANDBY_MAX_AGE_LABEL,
-  VOLUME_POINTS_FEATURE,
   STANDBY_MAX_PAUSE_LABEL,
 } from "@waggle/swarm-state";
 import type {
@@ -172,7 +171,7 @@ export function copyStatusOf(view: View, volume: Volume, nowMs: number): Standby
 
 /** What the node of a standby needs. It continues a sentence about that node. */
 export const SUITABLE_NODE =
-  "It must be active, run Waggle 0.10.0 or later as root with a Docker Engine of its own, have disk space, and meet the constraints of the services.";
+  "It must be active, run as root with a Docker Engine of its own, have disk space, and meet the constraints of the services.";
 
 /** What is wrong with a store that gets its copies in time. */
 function problemOfStore(view: View, { name, standby }: Volume, nowMs: number): string | undefined {
@@ -183,12 +182,6 @@ function problemOfStore(view: View, { name, standby }: Volume, nowMs: number): s
   if (copy.isDamaged === true) return `The copy on ${place} is damaged. The next copy repairs it.`;
   if (settings?.keepMs === undefined) return undefined;
   const { oldestAtMs = 0, gaveUpAtMs = -Infinity, damagedAtMs } = copy.points ?? {};
-  if (
-    copy.points === undefined &&
-    !node.description?.engine.features?.includes(VOLUME_POINTS_FEATURE)
-  ) {
-    return `No points in time are kept, because ${place} runs an earlier release. Update it.`;
-  }
   if (nowMs - gaveUpAtMs < POINTS_GIVEN_UP_MS) {
     return `The disk of ${place} was full, so old points in time were given up. The oldest is from ${exactTimeText(oldestAtMs)}. Free disk space there, or shorten \`keep\`.`;
   }

@@ -1,4 +1,5 @@
-import { type Node, STORE_HOLDS_FEATURE, VOLUME_COPIES_FEATURE } from "@waggle/swarm-state";
+import type { Node } from "@waggle/swarm-state";
+import { offersVolumes } from "./offers-volumes.ts";
 
 /** Nodes on which an export tries to make its temporary copy. */
 const EXPORT_NODES_MAX = 4;
@@ -9,24 +10,14 @@ const EXPORT_NODES_MAX = 4;
  */
 export function temporaryCopyNodes(home: Node, nodes: readonly Node[]): Node[] {
   const others = nodes.filter(
-    (node) =>
-      node.id !== home.id && node.status.state === "ready" && offers(node, VOLUME_COPIES_FEATURE),
+    (node) => node.id !== home.id && node.status.state === "ready" && offersVolumes(node),
   );
   const managers = others.filter(({ spec }) => spec.role === "manager");
   const workers = others.filter(({ spec }) => spec.role !== "manager");
   return [home, ...managers, ...workers].slice(0, EXPORT_NODES_MAX);
 }
 
-/** Whether the node reports that exports can hold its copy stores. */
-export function offersHolds(node: Node): boolean {
-  return offers(node, STORE_HOLDS_FEATURE);
-}
-
 /** Whether an export can read a standby copy on this node now. */
 export function canServeCopy(node: Node | undefined): boolean {
-  return node?.status.state === "ready" && offersHolds(node);
-}
-
-function offers({ description }: Node, feature: string): boolean {
-  return description?.engine.features?.includes(feature) === true;
+  return node?.status.state === "ready" && offersVolumes(node);
 }

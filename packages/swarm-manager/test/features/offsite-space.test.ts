@@ -1,10 +1,4 @@
-import {
-  defaultTaskSpec,
-  STORE_HOLDS_FEATURE,
-  VOLUME_COPIES_FEATURE,
-  volumeNamed,
-  VOLUMES_FEATURE,
-} from "@waggle/swarm-state";
+import { defaultTaskSpec, volumeNamed, VOLUMES_FEATURE } from "@waggle/swarm-state";
 import type { Mount, Node, NodeDataAccess, Offsite, VolumeAccess } from "@waggle/swarm-state";
 import { OFFSITE_ID } from "@waggle/swarm-state/internal";
 import { expect, test, vi } from "vitest";
@@ -18,7 +12,7 @@ import { startAlertedSwarm } from "./alerts/alerted-swarm.ts";
 
 const GB = 1e9;
 const DISK_BYTES = 100 * GB;
-const features = [VOLUMES_FEATURE, VOLUME_COPIES_FEATURE, STORE_HOLDS_FEATURE];
+const features = [VOLUMES_FEATURE];
 const engine = { version: "28", labels: {}, executors: ["docker"], features };
 const bucket = {
   url: "s3://b",

@@ -4,7 +4,6 @@ import {
   clusterOf,
   defaultTaskSpec,
   type Offsite,
-  ROUTES_FEATURE,
   SERVE_ROUTES_LABEL,
   STACK_LABEL,
   type Volume,
@@ -42,9 +41,8 @@ async function start(services: Parameters<typeof stack>[0], managers = 3) {
   await data.put("/srv", { a: 1 });
   for (const name of ["a", "b", "c"]) {
     const { engine } = swarm.node(name).description!;
-    const features = [...engine.features!, ROUTES_FEATURE];
     const routePorts = { http: 80, https: 443 };
-    await swarm.connect(name, { engine: { ...engine, features, relay: { port: 1 } }, routePorts });
+    await swarm.connect(name, { engine: { ...engine, relay: { port: 1 } }, routePorts });
   }
   await data.staged.deploy(stack(services));
   const read = (request: { stack?: string; caller?: Caller } = {}, options: Options = {}) => {

@@ -1,7 +1,7 @@
 // The labels of standbys, and the choice of a node. The simulations of `@waggle/node` test copies
 // and failovers.
 import { Readable } from "node:stream";
-import { defaultTaskSpec, VOLUME_COPIES_FEATURE, VOLUMES_FEATURE } from "@waggle/swarm-state";
+import { defaultTaskSpec, VOLUMES_FEATURE } from "@waggle/swarm-state";
 import type { CopyRequest, Mount, Node, VolumeAccess } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { createStandbyReconciler } from "../../src/features/volumes/standby/reconciler.ts";
@@ -10,7 +10,7 @@ import { startReconcilers } from "../../src/loop/reconcilers.ts";
 import { spec, StagedSwarm } from "../explain/staged-swarm.ts";
 import { createIds } from "../support/samples.ts";
 
-const features = [VOLUMES_FEATURE, VOLUME_COPIES_FEATURE];
+const features = [VOLUMES_FEATURE];
 const engine = { version: "28", labels: {}, executors: ["docker"], features };
 const [EVERY, PAUSE] = ["waggle.standby.every", "waggle.standby.max-pause"];
 
@@ -33,6 +33,7 @@ async function start() {
   const openVolumes = ({ id }: Node, signal: AbortSignal) =>
     ({
       inspect: () => Promise.resolve({ identity: engines.get(id) ?? id }),
+      points: { check: () => Promise.resolve() },
       files: { obstacle: () => Promise.resolve(undefined) },
       copies: {
         inspect: () => Promise.resolve({ names: [], base: "" }),

@@ -111,7 +111,7 @@ test.each<[string, Partial<Mount>, Partial<ServiceSpec>]>([
   expect([places(swarm).includes("-"), pins(swarm)]).toEqual([false, []]);
 });
 
-test("a new volume avoids a node of an earlier release", async () => {
+test("a new volume avoids a node whose executor does not support pinned volumes", async () => {
   const swarm = await StagedSwarm.start([]);
   await swarm.join("a", { engine: { ...engine, features: [] } });
   await swarm.join("b", { engine });

@@ -40,6 +40,6 @@ function refuseOuterLink({ type, name, linkName }: TarEntry): void {
   throw new TaskAccessError(
     "failed",
     `the link ${link} leads out of the volume. This node copies through its Docker Engine, which could not import` +
-      " the archive. Nothing changed. Make the link absolute, or run the node as root, with Waggle 0.6.0 or later and GNU tar.",
+      " the archive. Nothing changed. Make the link absolute, or run the node as root, with GNU tar.",
   );
 }

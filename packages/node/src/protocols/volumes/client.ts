@@ -1,10 +1,4 @@
-import {
-  hostnameOf,
-  TaskAccessError,
-  VOLUME_COPIES_FEATURE,
-  VOLUME_FILES_FEATURE,
-  VOLUME_POINTS_FEATURE,
-} from "@waggle/swarm-state";
+import { hostnameOf, TaskAccessError } from "@waggle/swarm-state";
 import type { Node, VolumeAccess } from "@waggle/swarm-state";
 import { messageOf } from "../../base/errors.ts";
 import { dialNode } from "../../peer/network/dial.ts";
@@ -46,16 +40,11 @@ export function connectVolumes(
     );
   }
 
-  const volumes = remoteVolumes(clientOf(PROTOCOLS.volumes.name, ENGINE_CALLS));
-  const files = remoteFiles(clientOf(PROTOCOLS.volumeFiles.name, FILE_CALLS));
-  const copies = remoteCopies(clientOf(PROTOCOLS.volumeCopies.name, COPY_CALLS));
-  const points = remotePoints(clientOf(PROTOCOLS.volumePoints.name, POINT_CALLS));
-  const { features = [] } = node.description?.engine ?? {};
   return {
-    ...volumes,
-    files: features.includes(VOLUME_FILES_FEATURE) ? files : undefined,
-    copies: features.includes(VOLUME_COPIES_FEATURE) ? copies : undefined,
-    points: features.includes(VOLUME_POINTS_FEATURE) ? points : undefined,
+    ...remoteVolumes(clientOf(PROTOCOLS.volumes.name, ENGINE_CALLS)),
+    files: remoteFiles(clientOf(PROTOCOLS.volumeFiles.name, FILE_CALLS)),
+    copies: remoteCopies(clientOf(PROTOCOLS.volumeCopies.name, COPY_CALLS)),
+    points: remotePoints(clientOf(PROTOCOLS.volumePoints.name, POINT_CALLS)),
   };
 }
 

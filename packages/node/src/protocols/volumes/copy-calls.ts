@@ -87,7 +87,7 @@ export function copyHandlers(copies: VolumeCopies): StreamHandlers<typeof COPY_C
   return {
     inspect: async ({ storeId }) => ({ stored: await copies.inspect(storeId) }),
     changes: (request) => copies.changes(request),
-    advance: async (request) => copies.advance?.(request),
+    advance: (request) => copies.advance(request),
     receive: async (request, { upload, progress }) => ({
       result: await copies.receive(request, upload, progress),
     }),

@@ -26,7 +26,9 @@ export const ENGINE_CALLS = {
   discard: { request: z.object({ name, moveId: objectId }) },
 } as const satisfies StreamTable;
 
-export function remoteVolumes(node: StreamClient<typeof ENGINE_CALLS>): VolumeAccess {
+export function remoteVolumes(
+  node: StreamClient<typeof ENGINE_CALLS>,
+): Omit<VolumeAccess, "files" | "copies" | "points"> {
   return {
     inspect: async (name) => (await node.call({ type: "inspect", name })).facts,
     read: (name) => withPeriodicGc(node.download({ type: "read", name })),

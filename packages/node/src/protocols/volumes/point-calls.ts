@@ -1,4 +1,4 @@
-import { TaskAccessError, type VolumePoints } from "@waggle/swarm-state";
+import type { VolumePoints } from "@waggle/swarm-state";
 import * as z from "zod";
 import type { StreamClient } from "../../peer/streams/client.ts";
 import type { StreamHandlers } from "../../peer/streams/server.ts";
@@ -29,14 +29,12 @@ export const POINT_CALLS = {
   history: { request: z.object({ storeId }), answer: z.object({ history: history.optional() }) },
   read: { request: z.object({ storeId, pointId: point.shape.id, name }), receives: "bytes" },
   check: { request: z.object({ storeId }), receives: "progress" },
-  // Only for nodes with the feature `store-transfers`.
   sendStore: { request: z.object({ storeId }), receives: "bytes" },
   receiveStore: {
     request: z.object({ storeId, names: history.shape.names }),
     sends: "bytes",
     receives: "progress",
   },
-  // Only for nodes with the feature `store-holds`.
   space: {
     request: z.looseObject({}),
     answer: z.object({
@@ -78,23 +76,14 @@ export function pointHandlers(points: VolumePoints): StreamHandlers<typeof POINT
     history: async ({ storeId }) => ({ history: await points.history(storeId) }),
     read: (request) => points.read(request),
     check: ({ storeId }, { progress }) => points.check(storeId, progress),
-    sendStore: ({ storeId }) => points.sendStore?.(storeId) ?? cannotTransfer(),
-    receiveStore: (request, { upload, progress }) =>
-      points.receiveStore?.(request, upload, progress) ?? cannotTransfer(),
-    space: async () => ({ space: await points.space?.() }),
+    sendStore: ({ storeId }) => points.sendStore(storeId),
+    receiveStore: (request, { upload, progress }) => points.receiveStore(request, upload, progress),
+    space: async () => ({ space: await points.space() }),
     holdTemporary: (request, { channel }) =>
-      serveHold(channel, (progress) => points.holdTemporary?.(request, progress) ?? cannotHold()),
+      serveHold(channel, (progress) => points.holdTemporary(request, progress)),
     holdCopy: (request, { channel }) =>
-      serveHold(channel, (progress) => points.holdCopy?.(request, progress) ?? cannotHold()),
+      serveHold(channel, (progress) => points.holdCopy(request, progress)),
     packHeld: (request, { channel }) =>
-      sendArchive(channel, (progress) => points.packHeld?.(request, progress) ?? cannotHold()),
+      sendArchive(channel, (progress) => points.packHeld(request, progress)),
   };
-}
-
-function cannotTransfer(): never {
-  throw new TaskAccessError("unimplemented", "its executor cannot move points in time");
-}
-
-function cannotHold(): never {
-  throw new TaskAccessError("unimplemented", "its executor cannot hold a copy for an export");
 }

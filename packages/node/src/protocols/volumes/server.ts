@@ -1,4 +1,4 @@
-import { TaskAccessError, type VolumeAccess } from "@waggle/swarm-state";
+import type { VolumeAccess } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/logger.ts";
@@ -45,9 +45,7 @@ function acceptFileCall({ open, logger }: VolumeServerOptions): Accept<typeof FI
     if ("name" in request) {
       logger.info("volume access", { action: request.type, volume: request.name });
     }
-    const { files } = await open(signal);
-    if (files === undefined) throw new TaskAccessError("failed", "its executor cannot copy files");
-    return fileHandlers(files);
+    return fileHandlers((await open(signal)).files);
   };
 }
 
@@ -64,11 +62,7 @@ function acceptCopyCall({ open, logger }: VolumeServerOptions): Accept<typeof CO
     if (LOGGED_COPY_CALLS.has(request.type)) {
       logger.info("volume access", { action: request.type, request });
     }
-    const { copies } = await open(signal);
-    if (copies !== undefined) return copyHandlers(copies);
-    throw new TaskAccessError("unimplemented", "its executor cannot copy changes", {
-      reason: "cannot-copy-changes",
-    });
+    return copyHandlers((await open(signal)).copies);
   };
 }
 
@@ -78,8 +72,6 @@ function acceptPointCall({ open, logger }: VolumeServerOptions): Accept<typeof P
     if (["sendStore", "receiveStore", "packHeld"].includes(request.type)) {
       logger.info("volume access", { action: request.type, request });
     }
-    const { points } = await open(signal);
-    if (points !== undefined) return pointHandlers(points);
-    throw new TaskAccessError("unimplemented", "its executor keeps no points in time");
+    return pointHandlers((await open(signal)).points);
   };
 }

@@ -6,15 +6,9 @@ import {
   HOST_ACCESS_FEATURE,
   type NodeVolumes,
   TEMPLATES_FEATURE,
-  STORE_HOLDS_FEATURE,
-  STORE_TRANSFERS_FEATURE,
-  VOLUME_COPIES_FEATURE,
-  VOLUME_MOMENTS_FEATURE,
-  VOLUME_POINTS_FEATURE,
-  VOLUME_FILES_FEATURE,
   VOLUMES_FEATURE,
 } from "@waggle/swarm-state";
-import { HOST_PID_FEATURE } from "@waggle/swarm-state/internal";
+import { UNREAD_FEATURES } from "@waggle/swarm-state/internal";
 import { at, listAt, numberAt, textAt } from "../../base/json.ts";
 import type { ExecutorDescription } from "../../executor.ts";
 import type { EngineClient } from "./client.ts";
@@ -111,15 +105,9 @@ export async function readEngineInfo(
       plugins: await readPlugins(engine, answer, signal),
       features: [
         HOST_ACCESS_FEATURE,
-        HOST_PID_FEATURE,
         TEMPLATES_FEATURE,
         VOLUMES_FEATURE,
-        VOLUME_FILES_FEATURE,
-        VOLUME_COPIES_FEATURE,
-        VOLUME_POINTS_FEATURE,
-        VOLUME_MOMENTS_FEATURE,
-        STORE_TRANSFERS_FEATURE,
-        STORE_HOLDS_FEATURE,
+        ...UNREAD_FEATURES.withEngine,
       ],
       genericResources: readGenericResources(answer),
     },

@@ -84,6 +84,6 @@ function hostnameWarnings(view: View, { name, task }: ServiceSpec): readonly str
   if (unsupportedNodes === 0) return [];
   return [
     `On ${unsupportedNodes} of the nodes, the host name of ${name} is only the variable HOSTNAME. A process gets a real one from` +
-      " nodes that run Waggle 0.7.0 or later as root on Linux, with util-linux.",
+      " nodes that run as root on Linux, with util-linux.",
   ];
 }

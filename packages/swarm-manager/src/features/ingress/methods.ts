@@ -1,5 +1,4 @@
-import type { Network, NetworkSpec, Transaction, View } from "@waggle/swarm-state";
-import { INGRESS_GROWTH_FEATURE } from "@waggle/swarm-state/internal";
+import type { Network, NetworkSpec, Transaction } from "@waggle/swarm-state";
 import { networkSchema, record } from "@waggle/swarm-state/schema";
 import { parseSubnet } from "../../addressing/ipv4.ts";
 import type { WriteMethods } from "../../control/method.ts";
@@ -9,7 +8,6 @@ import { invalid, precondition } from "../../errors.ts";
 import { anyText } from "../../requests.ts";
 import { requireObject } from "../../require.ts";
 import { findIngress } from "../../rules/endpoints/ingress.ts";
-import { nodeNames } from "../../rules/format.ts";
 import type { IngressWrites } from "./api.ts";
 
 /**
@@ -37,7 +35,6 @@ function replaceIngress(tx: Transaction, id: string, subnet: string): void {
       "the swarm has no ingress network yet. Nothing changed. The first route or published port creates it",
     );
   }
-  requireUpdatedNodes(tx);
   // Both networks exist for a while, so the new one cannot have the user's old subnets.
   const addressing = subnet === "" ? undefined : { subnet };
   const spec: NetworkSpec = { ...old.spec, addressing, ipv6Subnet: undefined };
@@ -54,18 +51,6 @@ function replaceIngress(tx: Transaction, id: string, subnet: string): void {
   const name = `${old.spec.name}-retired-${old.id.slice(0, 6)}`;
   tx.update({ ...old, spec: { ...old.spec, name }, isRetired: true });
   tx.create<Network>({ ...next, overIpv6: old.overIpv6 });
-}
-
-/** The published ports of an earlier release would reach no task in the retired network. */
-function requireUpdatedNodes(view: View): void {
-  const ids = [...view.list("node")]
-    .filter(({ description }) => description !== undefined)
-    .filter(({ description }) => !description?.engine.features?.includes(INGRESS_GROWTH_FEATURE))
-    .map(({ id }) => id);
-  if (ids.length === 0) return;
-  throw precondition(
-    `a larger ingress network needs a newer release on every node. Not updated yet: ${nodeNames(view, ids)}. Nothing changed. Update or remove them, and try again`,
-  );
 }
 
 function sizeOf({ subnet }: Pick<Network, "subnet">): number {

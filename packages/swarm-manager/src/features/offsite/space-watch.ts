@@ -16,9 +16,10 @@ import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts"
 import { createGroupNamer } from "../../planner/volumes/consumers.ts";
 import { consumersOf } from "../../planner/volumes/pins.ts";
 import type { OpenVolumes } from "../../ports/volumes.ts";
+import { offersVolumes } from "../../rules/offers-volumes.ts";
 import { freshCopyOf } from "../../rules/fresh-copy.ts";
 import { offsiteOf } from "../../rules/offsite.ts";
-import { canServeCopy, offersHolds, temporaryCopyNodes } from "../../rules/temporary-copies.ts";
+import { canServeCopy, temporaryCopyNodes } from "../../rules/temporary-copies.ts";
 import { SizeCache } from "./size-cache.ts";
 
 /** The leader checks the space this often, or less often if it has to ask many nodes. */
@@ -134,12 +135,12 @@ class SpaceWatch implements LeaderReconciler {
   }
 
   async #ask(node: Node, parent: AbortSignal): ReturnType<SpaceOf> {
-    if (!offersHolds(node)) return undefined;
+    if (!offersVolumes(node)) return undefined;
     try {
       return await withDeadline(
         this.#context.clock,
         SPACE_QUERY_TIMEOUT_MS,
-        async (signal) => this.#openVolumes(node, signal).points?.space?.(),
+        async (signal) => this.#openVolumes(node, signal).points.space(),
         parent,
       );
     } catch (error) {

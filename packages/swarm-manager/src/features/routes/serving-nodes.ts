@@ -1,20 +1,12 @@
-import { clusterOf, portKey, SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
-import type { Node, Route, RoutePorts, View } from "@waggle/swarm-state";
-import {
-  BALANCERS_FEATURE,
-  conditionsOf,
-  hasProxyOptions,
-  isWildcard,
-  PROXY_OPTIONS_FEATURE,
-  routePortsOf,
-} from "@waggle/swarm-state/internal";
+import { portKey, SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
+import type { Node, RoutePorts, View } from "@waggle/swarm-state";
+import { conditionsOf, routePortsOf } from "@waggle/swarm-state/internal";
 import { hostOf } from "../../addressing/host-port.ts";
 import { type ExplainContext, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { addCount } from "../../internal/maps.ts";
 import { NAMED_NODES_MAX } from "../../rules/limits.ts";
 import { releasedRoutePorts } from "../../rules/released-ports.ts";
-import { routedHosts } from "../../rules/routes/sites.ts";
 import { pluralize, namedNode, nodeNames } from "../../rules/format.ts";
 
 type Scheme = keyof RoutePorts;
@@ -35,8 +27,6 @@ export interface ServingNodes {
   readonly ports: Partial<RoutePorts>;
   /** What keeps nodes from serving a route without TLS, or with it. */
   findings(tls: boolean): readonly Finding[];
-  /** Names the nodes that are too old for the options of this route. */
-  optionFindings(route: Route): readonly Finding[];
   /** Whether no node serves routes, or one of them cannot open this port for them. */
   isClosed(scheme: Scheme, port: number): boolean;
 }
@@ -45,22 +35,13 @@ export async function scanServingNodes({ view, pause }: ExplainContext): Promise
   const counts = { http: new Map<number, number>(), https: new Map<number, number>() };
   const closed: Record<Scheme, ClosedPort[]> = { http: [], https: [] };
   const open = new Set<string>();
-  const old: string[] = [];
-  const limited: string[] = [];
-  const withoutOptions: string[] = [];
   let isServed = false;
   for (const node of [...view.list("node")]) {
     await pause();
     if (node.status.state === "down" || node.description === undefined) continue;
     const ports = routePortsOf(node);
-    if (ports === undefined) {
-      if (node.spec.labels[SERVE_ROUTES_LABEL] !== "false") old.push(node.id);
-      continue;
-    }
+    if (ports === undefined) continue;
     isServed = true;
-    const { features = [] } = node.description.engine;
-    if (!features.includes(BALANCERS_FEATURE)) limited.push(node.id);
-    if (!features.includes(PROXY_OPTIONS_FEATURE)) withoutOptions.push(node.id);
     for (const scheme of SCHEMES) {
       if (ports[scheme] !== 0) addCount(counts[scheme], ports[scheme], 1);
       const reason = whyClosed(view, node, ports[scheme]);
@@ -76,12 +57,7 @@ export async function scanServingNodes({ view, pause }: ExplainContext): Promise
     const conflicts = closedFor(scheme).filter(({ port }) => !released.includes(port));
     return closedFindings(view, scheme, conflicts);
   });
-  const always = [
-    ...(isServed ? [] : [unservedFinding()]),
-    ...oldFindings(view, old),
-    ...limitedFindings(view, limited),
-    ...(http ?? []),
-  ];
+  const always = [...(isServed ? [] : [unservedFinding()]), ...(http ?? [])];
   return {
     ports: Object.fromEntries(
       SCHEMES.flatMap((scheme) => {
@@ -91,7 +67,6 @@ export async function scanServingNodes({ view, pause }: ExplainContext): Promise
     ),
     isClosed: (scheme, port) => !isServed || closedFor(scheme).some((each) => each.port === port),
     findings: (tls) => (tls ? [...always, ...(https ?? [])] : always),
-    optionFindings: (route) => optionFindings(view, route, withoutOptions),
   };
 }
 
@@ -127,41 +102,6 @@ function closedFindings(view: View, scheme: Scheme, closed: readonly ClosedPort[
       related: ids.map((id) => namedNode(view, id)),
     }),
   ];
-}
-
-function oldFindings(view: View, ids: readonly string[]): Finding[] {
-  if (ids.length === 0) return [];
-  const text = `Routes are not served on ${pluralize(ids.length, "node")} of an earlier release (${nodeNames(view, ids)}).`;
-  return [
-    problem("route-not-served", text, {
-      details: [
-        "Nodes without overlay networks reach the tasks there only at ports that their services publish.",
-      ],
-      advice: ["Update these nodes. Until then, leave them out of the DNS records."],
-      related: ids.map((id) => namedNode(view, id)),
-    }),
-  ];
-}
-
-function limitedFindings(view: View, ids: readonly string[]): Finding[] {
-  if (ids.length === 0) return [];
-  const hasProxies = clusterOf(view)?.spec.trustedProxies !== undefined;
-  if (!hasProxies && ![...routedHosts(view)].some(isWildcard)) return [];
-  const text = `Trusted proxies and wildcards have no effect on ${pluralize(ids.length, "node")} of an earlier release (${nodeNames(view, ids)}).`;
-  const related = ids.map((id) => namedNode(view, id));
-  return [problem("route-not-served", text, { advice: ["Update these nodes."], related })];
-}
-
-function optionFindings(view: View, route: Route, ids: readonly string[]): Finding[] {
-  if (ids.length === 0 || !hasProxyOptions(route)) return [];
-  const effect =
-    route.allow === undefined
-      ? "is served without its options"
-      : "has an allow list, so it refuses all requests";
-  const text = `The route ${route.host}${route.path} ${effect} on ${pluralize(ids.length, "node")} of an earlier release (${nodeNames(view, ids)}).`;
-  const advice = ["Update these nodes. Until then, leave them out of the DNS records."];
-  const related = ids.map((id) => namedNode(view, id));
-  return [problem("route-not-served", text, { advice, related })];
 }
 
 function unservedFinding(): Finding {

@@ -50,9 +50,9 @@ export async function routeViews(
         readyTasks,
         isClosed: nodes.isClosed(scheme, port) || undefined,
         certificate: route.tls ? certificate : undefined,
-        problems: [...nodes.findings(route.tls), ...nodes.optionFindings(route)].map(
-          ({ text, details }) => [text, ...details].join(" "),
-        ),
+        problems: nodes
+          .findings(route.tls)
+          .map(({ text, details }) => [text, ...details].join(" ")),
       });
     }
   }
@@ -71,8 +71,7 @@ export async function explainRoutes(
   const nodes = await scanServingNodes(context);
   const views = await routeViews(context, routed, nodes);
   const hasTls = views.some(({ route }) => route.tls);
-  const ofOptions = views.flatMap(({ route }) => nodes.optionFindings(route));
-  return [...findings, ...nodes.findings(hasTls), ...ofOptions, ...views.map(findingOf)];
+  return [...findings, ...nodes.findings(hasTls), ...views.map(findingOf)];
 }
 
 /**
@@ -84,7 +83,7 @@ export async function explainCertificates(
   service: Service,
 ): Promise<(Finding & { readonly host: string })[]> {
   if (routesOf(service).length === 0) return [];
-  const nodes = { ports: {}, findings: () => [], optionFindings: () => [], isClosed: () => false };
+  const nodes = { ports: {}, findings: () => [], isClosed: () => false };
   const views = await routeViews(context, [service], nodes);
   return views.map((view) => ({ ...findingOf(view), details: [], host: view.route.host }));
 }

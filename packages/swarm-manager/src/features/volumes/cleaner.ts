@@ -16,7 +16,7 @@ import {
 } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
-import { offersVolumes } from "../../planner/volumes/filters.ts";
+import { offersVolumes } from "../../rules/offers-volumes.ts";
 import { nodeArgument } from "../../rules/format.ts";
 import { isNodeLost } from "../../rules/volume-advice.ts";
 import { hasPendingWork, withLeftovers } from "./leftovers.ts";
@@ -93,7 +93,7 @@ function markOldCopy(view: View, { name, nodeId }: Volume, sinceMs: number): Wor
 /** After a group has split, only the last volume that leaves a store deletes it. */
 function removeStore(view: View, storeId: string): Work | undefined {
   if (view.countBy("volume", "standby", storeId) > 0) return undefined;
-  return async ({ copies }) => copies?.remove(storeId);
+  return ({ copies }) => copies.remove(storeId);
 }
 
 async function removeLeftover(

@@ -1,7 +1,7 @@
 import type { CopyInventory, Node, CopyInventoryEntry, View, Volume } from "@waggle/swarm-state";
 import { copiesOf, mayDiffer } from "../../planner/volumes/copies.ts";
-import { offersVolumes } from "../../planner/volumes/filters.ts";
 import type { MeasureResult } from "./measure.ts";
+import { offersVolumes } from "../../rules/offers-volumes.ts";
 
 /**
  * The nodes to which a volume can have moved. Their stored reports may be as old as a recovered

@@ -2,7 +2,7 @@
 import { hostnameOf, type StoreHistory, type Volume } from "@waggle/swarm-state";
 import { type FreshCopy, freshCopyOf } from "../../rules/fresh-copy.ts";
 import { canServeCopy } from "../../rules/temporary-copies.ts";
-import { type ExportContext, type ExportedVolume, ExportError } from "./export-context.ts";
+import type { ExportContext, ExportedVolume } from "./export-context.ts";
 
 /**
  * The standby copy of these volumes, if it is fresh and its node can serve it. Its `bytes` count
@@ -29,7 +29,7 @@ async function historyOf(
 ): Promise<StoreHistory | undefined> {
   try {
     const { node, access } = await context.open(nodeId);
-    return canServeCopy(node) ? await access.points?.history(storeId) : undefined;
+    return canServeCopy(node) ? await access.points.history(storeId) : undefined;
   } catch {
     // The export may not need this node, so it continues as if there were no standby copy.
     return undefined;
@@ -57,10 +57,6 @@ export async function* readStandby(
 ): AsyncGenerator<ExportedVolume, void> {
   const { node, access } = await context.open(copy.nodeId);
   const { points } = access;
-  if (points?.holdCopy === undefined || points.packHeld === undefined) {
-    throw new ExportError("conflict", `node ${hostnameOf(node)} cannot read its standby copy`);
-  }
-  const pack = points.packHeld.bind(points);
   const request = { storeId: copy.storeId, holdId: context.newId() };
   const progress = (): void =>
     context.progress(`reading the standby copy on node ${hostnameOf(node)}`);
@@ -69,7 +65,10 @@ export async function* readStandby(
   try {
     const { atMs: copiedAtMs = copy.atMs } = hold;
     for (const name of names) {
-      const archive = withProgressInGaps((onSign) => pack({ ...request, name }, onSign), progress);
+      const archive = withProgressInGaps(
+        (onSign) => points.packHeld({ ...request, name }, onSign),
+        progress,
+      );
       yield { name, node, isConsistent: true, archive, copiedAtMs };
     }
   } finally {

@@ -123,9 +123,6 @@ export class VolumeExport {
       node,
       access: { points },
     } = await this.#context.open(nodeId);
-    if (points === undefined) {
-      throw new ExportError("conflict", `node ${hostnameOf(node)} cannot read its points`);
-    }
     const copies = { changes: () => points.read(point) };
     return this.#snapshot.take({ node, copies }, { names: [point.name], maxPauseMs: 0 });
   }

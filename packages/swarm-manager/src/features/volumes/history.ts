@@ -3,6 +3,7 @@ import type { Node, StoreHistory, View, VolumeStore } from "@waggle/swarm-state"
 import { messageOf, withDeadline } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { consistencyGroupOf } from "../../planner/volumes/consumers.ts";
+import { offersVolumes } from "../../rules/offers-volumes.ts";
 import { isAsideId } from "../../rules/set-aside-volumes.ts";
 import { allStoresOf } from "../../rules/copy-stores.ts";
 import { nodeStateText } from "../../rules/volume-advice.ts";
@@ -133,14 +134,11 @@ async function queryStore(
   if (node === undefined) return undefined;
   if (node.status.state === "down") return "";
   if (clock === undefined || openVolumes === undefined) return ": this manager cannot reach it";
+  if (!offersVolumes(node)) return ": it needs a running Docker Engine";
   try {
-    return await withDeadline(clock, HISTORY_QUERY_TIMEOUT_MS, async (signal) => {
-      const { points } = openVolumes(node, signal);
-      if (points === undefined) {
-        return ": it needs Waggle 0.12.0 or later, and a running Docker Engine";
-      }
-      return points.history(storeId);
-    });
+    return await withDeadline(clock, HISTORY_QUERY_TIMEOUT_MS, (signal) =>
+      openVolumes(node, signal).points.history(storeId),
+    );
   } catch (error) {
     return `: ${messageOf(error)}`;
   }

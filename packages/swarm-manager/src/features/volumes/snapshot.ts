@@ -9,7 +9,7 @@ import type {
 } from "@waggle/swarm-state";
 import { copyVolumes, messageOf, stagingVolumeName } from "@waggle/swarm-state/internal";
 import { getOrInsert } from "../../internal/maps.ts";
-import { offersHolds, temporaryCopyNodes } from "../../rules/temporary-copies.ts";
+import { temporaryCopyNodes } from "../../rules/temporary-copies.ts";
 import { type ExportContext, type ExportedVolume, ExportError } from "./export-context.ts";
 
 /** The node that has the volumes. */
@@ -87,9 +87,6 @@ export class ExportSnapshot {
     const context = this.#context;
     const { node, access } = await context.open(nodeId);
     const { copies, files } = access;
-    if (copies === undefined || files === undefined) {
-      throw new ExportError("conflict", `node ${hostnameOf(node)} cannot read its copy`);
-    }
     const stages = names.map((name) => ({ name, moveId: this.#moveIdOf(name), attempt: 0 }));
     for (const { moveId } of stages) {
       this.#leftovers.push({
@@ -128,19 +125,14 @@ export class ExportSnapshot {
     const storeId = context.newId();
     const request = { ...wanted, storeId, isTemporary: true, isThorough: false };
     const progress = (): void => context.progress(`making a copy on node ${hostnameOf(node)}`);
-    this.#leftovers.push({ node, remove: async ({ copies }) => copies?.remove(storeId) });
+    this.#leftovers.push({ node, remove: ({ copies }) => copies.remove(storeId) });
     progress();
     const { copies: target, points } = (await context.open(node.id)).access;
-    if (offersHolds(node) && points?.holdTemporary !== undefined) {
-      const moveIds = wanted.names.map((name) => this.#moveIdOf(name));
-      this.#holds.push(await points.holdTemporary({ storeId, moveIds, bytes }, progress));
-    }
+    const moveIds = wanted.names.map((name) => this.#moveIdOf(name));
+    this.#holds.push(await points.holdTemporary({ storeId, moveIds, bytes }, progress));
     if (node === source.node && source.copies.copyHere !== undefined) {
       await source.copies.copyHere(request, progress);
     } else {
-      if (target === undefined) {
-        throw new ExportError("conflict", `node ${hostnameOf(node)} cannot keep a copy`);
-      }
       await copyVolumes({ source: source.copies, target }, request, progress);
     }
     return { nodeId: node.id, storeId };

@@ -5,10 +5,11 @@ import { ControlError, precondition } from "../../errors.ts";
 import { whyNoRoom } from "../../planner/failover/room.ts";
 import { hasPlatform, meetsConstraints } from "../../planner/placement.ts";
 import { isLive, mayStillRun } from "../../planner/task-predicates.ts";
-import { blockedReasonOf, offersVolumes } from "../../planner/volumes/filters.ts";
+import { blockedReasonOf } from "../../planner/volumes/filters.ts";
 import { consumersOf } from "../../planner/volumes/pins.ts";
 import { allConsumersOf, companionsOf } from "../../planner/volumes/consumers.ts";
 import { requireObject } from "../../require.ts";
+import { offersVolumes } from "../../rules/offers-volumes.ts";
 import { nodeStateText, recoveryOptions } from "../../rules/volume-advice.ts";
 import { namedNode } from "../../rules/format.ts";
 import { permanentError, type MovingVolume } from "./moving.ts";
@@ -118,6 +119,6 @@ export function validateStop(view: View, volume: MovingVolume): void {
 function requireSupport(view: View, node: Node): void {
   if (offersVolumes(node)) return;
   throw precondition(
-    `node ${namedNode(view, node.id).name} cannot copy volumes. Nothing changed. It needs Waggle 0.3.0 or later, and a running Docker Engine.`,
+    `node ${namedNode(view, node.id).name} cannot copy volumes. Nothing changed. It needs a running Docker Engine.`,
   );
 }

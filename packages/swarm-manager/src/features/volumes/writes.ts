@@ -12,8 +12,7 @@ import {
   type VolumeOperation,
   withBlock,
 } from "@waggle/swarm-state/internal";
-import { causeToLeave, isActive } from "../../planner/task-predicates.ts";
-import { offersVolumes } from "../../planner/volumes/filters.ts";
+import { isActive } from "../../planner/task-predicates.ts";
 import { consumersOf, unpinnedVolume } from "../../planner/volumes/pins.ts";
 import { withCopiesKept, withoutMove } from "./leftovers.ts";
 import { FORMER_NODES_MAX } from "./limits.ts";
@@ -33,11 +32,7 @@ export function stopConsumers(tx: Transaction, name: string): void {
 
 /** Stops a task because of a volume that it needs. */
 export function stopForVolume(tx: Transaction, task: Task): void {
-  // Agents of earlier releases refuse a cause that they do not know.
-  const stopCause = offersVolumes(tx.get("node", task.nodeId))
-    ? "volume"
-    : (causeToLeave(tx, task) ?? "node-unsuitable");
-  tx.update({ ...task, desiredState: "shutdown", startAfterMs: undefined, stopCause });
+  tx.update({ ...task, desiredState: "shutdown", startAfterMs: undefined, stopCause: "volume" });
 }
 
 /** Changes a volume. One without an object gets one, without a node. */

@@ -51,6 +51,6 @@ export function whyUnknown(node: Node): string | undefined {
   if (node.status.state !== "ready") return hasEngine || volumes ? "is not ready" : undefined;
   const isAway = volumes !== undefined || conditionsOf(node).some(({ kind }) => kind === "engine");
   if (!hasEngine) return isAway ? "cannot reach its Docker Engine" : undefined;
-  if (volumes === undefined) return "runs an earlier release";
+  if (volumes === undefined) return "has not reported its volumes";
   return volumes.isPartial === true ? "has too many volumes to report" : undefined;
 }

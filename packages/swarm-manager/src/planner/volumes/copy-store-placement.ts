@@ -1,8 +1,8 @@
 // Where the copy stores of a standby belong: not on a drained node, and not on the node of their
 // volumes.
-import { STORE_TRANSFERS_FEATURE } from "@waggle/swarm-state";
 import type { Node, StoreTransfer, View, Volume, VolumeUser } from "@waggle/swarm-state";
 import { conditionsOf } from "@waggle/swarm-state/internal";
+import { offersVolumes } from "../../rules/offers-volumes.ts";
 import { pointStoresOf, receivesCopies } from "../../rules/copy-stores.ts";
 import { nodeStateText } from "../../rules/volume-advice.ts";
 import { hasPlatform, meetsConstraints } from "../placement.ts";
@@ -50,8 +50,8 @@ export function whyNoTransfer(view: View, node: Node): string | undefined {
   if (node.status.state !== "ready") {
     return `They are on ${nodeStateText(view, node.id)}. Start it.`;
   }
-  if (node.description?.engine.features?.includes(STORE_TRANSFERS_FEATURE) !== true) {
-    return "Their node runs an earlier release, or cannot reach its Docker Engine. Update it, or start the Engine.";
+  if (!offersVolumes(node)) {
+    return "Their node cannot reach its Docker Engine. Start the Engine.";
   }
   return undefined;
 }

@@ -1,5 +1,5 @@
-import { STACK_LABEL, volumeNamed, VOLUMES_FEATURE } from "@waggle/swarm-state";
-import type { Node, Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
+import { STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
+import type { Service, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
 import { blockOf, externalSourcesOf, hostPathsOf, pathOfPin } from "@waggle/swarm-state/internal";
 import type { NodeFilter } from "../node-usage.ts";
 import { meetsConstraints } from "../placement.ts";
@@ -8,14 +8,7 @@ import { copiesOf, conflictingCopies, wouldReport } from "./copies.ts";
 import { isBlockedByMove, type VolumePins } from "./pins.ts";
 import { unpinnedVolumeFilters } from "./released.ts";
 import { sharerFilters } from "./shared-volumes.ts";
-
-/**
- * Whether the node can copy volumes, and notices one that has vanished. Not while its Engine is
- * down.
- */
-export function offersVolumes(node: Node | undefined): boolean {
-  return node?.description?.engine.features?.includes(VOLUMES_FEATURE) === true;
-}
+import { offersVolumes } from "../../rules/offers-volumes.ts";
 
 /** The conditions that the task's volumes put on its node. */
 export function volumeFilters(
@@ -43,7 +36,7 @@ export function volumeFilters(
     passes: ({ node }) =>
       offersVolumes(node) || node.description?.engine.executors.includes("docker") !== true,
     explain: (nodes) => `missing plugin on ${nodes}`,
-    details: "no support for pinned volumes: update the node",
+    details: "no executor that supports pinned volumes",
   };
   return [...filters, supported, ...sharerFilters(pins, task)];
 }
@@ -134,8 +127,8 @@ function sharedPathFilters(
 }
 
 /**
- * Requires a node that can keep a replica's volumes. Earlier releases would give the task an empty
- * volume instead.
+ * Requires a node that can keep a replica's volumes. A custom executor, which reports no volumes,
+ * would give the task an empty volume instead.
  */
 const keepsVolumes: NodeFilter = {
   name: "capability",
@@ -143,7 +136,7 @@ const keepsVolumes: NodeFilter = {
     node.description?.engine.volumes !== undefined ||
     node.description?.engine.executors.includes("docker") !== true,
   explain: (nodes) => `missing plugin on ${nodes}`,
-  details: "no support for the volumes of images: update the node",
+  details: "no report of its volumes yet, which the volumes of images need",
 };
 
 function formerConsumerFilters({ view }: VolumePins, name: string): NodeFilter[] {

@@ -4,7 +4,6 @@ import {
   type NetworkSpec,
   type ServiceSpec,
 } from "@waggle/swarm-state";
-import { INGRESS_GROWTH_FEATURE } from "@waggle/swarm-state/internal";
 import { describe, expect, test } from "vitest";
 import { createIngressReconciler } from "../../../src/features/ingress/reconciler.ts";
 import { silentLogger } from "../../../src/logger.ts";
@@ -23,8 +22,8 @@ const PORT = { name: "", protocol: "tcp", targetPort: 80, publishMode: "ingress"
 const endpoint = { mode: "vip", ports: [{ ...PORT, publishedPort: 8080 }] } as const;
 const web = (count: number): ServiceSpec => spec(count, {}, { endpoint });
 
-const overlay = (features = [INGRESS_GROWTH_FEATURE]) => ({
-  engine: { ...description().engine, networks: ["overlay", "ipv6"], wireGuardKey: KEY, features },
+const overlay = () => ({
+  engine: { ...description().engine, networks: ["overlay", "ipv6"], wireGuardKey: KEY },
 });
 
 /** Gives a swarm with three nodes an ingress network, by default one with 22 addresses. */
@@ -185,8 +184,6 @@ describe("growing", () => {
     expect(await refused(grow(swarm, "10.8.0.0/25"))).toContain("smaller than the current");
     expect(await refused(grow(swarm, "10.9.0.0/20"))).toContain("overlaps network ingress");
     expect(await refused(grow(swarm, "large"))).toContain("invalid subnet");
-    await swarm.connect("c", overlay([]));
-    expect(await refused(grow(swarm, "10.8.0.0/20"))).toContain("Not updated yet: c.");
     expect(subnetsOf(swarm)).toEqual(["10.9.0.0/24"]);
   });
 });

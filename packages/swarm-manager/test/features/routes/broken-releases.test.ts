@@ -1,14 +1,12 @@
-import { ROUTES_FEATURE } from "@waggle/swarm-state";
-import { ROUTE_CHECKS_FEATURE, routeChecksOf } from "@waggle/swarm-state/internal";
+import { routeChecksOf } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { startAlertedSwarm } from "../alerts/alerted-swarm.ts";
 import { ROLLED_BACK, service, stack, StagedStack } from "../stacks/staged-stack.ts";
-import { routed, routeLabels, serving, startServing } from "./support.ts";
+import { routeLabels, routed, serving } from "./support.ts";
 
 test("a wrong check that is added alone is tried, and rolled back", async () => {
   const run = await StagedStack.start();
-  const engine = { ...serving().engine!, features: [ROUTES_FEATURE, ROUTE_CHECKS_FEATURE] };
-  for (const name of ["a", "b", "c"]) await run.swarm.connect(name, serving({ engine }));
+  for (const name of ["a", "b", "c"]) await run.swarm.connect(name, serving());
   const web = (keys = {}) => stack([service("web", "1", { labels: routeLabels(keys) })]);
   const { behaviour } = run.swarm;
   const failing = {
@@ -26,12 +24,6 @@ test("a wrong check that is added alone is tried, and rolled back", async () => 
   await run.submit(web({ check: "/typo" }));
   expect(await run.finish()).toEqual(ROLLED_BACK);
   expect((await run.failure())?.message).toContain("is failing /typo");
-});
-
-test("a task with a check does not run on a node that would ignore it", async () => {
-  const swarm = await startServing();
-  await swarm.deploy(routed("web", { check: "/up" }));
-  expect(await swarm.explain("service")).toContain("the `check` of a route: update the node");
 });
 
 test("a failing route is a problem and an alert of its service, until it recovers", async () => {

@@ -3,7 +3,7 @@ import type { ServiceSpec } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { spec } from "../../explain/staged-swarm.ts";
 import { port } from "../../support/network-samples.ts";
-import { createPair, createSecret, HTPASSWD, routed, serving, startServing } from "./support.ts";
+import { createPair, createSecret, HTPASSWD, routed, startServing } from "./support.ts";
 
 const publishing = (name: string, published: number): ServiceSpec =>
   spec(1, {}, { name, endpoint: { mode: "vip", ports: [port(published, "ingress")] } });
@@ -59,14 +59,6 @@ test("a port that serves routes cannot be published", async () => {
   await expect(swarm.deploy(publishing("proxy", 443))).rejects.toThrow("port 443 serves routes");
   await swarm.deploy(publishing("proxy", 8443));
   await swarm.deploy(publishing("web", 443));
-});
-
-test("a task does not run behind the relay of an earlier release", async () => {
-  const swarm = await startServing();
-  const engine = { ...serving().engine!, features: [] };
-  for (const name of ["a", "b"]) await swarm.connect(name, { engine });
-  await swarm.deploy(routed("web", {}));
-  expect(swarm.tasks()[0]?.status.error).toContain("support for routes");
 });
 
 test("a password must be a file of htpasswd, and stays while it is used", async () => {

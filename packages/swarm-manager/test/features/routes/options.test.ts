@@ -1,7 +1,7 @@
-import { PROXY_OPTIONS_FEATURE, unlockRoute } from "@waggle/swarm-state/internal";
+import { unlockRoute } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { describeSite } from "../../../src/rules/routes/sites.ts";
-import { createSecret, HTPASSWD, routed, serving, startServing } from "./support.ts";
+import { createSecret, HTPASSWD, routed, startServing } from "./support.ts";
 
 test.for<[Record<string, string>, object]>([
   [{}, { port: 3000, htpasswd: undefined }],
@@ -23,22 +23,6 @@ test.for<[Record<string, string>, object]>([
     expect(unlockRoute({ ...sent!, htpasswd: "" }).htpasswd).toBe(keys["password"] && "");
   },
 );
-
-test("a route names the nodes that are too old for its options", async () => {
-  const swarm = await startServing();
-  const engine = serving().engine!;
-  const features = [...engine.features!, PROXY_OPTIONS_FEATURE];
-  await swarm.connect("a", serving({ engine: { ...engine, features } }));
-  const routes = [{}, { path: "/a", allow: "10.0.0.1" }, { path: "/b", compress: "true" }];
-  await swarm.deploy(routed("web", ...(routes as Record<string, string>[])));
-  const onOld = "on 1 node of an earlier release (b).";
-  expect((await swarm.api.listRoutes()).map(({ problems }) => problems)).toEqual([
-    [],
-    [`The route shop.example.com/a has an allow list, so it refuses all requests ${onOld}`],
-    [`The route shop.example.com/b is served without its options ${onOld}`],
-  ]);
-  expect(await swarm.explain("service")).toContain(`refuses all requests ${onOld}`);
-});
 
 test.for([
   ["::/0", true],

@@ -1,5 +1,4 @@
 import { execFileSync } from "node:child_process";
-import { ROUTES_FEATURE } from "@waggle/swarm-state";
 import type { NodeDescription, ServiceSpec } from "@waggle/swarm-state";
 import { spec, StagedSwarm } from "../../explain/staged-swarm.ts";
 import { description } from "../../support/samples.ts";
@@ -27,7 +26,7 @@ export function routed(name: string, ...routes: readonly Keys[]): ServiceSpec {
 
 /** A node of this release without overlay networks. */
 export function serving(more: Partial<NodeDescription> = {}): Partial<NodeDescription> {
-  const engine = { ...description().engine, relay: { port: 1 }, features: [ROUTES_FEATURE] };
+  const engine = { ...description().engine, relay: { port: 1 } };
   return { engine, routePorts: { http: 80, https: 443 }, ...more };
 }
 

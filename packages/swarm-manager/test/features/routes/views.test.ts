@@ -1,9 +1,8 @@
-import { ROUTES_FEATURE, SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
-import { BALANCERS_FEATURE } from "@waggle/swarm-state/internal";
+import { SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { routeViews } from "../../../src/features/routes/views.ts";
 import { scanServingNodes } from "../../../src/features/routes/serving-nodes.ts";
-import { createPair, createSecret, routed, serving, startServing, trust } from "./support.ts";
+import { createPair, createSecret, routed, serving, startServing } from "./support.ts";
 
 test("the list has the nodes' ports, the ready tasks and why a name has no certificate", async () => {
   const swarm = await startServing();
@@ -23,37 +22,19 @@ test("the list has the nodes' ports, the ready tasks and why a name has no certi
 
 test("explain names the nodes that do not serve a route", async () => {
   const swarm = await startServing();
-  await swarm.join("old", serving({ routePorts: undefined }));
   await swarm.deploy(routed("web", { tls: "false" }));
   const isClosed = async () => (await swarm.api.listRoutes())[0]?.isClosed;
   expect(await isClosed()).toBeUndefined();
   const conditions = [{ kind: "port", subject: "80/tcp", message: "in use" }] as const;
   await swarm.connect("b", serving({ address: "10.0.0.2:1", conditions }));
   const text = await swarm.explain("service");
-  expect(text).toContain("not served on 1 node of an earlier release (old)");
   expect(text).toContain("The port for HTTP routes is not open on 1 node (b).\n- b: in use");
   expect(await isClosed()).toBe(true);
 
-  for (const name of ["a", "b", "old"]) {
+  for (const name of ["a", "b"]) {
     await swarm.updateNode(name, { labels: { [SERVE_ROUTES_LABEL]: "false" } });
   }
   expect((await swarm.api.listRoutes())[0]?.problems).toEqual(["No node serves routes."]);
-});
-
-test("the list names the nodes whose release ignores wildcards or trusted proxies", async () => {
-  const swarm = await startServing();
-  await swarm.connect(
-    "a",
-    serving({ engine: { ...serving().engine!, features: [ROUTES_FEATURE, BALANCERS_FEATURE] } }),
-  );
-  const problemsWith = async (host: string) => {
-    await swarm.deploy(routed("web", { host, tls: "false" }));
-    return (await swarm.api.listRoutes())[0]?.problems.join();
-  };
-  expect(await problemsWith("*.a.test")).toContain("no effect on 1 node of an earlier release (b)");
-  expect(await problemsWith("a.test")).toBe("");
-  await trust(swarm, ["10.1.0.1"]);
-  expect(await problemsWith("a.test")).toContain("(b)");
 });
 
 test("an own certificate is a problem in its last 14 days", { tags: ["openssl"] }, async () => {

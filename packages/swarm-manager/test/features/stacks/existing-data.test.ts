@@ -110,7 +110,7 @@ test("the plan says that a new volume starts empty, and names the nodes that may
   await staged.swarm.connect("b", { engine: { version: "28", labels: {}, executors: ["docker"] } });
   await data.kill("c");
   expect((await data.plan(shop())).warnings).toEqual([
-    expect.stringContaining("cannot be asked: b runs an earlier release; c is not ready"),
+    expect.stringContaining("cannot be asked: b has not reported its volumes; c is not ready"),
   ]);
 });
 

@@ -14,6 +14,7 @@ import { silentLogger } from "../../../src/logger.ts";
 import { startReconcilers } from "../../../src/loop/reconcilers.ts";
 import { spec, StagedSwarm } from "../../explain/staged-swarm.ts";
 import { createIds, idOf } from "../../support/samples.ts";
+import { WITHOUT_ROOT } from "./without-root.ts";
 // Imports that overwrite a volume on its own node.
 
 const engine = { version: "28", labels: {}, executors: ["docker"], features: [VOLUMES_FEATURE] };
@@ -23,6 +24,7 @@ const away = () => Promise.reject(new TaskAccessError("unavailable", "the Engine
 const full = () => Promise.reject(new TaskAccessError("failed", "the disk is full"));
 
 const working: VolumeAccess = {
+  ...WITHOUT_ROOT,
   inspect: () => Promise.resolve({ identity: "", isLocal: true, labels: {}, users: [] }),
   read: () => Readable.from([]),
   write: () => Promise.resolve(),

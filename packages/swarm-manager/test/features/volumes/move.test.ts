@@ -15,6 +15,7 @@ import { silentLogger } from "../../../src/logger.ts";
 import { type RunningReconcilers, startReconcilers } from "../../../src/loop/reconcilers.ts";
 import { spec, StagedSwarm } from "../../explain/staged-swarm.ts";
 import { createIds, idOf } from "../../support/samples.ts";
+import { WITHOUT_ROOT } from "./without-root.ts";
 // Which volumes a move takes along, which targets it refuses, and what a recovery does to it.
 
 const engine = { version: "28", labels: {}, executors: ["docker"], features: [VOLUMES_FEATURE] };
@@ -41,6 +42,7 @@ async function start(services: ServiceSpec[]) {
   await swarm.join("b", { engine });
   const target = { volumes: new Set<string>(), fullAt: "", isAway: false };
   const open = ({ id }: { id: string }): VolumeAccess => ({
+    ...WITHOUT_ROOT,
     inspect: (name) => {
       const facts = { identity: "", isLocal: true, labels: {}, users: [] };
       return Promise.resolve(id === idOf("a") || target.volumes.has(name) ? facts : undefined);

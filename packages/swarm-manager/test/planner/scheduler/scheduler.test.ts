@@ -227,7 +227,7 @@ describe("filters", () => {
       "no suitable node (missing plugin on 1 node). 1 node has no way to limit the memory of processes: run the node as root on Linux",
     ],
     [
-      "secrets of a process, on a node of an earlier release",
+      "secrets of a process, on a node whose executor lacks them",
       [makeNode("n1")],
       {
         ...taskSpec,
@@ -239,7 +239,7 @@ describe("filters", () => {
         },
       },
       {},
-      "no suitable node (missing plugin on 1 node). 1 node has no secrets and configs for processes: update the node",
+      "no suitable node (missing plugin on 1 node). 1 node has no secrets and configs for processes",
     ],
     [
       "constraint",
@@ -353,21 +353,11 @@ describe("filters", () => {
     expect(schedule(nodes, spec, 2).places).toEqual(["n2", "n2"]);
   });
 
-  it("gives `pid: host` only to a node that knows it", () => {
-    const nodes = [
-      engineNode("n1", { features: ["host-access"] }),
-      engineNode("n2", { features: ["host-pid"] }),
-    ];
-    const spec = withImage("nginx");
-    const container = { ...spec.container, hostPid: true };
-    expect(schedule(nodes, { ...spec, container }, 2).places).toEqual(["n2", "n2"]);
-  });
-
-  it("gives devices, privileges and ports on one address only to a node that knows them", () => {
+  it("gives devices, privileges and ports on one address only to an executor that applies them", () => {
     const nodes = [engineNode("n1"), engineNode("n2", { features: ["host-access"] })];
     const spec = withImage("nginx");
     const devices = [{ source: "/dev/fuse", target: "", permissions: "" }];
-    for (const more of [{ privileged: true }, { devices }]) {
+    for (const more of [{ privileged: true }, { hostPid: true }, { devices }]) {
       const container = { ...spec.container, ...more };
       expect(schedule(nodes, { ...spec, container }, 2).places).toEqual(["n2", "n2"]);
     }
@@ -375,7 +365,7 @@ describe("filters", () => {
     const state = new FakeState(engineNode("n1"), makeService("web", 1));
     state.put(makeTask("a", 1, { ...fresh, spec, hostPorts: [{ ...port, address: "127.0.0.1" }] }));
     state.run(createScheduler());
-    expect(state.task("a").status.error).toContain("ports on one address: update the node");
+    expect(state.task("a").status.error).toContain("ports on one address");
   });
 
   it("gives no two tasks with the same port to one node", () => {

@@ -39,9 +39,6 @@ export interface Artifact extends ObjectWithoutSpec {
   readonly stacks?: readonly string[] | undefined;
 }
 
-/** Feature flag in `engine.features`: the node can pull images from the managers' image store. */
-export const STORED_IMAGES_FEATURE = "stored-images";
-
 /** The host in the names of stored images. No such host can exist. */
 export const STORED_IMAGE_HOST = "waggle.invalid";
 

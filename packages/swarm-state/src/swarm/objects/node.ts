@@ -238,18 +238,6 @@ export function conditionsOf({ description, status }: Node): readonly NodeCondit
  */
 export const SERVE_ROUTES_LABEL = "waggle.serve-routes";
 
-/** Feature flag of a node whose relay lets other nodes reach the routed ports of its tasks. */
-export const ROUTES_FEATURE = "routes";
-
-/**
- * Feature flag of a node that knows trusted proxies, wildcards and the health check for load
- * balancers.
- */
-export const BALANCERS_FEATURE = "load-balancers";
-
-/** Feature flag of a node whose published ports also reach tasks in a retired ingress network. */
-export const INGRESS_GROWTH_FEATURE = "ingress-growth";
-
 /** Undefined if the node serves no routes. */
 export function routePortsOf({
   spec,

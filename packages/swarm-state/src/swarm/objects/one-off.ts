@@ -10,12 +10,6 @@ export const ONE_OFF_LABEL = "waggle.one-off";
 /** On a one-off command: the first size of its terminal, as `ROWSxCOLUMNS`. */
 export const ONE_OFF_SIZE_LABEL = "waggle.one-off.size";
 
-/**
- * The feature of nodes that run one-off commands. An earlier release would start the task without
- * its client.
- */
-export const ONE_OFF_FEATURE = "one-off/1";
-
 interface Labelled {
   readonly labels: Labels;
 }

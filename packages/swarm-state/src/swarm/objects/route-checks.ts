@@ -2,9 +2,6 @@ import type { Annotations } from "./meta.ts";
 import { readKnownRoutes, type RouteSpec } from "./route-labels.ts";
 import { isWildcard } from "./route.ts";
 
-/** Feature flag of a node that runs route health checks. */
-export const ROUTE_CHECKS_FEATURE = "route-checks";
-
 /** A GET request that a new task must answer before it gets traffic. */
 export interface RouteCheck {
   /** The scheme and the host name of the route, and the path that the task receives. */

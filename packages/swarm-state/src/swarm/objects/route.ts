@@ -77,15 +77,6 @@ export const ROUTE_LABEL = "waggle.route";
 /** The keys of a route that name secrets. */
 export const ROUTE_SECRETS = ["password", "certificate", "key"] as const;
 
-/** Feature flag of a node that applies the options in {@link hasProxyOptions}. */
-export const PROXY_OPTIONS_FEATURE = "route-options";
-
-/** Whether the route has an option that nodes without {@link PROXY_OPTIONS_FEATURE} lack. */
-export function hasProxyOptions(route: Omit<Route, (typeof ROUTE_SECRETS)[number]>): boolean {
-  const { sticky, stripPrefix, compress, allow, responseHeaders } = route;
-  return (sticky ?? stripPrefix ?? compress ?? allow ?? responseHeaders) !== undefined;
-}
-
 /** Whether the route keeps some clients out. */
 export function isProtected({
   password,

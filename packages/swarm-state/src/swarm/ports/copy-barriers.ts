@@ -2,12 +2,6 @@ import { orAborted } from "../../helpers/promises.ts";
 import { TaskAccessError } from "./task-access.ts";
 
 /**
- * Feature flag in `engine.features`: the node can copy several volumes as of one instant
- * (`CopyRequest.moment`, `VolumeCopies.advance`).
- */
-export const VOLUME_MOMENTS_FEATURE = "volume-moments";
-
-/**
  * The barriers that synchronize volume copies so that all capture the same instant. A copy reaches
  * them in this order:
  *

@@ -3,11 +3,10 @@ import type { VolumeCopies } from "./volume-copies.ts";
 import type { VolumeFiles } from "./volume-files.ts";
 
 /**
- * The best volume copy method that a node supports, with the calls for it. The node also supports
- * every method listed below that one.
+ * The best volume copy method that a node supports.
  *
- * - `changes`: the node sends changed blocks to a copy store while the tasks run.
- * - `archive`: the node archives all files with GNU tar.
+ * - `changes`: the node reads and writes the files itself. It sends changed blocks to a copy store
+ *   while the tasks run, or archives all files with GNU tar.
  * - `engine`: the Docker Engine archives all files, losing some of their attributes.
  *
  * `reason` explains why no better method is available. It is worded to follow "because" in a
@@ -15,10 +14,7 @@ import type { VolumeFiles } from "./volume-files.ts";
  */
 export type CopyMethod =
   | { readonly name: "changes"; readonly files: VolumeFiles; readonly copies: VolumeCopies }
-  | { readonly name: "archive"; readonly files: VolumeFiles; readonly reason: string }
   | { readonly name: "engine"; readonly reason: string };
-
-const EARLIER_RELEASE = "it runs an earlier release";
 
 /**
  * Asks a node how it can copy volumes. Moves, standbys, exports and imports all follow this answer.
@@ -32,9 +28,7 @@ export async function chooseCopyMethod(
   if (volumes.some(({ isLocal }) => !isLocal)) {
     return { name: "engine", reason: "a driver or a mount has the data" };
   }
-  if (files === undefined) return { name: "engine", reason: EARLIER_RELEASE };
   const obstacle = await files.obstacle();
   if (obstacle !== undefined) return { name: "engine", reason: obstacle };
-  if (copies === undefined) return { name: "archive", files, reason: EARLIER_RELEASE };
   return { name: "changes", files, copies };
 }

@@ -4,7 +4,7 @@ import type { VolumePoints } from "./volume-points.ts";
 
 /**
  * Feature flag in `engine.features`: the node offers {@link VolumeAccess} and checks
- * `Task.requiredVolumes`.
+ * `Task.requiredVolumes`. Absent without a Docker Engine, and while the Engine is down.
  */
 export const VOLUMES_FEATURE = "volumes";
 
@@ -40,11 +40,9 @@ export interface VolumeAccess {
    * Direct file access, the preferred copy method. `read`, `write` and `checksums` go through the
    * Engine, which loses attributes and refuses some links.
    */
-  readonly files?: VolumeFiles | undefined;
-  /** Absent on nodes of earlier releases. */
-  readonly copies?: VolumeCopies | undefined;
-  /** Absent on nodes of earlier releases. */
-  readonly points?: VolumePoints | undefined;
+  readonly files: VolumeFiles;
+  readonly copies: VolumeCopies;
+  readonly points: VolumePoints;
   /** `undefined` if the node has no such volume. */
   inspect(name: string): Promise<VolumeFacts | undefined>;
   /** The content as a tar archive whose first entry is `./`. */

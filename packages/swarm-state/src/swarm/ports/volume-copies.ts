@@ -6,9 +6,6 @@ import type { Labels } from "../objects/fields.ts";
 import type { Task } from "../objects/task.ts";
 import type { MoveAttempt } from "./volume-files.ts";
 
-/** Feature flag in `engine.features`: the node implements {@link VolumeCopies}. */
-export const VOLUME_COPIES_FEATURE = "volume-copies";
-
 /** A volume in a copy. `identity` changes if the volume is deleted and recreated. */
 export interface CopiedVolume {
   readonly name: string;
@@ -90,14 +87,11 @@ export interface StoredCopy {
 /** A volume in a copy store, and the move for which it is unpacked into a staging volume. */
 export interface CopyStage extends MoveAttempt {
   readonly name: string;
-  /**
-   * The volume that the staging volume is for. Default: the one that was copied. Only for nodes
-   * with `VolumePoints`.
-   */
+  /** The volume that the staging volume is for. Default: the one that was copied. */
   readonly into?: { readonly name: string; readonly labels?: Labels | undefined } | undefined;
 }
 
-/** How a copy store is unpacked. Nodes without `VolumePoints` ignore this. */
+/** How a copy store is unpacked. */
 export interface UnpackOptions {
   /**
    * Whether the node first reads the files, and refuses damaged ones. Default: only if it has a
@@ -110,10 +104,7 @@ export interface UnpackOptions {
 export interface SetAsideOptions {
   readonly moveId: string;
   readonly as: string;
-  /**
-   * Moves only the files, so that a swap can follow and the standby continues. Only for nodes with
-   * `VolumePoints`.
-   */
+  /** Moves only the files, so that a swap can follow and the standby continues. */
   readonly keepsVolume?: boolean | undefined;
 }
 
@@ -153,11 +144,8 @@ export interface VolumeCopies {
    * seconds.
    */
   changes(request: CopyRequest & { readonly base: string }): AsyncIterable<Uint8Array>;
-  /**
-   * Advances an outgoing copy that has a `moment` through its barriers. Requires
-   * `VOLUME_MOMENTS_FEATURE`.
-   */
-  advance?(request: AdvanceRequest): Promise<void>;
+  /** Advances an outgoing copy that has a `moment` through its barriers. */
+  advance(request: AdvanceRequest): Promise<void>;
   /**
    * Applies all changes to the copy store, or none. Refuses a volume with another identity than in
    * the copy store, or in `known`.

@@ -1,6 +1,3 @@
-/** Feature flag in `engine.features`: the node implements {@link VolumeFiles}. */
-export const VOLUME_FILES_FEATURE = "volume-files";
-
 /** One attempt of a move to write a volume. The volume keeps it as a label. */
 export interface MoveAttempt {
   readonly moveId: string;

@@ -1,18 +1,6 @@
 import type { DataOrigin } from "../objects/data-origin.ts";
 import type { CopyRequest, Progress } from "./volume-copies.ts";
 
-/** Feature flag in `engine.features`: the node implements {@link VolumePoints}. */
-export const VOLUME_POINTS_FEATURE = "volume-points";
-
-/** Feature flag in `engine.features`: the node also implements `sendStore` and `receiveStore`. */
-export const STORE_TRANSFERS_FEATURE = "store-transfers";
-
-/**
- * Feature flag in `engine.features`: the node also implements `space`, `holdTemporary`, `holdCopy`
- * and `packHeld`.
- */
-export const STORE_HOLDS_FEATURE = "store-holds";
-
 /** A recovery point: the volumes of a copy store at one point in time. */
 export interface VolumePoint {
   /** Eight hexadecimal digits. */
@@ -127,12 +115,12 @@ export interface VolumePoints {
    * Streams a whole copy store with its recovery points, for `receiveStore`. Does not interfere
    * with other calls, and fails if the copy store changes meanwhile.
    */
-  sendStore?(storeId: string): AsyncIterable<Uint8Array>;
+  sendStore(storeId: string): AsyncIterable<Uint8Array>;
   /**
    * Creates a copy store with a new id from what `sendStore` yields. The copy store has no copy
    * until it is whole, checked and on disk.
    */
-  receiveStore?(
+  receiveStore(
     request: Pick<CopyRequest, "storeId" | "names">,
     data: AsyncIterable<Uint8Array>,
     progress: Progress,
@@ -141,21 +129,21 @@ export interface VolumePoints {
    * Measures the disk, which scans no files. Returns `undefined` while an export holds a temporary
    * copy there, because that space will be free again.
    */
-  space?(): Promise<CopySpace | undefined>;
+  space(): Promise<CopySpace | undefined>;
   /**
    * Ties a temporary copy store and its staging volumes to a hold: the node keeps them at any age,
    * and deletes them when the hold ends.
    */
-  holdTemporary?(request: TemporaryHoldRequest, progress: Progress): Promise<StoreHold>;
+  holdTemporary(request: TemporaryHoldRequest, progress: Progress): Promise<StoreHold>;
   /**
    * Keeps the latest copy of a copy store readable for `packHeld`, while later copies arrive. This
    * takes only the disk space of their changes, and blocks no other call. The hold ends early if
    * the copy store needs that space, or is unpacked or removed.
    */
-  holdCopy?(request: CopyHoldRequest, progress: Progress): Promise<StoreHold>;
+  holdCopy(request: CopyHoldRequest, progress: Progress): Promise<StoreHold>;
   /**
    * Streams a volume of a held copy as a tar archive. It ends with the reason `damaged` if a file
    * differs from the original.
    */
-  packHeld?(request: HeldVolume, progress: Progress): AsyncIterable<Uint8Array>;
+  packHeld(request: HeldVolume, progress: Progress): AsyncIterable<Uint8Array>;
 }

@@ -24,7 +24,7 @@ export function createLeaseReconciler(
     if (node === undefined) return undefined;
     const hasLeases = node.description?.hasLeases === true;
     if (!offersLeases(node) && !hasLeases) {
-      // The node may have gone back to a release whose tasks start without a fence.
+      // The node may have lost its overlay networks, so that its tasks start without a fence.
       await store.update((tx) => {
         for (const volume of volumesOn(tx, nodeId)) writeLease(tx, volume, undefined);
       });

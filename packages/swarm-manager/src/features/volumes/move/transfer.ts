@@ -67,7 +67,7 @@ export class Transfer {
       if (existing === undefined) throw permanentError(`node ${to} has no volume ${name}`);
       return;
     }
-    this.#stage = await target.files?.stateOf(move.id);
+    this.#stage = await target.files.stateOf(move.id);
     // An earlier attempt has verified the copy, and no task has run since.
     if (this.#stage === "swapping") return;
     const from = this.#attempt.nameOf(this.#from.nodeId);
@@ -98,8 +98,8 @@ export class Transfer {
   }
 
   /**
-   * Copies with an archive, and compares. A target that has {@link VolumeFiles} keeps its old data
-   * until {@link finish}.
+   * Copies with an archive, and compares. A target that can use {@link VolumeFiles} keeps its old
+   * data until {@link finish}.
    */
   async copy(): Promise<void> {
     const { name, move } = this.#volume;
@@ -143,7 +143,7 @@ export class Transfer {
   async finish(): Promise<void> {
     const { move } = this.#volume;
     const { files } = this.#attempt.open(move.toNodeId);
-    if (this.#stage === undefined || files === undefined) return;
+    if (this.#stage === undefined) return;
     await this.#attempt.setOverwriting([this.#volume], true);
     try {
       await files.swap(move.id, { replaces: move.replaces });

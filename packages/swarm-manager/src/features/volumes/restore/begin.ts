@@ -16,7 +16,6 @@ import type { HistoryEntry, VolumeHistory, VolumeRestoreRequest } from "../api.t
 import { requireMoveCapacity, requireNotMoving } from "../move/begin.ts";
 import { asideNameOf } from "../history.ts";
 import { withoutMove } from "../leftovers.ts";
-import { offersPoints } from "../nodes.ts";
 import { validateTarget } from "../validate.ts";
 import { beginOperation, cancelCompanions } from "../writes.ts";
 
@@ -134,11 +133,6 @@ export function beginRestore(
       homeOf(tx, name, wantedId) ?? wantedId ?? source.nodeId,
     );
     validateTarget(tx, name, target, restore);
-    if (!offersPoints(target)) {
-      throw precondition(
-        `${nodeStateText(tx, target.id)} needs Waggle 0.12.0 or later to restore a volume. Nothing changed.`,
-      );
-    }
     const id = at === 0 ? groupId : newId();
     const start = { id, groupId, toNodeId: target.id, replaces: true, isEarly: true };
     beginOperation(tx, name, start, {

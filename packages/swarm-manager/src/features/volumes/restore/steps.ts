@@ -1,4 +1,4 @@
-import { TaskAccessError, volumeNamed } from "@waggle/swarm-state";
+import { volumeNamed } from "@waggle/swarm-state";
 import type { VolumeAccess, VolumeCopies } from "@waggle/swarm-state";
 import {
   chooseCopyMethod,
@@ -80,7 +80,7 @@ export class RestoreSteps {
 
   /** Whether the volume is as it was before the restore. */
   async isUntouched(): Promise<boolean> {
-    const state = await this.#target.files?.stateOf(this.#volume.move.id);
+    const state = await this.#target.files.stateOf(this.#volume.move.id);
     return state !== "swapping" && (await this.#target.inspect(this.#asideName())) === undefined;
   }
 
@@ -92,24 +92,16 @@ export class RestoreSteps {
   async #openSource({ source, point }: RestoreOperation): Promise<Pick<VolumeCopies, "changes">> {
     if (point === undefined) return (await this.#openCopyMethod(source.nodeId)).copies;
     const { points } = this.#attempt.open(source.nodeId);
-    if (points === undefined) throw this.#unavailableError(source.nodeId);
     return {
       changes: () => points.read({ storeId: point.storeId, pointId: point.id, name: source.name }),
     };
   }
 
   async #openCopyMethod(nodeId: string) {
-    const access = this.#attempt.open(nodeId);
-    if (access.points === undefined) throw this.#unavailableError(nodeId);
-    const way = await chooseCopyMethod(access);
+    const way = await chooseCopyMethod(this.#attempt.open(nodeId));
     if (way.name === "changes") return way;
     throw permanentError(
       `node ${this.#attempt.nameOf(nodeId)} cannot restore a volume, because ${way.reason}`,
     );
-  }
-
-  #unavailableError(nodeId: string): TaskAccessError {
-    const message = `node ${this.#attempt.nameOf(nodeId)} cannot reach its Docker Engine, or runs an earlier release`;
-    return new TaskAccessError("unavailable", message);
   }
 }

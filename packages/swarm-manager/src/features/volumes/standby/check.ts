@@ -1,8 +1,8 @@
 import type { Node } from "@waggle/swarm-state";
 import { chooseCopyMethod } from "@waggle/swarm-state/internal";
+import { offersVolumes } from "../../../rules/offers-volumes.ts";
 import { namedNode } from "../../../rules/format.ts";
 import { STANDBY_QUERY_TIMEOUT_MS } from "../limits.ts";
-import { offersCopies } from "../nodes.ts";
 import { recordStoreCheck } from "./record.ts";
 import {
   callNode,
@@ -23,8 +23,8 @@ export async function checkNode(run: NodeRun, node: Node): Promise<void> {
   if (node.status.state === "down") {
     throw new CopyBlockedError(`${subject} is down. Start it, or remove it.`);
   }
-  if (!offersCopies(node)) {
-    throw cannotCopy("it needs Waggle 0.10.0 or later, and a running Docker Engine");
+  if (!offersVolumes(node)) {
+    throw cannotCopy("it needs a running Docker Engine");
   }
   const method = await callNode(run, node, chooseCopyMethod);
   if (method.name !== "changes") throw cannotCopy(method.reason);
@@ -63,14 +63,13 @@ type StoreState = "whole" | "damaged" | "lost" | "unknown";
 
 async function verifyStore(run: StandbyRun, nodeId: string, storeId: string): Promise<StoreState> {
   const node = run.store.view().get("node", nodeId);
-  if (node?.status.state !== "ready") return "unknown";
+  if (node?.status.state !== "ready" || !offersVolumes(node)) return "unknown";
   // The copy store records the result, which is read below.
   await withStallTimeout(run, STANDBY_QUERY_TIMEOUT_MS, async (signal, progress) =>
-    run.open(node, signal).points?.check(storeId, progress),
+    run.open(node, signal).points.check(storeId, progress),
   ).catch(() => undefined);
   try {
     return await callNode<StoreState>(run, node, async ({ copies }) => {
-      if (copies === undefined) return "unknown";
       const copy = await copies.inspect(storeId);
       if (copy === undefined) return "lost";
       return copy.damage === undefined ? "whole" : "damaged";

@@ -4,9 +4,9 @@ import { whyNoStart } from "../../../planner/failover/room.ts";
 import { isAvailable } from "../../../planner/task-predicates.ts";
 import { canHostStandby, whyNoTransfer } from "../../../planner/volumes/copy-store-placement.ts";
 import { requireObject } from "../../../require.ts";
+import { offersVolumes } from "../../../rules/offers-volumes.ts";
 import { SUITABLE_NODE, usableCopyOf } from "../../../rules/standby.ts";
 import { STANDBY_CANDIDATES_MAX } from "../limits.ts";
-import { offersCopies, offersPoints } from "../nodes.ts";
 import { canKeepCopies, checkNode } from "./check.ts";
 import { pinDigestOf, type StandbyTarget } from "./fields.ts";
 import { callNode, CopyBlockedError, type StandbyRun } from "./run.ts";
@@ -63,9 +63,7 @@ export async function chooseTarget(
     }
   }
   const node = requireObject(run.store.view(), "node", current.nodeId);
-  const lacksPoints =
-    run.group.settings?.keepMs !== undefined && offersCopies(node) && !offersPoints(node);
-  const hasFailed = lacksPoints || isUnfit(volume, node) || (await isGone(run, volume, node));
+  const hasFailed = isUnfit(volume, node) || (await isGone(run, volume, node));
   if (!hasFailed) return (await findBetterTarget(run, volume, node, failedNodeIds)) ?? current;
   // Moves the node to the end of the set.
   failedNodeIds.delete(node.id);
@@ -200,9 +198,9 @@ async function findTarget(
 
 /**
  * Lists the candidate nodes for a standby copy, best first. Prefers nodes that have not failed,
- * then those that support recovery points, those without another member of the same cluster,
- * managers (workers, with automatic failover), and finally nodes with few standby copies. Among the
- * best, an automatic failover prefers those with room for its tasks.
+ * then those without another member of the same cluster, managers (workers, with automatic
+ * failover), and finally nodes with few standby copies. Among the best, an automatic failover
+ * prefers those with room for its tasks.
  */
 function candidatesOf(run: StandbyRun, failedNodeIds: readonly string[]): Node[] {
   const { store, group } = run;
@@ -219,11 +217,10 @@ function candidatesOf(run: StandbyRun, failedNodeIds: readonly string[]): Node[]
   ).map(homeOfMember);
   const standbysOn = ({ id }: Node): number => view.countBy("volume", "standby", id);
   const best = [...view.list("node")]
-    .filter((node) => isAvailable(node) && offersCopies(node) && canHostStandby(node, group))
+    .filter((node) => isAvailable(node) && offersVolumes(node) && canHostStandby(node, group))
     .sort(
       (a, b) =>
         failureRank(a) - failureRank(b) ||
-        Number(offersPoints(b)) - Number(offersPoints(a)) ||
         leaseRank(a) - leaseRank(b) ||
         Number(homes.includes(a.id)) - Number(homes.includes(b.id)) ||
         roleRank(a) - roleRank(b) ||

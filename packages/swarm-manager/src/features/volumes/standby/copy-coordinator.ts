@@ -7,7 +7,6 @@ import { getOrInsert } from "../../../internal/maps.ts";
 import { createGroupNamer } from "../../../planner/volumes/consumers.ts";
 import type { WantedPoint } from "../../../rules/deployment-points.ts";
 import { COORDINATED_COPIES_PER_NODE_MAX } from "../limits.ts";
-import { offersCopyBarriers } from "../nodes.ts";
 import type { ConsistencyGroup } from "./group.ts";
 
 /** The part of a standby run that a coordinated copy uses. */
@@ -159,7 +158,6 @@ export function usesBarriers(view: View, point: WantedPoint): boolean {
   const counts = Array.from(groupsByNode.values(), ({ size }) => size);
   return (
     counts.reduce((sum, count) => sum + count, 0) > 1 &&
-    Math.max(...counts) <= COORDINATED_COPIES_PER_NODE_MAX &&
-    [...groupsByNode.keys()].every((id) => offersCopyBarriers(view.get("node", id)))
+    Math.max(...counts) <= COORDINATED_COPIES_PER_NODE_MAX
   );
 }

@@ -7,7 +7,6 @@ import type {
   VolumeCopies,
 } from "@waggle/swarm-state";
 import { COPY_BARRIERS, copyVolumes } from "@waggle/swarm-state/internal";
-import { permanentError } from "../moving.ts";
 import { currentOrigin } from "../origins.ts";
 import { copiedVolumesOf } from "./fields.ts";
 import type { CoordinatedCopy } from "./copy-coordinator.ts";
@@ -48,9 +47,6 @@ export function copyGroup(
     async (signal, progress) => {
       const source = open(nodes.source, signal).copies;
       const target = open(nodes.target, signal).copies;
-      if (source === undefined || target === undefined) {
-        throw permanentError("this manager cannot copy volumes");
-      }
       // The store is inspected first, which can take seconds. A point must not seem older than it
       // is.
       const receive: VolumeCopies["receive"] = (_request, ...rest) =>
@@ -80,9 +76,9 @@ async function leadThroughBarriers(
   if (moment === undefined) return;
   let pass: CopyBarrier | undefined;
   for (const until of COPY_BARRIERS) {
-    await source.advance?.({ storeId, moment, pass, until });
+    await source.advance({ storeId, moment, pass, until });
     await meetOthers(until);
     pass = until;
   }
-  await source.advance?.({ storeId, moment, pass });
+  await source.advance({ storeId, moment, pass });
 }

@@ -3,6 +3,7 @@ import type { ImageRequest, Node, Task, View } from "@waggle/swarm-state";
 import { artifactsOf, bundlesOf, imageRequestOf, withDeadline } from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
 import { consumersOf, isMountedBy } from "../../../planner/volumes/pins.ts";
+import { offersVolumes } from "../../../rules/offers-volumes.ts";
 import { usableCopyOf } from "../../../rules/standby.ts";
 import { namedNode } from "../../../rules/format.ts";
 import {
@@ -10,7 +11,7 @@ import {
   STANDBY_IMAGE_MS_MAX,
   CONCURRENT_IMAGE_PRELOADS_MAX,
 } from "../limits.ts";
-import { noVolumes, offersCopies } from "../nodes.ts";
+import { noVolumes } from "../nodes.ts";
 
 /**
  * How often the node of a standby is asked again to load the same images. For a tag without a
@@ -44,9 +45,9 @@ export function createStandbyImageLoader({
     const what = [node.id, ...images.map(({ image }) => image)].join();
     const last = loaded.get(name);
     const isDue = last?.what !== what || clock.now() - last.atMs >= IMAGE_PRELOAD_INTERVAL_MS;
-    if (isDue && node.status.state === "ready" && offersCopies(node)) {
+    if (isDue && node.status.state === "ready" && offersVolumes(node)) {
       const load = async (own: AbortSignal): Promise<void> => {
-        for (const image of images) await open(node, own).copies?.loadImage(image, () => undefined);
+        for (const image of images) await open(node, own).copies.loadImage(image, () => undefined);
       };
       await withDeadline(clock, STANDBY_IMAGE_MS_MAX, load, signal);
       loaded.set(name, { what, atMs: clock.now() });

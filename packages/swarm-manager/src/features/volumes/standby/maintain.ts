@@ -107,9 +107,7 @@ async function makeCopy(
 
   const kept = await fetchPoints(run, { node: target, storeId }, settings);
   if (point !== undefined && kept === undefined) {
-    throw permanentError(
-      `node ${hostnameOf(target)} keeps no points in time. It needs Waggle 0.12.0 or later`,
-    );
+    throw permanentError(`node ${hostnameOf(target)} has not kept the point in time`);
   }
   await recordCopy(run, chosen, copy, { startMs, comparedAtMs, points: kept });
 }

@@ -20,7 +20,7 @@ export async function fetchPoints(
   { keepMs }: StandbySettings,
 ): Promise<StandbyPoints | undefined> {
   if (keepMs === undefined) return undefined;
-  const history = await callNode(run, node, async ({ points }) => points?.history(storeId));
+  const history = await callNode(run, node, ({ points }) => points.history(storeId));
   const [oldest] = history?.points ?? [];
   if (history === undefined || oldest === undefined) return undefined;
   const { points, gaveUpAtMs } = history;

@@ -8,7 +8,6 @@ import {
   pointStoreOf,
 } from "../../../planner/volumes/copy-store-placement.ts";
 import { MOVE_STALL_TIMEOUT_MS } from "../limits.ts";
-import { permanentError } from "../moving.ts";
 import { checkNode } from "./check.ts";
 import { withStandby } from "./fields.ts";
 import { type NodeRun, withStallTimeout } from "./run.ts";
@@ -56,9 +55,6 @@ export async function transferStore(
   }
   await withStallTimeout(run, MOVE_STALL_TIMEOUT_MS, async (signal, progress) => {
     const [source, target] = [open(node, signal).points, open(destination, signal).points];
-    if (source?.sendStore === undefined || target?.receiveStore === undefined) {
-      throw permanentError("this manager cannot move points in time");
-    }
     const request = { storeId: attempt.to.storeId, names: volumes.map(({ name }) => name) };
     await target.receiveStore(request, counted(source.sendStore(storeId), progress), progress);
   });
