@@ -93,7 +93,9 @@ function projectsOf(name: string, base: string) {
 }
 
 const appProjects = [
-  project("swarm-node", APP, "test", { exclude: ["test/{e2e,browser,install,security}/**"] }),
+  project("swarm-node", APP, "test", {
+    exclude: ["test/{e2e,browser,install,security,upgrade}/**"],
+  }),
   project("e2e", APP, "test/e2e", { ...END_TO_END, exclude: ["test/e2e/long/**", STORED] }),
   // It takes longest by far, so it has two workers. With three, the tests slow each other down.
   project("e2e-long", APP, "test/e2e/long", {
@@ -105,6 +107,7 @@ const appProjects = [
   project("e2e-stored", APP, "test/e2e", { ...END_TO_END, include: [STORED] }),
   project("e2e-integrations", APP, "test/e2e", { ...END_TO_END, include: [INTEGRATIONS] }),
   project("e2e-security", APP, "test/security", END_TO_END),
+  project("e2e-upgrade", APP, "test/upgrade", END_TO_END),
   project("e2e-browser", APP, "test/browser", END_TO_END),
   project("e2e-install", APP, "test/install", {
     ...END_TO_END,

@@ -35,6 +35,7 @@ export const STAGES: readonly Stage[] = [
   { name: "hosts", tasks: ["test:hosts"], runs: "in CI" },
   { name: "e2e-long", tasks: ["test:e2e:long"], runs: "in CI" },
   { name: "stored", tasks: ["test:stored"], runs: "in CI" },
+  { name: "upgrade", tasks: ["test:upgrade"], runs: "in CI" },
   { name: "integrations", tasks: ["test:integrations"], runs: "before a release" },
   { name: "old-engine", tasks: ["test:old-engine"], runs: "in CI" },
   { name: "docker-cli", tasks: ["test:docker-cli"], runs: "in CI", needs: ["engines"] },

@@ -25,7 +25,7 @@ jobs:
         include:
           - { name: code, stages: static lint repository packages site }
           - { name: unit, stages: unit long soak }
-          - { name: e2e, stages: e2e stored security browser docker-cli }
+          - { name: e2e, stages: e2e stored upgrade security browser docker-cli }
           - { name: e2e-long, stages: e2e-long }
           - { name: hosts, stages: hosts old-engine integrations }
           - { name: release, stages: "install release bench bench:raft bench:routes" }
@@ -43,6 +43,9 @@ jobs:
       WAGGLE_CHECKS_DIR: /var/cache/waggle-checks
     steps:
       - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+        with:
+          # The upgrade test and the benchmarks build a released commit.
+          fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
       - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0

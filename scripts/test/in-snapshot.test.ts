@@ -1,4 +1,4 @@
-import { spawn, spawnSync } from "node:child_process";
+import { execSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -26,6 +26,14 @@ describe.runIf(process.platform === "linux")(".ci/in-snapshot", { tags: ["flock"
     const result = run('echo after >"$TMPDIR/clone/file"; ls; cat file; exit 3');
     expect(result).toMatchObject({ status: 3, stdout: "file\nbefore", stderr: "" });
     expect(readdirSync(parent)).toEqual(["clone"]);
+  });
+
+  test("can read the commits of the original", () => {
+    const git = "git -c user.name=Waggle -c user.email=waggle@localhost";
+    const line = `git init -q && git add file && ${git} commit -qm first && git rev-parse HEAD`;
+    const commit = execSync(line, { cwd: join(parent, "clone"), encoding: "utf8" }).trim();
+    writeFileSync(join(parent, "clone/file"), "after");
+    expect(run(`git show ${commit}:file; cat file`).stdout).toBe("beforeafter");
   });
 
   test("removes the snapshots of killed and interrupted runs, but none that is in use", async () => {

@@ -1,4 +1,5 @@
 export { formSwarm, type LocalNode } from "../index.ts";
+export { BASELINE, buildBaseline } from "./baseline.ts";
 export { createDocker, type Docker, lines } from "./docker-cli.ts";
 export {
   isWorkingManager,
