@@ -9,7 +9,7 @@ import { parseOrExit } from "./support/arguments.ts";
 import { watchInterrupts } from "./support/interrupt.ts";
 
 const NAMES = FAULTS.map(({ name }) => name);
-const USAGE = `usage: npm run soak -- --only hosts [--minutes MINUTES] [--seed SEED] [--faults NAME,…] [--without NAME,…] [--earlier COMMIT] [--mixed-engines] [--once]
+const USAGE = `usage: npm run soak -- --only hosts [--minutes MINUTES] [--seed SEED] [--faults NAME,…] [--without NAME,…] [--baseline] [--mixed-engines] [--once]
 faults: ${NAMES.join(", ")}`;
 
 const PROGRAMS = {
@@ -32,7 +32,7 @@ function readOptions(): CampaignOptions {
       seed: { type: "string", default: String(randomInt(1e9)) },
       faults: { type: "string" },
       without: { type: "string" },
-      earlier: { type: "string" },
+      baseline: { type: "boolean", default: false },
       "mixed-engines": { type: "boolean", default: false },
       once: { type: "boolean", default: false },
     },
@@ -48,7 +48,7 @@ function readOptions(): CampaignOptions {
     seed: Number(values.seed),
     minutes: Number(values.minutes),
     faults,
-    earlier: values.earlier,
+    hasBaseline: values.baseline,
     mixesEngines: values["mixed-engines"],
     playsEachOnce: values.once,
   };

@@ -42,7 +42,7 @@ const usage = `usage: npm run soak -- [--seeds COUNT] [--first SEED] [--only ${o
                         [--swarm-seeds COUNT]     for swarm, if the others have another number
                         [--jobs COUNT] [--coverage] [--seconds SECONDS]     seconds are for cluster and gossip-fuzz
        npm run soak -- --only ${replayable} --replay SEED     prints every event of one seed
-       npm run soak -- --only hosts [--minutes MINUTES] [--seed SEED] [--faults NAME,…] [--without NAME,…] [--earlier COMMIT] [--mixed-engines] [--once]
+       npm run soak -- --only hosts [--minutes MINUTES] [--seed SEED] [--faults NAME,…] [--without NAME,…] [--baseline] [--mixed-engines] [--once]
        npm run soak -- --only copies|points [--count COUNT] [--databases NAME,…]`;
 
 /** Seeds that a worker gets at a time. They take a few seconds. */

@@ -1,8 +1,7 @@
 import { execFile, execFileSync } from "node:child_process";
-import { dirname, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { promisify } from "node:util";
-import { installProgram } from "@waggle/local-swarm/testing";
-import { buildCommit } from "../support/build-commit.ts";
+import { buildBaseline, installProgram } from "@waggle/local-swarm/testing";
 
 const app = resolve(import.meta.dirname, "../../apps/swarm-node");
 
@@ -25,9 +24,9 @@ export async function installNode(folder: string): Promise<readonly string[]> {
   return [process.execPath, await installProgram(folder)];
 }
 
-/** Like {@link installNode}, for the program of an earlier commit. */
-export function installCommit(commit: string): typeof installNode {
-  return async (folder) => [process.execPath, await buildCommit(commit, dirname(folder))];
+/** Like {@link installNode}, for the release that the present one is compared with. */
+export async function installBaseline(): Promise<readonly string[]> {
+  return [process.execPath, await buildBaseline()];
 }
 
 /** Packs the running Node for `machine add --node-archive`, and resolves to the file. */

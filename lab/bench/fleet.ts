@@ -1,3 +1,4 @@
+import { BASELINE, buildBaseline } from "@waggle/local-swarm/testing";
 import { type PartOptions, type Report, seconds } from "./figures.ts";
 import {
   type FleetFigures,
@@ -5,7 +6,6 @@ import {
   measureFleetOf,
   measureGrowth,
 } from "./orchestration/fleet-figures.ts";
-import { buildEarlier, EARLIER_COMMIT } from "./orchestration/managers.ts";
 import type { StepCost } from "./orchestration/steps.ts";
 
 const AGENTS = 5_000;
@@ -16,7 +16,7 @@ export function missingForFleet(): string | undefined {
 }
 
 /**
- * Measures three managers with many agents and tasks, and the joins and tasks of an earlier commit
+ * Measures three managers with many agents and tasks, and the joins and tasks of the baseline
  * too. Ignores `rounds`.
  */
 export async function measureFleet({ say, isQuick, agents }: PartOptions): Promise<Report> {
@@ -27,9 +27,8 @@ export async function measureFleet({ say, isQuick, agents }: PartOptions): Promi
     ? { writes: 20, watchMs: 1_000 }
     : { writes: 12_000, watchMs: Math.max(10_000, (60_000 * agents) / AGENTS) };
   const fleet = await measureFleetOf(agents, { tasks, ...load, say });
-  say(`the same with managers of ${EARLIER_COMMIT}`);
-  await using opened = new AsyncDisposableStack();
-  const earlier = await measureGrowth(await buildEarlier(opened), agents, { tasks, say });
+  say(`the same with managers of ${BASELINE.release}`);
+  const earlier = await measureGrowth(await buildBaseline(), agents, { tasks, say });
   return {
     rows: [...rowsOf(fleet, earlier), "", ...ratioRows(fleet.steps, earlier)],
     json: { fleet, earlierFleet: earlier },
@@ -44,7 +43,7 @@ function ratioRows(present: GrowthCost, earlier: GrowthCost): readonly string[] 
     return columns(name, [seconds(now), seconds(before), (now / before).toFixed(2)]);
   };
   return [
-    columns("CPU of all managers", ["present", EARLIER_COMMIT, "ratio"]),
+    columns("CPU of all managers", ["present", BASELINE.release, "ratio"]),
     line("joins", "joining"),
     line("tasks", "starting"),
   ];
@@ -67,8 +66,8 @@ function rowsOf(
     step("all tasks are created and run", steps.starting),
     step("writes, with a snapshot", steps.writing),
     step("the leader is killed; the time after", steps.takingOver),
-    step(`${EARLIER_COMMIT}: all agents join`, earlier.joining),
-    step(`${EARLIER_COMMIT}: all tasks`, earlier.starting),
+    step(`${BASELINE.release}: all agents join`, earlier.joining),
+    step(`${BASELINE.release}: all tasks`, earlier.starting),
     columns("slowest of the writes", [seconds(fleet.slowestWriteMs)]),
     columns("elections before the kill", [String(fleet.elections)]),
     columns("leader killed → next write", [seconds(fleet.nextWriteMs)]),

@@ -2,14 +2,16 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { processSpec, startSwarm, waitUntil } from "@waggle/local-swarm/testing";
-import { buildCommit } from "../support/build-commit.ts";
-import { temporaryFolder } from "../support/temporary-folder.ts";
+import {
+  BASELINE,
+  buildBaseline,
+  processSpec,
+  startSwarm,
+  waitUntil,
+} from "@waggle/local-swarm/testing";
 import { buildNode } from "./built-node.ts";
 import { type PartOptions, type Report, seconds, textRow } from "./figures.ts";
 
-/** The last release in which a failed dial for a log was final. */
-const EARLIER_RELEASE = "9127566";
 const WORKERS = 4;
 /** How long one worker is frozen, from before the command starts. */
 const FROZEN_MS = 9_000;
@@ -18,15 +20,9 @@ const SILENCE_MS = 20_000;
 
 /** Follows the logs of many processes while one of their nodes is frozen at first. */
 export async function measureFollow({ replicas, isQuick, say }: PartOptions): Promise<Report> {
-  await using opened = new AsyncDisposableStack();
   const count = replicas ?? (isQuick ? 20 : 1_000);
   const programs = new Map([["this release", buildNode()]]);
-  if (!isQuick) {
-    programs.set(
-      EARLIER_RELEASE,
-      await buildCommit(EARLIER_RELEASE, await temporaryFolder(opened)),
-    );
-  }
+  if (!isQuick) programs.set(BASELINE.release, await buildBaseline());
   const results = [];
   for (const [release, program] of programs) {
     say(`${release}: starting ${count} processes on ${WORKERS} workers`);

@@ -1,13 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { HostSwarm, type SwarmNode, waitUntil } from "@waggle/local-swarm/testing";
+import { BASELINE, HostSwarm, type SwarmNode, waitUntil } from "@waggle/local-swarm/testing";
 import { loadTestImage, missingForHosts } from "@waggle/test-hosts";
 import { DOCKER_SWARM } from "../support/docker-swarm.ts";
-import { installCommit, installNode } from "./built-node.ts";
+import { installBaseline, installNode } from "./built-node.ts";
 import { type PartOptions, type Report, textRow } from "./figures.ts";
 import { describeCost, watchHost } from "./idle/host-cost.ts";
 
-/** The last release that polls for the exits of containers. */
-const EARLIER_RELEASE = "9127566";
 /** In this time, V8 and Go collect the garbage of the start. */
 const SETTLE_MS = 60_000;
 const WAIT = { timeoutMs: 300_000, pollMs: 1_000 };
@@ -15,7 +13,7 @@ const WAIT = { timeoutMs: 300_000, pollMs: 1_000 };
 const SIDES = [
   { side: "Waggle", nodes: { program: installNode } },
   { side: "Docker Swarm", nodes: { orchestrator: DOCKER_SWARM } },
-  { side: EARLIER_RELEASE, nodes: { program: installCommit(EARLIER_RELEASE) } },
+  { side: BASELINE.release, nodes: { program: installBaseline } },
 ];
 
 export function missingForIdleHost(): string | undefined {

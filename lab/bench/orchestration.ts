@@ -1,3 +1,4 @@
+import { BASELINE } from "@waggle/local-swarm/testing";
 import {
   measurePlanning,
   type PlanningFigures,
@@ -10,7 +11,6 @@ import {
   type LabelRates,
   measureApi,
 } from "./orchestration/api-figures.ts";
-import { EARLIER_COMMIT } from "./orchestration/managers.ts";
 
 const TASK_COUNTS = [1_000, 10_000, 100_000];
 const TASKS_PER_SERVICE = 100;
@@ -35,7 +35,7 @@ export async function measureOrchestration({ say, isQuick }: PartOptions): Promi
   planning.push(await measurePlanning(most, { tasksPerService: most }));
   const load = { clients: CLIENTS, forMs: isQuick ? 100 : REQUESTS_FOR_MS, say };
   const api = await measureApi(services, load);
-  say(`label changes, in turns with managers of ${EARLIER_COMMIT}`);
+  say(`label changes, in turns with managers of ${BASELINE.release}`);
   const labels = await compareLabels(Math.max(...services), load);
   const rows = [...planningRows(planning), "", ...apiRows(api), "", ...labelRows(labels)];
   return { rows, json: { planning, api, labels } };
@@ -45,7 +45,7 @@ function labelRows({ services, present, earlier }: LabelRates): readonly string[
   return [
     columns(`beside ${services.toLocaleString("en")} services`, [
       "present",
-      EARLIER_COMMIT,
+      BASELINE.release,
       "ratio",
     ]),
     columns("service read and label changed, per second", [

@@ -1,14 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StackServiceJson, StackSpecJson } from "@waggle/client";
-import { HostSwarm, waitUntil } from "@waggle/local-swarm/testing";
+import { BASELINE, HostSwarm, waitUntil } from "@waggle/local-swarm/testing";
 import { STANDBY_EVERY_LABEL, STANDBY_KEEP_LABEL } from "@waggle/swarm-state";
 import { loadPostgresImage } from "@waggle/test-hosts";
-import { installCommit, installNode } from "./built-node.ts";
+import { installBaseline, installNode } from "./built-node.ts";
 import { type PartOptions, type Report, row } from "./figures.ts";
 import { WAIT } from "./volumes/site.ts";
 
-/** The last release whose deployments take the points of different services at different times. */
-const EARLIER_RELEASE = "4f4a008";
 const REST_MS = 3_000;
 const IMAGE = "waggle-postgres:1";
 
@@ -26,7 +24,7 @@ export async function measurePauses(options: PartOptions): Promise<Report> {
   const { rounds, isQuick, say, megabytes = isQuick ? 10 : 200 } = options;
   await using opened = new AsyncDisposableStack();
   const sides = [];
-  for (const release of ["this release", EARLIER_RELEASE]) {
+  for (const release of ["this release", BASELINE.release]) {
     say(`starting a swarm of ${release}`);
     const swarm = opened.use(await createSwarm(release));
     await Promise.all([swarm.start(), loadPostgresImage(swarm.workers.map(({ host }) => host))]);
@@ -55,7 +53,7 @@ export async function measurePauses(options: PartOptions): Promise<Report> {
 }
 
 function createSwarm(release: string): Promise<HostSwarm> {
-  const program = release === EARLIER_RELEASE ? installCommit(release) : installNode;
+  const program = release === BASELINE.release ? installBaseline : installNode;
   return HostSwarm.create({ managers: 1, workers: 2, engines: ["h2", "h3"], program });
 }
 

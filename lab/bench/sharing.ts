@@ -7,17 +7,15 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { promisify } from "node:util";
 import type { Client } from "@waggle/client";
-import { waitUntil } from "@waggle/local-swarm/testing";
+import { BASELINE, waitUntil } from "@waggle/local-swarm/testing";
 import { BUNDLE_MEDIA_TYPE } from "@waggle/swarm-state/internal";
 import { missingForHosts } from "@waggle/test-hosts";
-import { installCommit, installNode } from "./built-node.ts";
+import { installBaseline, installNode } from "./built-node.ts";
 import { type PartOptions, type Report, seconds, textRow } from "./figures.ts";
 import { limitUplink, sentBytes } from "./uplinks.ts";
 import { LargeSwarm } from "./workers/swarm.ts";
 import { SERVICE, WAIT } from "./workers/watched-swarm.ts";
 
-/** The last release in which only the managers serve blobs. */
-const EARLIER_RELEASE = "9127566";
 const WORKER_NICENESS = 15;
 
 interface Figures {
@@ -44,9 +42,9 @@ export async function measureSharing(options: PartOptions): Promise<Report> {
   const results: Record<string, Figures> = {};
   const releases = {
     "this release": installNode,
-    [EARLIER_RELEASE]: installCommit(EARLIER_RELEASE),
+    [BASELINE.release]: installBaseline,
   };
-  for (const release of ["this release", EARLIER_RELEASE] as const) {
+  for (const release of ["this release", BASELINE.release] as const) {
     say(`starting ${workers} workers of ${release}`);
     await using opened = new AsyncDisposableStack();
     const swarm = await LargeSwarm.start(workers, opened, releases[release]);
@@ -55,10 +53,10 @@ export async function measureSharing(options: PartOptions): Promise<Report> {
     say(`all run after ${seconds(results[release].ms)}`);
   }
   const rows = Object.entries(results).map(([release, { ms, managerCopies, elections }]) => {
-    const ratio = (ms / results[EARLIER_RELEASE]!.ms).toFixed(2);
+    const ratio = (ms / results[BASELINE.release]!.ms).toFixed(2);
     return textRow(
       `${megabytes} MB to ${workers} workers at ${megabits} Mbit/s, ${release}`,
-      `${seconds(ms)}, ${ratio} of ${EARLIER_RELEASE}; the managers sent ${managerCopies.toFixed(1)} copies; ${elections} elections`,
+      `${seconds(ms)}, ${ratio} of ${BASELINE.release}; the managers sent ${managerCopies.toFixed(1)} copies; ${elections} elections`,
     );
   });
   return { rows, json: { sharing: results } };

@@ -3,13 +3,10 @@ import { once } from "node:events";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { installProgram } from "@waggle/local-swarm/testing";
-import { buildCommit } from "../support/build-commit.ts";
+import { BASELINE, buildBaseline, installProgram } from "@waggle/local-swarm/testing";
 import { temporaryFolder } from "../support/temporary-folder.ts";
 import { median, type PartOptions, type Report, textRow } from "./figures.ts";
 
-/** The last release without a compile cache. */
-const EARLIER_RELEASE = "9127566";
 /** Time for which the worker rests before its memory is measured. */
 const REST_MS = 20_000;
 const FLAGS = [
@@ -27,7 +24,7 @@ interface Build {
 
 /**
  * Measures the built `swarm-node`: its start, a client command, and the memory of a worker. It
- * takes turns with an earlier release.
+ * takes turns with the baseline.
  */
 export async function measureStart({ rounds, isQuick, say }: PartOptions): Promise<Report> {
   await using opened = new AsyncDisposableStack();
@@ -37,7 +34,7 @@ export async function measureStart({ rounds, isQuick, say }: PartOptions): Promi
     return { program: await build(join(folder, "program")), folder };
   };
   const builds = [await install(installProgram)];
-  if (!isQuick) builds.push(await install((folder) => buildCommit(EARLIER_RELEASE, folder)));
+  if (!isQuick) builds.push(await install(buildBaseline));
   say(`starting nodes on Node ${process.version}`);
   const startNode = (build: Build, name: string) =>
     start(opened, [build.program, "run", dataOf(build, name), ...FLAGS]);
@@ -99,7 +96,7 @@ function compare(name: string, [present = NaN, earlier]: readonly number[], unit
   const own = `${present.toFixed()} ${unit}`;
   if (earlier === undefined) return textRow(name, own);
   const ratio = (present / earlier).toFixed(2);
-  return textRow(name, `${own}, ${EARLIER_RELEASE} ${earlier.toFixed()} ${unit}, ratio ${ratio}`);
+  return textRow(name, `${own}, ${BASELINE.release} ${earlier.toFixed()} ${unit}, ratio ${ratio}`);
 }
 
 /** Resolves when the process prints its first line. */

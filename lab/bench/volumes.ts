@@ -29,8 +29,7 @@ export function missingForPoints(): string | undefined {
 }
 
 /**
- * Measures standby copies, points in time and moves of PostgreSQL, beside rsync, restic and the
- * moves of an earlier release.
+ * Measures standby copies, points in time and moves of PostgreSQL, beside rsync and restic.
  */
 export async function measureVolumes(options: PartOptions): Promise<Report> {
   const { isQuick, say, megabytes = isQuick ? 100 : 1_000 } = options;
@@ -72,10 +71,7 @@ export async function measureVolumes(options: PartOptions): Promise<Report> {
         `bytes for ${TRANSACTIONS} transactions`,
         `${megabytesOf(bytes.waggle)}; rsync ${megabytesOf(bytes.rsync)}; rsync -z ${megabytesOf(bytes.rsyncCompressed)}`,
       ),
-      textRow(
-        "away during a move",
-        `${seconds(moves.awayMs)}; earlier release ${seconds(moves.earlierAwayMs)}; ${(moves.awayMs / moves.earlierAwayMs).toFixed(2)} of that`,
-      ),
+      textRow("away during a move", seconds(moves.awayMs)),
       ...points.rows,
       ...databases.map((each) => memory(`copies on ${each.fileSystem}`, each.memory)),
       memory("move", moves.memory),
@@ -136,28 +132,22 @@ async function measurePauses(
   return { postgres, figures };
 }
 
-/**
- * The first move finds no standby copy to build on. The second has a node of the earlier release as
- * its target.
- */
+/** The move finds no standby copy to build on. */
 async function measureMoves(site: Site, postgres: Postgres) {
   const { volumes } = site.api;
   const { name } = postgres;
-  const [standby, earlier] = [site.worker("standby"), site.worker("earlier")];
   const { ID: storeId } = (await volumes.inspect(name)).Standby!.Copy!;
   await site.setEvery(name);
   await waitUntil("the standby copy to be deleted", () =>
     volumes.remove(STORE_PREFIX + storeId).then(() => true),
   );
-  await site.allow(name, earlier);
   const move = ({ host }: Machine): Promise<number> =>
     postgres.underLoad(() =>
       postgres.timeAway(async () => volumes.waitForMove(await volumes.move(name, host.name))),
     );
   const readMemory = await site.watchMemory(site.worker("plain"));
-  const awayMs = await move(standby);
-  const memory = await readMemory();
-  return { awayMs, memory, earlierAwayMs: await move(earlier) };
+  const awayMs = await move(site.worker("standby"));
+  return { awayMs, memory: await readMemory() };
 }
 
 async function measureFiles(site: Site, { rounds }: PartOptions) {

@@ -26,8 +26,8 @@ export interface CampaignOptions {
   /** No round begins after this time. */
   readonly minutes: number;
   readonly faults: readonly Fault[];
-  /** A commit whose program runs as a worker on a sixth host. */
-  readonly earlier: string | undefined;
+  /** Whether a sixth host runs the oldest supported release, at first as a worker. */
+  readonly hasBaseline: boolean;
   /**
    * A manager and a worker get the Engine that is installed on the machine, and the other hosts the
    * first of the `PATH`.
@@ -42,14 +42,14 @@ export async function runCampaign(
   options: CampaignOptions,
   interrupted: AbortSignal,
 ): Promise<boolean> {
-  const { seed, minutes, faults, earlier, mixesEngines } = options;
-  const count = earlier === undefined ? 5 : 6;
+  const { seed, minutes, faults, hasBaseline, mixesEngines } = options;
+  const count = hasBaseline ? 6 : 5;
   const run = new Run(await mkdtemp(join(tmpdir(), `waggle-soak-${seed}-`)), interrupted);
   const swarm = new Swarm(run);
   run.say(`hosts seed ${seed}: building the program, and starting ${count} hosts`);
   let servers: HostSwarm | undefined;
   try {
-    servers = await createCampaignHosts(earlier, mixesEngines);
+    servers = await createCampaignHosts(hasBaseline, mixesEngines);
     await reportEngines(run, servers, mixesEngines);
     await swarm.install(servers);
     await playRounds(swarm, servers, options);
@@ -62,7 +62,7 @@ export async function runCampaign(
   if (hasFailed) {
     const only =
       faults.length < FAULTS.length ? ` --faults ${faults.map(({ name }) => name).join()}` : "";
-    const old = earlier === undefined ? "" : ` --earlier ${earlier}`;
+    const old = hasBaseline ? " --baseline" : "";
     const mixed = mixesEngines ? " --mixed-engines" : "";
     run.say(`hosts seed ${seed} FAILED: ${finding}`);
     await saveEvidence(swarm);

@@ -12,7 +12,7 @@ const STACK = "cluster";
 const SERVER = ["httpd", "-f", "-r", `${MARK}-member`];
 const WATCH_MS = 200;
 
-function projectOf(version: string, avoids: readonly string[]): object {
+function projectOf(version: string): object {
   const member = (number: number) => ({
     image: "waggle-test:1",
     command: ["sh", "-c", `sleep 2; touch /tmp/up; exec ${SERVER.join(" ")}`],
@@ -21,7 +21,6 @@ function projectOf(version: string, avoids: readonly string[]): object {
     restart: "always",
     stop_signal: "SIGKILL",
     healthcheck: { test: "test -e /tmp/up", interval: "2s", retries: 30 },
-    deploy: { placement: { constraints: avoids.map((name) => `node.hostname!=${name}`) } },
   });
   const services = { kv1: member(1), kv2: member(2), kv3: member(3) };
   return { name: STACK, services, volumes: { data1: {}, data2: {}, data3: {} } };
@@ -30,9 +29,8 @@ function projectOf(version: string, avoids: readonly string[]): object {
 async function replaceMembers({ swarm, random }: Scene): Promise<void> {
   const { run, laptop, machines, managers } = swarm;
   const file = laptop.pathOf("cluster.yaml");
-  const avoids = machines.filter(({ isEarlier }) => isEarlier).map(({ name }) => name);
   const deploy = async (version: string, ...options: string[]): Promise<void> => {
-    await writeFile(file, JSON.stringify(projectOf(version, avoids)));
+    await writeFile(file, JSON.stringify(projectOf(version)));
     await laptop.run(on(managers[0]!, "deploy", "--yes", "--file", file, ...options));
   };
   const valuesOf = (name: string) => findProcesses(SERVER).map(({ env }) => env.get(name));

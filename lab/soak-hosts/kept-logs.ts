@@ -8,7 +8,7 @@ const NAME = "last-words";
  * once.
  */
 export async function checkKeptLogs(swarm: Swarm): Promise<void> {
-  const hosts = swarm.machines.filter(({ isEarlier }) => !isEarlier).map(({ name }) => name);
+  const hosts = swarm.machines.map(({ name }) => name);
   const check = (): Promise<void> =>
     swarm.ask(async ({ logs }) => {
       const found: { readonly node: string }[] = [];

@@ -15,7 +15,6 @@ interface MachineParts {
   readonly disk: Disk;
   readonly node: LocalNode;
   readonly isManager: boolean;
-  readonly isEarlier: boolean;
   /** All unlock keys that the swarm has had. */
   readonly unlockKeys: ReadonlySet<string>;
 }
@@ -26,8 +25,6 @@ export class Machine {
   readonly host: Host;
   readonly disk: Disk;
   readonly node: LocalNode;
-  /** Whether its program is of an earlier release. It can only be a worker. */
-  readonly isEarlier: boolean;
   /** The role that the operator has given it. */
   role: "manager" | "worker";
   hasPower = true;
@@ -42,7 +39,6 @@ export class Machine {
     this.host = parts.host;
     this.disk = parts.disk;
     this.node = parts.node;
-    this.isEarlier = parts.isEarlier;
     this.role = parts.isManager ? "manager" : "worker";
   }
 

@@ -26,11 +26,9 @@ export async function playOutage({ swarm, users, random, hold }: Scene): Promise
     managers.map((each) => (random.chance(0.5) ? each.powerOff() : each.end("SIGKILL"))),
   );
 
-  // A node of an earlier release restarts no task, and keeps no networks.
-  const current = workers.filter(({ isEarlier }) => !isEarlier);
   const waiting = new Set<string>();
   await run.all(
-    current.map(async (machine) => {
+    workers.map(async (machine) => {
       const own = random.fork(machine.name);
       await run.sleep(own.range(0, SPREAD_MS));
       const killable = own.shuffle(replicasOn([machine]).filter((each) => !isSingle(each)));
@@ -47,7 +45,7 @@ export async function playOutage({ swarm, users, random, hold }: Scene): Promise
   const wanted = before.filter(({ taskId }) => !waiting.has(taskId));
   const faultsEndedAt = run.minutes;
   await run.until("the workers to serve without managers", async () => {
-    for (const machine of current) {
+    for (const machine of workers) {
       if ((await machine.info()).AloneSince === undefined) refuse([`${machine.name} is not alone`]);
     }
     refuse(compare(wanted, replicasOn(workers), ({ taskId }) => `task ${taskId}`));

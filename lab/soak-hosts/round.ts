@@ -91,7 +91,6 @@ function draw(faults: readonly Fault[], machines: readonly Machine[], random: Ra
       (each) =>
         (fault.role ?? each.role) === each.role &&
         (fault.hosts?.includes(each.name) ?? true) &&
-        !(fault.name === "promote" && each.isEarlier) &&
         !drawn.some((other) => other.machine === each),
     );
     const isSecond = drawn.some(

@@ -1,7 +1,6 @@
 import type { Client, NodeJson } from "@waggle/client";
-import { HostSwarm, installProgram } from "@waggle/local-swarm/testing";
+import { buildBaseline, HostSwarm, installProgram } from "@waggle/local-swarm/testing";
 import { loadPostgresImage, loadTestImage, mountDisk } from "@waggle/test-hosts";
-import { buildCommit } from "../support/build-commit.ts";
 import { Laptop } from "./data/laptop.ts";
 import { Machine, RELAY_HOST } from "./machine.ts";
 import type { Run } from "./run.ts";
@@ -13,32 +12,30 @@ const DISK_MEGABYTES = 1_536;
 /** The hosts whose memory is limited. */
 export const SMALL_HOSTS = { h3: 1e9, h4: 1e9 };
 const LAPTOP = "laptop";
-const EARLIER_HOST = "h6";
+const BASELINE_HOST = "h6";
 const SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
 
 /**
- * Creates five hosts with nodes, and a laptop. With `earlier`, a sixth node runs the program of
- * that commit.
+ * Creates five hosts with nodes, and a laptop. With `hasBaseline`, a sixth node runs the oldest
+ * supported release.
  */
 export function createCampaignHosts(
-  earlier: string | undefined,
+  hasBaseline: boolean,
   mixesEngines: boolean,
 ): Promise<HostSwarm> {
   return HostSwarm.create({
     managers: MANAGERS_MIN,
-    workers: earlier === undefined ? 2 : 3,
+    workers: hasBaseline ? 3 : 2,
     clients: [LAPTOP],
     enginePaths: mixesEngines ? { h2: SYSTEM_PATH, h4: SYSTEM_PATH } : undefined,
     memoryBytes: SMALL_HOSTS,
     program: async (folder) => [process.execPath, await installProgram(folder)],
     keepsTasks: true,
     nodeOptions: async ({ host }) => {
-      if (host.name === EARLIER_HOST) {
-        return { program: [process.execPath, await buildCommit(earlier!, host.directory)] };
-      }
       const network = host.name === RELAY_HOST ? ["--no-overlay"] : [];
       return {
         flags: [...network, "--resume-tasks=safe", "--store-secrets"],
+        ...(host.name === BASELINE_HOST && { program: [process.execPath, await buildBaseline()] }),
         ...(MOVING_HOSTS.includes(host.name) && { listenAddress: "" }),
       };
     },
@@ -85,8 +82,7 @@ export class Swarm {
     await loadPostgresImage(this.laptop.host);
     for (const machine of machines) {
       const disk = await mountDisk(machine.host, machine.host.name, DISK_MEGABYTES);
-      const isEarlier = machine.host.name === EARLIER_HOST;
-      this.machines.push(new Machine({ ...machine, run, disk, isEarlier, unlockKeys }));
+      this.machines.push(new Machine({ ...machine, run, disk, unlockKeys }));
     }
   }
 

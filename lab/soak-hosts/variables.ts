@@ -23,7 +23,6 @@ export async function storeVariables(swarm: Swarm, isOver: () => boolean): Promi
     }
   };
   while (!isOver()) await run.all([store(randomUUID()), store(randomUUID()), run.sleep(PAUSE_MS)]);
-  // A swarm with a manager of an earlier release stores none.
   if (confirmed.length === 0) return;
   const values = await run.until("the variables", () =>
     swarm.ask(({ variables }) => variables.values(STACK)),

@@ -1,8 +1,8 @@
-import { type LocalNode, processSpec } from "@waggle/local-swarm/testing";
+import { buildBaseline, type LocalNode, processSpec } from "@waggle/local-swarm/testing";
 import { buildNode } from "../built-node.ts";
 import { median } from "../figures.ts";
 import { startFleet } from "./fleet-figures.ts";
-import { buildEarlier, longestPause, startManagers, termOf } from "./managers.ts";
+import { longestPause, startManagers, termOf } from "./managers.ts";
 import { type Connection, openConnection, perSecond } from "./requests.ts";
 
 /** Requests per second. */
@@ -66,7 +66,7 @@ export interface LabelRates {
 }
 
 /**
- * Measures the present managers and those of an earlier commit in turns, so that both get the same
+ * Measures the present managers and those of the baseline in turns, so that both get the same
  * machine.
  */
 export async function compareLabels(services: number, load: ApiLoad): Promise<LabelRates> {
@@ -84,7 +84,7 @@ export async function compareLabels(services: number, load: ApiLoad): Promise<La
     await measure();
     return measure;
   };
-  const sides = [await prepare(buildNode()), await prepare(await buildEarlier(opened))];
+  const sides = [await prepare(buildNode()), await prepare(await buildBaseline())];
   const rates: [number[], number[]] = [[], []];
   for (let round = 0; round < LABEL_ROUNDS; round++) {
     for (const [at, measure] of sides.entries()) rates[at]!.push(await measure());

@@ -1,18 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { type LocalNode, startSwarm, type TestSwarm, waitUntil } from "@waggle/local-swarm/testing";
-import { buildCommit } from "../../support/build-commit.ts";
-import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { buildNode } from "../built-node.ts";
-
-/** The commit whose managers the present ones are compared with. */
-export const EARLIER_COMMIT = "15d8c81";
-
-/**
- * Builds the program of {@link EARLIER_COMMIT}, and returns its file. It is deleted with `opened`.
- */
-export async function buildEarlier(opened: AsyncDisposableStack): Promise<string> {
-  return buildCommit(EARLIER_COMMIT, await temporaryFolder(opened));
-}
 
 /** The start of a command whose node measures the pauses of its event loop. */
 export function watchingEventLoop(): string[] {

@@ -8,17 +8,14 @@ import {
   STANDBY_MAX_PAUSE_LABEL,
 } from "@waggle/swarm-state";
 import { loadPostgresImage } from "@waggle/test-hosts";
-import { buildCommit } from "../../support/build-commit.ts";
 import { volumeFolder } from "../../support/stores.ts";
 import { installNode } from "../built-node.ts";
 import { watchMemory } from "../watch-memory.ts";
 
-/** The last release that stops the tasks for the whole of a move. */
-const EARLIER_RELEASE = "216e4022";
 /** So long that a slow pause is measured, and does not fail. */
 const MAX_PAUSE = "2m";
 const [OFTEN_MS, RARELY_MS] = [2_000, 86_400_000];
-const WORKERS = { plain: "h4", standby: "h5", xfs: "h6", earlier: "h7" } as const;
+const WORKERS = { plain: "h4", standby: "h5", xfs: "h6" } as const;
 
 export const WAIT = { timeoutMs: 1_800_000, pollMs: 250 };
 
@@ -40,11 +37,8 @@ export class Site {
   /** The hosts are removed with `opened`. */
   static async start(opened: AsyncDisposableStack, megabytes: number): Promise<Site> {
     const swarm = await HostSwarm.create({
-      ...{ managers: 3, workers: 4, engines: Object.values(WORKERS), program: installNode },
-      nodeOptions: async ({ host }) =>
-        host.name === WORKERS.earlier
-          ? { program: [process.execPath, await buildCommit(EARLIER_RELEASE, host.directory)] }
-          : { flags: [`--metrics-addr=${host.address}`] },
+      ...{ managers: 3, workers: 3, engines: Object.values(WORKERS), program: installNode },
+      nodeOptions: ({ host }) => ({ flags: [`--metrics-addr=${host.address}`] }),
     });
     const site = new Site(opened.use(swarm));
     const { host } = site.worker("xfs");

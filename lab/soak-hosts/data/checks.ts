@@ -75,8 +75,7 @@ export async function pinVolume(swarm: Swarm, machine: Machine, name = VOLUME): 
  * still trust the laptop, and pass its health check.
  */
 async function checkRoute({ laptop, machines }: Swarm, possible: readonly number[]): Promise<void> {
-  for (const { host, name, isEarlier } of machines) {
-    if (isEarlier) continue;
+  for (const { host, name } of machines) {
     const options = [
       "-sSk",
       "--haproxy-protocol",

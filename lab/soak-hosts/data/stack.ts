@@ -38,7 +38,7 @@ export class Stack {
    * relay.
    */
   get machines(): Machine[] {
-    return this.#swarm.machines.filter(({ name, isEarlier }) => name !== RELAY_HOST && !isEarlier);
+    return this.#swarm.machines.filter(({ name }) => name !== RELAY_HOST);
   }
 
   /** Adds the user, trusts the laptop as a load balancer, and deploys for the first time. */

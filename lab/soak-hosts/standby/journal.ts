@@ -74,7 +74,6 @@ export class Journal {
   }
 
   async create(): Promise<void> {
-    const earlier = this.#swarm.machines.filter(({ isEarlier }) => isEarlier);
     const Mounts = JOURNAL_VOLUMES.map((Source) => ({
       Type: "volume" as const,
       Source,
@@ -96,7 +95,6 @@ export class Journal {
             Env: ["NODE={{.Node.Hostname}}"],
             Mounts,
           },
-          Placement: { Constraints: earlier.map(({ name }) => `node.hostname!=${name}`) },
         },
       }),
     );
