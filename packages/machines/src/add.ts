@@ -10,6 +10,7 @@ import { missingForEncryption, offerPrograms } from "./install/prerequisites.ts"
 import { gatherFacts } from "./install/machine-facts.ts";
 import type { Session } from "./session.ts";
 import { type SetupResult, wasRemoved } from "./setup-messages.ts";
+import { requireSupportedNodes } from "./supported-releases.ts";
 import { type Addresses, findAddresses, resolveAddress } from "./swarm/addresses.ts";
 import { addressOfFirst, createSwarm, joinSwarm, type NewNodeOptions } from "./swarm/init-join.ts";
 import { findSwarm, type FoundSwarm } from "./swarm/find-swarm.ts";
@@ -81,6 +82,11 @@ export async function addMachine(
       "invalid-argument",
       "--encrypt and --no-encrypt apply only to a new swarm. Nothing was changed. See `swarm-node update --help` for this one.",
     );
+  }
+  if (swarm.type === "serving") {
+    // A node that is down may be the one that this machine replaces.
+    const running = swarm.nodes.filter(({ Status }) => Status.State !== "down");
+    requireSupportedNodes(running, true);
   }
   const context: AddContext = {
     session,

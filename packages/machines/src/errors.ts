@@ -7,6 +7,8 @@
  * | `not-found` | the swarm has no such machine | no | with another name |
  * | `unreachable` | ssh does not reach a node, or no manager of the context serves | no | when it responds |
  * | `needed` | the swarm, its quorum or a service needs the machine | see the message | after a replacement, or with `--force` |
+ * | `release-too-old` | a node, or a held update, has a release that this one cannot work with | no | after the upgrade step in the message |
+ * | `unmet-prerequisite` | Node.js cannot be installed or started on some machines | no node was | after fixing the cause |
  * | `no-node-program` | Node.js cannot be downloaded, or its archive cannot be used | no | yes, or with `--node-archive` |
  * | `install-failed` | the programs that a node needs were not installed | the node was not | yes |
  * | `foreign-node` | `machine add` did not start the node, so it cannot restart it | the release is installed | no |
@@ -23,6 +25,8 @@ export type MachineErrorCode =
   | "not-found"
   | "unreachable"
   | "needed"
+  | "release-too-old"
+  | "unmet-prerequisite"
   | "no-node-program"
   | "install-failed"
   | "foreign-node"

@@ -1,5 +1,5 @@
 // Decides which machines hold an update, and which can roll it back.
-import type { Client, NodeJson } from "@waggle/client";
+import type { NodeJson } from "@waggle/client";
 import { quote } from "@waggle/client/internal";
 import { MachineError } from "./errors.ts";
 import { markedValues } from "./install/machine-facts.ts";
@@ -11,11 +11,9 @@ import {
   parseHold,
   type UpgradeHold,
 } from "./setup-messages.ts";
+import { requireSupportedHolds } from "./supported-releases.ts";
 import { nameOf } from "./swarm/inventory.ts";
 import { isManager } from "./swarm/roles.ts";
-
-/** The highest state version of the releases whose API does not report it. */
-const UNREPORTED_STATE_VERSION = 18;
 
 /** The releases on a machine. */
 export interface Installed {
@@ -50,21 +48,19 @@ for main in lib/waggle/releases/*/bundle/main.js; do say kept "$main"; done`);
   };
 }
 
-/** The swarm's state version, or an upper bound if a manager of an earlier release responds. */
-export async function fetchStateVersion(client: Client): Promise<number> {
-  return (await client.swarm.inspect()).StateVersion ?? UNREPORTED_STATE_VERSION;
-}
-
 /**
  * Decides the hold of each machine in an update. One held machine makes the update a held one, so
  * that resuming it without `--hold` does not end the hold.
- * @throws MachineError `not-held`, `invalid-argument`
+ * @throws MachineError `not-held`, `invalid-argument`, `release-too-old`
  */
 export function planHoldChanges<T extends Machine>(
   machines: readonly T[],
   stateVersion: number,
   { release, hold: wantsHold = false, finalize = false }: HoldOptions,
 ): Planned<T>[] {
+  const isValid = ({ hold }: Machine): boolean =>
+    hold !== undefined && hold.stateVersion >= stateVersion;
+  requireSupportedHolds(machines.filter(isValid).flatMap(({ hold }) => hold ?? []));
   if (finalize) {
     const others = machines.filter(({ current }) => current !== release.name);
     if (others.length === 0) {
@@ -75,8 +71,6 @@ export function planHoldChanges<T extends Machine>(
       `these machines do not run your release, ${release.name}: ${namesOf(others)}. Nothing was changed. Run \`swarm-node machine update --hold\` first.`,
     );
   }
-  const isValid = ({ hold }: Machine): boolean =>
-    hold !== undefined && hold.stateVersion >= stateVersion;
   const isHeld = wantsHold || machines.some(isValid);
   const holdOf = (machine: Machine): UpgradeHold | undefined => {
     const { node, current } = machine;
@@ -100,7 +94,7 @@ export function planHoldChanges<T extends Machine>(
 
 /**
  * Selects the machines to roll back. It leaves out those that run the earlier release already.
- * @throws MachineError `not-held`
+ * @throws MachineError `not-held`, `release-too-old`
  */
 export function planRollback<T extends Machine>(
   machines: readonly T[],
@@ -128,6 +122,7 @@ export function planRollback<T extends Machine>(
       restore,
     );
   }
+  requireSupportedHolds(held.map(({ hold }) => hold));
   const promoted = held.filter(({ node, hold }) => isManager(node) && !hold.wasManager);
   if (promoted.length > 0) {
     refuse(

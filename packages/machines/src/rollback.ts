@@ -3,11 +3,12 @@ import type { NodeJson } from "@waggle/client";
 import { messageOf, type SshAddress } from "@waggle/client/internal";
 import { Ssh, sshAddressOf, withManagers } from "@waggle/client/internal/machines";
 import { MachineError } from "./errors.ts";
-import { fetchStateVersion, type Installed, planRollback, readInstalled } from "./hold.ts";
+import { type Installed, planRollback, readInstalled } from "./hold.ts";
 import { Installer } from "./install/installer.ts";
 import { gatherFacts } from "./install/machine-facts.ts";
 import { RemoteShell } from "./install/remote-shell.ts";
 import type { Session } from "./session.ts";
+import { fetchStateVersion, requireSupportedHolds } from "./supported-releases.ts";
 import { addressIn, contextOfSession, findMembers, isNamed, nameOf } from "./swarm/inventory.ts";
 import { isReady } from "./swarm/roles.ts";
 import { inUpdateOrder, isDownWorker, runSteps, type UpdateOptions } from "./update.ts";
@@ -120,6 +121,7 @@ async function rollBackWithoutQuorum(
     }
     managers.push({ login, hold });
   }
+  requireSupportedHolds(managers.map(({ hold }) => hold));
   for (const { login, hold } of managers) {
     const { isForeign } = await installer.install(login, () => ({
       members: [hold.nodeId],

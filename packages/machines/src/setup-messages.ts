@@ -1,7 +1,6 @@
 // The messages that this package exchanges with `swarm-node machine setup` and `machine uninstall`,
 // which run on the machine. Both sides always have the same release.
 import type { InitRequestJson, SwarmInfoJson } from "@waggle/client";
-import { inferLegacySwarmErrorReason } from "@waggle/client/internal";
 
 /** The addresses that the user has given to `machine add`. */
 export interface WantedAddresses {
@@ -98,5 +97,5 @@ export const LINE_MARK = "waggle:";
  * lose by leaving.
  */
 export function wasRemoved(swarm: Pick<SwarmInfoJson, "Error" | "ErrorReason">): boolean {
-  return (swarm.ErrorReason ?? inferLegacySwarmErrorReason(swarm.Error)) === "removed";
+  return swarm.ErrorReason === "removed";
 }

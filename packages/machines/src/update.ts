@@ -3,7 +3,7 @@ import type { Client, NodeJson } from "@waggle/client";
 import { mapLimited, messageOf, waitFor } from "@waggle/client/internal";
 import { Ssh, withMachines, withManagers } from "@waggle/client/internal/machines";
 import { MachineError } from "./errors.ts";
-import { fetchStateVersion, planHoldChanges, readInstalled } from "./hold.ts";
+import { planHoldChanges, readInstalled } from "./hold.ts";
 import { Installer, type InstallOptions } from "./install/installer.ts";
 import { RemoteShell } from "./install/remote-shell.ts";
 import { gatherFacts } from "./install/machine-facts.ts";
@@ -11,6 +11,7 @@ import { CONCURRENT_MACHINES_MAX, NODE_WAIT_MS } from "./limits.ts";
 import { rollOut, type RolloutResult } from "./rollout.ts";
 import { type Session, withProgress } from "./session.ts";
 import type { HoldChange } from "./setup-messages.ts";
+import { fetchStateVersion, requireSupportedNodes } from "./supported-releases.ts";
 import { findDegradedClusters } from "./swarm/clusters.ts";
 import {
   addressIn,
@@ -27,7 +28,8 @@ import { awaitReady, isManager, isReady } from "./swarm/roles.ts";
 /** The options of `swarm-node machine update`. */
 export interface UpdateOptions extends InstallOptions {
   /**
-   * Updates a machine even if it runs a member of a cluster that is already missing another member.
+   * Updates a machine even if it runs a member of a cluster that is already missing another member,
+   * or if a node that `machine add` did not install reports an unsupported release.
    */
   readonly force?: boolean | undefined;
   /** Holds the state version, and keeps the current release for a rollback. */
@@ -79,14 +81,19 @@ export function newProblems(
     .map(({ Message }) => Message);
 }
 
-/** Installs the release on the named machines, or on all. It stops at the first failure. */
+/**
+ * Installs the release on the named machines, or on all. It checks them all before it changes one,
+ * and stops at the first failure.
+ */
 export async function updateMachines(
   names: readonly string[],
   options: UpdateOptions,
   session: Session,
 ): Promise<void> {
   await withManagers(contextOfSession(session), session, async (client) => {
-    const chosen = inUpdateOrder(await choose(await client.nodes.list(), names, session));
+    const nodes = await client.nodes.list();
+    requireSupportedNodes(nodes, options.force);
+    const chosen = inUpdateOrder(await choose(nodes, names, session));
     // One worker that is off must not hold up all others.
     const skipped = names.length === 0 ? chosen.filter(isDownWorker) : [];
     const toUpdate = chosen.filter((node) => !skipped.includes(node));
@@ -129,12 +136,13 @@ export async function runSteps(
   steps: readonly UpdateStep[],
   context: UpdateContext,
 ): Promise<void> {
-  const { client, session, options } = context;
+  const { client, installer, session, options } = context;
   const { say, signal } = session;
   const parallelism = options.parallelism === 0 ? Infinity : (options.parallelism ?? 1);
   const groups = parallelism > 1 ? await findRedundantNodes(client) : [];
   // Each running step listens.
   setMaxListeners(0, signal);
+  await using _staged = await installer.stageNodeJs(steps.map(({ login }) => login));
   const releaseOf = ({ holdChange }: UpdateStep): string =>
     holdChange?.type === "rollback" ? holdChange.hold.release : options.release.name;
   let started = 0;
@@ -162,7 +170,7 @@ function describeReleases(
 ): string[] {
   const names = new Map<string, string[]>();
   const add = (heading: string, { node }: UpdateStep): void =>
-    void names.set(heading, [...(names.get(heading) ?? []), nameOf(node)]);
+    void names.getOrInsert(heading, []).push(nameOf(node));
   for (const step of done) add(`On ${releaseOf(step)}`, step);
   for (const step of notStarted) add(`On ${step.current ?? "an unknown release"}`, step);
   for (const { step } of failed) add("Not finished (see `swarm-node machine ls`)", step);

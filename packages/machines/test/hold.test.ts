@@ -51,3 +51,13 @@ test("a damaged record is no hold", () => {
     expect(parseHold(text)).toBeUndefined();
   }
 });
+
+test("an update that 0.30.0 holds is neither continued nor rolled back", () => {
+  const machines = [held("a", { release: "0.29.0-0123456789ab" })];
+  const advice = /still held. Nothing was changed. Use swarm-node 0.30.0/;
+  expect(() => planHoldChanges(machines, 18, { release })).toThrow(advice);
+  expect(() => planHoldChanges(machines, 18, { release, finalize: true })).toThrow(advice);
+  expect(() => planRollback(machines, 18)).toThrow(advice);
+  expect(planHoldChanges(machines, 19, { release })[0]?.holdChange).toEqual({ type: "finalize" });
+  expect(planRollback([held("a", { release: "0.30.0-0123456789ab" })], 18)).toHaveLength(1);
+});

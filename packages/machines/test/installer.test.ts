@@ -1,11 +1,13 @@
 import { spawnSync } from "node:child_process";
-import { readdir, readFile } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { quote } from "@waggle/client/internal";
 import { Installer, UNPACK } from "../src/install/installer.ts";
-import { createMachine, folderWith } from "./machine.ts";
+import { stagedNodeOf } from "../src/install/nodejs-provisioner.ts";
+import { createMachine, folderWith, nodeArchive } from "./machine.ts";
 
 test("a release is unpacked once, and a failure leaves nothing", async () => {
   const releases = join(await folderWith(), `Ann's "own" $HOME`);
@@ -33,7 +35,7 @@ test.for([
   await expect(installer.install(login, () => ({ members: undefined }))).rejects.toThrow(message);
 });
 
-test("a machine with the Node 24 of an earlier release is uninstalled without a download", async () => {
+test("a machine with the Node 24 of 0.29.0 is uninstalled without a download", async () => {
   const { home, session, logIn, said } = await createMachine({
     ".local/lib/waggle/bin/node": "#!/bin/sh\necho ran on 24 >&2; exit 1\n",
   });
@@ -41,4 +43,33 @@ test("a machine with the Node 24 of an earlier release is uninstalled without a 
   const installer = new Installer(session, { release: { name: "1", archive: new Uint8Array() } });
   await expect(installer.uninstall(await logIn({ nodes }))).rejects.toThrow("ran on 24");
   expect(said.join()).not.toContain("Download");
+});
+
+/** The Node of the archive does not start on the machines that have the file `bare`. */
+async function stageOn(...files: Record<string, string>[]) {
+  const machines = await Promise.all(files.map((each) => createMachine(each)));
+  const file = join(await folderWith(), "node.tar.gz");
+  const script = `if [ -e "$HOME/bare" ]; then echo "$(cat "$HOME/bare") is missing"; exit 127; fi`;
+  await writeFile(file, await nodeArchive("26.1.0", "x64", script));
+  const release = { name: "1", archive: new Uint8Array() };
+  const installer = new Installer(machines[0]!.session, { release, nodeArchive: file });
+  const logins = await Promise.all(
+    machines.map(({ logIn }, at) => logIn({ lacksLibatomic: files[at]!["bare"] === "libatomic" })),
+  );
+  const listStaged = () => logins.map((login) => existsSync(stagedNodeOf(login)));
+  return { staging: installer.stageNodeJs(logins), listStaged };
+}
+
+test("Node is tried on all machines, and deleted if some cannot run it", async () => {
+  const { staging, listStaged } = await stageOn({}, { bare: "glibc" }, { bare: "libatomic" });
+  await expect(staging).rejects.toThrow(/no node was changed.*libatomic is.*glibc is missing/s);
+  expect(listStaged()).toEqual([false, false, false]);
+});
+
+test("a Node that no update has used is deleted afterwards", async () => {
+  const { staging, listStaged } = await stageOn({}, {});
+  const staged = await staging;
+  expect(listStaged()).toEqual([true, true]);
+  await staged[Symbol.asyncDispose]();
+  expect(listStaged()).toEqual([false, false]);
 });

@@ -50,11 +50,10 @@ test("a cluster that lacks a member is named before the advice to move a volume"
 const finding = (Cause: string, Text: string) => ({ Cause, Text, Details: [Text], Advice: [] });
 
 /** Each question about node b gets the next of these answers. */
-async function awaitWith(answers: object[][], volumes: object[] = []) {
+async function awaitWith(answers: object[][]) {
   const said: string[] = [];
   const client = {
     nodes: { explain: () => Promise.resolve({ Findings: answers.shift() }) },
-    volumes: { list: () => Promise.resolve(volumes) },
   } as unknown as Client;
   const session = { say: (line: string) => said.push(line), signal: new AbortController().signal };
   return { left: await awaitPoints(client, { ID: "b" } as NodeJson, session), said };
@@ -70,11 +69,7 @@ test("a removal waits for moving points, and warns of data that were set aside",
   expect(answers).toEqual([]);
 });
 
-test("points are named if their transfer fails, or if earlier managers do not move them", async () => {
+test("points are named if their transfer fails", async () => {
   const failing = [[finding("points-moving", "1 MB")], [finding("points-stay", "full")]];
   expect((await awaitWith(failing)).left).toEqual(["full"]);
-  const volume = { Name: "rows", OtherStores: [{ Node: { ID: "b" }, Until: "later" }] };
-  expect((await awaitWith([[]], [volume])).left).toEqual([
-    expect.stringContaining("points in time of the volume rows"),
-  ]);
 });

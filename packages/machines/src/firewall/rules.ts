@@ -52,14 +52,9 @@ export const TUNNEL_PORT_DEFAULT = 4789;
 const RELAY_PORT = 4789;
 const WIREGUARD_PORT = 4788;
 
-/**
- * Returns a node's ports, or the defaults if there is no node or the managers run an earlier
- * release.
- */
+/** Returns a node's ports, or the defaults if there is no node or it has never connected. */
 export function portsOf(node: NodeJson | undefined): Ports {
-  // Managers on an older release have no description of a node that has never connected.
-  const description = node?.Description;
-  const ports = description?.WagglePorts;
+  const ports = node?.Description.WagglePorts;
   return {
     node: ports?.Node ?? Number(portOf(node?.ManagerStatus?.Addr ?? "") ?? DEFAULT_PORT),
     routes: ports === undefined ? [80, 443] : Object.values(ports.Routes ?? {}),

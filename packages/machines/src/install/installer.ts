@@ -1,5 +1,7 @@
-import { quote } from "@waggle/client/internal";
+import { mapLimited, messageOf, quote } from "@waggle/client/internal";
 import { MachineFailure } from "@waggle/client/internal/machines";
+import { MachineError } from "../errors.ts";
+import { CONCURRENT_MACHINES_MAX } from "../limits.ts";
 import type { Session } from "../session.ts";
 import type { SetupRequest, SetupResult, WantedAddresses } from "../setup-messages.ts";
 import type { RemoteShell } from "./remote-shell.ts";
@@ -52,7 +54,7 @@ export const UNPACK: string = [
   "process.exitCode = 1; fs.rmSync(partial, { recursive: true, force: true }); });",
 ].join(" ");
 
-/** Earlier releases installed Node.js 24. Their machines need no newer one just to be removed. */
+/** Releases before 0.30.0 installed Node.js 24. Their machines need no newer one just to be removed. */
 const OLDEST_FOR_UNINSTALL = "24.0.0";
 
 type Request = Omit<SetupRequest, "user" | "node">;
@@ -64,7 +66,7 @@ export class Installer {
   readonly #nodes: NodeJsProvisioner;
   readonly #wanted: WantedAddresses;
   readonly #keepsNodeJs: boolean;
-  /** The Node.js path of each machine that was set up. Its facts were gathered before that. */
+  /** The Node.js path that each machine was given. Its facts were gathered before that. */
   readonly #provided = new WeakMap<RemoteShell, string>();
 
   constructor(
@@ -86,6 +88,37 @@ export class Installer {
   }
 
   /**
+   * Gives each machine the Node.js that {@link install} will use, and checks that it runs there.
+   * The nodes keep their own until then. Disposing of the result deletes the unused copies.
+   *
+   * @throws MachineError `unmet-prerequisite`, with the problems of all machines.
+   */
+  async stageNodeJs(logins: readonly RemoteShell[]): Promise<AsyncDisposable> {
+    await using staged = new AsyncDisposableStack();
+    staged.defer(async () => {
+      await mapLimited(logins, CONCURRENT_MACHINES_MAX, (login) => this.#discardStaged(login));
+    });
+    const findProblems = (login: RemoteShell): Promise<string | never[]> =>
+      this.#provide(login)
+        .then((node) => this.#runScript(login, node, ["0"]))
+        .then(() => [], messageOf);
+    // A machine that lacks a library may prompt the user, and no other may print meanwhile.
+    const prompting = logins.filter(({ facts }) => facts.lacksLibatomic === true);
+    const others = logins.filter((login) => !prompting.includes(login));
+    const problems = [
+      ...(await mapLimited(prompting, 1, findProblems)),
+      ...(await mapLimited(others, CONCURRENT_MACHINES_MAX, findProblems)),
+    ];
+    this.#session.signal.throwIfAborted();
+    const lines = [...new Set(problems.flat())];
+    if (lines.length === 0) return staged.move();
+    throw new MachineError(
+      "unmet-prerequisite",
+      `not all machines can run this release, so no node was changed.\n  ${lines.join("\n  ")}`,
+    );
+  }
+
+  /**
    * Installs the release on a machine.
    *
    * @param prepare - Runs once the machine is known to have Node.js.
@@ -95,8 +128,7 @@ export class Installer {
     prepare: () => Request | Promise<Request>,
   ): Promise<SetupResult> {
     const { ssh, facts, prefix } = login;
-    const kept = this.#keepsNodeJs ? (ownNode(login) ?? newestNode(login))?.path : undefined;
-    const node = this.#provided.get(login) ?? kept ?? (await this.#nodes.provide(login));
+    const node = await this.#provide(login);
     try {
       const request: SetupRequest = {
         ...(await prepare()),
@@ -114,9 +146,7 @@ export class Installer {
       if (login.isRoot && !facts.groups.includes(result.gid ?? 0)) await ssh.logOut();
       return result;
     } catch (error) {
-      if (node === stagedNodeOf(login)) {
-        await login.run(`rm -f ${quote(node)}`).catch(() => undefined);
-      }
+      await this.#discardStaged(login);
       throw error;
     }
   }
@@ -129,6 +159,31 @@ export class Installer {
     return (await this.#call(login, node, "uninstall", {})) as string[];
   }
 
+  async #provide(login: RemoteShell): Promise<string> {
+    const kept = this.#keepsNodeJs ? (ownNode(login) ?? newestNode(login))?.path : undefined;
+    const node = this.#provided.get(login) ?? kept ?? (await this.#nodes.provide(login));
+    this.#provided.set(login, node);
+    return node;
+  }
+
+  async #discardStaged(login: RemoteShell): Promise<void> {
+    if (this.#provided.get(login) !== stagedNodeOf(login)) return;
+    this.#provided.delete(login);
+    await login.run(`rm -f ${quote(stagedNodeOf(login))}`).catch(() => undefined);
+  }
+
+  /** Runs `node -e` on the machine. If SELinux is why that fails, the error says so. */
+  async #runScript(
+    login: RemoteShell,
+    node: string,
+    args: readonly string[],
+    input: readonly Uint8Array[] = [],
+  ): Promise<void> {
+    await login.run(commandLine([node, "-e", ...args]), input).catch(async (error: unknown) => {
+      throw (await seLinuxFailure(login)) ?? error;
+    });
+  }
+
   /** Runs a hidden command of this release on the machine. */
   async #call(
     login: RemoteShell,
@@ -136,16 +191,10 @@ export class Installer {
     command: string,
     request: object,
   ): Promise<unknown> {
-    const run = (args: readonly string[], input: string | Uint8Array): Promise<string> =>
-      login.run(`exec ${[node, ...args].map(quote).join(" ")}`, [input]);
     const folder = `${login.prefix}/lib/waggle/releases/${this.#release.name}`;
-    await run(["-e", UNPACK, folder], this.#release.archive).catch(async (error: unknown) => {
-      throw (await seLinuxFailure(login)) ?? error;
-    });
-    const output = await run(
-      [`${folder}/bundle/main.js`, "machine", command],
-      JSON.stringify(request),
-    );
+    await this.#runScript(login, node, [UNPACK, folder], [this.#release.archive]);
+    const line = commandLine([node, `${folder}/bundle/main.js`, "machine", command]);
+    const output = await login.run(line, [JSON.stringify(request)]);
     const [result] = markedValues(output, "result");
     if (result !== undefined) return JSON.parse(result);
     throw new MachineFailure(
@@ -153,4 +202,8 @@ export class Installer {
       `\`machine ${command}\` printed no result. Try again.`,
     );
   }
+}
+
+function commandLine(words: readonly string[]): string {
+  return `exec ${words.map(quote).join(" ")}`;
 }

@@ -73,8 +73,6 @@ export class NodeJsProvisioner {
   readonly #install: boolean | undefined;
   readonly #release: NodeRelease;
   readonly #programs = new Map<string, Promise<NodeJsBinary>>();
-  /** Settles when the last offer has ended. Several machines must not ask at the same time. */
-  #offers: Promise<unknown> = Promise.resolve();
 
   constructor(
     session: Session,
@@ -96,7 +94,9 @@ export class NodeJsProvisioner {
     const architecture = ARCHITECTURES[facts.platform];
     const own = ownNode(login);
     if (this.#file !== undefined) {
-      const program = await this.#once(this.#file, (file) => this.#read(file));
+      const program = await this.#programs.getOrInsertComputed(this.#file, (file) =>
+        this.#read(file),
+      );
       if (program.architecture !== (architecture ?? program.architecture)) {
         throw new MachineFailure(
           ssh.address,
@@ -116,7 +116,7 @@ export class NodeJsProvisioner {
       if (architecture === undefined) {
         throw new MachineError("no-node-program", `Waggle has no Node for ${facts.platform}`);
       }
-      const program = await this.#once(architecture, async () =>
+      const program = await this.#programs.getOrInsertComputed(architecture, async () =>
         readNodeArchive(await downloadNode(this.#release, architecture, this.#session)),
       );
       return await this.#send(login, program);
@@ -124,12 +124,6 @@ export class NodeJsProvisioner {
       this.#session.signal.throwIfAborted();
       return this.#fallBack(login, messageOf(error).replace(`${ssh.address.url}: `, ""));
     }
-  }
-
-  #once(key: string, load: (key: string) => Promise<NodeJsBinary>): Promise<NodeJsBinary> {
-    const program = this.#programs.get(key) ?? load(key);
-    this.#programs.set(key, program);
-    return program;
   }
 
   async #read(file: string): Promise<NodeJsBinary> {
@@ -155,9 +149,7 @@ export class NodeJsProvisioner {
 
   async #send(login: RemoteShell, { version, packed }: NodeJsBinary): Promise<string> {
     if (login.facts.lacksLibatomic === true) {
-      const offer = this.#offers.then(() => offerLibatomic(login, this.#install, this.#session));
-      this.#offers = Promise.allSettled([offer]);
-      await offer;
+      await offerLibatomic(login, this.#install, this.#session);
     }
     const [staged, total] = [stagedNodeOf(login), `${Math.round(packed.length / 1e6)} MB`];
     this.#session.say(`Sending Node ${version} to ${login.ssh.address.destination} (${total}).`);

@@ -11,7 +11,7 @@ import { MachineError } from "../errors.ts";
 import { DRAIN_WAIT_MS } from "../limits.ts";
 import { type Session, withProgress } from "../session.ts";
 import { findDegradedClusters } from "./clusters.ts";
-import { isStranded, listVolumes, listVolumesAtRisk } from "./former-nodes.ts";
+import { isStranded, listVolumesAtRisk } from "./former-nodes.ts";
 import { nameOf } from "./inventory.ts";
 
 const ENDED = ["complete", "shutdown", "failed", "rejected", "orphaned", "remove"];
@@ -67,7 +67,7 @@ export async function findStandbys(
   client: Pick<Client, "volumes">,
   { ID: id }: NodeJson,
 ): Promise<string[]> {
-  return (await listVolumes(client)).flatMap((volume) => {
+  return (await client.volumes.list()).flatMap((volume) => {
     const copy = volume.Standby?.Copy;
     if (copy?.Node.ID !== id || isStranded(volume)) return [];
     return `It has the standby copy of the volume ${volume.Name} (${ageOf(copy)}). The volume has none until another node has a new one.`;

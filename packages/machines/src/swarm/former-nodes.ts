@@ -1,5 +1,5 @@
 import type { Client, NodeJson, PinnedVolumeJson } from "@waggle/client";
-import { ignoreNotFound, waitFor } from "@waggle/client/internal";
+import { waitFor } from "@waggle/client/internal";
 import { sshAddressOf } from "@waggle/client/internal/machines";
 import { NODE_WAIT_MS } from "../limits.ts";
 import { type Session, withProgress } from "../session.ts";
@@ -25,11 +25,6 @@ export function wasOn(node: NodeJson, { id, url, hostname, addresses }: MachineI
   );
 }
 
-export async function listVolumes(client: Pick<Client, "volumes">): Promise<PinnedVolumeJson[]> {
-  // Managers of earlier releases have no volumes.
-  return (await client.volumes.list().catch(ignoreNotFound)) ?? [];
-}
-
 /**
  * The volumes whose data would be lost with the node: its own, and those of which it has the only
  * copy.
@@ -38,7 +33,7 @@ export async function listVolumesAtRisk(
   client: Pick<Client, "volumes">,
   { ID }: NodeJson,
 ): Promise<PinnedVolumeJson[]> {
-  return (await listVolumes(client)).filter(
+  return (await client.volumes.list()).filter(
     (volume) =>
       [volume.Node, volume.Move?.To].some((node) => node?.ID === ID) ||
       (isStranded(volume) && volume.Standby?.Copy?.Node.ID === ID),

@@ -41,7 +41,8 @@ export function contextOfSession({ context: name, env }: Session, mayBeNew = fal
 }
 
 export function nameOf({ ID, Description }: NodeJson): string {
-  // The API has no description of a node that has never connected.
+  // A node that has never connected may have no name. Old managers, which `machine update` must
+  // refuse, send no description of it.
   return (Description as NodeJson["Description"] | undefined)?.Hostname ?? ID;
 }
 
@@ -51,8 +52,8 @@ export function fetchNodeInfo(ssh: Ssh, { signal }: Session): Promise<InfoJson> 
 
 /**
  * Finds the machine of each node. It tries `given`, the machines of the context, and the node's
- * label. Earlier releases wrote no label, so it then tries the node's name and address with the
- * context's user. An address counts only if this node responds there.
+ * label. A node that joined by hand, or before 0.9.0, has no label, so it then tries the node's name
+ * and address with the context's user. An address counts only if this node responds there.
  */
 export async function findMembers(
   nodes: readonly NodeJson[],
@@ -61,11 +62,8 @@ export async function findMembers(
 ): Promise<Member[]> {
   const { machines } = contextOfSession(session);
   const probes = new Map<string, Promise<ProbeResult>>();
-  const probe = (address: SshAddress): Promise<ProbeResult> => {
-    const answer = probes.get(address.url) ?? identify(address, session);
-    probes.set(address.url, answer);
-    return answer;
-  };
+  const probe = (address: SshAddress): Promise<ProbeResult> =>
+    probes.getOrInsertComputed(address.url, () => identify(address, session));
   const user = /^.*@/.exec(machines[0]?.destination ?? "")?.[0] ?? "";
   const find = async (node: NodeJson): Promise<Member> => {
     const label = sshAddressOf(node);

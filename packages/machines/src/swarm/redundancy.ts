@@ -1,7 +1,6 @@
 import type { Client } from "@waggle/client";
 import { ignoreNotFound, mapLimited, STACK_LABEL } from "@waggle/client/internal";
 import { CONCURRENT_MACHINES_MAX } from "../limits.ts";
-import { listVolumes } from "./former-nodes.ts";
 
 /** The label that `x-cluster` sets. */
 const CLUSTER_LABEL = "waggle.cluster";
@@ -20,7 +19,7 @@ export async function findRedundantNodes(client: SwarmClient): Promise<Set<strin
 }
 
 async function findByVolumes(client: SwarmClient): Promise<(string | undefined)[][]> {
-  const volumes = await listVolumes(client);
+  const volumes = await client.volumes.list();
   const nodeOf = new Map(volumes.map(({ Name, Node }) => [Name, Node?.ID]));
   const clusters = await mapLimited(volumes, CONCURRENT_MACHINES_MAX, async ({ Name }) => {
     const volume = await client.volumes.inspect(Name).catch(ignoreNotFound);
@@ -34,7 +33,7 @@ async function findByLabel(client: SwarmClient): Promise<(string | undefined)[][
   for (const { ID, Spec } of await client.services.list({ filters: { label: [CLUSTER_LABEL] } })) {
     const { [STACK_LABEL]: stack, [CLUSTER_LABEL]: name } = Spec.Labels;
     const key = JSON.stringify([stack, name]);
-    if (name !== "false") clusters.set(key, [...(clusters.get(key) ?? []), ID]);
+    if (name !== "false") clusters.getOrInsert(key, []).push(ID);
   }
   return mapLimited([...clusters.values()], CONCURRENT_MACHINES_MAX, async (service) => {
     const tasks = await client.tasks.list({ filters: { service, "desired-state": ["running"] } });

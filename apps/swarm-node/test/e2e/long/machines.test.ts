@@ -56,6 +56,21 @@ describe("machines over a real ssh", { tags: ["hosts", "sshd", "sudo"] }, () => 
     expect(await run("machine ls")).toMatch(/^h3 +guest@h3 +worker +ready +10.88.0.3 +\d/m);
   });
 
+  test("are all checked before one is updated", async () => {
+    // The leader comes last, and only there this Node does not start.
+    await laptop.shell(`mkdir -p node-v26.2.0-linux-${process.arch}/bin && cd node-v26.2*
+      printf '#!/bin/sh\\n[ $(hostname) != h1 ] || exit 127\\nexec ${process.execPath} "$@"\\n' >bin/node
+      cd ..; tar -czf picky.tgz node-v26.2*`);
+    const h3 = laptop.hosts.get("h3");
+    const look = () =>
+      h3.run(["sh", "-c", "cat /var/lib/waggle/node.pid; ls /usr/local/lib/waggle/bin"]);
+    const before = await look();
+    await expect(
+      asGuest(`machine update --node-archive ${laptop.host.directory}/picky.tgz`),
+    ).rejects.toThrow(/no node was changed.\n.*deploy@h1: .*cannot be used there/);
+    expect(await look()).toBe(before);
+  });
+
   test("are updated in order, until one fails", async () => {
     const h3 = laptop.hosts.get("h3");
     const pid = () => laptop.hosts.get("h1").run(["cat", "/var/lib/waggle/node.pid"]);
@@ -68,7 +83,7 @@ describe("machines over a real ssh", { tags: ["hosts", "sshd", "sudo"] }, () => 
     await expect(asGuest("machine update")).rejects.toThrow(/stopped at h3.*Not changed: h1/s);
     expect(await pid()).toBe(before);
     await h3.run(["mv", "/var/lib/waggle/pid", "/var/lib/waggle/node.pid"]);
-    // Earlier releases wrote no label.
+    // A node that joined by hand has no label.
     await run("node update --label-rm waggle.ssh h3");
     await h3.run(["sh", "-c", 'usermod -aG "$(stat -Lc %G /run/waggle/docker.sock)" deploy']);
     expect(await run("machine ls")).toMatch(/^h3 +deploy@h3 /m);
