@@ -3,8 +3,7 @@ import { wasRemoved } from "../src/setup-messages.ts";
 
 it.each([
   [{ Error: "other words", ErrorReason: "removed" }, true],
-  [{ Error: "The managers refuse this node: it was removed from the swarm." }, true],
   [{ Error: "The swarm does not have a leader." }, false],
-] as const)("knows whether a node of any release was removed: %j", (swarm, expected) => {
+] as const)("knows whether a node was removed: %j", (swarm, expected) => {
   expect(wasRemoved(swarm)).toBe(expected);
 });

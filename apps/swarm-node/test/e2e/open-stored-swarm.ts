@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,6 +10,7 @@ import {
   startCommand,
   waitUntil,
 } from "@waggle/local-swarm/testing";
+import { onTestFinished } from "vitest";
 import { createLoopbackNetwork } from "./loopback-network.ts";
 
 const FIXTURES = join(import.meta.dirname, "..", "fixtures");
@@ -98,6 +99,36 @@ export async function openStoredSwarm(
     },
     close,
   };
+}
+
+/**
+ * Serves a copy of the fixture's bucket `hive` in the swarm's network, until the test ends. It stops
+ * the nodes first, because a backup that is due would replace the stored ones.
+ *
+ * @param flags - Those of `rclone serve s3`.
+ */
+export async function serveStoredBucket(
+  swarm: StoredSwarm,
+  fixture: string,
+  flags: readonly string[],
+): Promise<void> {
+  await Promise.all(swarm.nodes.map((node) => node.stop()));
+  const buckets = join(swarm.directory, "buckets");
+  cpSync(join(FIXTURES, fixture, "bucket"), join(buckets, "hive"), { recursive: true });
+  const serve = [
+    "rclone",
+    "serve",
+    "s3",
+    buckets,
+    "--config=",
+    "--auth-key=hive,made-for-this-test",
+  ];
+  const [program, ...args] = [...swarm.launcher, ...serve, ...flags];
+  const s3 = startCommand(program!, args, { timeoutMs: 240_000 });
+  onTestFinished(async () => {
+    s3.process.kill();
+    await s3.result;
+  });
 }
 
 /** Nodes delete kept logs after a week, and no test may depend on the date. */

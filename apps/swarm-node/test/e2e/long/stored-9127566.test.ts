@@ -1,9 +1,9 @@
 // @module-tag hosts
-import { cpSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type LocalNode, startCommand, swarmNodeProgram } from "@waggle/local-swarm/testing";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { openStoredSwarm, type StoredSwarm } from "../open-stored-swarm.ts";
+import { type LocalNode, swarmNodeProgram } from "@waggle/local-swarm/testing";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { openStoredSwarm, serveStoredBucket, type StoredSwarm } from "../open-stored-swarm.ts";
 
 const FOLDER = join(import.meta.dirname, "..", "..", "fixtures", "9127566");
 const read = (file: string): string => readFileSync(join(FOLDER, file), "utf8");
@@ -79,23 +79,7 @@ test(
   "an off-site backup of 9127566 is restored with all its objects",
   { tags: ["rclone"] },
   async () => {
-    // Otherwise a backup that is due would replace the stored one.
-    await Promise.all(swarm.nodes.map((node) => node.stop()));
-    const buckets = join(swarm.directory, "buckets");
-    cpSync(join(FOLDER, "bucket"), join(buckets, "hive"), { recursive: true });
-    const [launcher, ...inNetwork] = swarm.launcher;
-    const serve = ["rclone", "serve", "s3", buckets, "--config=", `--addr=${LAPTOP}:9000`];
-    const s3 = startCommand(
-      launcher!,
-      [...inNetwork, ...serve, "--auth-key=hive,made-for-this-test"],
-      {
-        timeoutMs: 240_000,
-      },
-    );
-    onTestFinished(async () => {
-      s3.process.kill();
-      await s3.result;
-    });
+    await serveStoredBucket(swarm, "9127566", [`--addr=${LAPTOP}:9000`]);
     const node = swarm.node("fresh", ...flagsOf("n4"));
     await node.start();
 
