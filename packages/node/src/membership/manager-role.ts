@@ -67,7 +67,7 @@ export class ManagerRole {
     const { context, identity, network, gossip } = this.#options;
     if (identity.current.manager === undefined) return;
     // Workers do not load the code of a manager, which saves memory.
-    const { encryptLog } = await context.platform.load(import("../manager/raft/encrypt-log.ts"));
+    const { encryptLog } = await context.platform.load(import("../migrations/encrypt-log.ts"));
     const { startManager } = await context.platform.load(import("../manager/manager.ts"));
     try {
       if (context.holdsUpgrade !== true) await encryptLog(context, identity);

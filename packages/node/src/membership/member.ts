@@ -5,7 +5,7 @@ import { parseAddress } from "@waggle/transport";
 import { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
 import { type AuthorityClient, remoteManagers } from "../protocols/certificates/calls.ts";
 import type { CertificateRenewer } from "../protocols/certificates/renewer.ts";
-import { logUpgrade } from "../protocols/certificates/log-upgrade.ts";
+import { logUpgrade } from "../migrations/log-upgrade.ts";
 import type { UserAccess } from "../manager/users/user-access.ts";
 import type { Dashboard } from "../manager/dashboard/dashboard.ts";
 import { type GossipNetwork, startGossip } from "../peer/gossip/gossip-network.ts";

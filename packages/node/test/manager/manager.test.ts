@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { createConditions } from "../../src/base/conditions.ts";
 import { type RunningManager, startManager } from "../../src/manager/manager.ts";
 import type { NodeNetwork } from "../../src/peer/network/node-network.ts";
-import { nodeKeyOf } from "../../src/peer/network/shared-keys.ts";
+import { nodeKeyOf } from "../../src/migrations/shared-keys.ts";
 import { filesWith } from "@waggle/test-hosts";
 import { systemPlatform } from "../../src/system/platform.ts";
 import { nodeId } from "../support/local-store.ts";

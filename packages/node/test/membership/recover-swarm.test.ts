@@ -13,7 +13,7 @@ import {
   writeIdentity,
 } from "../../src/base/identity/identity-file.ts";
 import type { Identity } from "../../src/base/identity/identity.ts";
-import { nodeKeyOf } from "../../src/peer/network/shared-keys.ts";
+import { nodeKeyOf } from "../../src/migrations/shared-keys.ts";
 import { openLog } from "../../src/manager/raft/open-log.ts";
 import { storeRecovered } from "../../src/membership/recover-swarm.ts";
 import { systemDisk } from "../../src/system/disk.ts";

@@ -1,7 +1,7 @@
 import { createSwarmSecret } from "@waggle/swarm-identity";
 import { expect, test } from "vitest";
 import type { Identity } from "../../src/base/identity/identity.ts";
-import { nodeKeyOf } from "../../src/peer/network/shared-keys.ts";
+import { nodeKeyOf } from "../../src/migrations/shared-keys.ts";
 import { resolveStartAddresses, applyListenAddress } from "../../src/membership/resume-swarm.ts";
 import { createFakeHost } from "../support/fake-host.ts";
 

@@ -9,7 +9,7 @@ import { PROPAGATION_MS } from "./limits.ts";
 import { completeRotation } from "./root-rotation.ts";
 import { type SecuredCluster, securedCluster } from "./secured-cluster.ts";
 import { roundedSwarmSize } from "./node-trust.ts";
-import { beginSwitch, completeSwitch, createAuthority } from "./upgrade.ts";
+import { beginSwitch, completeSwitch, createAuthority } from "../migrations/shared-secret.ts";
 
 /**
  * Additional time per node of the swarm in which nodes move their sessions to TLS, in milliseconds.

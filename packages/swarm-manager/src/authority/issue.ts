@@ -7,7 +7,7 @@ import { NODE_CERTIFICATE_MS_MIN, REVOKED_KEYS_MAX } from "./limits.ts";
 import { isKeyOfNode, type ProvenKey } from "./node-key.ts";
 import { type SecuredCluster, securedCluster } from "./secured-cluster.ts";
 import { roleOf } from "./node-trust.ts";
-import { lacksCertificate } from "./upgrade.ts";
+import { lacksCertificate } from "../migrations/shared-secret.ts";
 
 /**
  * Who requests a certificate.

@@ -22,7 +22,7 @@ import { NodePort } from "./node-port.ts";
 import { OpenConnections } from "./open-connections.ts";
 import { identifyPeer, type Peer, refuse, requireKind } from "./peer.ts";
 import { type PeerKind, type ProtocolName, PROTOCOLS, ruleOf } from "./protocols.ts";
-import { acceptsSharedKey, sealedKeysOf } from "./shared-keys.ts";
+import { acceptsSharedKey, sealedKeysOf } from "../../migrations/shared-keys.ts";
 
 /** Time per node of the swarm over which workers move their sessions to TLS during the upgrade. */
 const SWITCH_SPREAD_MS_PER_NODE = 4;

@@ -13,7 +13,7 @@ import { NodeError } from "../../base/errors.ts";
 import type { NetworkPort } from "../../base/platform.ts";
 import { INCOMING_CONNECTIONS_MAX, UNAUTHENTICATED_FRAME_BYTES_MAX } from "../limits.ts";
 import { cannotListen } from "./cannot-listen.ts";
-import { sealedKeysOf } from "./shared-keys.ts";
+import { sealedKeysOf } from "../../migrations/shared-keys.ts";
 
 /** Receivers of everything that arrives at the port. */
 export interface PortReceivers {

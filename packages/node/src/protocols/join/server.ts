@@ -8,7 +8,7 @@ import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import { fromBase64, toBase64 } from "../../base/identity/identity.ts";
 import { describeUnsupported, PEER_VERSION } from "../../base/oldest-peer.ts";
 import { CONCURRENT_JOINS_MAX, JOIN_TIMEOUT_MS } from "../limits.ts";
-import { nodeKeyOf } from "../../peer/network/shared-keys.ts";
+import { nodeKeyOf } from "../../migrations/shared-keys.ts";
 import { assertReachable, type ReachabilityOptions } from "./assert-reachable.ts";
 import {
   decodeJoinMessage,

@@ -10,7 +10,7 @@ import {
 } from "../../../src/protocols/join/messages.ts";
 import { createJoinServer } from "../../../src/protocols/join/server.ts";
 import { JOIN_TIMEOUT_MS } from "../../../src/protocols/limits.ts";
-import { nodeKeyOf } from "../../../src/peer/network/shared-keys.ts";
+import { nodeKeyOf } from "../../../src/migrations/shared-keys.ts";
 import { systemClock } from "../../../src/system/clock.ts";
 import { createMemoryPair, frameReader } from "../../support/memory-pair.ts";
 import { ACCEPTED_MANAGER, ACCEPTED_WORKER, JOIN } from "./messages.ts";

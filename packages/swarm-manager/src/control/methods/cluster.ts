@@ -11,7 +11,7 @@ import {
 import { PEM_LENGTH_MAX } from "../../authority/limits.ts";
 import { beginRotation, type RootRequest } from "../../authority/root-rotation.ts";
 import { requireCertificates, withoutKeys } from "../../authority/secured-cluster.ts";
-import { finishUpgrade, lacksCertificate } from "../../authority/upgrade.ts";
+import { finishUpgrade, lacksCertificate } from "../../migrations/shared-secret.ts";
 import { ControlError, precondition } from "../../errors.ts";
 import type { CertificateAndKey } from "../../ports/crypto.ts";
 import { requireSpecSeen } from "../../require.ts";

@@ -1,6 +1,6 @@
 import type { Node, NodeSpec, Transaction, View } from "@waggle/swarm-state";
 import { requireCertificates } from "../../authority/secured-cluster.ts";
-import { lacksCertificate } from "../../authority/upgrade.ts";
+import { lacksCertificate } from "../../migrations/shared-secret.ts";
 import { ControlError, invalid, precondition } from "../../errors.ts";
 import type { MembershipPort } from "../../ports/membership.ts";
 import { NAMED_VOLUMES_MAX } from "../../rules/limits.ts";

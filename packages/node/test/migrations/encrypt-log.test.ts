@@ -3,15 +3,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { logIndex, nodeId as raftId, term } from "@waggle/raft-core";
 import { expect, it, onTestFinished } from "vitest";
-import { IdentityStore } from "../../../src/base/identity/identity-store.ts";
-import type { Identity } from "../../../src/base/identity/identity.ts";
-import { encryptLog } from "../../../src/manager/raft/encrypt-log.ts";
-import { openLog } from "../../../src/manager/raft/open-log.ts";
+import { IdentityStore } from "../../src/base/identity/identity-store.ts";
+import type { Identity } from "../../src/base/identity/identity.ts";
+import { encryptLog } from "../../src/migrations/encrypt-log.ts";
+import { openLog } from "../../src/manager/raft/open-log.ts";
 import { filesWith } from "@waggle/test-hosts";
-import { systemClock } from "../../../src/system/clock.ts";
-import { systemDisk } from "../../../src/system/disk.ts";
-import { systemPlatform } from "../../../src/system/platform.ts";
-import { createSilentLogger } from "../../support/silent-logger.ts";
+import { systemClock } from "../../src/system/clock.ts";
+import { systemDisk } from "../../src/system/disk.ts";
+import { systemPlatform } from "../../src/system/platform.ts";
+import { createSilentLogger } from "../support/silent-logger.ts";
 
 it("an unencrypted log is replaced whole, also if the first attempt is interrupted", async () => {
   const dataDirectory = await mkdtemp(join(tmpdir(), "waggle-encrypt-"));

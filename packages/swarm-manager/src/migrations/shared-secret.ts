@@ -1,6 +1,6 @@
 import type { Cluster, Node } from "@waggle/swarm-state";
 import type { CryptoPort } from "../ports/crypto.ts";
-import type { SecuredCluster } from "./secured-cluster.ts";
+import type { SecuredCluster } from "../authority/secured-cluster.ts";
 
 /**
  * Creates the swarm's CA. If the swarm uses the shared secret of an earlier release, this begins

@@ -2,8 +2,8 @@ import { randomBytes } from "node:crypto";
 import { deriveKey, joinKey, SECRET_BYTES } from "@waggle/swarm-identity";
 import type { Cluster } from "@waggle/swarm-state";
 import type { PreSharedKey, SealedKeys } from "@waggle/transport/sealed";
-import { dialsWithSharedKeys, fromBase64, type Identity } from "../../base/identity/identity.ts";
-import { ruleOf, type SharedKeyId } from "./protocols.ts";
+import { dialsWithSharedKeys, fromBase64, type Identity } from "../base/identity/identity.ts";
+import { ruleOf, type SharedKeyId } from "../peer/network/protocols.ts";
 
 type KeyHolder = Pick<Identity, "nodeKey" | "manager" | "credentials" | "trust">;
 

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import type { Entry } from "@waggle/raft-core";
 import type { RaftStore } from "@waggle/raft-storage";
-import type { IdentityStore } from "../../base/identity/identity-store.ts";
-import { createLogKey } from "../../base/identity/identity.ts";
-import type { NodeContext } from "../../base/context.ts";
-import { deleteLogs, hadLog, logFolderOf, witnessFilePath } from "../../member-files.ts";
-import { openLog } from "./open-log.ts";
+import type { IdentityStore } from "../base/identity/identity-store.ts";
+import { createLogKey } from "../base/identity/identity.ts";
+import type { NodeContext } from "../base/context.ts";
+import { deleteLogs, hadLog, logFolderOf, witnessFilePath } from "../member-files.ts";
+import { openLog } from "../manager/raft/open-log.ts";
 
 /** Bytes of entries that are copied at a time when the log of an earlier release is encrypted. */
 const LOG_COPY_BYTES = 4 * 1024 * 1024;

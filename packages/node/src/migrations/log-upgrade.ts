@@ -1,5 +1,5 @@
 import type { UpgradeStage } from "@waggle/swarm-state";
-import type { Logger } from "../../base/logger.ts";
+import type { Logger } from "../base/logger.ts";
 
 const MESSAGES: Readonly<Record<UpgradeStage, string>> = {
   issuing:
