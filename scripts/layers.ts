@@ -7,12 +7,16 @@ export type Layers = readonly (string | readonly string[])[];
 
 /** The layers of `@waggle/node` that work on any platform. */
 export const nodeLayers: Layers = [
+  "migrations/unchecked-identity.ts",
   "base",
+  "peer/network/protocols.ts",
+  ["migrations/shared-keys.ts", "migrations/log-upgrade.ts", "migrations/add-checksum.ts"],
   "peer",
   "task-networks",
   "protocols",
   "member-files.ts",
   ["manager", "worker"],
+  "migrations/encrypt-log.ts",
   "membership",
 ];
 
@@ -75,6 +79,8 @@ const manager: Layers = [
   "rules",
   "planner",
   "loop",
+  "authority/secured-cluster.ts",
+  "migrations/shared-secret.ts",
   "authority",
   "dispatcher",
   "liveness",

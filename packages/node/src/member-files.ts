@@ -55,9 +55,9 @@ export function witnessFilePath(dataDirectory: string, manager: ManagerKeys): st
 }
 
 /**
- * Whether the identity shows that this manager has had a log. Earlier releases wrote no witness. A
- * manager learns of its own membership only from its log, except the first one, which has no keys
- * before its log exists.
+ * Whether the identity shows that this manager has had a log. Data from before 0.2.0 has no
+ * witness. A manager learns of its own membership only from its log, except the first one, which
+ * has no keys before its log exists.
  */
 export function hadLog({ manager, managers, credentials, nodeKey }: Identity): boolean {
   if (credentials === undefined && nodeKey === undefined) return false;

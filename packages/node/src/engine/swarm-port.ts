@@ -86,7 +86,7 @@ function dashboardLink({ member }: NodeState): string {
   );
 }
 
-/** Returns the join tokens. They keep their old form while nodes of earlier releases can join. */
+/** Returns the join tokens. They keep their old form while nodes dial with shared keys. */
 async function joinTokens(state: NodeState): ReturnType<SwarmPort["joinTokens"]> {
   const { joinSecrets, authority } = await requireManager(state).control.getCluster();
   const secret = state.member?.identity.manager?.swarmSecret;

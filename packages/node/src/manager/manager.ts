@@ -30,7 +30,7 @@ import { authorityFor, type Caller } from "../protocols/certificates/server.ts";
 import { codeOf, messageOf, NodeError } from "../base/errors.ts";
 import type { GossipNetwork } from "../peer/gossip/gossip-network.ts";
 import { hasOtherHolder } from "../protocols/holder/calls.ts";
-import { type Identity, type ManagerKeys, toBase64 } from "../base/identity/identity.ts";
+import type { Identity, ManagerKeys } from "../base/identity/identity.ts";
 import {
   GOSSIP_SEEDS_MAX,
   LOG_MEMORY_BYTES,
@@ -247,7 +247,7 @@ function settingsOf(
     clock,
     crypto: authorityCrypto(platform),
     issuer: httpsIssuer(platform, { ...identity, httpPort: options.routePorts?.http }),
-    sharedSecret: swarmSecret && toBase64(swarmSecret),
+    sharedSecret: swarmSecret?.toBase64(),
     hasOtherHolder: (...claim) => hasOtherHolder(options, ...claim),
     openData: (node, signal) => connectData(options.network, node, signal),
     openVolumes: (node, signal) => connectVolumes(options.network, node, signal),

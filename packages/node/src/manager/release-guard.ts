@@ -102,9 +102,10 @@ export class ReleaseGuard {
     dial: () => Promise<RpcConnection>,
   ): Promise<boolean> {
     const { store, clock } = this.#options;
-    const description = store.view().get("node", nodeId)?.description;
+    const view = store.view();
+    const { description, manager } = view.get("node", nodeId) ?? {};
     const wasOld = description !== undefined && isUnsupportedNode(description);
-    const stateVersion = clusterOf(store.view())?.stateVersion ?? 1;
+    const { stateVersion = 1 } = manager ?? clusterOf(view) ?? {};
     if (!wasOld && stateVersion >= OLDEST_STATE_VERSION) return false;
     // The state is outdated if all managers were upgraded while they were stopped.
     const call = overNewConnection(dial, clock, {});

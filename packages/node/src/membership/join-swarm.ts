@@ -3,7 +3,7 @@ import { STATE_VERSION } from "@waggle/swarm-state";
 import { timeoutSignal } from "../base/clock.ts";
 import { messageOf, NodeError } from "../base/errors.ts";
 import { writeIdentity } from "../base/identity/identity-file.ts";
-import { createLogKey, fromBase64, type Identity } from "../base/identity/identity.ts";
+import { createLogKey, type Identity } from "../base/identity/identity.ts";
 import { PEER_VERSION } from "../base/oldest-peer.ts";
 import { isUnsupportedManager } from "../peer/network/manager-release.ts";
 import { createJoinDialer } from "../protocols/join/dialer.ts";
@@ -135,5 +135,5 @@ function readToken(text: string): JoinToken {
 }
 
 function bytes(base64: string | undefined): Uint8Array | undefined {
-  return base64 === undefined ? undefined : fromBase64(base64);
+  return base64 === undefined ? undefined : Uint8Array.fromBase64(base64);
 }

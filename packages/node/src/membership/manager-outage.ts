@@ -83,7 +83,6 @@ function repairAdvice(
   const rejoin =
     credentials === undefined
       ? "Demote it on another manager, run `docker swarm leave --force` here, and join again."
-      : "It rejoins automatically when the other managers have a leader, so start all of them. If the leader has an earlier" +
-        " release, demote this node and promote it again.";
+      : "It rejoins automatically when the other managers have a leader, so start all of them.";
   return `${rejoin} If too few managers are left, recover the swarm on one with an intact log, or restore a backup.`;
 }

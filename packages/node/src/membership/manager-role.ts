@@ -70,7 +70,7 @@ export class ManagerRole {
     const { encryptLog } = await context.platform.load(import("../migrations/encrypt-log.ts"));
     const { startManager } = await context.platform.load(import("../manager/manager.ts"));
     try {
-      if (context.holdsUpgrade !== true) await encryptLog(context, identity);
+      await encryptLog(context, identity);
       this.manager = await startManager({
         ...context,
         ...newSwarm,

@@ -145,7 +145,7 @@ export class Member {
     const { network } = this;
     const context = this.#context;
     const { platform, logger } = context;
-    const { nodeId, advertiseAddress, nodeKey, credentials } = this.identity;
+    const { nodeId, advertiseAddress } = this.identity;
     const { isResumed = false } = this.#options;
     network.setIdentity(this.identity);
     this.#identity.subscribe((identity, before) => this.#identityChanged(identity, before));
@@ -169,9 +169,7 @@ export class Member {
     }));
     const runId = this.#serveHolder(gossip);
     await this.#startRole(gossip);
-    const isHeld =
-      context.holdsUpgrade === true && nodeKey !== undefined && credentials === undefined;
-    if (!isHeld) this.#renewalLoop = this.#renewer.run();
+    this.#renewalLoop = this.#renewer.run();
     if (this.#options.isFirst) await untilCertified(this.#identity, network.clock);
     await context.tenancy?.begin(nodeId, this.#stopped.signal);
     const { networks, relay } = await traffic.open(secretsOnDisk(context, this.identity) === "all");
@@ -182,7 +180,6 @@ export class Member {
       attachments,
       identity: this.#identity,
       runId,
-      usesCertificates: !isHeld,
       network,
       initialManagers: () => this.knownManagers(),
       gossip,

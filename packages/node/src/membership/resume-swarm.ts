@@ -1,8 +1,9 @@
 import { formatAddress, parseAddress } from "@waggle/transport";
 import { NodeError } from "../base/errors.ts";
-import { addChecksum, writeIdentity } from "../base/identity/identity-file.ts";
+import { writeIdentity } from "../base/identity/identity-file.ts";
 import type { Identity } from "../base/identity/identity.ts";
 import { type Host, isUnspecified } from "../base/addresses.ts";
+import { addChecksum } from "../migrations/add-checksum.ts";
 import { openNodeNetwork } from "../peer/network/node-network.ts";
 import {
   chooseAddresses,

@@ -1,3 +1,4 @@
+// 0.0.0 did not encrypt the Raft log. Fixture: 59845c1.
 import { join } from "node:path";
 import type { Entry } from "@waggle/raft-core";
 import type { RaftStore } from "@waggle/raft-storage";
@@ -7,19 +8,16 @@ import type { NodeContext } from "../base/context.ts";
 import { deleteLogs, hadLog, logFolderOf, witnessFilePath } from "../member-files.ts";
 import { openLog } from "../manager/raft/open-log.ts";
 
-/** Bytes of entries that are copied at a time when the log of an earlier release is encrypted. */
+/** Bytes of entries that are copied at a time. */
 const LOG_COPY_BYTES = 4 * 1024 * 1024;
-/**
- * Bytes of a segment while the log of an earlier release is copied. Larger ones take longer to
- * prepare.
- */
+/** Bytes of a segment while the log is copied. Larger ones take longer to prepare. */
 const LOG_COPY_SEGMENT_BYTES = 1024 * 1024;
 
 const ENCRYPTED_FOLDER = "raft-0";
 
 /**
- * Replaces the unencrypted log of the first release with an encrypted copy. Writing the identity is
- * the commit point, so after a crash either the old or the new log is in use.
+ * Replaces an unencrypted log with an encrypted copy. Writing the identity is the commit point, so
+ * after a crash either the old or the new log is in use.
  */
 export async function encryptLog(
   { dataDirectory, platform, logger }: Pick<NodeContext, "dataDirectory" | "platform" | "logger">,
@@ -49,10 +47,7 @@ export async function encryptLog(
     }
     await disk.sync(dataDirectory);
     await identity.update({ manager: encrypted });
-    logger.warn(
-      "the Raft log is now encrypted. This cannot be undone: the earlier release cannot open it. On other managers," +
-        " `swarm-node run --hold-upgrade` postpones this step",
-    );
+    logger.info("the Raft log is now encrypted");
   }
   if (identity.current.manager?.logFolder === ENCRYPTED_FOLDER) {
     await deleteLogs(disk, dataDirectory, [ENCRYPTED_FOLDER]);

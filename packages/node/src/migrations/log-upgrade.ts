@@ -1,12 +1,11 @@
+// The steps from the shared secret of 0.0.0 and early builds of 0.1.0 to certificates. Fixtures:
+// 59845c1 and 0.1.0.
 import type { UpgradeStage } from "@waggle/swarm-state";
 import type { Logger } from "../base/logger.ts";
 
 const MESSAGES: Readonly<Record<UpgradeStage, string>> = {
-  issuing:
-    "upgrade: all managers are updated, and cannot go back to the earlier release. The swarm changes to certificates when" +
-    " all nodes have one. `swarm-node run --hold-upgrade` on a worker without one postpones that",
-  switching:
-    "upgrade: the swarm changes to certificates now. This cannot be undone: nodes of the earlier release can no longer connect",
+  issuing: "upgrade: nodes get certificates. The swarm changes to them when all nodes have one",
+  switching: "upgrade: the swarm changes to certificates now",
   "late-nodes":
     "upgrade: nodes use only certificates. Nodes that were off can still get their first one with the shared secret, until" +
     " `swarm-node ca finish`",

@@ -1,31 +1,61 @@
+// Swarms of 0.0.0 and of early builds of 0.1.0 have no certificates. Their nodes authenticate with
+// keys from one shared secret, until each has its first certificate. Fixtures: 59845c1 and 0.1.0.
 import { randomBytes } from "node:crypto";
 import { deriveKey, joinKey, SECRET_BYTES } from "@waggle/swarm-identity";
 import type { Cluster } from "@waggle/swarm-state";
 import type { PreSharedKey, SealedKeys } from "@waggle/transport/sealed";
-import { dialsWithSharedKeys, fromBase64, type Identity } from "../base/identity/identity.ts";
-import { ruleOf, type SharedKeyId } from "../peer/network/protocols.ts";
+import { dialsWithSharedKeys, type Identity } from "../base/identity/identity.ts";
+import { PROTOCOLS } from "../peer/network/protocols.ts";
 
 type KeyHolder = Pick<Identity, "nodeKey" | "manager" | "credentials" | "trust">;
 
+/** Ids of the keys that are derived from the swarm's secret and from join tokens. */
+type SharedKeyId = "manager" | "node" | "join-worker" | "join-manager";
+
+/** The key ids of join tokens that do not pin a root certificate. */
+export const JOIN_KEY_IDS = ["join-worker", "join-manager"] as const;
+
 /**
- * The secret of a swarm that an earlier release created. Only its managers have it, until
- * `swarm-node ca finish`.
+ * The protocols that lead to a first certificate, with the keys that they accept. Dialers use the
+ * first key. Managers need a leader to issue certificates, and workers a session to learn of it.
  */
-export function sharedSecretOf({ manager, trust }: KeyHolder): Uint8Array | undefined {
+const KEY_IDS = new Map<string, readonly SharedKeyId[]>([
+  [PROTOCOLS.raft.name, ["manager"]],
+  [PROTOCOLS.raftSnapshot.name, ["manager"]],
+  [PROTOCOLS.managerCalls.name, ["manager"]],
+  [PROTOCOLS.gossip.name, ["node", "manager"]],
+  [PROTOCOLS.session.name, ["node", "manager"]],
+  [PROTOCOLS.renew.name, ["node", "manager"]],
+  [PROTOCOLS.join.name, JOIN_KEY_IDS],
+]);
+
+/** The shared secret. Only managers have it, until `swarm-node ca finish`. */
+function sharedSecretOf({ manager, trust }: KeyHolder): Uint8Array | undefined {
   if (manager === undefined) return undefined;
-  return trust?.sharedSecret === undefined ? manager.swarmSecret : fromBase64(trust.sharedSecret);
+  return trust?.sharedSecret === undefined
+    ? manager.swarmSecret
+    : Uint8Array.fromBase64(trust.sharedSecret);
 }
 
-/** Derives the key that all nodes of an earlier release have. It does not reveal the secret. */
+/** Derives the key that all nodes have. It does not reveal the secret. */
 export function nodeKeyOf(sharedSecret: Uint8Array): Uint8Array {
   return deriveKey(sharedSecret, "node");
 }
 
+/** The shared key with which this node dials the protocol. `undefined`: it uses TLS. */
+export function sharedKeyToDial(holder: KeyHolder, protocol: string): SharedKeyId | undefined {
+  const isShared =
+    protocol === PROTOCOLS.renew.name
+      ? holder.credentials === undefined
+      : dialsWithSharedKeys(holder);
+  return isShared ? KEY_IDS.get(protocol)?.[0] : undefined;
+}
+
 /** Whether this node accepts a shared key for the protocol. */
 export function acceptsSharedKey(holder: KeyHolder, protocol: string, keyId: string): boolean {
-  const rule = ruleOf(protocol);
-  if (rule?.sharedKeys.some((id) => id === keyId) !== true) return false;
-  return rule.issuesCertificates === true
+  if (KEY_IDS.get(protocol)?.some((id) => id === keyId) !== true) return false;
+  // A node that was down can get its certificate until `swarm-node ca finish`.
+  return protocol === PROTOCOLS.renew.name || protocol === PROTOCOLS.join.name
     ? sharedSecretOf(holder) !== undefined
     : holder.nodeKey !== undefined;
 }
@@ -42,7 +72,7 @@ export function sealedKeysOf(
   const ring = holder.trust?.gossip;
   const gossip = (ring?.keys ?? []).map(({ id, secret }) => ({
     id: `g${id}`,
-    secret: fromBase64(secret),
+    secret: Uint8Array.fromBase64(secret),
   }));
   const hasNodeKey = holder.nodeKey !== undefined;
   // The transport needs a key before this node is a member.

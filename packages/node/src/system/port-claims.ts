@@ -49,8 +49,8 @@ export class LockedPorts implements PortClaims {
   }
 
   /**
-   * Claims a port that was chosen earlier. Ports of earlier releases are outside the range, and get
-   * no lock.
+   * Claims a port that was chosen earlier. Ports in data from before 0.1.0 are outside the range,
+   * and get no lock.
    */
   keep(port: number): void {
     const isInRange = port >= LOCAL_PORT_MIN && port <= LOCAL_PORT_MAX;

@@ -39,8 +39,6 @@ type NodeName = Pick<Identity, "nodeId" | "advertiseAddress">;
 export interface StartAgentOptions extends NodeContext {
   readonly identity: IdentityStore;
   readonly runId: string;
-  /** Whether the node has or wants a certificate. */
-  readonly usesCertificates: boolean;
   readonly network: NodeNetwork;
   readonly initialManagers: () => readonly ManagerPeer[];
   readonly gossip: Pick<GossipNetwork, "addressOf" | "stateOf" | "summary" | "slowdown">;
@@ -84,7 +82,7 @@ export async function startAgent(
       ...containerNetworks.describeHost(),
       // Report the persisted identity, because the managers rely on this report and it must still
       // hold after a crash.
-      tls: options.usesCertificates ? describeTls(identity.stored) : undefined,
+      tls: describeTls(identity.stored),
       conditions: options.conditions.all(),
       ...(hasLeases() && { hasLeases: true }),
       failingRoutes: options.relay.routing.failingRoutes,
@@ -192,7 +190,7 @@ function localOptions(
   context: NodeContext,
   { nodeId, advertiseAddress: address }: NodeName,
   networks: NodeNetworks,
-  { onDocker, relay, artifacts, usesCertificates }: Partial<StartAgentOptions> = {},
+  { onDocker, relay, artifacts }: Partial<StartAgentOptions> = {},
 ): Omit<AgentOptions, "dial" | "initialManagers"> {
   const { random, disk, executors } = context.platform;
   const clock = agentClock(context.platform.clock, context.ticks);
@@ -212,8 +210,7 @@ function localOptions(
         address,
         networks: networks.drivers,
         wireGuardKey: networks.wireGuardKey,
-        // Relays need certificates to connect to each other.
-        relayPort: usesCertificates === true ? (relay?.relay.peerPort ?? 0) : undefined,
+        relayPort: relay && (relay.relay.peerPort ?? 0),
         routePorts: relay?.routing.routePorts,
       }),
     clock,

@@ -17,7 +17,7 @@ const MEMBER: Identity = {
 
 test.each<[string, Partial<Identity>, boolean]>([
   ["a member", {}, true],
-  ["a member of the first release", { credentials: undefined, nodeKey: new Uint8Array(32) }, true],
+  ["a member with the shared key", { credentials: undefined, nodeKey: new Uint8Array(32) }, true],
   ["a crash during init", { credentials: undefined, managers: [self] }, false],
   ["a crash during a join or promotion", { managers: [other] }, false],
   ["a crash during a rejoin", { manager: { raftId: 3 } }, false],

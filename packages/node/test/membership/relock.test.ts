@@ -8,7 +8,7 @@ import {
   writeIdentity,
 } from "../../src/base/identity/identity-file.ts";
 import { IdentityStore } from "../../src/base/identity/identity-store.ts";
-import { createLogKey, type Identity, toBase64 } from "../../src/base/identity/identity.ts";
+import { createLogKey, type Identity } from "../../src/base/identity/identity.ts";
 import { relock } from "../../src/membership/relock.ts";
 import { openLog } from "../../src/manager/raft/open-log.ts";
 import { filesWith } from "@waggle/test-hosts";
@@ -19,7 +19,7 @@ import { nodeId } from "../support/local-store.ts";
 import { createSilentLogger } from "../support/silent-logger.ts";
 import { TRUST } from "../support/test-authority.ts";
 
-const unlockKey = toBase64(createLogKey(systemPlatform.random));
+const unlockKey = createLogKey(systemPlatform.random).toBase64();
 const unlocked: Identity = {
   version: 2,
   nodeId: nodeId(1),

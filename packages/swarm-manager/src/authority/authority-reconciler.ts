@@ -7,9 +7,9 @@ import { AwaitedNodes } from "./awaited-nodes.ts";
 import { gossipKeysDueMs, rotateGossipKeys } from "./gossip-keys.ts";
 import { PROPAGATION_MS } from "./limits.ts";
 import { completeRotation } from "./root-rotation.ts";
-import { type SecuredCluster, securedCluster } from "./secured-cluster.ts";
+import { createAuthority, type SecuredCluster, securedCluster } from "./secured-cluster.ts";
 import { roundedSwarmSize } from "./node-trust.ts";
-import { beginSwitch, completeSwitch, createAuthority } from "../migrations/shared-secret.ts";
+import { beginSwitch, completeSwitch } from "../migrations/shared-secret.ts";
 
 /**
  * Additional time per node of the swarm in which nodes move their sessions to TLS, in milliseconds.

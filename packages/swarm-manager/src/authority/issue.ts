@@ -14,7 +14,7 @@ import { lacksCertificate } from "../migrations/shared-secret.ts";
  *
  * - `member`: a node with an earlier certificate, however old.
  * - `new`: a node that the calling manager knows: itself, or a machine with a join token.
- * - `shared-secret`: a worker of an earlier release. It can name any node, so it gets only a first
+ * - `shared-secret`: a worker with the shared key. It can name any node, so it gets only a first
  *   certificate.
  */
 export type CertificateRequester =

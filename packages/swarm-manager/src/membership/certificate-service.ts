@@ -51,7 +51,7 @@ export interface CertificateService {
    * complete a promotion with a new Raft id. Refused while its member still responds. Does nothing
    * if it is no member.
    */
-  retireMember?(key: ProvenKey): Promise<Grant>;
+  retireMember(key: ProvenKey): Promise<Grant>;
 }
 
 /** Options of {@link Certificates}. */

@@ -1,39 +1,11 @@
-import type { Cluster, Node } from "@waggle/swarm-state";
-import type { CryptoPort } from "../ports/crypto.ts";
+// The steps from the shared secret of 0.0.0 and early builds of 0.1.0 to certificates. Fixtures:
+// 59845c1 and 0.1.0.
+import type { Node } from "@waggle/swarm-state";
 import type { SecuredCluster } from "../authority/secured-cluster.ts";
 
 /**
- * Creates the swarm's CA. If the swarm uses the shared secret of an earlier release, this begins
- * the upgrade to certificates.
- */
-export function createAuthority(
-  cluster: Cluster,
-  nowMs: number,
-  crypto: CryptoPort,
-  sharedSecret: string | undefined,
-): SecuredCluster {
-  const { root, key } = crypto.createRoot();
-  const upgrade =
-    sharedSecret === undefined ? undefined : ({ stage: "issuing", sinceMs: nowMs } as const);
-  return {
-    ...cluster,
-    authority: { root, retired: [], revoked: [], upgrade },
-    keys: {
-      root: key,
-      gossip: {
-        keys: [{ id: 1, secret: crypto.createSecret(), createdAtMs: nowMs }],
-        primaryId: 1,
-      },
-      isGossipExposed: false,
-      unlock: cluster.spec.autolock === true ? crypto.createSecret() : undefined,
-      sharedSecret,
-    },
-  };
-}
-
-/**
- * Whether a node still needs its first certificate. That includes a node that was downgraded to a
- * release without certificates.
+ * Whether a node still needs its first certificate. That includes a node whose certificate was
+ * issued, but which does not report it.
  */
 export function lacksCertificate({ certificate, description }: Node): boolean {
   return (

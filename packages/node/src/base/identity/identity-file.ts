@@ -1,14 +1,14 @@
-import { createHash, createPublicKey, sign, verify, X509Certificate } from "node:crypto";
+import { createHash } from "node:crypto";
 import { join } from "node:path";
-import { readCertificate } from "@waggle/swarm-identity";
 import * as z from "zod";
+import { areCredentialsConsistent } from "../../migrations/unchecked-identity.ts";
 import { codeOf, messageOf, NodeError } from "../errors.ts";
 import { IDENTITY_FILE_BYTES_MAX } from "../limits.ts";
 import type { Disk } from "../platform.ts";
-import { type Identity, identitySchema, toBase64 } from "./identity.ts";
+import { type Identity, identitySchema } from "./identity.ts";
 import { encryptWithUnlockKey, decryptWithUnlockKey } from "./autolock.ts";
 
-/** Adds the field `checksum`, which earlier releases ignore. It does not depend on white space. */
+/** Adds the field `checksum`. It does not depend on white space. */
 function withChecksum(fields: object): object {
   return { ...fields, checksum: checksumOf(fields) };
 }
@@ -17,25 +17,8 @@ function checksumOf(fields: object): string {
   return createHash("sha256").update(JSON.stringify(fields)).digest("hex");
 }
 
-/**
- * For files without a checksum: checks that id, key and certificates fit together. May also throw
- * if they do not.
- */
-function areCredentialsConsistent({ nodeId, credentials, trust }: Identity): boolean {
-  if (credentials === undefined || trust === undefined) return true;
-  const { chain, key, issuer } = credentials;
-  const [own, root] = [new X509Certificate(chain), new X509Certificate(trust.root)];
-  const issuerKey = Buffer.from(issuer.publicKey, "base64");
-  const probe = Buffer.from(nodeId);
-  return (
-    readCertificate(chain).nodeId === nodeId &&
-    verify("sha256", probe, own.publicKey, sign("sha256", probe, key)) &&
-    own.verify(createPublicKey({ key: issuerKey, format: "der", type: "spki" })) &&
-    (root.subject !== root.issuer || root.verify(root.publicKey))
-  );
-}
-
-const FILE_NAME = "identity.json";
+/** The name of the file in the data directory. */
+export const IDENTITY_FILE = "identity.json";
 
 const lockedSchema = identitySchema
   .pick({ version: true, nodeId: true, advertiseAddress: true })
@@ -57,7 +40,7 @@ export async function readIdentity(
   disk: Disk,
   directory: string,
 ): Promise<Identity | LockedIdentity | undefined> {
-  const path = join(directory, FILE_NAME);
+  const path = join(directory, IDENTITY_FILE);
   let text: string;
   try {
     text = await disk.read(path, IDENTITY_FILE_BYTES_MAX);
@@ -99,23 +82,6 @@ function decode(text: string): Identity | LockedIdentity {
   return stored;
 }
 
-/**
- * Adds a checksum to the identity file if an earlier release wrote it. Never rejects: without a
- * checksum, the file still works.
- */
-export async function addChecksum(
-  disk: Disk,
-  directory: string,
-  identity: Identity,
-): Promise<void> {
-  try {
-    const text = await disk.read(join(directory, FILE_NAME));
-    if (!text.includes('"checksum"')) await writeIdentity(disk, directory, identity);
-  } catch {
-    // The next write of the identity adds the checksum.
-  }
-}
-
 /** Decrypts the identity if it is locked. @throws NodeError `wrong-key` */
 export function unlockIdentity(stored: Identity | LockedIdentity, unlockKey = ""): Identity {
   if (!("locked" in stored)) return stored;
@@ -128,7 +94,7 @@ export async function writeIdentity(
   directory: string,
   identity: Identity,
 ): Promise<void> {
-  await disk.replace(join(directory, FILE_NAME), `${encodeIdentity(identity)}\n`);
+  await disk.replace(join(directory, IDENTITY_FILE), `${encodeIdentity(identity)}\n`);
 }
 
 /**
@@ -136,7 +102,7 @@ export async function writeIdentity(
  * Syncs the directory.
  */
 export async function removeIdentity(disk: Disk, directory: string): Promise<void> {
-  const path = join(directory, FILE_NAME);
+  const path = join(directory, IDENTITY_FILE);
   await disk.remove(path);
   await disk.remove(`${path}.new`);
   await disk.sync(directory);
@@ -148,12 +114,12 @@ export function encodeIdentity(identity: Identity): string {
   const unlockKey = manager?.unlockKey;
   const fields = {
     ...identity,
-    nodeKey: nodeKey && toBase64(nodeKey),
+    nodeKey: nodeKey?.toBase64(),
     manager: manager && {
       ...manager,
-      swarmSecret: manager.swarmSecret && toBase64(manager.swarmSecret),
-      logKey: manager.logKey && toBase64(manager.logKey),
-      formerLogKey: manager.formerLogKey && toBase64(manager.formerLogKey),
+      swarmSecret: manager.swarmSecret?.toBase64(),
+      logKey: manager.logKey?.toBase64(),
+      formerLogKey: manager.formerLogKey?.toBase64(),
     },
     // Write only the unlock key that encrypts this file. A newer key in the trust must not reach
     // the disk before the file is encrypted with it.

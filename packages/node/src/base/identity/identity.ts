@@ -7,7 +7,7 @@ import type { Random } from "../platform.ts";
 
 const key = z
   .base64()
-  .transform(fromBase64)
+  .transform((text): Uint8Array => Uint8Array.fromBase64(text))
   .refine((secret) => secret.length === SECRET_BYTES, `a key has ${SECRET_BYTES} bytes`);
 const raftId = z.number().int().positive();
 const knownManager = z.object({ nodeId: z.string(), raftId, address: z.string() });
@@ -24,24 +24,18 @@ export const knownManagersSchema = z.array(knownManager).max(1_000);
 export const grantSchema = z.object({ trust, certificate: certificate.optional() });
 
 export const identitySchema = z.object({
-  /**
-   * The format version. It is 1 while the node has `nodeKey`, so that earlier releases can read the
-   * file.
-   */
+  /** The format version. It is 1 while the node has `nodeKey`. */
   version: z.literal([1, 2]),
   nodeId: z.string().regex(/^[0-9a-z]{25}$/),
-  /**
-   * The key that all nodes of earlier releases share. Deleted when the swarm has changed to
-   * certificates.
-   */
+  /** The key that all nodes share until the swarm has certificates: see `shared-keys.ts`. */
   nodeKey: key.optional(),
   /** Only on managers. */
   manager: z
     .object({
       raftId,
-      /** The secret from which earlier releases derive their keys. Deleted with `nodeKey`. */
+      /** The secret from which the shared keys are derived. Deleted with `nodeKey`. */
       swarmSecret: key.optional(),
-      /** Encrypts the Raft log. The first release had none. */
+      /** Encrypts the Raft log. Absent in data from before 0.1.0. */
       logKey: key.optional(),
       /** Present while the log changes to a new `logKey`. */
       formerLogKey: key.optional(),
@@ -79,7 +73,7 @@ export type Identity = z.output<typeof identitySchema>;
 export type Credentials = NonNullable<Identity["credentials"]>;
 export type ManagerKeys = NonNullable<Identity["manager"]>;
 
-/** Whether the node connects to others with the shared keys of earlier releases. */
+/** Whether the node connects to others with shared keys, instead of a certificate. */
 export function dialsWithSharedKeys({
   credentials,
   trust,
@@ -97,14 +91,6 @@ export function withoutUnusedKeys(identity: Identity): Identity {
 
 export function createLogKey(random: Random): Uint8Array {
   return new Uint8Array(random.bytes(SECRET_BYTES));
-}
-
-export function fromBase64(text: string): Uint8Array {
-  return new Uint8Array(Buffer.from(text, "base64"));
-}
-
-export function toBase64(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString("base64");
 }
 
 /** A lower bound of the swarm's workers. Its size is known only rounded up to a power of two. */

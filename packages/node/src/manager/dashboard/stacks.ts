@@ -82,7 +82,7 @@ function usedBy(
   const users = new Map<string, string[]>();
   for (const service of services) {
     for (const name of new Set(namesOf(service))) {
-      users.set(name, [...(users.get(name) ?? []), service.id]);
+      users.getOrInsert(name, []).push(service.id);
     }
   }
   return Array.from(users, ([name, serviceIds]) => ({ name, serviceIds }));

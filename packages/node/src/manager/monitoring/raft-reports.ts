@@ -2,7 +2,7 @@ import type { RaftJson } from "@waggle/engine-api";
 import { orTimeout } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
-import { clientOf, RemoteError, RpcClient, type RpcConnection } from "../../peer/rpc/client.ts";
+import { clientOf, RpcClient, type RpcConnection } from "../../peer/rpc/client.ts";
 import { RAFT_CALLS } from "../manager-calls.ts";
 
 /** Time for another manager to report on its Raft node. After it, it is listed without a report. */
@@ -30,9 +30,10 @@ export class RaftReports {
 
   /** Fetches one manager's report. Never rejects. */
   async fetchReport(raftId: number): Promise<RaftReportResult> {
-    const client =
-      this.#clients.get(raftId) ?? new RpcClient(() => this.#dial(raftId), this.#clock);
-    this.#clients.set(raftId, client);
+    const client = this.#clients.getOrInsertComputed(
+      raftId,
+      () => new RpcClient(() => this.#dial(raftId), this.#clock),
+    );
     try {
       const calls = clientOf(RAFT_CALLS, (...call) => client.call(...call));
       // The timeout of a call does not include the time to connect.
@@ -44,8 +45,7 @@ export class RaftReports {
       if (report !== "timeout") return { Raft: report, Error: "" };
       return { Raft: null, Error: `no answer within ${RAFT_REPORT_TIMEOUT_MS} ms` };
     } catch (error) {
-      const hint = error instanceof RemoteError ? "; it may have an earlier release" : "";
-      return { Raft: null, Error: messageOf(error) + hint };
+      return { Raft: null, Error: messageOf(error) };
     }
   }
 

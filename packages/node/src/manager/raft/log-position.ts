@@ -43,7 +43,7 @@ export async function findLaterLog(
       return { manager, ...(await calls.getLogPosition(null)) };
     }),
   );
-  // Managers whose call failed are down, or run an earlier release.
+  // Managers whose call failed are down.
   const known = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
   // The sort is stable, so this manager wins a tie.
   const all = [{ ...own, manager: undefined }, ...known];

@@ -5,7 +5,6 @@ import { FRAME_BYTES_MAX_DEFAULT } from "@waggle/transport";
 import type { TlsConnection } from "@waggle/transport/tls";
 import type { Clock } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
-import { fromBase64 } from "../../base/identity/identity.ts";
 import { DIAL_TIMEOUT_MS } from "../limits.ts";
 
 type Side = "dialer" | "listener";
@@ -38,8 +37,10 @@ export async function exchangeGossipProofs(
   const other = side === "dialer" ? "listener" : "dialer";
   try {
     const primary = keys.find(({ id }) => id === primaryId)?.secret ?? "";
-    const own = proveKey(connection, side, fromBase64(primary));
-    const expected = keys.map(({ secret }) => proveKey(connection, other, fromBase64(secret)));
+    const own = proveKey(connection, side, Uint8Array.fromBase64(primary));
+    const expected = keys.map(({ secret }) =>
+      proveKey(connection, other, Uint8Array.fromBase64(secret)),
+    );
     if (side === "dialer") await connection.send(own);
     const proof = await firstFrame(connection);
     if (!expected.some((one) => equalSecrets(one, proof))) {

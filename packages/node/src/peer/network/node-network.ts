@@ -3,6 +3,7 @@ import { withDeadline } from "@waggle/swarm-state/internal";
 import {
   type Address,
   type Connection,
+  type DialOptions,
   formatAddress,
   FRAME_BYTES_MAX_DEFAULT,
   isTransportError,
@@ -22,10 +23,12 @@ import { NodePort } from "./node-port.ts";
 import { OpenConnections } from "./open-connections.ts";
 import { identifyPeer, type Peer, refuse, requireKind } from "./peer.ts";
 import { type PeerKind, type ProtocolName, PROTOCOLS, ruleOf } from "./protocols.ts";
-import { acceptsSharedKey, sealedKeysOf } from "../../migrations/shared-keys.ts";
+import { acceptsSharedKey, sealedKeysOf, sharedKeyToDial } from "../../migrations/shared-keys.ts";
 
 /** Time per node of the swarm over which workers move their sessions to TLS during the upgrade. */
 const SWITCH_SPREAD_MS_PER_NODE = 4;
+
+const NO_CERTIFICATE = "this node has no certificate yet";
 
 /** `peer` is `undefined` for a joining machine, and for a connection with a shared key. */
 export type ConnectionHandler = (connection: Connection, peer: Peer | undefined) => void;
@@ -111,15 +114,12 @@ export class NodeNetwork {
   ): Promise<Connection> {
     // Choose the handshake from stored state, never from a failed attempt, which would allow a
     // downgrade attack.
-    const isShared =
-      protocol === PROTOCOLS.renew.name
-        ? this.#identity.credentials === undefined
-        : dialsWithSharedKeys(this.#identity);
+    const keyId = sharedKeyToDial(this.#identity, protocol);
     const address = this.#reachable(to);
     const connect = (signal: AbortSignal): Promise<Connection> =>
-      isShared
-        ? this.#dialShared(address, protocol, signal)
-        : this.#dialTls(address, protocol, { ...options, signal });
+      keyId === undefined
+        ? this.#dialTls(address, protocol, { ...options, signal })
+        : this.#dialShared(address, { protocol, keyId, signal });
     const { hasDeadline = false, signal = new AbortController().signal } = options;
     return hasDeadline
       ? connect(signal)
@@ -229,9 +229,8 @@ export class NodeNetwork {
     return { host: host.includes(":") ? "::1" : "127.0.0.1", port };
   }
 
-  async #dialShared(to: Address, protocol: ProtocolName, signal: AbortSignal): Promise<Connection> {
-    const keyId = ruleOf(protocol)?.sharedKeys[0] ?? "node";
-    const connection = await this.#port.sealed.dial(to, { protocol, keyId, signal });
+  async #dialShared(to: Address, options: DialOptions): Promise<Connection> {
+    const connection = await this.#port.sealed.dial(to, options);
     this.#open.addShared(connection);
     return connection;
   }
@@ -242,6 +241,7 @@ export class NodeNetwork {
     { nodeId, signal }: DialNodeOptions & { readonly signal: AbortSignal },
   ): Promise<Connection> {
     const { credentials } = this.#identity;
+    if (credentials === undefined) throw new NodeError("unavailable", NO_CERTIFICATE);
     const allowed = ruleOf(protocol)?.listeners;
     const listener: { kind?: PeerKind } = {};
     const authorize = (tlsPeer: TlsPeer): string => {
@@ -304,7 +304,7 @@ export class NodeNetwork {
       return;
     }
     this.#logger.warn(
-      "connection closed: its shared key is not accepted for its protocol. If the node has an earlier release, update it",
+      "connection closed: its protocol needs a certificate. `swarm-node ca status` shows the nodes without one",
       { protocol, key, from: formatAddress(remote) },
     );
     connection.destroy();
@@ -340,7 +340,7 @@ export class NodeNetwork {
 
   #trust(): Trust {
     const { trust } = this.#identity;
-    if (trust === undefined) throw new NodeError("unavailable", "this node has no certificate yet");
+    if (trust === undefined) throw new NodeError("unavailable", NO_CERTIFICATE);
     return trust;
   }
 }

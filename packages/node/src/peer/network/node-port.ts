@@ -24,10 +24,7 @@ export interface PortReceivers {
   readonly onDatagram: (datagram: Datagram) => void;
 }
 
-/**
- * One port number for TLS, for sealed datagrams, and for the sealed connections of earlier
- * releases.
- */
+/** One port number for TLS, for sealed datagrams, and for connections with shared keys. */
 export class NodePort {
   readonly tls: ReturnType<NetworkPort["createTransports"]>["tls"];
   readonly sealed: SealedTransport;

@@ -12,7 +12,7 @@ export class OpenConnections {
   readonly #shared = new Set<Connection>();
   readonly #managers = new Map<TlsConnection, Peer>();
 
-  /** Adds a connection with a shared key of an earlier release. */
+  /** Adds a connection with a shared key. */
   addShared(connection: Connection): void {
     this.#shared.add(connection);
     void connection.closed.then(() => this.#shared.delete(connection));

@@ -8,43 +8,20 @@
  */
 export type PeerKind = "manager" | "worker" | "outdated" | "stranger";
 
-/** Ids of the keys that earlier releases derive from the swarm's secret and from join tokens. */
-export type SharedKeyId = "manager" | "node" | "join-worker" | "join-manager";
-
 /** Who may use a protocol. */
 export interface ProtocolRule {
   readonly name: string;
   readonly dialers: readonly PeerKind[];
   readonly listeners: readonly PeerKind[];
-  /**
-   * Keys that are accepted instead, until the swarm has changed to certificates. Dialers use the
-   * first.
-   */
-  readonly sharedKeys: readonly [SharedKeyId, ...SharedKeyId[]];
-  /**
-   * Whether it leads to a first certificate. Then shared keys are accepted until
-   * `swarm-node ca finish`.
-   */
-  readonly issuesCertificates?: boolean;
   /** Whether its dials need not wait behind those of thousands of agents. */
   readonly isUrgent?: boolean;
 }
 
 const MANAGERS = ["manager"] as const;
 const MEMBERS = ["manager", "worker"] as const;
-const MEMBER_KEYS = ["node", "manager"] as const;
-const BETWEEN_MANAGERS = {
-  dialers: MANAGERS,
-  listeners: MANAGERS,
-  sharedKeys: MANAGERS,
-  isUrgent: true,
-} as const;
-const FROM_MANAGERS = { dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MANAGERS } as const;
-const TO_MANAGERS = {
-  dialers: [...MEMBERS, "outdated"],
-  listeners: MANAGERS,
-  sharedKeys: MEMBER_KEYS,
-} as const;
+const BETWEEN_MANAGERS = { dialers: MANAGERS, listeners: MANAGERS, isUrgent: true } as const;
+const FROM_MANAGERS = { dialers: MANAGERS, listeners: MEMBERS } as const;
+const TO_MANAGERS = { dialers: [...MEMBERS, "outdated"], listeners: MANAGERS } as const;
 
 /** The protocols between nodes, and who may use them. */
 export const PROTOCOLS = {
@@ -61,38 +38,25 @@ export const PROTOCOLS = {
    */
   session: { name: "session/1", ...TO_MANAGERS },
   /** The state must have the dialer's key. */
-  renew: { name: "renew/1", ...TO_MANAGERS, issuesCertificates: true },
+  renew: { name: "renew/1", ...TO_MANAGERS },
   /** The state must have the dialer's key. A node can change only its own attachments. */
-  attach: { name: "attach/1", dialers: MEMBERS, listeners: MANAGERS, sharedKeys: MEMBER_KEYS },
+  attach: { name: "attach/1", dialers: MEMBERS, listeners: MANAGERS },
   /**
    * Images and bundles. The state must have a worker's key, and a task of it that needs the blob.
    */
-  blobs: { name: "blobs/1", dialers: MEMBERS, listeners: MANAGERS, sharedKeys: MANAGERS },
+  blobs: { name: "blobs/1", dialers: MEMBERS, listeners: MANAGERS },
   /** Tells a worker where to get a blob. The conditions are those of `blobs`. */
-  blobTracker: {
-    name: "blob-tracker/1",
-    dialers: MEMBERS,
-    listeners: MANAGERS,
-    sharedKeys: MANAGERS,
-  },
+  blobTracker: { name: "blob-tracker/1", dialers: MEMBERS, listeners: MANAGERS },
   /** Images and bundles between workers. The dialer must have a ticket from the tracker. */
-  sharedBlobs: {
-    name: "shared-blobs/1",
-    dialers: MEMBERS,
-    listeners: MEMBERS,
-    sharedKeys: MANAGERS,
-  },
+  sharedBlobs: { name: "shared-blobs/1", dialers: MEMBERS, listeners: MEMBERS },
   /** Both sides must prove a gossip key too, because workers cannot look up removed nodes. */
-  gossip: { name: "gossip/1", dialers: MEMBERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
+  gossip: { name: "gossip/1", dialers: MEMBERS, listeners: MEMBERS },
   /** Which process holds the identity of a node. A worker can ask a manager only about itself. */
-  holder: { name: "holder/1", dialers: MEMBERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
-  logs: { name: "logs/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
+  holder: { name: "holder/1", dialers: MEMBERS, listeners: MEMBERS },
+  logs: { name: "logs/1", ...FROM_MANAGERS },
   /** Searches in all logs of a node, and the deletion of those that it has kept. */
   logSearch: { name: "log-search/1", ...FROM_MANAGERS },
-  /**
-   * Exec and file copies. The other shared key is known to every node, so until a swarm uses
-   * certificates, only tasks on managers can be reached.
-   */
+  /** Exec and file copies. */
   taskAccess: { name: "task-access/1", ...FROM_MANAGERS },
   /** The streams of one-off commands, in the format of `task-access/1`. */
   oneOff: { name: "one-off/1", ...FROM_MANAGERS },
@@ -109,28 +73,17 @@ export const PROTOCOLS = {
   /** The leader grants and revokes the leases of volumes. */
   volumeLeases: { name: "volume-leases/1", ...FROM_MANAGERS },
   /** The node of a standby copy renews a lease, only for the node that holds it. */
-  leaseRenewal: {
-    name: "lease-renewal/1",
-    dialers: MEMBERS,
-    listeners: MEMBERS,
-    sharedKeys: MANAGERS,
-  },
+  leaseRenewal: { name: "lease-renewal/1", dialers: MEMBERS, listeners: MEMBERS },
   /** Sizes of volumes and paths, and the removal of volumes. */
   data: { name: "data/1", ...FROM_MANAGERS },
   /** CPU and memory of tasks, and requests of routes. */
-  usage: { name: "usage/1", dialers: MANAGERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
+  usage: { name: "usage/1", ...FROM_MANAGERS },
   /** The probes of `doctor network`. */
   doctor: { name: "doctor/1", ...FROM_MANAGERS },
   /** Counts probes of an overlay path. The dialer must share the network with the listener. */
-  paths: { name: "paths/1", dialers: MEMBERS, listeners: MEMBERS, sharedKeys: MEMBER_KEYS },
+  paths: { name: "paths/1", dialers: MEMBERS, listeners: MEMBERS },
   /** Both sides must prove the join token. */
-  join: {
-    name: "join/1",
-    dialers: ["stranger"],
-    listeners: MANAGERS,
-    sharedKeys: ["join-worker", "join-manager"],
-    issuesCertificates: true,
-  },
+  join: { name: "join/1", dialers: ["stranger"], listeners: MANAGERS },
 } as const satisfies Record<string, ProtocolRule>;
 
 export type ProtocolName = (typeof PROTOCOLS)[keyof typeof PROTOCOLS]["name"];

@@ -40,7 +40,6 @@ export function remoteManagers(
   signal: AbortSignal,
 ): AuthorityClient[] {
   return createManagerSenders(network, managers, PROTOCOLS.renew.name, { signal }).map((send) =>
-    // Earlier releases read the name of the call from its request.
-    clientOf(RENEW_CALLS, (type, params) => send(type, { ...(params as object), type })),
+    clientOf(RENEW_CALLS, send),
   );
 }

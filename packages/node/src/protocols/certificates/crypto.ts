@@ -9,7 +9,6 @@ import {
   signRequest,
 } from "@waggle/swarm-identity";
 import { ControlError, type CryptoPort, type RootAndKey } from "@waggle/swarm-manager";
-import { toBase64 } from "../../base/identity/identity.ts";
 import type { Platform } from "../../base/platform.ts";
 import { CERTIFICATE_ROLES } from "../../peer/network/peer.ts";
 
@@ -30,13 +29,13 @@ export function authorityCrypto({ clock, random }: Pick<Platform, "clock" | "ran
         const subject = { organization: clusterId, nodeId, role: CERTIFICATE_ROLES[role] };
         return signRequest(last, request, { ...subject, validityMs, nowMs, entropy: random });
       }),
-    createSecret: () => toBase64(random.bytes(SECRET_BYTES)),
+    createSecret: () => random.bytes(SECRET_BYTES).toBase64(),
   };
 }
 
 function rootOf({ certificate, key }: Authority): RootAndKey {
   const { subject, publicKey, notAfterMs } = readAuthority(certificate);
-  const issuer = { subject: toBase64(subject), publicKey: toBase64(publicKey) };
+  const issuer = { subject: subject.toBase64(), publicKey: publicKey.toBase64() };
   return { root: { certificate, issuer, notAfterMs }, key };
 }
 

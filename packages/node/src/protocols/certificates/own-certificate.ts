@@ -20,9 +20,7 @@ const contents = new WeakMap<Credentials, NodeCertificate>();
 
 /** Parses the node certificate, and caches the result. */
 export function parseOwnCertificate(credentials: Credentials): NodeCertificate {
-  const content = contents.get(credentials) ?? readCertificate(credentials.chain);
-  contents.set(credentials, content);
-  return content;
+  return contents.getOrInsertComputed(credentials, ({ chain }) => readCertificate(chain));
 }
 
 /** This node as its peers see it. `undefined` without a certificate. */

@@ -11,8 +11,8 @@ import { type AuthorityResponse, type AuthorityClient, RENEW_CALLS } from "./cal
 type Authority = Pick<Manager, "certificates" | "managers">;
 
 /**
- * The holder of a certificate, or a node without one: this manager itself (`new`), or a worker of
- * an earlier release.
+ * The holder of a certificate, or a node without one: this manager itself (`new`), or a worker
+ * with the shared key.
  */
 export type Caller = Peer | "new" | "shared-secret";
 
@@ -58,10 +58,6 @@ export function authorityFor(manager: Authority, caller: Caller): AuthorityClien
       await certificates.completePromotion(peer(), promotion);
       return answer(await certificates.refresh(peer(), undefined));
     },
-    "retire-member": async () => {
-      const grant = await certificates.retireMember?.(peer());
-      if (grant !== undefined) return answer(grant);
-      throw new NodeError("unimplemented", "this manager cannot remove members");
-    },
+    "retire-member": async () => answer(await certificates.retireMember(peer())),
   };
 }

@@ -2,16 +2,15 @@ import type { Node } from "@waggle/swarm-state";
 import { withDeadline } from "@waggle/swarm-state/internal";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import * as z from "zod";
-import { codeOf } from "../../base/errors.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import { HOLDER_RESPONSE_TIMEOUT_MS, HOLDER_ATTEMPTS_MAX } from "./limits.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
-import { clientOf, overNewConnection, RpcLostError } from "../../peer/rpc/client.ts";
+import { clientOf, overNewConnection } from "../../peer/rpc/client.ts";
 
 /** A process that wants to act as a node. */
 const claimSchema = z.object({
-  /** Empty for a process that has no membership running yet, or is of an earlier release. */
+  /** Empty for a process that has no membership running yet. */
   runId: z.string().max(64),
   /** Where its connection comes from. Absent: it is the caller. */
   host: z.string().max(64).optional(),
@@ -35,10 +34,10 @@ export const HOLDER_CALLS = {
 export type Dialer = Pick<NodeNetwork, "dial" | "clock">;
 
 /**
- * Asks the node at this address for the id of its run. Returns an empty id for a node of an earlier
- * release, and `undefined` if the node is not there. `signal` is the deadline.
+ * Asks the node at this address for the id of its run. Returns `undefined` if the node is not
+ * there. `signal` is the deadline.
  */
-export async function identify(
+export function identify(
   network: Dialer,
   { nodeId, address }: { readonly nodeId: string; readonly address: Address },
   claim: Claim,
@@ -46,16 +45,9 @@ export async function identify(
 ): Promise<string | undefined> {
   const dial = () => network.dial(address, PROTOCOLS.holder.name, { nodeId, signal });
   const send = overNewConnection(dial, network.clock, { signal });
-  try {
-    return await clientOf(HOLDER_CALLS, send).identify(claim);
-  } catch (error) {
-    if (codeOf(error instanceof RpcLostError ? error.cause : error) !== "refused") return undefined;
-    // An earlier release refuses the protocol, but proves its node id in any other.
-    const other = network.dial(address, PROTOCOLS.gossip.name, { nodeId, signal });
-    const connection = await other.catch(() => undefined);
-    connection?.destroy();
-    return connection && "";
-  }
+  return clientOf(HOLDER_CALLS, send)
+    .identify(claim)
+    .catch(() => undefined);
 }
 
 /** What a manager needs to look for the holder of an identity. */

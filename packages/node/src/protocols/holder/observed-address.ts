@@ -27,7 +27,7 @@ export async function queryObservedAddress(
         "where-seen"
       ](own);
     };
-    // The peer may be down, or of an earlier release.
+    // The peer may be down.
     const answer = await withDeadline(network.clock, HOLDER_CHECK_MS, query, stopped).catch(
       () => undefined,
     );

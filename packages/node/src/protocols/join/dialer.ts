@@ -3,6 +3,7 @@ import type { Address, Connection } from "@waggle/transport";
 import { createSealedTransport } from "@waggle/transport/sealed";
 import { codeOf } from "../../base/errors.ts";
 import type { NetworkPort } from "../../base/platform.ts";
+import { JOIN_KEY_IDS } from "../../migrations/shared-keys.ts";
 import { DIAL_TIMEOUT_MS } from "../../peer/limits.ts";
 import { JOIN_TIMEOUT_MS } from "../limits.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
@@ -13,7 +14,7 @@ export interface JoinDialer {
   readonly close: () => Promise<void>;
 }
 
-const { name: protocol, sharedKeys } = PROTOCOLS.join;
+const protocol = PROTOCOLS.join.name;
 
 /** Creates a dialer whose handshake depends on the token's format. */
 export function createJoinDialer(network: NetworkPort, token: JoinToken): JoinDialer {
@@ -43,8 +44,10 @@ export function tlsDialer(network: NetworkPort): JoinDialer {
  */
 function sealedDialer(network: NetworkPort, secret: Uint8Array): JoinDialer {
   const { plain: tcp } = network.createTransports({ connectTimeoutMs: DIAL_TIMEOUT_MS });
-  const transport = createSealedTransport(tcp, { keys: sharedKeys.map((id) => ({ id, secret })) });
-  const [asWorker, asManager] = sharedKeys;
+  const transport = createSealedTransport(tcp, {
+    keys: JOIN_KEY_IDS.map((id) => ({ id, secret })),
+  });
+  const [asWorker, asManager] = JOIN_KEY_IDS;
   return {
     dial: (to, signal) =>
       transport.dial(to, { protocol, keyId: asWorker, signal }).catch((error: unknown) => {

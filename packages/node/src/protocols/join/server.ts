@@ -5,7 +5,6 @@ import { OLDEST_STATE_VERSION } from "@waggle/swarm-state/internal";
 import type { Connection } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
-import { fromBase64, toBase64 } from "../../base/identity/identity.ts";
 import { describeUnsupported, PEER_VERSION } from "../../base/oldest-peer.ts";
 import { CONCURRENT_JOINS_MAX, JOIN_TIMEOUT_MS } from "../limits.ts";
 import { nodeKeyOf } from "../../migrations/shared-keys.ts";
@@ -158,8 +157,8 @@ function acceptance(
     nodeId,
     peerVersion: PEER_VERSION,
     grant,
-    nodeKey: secret && toBase64(nodeKeyOf(secret)),
-    manager: raftId === undefined ? undefined : { raftId, swarmSecret: secret && toBase64(secret) },
+    nodeKey: secret && nodeKeyOf(secret).toBase64(),
+    manager: raftId === undefined ? undefined : { raftId, swarmSecret: secret?.toBase64() },
     managers: [...manager.managers()],
   };
 }
@@ -167,7 +166,7 @@ function acceptance(
 function sharedSecret(options: JoinServerOptions): Uint8Array | undefined {
   const { keys } = requireCluster(options);
   if (keys === undefined) return options.swarmSecret;
-  return keys.sharedSecret === undefined ? undefined : fromBase64(keys.sharedSecret);
+  return keys.sharedSecret === undefined ? undefined : Uint8Array.fromBase64(keys.sharedSecret);
 }
 
 function requireCluster({ cluster }: JoinServerOptions): JoinedCluster {

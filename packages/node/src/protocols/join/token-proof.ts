@@ -1,7 +1,6 @@
 import { equalJoinSecrets, joinKey } from "@waggle/swarm-identity";
 import type { Connection } from "@waggle/transport";
 import type { TlsConnection } from "@waggle/transport/tls";
-import { toBase64 } from "../../base/identity/identity.ts";
 import { proveKey } from "../../peer/network/key-proof.ts";
 
 /** The end of each message about a wrong token. */
@@ -23,7 +22,7 @@ export function tokenProof(
   side: "dialer" | "listener",
   secret: string,
 ): string | undefined {
-  return isTls(connection) ? toBase64(proveKey(connection, side, joinKey(secret))) : undefined;
+  return isTls(connection) ? proveKey(connection, side, joinKey(secret)).toBase64() : undefined;
 }
 
 /** Compares in constant time. */

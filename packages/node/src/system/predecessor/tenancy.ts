@@ -122,7 +122,7 @@ export class MachineTenancy implements DataDirectoryHistory {
    */
   async endPredecessors(): Promise<void> {
     const { dataDirectory } = this.#options;
-    // Earlier releases wrote no record.
+    // The record is absent in data from before 0.2.0.
     for (const nodeId of await findAbandonedNodes(join(dataDirectory, "processes"))) {
       if (!this.#tenants.has(nodeId)) {
         this.#tenants.set(nodeId, { nodeId, device: this.#device, taskIds: [] });

@@ -3,11 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { X509Certificate } from "node:crypto";
 import { expect, onTestFinished, test } from "vitest";
-import {
-  addChecksum,
-  encodeIdentity,
-  readIdentity,
-} from "../../../src/base/identity/identity-file.ts";
+import { encodeIdentity, readIdentity } from "../../../src/base/identity/identity-file.ts";
+import { addChecksum } from "../../../src/migrations/add-checksum.ts";
 import { createLogKey, type Identity } from "../../../src/base/identity/identity.ts";
 import { systemDisk } from "../../../src/system/disk.ts";
 import { systemPlatform } from "../../../src/system/platform.ts";
@@ -84,7 +81,7 @@ test("without a checksum, a changed id, key, certificate or root is noticed", as
   }
 });
 
-test("the file of an earlier release is read, and gets a checksum", async () => {
+test("the file from before 0.2.0 is read, and gets a checksum", async () => {
   const { directory, path, read } = await setup();
   expect(await read(ofEarlierRelease(MANAGER))).toEqual(MANAGER);
   await addChecksum(systemDisk, directory, MANAGER);

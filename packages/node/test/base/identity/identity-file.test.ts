@@ -48,7 +48,7 @@ describe("the identity file", () => {
   it.each([
     ["worker", WORKER],
     ["manager", MANAGER],
-    ["manager of an earlier release", EARLIER_MANAGER],
+    ["manager with the shared secret", EARLIER_MANAGER],
   ])("is read as it was written: a %s", async (_what, identity) => {
     await writeIdentity(systemDisk, directory, identity);
     expect(await readIdentity(systemDisk, directory)).toEqual(identity);

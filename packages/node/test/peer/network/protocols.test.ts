@@ -4,7 +4,6 @@ import type { Connection } from "@waggle/transport";
 import { createTcpTransport } from "@waggle/transport/node";
 import { createSealedTransport } from "@waggle/transport/sealed";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { toBase64 } from "../../../src/base/identity/identity.ts";
 import type { NodeNetwork } from "../../../src/peer/network/node-network.ts";
 import { type ProtocolName, PROTOCOLS } from "../../../src/peer/network/protocols.ts";
 import { frameReader } from "../../support/memory-pair.ts";
@@ -86,7 +85,7 @@ describe.each([
   });
 });
 
-describe("shared keys of earlier releases", () => {
+describe("shared keys", () => {
   const swarmSecret = createSwarmSecret();
   const joinSecrets = { worker: "w".repeat(25), manager: "m".repeat(25) };
   const secrets = {
@@ -95,11 +94,25 @@ describe("shared keys of earlier releases", () => {
     "join-worker": joinKey(joinSecrets.worker),
   };
 
+  it("nodes that have certificates use all protocols before the swarm has changed to them", async () => {
+    const open = () =>
+      openTestNetwork({
+        credentials: credentialsOf("manager"),
+        trust: { ...TRUST, upgradeStage: "issuing", sharedSecret: swarmSecret.toBase64() },
+        manager: { raftId: 1 },
+        nodeKey: secrets.node,
+      });
+    const [dialer, listener] = [await open(), await open()];
+    expect(await usable(listener, (name) => dialer.dial(listener.address, name))).toBe(
+      ALL_BUT_JOIN,
+    );
+  });
+
   it.each<[UpgradeStage | undefined, keyof typeof secrets, string]>([
-    ["issuing", "manager", ALL_BUT_JOIN],
-    ["issuing", "node", "session renew attach gossip holder logs usage paths"],
+    ["issuing", "manager", "raft raft-snapshot manager session renew gossip"],
+    ["issuing", "node", "session renew gossip"],
     ["issuing", "join-worker", "join"],
-    ["switching", "manager", ALL_BUT_JOIN],
+    ["switching", "manager", "raft raft-snapshot manager session renew gossip"],
     ["late-nodes", "manager", "renew"],
     ["late-nodes", "node", "renew"],
     ["late-nodes", "join-worker", "join"],
@@ -109,7 +122,7 @@ describe("shared keys of earlier releases", () => {
     const hasOwnKeys = upgradeStage === "issuing" || upgradeStage === "switching";
     const manager = await openTestNetwork({
       credentials: credentialsOf("manager"),
-      trust: { ...TRUST, upgradeStage, sharedSecret: upgradeStage && toBase64(swarmSecret) },
+      trust: { ...TRUST, upgradeStage, sharedSecret: upgradeStage && swarmSecret.toBase64() },
       manager: { raftId: 1 },
       nodeKey: hasOwnKeys ? secrets.node : undefined,
     });

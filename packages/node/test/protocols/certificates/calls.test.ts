@@ -1,18 +1,14 @@
 import { createCertificateRequest, readCertificate } from "@waggle/swarm-identity";
 import { expect, it } from "vitest";
 import { overNewConnection } from "../../../src/peer/rpc/client.ts";
-import { serveRpc } from "../../../src/peer/rpc/server.ts";
-import { remoteManagers } from "../../../src/protocols/certificates/calls.ts";
 import { type Caller, serveRenewal } from "../../../src/protocols/certificates/server.ts";
 import { systemPlatform } from "../../../src/system/platform.ts";
 import { createMemoryPair } from "../../support/memory-pair.ts";
-import { TRUST } from "../../support/test-authority.ts";
 import { LocalSwarm } from "./local-swarm.ts";
 
-const { clock, random } = systemPlatform;
-const { signal } = new AbortController();
+const { clock } = systemPlatform;
 
-/** Sends a call as earlier releases do: with its name in the request too. */
+/** Sends a call as 0.30.0 does: with its name in the request too. */
 async function call(
   swarm: LocalSwarm,
   caller: Caller,
@@ -22,19 +18,6 @@ async function call(
   serveRenewal(far, caller, swarm.manager, clock);
   return overNewConnection(() => Promise.resolve(near), clock, {})(request.type, request);
 }
-
-it("a request has the name of its call, which earlier managers read there", async () => {
-  const { near, far } = await createMemoryPair();
-  const received: unknown[] = [];
-  void serveRpc(far, (...sent) => {
-    received.push(...sent);
-    return Promise.resolve({ trust: TRUST, managers: [] });
-  });
-  const network = { dial: () => Promise.resolve(near), clock, random };
-  const addresses = { stored: { host: "a", port: 1 }, announced: undefined };
-  await remoteManagers(network, [addresses], signal)[0]!["retire-member"](null);
-  expect(received).toEqual(["retire-member", { type: "retire-member" }]);
-});
 
 it("a caller without a certificate can only ask for its first one", async () => {
   const swarm = await LocalSwarm.start();

@@ -4,7 +4,6 @@ import { expect, onTestFinished, test } from "vitest";
 import { createConditions } from "../../../src/base/conditions.ts";
 import { hasOtherHolder } from "../../../src/protocols/holder/calls.ts";
 import { serveHolder } from "../../../src/protocols/holder/server.ts";
-import { PROTOCOLS } from "../../../src/peer/network/protocols.ts";
 import { nodeId } from "../../support/local-store.ts";
 import { createSilentLogger } from "../../support/silent-logger.ts";
 import { credentialsOf, openTestNetwork, TRUST } from "../../support/test-authority.ts";
@@ -54,13 +53,6 @@ test("a restarted node whose connections come from another address is not its ow
   const { serve, isTaken, conditions } = await setup();
   expect(await isTaken(serve())).toBe(false);
   expect(conditions.all()).toEqual([]);
-});
-
-test("a node of an earlier release keeps its identity, and can reconnect", async () => {
-  const { network, isTaken } = await setup();
-  network.serve(PROTOCOLS.gossip.name, () => undefined);
-  expect(await isTaken("copy")).toBe(true);
-  expect(await isTaken(undefined)).toBe(false);
 });
 
 test("the identity is free if its address has another node or none", async () => {
