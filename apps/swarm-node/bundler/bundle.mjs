@@ -47,8 +47,6 @@ const { metafile, outputFiles } = await build({
   // is set.
   alias: { yaml: join(libraries, "yaml/browser/index.js") },
   plugins: [{ name: "packages", setup: resolvePackages }],
-  // A faster checksum, where it is installed; Node has one too.
-  external: ["@node-rs/crc32"],
   define: { "import.meta": "importMeta" },
   legalComments: "inline",
   metafile: true,

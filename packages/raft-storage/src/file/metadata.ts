@@ -1,8 +1,8 @@
 import { join } from "node:path";
+import { crc32 } from "node:zlib";
 import { corrupt } from "../errors.ts";
 import { readU32, writeU32 } from "../internal/integers.ts";
 import { METADATA_BYTES_MAX } from "../limits.ts";
-import { crc32 } from "./crc32.ts";
 import { METADATA_NAME } from "./names.ts";
 import { replaceFile } from "./replace-file.ts";
 import { listNames, readFully, type Vfs, withFile } from "./vfs/vfs.ts";

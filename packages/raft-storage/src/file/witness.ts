@@ -1,8 +1,8 @@
 import { readFully, systemCode, type Vfs, type VfsFile, writeFully } from "./vfs/vfs.ts";
 import { dirname } from "node:path";
+import { crc32 } from "node:zlib";
 import { RaftStoreError } from "../errors.ts";
 import { readU32, readU64, writeU32, writeU64 } from "../internal/integers.ts";
-import { crc32 } from "./crc32.ts";
 import { segmentName } from "./names.ts";
 
 /** The file: u64 sequence, u64 offset, u32 crc32 of both. Little-endian, and within one sector. */

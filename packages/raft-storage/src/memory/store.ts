@@ -1,6 +1,6 @@
+import CRC32 from "crc-32";
 import type { Entry, LogIndex, SnapshotMetadata } from "@waggle/raft-core";
 import { RaftStoreError } from "../errors.ts";
-import { crc32 } from "../internal/crc32.ts";
 import {
   checkBatch,
   checkCompaction,
@@ -265,7 +265,7 @@ class SnapshotBuffer implements StageSink {
     // `slice` of a Buffer would not copy.
     this.#parts.push(new Uint8Array(chunk));
     this.byteLength += chunk.byteLength;
-    this.crc32 = crc32(chunk, this.crc32);
+    this.crc32 = CRC32.buf(chunk, this.crc32) >>> 0;
   }
 
   finish(): Promise<void> {

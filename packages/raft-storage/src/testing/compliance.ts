@@ -1,8 +1,8 @@
+import { crc32 } from "node:zlib";
 import type { ComplianceCase, StoreUnderTest } from "./case.ts";
 import { type HardState, logIndex, nodeId, term } from "@waggle/raft-core";
 import type { RaftStore } from "../store.ts";
 import { assert } from "../internal/assert.ts";
-import { crc32 } from "../internal/crc32.ts";
 import {
   chunksOf,
   entriesOf,

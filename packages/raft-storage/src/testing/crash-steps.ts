@@ -1,6 +1,6 @@
+import { crc32 } from "node:zlib";
 import type { AppendBatch, RaftStore } from "../store.ts";
 import { type Entry, type HardState, logIndex, nodeId, term } from "@waggle/raft-core";
-import { crc32 } from "../internal/crc32.ts";
 import { chunksOf, entriesOf, entryAt, assertEntries, metadataAt, snapshotBytes } from "./case.ts";
 
 /** The expected content of a store, as a simple model. */

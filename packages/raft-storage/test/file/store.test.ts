@@ -1,8 +1,8 @@
 import { deepStrictEqual } from "node:assert";
 import { readdir, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { crc32 } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { crc32 } from "../../src/internal/crc32.ts";
 import { createNodeVfs, openFileStore, type RecoveryReport } from "../../src/file/index.ts";
 import {
   chunksOf,

@@ -2,6 +2,7 @@ import type { HeldKeys, KeyProvider, Vfs, VfsFile } from "../../src/file/index.t
 import type { VfsFault, VfsOperation } from "../../src/testing/index.ts";
 import { readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { crc32 } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { createKeyProvider, createNodeVfs, openFileStore } from "../../src/file/index.ts";
 import {
@@ -20,7 +21,6 @@ import {
   runCrashSeed,
 } from "../../src/testing/index.ts";
 import { randomOf } from "../../src/testing/seeded.ts";
-import { crc32 } from "../../src/internal/crc32.ts";
 import { runRaftLog } from "../../src/cli/run.ts";
 import { withDirectory } from "../directory.ts";
 import { methodsOf } from "../vfs.ts";

@@ -1,6 +1,6 @@
+import { crc32 } from "node:zlib";
 import { logIndex } from "@waggle/raft-core";
 import { expect, it } from "vitest";
-import { crc32 } from "../../src/internal/crc32.ts";
 import { SNAPSHOT_CHUNK_BYTES } from "../../src/limits.ts";
 import {
   chunksOf,

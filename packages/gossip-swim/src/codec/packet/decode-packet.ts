@@ -1,3 +1,4 @@
+import CRC32 from "crc-32";
 import { CodecError, type CodecErrorCode } from "../../errors.ts";
 import {
   packetBytesReceivedMax,
@@ -9,7 +10,6 @@ import { readCompressed } from "../compression.ts";
 import { decodeMessage } from "../message/decode-message.ts";
 import { messageTypes } from "../message-types.ts";
 import type { PacketMessage } from "../wire-messages.ts";
-import { crc32 } from "./crc32.ts";
 
 /** The content of a packet. */
 export interface DecodedPacket {
@@ -46,8 +46,8 @@ function checkedStart(bytes: Uint8Array): number {
   if (bytes.length <= checksumBytes) {
     throw new CodecError("truncated", "the packet ends after its checksum");
   }
-  const expected = new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
-  if (crc32(bytes, checksumBytes) !== expected) {
+  const expected = new DataView(bytes.buffer, bytes.byteOffset).getInt32(1);
+  if (CRC32.buf(bytes.subarray(checksumBytes)) !== expected) {
     throw new CodecError("malformed", "the checksum does not match");
   }
   return checksumBytes;

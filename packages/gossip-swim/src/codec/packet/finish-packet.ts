@@ -1,7 +1,7 @@
+import CRC32 from "crc-32";
 import { messageTypes } from "../message-types.ts";
 import { writeCompressed } from "../compression.ts";
 import { Packer } from "../msgpack/packer.ts";
-import { crc32 } from "./crc32.ts";
 
 /** How to send packets. */
 export interface PacketForm {
@@ -26,7 +26,7 @@ export function finishPacket(packet: Uint8Array, form: PacketForm): Uint8Array {
   if (!form.crc) return payload;
   packer.begin();
   packer.byte(messageTypes.checksum);
-  packer.u32(crc32(payload, 0));
+  packer.u32(CRC32.buf(payload) >>> 0);
   packer.raw(payload);
   return packer.take();
 }

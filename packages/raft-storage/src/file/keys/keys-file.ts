@@ -1,5 +1,5 @@
+import { crc32 } from "node:zlib";
 import type { WrappedKey } from "./provider.ts";
-import { crc32 } from "../crc32.ts";
 import { KEY_ID_BYTES_MAX, KEYS_MAX, WRAPPED_KEY_BYTES_MAX } from "../../limits.ts";
 import { readU16, readU32 } from "../../internal/integers.ts";
 

@@ -1,7 +1,6 @@
+import { crc32 } from "node:zlib";
 import { type FileCipher, AUTH_TAG_BYTES } from "../keys/cipher.ts";
 import type { FileKey } from "../keys/key-ring.ts";
-import { crc32 } from "../crc32.ts";
-import { crc32OfU32 } from "../../internal/crc32.ts";
 import { readU32, readU64, writeU32, writeU64 } from "../../internal/integers.ts";
 
 /**
@@ -189,13 +188,16 @@ export function padded(bytes: number): number {
   return Math.ceil(bytes / 8) * 8;
 }
 
+/** Reused for the numbers that a checksum covers, but that are not among its bytes. */
+const [offsetField, lengthField] = [new Uint8Array(8), new Uint8Array(4)];
+
 // Computes a record's checksum. `checked` is the record without its length, checksum and padding.
 function checksum(
   checked: Uint8Array,
   { salt, offset }: Pick<RecordLocation, "salt" | "offset">,
 ): number {
   // The upper half of the offset is 0, because a segment has at most 1 GiB.
-  const seed = crc32OfU32(0, crc32OfU32(offset, crc32(salt)));
-  const bodyBytes = checked.byteLength - (RECORD_HEADER_BYTES - CHECKED_FROM);
-  return crc32OfU32(bodyBytes, crc32(checked, seed));
+  writeU32(offsetField, 0, offset);
+  writeU32(lengthField, 0, checked.byteLength - (RECORD_HEADER_BYTES - CHECKED_FROM));
+  return crc32(lengthField, crc32(checked, crc32(offsetField, crc32(salt))));
 }

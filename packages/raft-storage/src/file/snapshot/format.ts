@@ -1,8 +1,8 @@
+import { crc32 } from "node:zlib";
 import type { SnapshotMetadata } from "@waggle/raft-core";
 import { type FileCipher, AUTH_TAG_BYTES } from "../keys/cipher.ts";
 import type { FileKey, KeyRing } from "../keys/key-ring.ts";
 import { wrongKey } from "../../errors.ts";
-import { crc32 } from "../crc32.ts";
 import { readU32, readU64, writeU32, writeU64 } from "../../internal/integers.ts";
 import { SNAPSHOT_PIECE_BYTES } from "../../limits.ts";
 import { metadataBytes, readMetadata, writeMetadata } from "../segment/items.ts";

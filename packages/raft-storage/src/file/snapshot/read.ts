@@ -5,7 +5,7 @@ import type { SnapshotMetadata } from "@waggle/raft-core";
 import type { SnapshotReader } from "../../store.ts";
 import { readFully, readInto, type Vfs, type VfsFile, withFile } from "../vfs/vfs.ts";
 import { join } from "node:path";
-import { crc32 } from "../crc32.ts";
+import { crc32 } from "node:zlib";
 import { corrupt, RaftStoreError } from "../../errors.ts";
 import { SNAPSHOT_CHUNK_BYTES } from "../../limits.ts";
 import { snapshotName } from "../names.ts";

@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
+import { crc32 } from "node:zlib";
 import type { SnapshotMetadata } from "@waggle/raft-core";
 import { RaftStoreError } from "../../errors.ts";
 import type { StageSink } from "../../internal/staging.ts";
 import { SNAPSHOT_PIECE_BYTES, SNAPSHOT_SYNC_BYTES } from "../../limits.ts";
-import { crc32 } from "../crc32.ts";
 import type { FileCipher } from "../keys/cipher.ts";
 import type { KeyRing } from "../keys/key-ring.ts";
 import { temporaryName } from "../names.ts";
