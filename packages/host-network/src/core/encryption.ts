@@ -10,8 +10,6 @@ import type { OfKind } from "./resource.ts";
  * table is missing.
  */
 
-const BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
 /** Prefix length of the addresses of WireGuard devices. */
 const PREFIX_LENGTH = 16;
 
@@ -25,7 +23,7 @@ export function isKey(text: string): boolean {
  * nobody has to assign these addresses, and a host cannot claim that of another.
  */
 export function tunnelAddress(publicKey: string): string {
-  return formatIpv6((0xfe80n << 112n) | firstBits(publicKey, 112));
+  return formatIpv6(BigInt(`0xfe80${Uint8Array.fromBase64(publicKey).subarray(0, 14).toHex()}`));
 }
 
 /** Prefix of the names of WireGuard devices. */
@@ -38,7 +36,7 @@ export function wireGuardPrefix({ devicePrefix }: Pick<HostConfig, "devicePrefix
  * names in all network namespaces of a machine.
  */
 export function wireGuardName(config: HostConfig, publicKey: string): string {
-  return `${wireGuardPrefix(config)}${firstBits(publicKey, 32).toString(16).padStart(8, "0")}`;
+  return wireGuardPrefix(config) + Uint8Array.fromBase64(publicKey).subarray(0, 4).toHex();
 }
 
 /** This host's WireGuard device, which all encrypted networks share. */
@@ -56,13 +54,4 @@ export function wireGuardDevice(config: HostConfig, publicKey: string): OfKind<"
 /** The address and port at which a host receives WireGuard packets. */
 export function endpointOf({ wireGuardPort }: HostConfig, host: string): string {
   return isIpv6(host) ? `[${host}]:${wireGuardPort}` : `${host}:${wireGuardPort}`;
-}
-
-function firstBits(key: string, count: number): bigint {
-  const characters = Math.ceil(count / 6);
-  let bits = 0n;
-  for (let at = 0; at < characters; at += 1) {
-    bits = (bits << 6n) | BigInt(BASE64.indexOf(key.charAt(at)));
-  }
-  return bits >> BigInt(characters * 6 - count);
 }

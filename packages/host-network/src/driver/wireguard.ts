@@ -104,8 +104,9 @@ export class WireGuard {
     const [link] = await listLinks(this.#system, "-j", "addr", "show", "dev", name);
     const { flags = [], mtu = 0, addr_info = [] } = link ?? {};
     const isSound = flags.includes("UP") && publicKey === this.#config.publicKey;
-    const own = addr_info.find(({ local }) => local === tunnelAddress(publicKey ?? ""));
-    const address = isSound && own !== undefined ? `${own.local ?? ""}/${own.prefixlen ?? 0}` : "";
+    // A device without a key shows "(none)", which is no base64.
+    const own = addr_info.find(({ local }) => isSound && local === tunnelAddress(publicKey ?? ""));
+    const address = own === undefined ? "" : `${own.local ?? ""}/${own.prefixlen ?? 0}`;
     return { kind: "wireguard", name, port: Number(port), mtu, address };
   }
 
