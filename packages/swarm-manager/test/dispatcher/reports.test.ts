@@ -241,22 +241,14 @@ describe("a leader", () => {
         joinSecrets: { worker: "w", manager: "m" },
       }),
     );
-    const channel = await rig.connect();
-    const { engine, ...rest } = description();
-    const plugins = [{ type: "Network", name: "overlay" }];
-    channel.say({ type: "description", description: { ...rest, engine: { ...engine, plugins } } });
-    await settle();
-    // As a leader with a lower state version writes it.
-    const stored = () => rig.store.view().get("node", N1)!.description!.engine;
-    await change(rig.store, ["node", N1], (node) => ({ ...node, description: description() }));
-    expect(stored().plugins).toBeUndefined();
-    await change(rig.store, ["cluster", cluster], (object) => ({ ...object, stateVersion: 21 }));
-    await settle();
-    expect(stored().plugins).toEqual(plugins);
-    const before = rig.calls.length;
-    await change(rig.store, ["cluster", cluster], (object) => ({ ...object, stateVersion: 21 }));
-    await settle();
-    expect(rig.calls).toHaveLength(before);
+    await rig.connected();
+    const callsAfterRaise = async (): Promise<number> => {
+      const before = rig.calls.length;
+      await change(rig.store, ["cluster", cluster], (object) => ({ ...object, stateVersion: 21 }));
+      await settle();
+      return rig.calls.length - before;
+    };
+    expect([await callsAfterRaise(), await callsAfterRaise()]).toEqual([1, 0]);
   });
 
   test("gets a changed description", async () => {

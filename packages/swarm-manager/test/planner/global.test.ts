@@ -1,6 +1,7 @@
 import { DEFAULT_UPDATE_CONFIG } from "@waggle/swarm-state";
 import type { Node, Placement, Service, ServiceSpec } from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";
+import { DOWN_MESSAGES } from "../../src/planner/causes.ts";
 import { createOrchestrator } from "../../src/planner/orchestrator/orchestrator.ts";
 import { createReaper } from "../../src/planner/reaper.ts";
 import { createScheduler } from "../../src/planner/scheduler/scheduler.ts";
@@ -75,7 +76,10 @@ describe("nodes that join", () => {
 describe("a node that changes", () => {
   it.each<[string, Node]>([
     ["drained", nodeLike("n1", { availability: "drain" })],
-    ["down", nodeLike("n1", {}, "down")],
+    [
+      "shut down",
+      makeNode("n1", { status: { state: "down", message: DOWN_MESSAGES.shutDown, address: "" } }),
+    ],
     ["without the label", nodeLike("n1", { labels: { zone: "b" } })],
   ])("loses its task when it is %s, and gets a new one when it is back", (_, changed) => {
     const home = nodeLike("n1", { labels: { zone: "a" } });
