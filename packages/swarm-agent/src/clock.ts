@@ -1,22 +1,16 @@
-/** A timer that runs once. */
-export interface AgentTimer {
-  /** Does nothing if the timer has run or was cancelled. */
-  cancel(): void;
-}
-
 /** A source of time. Tests can use a simulated one. */
 export interface AgentClock {
   /** Unix milliseconds. May jump when the system clock is set. */
   now(): number;
   /** Milliseconds since any moment. Never jumps, and measures all durations. Default: `now`. */
   monotonic?(): number;
-  /** Calls `run` once after `delayMs`. */
-  setTimer(delayMs: number, run: () => void): AgentTimer;
+  /** Calls `run` once after `delayMs`. Returns a function that cancels the timer. */
+  setTimer(delayMs: number, run: () => void): () => void;
   /**
    * Like `setTimer`, for a periodic check. It may run some seconds early or late, so that checks
    * share a wake-up. Default: `setTimer`.
    */
-  setCheckTimer?(delayMs: number, run: () => void): AgentTimer;
+  setCheckTimer?(delayMs: number, run: () => void): () => void;
 }
 
 /** The system clock. Its timers do not keep the process alive. */
@@ -27,7 +21,7 @@ export function createSystemClock(): AgentClock {
     setTimer: (delayMs, run) => {
       const timer = setTimeout(run, delayMs);
       timer.unref();
-      return { cancel: () => clearTimeout(timer) };
+      return () => clearTimeout(timer);
     },
   };
 }

@@ -48,7 +48,7 @@ export function agentClock(clock: Clock, ticks: Ticks): AgentClock {
   return {
     now: clock.now,
     monotonic: clock.awake,
-    setTimer: (delayMs, run) => ({ cancel: clock.setTimer(delayMs, run, { ref: false }) }),
-    setCheckTimer: (delayMs, run) => ({ cancel: ticks.setTimer(delayMs, run) }),
+    setTimer: (delayMs, run) => clock.setTimer(delayMs, run, { ref: false }),
+    setCheckTimer: (delayMs, run) => ticks.setTimer(delayMs, run),
   };
 }

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { onAbort } from "@waggle/swarm-state/internal";
 import { number, optional, record, text } from "@waggle/swarm-state/schema";
 import { logFailure } from "../base/log-failure.ts";
-import type { AgentClock, AgentTimer } from "../clock.ts";
+import type { AgentClock } from "../clock.ts";
 import { textOf } from "../errors.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
 import { ISOLATED_AFTER_MS } from "../limits.ts";
@@ -59,7 +59,7 @@ export class IsolationDetector {
   #heardAtMs: number | undefined;
   #startedAtMs = 0;
   #stopped: AbortSignal | undefined;
-  #timer: AgentTimer | undefined;
+  #cancelTimer: (() => void) | undefined;
   #aloneSinceMs: number | undefined;
   #saved = Promise.resolve();
 
@@ -88,7 +88,7 @@ export class IsolationDetector {
     this.#bootId = await bootId();
     await this.#load();
     this.#stopped = signal;
-    onAbort(signal, () => this.#timer?.cancel());
+    onAbort(signal, () => this.#cancelTimer?.());
     this.#checkAfter(FIRST_CONTACT_CHECK_MS, 0);
   }
 
@@ -112,9 +112,9 @@ export class IsolationDetector {
    * not mistaken for isolation.
    */
   #checkAfter(delayMs: number, silentMs: number): void {
-    this.#timer?.cancel();
+    this.#cancelTimer?.();
     if (this.#stopped?.aborted !== false) return;
-    this.#timer = this.#options.clock.setTimer(delayMs, () => {
+    this.#cancelTimer = this.#options.clock.setTimer(delayMs, () => {
       if (this.#options.isSilenceExpected()) this.recordContact();
       else if (silentMs + delayMs > ISOLATED_AFTER_MS) this.#becomeIsolated();
       else this.#checkAfter(CONTACT_CHECK_MS, silentMs + delayMs);

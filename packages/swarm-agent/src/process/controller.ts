@@ -367,7 +367,7 @@ class ProcessController implements Controller {
     const { clock } = this.#options;
     const { signal, pollMs, timeoutMs } = options;
     const over = new AbortController();
-    const timer =
+    const cancelTimer =
       timeoutMs === undefined
         ? undefined
         : clock.setTimer(timeoutMs, () => {
@@ -380,7 +380,7 @@ class ProcessController implements Controller {
         const changed = Promise.withResolvers<undefined>();
         const wake = (): void => changed.resolve(undefined);
         const unsubscribe = this.#watch?.subscribe(wake);
-        const poll = pollMs === undefined ? undefined : clock.setTimer(pollMs, wake);
+        const cancelPoll = pollMs === undefined ? undefined : clock.setTimer(pollMs, wake);
         const isLast = over.signal.aborted;
         try {
           const state = await this.#observe();
@@ -388,11 +388,11 @@ class ProcessController implements Controller {
           await orAborted(changed.promise, signal);
         } finally {
           unsubscribe?.();
-          poll?.cancel();
+          cancelPoll?.();
         }
       }
     } finally {
-      timer?.cancel();
+      cancelTimer?.();
     }
   }
 

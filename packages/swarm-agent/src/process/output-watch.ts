@@ -1,5 +1,5 @@
 import { type FSWatcher, watch } from "node:fs";
-import type { AgentClock, AgentTimer } from "../clock.ts";
+import type { AgentClock } from "../clock.ts";
 import { LIVENESS_POLL_MS } from "./limits.ts";
 
 /**
@@ -24,7 +24,7 @@ export interface OutputWatchOptions {
 export class OutputWatch {
   readonly #options: OutputWatchOptions;
   #watcher: FSWatcher | undefined;
-  #timer: AgentTimer | undefined;
+  #cancelTimer: (() => void) | undefined;
   #closed = false;
 
   constructor(options: OutputWatchOptions) {
@@ -36,13 +36,16 @@ export class OutputWatch {
   #scheduleCollect(): void {
     if (this.#closed) return;
     this.#stopListening();
-    this.#timer?.cancel();
-    this.#timer = this.#options.clock.setTimer(LOG_COLLECT_INTERVAL_MS, () => void this.#collect());
+    this.#cancelTimer?.();
+    this.#cancelTimer = this.#options.clock.setTimer(
+      LOG_COLLECT_INTERVAL_MS,
+      () => void this.#collect(),
+    );
   }
 
   close(): void {
     this.#closed = true;
-    this.#timer?.cancel();
+    this.#cancelTimer?.();
     this.#stopListening();
   }
 
@@ -55,7 +58,7 @@ export class OutputWatch {
     }
     this.#listen();
     const pollMs = this.#listening() ? OUTPUT_POLL_MS : LIVENESS_POLL_MS;
-    this.#timer = this.#options.clock.setTimer(pollMs, () => this.#scheduleCollect());
+    this.#cancelTimer = this.#options.clock.setTimer(pollMs, () => this.#scheduleCollect());
     // Check once more for output that was written before events were enabled again.
     if ((await this.#attempt()) && this.#listening()) this.#scheduleCollect();
   }

@@ -1,5 +1,5 @@
 import type { ManagerPeer } from "@waggle/swarm-state";
-import type { AgentClock, AgentTimer } from "../clock.ts";
+import type { AgentClock } from "../clock.ts";
 import { reconnectSpreadMs } from "./backoff.ts";
 import type { ManagerList } from "./manager-list.ts";
 
@@ -36,8 +36,8 @@ interface HeartbeatMonitorOptions {
  */
 export class HeartbeatMonitor {
   readonly #options: HeartbeatMonitorOptions;
-  #silenceTimer: AgentTimer | undefined;
-  #deathTimer: AgentTimer | undefined;
+  #cancelSilenceTimer: (() => void) | undefined;
+  #cancelDeathTimer: (() => void) | undefined;
   /** Selects the next manager to ask. */
   #nextIndex: number | undefined;
 
@@ -55,15 +55,15 @@ export class HeartbeatMonitor {
   }
 
   stop(): void {
-    this.#silenceTimer?.cancel();
-    this.#deathTimer?.cancel();
+    this.#cancelSilenceTimer?.();
+    this.#cancelDeathTimer?.();
     this.#nextIndex = undefined;
   }
 
   #watchSilence(managerId: string): void {
     const { clock, random, swarmSize } = this.#options;
     const silenceMs = MANAGER_SILENCE_MS + swarmSize() * MANAGER_SILENCE_MS_PER_NODE;
-    this.#silenceTimer = clock.setTimer(silenceMs * (1 + random() / 3), () => {
+    this.#cancelSilenceTimer = clock.setTimer(silenceMs * (1 + random() / 3), () => {
       this.#watchSilence(managerId);
       this.#tryNext((nodeId) => nodeId !== managerId);
     });
@@ -71,7 +71,7 @@ export class HeartbeatMonitor {
 
   #watchDeath(managerId: string, delayMs: number): void {
     const { clock, seemsDead } = this.#options;
-    this.#deathTimer = clock.setTimer(delayMs, () => {
+    this.#cancelDeathTimer = clock.setTimer(delayMs, () => {
       const isDead = seemsDead?.(managerId) === true;
       this.#watchDeath(managerId, isDead ? DEAD_MANAGER_SILENCE_MS : SILENCE_CHECK_MS);
       if (isDead) this.#tryNext((nodeId) => !seemsDead(nodeId));

@@ -7,7 +7,7 @@ import type {
   SessionAccepted,
 } from "@waggle/swarm-state";
 import { onAbort, orAborted, withDeadline } from "@waggle/swarm-state/internal";
-import type { AgentClock, AgentTimer } from "../clock.ts";
+import type { AgentClock } from "../clock.ts";
 import { AgentError, textOf } from "../errors.ts";
 
 /** Messages of an open session. */
@@ -81,9 +81,9 @@ export class Session {
   #opened = false;
   #outcome: SessionOutcome | undefined;
   #sending: Promise<void> = Promise.resolve();
-  #helloTimer: AgentTimer | undefined;
+  #cancelHelloTimer: (() => void) | undefined;
   /** Only if the manager wants heartbeats. */
-  #heartbeatTimer: AgentTimer | undefined;
+  #cancelHeartbeatTimer: (() => void) | undefined;
 
   constructor(options: SessionOptions, connection: SessionConnection) {
     this.#options = options;
@@ -93,7 +93,9 @@ export class Session {
   async run(): Promise<SessionOutcome> {
     const { clock, signal, nodeId, description, networkDigest, helloTimeoutMs } = this.#options;
     const release = onAbort(signal, () => this.abandon("the agent ended the session"));
-    this.#helloTimer = clock.setTimer(helloTimeoutMs, () => this.abandon("no reply to hello"));
+    this.#cancelHelloTimer = clock.setTimer(helloTimeoutMs, () =>
+      this.abandon("no reply to hello"),
+    );
     this.send({
       type: "hello",
       nodeId,
@@ -111,8 +113,8 @@ export class Session {
     } catch (error) {
       return this.#outcome ?? this.#lost(textOf(error));
     } finally {
-      this.#helloTimer.cancel();
-      this.#heartbeatTimer?.cancel();
+      this.#cancelHelloTimer();
+      this.#cancelHeartbeatTimer?.();
       release();
       this.#connection.destroy();
     }
@@ -143,7 +145,7 @@ export class Session {
       case "accepted":
         if (this.#opened) throw protocolError("accepted twice");
         this.#opened = true;
-        this.#helloTimer?.cancel();
+        this.#cancelHelloTimer?.();
         if (message.wantsHeartbeats === true) this.#scheduleHeartbeat();
         this.#options.onOpened(this, message);
         return;
@@ -161,15 +163,15 @@ export class Session {
   }
 
   #sendHeartbeat(): void {
-    if (this.#heartbeatTimer === undefined || this.#outcome !== undefined) return;
+    if (this.#cancelHeartbeatTimer === undefined || this.#outcome !== undefined) return;
     this.send({ type: "status", sequence: 0, statuses: [], heartbeat: true });
     this.#scheduleHeartbeat();
   }
 
   #scheduleHeartbeat(): void {
     const { clock, heartbeatGapMs } = this.#options;
-    this.#heartbeatTimer?.cancel();
-    this.#heartbeatTimer = clock.setTimer(heartbeatGapMs(), () => this.#sendHeartbeat());
+    this.#cancelHeartbeatTimer?.();
+    this.#cancelHeartbeatTimer = clock.setTimer(heartbeatGapMs(), () => this.#sendHeartbeat());
   }
 
   #lost(reason: string): SessionOutcome {

@@ -1,6 +1,6 @@
 import { hasEnded, type StatusReport, taskStateRank, type TaskStatus } from "@waggle/swarm-state";
 import { assert } from "@waggle/swarm-state/internal";
-import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
+import { type AgentClock, monotonicMs } from "../clock.ts";
 import { REPORTS_IN_FLIGHT_MAX, STATUSES_PER_REPORT_MAX } from "../limits.ts";
 
 /**
@@ -43,9 +43,9 @@ export class StatusReporter {
   #sequence = 0;
   #isPaused = false;
   #sink: ReportSink | undefined;
-  #timer: AgentTimer | undefined;
+  #cancelTimer: (() => void) | undefined;
   #dueMs = 0;
-  #deadline: AgentTimer | undefined;
+  #cancelDeadline: (() => void) | undefined;
 
   constructor(clock: AgentClock) {
     this.#clock = clock;
@@ -77,8 +77,8 @@ export class StatusReporter {
     this.#sink = undefined;
     this.#inFlight = [];
     this.#sequence = 0;
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
     this.#watchDeadline();
   }
 
@@ -94,7 +94,7 @@ export class StatusReporter {
     }
     this.#watchDeadline();
     // Statuses that waited for an acknowledgement are sent immediately.
-    if (this.#timer === undefined) this.flush();
+    if (this.#cancelTimer === undefined) this.flush();
   }
 
   /**
@@ -115,8 +115,8 @@ export class StatusReporter {
 
   /** Sends waiting statuses immediately. */
   flush(): void {
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
     while (this.#unsent.size > 0 && this.#inFlight.length < REPORTS_IN_FLIGHT_MAX) {
       if (this.#sink === undefined || this.#isPaused) return;
       this.#sendOne(this.#sink);
@@ -148,18 +148,18 @@ export class StatusReporter {
   #schedule(delayMs: number): void {
     if (this.#sink === undefined || this.#inFlight.length >= REPORTS_IN_FLIGHT_MAX) return;
     const dueMs = monotonicMs(this.#clock) + delayMs;
-    if (this.#timer !== undefined && this.#dueMs <= dueMs) return;
-    this.#timer?.cancel();
+    if (this.#cancelTimer !== undefined && this.#dueMs <= dueMs) return;
+    this.#cancelTimer?.();
     this.#dueMs = dueMs;
-    this.#timer = this.#clock.setTimer(delayMs, () => this.flush());
+    this.#cancelTimer = this.#clock.setTimer(delayMs, () => this.flush());
   }
 
   // Restarts the acknowledgement timeout, or cancels it if no report is in flight.
   #watchDeadline(): void {
-    this.#deadline?.cancel();
-    this.#deadline = undefined;
+    this.#cancelDeadline?.();
+    this.#cancelDeadline = undefined;
     if (this.#inFlight.length === 0) return;
-    this.#deadline = this.#clock.setTimer(STATUS_ACKNOWLEDGE_TIMEOUT_MS, () => {
+    this.#cancelDeadline = this.#clock.setTimer(STATUS_ACKNOWLEDGE_TIMEOUT_MS, () => {
       this.#sink?.stalled();
     });
   }

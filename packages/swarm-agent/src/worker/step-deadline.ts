@@ -1,6 +1,6 @@
 import type { NodeCondition, Task } from "@waggle/swarm-state";
 import { conditionConcerns } from "@waggle/swarm-state/internal";
-import { type AgentClock, type AgentTimer, monotonicMs } from "../clock.ts";
+import { type AgentClock, monotonicMs } from "../clock.ts";
 import { ExecutorError, textOf } from "../errors.ts";
 import {
   GRACE_PERIOD_MS_MAX,
@@ -32,7 +32,7 @@ export class StepDeadline {
   /** Counted in checks, so that time in which this process was frozen does not count. */
   #silentMs = 0;
   #failingSinceMs: number | undefined;
-  #timer: AgentTimer | undefined;
+  #cancelTimer: (() => void) | undefined;
 
   constructor(options: StepDeadlineOptions) {
     this.step = options.step;
@@ -50,10 +50,10 @@ export class StepDeadline {
       const condition = this.#condition();
       const limitMs = condition === undefined ? STEP_SILENCE_MS_MAX : STEP_WITH_CONDITION_MS_MAX;
       if (this.#silentMs < limitMs + waitsOf(task, this.step)) {
-        this.#timer = clock.setTimer(STEP_CHECK_INTERVAL_MS, check);
+        this.#cancelTimer = clock.setTimer(STEP_CHECK_INTERVAL_MS, check);
       } else onExpired(this.#giveUp(this.#silentMs, condition?.message ?? "it made no progress"));
     };
-    this.#timer = clock.setTimer(STEP_CHECK_INTERVAL_MS, check);
+    this.#cancelTimer = clock.setTimer(STEP_CHECK_INTERVAL_MS, check);
   }
 
   progress(): void {
@@ -62,7 +62,7 @@ export class StepDeadline {
 
   /** Call it when the attempt has ended. */
   end(): void {
-    this.#timer?.cancel();
+    this.#cancelTimer?.();
   }
 
   /**

@@ -15,10 +15,8 @@ export function createManualClock(startMs = 1_000_000): ManualClock {
     setTimer: (delayMs, run) => {
       const timer = { atMs: nowMs + delayMs, run };
       timers.push(timer);
-      return {
-        cancel: () => {
-          timers = timers.filter((other) => other !== timer);
-        },
+      return () => {
+        timers = timers.filter((other) => other !== timer);
       };
     },
     advance: async (ms) => {

@@ -1,15 +1,6 @@
-/**
- * The timers of a clock. `setTimer` returns a function that cancels the timer, or an object with
- * that function.
- */
+/** The timers of a clock. `setTimer` returns a function that cancels the timer. */
 export interface Timers {
-  setTimer(delayMs: number, call: () => void): (() => void) | { cancel(): void };
-}
-
-/** Calls `call` after the delay. Returns a function that cancels the timer. */
-export function startTimer(timers: Timers, delayMs: number, call: () => void): () => void {
-  const timer = timers.setTimer(delayMs, call);
-  return typeof timer === "function" ? timer : () => timer.cancel();
+  setTimer(delayMs: number, call: () => void): () => void;
 }
 
 /** Resolves after the delay, or as soon as `signal` is aborted. Never rejects. */
@@ -21,7 +12,7 @@ export function sleep(timers: Timers, delayMs: number, signal?: AbortSignal): Pr
       signal?.removeEventListener("abort", end);
       resolve();
     };
-    const cancel = startTimer(timers, delayMs, end);
+    const cancel = timers.setTimer(delayMs, end);
     signal?.addEventListener("abort", end);
   });
 }
@@ -72,7 +63,7 @@ export async function withDeadline<T>(
   parent?: AbortSignal,
 ): Promise<T> {
   const controller = new AbortController();
-  const cancel = startTimer(timers, delayMs, () => controller.abort());
+  const cancel = timers.setTimer(delayMs, () => controller.abort());
   const unlink = forwardAbort(parent, controller);
   try {
     return await work(controller.signal);

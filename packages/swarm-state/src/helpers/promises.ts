@@ -1,4 +1,4 @@
-import { onAbort, startTimer, type Timers } from "./abort.ts";
+import { onAbort, type Timers } from "./abort.ts";
 
 /** Settles like `work`, but rejects as soon as `signal` is aborted. The work then continues. */
 export async function orAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
@@ -19,7 +19,7 @@ export function orTimeout<T>(
   work: Promise<T>,
 ): Promise<T | "timeout"> {
   return new Promise((resolve, reject) => {
-    const cancel = startTimer(timers, timeoutMs, () => resolve("timeout"));
+    const cancel = timers.setTimer(timeoutMs, () => resolve("timeout"));
     work.then(resolve, reject);
     work.then(cancel, cancel);
   });

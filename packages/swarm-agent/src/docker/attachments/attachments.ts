@@ -56,7 +56,7 @@ export class Attachments implements ContainerAttachments {
   /** The queued reconciliation, which has not begun yet. */
   #next: Promise<void> | undefined;
   readonly #backoff = new Backoff(ATTACHMENTS_RETRY_MS_MIN, ATTACHMENTS_RETRY_MS_MAX);
-  #retry: { cancel(): void } | undefined;
+  #cancelRetry: (() => void) | undefined;
   #watching: Promise<void> | undefined;
 
   constructor(deps: Dependencies, options: AttachmentOptions) {
@@ -137,13 +137,13 @@ export class Attachments implements ContainerAttachments {
 
   async close(): Promise<void> {
     this.#closed.abort();
-    this.#retry?.cancel();
+    this.#cancelRetry?.();
     await Promise.all([this.#last, this.#watching]);
   }
 
   async #reconcileOrRetry(): Promise<void> {
     const { signal } = this.#closed;
-    this.#retry?.cancel();
+    this.#cancelRetry?.();
     try {
       signal.throwIfAborted();
       const hasAttachments = await this.#reconcile();
@@ -162,7 +162,7 @@ export class Attachments implements ContainerAttachments {
 
   #scheduleReconcile(delayMs: number): void {
     if (this.#closed.signal.aborted) return;
-    this.#retry = this.#deps.clock.setTimer(delayMs, () => void this.synchronise());
+    this.#cancelRetry = this.#deps.clock.setTimer(delayMs, () => void this.synchronise());
   }
 
   /**

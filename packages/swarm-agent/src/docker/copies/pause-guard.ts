@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { onAbort } from "@waggle/swarm-state/internal";
-import { type AgentClock, type AgentTimer, monotonicMs } from "../../clock.ts";
+import { type AgentClock, monotonicMs } from "../../clock.ts";
 import { tryKill } from "../../system/processes.ts";
 import { freezerState, freezerValuesOf } from "../pauses/freezer.ts";
 import type { Freezer, PauseLock } from "../pauses/pauses.ts";
@@ -62,7 +62,7 @@ export class PauseGuard implements Pause {
   readonly #shell: ChildProcess;
   readonly #startMs: number;
   readonly #timeUp = new AbortController();
-  readonly #timer: AgentTimer;
+  readonly #cancelTimer: () => void;
   /** Resolves to the length of the pause, when the containers run again. */
   readonly #thawed: Promise<number>;
   #hasExited = false;
@@ -74,7 +74,7 @@ export class PauseGuard implements Pause {
     this.#limitMs = maxMs - Math.min(THAW_MARGIN_MS, maxMs / 4);
     this.#shell = startShell(own, this.#limitMs);
     this.#startMs = monotonicMs(clock);
-    this.#timer = clock.setTimer(this.#limitMs, () => this.#timeUp.abort());
+    this.#cancelTimer = clock.setTimer(this.#limitMs, () => this.#timeUp.abort());
     this.#thawed = this.#untilThawed();
     onAbort(lock.signal, () => void this.#thaw());
     onAbort(this.signal, () => void this.#thaw());
@@ -99,7 +99,7 @@ export class PauseGuard implements Pause {
   }
 
   async #end(): Promise<PauseResult> {
-    this.#timer.cancel();
+    this.#cancelTimer();
     // Nothing freezes them a second time, so those that are frozen now have been so all the time.
     const hasHeld = (await this.#areAll(["frozen", "freezing"])) && !this.#hasExited;
     return { hasHeld, pauseMs: await this.#thaw() };
@@ -112,8 +112,8 @@ export class PauseGuard implements Pause {
   #thaw(): Promise<number> {
     if (this.#hasExited) return this.#thawed;
     this.#shell.stdin?.destroy();
-    const killTimer = this.#options.clock.setTimer(THAW_MARGIN_MS, () => this.#killShell());
-    return this.#thawed.finally(() => killTimer.cancel());
+    const cancelKillTimer = this.#options.clock.setTimer(THAW_MARGIN_MS, () => this.#killShell());
+    return this.#thawed.finally(() => cancelKillTimer());
   }
 
   async #untilThawed(): Promise<number> {

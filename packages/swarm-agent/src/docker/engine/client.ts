@@ -179,7 +179,7 @@ export class EngineClient {
   ): Promise<T> {
     if (this.#failure !== undefined) throw this.#failure;
     const expired = new AbortController();
-    const timer = this.#clock.setTimer(timeoutMs, () => {
+    const cancelTimer = this.#clock.setTimer(timeoutMs, () => {
       const message = `the Docker Engine did not answer within ${timeoutMs / 1000} s`;
       expired.abort(new EngineError(0, message));
     });
@@ -194,7 +194,7 @@ export class EngineClient {
     } finally {
       this.#calls.delete(expired);
       release();
-      timer.cancel();
+      cancelTimer();
     }
   }
 }

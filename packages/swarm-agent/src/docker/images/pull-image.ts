@@ -1,6 +1,6 @@
 import { forwardAbort } from "@waggle/swarm-state/internal";
 import { at, numberAt, textAt } from "../../base/json.ts";
-import { type AgentClock, type AgentTimer, monotonicMs } from "../../clock.ts";
+import { type AgentClock, monotonicMs } from "../../clock.ts";
 import { ExecutorError } from "../../errors.ts";
 import type { EngineContext } from "../engine/client.ts";
 import { jsonLines } from "../engine/connection.ts";
@@ -53,8 +53,8 @@ export interface PullOptions extends EngineContext {
 export async function pullImage(options: PullOptions): Promise<void> {
   const { engine, clock, name, registryAuth } = options;
   const silent = new AbortController();
-  const watchSilence = (): AgentTimer => clock.setTimer(PULL_SILENCE_MS, () => silent.abort());
-  let timer = watchSilence();
+  const watchSilence = (): (() => void) => clock.setTimer(PULL_SILENCE_MS, () => silent.abort());
+  let cancelTimer = watchSilence();
   const release = forwardAbort(options.signal, silent);
   try {
     const lines = await engine.stream("POST", "/images/create", {
@@ -64,8 +64,8 @@ export async function pullImage(options: PullOptions): Promise<void> {
     });
     const report = createReporter(clock, options.report);
     for await (const line of jsonLines(lines)) {
-      timer.cancel();
-      timer = watchSilence();
+      cancelTimer();
+      cancelTimer = watchSilence();
       // The status is 200 even if the pull fails later. The stream then contains the error.
       if (at(line, "errorDetail") !== undefined || textAt(line, "error") !== "") {
         const error = textAt(line, "errorDetail", "message") || textAt(line, "error");
@@ -79,6 +79,6 @@ export async function pullImage(options: PullOptions): Promise<void> {
     throw new ExecutorError("temporary", `the registry sent nothing for ${minutes} minutes`);
   } finally {
     release();
-    timer.cancel();
+    cancelTimer();
   }
 }

@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
-import type { AgentClock, AgentTimer } from "../../clock.ts";
+import type { AgentClock } from "../../clock.ts";
 import { EXIT_POLL_MS, EXIT_POLL_PROCESSES } from "../limits.ts";
 
 /** Notices the end of processes that are not children of this one, where no event tells of it. */
 export class ExitPoll {
   readonly #clock: AgentClock;
   readonly #watched = new Set<{ readonly pid: number; readonly onExit: () => void }>();
-  #timer: AgentTimer | undefined;
+  #timer: (() => void) | undefined;
 
   constructor(clock: AgentClock) {
     this.#clock = clock;

@@ -39,11 +39,11 @@ export function readChildOutput(
       }
       if (!isIdle) continue;
       const hasExited = child.exitCode !== null || child.signalCode !== null;
-      const timer = hasExited
+      const cancelTimer = hasExited
         ? clock.setTimer(EXEC_OUTPUT_WAIT_MS / 2, () => change.resolve("silence"))
         : undefined;
       silences = (await change.promise) === "silence" ? silences + 1 : 0;
-      timer?.cancel();
+      cancelTimer?.();
       // Wait twice: after an event-loop stall, the timer fires before pending output is read.
       if (silences === 2) for (const { readable } of streams) readable.destroy();
     }

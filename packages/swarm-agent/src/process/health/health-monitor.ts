@@ -67,7 +67,7 @@ export class HealthMonitor {
     const { check, clock } = this.#options;
     const { signal } = this.#closed;
     let hasStartEnded = check.startPeriodMs === 0;
-    const startPeriod = clock.setTimer(check.startPeriodMs, () => {
+    const cancelStartPeriod = clock.setTimer(check.startPeriodMs, () => {
       hasStartEnded = true;
     });
     const isInStartPeriod = (): boolean => this.status === "starting" && !hasStartEnded;
@@ -83,7 +83,7 @@ export class HealthMonitor {
       const result = await this.#probe();
       if (!isClosed()) this.#count(result, isForgiven);
     }
-    startPeriod.cancel();
+    cancelStartPeriod();
   }
 
   /** Stops a running check. */

@@ -1,6 +1,6 @@
 import type { ChangeEvent, SwarmStore } from "../store/store.ts";
 import { TimeSlicer } from "../../helpers/time-slicer.ts";
-import { startTimer, type Timers } from "../../helpers/abort.ts";
+import { type Timers } from "../../helpers/abort.ts";
 import { backoffMs, type BackoffRange } from "../../helpers/backoff.ts";
 import type { QueuePosition, Reconciler } from "./reconciler.ts";
 
@@ -67,7 +67,7 @@ export class WorkQueue {
     const { store, clock } = options;
     this.#reconciler = reconciler;
     this.#options = options;
-    const nextTurn = (call: () => void): (() => void) => startTimer(clock, 0, call);
+    const nextTurn = (call: () => void): (() => void) => clock.setTimer(0, call);
     this.#slicer = new TimeSlicer({ now: () => clock.now(), nextTurn }, SLICE_MS);
     this.#subscriptions = [store.subscribe((event) => this.#changed(event))];
     if (reconciler.watch) this.#subscriptions.push(reconciler.watch((key) => this.add(key)));
@@ -126,7 +126,7 @@ export class WorkQueue {
   #planResync(): void {
     const { resyncMs } = this.#reconciler;
     if (resyncMs === undefined || this.#isStopped) return;
-    this.#cancelResync ??= startTimer(this.#options.clock, resyncMs, () => this.#resync());
+    this.#cancelResync ??= this.#options.clock.setTimer(resyncMs, () => this.#resync());
   }
 
   /** Schedules a key. If it is scheduled several times, the earliest time wins. */
@@ -140,7 +140,7 @@ export class WorkQueue {
     if (delayMs === 0 || this.#waiting.has(key)) this.#makeDue(key);
     else if (planned === undefined || nowMs + delayMs < planned.atMs) {
       planned?.cancel();
-      const cancel = startTimer(clock, delayMs, () => this.#makeDue(key));
+      const cancel = clock.setTimer(delayMs, () => this.#makeDue(key));
       this.#planned.set(key, { atMs: nowMs + delayMs, cancel });
     }
   }
