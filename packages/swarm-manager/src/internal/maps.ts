@@ -1,5 +1,5 @@
 export function addTo<K, V>(sets: Map<K, Set<V>>, key: K, value: V): void {
-  getOrInsert(sets, key, () => new Set()).add(value);
+  sets.getOrInsertComputed(key, () => new Set()).add(value);
 }
 
 /** Removes a value from the key's set, and deletes the key if the set becomes empty. */
@@ -13,17 +13,4 @@ export function addCount<K>(counts: Map<K, number>, key: K, change: number): voi
   const count = (counts.get(key) ?? 0) + change;
   if (count === 0) counts.delete(key);
   else counts.set(key, count);
-}
-
-/** Returns the value of the key. If there is none, `create` provides it, and the map keeps it. */
-export function getOrInsert<K, V>(
-  map: { get(key: K): V | undefined; set(key: K, value: V): unknown },
-  key: K,
-  create: (key: K) => NoInfer<V>,
-): V {
-  const known = map.get(key);
-  if (known !== undefined) return known;
-  const value = create(key);
-  map.set(key, value);
-  return value;
 }

@@ -10,7 +10,6 @@ import type {
   SessionsAnnounced,
 } from "../dispatcher/leader-port.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
-import { getOrInsert } from "../internal/maps.ts";
 import { silentLogger, type Logger } from "../logger.ts";
 import { wasShutDown } from "../planner/causes.ts";
 import { servesBehindBrokenLink } from "../rules/failover.ts";
@@ -296,7 +295,7 @@ class Monitor implements NodeMonitor {
 
   #recordOf(nodeId: string): NodeRecord {
     const create = () => new NodeRecord(this.#gossip.stateOf(nodeId), this.#leadingSinceMs);
-    return getOrInsert(this.#records, nodeId, create);
+    return this.#records.getOrInsertComputed(nodeId, create);
   }
 
   #factsOf(node: Node): NodeFacts {

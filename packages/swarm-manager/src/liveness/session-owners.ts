@@ -1,6 +1,5 @@
 import type { Node } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
-import { getOrInsert } from "../internal/maps.ts";
 import type { GossipPort } from "../ports/gossip.ts";
 import { MANAGER_MISSES_MAX, MANAGER_SILENCE_MS, REPORT_DELAY_MS_MAX } from "./limits.ts";
 import type { NodeRecord } from "./node-record.ts";
@@ -76,7 +75,7 @@ export class SessionOwners {
   /** Call it when a manager reports a session. */
   add(managerId: string): SessionOwner {
     const reportedAtMs = this.#options.clock.now();
-    const owner = getOrInsert(this.#owners, managerId, () => ({
+    const owner = this.#owners.getOrInsertComputed(managerId, () => ({
       reportedAtMs,
       isPunctual: false,
       isExcused: false,

@@ -1,7 +1,6 @@
 import type { Annotations, Node, Service, Task, TaskSpec } from "@waggle/swarm-state";
 import { routeChecksOf } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../internal/deep-equal.ts";
-import { getOrInsert } from "../internal/maps.ts";
 import { meetsConstraints } from "./placement.ts";
 import { hostPortsOf } from "./task-predicates.ts";
 import { hasOverlay, namesNetwork, networksOf } from "./task-networks.ts";
@@ -74,8 +73,8 @@ export function hasSameSpec(spec: TaskSpec, wanted: TaskSpec): boolean {
 
 function differenceOf(spec: TaskSpec, wanted: TaskSpec): Difference {
   if (spec === wanted) return "none";
-  const known = getOrInsert(compared, wanted, () => new WeakMap());
-  return getOrInsert(known, spec, () => compare(comparable(spec), comparable(wanted)));
+  const known = compared.getOrInsertComputed(wanted, () => new WeakMap());
+  return known.getOrInsertComputed(spec, () => compare(comparable(spec), comparable(wanted)));
 }
 
 function compare(spec: TaskSpec, wanted: TaskSpec): Difference {

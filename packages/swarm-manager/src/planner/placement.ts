@@ -1,6 +1,5 @@
 import type { Node, TaskSpec } from "@waggle/swarm-state";
 import { platformFor } from "@waggle/swarm-state/internal";
-import { getOrInsert } from "../internal/maps.ts";
 import { commonArchitecture, createConstraintMatcher } from "./constraints.ts";
 
 /** Cache of parsed constraints. Specs are frozen, so the result cannot change. */
@@ -10,7 +9,7 @@ const matchers = new WeakMap<readonly string[], (node: Node) => boolean>();
 export function meetsConstraints(node: Node, spec: TaskSpec): boolean {
   const { constraints } = spec.placement;
   if (constraints.length === 0) return true;
-  const matches = getOrInsert(matchers, constraints, createConstraintMatcher);
+  const matches = matchers.getOrInsertComputed(constraints, createConstraintMatcher);
   return matches(nodeFor(node, spec));
 }
 

@@ -1,5 +1,4 @@
 import type { Node, Service, Task, View } from "@waggle/swarm-state";
-import { getOrInsert } from "../internal/maps.ts";
 import { AddressAllocator } from "./address-allocator.ts";
 import { claimUnits } from "./generic-resources.ts";
 import { FAULTY_NODE_FAILURES_MIN } from "./limits.ts";
@@ -61,7 +60,7 @@ export function* planMoves(options: RebalanceOptions, service: Service): Generat
     const gain = to && spread.bestGain(nodes, to, isDonor);
     if (to === undefined || gain === undefined) return;
     const { from, reason } = gain;
-    const task = getOrInsert(movable, from.node.id, readMovable).pop();
+    const task = movable.getOrInsertComputed(from.node.id, readMovable).pop();
     if (task === undefined) continue;
     spread.move(from, to);
     countTask(from, task, -1);

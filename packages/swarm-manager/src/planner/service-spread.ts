@@ -1,5 +1,5 @@
 import { hostnameOf, type Node, type Service } from "@waggle/swarm-state";
-import { getOrInsert, addCount } from "../internal/maps.ts";
+import { addCount } from "../internal/maps.ts";
 import { attributeOf } from "./constraints.ts";
 import type { UsedNode } from "./node-usage.ts";
 
@@ -132,7 +132,9 @@ class LabelCounts implements Criterion {
   }
 
   readonly groupOf = (node: Node): string =>
-    getOrInsert(this.#groups, node, () => JSON.stringify(this.#readers.map((read) => read(node))));
+    this.#groups.getOrInsertComputed(node, () =>
+      JSON.stringify(this.#readers.map((read) => read(node))),
+    );
 
   readonly countOf = ({ node }: UsedNode): number => this.#counts.get(this.groupOf(node)) ?? 0;
 

@@ -2,7 +2,6 @@ import { isStoreError, taskName } from "@waggle/swarm-state";
 import type { StateFork, SwarmStore, Task, View } from "@waggle/swarm-state";
 import { oneAtATime, shownDesiredState } from "@waggle/swarm-state/internal";
 import { type Clock, yieldToEventLoop } from "../../clock.ts";
-import { getOrInsert } from "../../internal/maps.ts";
 import { isInCurrentRun } from "../../planner/replicas.ts";
 import { isTaskDirty } from "../../planner/dirty-tasks.ts";
 import { isInNetwork } from "../../planner/task-networks.ts";
@@ -43,7 +42,7 @@ const listQueues = new WeakMap<SwarmStore, ReturnType<typeof oneAtATime>>();
  * others to `explain` and plans.
  */
 function enqueueListRead(store: SwarmStore, read: () => Promise<Task[]>): Promise<Task[]> {
-  const enqueue = getOrInsert(listQueues, store, oneAtATime);
+  const enqueue = listQueues.getOrInsertComputed(store, oneAtATime);
   return enqueue(read);
 }
 

@@ -24,7 +24,6 @@ import {
 } from "@waggle/swarm-state/internal";
 import { isDnsName } from "../../addressing/dns-name.ts";
 import { hostOf } from "../../addressing/host-port.ts";
-import { getOrInsert } from "../../internal/maps.ts";
 import { composeNameOf, namesOfOnlyReplica } from "./compose-names.ts";
 import { relayNetworksOfNode } from "./relay-networks.ts";
 import { siblingFieldsOf } from "./siblings.ts";
@@ -270,5 +269,5 @@ export function dnsOf(task: Task, node: Node): Pick<NetworkMember, "aliases" | "
 function hostnameOfTask(task: Task, { description }: Node): string {
   if (task.spec.container.hostname === "" || description === undefined) return "";
   const node = { hostname: description.hostname, ...description.platform };
-  return getOrInsert(hostnames, task, () => taskHostname(task, node));
+  return hostnames.getOrInsertComputed(task, () => taskHostname(task, node));
 }

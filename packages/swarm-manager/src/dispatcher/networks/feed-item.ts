@@ -1,5 +1,4 @@
 import type { NetworkItem } from "@waggle/swarm-state/internal";
-import { getOrInsert } from "../../internal/maps.ts";
 import { networksOf, reduceTo } from "./describe.ts";
 
 /**
@@ -31,6 +30,6 @@ export class FeedItem {
     // Not cached, since there can be as many combinations as nodes.
     if (common > 1) return reduceTo(this.item, networkIds);
     this.#inOneNetwork ??= new Map();
-    return getOrInsert(this.#inOneNetwork, last, () => reduceTo(this.item, networkIds));
+    return this.#inOneNetwork.getOrInsertComputed(last, () => reduceTo(this.item, networkIds));
   }
 }

@@ -7,7 +7,6 @@ import {
   type NetworkItem,
 } from "@waggle/swarm-state/internal";
 import { chunksOf } from "../../internal/chunks.ts";
-import { getOrInsert } from "../../internal/maps.ts";
 import { DEPENDENCIES_PER_MESSAGE_MAX } from "../limits.ts";
 
 /** Items are frozen, and outlive the contents that they are part of. */
@@ -47,7 +46,7 @@ export class NetworkContents {
     if (this.#digest !== undefined) return this.#digest;
     this.#digest = new NetworkDigest();
     for (const item of this.#items) {
-      this.#digest.add(getOrInsert(hashes, item, () => hashItem(item)));
+      this.#digest.add(hashes.getOrInsertComputed(item, () => hashItem(item)));
     }
     return this.#digest;
   }

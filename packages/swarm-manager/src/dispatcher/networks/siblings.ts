@@ -11,7 +11,6 @@ import type {
 import type { Stack, StackService, View } from "@waggle/swarm-state";
 import { followsCompose, groupBy } from "@waggle/swarm-state/internal";
 import { hash } from "../../addressing/choose-address.ts";
-import { getOrInsert } from "../../internal/maps.ts";
 import { latestContentOf } from "../../planner/clusters/lookup.ts";
 import {
   joinGroups,
@@ -34,7 +33,7 @@ export function siblingFieldsOf(
 ): Pick<NetworkService, "siblingGroup" | "callsFromVirtualIp"> {
   const content = followsCompose(spec) ? latestContentOf(view, spec) : undefined;
   const siblingGroup =
-    content && getOrInsert(groupsByRevision, content, numberGroups).get(spec.name);
+    content && groupsByRevision.getOrInsertComputed(content, numberGroups).get(spec.name);
   // The virtual IP of several replicas does not lead back to the caller.
   return siblingGroup === undefined
     ? {}

@@ -11,7 +11,6 @@ import type {
 } from "@waggle/swarm-state";
 import { pathOfPin, withDeadline } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
-import { getOrInsert } from "../../internal/maps.ts";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
 import { createGroupNamer } from "../../planner/volumes/consumers.ts";
 import { consumersOf } from "../../planner/volumes/pins.ts";
@@ -82,7 +81,8 @@ class SpaceWatch implements LeaderReconciler {
 
     this.#sizes.expire();
     const spaces = new Map<string, ReturnType<SpaceOf>>();
-    const spaceOf: SpaceOf = (node) => getOrInsert(spaces, node.id, () => this.#ask(node, signal));
+    const spaceOf: SpaceOf = (node) =>
+      spaces.getOrInsertComputed(node.id, () => this.#ask(node, signal));
     const nodes = [...store.view().list("node")];
     const shortages: SpaceShortage[] = [];
     for (const group of groupsToCopy(store.view(), offsite, clock.now())) {
@@ -161,7 +161,7 @@ function groupsToCopy(view: View, { settings }: Offsite, nowMs: number): Group[]
     if (home?.status.state !== "ready" || !isCreated) continue;
     if (uncopied.has(name) || pathOfPin(name) !== undefined) continue;
     const key = `${nodeId} ${groupNameOf(volume)}`;
-    getOrInsert(groups, key, (): Group => ({ home, volumes: [] })).volumes.push(volume);
+    groups.getOrInsertComputed(key, (): Group => ({ home, volumes: [] })).volumes.push(volume);
   }
   const isInUse = ({ name }: Volume): boolean =>
     consumersOf(view, name).some(({ status }) => status.state === "running");

@@ -6,7 +6,6 @@ import type {
   StackService,
   View,
 } from "@waggle/swarm-state";
-import { getOrInsert } from "../../internal/maps.ts";
 import { clusterMembers, isMissing, type ClusterMember } from "../../planner/clusters/members.ts";
 import { clusterOfService } from "../../planner/clusters/lookup.ts";
 import type { ServiceCluster } from "../../planner/clusters/recognise.ts";
@@ -82,7 +81,7 @@ export class Rollout {
     const spec = this.services.get(name)?.spec;
     const cluster = spec && clusterOfService(this.view, spec);
     return cluster
-      ? getOrInsert(this.#members, cluster, () => clusterMembers(this.view, spec))
+      ? this.#members.getOrInsertComputed(cluster, () => clusterMembers(this.view, spec))
       : [];
   }
 

@@ -2,7 +2,6 @@
 import { clusterOf, STACK_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Service, View, Volume } from "@waggle/swarm-state";
 import { localSourcesOf, localVolumesOf, pathOfPin } from "@waggle/swarm-state/internal";
-import { getOrInsert } from "../../internal/maps.ts";
 import { clusterOfService } from "../../planner/clusters/lookup.ts";
 import { failoverStatusOf } from "../../planner/failover/status.ts";
 import { isActive } from "../../planner/task-predicates.ts";
@@ -45,7 +44,7 @@ export async function findData(context: StatusContext, scope: Scope): Promise<Lo
   for (const service of scope.services) {
     if (isLate()) break;
     const pinned = new Set(volumesOf(view, service));
-    for (const name of pinned) getOrInsert(servicesByPin, name, () => []).push(service);
+    for (const name of pinned) servicesByPin.getOrInsertComputed(name, () => []).push(service);
     for await (const each of unpinnedDataOf(context, service, pinned)) data.push(each);
     await pause();
   }

@@ -1,7 +1,6 @@
 // Which services the loss of each machine would interrupt, and whether they would come back.
 import { routesOf, type Service, type Task, type View } from "@waggle/swarm-state";
 import { groupBy, routePortsOf } from "@waggle/swarm-state/internal";
-import { getOrInsert } from "../../internal/maps.ts";
 import { protectedVolumesOf } from "../../planner/failover/protected-volumes.ts";
 import { Rehearsal } from "../../planner/failover/room.ts";
 import { serversAmong } from "../../planner/failover/stand-ins.ts";
@@ -39,7 +38,8 @@ export async function findOutages(
   for (const service of scope.services) {
     await pause();
     const task = service.jobStatus === undefined ? confinedTaskOf(view, service) : undefined;
-    if (task !== undefined) getOrInsert(confined, task.nodeId, () => []).push({ service, task });
+    if (task !== undefined)
+      confined.getOrInsertComputed(task.nodeId, () => []).push({ service, task });
   }
   const outages: Outage[] = [];
   for (const [nodeId, here] of confined) {

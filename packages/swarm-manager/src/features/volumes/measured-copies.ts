@@ -1,6 +1,5 @@
 import type { Node, View } from "@waggle/swarm-state";
 import { pathOfPin } from "@waggle/swarm-state/internal";
-import { getOrInsert } from "../../internal/maps.ts";
 import { isPinUnconfirmed, newerCopiesOf } from "../../rules/newer-copies.ts";
 import type { VolumeCopyView, VolumeView } from "./api.ts";
 import { type MeasureResult, type MeasureContext, measureData } from "./measure.ts";
@@ -27,7 +26,7 @@ export async function withMeasuredCopies(
   });
   const answersByName = new Map<string, NodeAnswer[]>();
   for (const answer of await measureData(context, queries)) {
-    getOrInsert(answersByName, answer.name, () => []).push(answer);
+    answersByName.getOrInsertComputed(answer.name, () => []).push(answer);
   }
   return volumes.map((listed) =>
     withAnswers(view, listed, answersByName.get(listed.volume.name) ?? []),

@@ -8,7 +8,6 @@ import type {
   VolumeStore,
 } from "@waggle/swarm-state";
 import { copyVolumes, messageOf, stagingVolumeName } from "@waggle/swarm-state/internal";
-import { getOrInsert } from "../../internal/maps.ts";
 import { temporaryCopyNodes } from "../../rules/temporary-copies.ts";
 import { type ExportContext, type ExportedVolume, ExportError } from "./export-context.ts";
 
@@ -113,7 +112,7 @@ export class ExportSnapshot {
   }
 
   #moveIdOf(name: string): string {
-    return getOrInsert(this.#moveIds, name, () => this.#context.newId());
+    return this.#moveIds.getOrInsertComputed(name, () => this.#context.newId());
   }
 
   async #copyTo(

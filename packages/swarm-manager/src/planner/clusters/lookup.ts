@@ -2,7 +2,6 @@
 // of its images. Their pins do, once the first tasks have started.
 import { STACK_LABEL } from "@waggle/swarm-state";
 import type { Annotations, RevisionSpec, Stack, View } from "@waggle/swarm-state";
-import { getOrInsert } from "../../internal/maps.ts";
 import { findStack } from "../../rules/stack-members.ts";
 import { ownVolumesOf } from "../volumes/own-data.ts";
 import { recogniseClusters, seriesOf, type ServiceCluster } from "./recognise.ts";
@@ -56,7 +55,7 @@ function clusterIn(view: View, content: RevisionSpec, name: string): ServiceClus
   const pins = (withService(possible, name)?.services ?? []).flatMap((service) =>
     ownVolumesOf(view, service, 1).flatMap(({ replica }) => replica ?? []),
   );
-  const clusters = getOrInsert(known, JSON.stringify(pins), () => {
+  const clusters = known.getOrInsertComputed(JSON.stringify(pins), () => {
     const specs = new Map(content.services.map(({ spec }) => [spec.name, spec]));
     const containerOf = (service: string) => specs.get(service)?.task.container;
     const mounts = (service: string, path: string): boolean =>
@@ -73,7 +72,7 @@ function clusterIn(view: View, content: RevisionSpec, name: string): ServiceClus
 }
 
 function recognitionOf(content: RevisionSpec): Recognition {
-  return getOrInsert(recognitions, content, ({ services }) => ({
+  return recognitions.getOrInsertComputed(content, ({ services }) => ({
     possible: recogniseClusters(services, () => ["/"]),
     known: new Map(),
   }));

@@ -1,7 +1,6 @@
 // Tries the tasks of a lost node on other nodes, with the filters of the scheduler.
 import { replicaKey, STACK_LABEL } from "@waggle/swarm-state";
 import type { Node, Task, View, Volume, VolumeUser } from "@waggle/swarm-state";
-import { getOrInsert } from "../../internal/maps.ts";
 import { hasFence } from "../../rules/failover.ts";
 import { namedNode } from "../../rules/format.ts";
 import { AddressAllocator } from "../address-allocator.ts";
@@ -114,7 +113,7 @@ export class Rehearsal {
 
   /** Tasks that are stopping, and the second task of a replica in an update, are soon gone. */
   #usageOf(node: Node): UsedNode {
-    return getOrInsert(this.#usages, node.id, () => {
+    return this.#usages.getOrInsertComputed(node.id, () => {
       const usage = { ...emptyUsage(), node };
       const active = [...this.#view.tasksOfNode(node.id)].filter(isActive);
       for (const task of new Map(active.map((each) => [replicaKey(each), each])).values()) {

@@ -1,5 +1,5 @@
 import type { Task } from "@waggle/swarm-state";
-import { addCount, getOrInsert } from "../../internal/maps.ts";
+import { addCount } from "../../internal/maps.ts";
 import { isLive } from "../task-predicates.ts";
 import { hasOwnData } from "../volumes/own-data.ts";
 
@@ -111,7 +111,7 @@ export class LiveReplicas {
   }
 
   #rank({ id, nodeId, slot, status }: Task): void {
-    const node = getOrInsert(this.#byNode, nodeId, () => ({ ranks: new Map() }));
+    const node = this.#byNode.getOrInsertComputed(nodeId, () => ({ ranks: new Map() }));
     node.ranks.set(id, status.state === "running" ? slot : slot + NOT_RUNNING);
     node.sorted = undefined;
   }

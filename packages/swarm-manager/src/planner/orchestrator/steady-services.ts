@@ -1,5 +1,4 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
-import { getOrInsert } from "../../internal/maps.ts";
 import {
   COUNTED_TASKS_PER_PLAN_MAX,
   NEW_TASKS_PER_PLAN_MAX,
@@ -122,7 +121,7 @@ export class SteadyServices {
       return undefined;
     }
     if (view.countBy("task", "service", id) <= COUNTED_TASKS_PER_PLAN_MAX) return undefined;
-    const counter = getOrInsert(this.#counters, id, () => new ReplicaCounter(id));
+    const counter = this.#counters.getOrInsertComputed(id, () => new ReplicaCounter(id));
     const tasks = counter.read(view);
     if (!counter.isDone) return { ...NO_SCALING, tasks };
     const { live } = counter;

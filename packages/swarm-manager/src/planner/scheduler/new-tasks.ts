@@ -2,7 +2,6 @@
 // instead of two, on every manager.
 import type { View } from "@waggle/swarm-state";
 import { pinNamesOf } from "@waggle/swarm-state/internal";
-import { getOrInsert } from "../../internal/maps.ts";
 import { versionKey } from "../node-usage.ts";
 import type { PlannedChange } from "../planner.ts";
 import { hasOwnData } from "../volumes/own-data.ts";
@@ -27,7 +26,7 @@ export function groupsOfNewTasks(
     const task = { ...object, version: 0, createdAtMs: nowMs, updatedAtMs: nowMs };
     if (task.nodeId !== "" || task.desiredState !== "running") return [];
     if (pinNamesOf(task).length > 0 || hasOwnData(task)) return [];
-    getOrInsert(groups, versionKey(task), () => new WaitingGroup()).add(task);
+    groups.getOrInsertComputed(versionKey(task), () => new WaitingGroup()).add(task);
   }
   return [...groups.values()];
 }

@@ -1,5 +1,4 @@
 import { hasEnded, type Node, type Task, type View } from "@waggle/swarm-state";
-import { getOrInsert } from "../../internal/maps.ts";
 import { LoadOrder } from "./load-order.ts";
 import { countTask, emptyUsage, type NodeUsage, type UsedNode } from "../node-usage.ts";
 import type { ChangedIds } from "../planner.ts";
@@ -111,7 +110,7 @@ export class UsageTable {
   }
 
   #setNode(id: string, node: Node | undefined): void {
-    const usage = getOrInsert(this.#byNode, id, emptyUsage);
+    const usage = this.#byNode.getOrInsertComputed(id, emptyUsage);
     usage.node = node;
     this.#byLoad.changed(usage);
     this.#dropUnused(id);
@@ -133,7 +132,7 @@ export class UsageTable {
   }
 
   #add(task: Task, times: 1 | -1): void {
-    const usage = getOrInsert(this.#byNode, task.nodeId, emptyUsage);
+    const usage = this.#byNode.getOrInsertComputed(task.nodeId, emptyUsage);
     countTask(usage, task, times);
     this.#byLoad.changed(usage);
   }

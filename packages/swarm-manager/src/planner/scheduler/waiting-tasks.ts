@@ -1,6 +1,6 @@
 import { hasEnded, type Task, type View } from "@waggle/swarm-state";
 import { localSourcesOf, taskReasonOf } from "@waggle/swarm-state/internal";
-import { addTo, deleteFrom, getOrInsert } from "../../internal/maps.ts";
+import { addTo, deleteFrom } from "../../internal/maps.ts";
 import { versionKey } from "../node-usage.ts";
 import type { ChangedIds } from "../planner.ts";
 import { isLive, isUnassigned } from "../task-predicates.ts";
@@ -95,7 +95,7 @@ export class WaitingTasks {
       for (const cause of causesOf(task)) addTo(this.#byCause, cause, task);
       return;
     }
-    getOrInsert(this.#groups, groupKey(task), () => new WaitingGroup()).add(task);
+    this.#groups.getOrInsertComputed(groupKey(task), () => new WaitingGroup()).add(task);
   }
 
   #delete(task: Task): void {

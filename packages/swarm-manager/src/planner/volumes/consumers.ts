@@ -1,6 +1,5 @@
 import { volumeNamed } from "@waggle/swarm-state";
 import type { Service, ServiceSpec, View, Volume, VolumeUser } from "@waggle/swarm-state";
-import { getOrInsert } from "../../internal/maps.ts";
 import { isLive } from "../task-predicates.ts";
 import { keptVolumesFor } from "./own-data.ts";
 import { isPlacedByPins, pinnedVolumesOf, consumersOf } from "./pins.ts";
@@ -34,7 +33,7 @@ export function allConsumersOf(
     ...unwrittenServices(view, name),
   ]);
   const coming = [...services].flatMap((service) => {
-    const usersByVolume = getOrInsert(cache, service.spec, () =>
+    const usersByVolume = cache.getOrInsertComputed(service.spec, () =>
       futureConsumersByVolume(view, service),
     );
     return usersByVolume.get(name) ?? [];
@@ -46,7 +45,7 @@ function futureConsumersByVolume(view: View, service: PlannedService): Map<strin
   const users = new Map<string, VolumeUser[]>();
   for (const user of futureConsumers(view, service)) {
     const names = new Set(pinnedVolumesOf(view, user).map(({ name }) => name));
-    for (const name of names) getOrInsert(users, name, () => []).push(user);
+    for (const name of names) users.getOrInsertComputed(name, () => []).push(user);
   }
   return users;
 }

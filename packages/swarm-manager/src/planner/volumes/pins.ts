@@ -15,7 +15,6 @@ import {
   pinNamesOf,
   volumeId,
 } from "@waggle/swarm-state/internal";
-import { getOrInsert } from "../../internal/maps.ts";
 import { isLive, wasAssigned } from "../task-predicates.ts";
 import { copiesOf, type ReportedCopy } from "./copies.ts";
 import { keepsOwnData } from "./own-data.ts";
@@ -117,7 +116,7 @@ export class VolumePins {
   }
 
   locationOf(name: string): VolumeLocation {
-    return getOrInsert(this.#homes, name, () => readLocation(this.view, name));
+    return this.#homes.getOrInsertComputed(name, () => readLocation(this.view, name));
   }
 
   /** Whether a task on this node would have the volume's data, or there are none to stay with. */

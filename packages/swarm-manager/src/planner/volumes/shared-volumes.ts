@@ -1,7 +1,6 @@
 import { NO_RESOURCES, STACK_LABEL } from "@waggle/swarm-state";
 import type { Revision, ServiceSpec, Stack, View, VolumeUser } from "@waggle/swarm-state";
 import { localSourcesOf } from "@waggle/swarm-state/internal";
-import { getOrInsert } from "../../internal/maps.ts";
 import { missingCapability } from "../capabilities.ts";
 import type { NodeFilter } from "../node-usage.ts";
 import { hasPlatform, meetsConstraints } from "../placement.ts";
@@ -78,7 +77,9 @@ export function deployingServicesByVolume(view: View, stack: Stack | undefined):
   const deployment = stack?.deployment;
   const revision =
     deployment?.state === "deploying" ? view.get("revision", deployment.revisionId) : undefined;
-  return revision === undefined ? new Map() : getOrInsert(usersInRevision, revision, usersIn);
+  return revision === undefined
+    ? new Map()
+    : usersInRevision.getOrInsertComputed(revision, usersIn);
 }
 
 function usersIn({ spec: { services } }: Revision): UsersByVolume {

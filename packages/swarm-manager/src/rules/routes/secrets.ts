@@ -1,7 +1,6 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { Route, RouteSecret, Secret, View } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
-import { getOrInsert } from "../../internal/maps.ts";
 import { expiryTimesOf } from "./certificate-expiry.ts";
 import { ROUTE_SECRET_BYTES_MAX } from "../limits.ts";
 
@@ -42,7 +41,7 @@ export function chainExpiryOf(view: View, reference: RouteSecret): number | unde
   const secret = view.get("secret", reference.id);
   if (secret === undefined) return undefined;
   const findFirstExpiry = (): number => Math.min(...expiryTimesOf(textOf(view, reference)));
-  return getOrInsert(chainExpiries, secret, findFirstExpiry);
+  return chainExpiries.getOrInsertComputed(secret, findFirstExpiry);
 }
 
 /**

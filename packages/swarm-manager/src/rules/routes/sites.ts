@@ -2,7 +2,6 @@ import { certificateOf, clusterOf, issuersOf, routesOf } from "@waggle/swarm-sta
 import type { Change, Route, Service, Site, SiteRoute, View } from "@waggle/swarm-state";
 import { groupBy, lockRoute } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
-import { getOrInsert } from "../../internal/maps.ts";
 import { isCertificateNeeded, isPrivateName } from "./certificate-names.ts";
 import { expectsTask, holdMsOf, isWantedOrMoving } from "./hold.ts";
 import { chainExpiryOf, ownCertificate, textOf } from "./secrets.ts";
@@ -20,7 +19,7 @@ export interface OwnedRoute {
 const grouped = new WeakMap<readonly Route[], ReadonlyMap<string, readonly Route[]>>();
 
 function byHost(routes: readonly Route[]): ReadonlyMap<string, readonly Route[]> {
-  return getOrInsert(grouped, routes, () => groupBy(routes, ({ host }) => host));
+  return grouped.getOrInsertComputed(routes, () => groupBy(routes, ({ host }) => host));
 }
 
 export function hasRoutes(view: View): boolean {

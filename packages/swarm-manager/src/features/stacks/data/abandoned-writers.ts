@@ -10,7 +10,6 @@ import {
 import { isOneOff } from "@waggle/swarm-state/internal";
 import { runsImmediately } from "../../../control/methods/service.ts";
 import { precondition } from "../../../errors.ts";
-import { getOrInsert } from "../../../internal/maps.ts";
 import { isTaskDirty } from "../../../planner/dirty-tasks.ts";
 import { mayStillRun, wasAssigned } from "../../../planner/task-predicates.ts";
 import { findStack, membersOf } from "../../../rules/stack-members.ts";
@@ -66,7 +65,7 @@ export function unreachableTaskWarnings(view: View, stack: string): string[] {
     for (const task of view.tasksOfService(id)) {
       const isDown = view.get("node", task.nodeId)?.status.state === "down";
       if (!isDown || !wasAssigned(task) || hasEnded(task)) continue;
-      getOrInsert(servicesByNode, task.nodeId, () => new Set()).add(spec.name);
+      servicesByNode.getOrInsertComputed(task.nodeId, () => new Set()).add(spec.name);
     }
   }
   return [...servicesByNode].map(

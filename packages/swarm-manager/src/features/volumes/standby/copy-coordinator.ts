@@ -3,7 +3,6 @@
 import { TaskAccessError, volumeNamed } from "@waggle/swarm-state";
 import type { CopyBarrier, SwarmStore, View } from "@waggle/swarm-state";
 import { onAbort, orAborted } from "@waggle/swarm-state/internal";
-import { getOrInsert } from "../../../internal/maps.ts";
 import { createGroupNamer } from "../../../planner/volumes/consumers.ts";
 import type { WantedPoint } from "../../../rules/deployment-points.ts";
 import { COORDINATED_COPIES_PER_NODE_MAX } from "../limits.ts";
@@ -76,7 +75,7 @@ export class CoordinatedCopy {
 
   /** Records that a group has reached a step. Returns whether all volumes have arrived. */
   #arrive({ store, group }: Run, step: CopyBarrier | "stored"): boolean {
-    const arrived = getOrInsert(this.#arrived, step, () => new Set<string>());
+    const arrived = this.#arrived.getOrInsertComputed(step, () => new Set<string>());
     for (const { name } of group.created) arrived.add(name);
     return this.#point.volumes.every(
       (name) => arrived.has(name) || volumeNamed(store.view(), name)?.isCreated !== true,
@@ -153,7 +152,7 @@ export function usesBarriers(view: View, point: WantedPoint): boolean {
   const groupsByNode = new Map<string, Set<string>>();
   for (const volume of point.volumes.flatMap((name) => volumeNamed(view, name) ?? [])) {
     if (!volume.isCreated) continue;
-    getOrInsert(groupsByNode, volume.nodeId, () => new Set()).add(groupNameOf(volume));
+    groupsByNode.getOrInsertComputed(volume.nodeId, () => new Set()).add(groupNameOf(volume));
   }
   const counts = Array.from(groupsByNode.values(), ({ size }) => size);
   return (
