@@ -27,13 +27,10 @@ it("gives a reason to the system's error of a full disk", () => {
 });
 
 it.each([
-  ["its disk is full: a copy leaves 500 MB and 5 % of the inodes free", "disk-full"],
   ["ENOSPC: no space left on device, write", "disk-full"],
-  ["cannot copy changes, because it has no GNU cp", "cannot-copy-changes"],
-  ["the changed files could not be read in a pause of 5 s.", "pause-too-short"],
   ["extraction point /a is not a directory", "not-a-directory"],
   ["the copy is incomplete", undefined],
-])("finds the reason in the message of an earlier release: %s", (message, reason) => {
+])("finds the reason in the message of the system or the Engine: %s", (message, reason) => {
   expect(deserializeError({ code: "failed", message }).reason).toBe(reason);
 });
 

@@ -60,7 +60,6 @@ test("without a third node, points go to the volume's node, and return after the
     [],
   ]);
   await setAvailability(shop, standby, "drain");
-  expect((await planDrain(shop, standby)).Problems).toMatchObject([{ Cause: "points-moving" }]);
   await untilEmpty(shop, standby);
   expect((await headers()).slice(1)).toEqual(before);
   await setAvailability(shop, standby, "active");

@@ -100,7 +100,7 @@ export function callerWrites(writes: Methods<AnyWrite>): WriteMethods<CallerWrit
       run: ({ store, caller }, { action, taskId }) =>
         store.update((tx) => {
           if (taskId !== undefined && isRestricted(caller)) requireTaskAccess(tx, caller, taskId);
-          if (caller !== undefined) tx.attribute?.(caller.name, action);
+          if (caller !== undefined) tx.attribute(caller.name, action);
         }),
     },
     shareArtifact: {

@@ -221,7 +221,7 @@ export interface CoreWrites {
     };
   }): Promise<Cluster>;
   /**
-   * Deletes the shared secret of earlier releases, and replaces the join tokens. Cannot be undone.
+   * Deletes the shared secret of 0.0.0, and replaces the join tokens. Cannot be undone.
    * Fails while a node has no certificate, unless `force` is set.
    */
   finishClusterUpgrade(request: { readonly force: boolean }): Promise<void>;
@@ -241,7 +241,7 @@ export interface CoreWrites {
   /**
    * Updates a service, and replaces its tasks as the update settings say. A changed task spec
    * starts a new run of a job without a schedule. With `rollback`, restores the previous spec with
-   * the rollback settings; `spec` must then be that previous spec, for leaders of earlier releases.
+   * the rollback settings, and ignores `spec`.
    */
   updateService(request: {
     readonly id: string;

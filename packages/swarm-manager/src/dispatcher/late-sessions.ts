@@ -96,11 +96,10 @@ export class LateSessionWatch {
     }));
     this.#isReporting = true;
     try {
-      await leader.reportLateSessions?.({ managerId, sessions });
+      await leader.reportLateSessions({ managerId, sessions });
       for (const session of answered) this.#reported.delete(session);
     } catch {
-      // The next tick reports again. A leader of an earlier release refuses the call, and decides
-      // by gossip.
+      // The next tick reports again.
     }
     this.#isReporting = false;
   }

@@ -27,7 +27,7 @@ export type LeaderCall = keyof LeaderPort;
 
 /** The calls from dispatchers to the leader. */
 export const DISPATCHER_CALLS: {
-  readonly [K in LeaderCall]: { readonly request: Schema<Parameters<Required<LeaderPort>[K]>[0]> };
+  readonly [K in LeaderCall]: { readonly request: Schema<Parameters<LeaderPort[K]>[0]> };
 } = {
   reportStatuses: {
     request: record<Parameters<LeaderPort["reportStatuses"]>[0]>({
@@ -75,7 +75,7 @@ export const DISPATCHER_CALLS: {
         record<SessionsAnnounced["sessions"][number]>({ nodeId: requestId, sessionId: requestId }),
         ANNOUNCED_SESSIONS_MAX,
       ),
-      stateVersion: optional(integer(1)),
+      stateVersion: integer(1),
     }),
   },
 };
@@ -89,7 +89,7 @@ export const LEADER_CALLS: readonly LeaderCall[] = Object.keys(DISPATCHER_CALLS)
  */
 export function createRemoteLeader(
   call: (method: LeaderCall, params: unknown) => Promise<unknown>,
-): Required<LeaderPort> {
+): LeaderPort {
   const forward =
     (method: LeaderCall) =>
     async (params: unknown): Promise<void> => {
@@ -114,7 +114,5 @@ export async function dispatchLeaderCall(
   method: string,
   params: unknown,
 ): Promise<void> {
-  // The service need not have the optional calls.
-  const handlers = createRemoteLeader(async (name, checked) => service[name]?.(checked as never));
-  await createServer(DISPATCHER_CALLS, handlers, ControlError)(method, params);
+  await createServer(DISPATCHER_CALLS, service, ControlError)(method, params);
 }

@@ -27,10 +27,7 @@ export interface SessionClosed {
   readonly sessionId: string;
   /** `bye`: the agent shut down. `lost`: any other reason. */
   readonly reason: "bye" | "lost";
-  /**
-   * For how long the agent had been silent. Absent if it sent no heartbeats, as those of earlier
-   * releases.
-   */
+  /** For how long the agent had been silent. Absent if it sent no heartbeats. */
   readonly silentMs?: number | undefined;
 }
 
@@ -52,8 +49,8 @@ export interface LateSessions {
 export interface SessionsAnnounced {
   readonly managerId: string;
   readonly sessions: readonly { readonly nodeId: string; readonly sessionId: string }[];
-  /** The `STATE_VERSION` of the manager's release. Absent means 1. */
-  readonly stateVersion?: number | undefined;
+  /** The `STATE_VERSION` of the manager's release, or the swarm's version during a hold. */
+  readonly stateVersion: number;
 }
 
 /**
@@ -73,9 +70,6 @@ export interface LeaderPort {
   sessionOpened(session: SessionOpened): Promise<void>;
   sessionClosed(session: SessionClosed): Promise<void>;
   announceSessions(announcement: SessionsAnnounced): Promise<void>;
-  /**
-   * Reports sessions with overdue heartbeats. Without it, the leader learns only of the end of a
-   * session.
-   */
-  reportLateSessions?(report: LateSessions): Promise<void>;
+  /** Reports sessions with overdue heartbeats. */
+  reportLateSessions(report: LateSessions): Promise<void>;
 }

@@ -20,8 +20,8 @@ export interface SessionObserver {
   /** @throws ControlError `no-leader` if the monitor is not running. */
   sessionOpened(session: Pick<SessionOpened, "managerId" | "nodeId" | "sessionId">): void;
   sessionClosed(session: SessionClosed): void;
-  sessionsAnnounced(announcement: SessionsAnnounced): void;
-  sessionsLate?(report: LateSessions): void;
+  sessionsAnnounced(announcement: Omit<SessionsAnnounced, "stateVersion">): void;
+  sessionsLate(report: LateSessions): void;
 }
 
 /** Options of {@link createLeaderService}. */
@@ -38,7 +38,7 @@ export interface LeaderServiceOptions {
  * Creates the service that stores the reports of all dispatchers. It can be created on every
  * manager; on followers every call fails with `no-leader`.
  */
-export function createLeaderService(options: LeaderServiceOptions): Required<LeaderPort> {
+export function createLeaderService(options: LeaderServiceOptions): LeaderPort {
   const { store, sessions, now, onAnnounced } = options;
 
   return {
@@ -55,7 +55,7 @@ export function createLeaderService(options: LeaderServiceOptions): Required<Lea
       return Promise.resolve();
     },
     reportLateSessions: async (report) => {
-      sessions.sessionsLate?.(report);
+      sessions.sessionsLate(report);
       return Promise.resolve();
     },
     announceSessions: async (announcement) => {

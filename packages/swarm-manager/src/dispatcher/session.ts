@@ -270,8 +270,7 @@ export class Session {
   }
 
   /**
-   * Builds the next acknowledgement, which doubles as the heartbeat: agents of earlier releases
-   * close the session on an unknown message type.
+   * Builds the next acknowledgement, which doubles as the heartbeat.
    */
   #takeAcknowledgement(): DispatcherMessage {
     const heartbeat = this.#isHeartbeatDue && { heartbeat: true };
@@ -283,7 +282,7 @@ export class Session {
   }
 
   #nextTrust(): DispatcherMessage | undefined {
-    // Agents of earlier releases end the session at an unknown message.
+    // An agent without `tls` has no certificate, and so no use for the trust.
     if (!this.#isTrustDue || this.#description?.tls === undefined) return undefined;
     this.#isTrustDue = false;
     const trust = this.#hooks.trustOf(this);

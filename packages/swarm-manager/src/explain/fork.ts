@@ -24,10 +24,7 @@ export async function withFork<T>(
   use: (work: ForkWork) => Promise<T>,
 ): Promise<T> {
   const { store, clock } = context;
-  if (store.fork === undefined) {
-    throw new ControlError("unimplemented", "explanations and plans need a store that can fork");
-  }
-  const time = { nowMs: Math.max(nowOf(context), (store.latestMs ?? -Infinity) + 1) };
+  const time = { nowMs: Math.max(nowOf(context), store.latestMs + 1) };
   let fork: StateFork;
   try {
     fork = store.fork({ now: () => time.nowMs });

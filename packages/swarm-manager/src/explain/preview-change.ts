@@ -123,15 +123,10 @@ export async function previewChange(
   };
 }
 
-/**
- * Lists the recovery points that a drain affects. `before` is the node before the drain. If it was
- * drained already, points that have not left yet are a problem. That stops `machine rm` of earlier
- * releases, which plans again after its drain, but does not wait for points.
- */
+/** Lists the recovery points that a drain affects. `before` is the node before the drain. */
 function pointsAtStake(view: View, before: Node | undefined) {
   const findings = before ? explainNodePoints(view, requireObject(view, "node", before.id)) : [];
-  const isProblem = ({ cause }: Finding): boolean =>
-    cause === "points-stay" || (cause === "points-moving" && before?.spec.availability === "drain");
+  const isProblem = ({ cause }: Finding): boolean => cause === "points-stay";
   const notes = findings.filter((each) => !isProblem(each)).map(({ text }) => text);
   return { problems: findings.filter(isProblem), notes };
 }

@@ -25,7 +25,7 @@ export function stateFindings(view: View, manager: ManagerView | undefined): Fin
   }
   const text = `The swarm's state differs between ${names}, and no majority of the managers shows which is right.`;
   const advice = [
-    "If a manager is down or has an earlier release, start or update it. Its state may decide.",
+    "If a manager is down, start it. Its state may decide.",
     `Compare the answers of these managers. For each wrong one, ${repairAdvice("NODE")}.`,
   ];
   return [problem("state-differs", text, { details, advice, related })];

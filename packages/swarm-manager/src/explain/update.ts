@@ -77,7 +77,7 @@ function progressOf({ updated, outdated, paused }: UpdateCounts): string[] {
   return paused === 0 ? [progress] : [progress, waiting];
 }
 
-/** Describes an update's failure. Leaders of earlier releases store only the message. */
+/** Describes an update's failure. Data from before 0.1.0 has only the message. */
 function failureParts(
   view: View,
   failure: UpdateFailure | undefined,

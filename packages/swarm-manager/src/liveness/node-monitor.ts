@@ -177,7 +177,7 @@ class Monitor implements NodeMonitor {
     this.#check(nodeId);
   }
 
-  sessionsAnnounced({ managerId, sessions }: SessionsAnnounced): void {
+  sessionsAnnounced({ managerId, sessions }: Omit<SessionsAnnounced, "stateVersion">): void {
     this.#requireLeading();
     this.#requireManager(managerId);
     this.#sessionOwners.add(managerId);
@@ -203,7 +203,10 @@ class Monitor implements NodeMonitor {
   }
 
   /** Records an open session. Returns whether the node exists. */
-  #open(managerId: string, { nodeId, sessionId }: SessionsAnnounced["sessions"][number]): boolean {
+  #open(
+    managerId: string,
+    { nodeId, sessionId }: Omit<SessionsAnnounced, "stateVersion">["sessions"][number],
+  ): boolean {
     if (this.#store.view().get("node", nodeId) === undefined) return false;
     this.#sessionOwners.add(managerId);
     this.#recordOf(nodeId).opened(sessionId, managerId, this.#clock.now());

@@ -1,5 +1,5 @@
 import type { Clock } from "../clock.ts";
-import type { GossipPort, PortState } from "../ports/gossip.ts";
+import type { GossipPort } from "../ports/gossip.ts";
 import type { NodeFacts } from "./decide.ts";
 import { PROBE_AFTER_SILENCE_MS } from "./limits.ts";
 import type { NodeRecord } from "./node-record.ts";
@@ -28,8 +28,7 @@ export class PortProbes {
   }
 
   get isSupported(): boolean {
-    const { gossip } = this.#options;
-    return gossip.probePort !== undefined || gossip.isPortClosed !== undefined;
+    return this.#options.gossip.probePort !== undefined;
   }
 
   /** Probes the node if it is missing. Call it with each check of the node. */
@@ -40,7 +39,7 @@ export class PortProbes {
     const { port } = record;
     port.isPending = true;
     port.askedAtMs = clock.now();
-    const state = await this.#probe(nodeId);
+    const state = (await gossip.probePort?.(nodeId)) ?? "unreachable";
     // The node may have returned meanwhile, or this leadership has ended.
     if (records.get(nodeId)?.port !== port) return;
     // Gossip is slow during a recovery, and the monitor asks it about no silent node.
@@ -64,11 +63,5 @@ export class PortProbes {
     if (gossip !== "alive" && (!sessionOpen || hasSessionsOfOthers(nodeId))) return true;
     const isOverdue = isRecovering() && overdueSinceMs !== undefined;
     return !isRecent && (isOverdue || sessionSilentMs >= PROBE_AFTER_SILENCE_MS);
-  }
-
-  async #probe(nodeId: string): Promise<PortState> {
-    const { gossip } = this.#options;
-    if (gossip.probePort !== undefined) return gossip.probePort(nodeId);
-    return (await gossip.isPortClosed?.(nodeId)) === true ? "closed" : "unreachable";
   }
 }

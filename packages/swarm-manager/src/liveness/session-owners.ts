@@ -6,7 +6,7 @@ import type { NodeRecord } from "./node-record.ts";
 
 interface SessionOwner {
   reportedAtMs: number;
-  /** Whether its periodic reports arrive. Managers of earlier releases send none. */
+  /** Whether its periodic reports arrive. It sends none if no agent sends heartbeats. */
   isPunctual: boolean;
   punctualAtMs?: number;
   /**

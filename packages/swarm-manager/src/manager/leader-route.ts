@@ -9,7 +9,7 @@ export interface LeaderRouteOptions {
   readonly raft: Pick<RaftPort, "status">;
   readonly channels: Pick<ManagerChannels, "call">;
   /** This manager's leader service, used while it is the leader. */
-  readonly here: Required<LeaderPort>;
+  readonly here: LeaderPort;
   /** Handles a forwarded call on this manager. */
   readonly answer: (method: string, params: unknown) => Promise<unknown>;
 }

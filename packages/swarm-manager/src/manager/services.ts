@@ -60,7 +60,7 @@ export function createServices(
     store,
     sessions: monitor,
     now: () => clock.now(),
-    onAnnounced: (from) => versions.announced(from.managerId, from.stateVersion ?? 1),
+    onAnnounced: (from) => versions.announced(from.managerId, from.stateVersion),
   });
   const controlled = {
     ...shared,

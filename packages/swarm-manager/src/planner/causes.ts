@@ -3,8 +3,8 @@ import { UPDATE_ERROR_CHARS_MAX } from "./limits.ts";
 
 /**
  * `NodeStatus.message` of a node that is down, by cause. These texts are the stored form of the
- * cause, so never reword them. A field beside the message would go wrong, because a leader of an
- * earlier release keeps it when it writes another message.
+ * cause, so never reword them. A field beside the message would go wrong, because a leader of
+ * 0.30.0 keeps it when it writes another message.
  */
 export const DOWN_MESSAGES = {
   shutDown: "node shut down",

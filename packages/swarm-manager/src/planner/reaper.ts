@@ -128,7 +128,7 @@ function trimHistory(service: Service, out: PlanBuilder, counted: Task[], limit:
 
 /**
  * How many tasks to keep for counting restart attempts. Without a window, the newest task has the
- * number of its restarts, unless an earlier release created it.
+ * number of its restarts, unless it is from before 0.1.0.
  */
 function attemptsToKeep(tasks: readonly Task[]): number {
   const newest = tasks.at(-1);

@@ -53,13 +53,8 @@ export interface GossipPort {
   /** Probes the node immediately. The result arrives as a state change. */
   probeNow(nodeId: string): void;
   /**
-   * Whether the node's machine refuses connections to its port, so that the node cannot be merely
-   * slow. Must not reject. Default: the end of its session shows that.
-   */
-  isPortClosed?(nodeId: string): Promise<boolean>;
-  /**
-   * Like `isPortClosed`, which it replaces, but also tells a slow node from a lost machine. Must
-   * not reject. Default: a port that is not closed is unreachable.
+   * Connects to the node's port, which tells a slow node from one that has crashed or is gone. Must
+   * not reject. Default: only the end of its session shows that.
    */
   probePort?(nodeId: string): Promise<PortState>;
   /** The open or last suspicion of the node. Default: none is known. */

@@ -17,7 +17,7 @@ export function offsiteProblem(
   return backups.at(-1)?.isPartial === true ? "partial" : undefined;
 }
 
-/** An earlier release does not clear these records when it starts a new series. */
+/** The unchecked backups of this series. Releases before 0.26.0 left those of a former one. */
 export function uncheckedOf({ unchecked = [], seriesId }: Offsite): UncheckedBackup[] {
   return unchecked.filter(({ name }) => name.includes(`-${seriesId}-`));
 }

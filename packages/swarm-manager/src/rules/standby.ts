@@ -86,8 +86,8 @@ export interface StandbyStatus {
 }
 
 /**
- * What the labels of a service ask for. `undefined` also if they are invalid: earlier releases did
- * not check them.
+ * What the labels of a service ask for. `undefined` also if they are invalid: releases before
+ * 0.10.0 stored them unchecked.
  */
 export function standbySettingsOf(spec: Annotations): StandbySettings | undefined {
   const { labels } = spec;

@@ -30,12 +30,10 @@ test("nodes join, become managers, and are withdrawn if the join fails", async (
   expect((await rejection(withdrawNode(store, idOf("n1")))).code).toBe("failed-precondition");
 });
 
-test("a new node can be found by the name that it gave, if all managers know the field", async () => {
+test("a new node can be found by the name that it gave", async () => {
   const store = openStore();
   const newId = createIds();
   const request = { role: "worker", availability: "active", address: "10.0.0.7:1" } as const;
-  await addNode(store, { ...request, hostname: "early" }, { newId });
-  expect(store.view().byName("node", "early")).toBeUndefined();
   const first = { id: newId(), raftId: 1, address: "10.0.0.1:1", hostname: "First" } as const;
   await initialiseCluster(store, { node: { ...first, availability: "active" }, newId });
   expect(store.view().byName("node", "first")?.id).toBe(first.id);

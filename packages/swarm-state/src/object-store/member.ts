@@ -30,8 +30,7 @@ interface RaftLog extends Log {
   subscribe(listener: (event: { readonly type: string }) => void): unknown;
   /** Resolves when the node begins to stop. */
   whileLeader(work: () => void): Promise<void>;
-  /** Missing in earlier releases. */
-  beforeStop?(task: StopTask): unknown;
+  beforeStop(task: StopTask): unknown;
 }
 
 /**
@@ -95,7 +94,7 @@ export class Member {
       if (word === "removed" || word === "failed") this.#fate ??= word;
     };
     log.subscribe(({ type }) => noteFate(type));
-    log.beforeStop?.((stopping) => this.beforeStop?.(stopping));
+    log.beforeStop((stopping) => this.beforeStop?.(stopping));
     void log
       .whileLeader(() => undefined)
       .then(() => {

@@ -24,7 +24,7 @@ export interface ObjectStoreOptions<K extends Kinds> {
   readonly watchEventsMax?: number | undefined;
   /**
    * The size of all objects, as JSON, beyond which this member refuses writes that grow the store.
-   * Default: 2 GiB; none for a store that has outgrown that under an earlier release.
+   * Default: 2 GiB; none for a store that has outgrown that before 0.20.1.
    */
   readonly quotaBytes?: number | undefined;
   /**

@@ -1,44 +1,32 @@
-// Derives reason codes from the error messages of earlier releases, which send and store none. No
-// other node code may parse Waggle's own messages. The patterns match released versions: do not
+// Derives the reason of a stored task status from its texts. 0.11.5 was the last release that wrote
+// no reasons, and 0.14.2 the last without `interrupted`. No fixture has such a task; the texts are
+// tested in `test/migrations/status-reasons.test.ts`. The patterns match released versions: do not
 // change them when you reword a message.
 import type { TaskReason, TaskStatus } from "./objects/task.ts";
-import type { TaskAccessErrorReason } from "./ports/task-access.ts";
 
 /** The first text that matches gives the reason. */
-type ReasonPatterns<Reason> = readonly (readonly [text: RegExp, reason: Reason])[];
+type ReasonPatterns = readonly (readonly [text: RegExp, reason: TaskReason])[];
 
-const ERROR_TEXTS: ReasonPatterns<TaskAccessErrorReason> = [
-  [/no space|disk is full/i, "disk-full"],
-  [/cannot copy changes/, "cannot-copy-changes"],
-  [/could not be read in a pause/, "pause-too-short"],
-  [/not a directory/, "not-a-directory"],
-];
-
-const PENDING_TEXTS: ReasonPatterns<TaskReason> = [
+const PENDING_TEXTS: ReasonPatterns = [
   [/host-mode port already in use|max replicas per node limit exceed/, "crowded-out"],
   [/insufficient resources/, "insufficient-resources"],
   [/no free address/, "no-free-address"],
 ];
 
-const PROGRESS_TEXTS: ReasonPatterns<TaskReason> = [
+const PROGRESS_TEXTS: ReasonPatterns = [
   [/^waits for /, "waits-for-writer"],
   [/^unhealthy so far/, "unhealthy-start"],
   [/^paused$/, "paused"],
 ];
 
-const FAILURE_TEXTS: ReasonPatterns<TaskReason> = [
+const FAILURE_TEXTS: ReasonPatterns = [
   [/^task: non-zero exit/, "non-zero-exit"],
   [/^starting container failed/, "not-started"],
   [/^(?:this machine|the Docker Engine) was stopped, and the task with it$/, "interrupted"],
 ];
 
-function translate<Reason>(texts: ReasonPatterns<Reason>, message: string): Reason | undefined {
+function translate(texts: ReasonPatterns, message: string): TaskReason | undefined {
   return texts.find(([text]) => text.test(message))?.[1];
-}
-
-/** The reason of an error that a node has sent without one. */
-export function inferLegacyErrorReason(message: string): TaskAccessErrorReason | undefined {
-  return translate(ERROR_TEXTS, message);
 }
 
 /** The reason of a task's status that has none. */

@@ -70,5 +70,7 @@ function statOf(response: IncomingMessage): PathStat {
 
 function rethrow(cause: unknown): never {
   const code = cause instanceof EngineError ? CODES.get(cause.status) : undefined;
-  throw new TaskAccessError(code ?? "failed", textOf(cause), { cause });
+  const message = textOf(cause);
+  const reason = message.includes("not a directory") ? "not-a-directory" : undefined;
+  throw new TaskAccessError(code ?? "failed", message, { cause, reason });
 }

@@ -132,7 +132,7 @@ function assertAllHaveCertificates(view: View): void {
     if (!lacksCertificate(node)) continue;
     throw precondition(
       "Some nodes have no certificate yet, and would have to join again. Nothing changed. `swarm-node ca status` lists" +
-        " them. Start them with Waggle 0.1.0 or later, or use --force.",
+        " them. Update and start them, or use --force.",
     );
   }
 }

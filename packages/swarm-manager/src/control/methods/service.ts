@@ -89,7 +89,6 @@ export const serviceWrites: WriteMethods<
       id: requestId,
       version: integer(),
       spec: serviceSpecSchema,
-      // Leaders of earlier releases do not know this field. They apply `spec` as a plain update.
       rollback: optional(flag),
     }),
     answer: serviceSchema,
@@ -155,7 +154,7 @@ export function writeNewService(
 }
 
 /**
- * Validates the stop signal and grace period. Earlier releases accepted any value, so a service
+ * Validates the stop signal and grace period. Releases before 0.1.0 stored any value, so a service
  * with an invalid one can still be changed in other ways.
  */
 function validateStopping(

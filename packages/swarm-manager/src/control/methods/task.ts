@@ -79,7 +79,7 @@ async function readInSlices(
 
 function tryFork(store: SwarmStore, clock: Clock): StateFork | undefined {
   try {
-    return store.fork?.({ now: () => clock.now() });
+    return store.fork({ now: () => clock.now() });
   } catch (error) {
     if (isStoreError(error) && error.code === "busy") return undefined;
     throw error;

@@ -49,7 +49,7 @@ export function validatePromotion(view: View, node: Node): void {
   requireCertificates(view, "Promoting a worker");
   if (!lacksCertificate(node)) return;
   throw precondition(
-    `node ${node.id} has no certificate yet. Nothing changed. Start it with Waggle 0.1.0 or later, then promote it.`,
+    `node ${node.id} has no certificate yet. Nothing changed. Update and start it, then promote it.`,
   );
 }
 

@@ -15,8 +15,8 @@ export function problemKeyOf({ key }: OpenAlert): string {
 }
 
 /**
- * The causes of the problem that none of these alerts has. An alert of an earlier release stands
- * for all causes.
+ * The causes of the problem that none of these alerts has. An alert without codes, such as one
+ * from before 0.12.0, stands for all causes.
  */
 export function newCausesOf({ causeCodes = [] }: Problem, alerts: readonly OpenAlert[]): string[] {
   return causeCodes.filter((code) =>

@@ -37,7 +37,7 @@ export interface DeployRequest {
   readonly version?: number | undefined;
   /** Ignored for an authenticated user, whose name is stored. */
   readonly author?: string | undefined;
-  /** Ignored in a rollback, and while a manager has an earlier release. */
+  /** Ignored in a rollback. */
   readonly source?: DeploymentSource | undefined;
   /** Default: `rollback`. */
   readonly onFailure?: Deployment["onFailure"] | undefined;

@@ -18,10 +18,7 @@ export function awaitedDeployment(
   return deepEqual(contentOf(view, latest), content) ? undefined : latest;
 }
 
-/**
- * The error for a deployment that must wait for another. Its code makes clients of earlier releases
- * retry for a minute.
- */
+/** The error for a deployment that must wait for another. */
 export function deploymentInProgress(name: string, { number }: Deployment): ControlError {
   return new ControlError(
     "unavailable",

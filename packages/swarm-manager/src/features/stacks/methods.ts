@@ -56,8 +56,6 @@ const deployRequest = record<DeployRequest>({
   rollbackTo: optional(integer(1)),
   version: optional(integer(0)),
   author: optional(shortText),
-  // Without `since`: a leader on an older release ignores the field, and that is no reason to
-  // refuse a deployment.
   source: optional(deploymentSourceSchema),
   onFailure: optional(oneOf(["rollback", "stop"])),
   timeoutMs: optional(number(1, DURATION_MS_MAX)),

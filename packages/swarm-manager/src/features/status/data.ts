@@ -156,7 +156,7 @@ export function backupTimeOf(view: View, { name, createdAtMs }: Volume): number 
     if (atMs < createdAtMs) break;
     const saved = contents?.volumes.find((each) => each.name === name);
     if (saved !== undefined) return saved.copiedAtMs ?? atMs;
-    // The backups of earlier releases do not list their volumes.
+    // Backups from before 0.26.0 do not list their volumes.
     if (contents === undefined && !isPartial && !isExcluded) return atMs;
   }
   return undefined;

@@ -26,8 +26,8 @@ export function validateEndpoint(endpoint: EndpointSpec | undefined): void {
 }
 
 /**
- * Rejects SCTP ports, which the load balancers do not forward. Earlier releases accepted such a
- * port, so a service may keep one that it has.
+ * Rejects SCTP ports, which the load balancers do not forward. Releases before 0.2.0 stored such
+ * a port, so a service may keep one that it has.
  * @throws ControlError `unimplemented`
  */
 export function validateProtocols(

@@ -25,7 +25,7 @@ export interface Schema<T> {
   newest?(value: T): NewContent | undefined;
 }
 
-/** Content that managers of earlier releases do not understand. */
+/** Content that managers with a lower state version do not understand. */
 export interface NewContent {
   /** The first state version that understands it. */
   readonly stateVersion: number;

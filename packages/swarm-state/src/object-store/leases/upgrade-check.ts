@@ -10,8 +10,8 @@ import type { LeaseContext } from "./context.ts";
 const FORMAT_WAIT_MS = 2_000;
 
 /**
- * Refuses the first lease of a group unless every member is known to understand it. A member of an
- * earlier release would stop at its entry.
+ * Refuses the first lease of a group unless every member is known to understand it. A member that
+ * applies only format 1 would stop at its entry.
  */
 export async function checkMembers(context: LeaseContext, call: LogCall): Promise<void> {
   const { state, member, clock } = context;

@@ -55,7 +55,7 @@ export interface ManagerKey {
 }
 
 /**
- * The steps from the shared secret of earlier releases to certificates.
+ * The steps from the shared secret of 0.0.0 to certificates.
  *
  * - `issuing`: nodes get their first certificates, and still connect with the shared secret.
  * - `switching`: nodes connect with certificates, and accept both.
@@ -104,7 +104,7 @@ export interface SwarmKeys {
   readonly isGossipExposed: boolean;
   /** Encrypts the keys on the managers' disks: 32 bytes in base64. Present while autolock is on. */
   readonly unlock?: string | undefined;
-  /** The secret of earlier releases in base64. Present during the upgrade. */
+  /** The secret of 0.0.0 in base64. Present during the upgrade. */
   readonly sharedSecret?: string | undefined;
   /**
    * The CA that signs only the server certificates of the managers' user-facing ports. Both fields

@@ -159,8 +159,8 @@ export interface ContainerSpec {
   readonly imageCopy?: ImageCopy | undefined;
   /**
    * The values of `env`, `hostname` and `mounts` that are evaluated as Go's templates. In all
-   * others only placeholders are replaced, as earlier releases did. The control API sets this
-   * field.
+   * others only placeholders are replaced, as in all data from before 0.2.0. The control API sets
+   * this field.
    */
   readonly templates?: readonly string[] | undefined;
 }

@@ -84,7 +84,7 @@ export interface CheckedBackup {
   readonly bytes: number;
   /** Whether it lacks a volume that could not be read. */
   readonly isPartial: boolean;
-  /** Absent if an earlier release has made it. */
+  /** Absent in data from before 0.26.0. */
   readonly contents?: BackupContents | undefined;
   /** The existing volumes that it has, or may have, and that no newer backup is known to have. */
   readonly lastCopyOf?: readonly string[] | undefined;

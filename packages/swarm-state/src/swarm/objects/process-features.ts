@@ -23,8 +23,8 @@ export type ProcessFeature =
 
 /**
  * Which nodes support a spec field for process tasks: all, only those with a feature, or none.
- * `refusedAs` is Docker's name. `onlyIfNew`: nodes ignore the field, as earlier releases did, so
- * stored services keep running.
+ * `refusedAs` is Docker's name. `onlyIfNew`: nodes ignore the field, so that services stored before
+ * 0.2.1 keep running.
  */
 type Support =
   | "everywhere"

@@ -79,7 +79,7 @@ export function readRouteLabels(labels: Labels): LabelledRoutes {
 
 /**
  * Reads routes from labels that the managers have already accepted. Tolerates unknown keys, because
- * a worker may run an earlier release.
+ * the managers may run a later release than this worker.
  */
 export function readKnownRoutes(labels: Labels): readonly RouteSpec[] {
   const { routes, problem } = readRouteLabels(labels);
@@ -200,7 +200,7 @@ function readRoute(labels: Labels, start: string): RouteSpec {
   };
 }
 
-/** Options that are off are absent, so that managers of earlier releases can store the route. */
+/** Options that are off are absent. */
 function readProxyOptions(value: ValueReader, path: string): Partial<RouteSpec> {
   const sticky = value("sticky", parseSticky, "cookie, address or false");
   const prefix = value(

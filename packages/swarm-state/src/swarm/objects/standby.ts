@@ -41,7 +41,7 @@ export interface VolumeStore {
 export interface RetiredCopyStore extends VolumeStore {
   readonly untilMs: number;
   /**
-   * The instant of its last recorded copy. Absent if an earlier release has retired the copy store.
+   * The instant of its last recorded copy. Absent in data from before 0.18.0.
    */
   readonly lastAtMs?: number | undefined;
 }
@@ -115,7 +115,7 @@ export interface StandbyProblem {
   /** When the first attempt failed. */
   readonly sinceMs: number;
   /**
-   * The reason of the last attempt's error, if it had one. Leaders of earlier releases write none.
+   * The reason of the last attempt's error, if it had one. Absent in data from before 0.11.6.
    */
   readonly reason?: TaskAccessErrorReason | undefined;
   /** The node that has answered with that error. */
@@ -233,8 +233,7 @@ export const standbySchema: Schema<VolumeStandby> = record<VolumeStandby>({
     record<StandbyProblem>({
       message: longText,
       sinceMs: number(),
-      // These fields need no new state version: a leader on an older release replaces the whole
-      // problem. A later one may know more reasons.
+      // A leader of a later release may know more reasons.
       reason: optional(shortText as Schema<TaskAccessErrorReason>),
       nodeId: optional(objectId),
     }),

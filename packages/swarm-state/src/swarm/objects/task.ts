@@ -112,8 +112,8 @@ export interface TaskStatus {
   readonly message: string;
   readonly error: string;
   /**
-   * A machine-readable code for `message` and `error`. Most statuses have none, and earlier
-   * releases write none.
+   * A machine-readable code for `message` and `error`. Most statuses have none. Absent in data
+   * from before 0.11.6.
    */
   readonly reason?: TaskReason | undefined;
   readonly container: ContainerStatus | undefined;
@@ -149,13 +149,13 @@ export interface Task extends ObjectMeta {
   /** Only managers write it. */
   readonly desiredState: DesiredState;
   /**
-   * When the task was first observed running, by the leader's clock. Leaders of earlier releases do
-   * not write it.
+   * When the task was first observed running, by the leader's clock. Absent in data from before
+   * 0.1.0.
    */
   readonly runningSinceMs?: number | undefined;
   /**
    * How many restarts led to this task, if the restart policy limits them and has no window. Absent
-   * in tasks of earlier releases: then the stored tasks of the replica are counted.
+   * in data from before 0.1.0: then the stored tasks of the replica are counted.
    */
   readonly restarts?: number | undefined;
   /** End of the restart delay by the leader's clock. Until then the desired state stays `ready`. */

@@ -1,14 +1,15 @@
-import { inferLegacyErrorReason } from "../earlier-releases.ts";
-import { TASK_ACCESS_REASONS, TaskAccessError, type TaskAccessErrorCode } from "./task-access.ts";
+import {
+  TASK_ACCESS_REASONS,
+  TaskAccessError,
+  type TaskAccessErrorReason,
+  type TaskAccessErrorCode,
+} from "./task-access.ts";
 
 /** A `TaskAccessError` as plain data, for another node or thread. */
 export interface SerializedError {
   readonly code: TaskAccessErrorCode;
   readonly message: string;
-  /**
-   * Earlier releases send none, and ignore it. Later releases may send one that this release does
-   * not know.
-   */
+  /** A later release may send one that this release does not know. */
   readonly reason?: string | undefined;
 }
 
@@ -29,8 +30,14 @@ export function deserializeError(
 ): TaskAccessError {
   const reason =
     sentReason === undefined
-      ? inferLegacyErrorReason(message)
+      ? inferSystemReason(message)
       : TASK_ACCESS_REASONS.find((known) => known === sentReason);
   const text = sender === undefined ? message : `node ${sender.hostname}: ${message}`;
   return new TaskAccessError(code, text, { reason, nodeId: sender?.id });
+}
+
+/** Finds the reason in a message that a node has passed on from its system or its Docker Engine. */
+function inferSystemReason(message: string): TaskAccessErrorReason | undefined {
+  if (/no space left/i.test(message)) return "disk-full";
+  return message.includes("not a directory") ? "not-a-directory" : undefined;
 }

@@ -29,15 +29,14 @@ export interface NetworkMember {
   readonly hostKey?: string | undefined;
   readonly addresses: readonly NetworkAddress[];
   /**
-   * Empty for a node. An attachment has its own id here, so that agents on an older release do not
-   * take it for a node.
+   * Empty for a node. An attachment has its own id here, which tells it from a node.
    */
   readonly serviceId: string;
   /** DNS names of this member alone, e.g. `web.2.TASKID`. */
   readonly names: readonly string[];
   /**
    * Only for a task: its host name and the short id of its container. They are separate from
-   * `names`, which agents on an older release would also resolve in the ingress network.
+   * `names`, which also resolve in the ingress network.
    */
   readonly aliases?: readonly string[] | undefined;
   /** Only for a task: the DNS servers of its spec, if it has any. */

@@ -8,14 +8,14 @@ export interface SessionHello {
   readonly type: "hello";
   readonly nodeId: string;
   readonly description: NodeDescription;
-  /** Whether the agent sends heartbeats if the manager wants them. Absent from earlier releases. */
+  /** Whether the agent sends heartbeats if the manager wants them. */
   readonly offersHeartbeats?: boolean | undefined;
   /**
    * A digest of the networks, members, services and sites that the agent has. The manager may leave
    * out what is up to date.
    */
   readonly networkDigest?: string | undefined;
-  /** Whether the agent applies `memberStates`. Absent from earlier releases. */
+  /** Whether the agent applies `memberStates`. */
   readonly readsMemberStates?: boolean | undefined;
 }
 
@@ -70,7 +70,7 @@ export interface SessionAccepted {
   readonly type: "accepted";
   readonly sessionId: string;
   readonly managers: readonly ManagerPeer[];
-  /** The last log index that the manager has applied. Absent from earlier releases. */
+  /** The last log index that the manager has applied. */
   readonly index?: number | undefined;
   /** Whether the manager accepts the agent's offer of heartbeats. */
   readonly wantsHeartbeats?: boolean | undefined;

@@ -1,7 +1,7 @@
 /*
- * A node of an earlier release ignores an allow list, whether it gets the route from a manager or
- * finds it on its disk after a downgrade. So such a route is sent and stored in a form that those
- * nodes refuse to serve: with a password that nobody has.
+ * A route with an allow list is sent and stored in a form that a node which ignores the list
+ * refuses to serve: with a password that nobody has. Nodes of 0.30.0 expect this form, and have it
+ * on their disks.
  */
 import type { SiteRoute } from "./site.ts";
 

@@ -14,8 +14,8 @@ import {
 export interface SiteRoute extends SentRouteFields {
   readonly serviceId: string;
   /**
-   * The effective time to hold requests: 0 while the service should have no task. Managers on an
-   * older release send none.
+   * The effective time to hold requests: 0 while the service should have no task. Absent in data
+   * from before 0.8.0.
    */
   readonly holdMs?: number | undefined;
   /** The content of the route's secret `password`. */

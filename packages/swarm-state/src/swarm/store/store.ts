@@ -91,9 +91,8 @@ export interface Transaction extends View {
   /**
    * Names the user in the log entry, for `ChangeEvent`. With an action, an entry is written even
    * without changes.
-   * @throws StoreError `managers-too-old` for an action before state version 9.
    */
-  attribute?(user: string, action?: UserAction): void;
+  attribute(user: string, action?: UserAction): void;
 }
 
 /**

@@ -31,8 +31,8 @@ export function pinAhead(tx: Transaction, content: RevisionSpec, located: readon
 }
 
 /**
- * Updates the stack that owns a volume. Imports and earlier releases record no owner. A volume that
- * its stack now calls external must outlive `stack rm --volumes`.
+ * Updates the stack that owns a volume. Imports and data from before 0.6.0 have no owner. A volume
+ * that its stack now calls external must outlive `stack rm --volumes`.
  */
 function updateOwner(tx: Transaction, { name, isExternal, users: [user] }: DataLocation): void {
   const stored = volumeNamed(tx, name);

@@ -33,8 +33,7 @@ export function momentSavedBy({ number, point, data }: Deployment): SavedData | 
   }
   if (point?.isTaken !== true) return undefined;
   const name = pointNameOf(number);
-  // Failed attempts leave points of the same name. A store of an earlier release records only the
-  // name.
+  // Failed attempts leave points of the same name. A point from before 0.18.0 has only the name.
   const has = (entry: HistoryEntry): boolean =>
     entry.name === name && (entry.moment === undefined || entry.moment === point.moment);
   return { name, volumes: point.volumes, has };

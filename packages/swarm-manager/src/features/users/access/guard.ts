@@ -84,7 +84,7 @@ const CHECKS: { readonly [K in ObjectKind]: Check<ObjectOf<K>> } = {
 
 /** Names the user in the log entry, and checks each write against the state in this transaction. */
 export function guardTransaction(tx: Transaction, caller: Caller | undefined): Transaction {
-  if (caller !== undefined) tx.attribute?.(caller.name);
+  if (caller !== undefined) tx.attribute(caller.name);
   if (!isRestricted(caller)) return tx;
   const check = (kind: ObjectKind, id: string, after?: SwarmObject): void => {
     const before = tx.get(kind, id);
