@@ -11,7 +11,7 @@ import { expandFileTemplate, TemplateError } from "@waggle/swarm-state";
 import type { TemplateNode } from "../base/templates.ts";
 import { ExecutorError, isExecutorError, unsupported } from "../errors.ts";
 import type { FileContents, StepOptions } from "../executor.ts";
-import { expandLegacyTemplate } from "./legacy-template.ts";
+import { expandLegacyTemplate } from "../migrations/legacy-template.ts";
 import type { Owner } from "./write-owned.ts";
 
 /** The folder of secrets whose target is a relative name. */

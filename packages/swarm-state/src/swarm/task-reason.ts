@@ -1,4 +1,4 @@
-import { inferLegacyStatusReason } from "./earlier-releases.ts";
+import { inferLegacyStatusReason } from "../migrations/status-reasons.ts";
 import type { Task, TaskReason, TaskState, TaskStatus } from "./objects/task.ts";
 
 const REASONS_OF_STATES: Partial<Record<TaskState, readonly TaskReason[]>> = {

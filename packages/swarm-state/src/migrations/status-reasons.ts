@@ -2,7 +2,7 @@
 // no reasons, and 0.14.2 the last without `interrupted`. No fixture has such a task; the texts are
 // tested in `test/migrations/status-reasons.test.ts`. The patterns match released versions: do not
 // change them when you reword a message.
-import type { TaskReason, TaskStatus } from "./objects/task.ts";
+import type { TaskReason, TaskStatus } from "../swarm/objects/task.ts";
 
 /** The first text that matches gives the reason. */
 type ReasonPatterns = readonly (readonly [text: RegExp, reason: TaskReason])[];
