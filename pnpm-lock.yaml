@@ -444,6 +444,10 @@ importers:
         version: link:../swarm-state
 
   packages/swarm-state:
+    dependencies:
+      crc-32:
+        specifier: 1.2.2
+        version: 1.2.2
     devDependencies:
       '@waggle/raft':
         specifier: workspace:^

@@ -118,7 +118,7 @@ const engineApi: Layers = [
 const agent: Layers = [
   ["artifacts.ts", "clock.ts", "events.ts", "executor.ts", "limits.ts"],
   ["agent-interface.ts", "describe-node.ts", "errors.ts", "task-networks.ts"],
-  ["base", "system"],
+  ["base", "migrations", "system"],
   ["execution", "files", "ports"],
   ["bundles", "disks", "logs"],
   ["docker", "process", "isolation", "dependencies", "session"],
@@ -155,7 +155,7 @@ const processExecutor: Layers = [
 ];
 
 const state: Layers = [
-  "helpers",
+  ["helpers", "migrations"],
   "core",
   ["object-store", "swarm"],
   ["calls.ts", "internal.ts", "schema.ts", "turns.ts"],
@@ -165,7 +165,7 @@ const state: Layers = [
 const swarmState: Layers = [
   ["limits.ts", "ports/task-access.ts"],
   ["objects", "tar"],
-  ["defaults.ts", "earlier-releases.ts"],
+  "defaults.ts",
   ["session", "task-reason.ts", "templates"],
   "mounts",
   "store/tables",

@@ -39,7 +39,7 @@ it.each([
   ["running", { message: "started" }, undefined],
   ["failed", { error: "task: non-zero exit (3)" }, "non-zero-exit"],
   ["failed", { error: "starting container failed: no such file" }, "not-started"],
-] as const)("finds the reason of an earlier release's status: %s, %j", (state, texts, reason) => {
+] as const)("finds the reason of a status from before 0.11.6: %s, %j", (state, texts, reason) => {
   expect(taskReasonOf(statusOf(state, texts))).toBe(reason);
 });
 

@@ -1,4 +1,4 @@
-import { Crc32 } from "../helpers/crc32.ts";
+import CRC32 from "crc-32";
 import { decodeUtf8 } from "../helpers/utf8.ts";
 import { isCount } from "../helpers/values.ts";
 import { OBJECT_BYTES_MAX, SNAPSHOT_OBJECTS_MAX } from "./limits.ts";
@@ -22,7 +22,7 @@ type Stage = "magic" | "length" | "record" | "sum" | "done";
  * snapshot is damaged.
  */
 export class SnapshotReader<O extends CoreObject, P> {
-  readonly #crc = new Crc32();
+  #crc = 0;
   #stage: Stage = "magic";
   /** Reused for all pieces: a buffer for each would keep the garbage collector busy. */
   #buffer = new Uint8Array(SNAPSHOT_MAGIC.length + 1);
@@ -69,8 +69,8 @@ export class SnapshotReader<O extends CoreObject, P> {
   }
 
   #take(piece: Uint8Array): void {
-    const sum = this.#crc.value;
-    this.#crc.update(piece);
+    const sum = this.#crc >>> 0;
+    this.#crc = CRC32.buf(piece, this.#crc);
     switch (this.#stage) {
       case "magic":
         checkMagic(piece, this.#model.snapshotVersionMax);

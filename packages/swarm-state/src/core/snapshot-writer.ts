@@ -1,4 +1,4 @@
-import { Crc32 } from "../helpers/crc32.ts";
+import CRC32 from "crc-32";
 import { encodeUtf8, writeUtf8 } from "../helpers/utf8.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX } from "./limits.ts";
 import { SNAPSHOT_MAGIC, SNAPSHOT_VERSION, type SnapshotHeader } from "./snapshot-format.ts";
@@ -29,7 +29,7 @@ function uint32(value: number): Uint8Array {
 }
 
 class ChunkWriter {
-  readonly #crc = new Crc32();
+  #crc = 0;
   #chunk = new Uint8Array(SNAPSHOT_CHUNK_BYTES_MAX);
   #length = 0;
   /** Bytes of the chunk that are in the checksum. */
@@ -69,7 +69,7 @@ class ChunkWriter {
   /** The checksum of all bytes so far. */
   checksum(): number {
     this.#sum();
-    return this.#crc.value;
+    return this.#crc >>> 0;
   }
 
   *end(): Chunks {
@@ -83,7 +83,7 @@ class ChunkWriter {
   }
 
   #sum(): void {
-    this.#crc.update(this.#chunk.subarray(this.#summed, this.#length));
+    this.#crc = CRC32.buf(this.#chunk.subarray(this.#summed, this.#length), this.#crc);
     this.#summed = this.#length;
   }
 }

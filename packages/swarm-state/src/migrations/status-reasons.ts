@@ -1,11 +1,10 @@
 // Derives the reason of a stored task status from its texts. 0.11.5 was the last release that wrote
 // no reasons, and 0.14.2 the last without `interrupted`. No fixture has such a task; the texts are
-// tested in `test/migrations/status-reasons.test.ts`. The patterns match released versions: do not
+// tested in `test/task-reason.test.ts`. The patterns match released versions: do not
 // change them when you reword a message.
-import type { TaskReason, TaskStatus } from "../swarm/objects/task.ts";
 
 /** The first text that matches gives the reason. */
-type ReasonPatterns = readonly (readonly [text: RegExp, reason: TaskReason])[];
+type ReasonPatterns = readonly (readonly [text: RegExp, reason: string])[];
 
 const PENDING_TEXTS: ReasonPatterns = [
   [/host-mode port already in use|max replicas per node limit exceed/, "crowded-out"],
@@ -25,7 +24,7 @@ const FAILURE_TEXTS: ReasonPatterns = [
   [/^(?:this machine|the Docker Engine) was stopped, and the task with it$/, "interrupted"],
 ];
 
-function translate(texts: ReasonPatterns, message: string): TaskReason | undefined {
+function translate(texts: ReasonPatterns, message: string): string | undefined {
   return texts.find(([text]) => text.test(message))?.[1];
 }
 
@@ -34,7 +33,7 @@ export function inferLegacyStatusReason({
   state,
   message,
   error,
-}: TaskStatus): TaskReason | undefined {
+}: Readonly<Record<"state" | "message" | "error", string>>): string | undefined {
   if (state === "pending") return translate(PENDING_TEXTS, error);
   if (state === "failed" || state === "rejected") return translate(FAILURE_TEXTS, error);
   return translate(PROGRESS_TEXTS, message);
