@@ -114,7 +114,7 @@ const dispatcher = createDispatcher({
   barrier: () => Promise.resolve(),
   leader: createLeaderService({
     store,
-    sessions: { ...observer, sessionsAnnounced: () => undefined },
+    sessions: { ...observer, sessionsAnnounced: () => undefined, sessionsLate: () => undefined },
     now: () => Date.now(),
   }),
   managers: () => [],

@@ -4,10 +4,10 @@ import type { FileTemplateOptions } from "@waggle/swarm-state";
 const CALL = /\{\{\s*(env|secret|config)\s+(?:"([^"]*)"|`([^`]*)`)\s*\}\}/g;
 
 /**
- * Expands a template by the legacy rules. 0.1.0 was the last release that stored any template. It
- * replaced only placeholders and single calls of `env`, `secret` and `config`. So some files worked that Go
+ * Expands a template by the rules of 0.1.0, the last release that stored any template. It replaced
+ * only placeholders and single calls of `env`, `secret` and `config`, so some files worked that Go
  * refuses, such as `{{{.Task.Slot}}}`. Returns `undefined` unless the template is valid only under
- * those rules.
+ * those rules. No fixture has such a file; `test/docker/files/task-files.test.ts` tests it.
  */
 export function expandLegacyTemplate(
   data: Buffer,

@@ -57,8 +57,8 @@ export interface ManagerOptions {
   /** Gets the certificates of routes. Default: routes have only their own certificates. */
   readonly issuer?: IssuerPort | undefined;
   /**
-   * The secret that the nodes of a swarm from 0.0.0 share, in base64. Such a swarm changes to certificates
-   * in steps. Default: none.
+   * The secret that the nodes of a swarm from 0.0.0 share, in base64. Such a swarm changes to
+   * certificates in steps. Default: none.
    */
   readonly sharedSecret?: string | undefined;
   /**

@@ -126,6 +126,7 @@ function openManager() {
     sessionOpened: (session) => over(() => leaderService.sessionOpened(session)),
     sessionClosed: (session) => over(() => leaderService.sessionClosed(session)),
     announceSessions: (all) => over(() => leaderService.announceSessions(all)),
+    reportLateSessions: (late) => over(() => leaderService.reportLateSessions(late)),
   };
   const dispatcher = createDispatcher({
     managerId: idOf("m1"),

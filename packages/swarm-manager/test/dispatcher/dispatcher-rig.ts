@@ -89,6 +89,7 @@ export class DispatcherRig {
       },
       announceSessions: (all) =>
         guard(`announced ${all.sessions.length}`, () => service.announceSessions(all)),
+      reportLateSessions: (late) => service.reportLateSessions(late),
     };
   }
 }

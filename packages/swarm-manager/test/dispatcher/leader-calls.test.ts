@@ -18,6 +18,7 @@ function recordingService() {
     sessionOpened: note,
     sessionClosed: note,
     announceSessions: note,
+    reportLateSessions: note,
   };
   return { leaderService, heard };
 }
@@ -39,7 +40,7 @@ test("every call arrives unchanged through JSON", async () => {
     { statuses },
     { ...session, description: description(), address: "10.0.0.1:4000" },
     { ...session, reason: "bye" as const },
-    { managerId: session.managerId, sessions: [{ nodeId, sessionId: "s1" }] },
+    { managerId: session.managerId, sessions: [{ nodeId, sessionId: "s1" }], stateVersion: 20 },
   ] as const;
   await remote.reportStatuses(made[0]);
   await remote.sessionOpened(made[1]);
@@ -50,7 +51,11 @@ test("every call arrives unchanged through JSON", async () => {
 
 test("calls take effect in the turn in which they arrive, so that their order is kept", () => {
   const { leaderService, heard } = recordingService();
-  void dispatchLeaderCall(leaderService, "announceSessions", { managerId: "m", sessions: [] });
+  void dispatchLeaderCall(leaderService, "announceSessions", {
+    managerId: "m",
+    sessions: [],
+    stateVersion: 20,
+  });
   void dispatchLeaderCall(leaderService, "sessionClosed", {
     managerId: "m",
     nodeId: "n",

@@ -9,6 +9,7 @@ const silent: SessionObserver = {
   sessionOpened: () => undefined,
   sessionClosed: () => undefined,
   sessionsAnnounced: () => undefined,
+  sessionsLate: () => undefined,
 };
 
 async function openService(nowMs = 9_000) {
@@ -105,7 +106,11 @@ test("a session of a ready, unchanged node writes nothing", async () => {
   const session = { managerId: idOf("m1"), nodeId: idOf("n1"), sessionId: "s" };
   const same = { ...session, description: description("n1"), address: "10.0.0.1:4000" };
   await leaderService.sessionOpened(same);
-  await leaderService.announceSessions({ managerId: idOf("m1"), sessions: [session] });
+  await leaderService.announceSessions({
+    managerId: idOf("m1"),
+    sessions: [session],
+    stateVersion: 20,
+  });
   expect(store.view().index).toBe(index);
   await leaderService.sessionOpened({ ...same, address: "10.0.0.2:4000" });
   expect(store.view().get("node", idOf("n1"))!.status.address).toBe("10.0.0.2:4000");

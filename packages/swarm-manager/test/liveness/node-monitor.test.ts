@@ -319,6 +319,7 @@ describe("a new leader", () => {
       now: () => clock.now(),
     }).announceSessions({
       managerId: M1,
+      stateVersion: 20,
       sessions: [
         { nodeId: N1, sessionId: "s1" },
         { nodeId: M1, sessionId: "s2" },

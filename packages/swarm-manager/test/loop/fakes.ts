@@ -124,6 +124,7 @@ export class FakeStore implements PlannerStore {
     return {
       index: state.index,
       nowMs,
+      attribute: () => undefined,
       get: (kind, id) => state.get(kind, id),
       list: (kind) => state.list(kind),
       count: (kind) => state.count(kind),

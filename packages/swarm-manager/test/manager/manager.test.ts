@@ -359,7 +359,7 @@ describe("content of a later state version", () => {
 });
 
 describe("the calls of other managers", () => {
-  const announcement = { managerId: idOf("m1"), sessions: [] };
+  const announcement = { managerId: idOf("m1"), sessions: [], stateVersion: STATE_VERSION };
 
   it("are the writes of the control API and the reports of dispatchers", async () => {
     const { manager, lead } = setup();
