@@ -446,7 +446,7 @@ importers:
   packages/swarm-state:
     dependencies:
       crc-32:
-        specifier: 1.2.2
+        specifier: ^1.2.2
         version: 1.2.2
     devDependencies:
       '@waggle/raft':
