@@ -219,18 +219,15 @@ export class AssignmentSet {
     ]);
   }
 
-  /**
-   * Whether to send sites to the node. An agent of an earlier release would close its session on
-   * receiving one.
-   */
+  /** Whether to send sites to the node. */
   #servesRoutes({ spec, description: stored }: Node): boolean {
     const { description = stored } = this.#options.agent;
     return routePortsOf({ spec, description }) !== undefined && hasRoutes(this.#view());
   }
 
   /**
-   * Whether the agent supports the network. An agent of an earlier release would send the frames of
-   * an encrypted network in clear text.
+   * Whether the agent supports the network. One without WireGuard must not get an encrypted
+   * network.
    */
   #canJoin(networkId: string): boolean {
     const { description } = this.#options.agent;

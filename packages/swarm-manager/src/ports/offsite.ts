@@ -39,15 +39,15 @@ export interface OffsitePort {
   >;
   /**
    * Reads an earlier upload back. Resolves to false if it is missing or damaged, and rejects if it
-   * cannot be read. Without it, the leader makes a new backup.
+   * cannot be read.
    */
-  check?(attempt: OffsiteAttempt, upload: UncheckedBackup): Promise<boolean>;
+  check(attempt: OffsiteAttempt, upload: UncheckedBackup): Promise<boolean>;
   /** Asks the bucket for its configuration, which may change at any time. Never rejects. */
-  readTraits?(bucket: BucketAccess, signal: AbortSignal): Promise<BucketTraits>;
+  readTraits(bucket: BucketAccess, signal: AbortSignal): Promise<BucketTraits>;
   /** Names a key without revealing it. */
-  fingerprintOf?(key: string): string;
+  fingerprintOf(key: string): string;
   /** Whether an error of `remove` means that deleting is not allowed. */
-  isDenied?(error: unknown): boolean;
+  isDenied(error: unknown): boolean;
   /** Deletes a backup and its uploaded parts. Succeeds if they do not exist. */
   remove(bucket: BucketAccess, upload: BackupUpload, signal: AbortSignal): Promise<void>;
 }

@@ -55,7 +55,7 @@ async function start() {
     systemClock: clock,
     logger: silentLogger,
     newId: createIds(),
-    offsite: { probe: () => Promise.resolve() } as unknown as OffsitePort,
+    offsite: { probe: () => Promise.resolve(), fingerprintOf: () => "" } as unknown as OffsitePort,
     nextTime: (_: unknown, afterMs: number) => afterMs + 86_400_000,
     barrier: () => Promise.resolve(),
     managers: () => new Map(),

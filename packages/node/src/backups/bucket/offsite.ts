@@ -27,7 +27,7 @@ export function createOffsitePort(
   clock: BucketContext["clock"],
   connect: () => Client,
   { openBucket = (context) => new Bucket(context), limits = PART_LIMITS }: OffsiteParts = {},
-): Required<OffsitePort> {
+): OffsitePort {
   const bucketOf = ({ settings, signal, onProgress }: OffsiteAttempt): Bucket =>
     openBucket({ access: settings.bucket, clock, signal, onRetry: onProgress });
   const upload = async (attempt: OffsiteAttempt): Promise<Upload> => {

@@ -47,11 +47,11 @@ export async function attemptBackup(context: OffsiteContext, signal: AbortSignal
   });
   try {
     const result = await runAttempt(context, begun, atMs, cancel.signal);
-    const traits = await context.offsite.readTraits?.(begun.settings.bucket, cancel.signal);
+    const traits = await context.offsite.readTraits(begun.settings.bucket, cancel.signal);
     await updateAttempt(context, name, (offsite, tx) => ({
       ...withResult(context, tx, offsite, { ...result, startMs }),
       // What the bucket does not tell stays as it was, but a lock is claimed only while it is seen.
-      traits: traits ? { ...offsite.traits, lockDays: undefined, ...traits } : offsite.traits,
+      traits: { ...offsite.traits, lockDays: undefined, ...traits },
     }));
   } catch (error) {
     if (cancel.signal.aborted) return;
@@ -121,7 +121,7 @@ async function runAttempt(
     };
     const upload = uncheckedOf(begun).find((each) => each.name === name);
     if (upload === undefined) return { ...(await context.offsite.backUp(attempt)), name, atMs };
-    if ((await context.offsite.check?.(attempt, upload)) === true) return upload;
+    if (await context.offsite.check(attempt, upload)) return upload;
     await commit((offsite) => {
       const unchecked = uncheckedOf(offsite).filter((each) => each.name !== name);
       return withDiscarded({ ...offsite, unchecked }, [{ name }]);

@@ -96,7 +96,7 @@ class OffsiteReconciler implements LeaderReconciler {
         errors.push(error);
       }
     }
-    const failures = errors.filter((error) => port.isDenied?.(error) !== true);
+    const failures = errors.filter((error) => !port.isDenied(error));
     if (failures.length > 0) throw failures[0];
     const canDelete = errors.length === 0;
     if (discarded.length > 0 && canDelete !== (traits?.canDelete ?? true)) {

@@ -10,7 +10,7 @@ import type { OffsiteView } from "./api.ts";
 export function viewOffsite(offsite: Offsite, context: ControlContext): OffsiteView {
   const { bucket, key, cron, timeZone, keep, exclude, asIs, maxPauseMs } = offsite.settings;
   const { url, endpoint, region, caCertificate } = bucket;
-  const keyFingerprint = context.offsite?.fingerprintOf?.(key);
+  const keyFingerprint = context.offsite?.fingerprintOf(key);
   const unchecked = uncheckedOf(offsite).filter(({ name }) => name !== offsite.running?.name);
   const all = [...offsite.backups, ...unchecked];
   return {

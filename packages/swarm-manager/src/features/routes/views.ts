@@ -101,7 +101,7 @@ function findingOf({ route, service, url, readyTasks, certificate }: RouteView):
 }
 
 /**
- * Reports route labels that were never parsed. Managers of an earlier release stored such labels
+ * Reports route labels that were never parsed. Managers before 0.4.0 stored such labels
  * like any other.
  */
 function unreadLabels(service: Service): Finding[] {

@@ -85,8 +85,6 @@ export const volumeFailovers: WriteMethods<VolumeFailovers> = {
   failoverVolume: {
     request: record<VolumeFailoverRequest>({
       name: anyText,
-      // A leader on an older release would start from another copy than the one that the user has
-      // chosen.
       storeId: optional(requestId),
       allowDamage: optional(flag),
       alone: optional(flag),
@@ -127,7 +125,6 @@ export const volumeRestores: WriteMethods<VolumeRestores> = {
       nodeId: optional(requestId),
       only: optional(flag),
       alone: optional(flag),
-      // A leader on an older release would take only one member back.
       members: optional(list(record({ name: anyText, point: anyText }), CLUSTER_MEMBERS_MAX)),
     }),
     answer: volumeSchema,

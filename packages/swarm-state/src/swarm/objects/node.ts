@@ -103,8 +103,8 @@ export interface NodeDescription {
     /** The node's feature flags, such as each `ProcessFeature`. Absent: none. */
     readonly features?: readonly string[] | undefined;
     /**
-     * The volumes that its Docker Engine last reported. Absent without an Engine, and in earlier
-     * releases.
+     * The volumes that its Docker Engine last reported. Absent without an Engine, and in data from
+     * before 0.6.0.
      */
     readonly volumes?: NodeVolumes | undefined;
   };
@@ -112,7 +112,7 @@ export interface NodeDescription {
   readonly address: string;
   /**
    * The node's release of Waggle. `engine.version` is that of its Docker Engine, if it has one.
-   * Absent in earlier releases.
+   * Absent in data from before 0.9.0.
    */
   readonly version?: string | undefined;
   /** The version of the node's protocols as a whole. Absent up to 0.30.0. */
@@ -152,7 +152,7 @@ export interface NodeDescription {
    * networks.
    */
   readonly hostRoutes?: readonly HostRoute[] | undefined;
-  /** The same for IPv6. Managers on an older release accept only IPv4 in `hostRoutes`. */
+  /** The same for IPv6. */
   readonly ipv6HostRoutes?: readonly HostRoute[] | undefined;
   /**
    * Absent if the node does not support certificates. Only nodes with this field get `trust`

@@ -9,8 +9,8 @@ export interface VolumePoint {
   /** The `name` in the request of its copy. */
   readonly name?: string | undefined;
   /**
-   * The revision that had last run on the volumes when the copy began. Earlier releases recorded
-   * none.
+   * The revision that had last run on the volumes when the copy began. Absent in data from
+   * before 0.18.0.
    */
   readonly origin?: DataOrigin | undefined;
   /** An ID shared with the recovery points of other copy stores that capture the same instant. */
@@ -32,8 +32,8 @@ export interface StoreHistory {
   /** The recovery points, oldest first. The last one is the full copy. */
   readonly points: readonly VolumePoint[];
   /**
-   * By volume, the latest modification time in the full copy, as `DataFacts` has it. Copies of
-   * earlier releases have none.
+   * By volume, the latest modification time in the full copy, as `DataFacts` has it. Absent in
+   * copies from before 0.12.0.
    */
   readonly changedAtMs?: Readonly<Record<string, number>> | undefined;
   /** When a full disk last forced the copy store to delete recovery points. */
@@ -81,7 +81,7 @@ export interface HeldVolume extends CopyHoldRequest {
  * What an export holds on a node. A hold on another node also ends when the connection to it does.
  */
 export interface StoreHold {
-  /** The instant that a held copy captures, unless an earlier release has made it. */
+  /** The instant that a held copy captures, if its copy store has recorded it. */
   readonly atMs?: number | undefined;
   /** Ends the hold. Never rejects. */
   release(): Promise<void>;

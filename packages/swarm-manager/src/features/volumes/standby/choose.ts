@@ -149,8 +149,8 @@ function hasLastingCopy(view: View, volume: Volume): boolean {
 }
 
 /**
- * Whether the last copy has failed because this node is full, or lacks a program. Leaders of
- * earlier releases stored no `reason`. In that case, the next failed copy adds it.
+ * Whether the last copy has failed because this node is full, or lacks a program. Data from before
+ * 0.11.6 has no `reason`. In that case, the next failed copy adds it.
  */
 function isUnfit(volume: Volume, node: Node): boolean {
   const problem = volume.standby?.problem;
