@@ -1,11 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { Readable } from "node:stream";
-import { text } from "node:stream/consumers";
 import { ClientError } from "@waggle/client";
-import type { Client, VolumeSnapshotOptions } from "@waggle/client";
 import { expect, test, vi } from "vitest";
-import { archivesOfGroup } from "../src/backups/archives.ts";
-import { exportVolume } from "../src/backups/export.ts";
 import { groupsOf } from "../src/backups/groups.ts";
 import { plainParts } from "../src/backups/layout.ts";
 import { recordBackup } from "../src/backups/record.ts";
@@ -52,50 +48,11 @@ test("a backup reads the volumes of one group and node together, unless it takes
   expect(groupsOf(volumes, ["tmp"])).toEqual([["log", "rows"], ["files"], ["apart"], ["tmp"]]);
 });
 
-test("with a manager of an earlier release, a backup finds the groups by their services", () => {
-  const volumes = [
-    pinned("rows", "a", ["db"]),
-    pinned("dumps", "a", ["dump"]),
-    pinned("log", "a", ["db", "dump"]),
-    pinned("files", "a", ["web"]),
-    pinned("apart", "b", ["db"]),
-  ];
-  expect(groupsOf(volumes, [])).toEqual([["rows", "dumps", "log"], ["files"], ["apart"]]);
-});
-
-test("an export from a manager of an earlier release takes the files as they are, with a warning", async () => {
-  const volumes = {
-    exportTogether: () => {
-      throw new ClientError("refused", "page not found", { status: 404 });
-    },
-    export: () => Readable.from([Buffer.from("files")]),
-  };
-  const say = vi.fn<(line: string) => void>();
-  expect(await text(exportVolume({ volumes }, "data", {}, say))).toBe("files");
-  expect(say.mock.calls).toEqual([[expect.stringContaining("is no backup")]]);
-});
-
-test("a backup asks a manager of an earlier release for no standby copy", async () => {
-  const exportTogether = (_names: string[], { orFreshStandby }: VolumeSnapshotOptions) => {
-    if (orFreshStandby) throw new ClientError("refused", "no such parameter", { status: 400 });
-    return Readable.from([{ Name: "data", Consistent: true }, Buffer.from("files")]);
-  };
-  const client = { volumes: { exportTogether } } as unknown as Client;
-  const saved: string[] = [];
-  for await (const { archive } of archivesOfGroup(client, ["data"], { say: vi.fn() })) {
-    saved.push(await text(archive));
-  }
-  expect(saved).toEqual(["files"]);
-});
-
-test.each([
-  ["page not found", 404, 0],
-  ["the swarm has no leader", 503, 1],
-])("a backup succeeds although its record fails with: %s", async (message, status, warnings) => {
+test("a backup succeeds although its record fails", async () => {
   const swarm = {
-    recordBackup: () => Promise.reject(new ClientError("refused", message, { status })),
+    recordBackup: () => Promise.reject(new ClientError("refused", "the swarm has no leader", { status: 503 })),
   };
   const say = vi.fn<(line: string) => void>();
   await recordBackup({ swarm }, { withVolumes: true }, say);
-  expect(say).toHaveBeenCalledTimes(warnings);
+  expect(say).toHaveBeenCalledOnce();
 });

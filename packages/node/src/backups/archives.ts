@@ -1,8 +1,6 @@
 // Exports the volumes of one group for a backup.
-import { isClientError } from "@waggle/client";
-import type { Client, ExportNoteJson, VolumeSnapshotOptions } from "@waggle/client";
+import type { Client, ExportNoteJson } from "@waggle/client";
 import { messageOf, NodeError } from "../base/errors.ts";
-import { isUnknownRoute } from "./export.ts";
 
 /** How a backup exports volumes. */
 export interface ArchiveOptions {
@@ -139,15 +137,13 @@ async function* exportArchives(
   { maxPauseMs, signal, say, asIs: accepted = [] }: ArchiveOptions,
 ): AsyncGenerator<VolumeArchive> {
   const asIs = names.every((name) => accepted.includes(name));
-  const stream = exportOrStandby(client, names, { maxPauseMs, asIs, signal });
+  const options = { maxPauseMs, asIs, signal, orFreshStandby: true };
+  const stream = client.volumes.exportTogether(names, options)[Symbol.asyncIterator]();
   let note: ExportNoteJson | undefined;
   async function* untilNextVolume(current: readonly string[]): AsyncGenerator<Uint8Array> {
     for (note = undefined; note === undefined;) {
       const next = await stream.next().catch((cause: unknown) => {
-        const reason = isUnknownRoute(cause)
-          ? "this manager has an earlier release"
-          : messageOf(cause);
-        throw new VolumeBackupError(current, reason, cause);
+        throw new VolumeBackupError(current, messageOf(cause), cause);
       });
       if (next.done === true) return;
       if (next.value instanceof Uint8Array) yield next.value;
@@ -171,25 +167,11 @@ async function* exportArchives(
       yield { name, archive: untilNextVolume([name]), copiedAtMs };
     }
   } finally {
-    await stream.return(undefined);
+    await stream.return?.();
   }
 }
 
 function sourceText({ Consistent: isConsistent, CopiedAt: copiedAt }: ExportNoteJson): string {
   if (copiedAt === undefined) return isConsistent === true ? "" : " the files as they are";
   return ` its standby copy of ${copiedAt}, because no node has space for a temporary copy`;
-}
-
-async function* exportOrStandby(
-  { volumes }: Client,
-  names: readonly string[],
-  options: VolumeSnapshotOptions,
-): AsyncGenerator<ExportNoteJson | Uint8Array, undefined> {
-  try {
-    yield* volumes.exportTogether(names, { ...options, orFreshStandby: true });
-  } catch (error) {
-    // A manager of an earlier release refuses the parameter before it does anything.
-    if (!(isClientError(error) && error.status === 400)) throw error;
-    yield* volumes.exportTogether(names, options);
-  }
 }

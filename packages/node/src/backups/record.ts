@@ -1,6 +1,5 @@
 import type { Client } from "@waggle/client";
 import { messageOf } from "../base/errors.ts";
-import { isUnknownRoute } from "./export.ts";
 
 /**
  * Records a completed backup in the swarm. Never rejects, because the backup is valid either way.
@@ -11,10 +10,8 @@ export async function recordBackup(
   say: (line: string) => void,
 ): Promise<void> {
   try {
-    await swarm.recordBackup?.(options);
+    await swarm.recordBackup(options);
   } catch (error) {
-    // A manager of an earlier release keeps no record, and expects no backup.
-    if (isUnknownRoute(error)) return;
     say(`Warning: the backup is complete, but the swarm has not recorded it: ${messageOf(error)}`);
   }
 }

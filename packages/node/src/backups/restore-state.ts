@@ -1,5 +1,4 @@
 import type { Client, NodeSpecJson, RestoreJson } from "@waggle/client";
-import { isNotFound } from "@waggle/client/internal";
 import { callEndpoint, endpoints } from "@waggle/client/internal/endpoints";
 import { parseUnlockKey } from "../base/identity/autolock.ts";
 import { type BackupHeader, sealBackup } from "../membership/backup/backup-file.ts";
@@ -83,14 +82,8 @@ async function leaveEmptySwarm(
 
 async function hasObjects(client: Client): Promise<boolean> {
   const { services, secrets, configs, volumes } = client;
-  const listing = callEndpoint(client, endpoints.listStacksWithVariables, {});
-  const variables = listing.catch((error: unknown) => {
-    // Earlier releases have no stored variables.
-    if (isNotFound(error)) return [];
-    throw error;
-  });
   const lists = await Promise.all([
-    variables,
+    callEndpoint(client, endpoints.listStacksWithVariables, {}),
     ...[services, secrets, configs, volumes].map((kind) => kind.list()),
   ]);
   return lists.some((objects) => objects.length > 0);

@@ -117,11 +117,7 @@ async function importVolume(
     if (!lacksData(await volumes.inspect(name))) throw new Error("it has got other data meanwhile");
   }
   try {
-    // Send `alone` only for a volume of a cluster member: managers of earlier releases reject the
-    // parameter.
-    const alone =
-      (force && (await volumes.inspect(name)).ClusterVolumes !== undefined) || undefined;
-    const options = { node, replace: force, alone, signal, timeoutMs };
+    const options = { node, replace: force, alone: force, signal, timeoutMs };
     const begun = await withBorrowedParts(upload(), (source) =>
       volumes.import(name, source, options),
     );

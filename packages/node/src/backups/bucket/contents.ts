@@ -32,7 +32,7 @@ export function encodeMarker(contents: BackupContents): Buffer {
   return Buffer.from(`${JSON.stringify(contents)}\n`);
 }
 
-/** Returns `undefined` for a marker that says nothing, such as that of an earlier release. */
+/** Returns `undefined` for a marker that says nothing, such as one from before 0.26.0. */
 export function decodeMarker(body: Buffer): BackupContents | undefined {
   try {
     return markerSchema.parse(JSON.parse(body.toString()));

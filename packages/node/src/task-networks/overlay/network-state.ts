@@ -239,7 +239,7 @@ function toService(
     id,
     addresses: networks.map(({ networkId, names, virtualAddress }) => ({
       networkId,
-      // Earlier releases stored any text as an alias.
+      // Data from before 0.1.0 may have any text as an alias.
       names: names.filter(isDnsName),
       ...(virtualAddress === undefined ? {} : { virtualIp: virtualAddress }),
     })),

@@ -130,7 +130,7 @@ export class IncomingCopy {
       head.base === ""
         ? await this.#store.manifest(stored.summary.id).catch(ignoreDamaged)
         : manifest.clone();
-    // Earlier releases wrote no time.
+    // Absent in data from before 0.12.0; see the fixture `volumes-8d65ee9.tgz`.
     const { atMs = statSync(join(this.#store.folder, "manifest")).mtimeMs } = stored.summary;
     const summary = { ...stored.summary, atMs };
     return { ...state, last: lastManifest && { summary, manifest: lastManifest } };

@@ -8,14 +8,14 @@ export interface CopySummary extends CopyHeader, Pick<VolumePoint, "name" | "ori
   readonly isWhole: boolean;
   readonly files: number;
   readonly bytes: number;
-  /** The snapshot time of the copy. Absent in manifests of earlier releases. */
+  /** The snapshot time of the copy. Absent in manifests from before 0.12.0. */
   readonly atMs?: number | undefined;
   /**
    * The snapshot time on the store's own clock. Set if the store retains recovery points; see
    * `nextStoreMs`.
    */
   readonly storeMs?: number | undefined;
-  /** By volume, the latest modification time of its entries. Earlier releases wrote none. */
+  /** By volume, the latest modification time of its entries. Absent in data from before 0.12.0. */
   readonly changedAtMs?: Readonly<Record<string, number>> | undefined;
 }
 

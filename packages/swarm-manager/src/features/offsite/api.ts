@@ -55,7 +55,7 @@ export interface OffsiteWrites {
   removeOffsite(request: { readonly clusterId: string }): Promise<void>;
 }
 
-/** Single changes of off-site backups, for administrators. An earlier leader refuses them. */
+/** Single changes of off-site backups, for administrators. */
 export interface OffsiteUpdates {
   /**
    * Like `setOffsite`, but keeps the current key or credentials if those of `settings` are empty.

@@ -107,7 +107,7 @@ function findingOf({ route, service, url, readyTasks, certificate }: RouteView):
 function unreadLabels(service: Service): Finding[] {
   const { routes, problem: mistake } = readRouteLabels(service.spec.labels);
   if (routesOf(service).length > 0 || (routes.length === 0 && mistake === undefined)) return [];
-  const text = `The routes of ${service.spec.name} are not in effect: an earlier release stored their labels.`;
+  const text = `The routes of ${service.spec.name} are not in effect: a release without routes stored their labels.`;
   const advice = [
     `Apply them, and replace the tasks: \`swarm-node service update --force ${service.spec.name}\`.`,
   ];

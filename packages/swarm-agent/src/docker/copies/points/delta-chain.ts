@@ -61,7 +61,7 @@ export class DeltaChain {
     const manifest = join(this.#storeFolder, "manifest");
     const latest = await readSummary(manifest);
     if (latest === undefined) return undefined;
-    // Earlier releases wrote no time.
+    // Absent in data from before 0.12.0; see the fixture `volumes-8d65ee9.tgz`.
     const { atMs = (await stat(manifest)).mtimeMs } = latest;
     const status = await readCopyStatus(this.#storeFolder, latest.id);
     const points = [pointOf({ ...latest, atMs }, latest.bytes, status?.damage)];
