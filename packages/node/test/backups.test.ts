@@ -50,7 +50,8 @@ test("a backup reads the volumes of one group and node together, unless it takes
 
 test("a backup succeeds although its record fails", async () => {
   const swarm = {
-    recordBackup: () => Promise.reject(new ClientError("refused", "the swarm has no leader", { status: 503 })),
+    recordBackup: () =>
+      Promise.reject(new ClientError("refused", "the swarm has no leader", { status: 503 })),
   };
   const say = vi.fn<(line: string) => void>();
   await recordBackup({ swarm }, { withVolumes: true }, say);

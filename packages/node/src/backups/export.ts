@@ -14,15 +14,15 @@ export async function* exportVolume(
 ): AsyncGenerator<Uint8Array> {
   const onWarning = (warning: string): void => say(`Warning: ${warning}`);
   let hasBegun = false;
-    for await (const part of volumes.exportTogether([name], { ...options, orStandby: true })) {
-      hasBegun ||= part instanceof Uint8Array;
-      if (part instanceof Uint8Array) yield part;
-      else if (part.Progress !== undefined) say(`${name}: ${part.Progress}`);
-      else {
-        if (part.Warning !== undefined) onWarning(part.Warning);
-        if (part.Consistent !== true) say(INCONSISTENT_EXPORT_WARNING);
-      }
+  for await (const part of volumes.exportTogether([name], { ...options, orStandby: true })) {
+    hasBegun ||= part instanceof Uint8Array;
+    if (part instanceof Uint8Array) yield part;
+    else if (part.Progress !== undefined) say(`${name}: ${part.Progress}`);
+    else {
+      if (part.Warning !== undefined) onWarning(part.Warning);
+      if (part.Consistent !== true) say(INCONSISTENT_EXPORT_WARNING);
     }
+  }
   // If no data arrived, the plain export reports why.
   if (!hasBegun) yield* volumes.export(name, { onWarning, signal: options.signal });
 }

@@ -54,9 +54,6 @@ export const LOG_SEARCH_SILENCE_MS = 10_000;
 /** Time for a node to delete its retained logs. */
 export const LOG_PRUNE_MS_MAX = 20_000;
 
-/** Bytes of a line for managers that read one line per frame. Longer lines are split for them. */
-export const LOG_SINGLE_LINE_BYTES_MAX = 64 * 1024;
-
 /**
  * Maximum clock skew between a joining node and its manager. Certificates are backdated by one
  * hour.

@@ -166,11 +166,9 @@ export class CertificateChannels {
 
   #parse(pem: string): X509Certificate[] {
     const blocks = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
-    return blocks.map((block) => {
-      const certificate = this.#parsed.get(block) ?? new X509Certificate(block);
-      this.#parsed.set(block, certificate);
-      return certificate;
-    });
+    return blocks.map((block) =>
+      this.#parsed.getOrInsertComputed(block, () => new X509Certificate(block)),
+    );
   }
 }
 

@@ -14,8 +14,7 @@ export class SimulatedOutput {
 
   /** Adds a line to the standard output of a task. */
   print(taskId: string, text: string): void {
-    const lines = this.#lines.get(taskId) ?? [];
-    this.#lines.set(taskId, lines);
+    const lines = this.#lines.getOrInsert(taskId, []);
     lines.push({ stream: "stdout", timestampMs: this.#now(), text: Buffer.from(text) });
     this.wake();
   }

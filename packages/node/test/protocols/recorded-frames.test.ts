@@ -1,6 +1,6 @@
 // recorded-frames.txt has the frames of each streaming call, as 8d65ee9 sent them, or the release
 // that added the call. If both sides still send these frames and understand them in the same way,
-// then each side also works with a node of an earlier release.
+// then each side also works with a node of 0.30.0.
 import { readFileSync } from "node:fs";
 import { PassThrough, Readable } from "node:stream";
 import { text } from "node:stream/consumers";
@@ -312,7 +312,7 @@ async function outcomeOf(call: () => unknown): Promise<string> {
   }
 }
 
-test("managers and nodes send the frames that earlier releases send", async () => {
+test("managers and nodes send the frames that 0.30.0 sends", async () => {
   const lines: string[] = [];
   for (const [title, call] of Object.entries(CALLS)) {
     const recording = new Recording();

@@ -57,7 +57,7 @@ async function callAny(
     if (isFinal(error)) throw ControlError.fromJSON(error);
     throw new NodeError(
       "unavailable",
-      `no manager answered (${messageOf(error)}). Try again later. Managers of earlier releases must be updated first`,
+      `no manager answered (${messageOf(error)}). Try again later`,
     );
   }
 }

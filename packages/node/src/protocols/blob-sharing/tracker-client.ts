@@ -56,7 +56,7 @@ export class TrackerClient {
     this.#options = options;
   }
 
-  /** `undefined` if no manager tracks the blob, as with managers of earlier releases. */
+  /** `undefined` if no manager tracks the blob. */
   async pieces(): Promise<PieceList | undefined> {
     const { clock, random } = this.#options.network;
     const { logger } = this.#options;

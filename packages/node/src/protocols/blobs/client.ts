@@ -65,11 +65,11 @@ export async function readRemoteBlob(
   signal: AbortSignal,
 ): Promise<OpenBlob> {
   const request = { type: "read", ...wanted, isPacked: true } as const;
-  const { size, isPacked, next, close } = await sendBlobRequest(dialer, server, request, signal);
+  const { size, next, close } = await sendBlobRequest(dialer, server, request, signal);
   async function* chunks(): AsyncGenerator<Uint8Array> {
     try {
       for (let at = wanted.offset; at < size;) {
-        const chunk = isPacked === true ? decodeBlock(await next()) : await next();
+        const chunk = decodeBlock(await next());
         at += chunk.length;
         if (chunk.length > 0) yield chunk;
       }
@@ -82,7 +82,6 @@ export async function readRemoteBlob(
 
 interface BlobResponseStream {
   readonly size: number;
-  readonly isPacked?: boolean | undefined;
   /** The next frame. */
   readonly next: () => Promise<Uint8Array>;
   readonly close: () => void;

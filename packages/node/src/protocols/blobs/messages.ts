@@ -4,15 +4,15 @@ import * as z from "zod";
 /*
  * `blobs/1` has one request for each connection, in JSON. The manager answers in JSON, too: any
  * number of times `busy`, and then `done` or `failed`. For `read`, frames with the bytes follow.
- * The dialer closes the connection. If both sides say `isPacked`, each of these frames is one of
- * `compressForLink`. Earlier releases ignore that field. A frame without bytes is a keepalive.
+ * Each is one of `compressForLink`, or a keepalive without bytes. The dialer closes the connection.
  *
  * `shared-blobs/1` is the same between workers, with only `read`.
  */
 
 const digest = z.string().refine(isDigest);
 const size = z.int().min(0);
-const isPacked = z.boolean().optional();
+/** Nodes of 0.30.0 compress the bytes only if both sides say so. */
+const isPacked = z.literal(true).optional();
 
 /**
  * `artifact` names the image or bundle that entitles a worker to the blob. Managers may omit it.
@@ -40,12 +40,9 @@ export const requestSchema = z.discriminatedUnion("type", [
   z.object({
     type: z.literal("copy"),
     from: z.string(),
-    /** A small blob may have its content, in Base64. Earlier releases ignore it, and fetch it. */
+    /** A small blob may have its content, in Base64. */
     blobs: z.array(z.object({ digest, size, content: z.string().optional() })).readonly(),
-    /**
-     * A delta that rebuilds the single requested blob. Earlier releases ignore it, and fetch the
-     * whole blob.
-     */
+    /** A delta that rebuilds the single requested blob. */
     delta: z.object({ digest, bases: z.array(digest).readonly() }).optional(),
   }),
 ]);

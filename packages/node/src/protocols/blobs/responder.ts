@@ -56,12 +56,11 @@ export function createResponder(
     if (typeof result === "string") {
       await withIdleTimeout(connection.send(encode({ type: "failed", message: result })));
     } else {
-      const isPacked = request.type === "read" ? request.isPacked : undefined;
+      const isPacked = request.type === "read" || undefined;
       await withIdleTimeout(
         connection.send(encode({ type: "done", size: result?.size ?? 0, isPacked })),
       );
-      const chunks =
-        result && (isPacked ? compressForLink(result.chunks, compression) : result.chunks);
+      const chunks = result && compressForLink(result.chunks, compression);
       for await (const chunk of chunks ?? []) await withIdleTimeout(connection.send(chunk));
     }
     // The dialer closes the connection when it has read everything.

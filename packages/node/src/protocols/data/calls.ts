@@ -137,8 +137,5 @@ export function fetchDiskReport(
 
 function rethrow(cause: unknown): never {
   const code = codeOf(cause);
-  if (code === "refused" || code === "unimplemented") {
-    throw new TaskAccessError("unimplemented", "it runs an earlier release", { cause });
-  }
   throw new TaskAccessError(code === "failed" ? code : "unavailable", messageOf(cause), { cause });
 }

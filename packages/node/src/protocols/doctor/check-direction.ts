@@ -107,7 +107,7 @@ async function checkUdp(direction: Direction): Promise<CheckResult[]> {
   const carrier = (encryptsAll ? wireGuard : vxlan).inside;
   const sizes = packetSizes(direction).map((bytes) => ({ ...carrier, bytes }));
   // WireGuard knows a node by its key, and VXLAN by its address.
-  const needsSource = !encryptsAll && isIP(from.facts.localAddress ?? "") === isIP(to.address.host);
+  const needsSource = !encryptsAll && isIP(from.facts.localAddress) === isIP(to.address.host);
   const fromOwn = { ...vxlan.inside, source: from.address.host };
   const ports = [gossip, vxlan, ...(canEncrypt ? [wireGuard] : [])];
   const arrived = await exchange(direction, [

@@ -3,7 +3,6 @@ import type { Network } from "@waggle/swarm-state";
 import { conditionsOf } from "@waggle/swarm-state/internal";
 import type { Finding } from "../../base/finding.ts";
 import type { CheckedNode } from "./checked-node.ts";
-import { inferLegacyMissingPart } from "./earlier-releases.ts";
 import { onNode, dnsFix, forwardingFix, prerequisiteFix } from "./fixes.ts";
 
 type Problem = Omit<Finding, "subject">;
@@ -23,7 +22,7 @@ export async function checkNode(
   const { noOverlay } = node.facts;
   const subject = node.name;
   if (noOverlay !== undefined) {
-    const { reason, isExpected, missing = inferLegacyMissingPart(reason) } = noOverlay;
+    const { reason, isExpected, missing } = noOverlay;
     const message = `has no overlay networks, so tasks use the relay. ${withoutFinalPeriod(reason)}`;
     const level = isExpected ? "warning" : "fault";
     return [
@@ -48,7 +47,7 @@ function* checkSoftware(node: CheckedNode, needsWireGuard: boolean): Generator<P
   const { noEncryption, hasConntrack, portProblems } = node.facts;
   if (noEncryption !== undefined && needsWireGuard) {
     const message = `cannot join encrypted networks. ${withoutFinalPeriod(noEncryption)}`;
-    const missing = node.facts.missingForEncryption ?? inferLegacyMissingPart(noEncryption);
+    const missing = node.facts.missingForEncryption;
     yield { level: "fault", check: "wireguard", message, ...fixOf(prerequisiteFix(node, missing)) };
   }
   if (!hasConntrack) {
@@ -67,7 +66,7 @@ function* checkSoftware(node: CheckedNode, needsWireGuard: boolean): Generator<P
   }
 }
 
-function checkUnreadable({ facts: { unreadable = [] } }: CheckedNode): Problem[] {
+function checkUnreadable({ facts: { unreadable } }: CheckedNode): Problem[] {
   return unreadable.map(({ what, cause }) => ({
     level: "warning",
     check: "unreadable",

@@ -31,10 +31,7 @@ export const firewallSchema = z.object({
 });
 export type Firewall = z.output<typeof firewallSchema>;
 
-/**
- * The prerequisite that a node lacks. Earlier releases do not report it, and later ones may report
- * other kinds.
- */
+/** The prerequisite that a node lacks. Later releases may report other kinds. */
 const missingPart = z
   .discriminatedUnion("kind", [
     z.object({ kind: z.enum(["package", "kernel-module"]), name }),
@@ -57,17 +54,14 @@ const factsSchema = z.object({
   routes: z.array(z.object({ subnet: z.cidrv4(), device: text, isDirect: z.boolean() })).max(1_000),
   /** The device with the node's address. */
   device: name.optional(),
-  /** The address from which its tunnels send. Earlier releases do not report it. */
-  localAddress: text.optional(),
+  /** The address from which its tunnels send. */
+  localAddress: text,
   /** The MTU of each requested network that the node has set up. */
   mtus: z.record(z.string(), z.number().int().positive()),
   /** Absent if the node has not read the rules. */
   firewall: firewallSchema.optional(),
-  /** What the node has failed to read, and why. Earlier releases do not report it. */
-  unreadable: z
-    .array(z.object({ what: text, cause: text }))
-    .max(DOCTOR_PROBES_MAX)
-    .optional(),
+  /** What the node has failed to read, and why. */
+  unreadable: z.array(z.object({ what: text, cause: text })).max(DOCTOR_PROBES_MAX),
 });
 export type DoctorFacts = z.output<typeof factsSchema>;
 
@@ -101,7 +95,7 @@ export const DOCTOR_CALLS = {
   describe: {
     request: z.object({
       networks: z.array(networkAddress).max(DOCTOR_NETWORKS_MAX),
-      /** The host of the other node. Earlier releases do not send it. */
+      /** The host of the other node. Absent if that node has no description. */
       peer: text.optional(),
     }),
     answer: factsSchema,

@@ -165,7 +165,7 @@ export class NodeLeases {
     const fenceError = kernel.error;
     const timer = isHolder ? await kernel.startTimer() : undefined;
     const report = {
-      ticket: Buffer.from(this.#options.platform.random.bytes(16)).toString("hex"),
+      ticket: this.#options.platform.random.bytes(16).toHex(),
       held,
       renewed: this.#renewer.statuses(renewals),
       stopping: this.#stopping,

@@ -14,8 +14,8 @@ export interface ReadTaskLogsOptions {
   /** Approximate number of bytes that are read ahead. Default: as few as possible. */
   readonly readAheadBytes?: number | undefined;
   /**
-   * Called before the first line with the number of lines that exist. Nodes up to version 0.1 do
-   * not send it, nor does a node that does not know.
+   * Called before the first line with the number of lines that exist. A node that does not know
+   * it sends none.
    */
   readonly onBacklog?: ((lines: number) => void) | undefined;
 }
@@ -27,7 +27,7 @@ export interface ReadTaskLogsOptions {
  */
 export async function* readTaskLogs(
   dial: (signal: AbortSignal) => Promise<Connection>,
-  request: LogRequest,
+  request: Omit<LogRequest, "framesInFlight" | "backlog">,
   { signal, readAheadBytes = 0, onBacklog }: ReadTaskLogsOptions,
 ): AsyncGenerator<readonly LogLine[]> {
   let connection: Connection | undefined;
@@ -39,9 +39,7 @@ export async function* readTaskLogs(
     const backlog = onBacklog !== undefined;
     const frames = Math.max(1, Math.floor(readAheadBytes / LOG_BATCH_BYTES));
     const framesInFlight = Math.min(frames, LOG_FRAMES_IN_FLIGHT_MAX);
-    await connection.send(
-      encodeLogRequest({ ...request, framesInFlight, backlog, attributes: true }),
-    );
+    await connection.send(encodeLogRequest({ ...request, framesInFlight, backlog }));
     for await (const frame of connection.frames) {
       const message = decodeLogMessage(frame);
       if ("backlog" in message) {
@@ -49,7 +47,7 @@ export async function* readTaskLogs(
         continue;
       }
       yield message.lines;
-      if (message.isAcknowledged) await connection.send(LOG_ACKNOWLEDGEMENT);
+      await connection.send(LOG_ACKNOWLEDGEMENT);
     }
   } catch (error) {
     if (!signal.aborted) throw error;

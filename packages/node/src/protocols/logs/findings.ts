@@ -61,7 +61,7 @@ function encode(finding: LogFinding): z.output<typeof findingSchema> {
   if (!("lines" in finding)) return finding;
   return {
     origin: finding.origin,
-    frame: Buffer.from(encodeLogLines(finding.lines)).toString("base64"),
+    frame: encodeLogLines(finding.lines).toBase64(),
   };
 }
 

@@ -1,23 +1,15 @@
 import type { LogLine } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import { type Clock, yieldToEventLoop } from "../../base/clock.ts";
-import { LOG_BATCH_BYTES, LOG_SINGLE_LINE_BYTES_MAX } from "../limits.ts";
-import { encodeLogLine, encodeLogLines, batchedLineBytes } from "./messages.ts";
-
-/** Sends the lines of a log stream. */
-export interface LineSender {
-  /** Returns a promise to wait for if the client is slower than the log. */
-  send(line: LogLine): Promise<void> | undefined;
-  /** Resolves when the client has got all lines. */
-  flush(): Promise<void>;
-}
+import { LOG_BATCH_BYTES } from "../limits.ts";
+import { encodeLogLines, batchedLineBytes } from "./messages.ts";
 
 /**
  * Sends many lines in each frame. Lines that are read in the same event-loop iteration are sent
  * together. At most `framesInFlight` frames wait for their acknowledgement, so a slow client needs
  * little memory on both sides.
  */
-export class BatchSender implements LineSender {
+export class BatchSender {
   readonly #connection: Connection;
   readonly #framesInFlight: number;
   readonly #clock: Clock;
@@ -34,6 +26,7 @@ export class BatchSender implements LineSender {
     void this.#readAcknowledgements();
   }
 
+  /** Returns a promise to wait for if the client is slower than the log. */
   send(line: LogLine): Promise<void> | undefined {
     this.#lines.push(line);
     this.#bytes += batchedLineBytes(line);
@@ -45,6 +38,7 @@ export class BatchSender implements LineSender {
     return this.#bytes >= LOG_BATCH_BYTES ? this.#sending : undefined;
   }
 
+  /** Resolves when the client has got all lines. */
   async flush(): Promise<void> {
     await this.#sending;
     // Wait for all acknowledgements. One that arrives after the close could reset the connection,
@@ -97,19 +91,4 @@ export class BatchSender implements LineSender {
     this.#acknowledged = Promise.withResolvers();
     resolve(undefined);
   }
-}
-
-/** Sends each line in its own frame, for managers up to version 0.1. */
-export function createSingleLineSender(connection: Connection): LineSender {
-  return {
-    send: async (line) => {
-      let start = 0;
-      do {
-        const end = start + LOG_SINGLE_LINE_BYTES_MAX;
-        await connection.send(encodeLogLine({ ...line, text: line.text.subarray(start, end) }));
-        start = end;
-      } while (start < line.text.length);
-    },
-    flush: () => Promise.resolve(),
-  };
 }

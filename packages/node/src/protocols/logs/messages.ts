@@ -12,27 +12,20 @@ const requestSchema = z.object({
   follow: z.boolean(),
   tail: z.number().int().nonnegative().optional(),
   sinceMs: z.number().optional(),
-  /** Only lines that contain it. Nodes on an older release ignore it. */
+  /** Only lines that contain it. */
   text: z.string().max(LOG_SEARCH_TEXT_BYTES_MAX).optional(),
-  /**
-   * How many frames may be unacknowledged. Setting it enables frames with multiple lines. Managers
-   * up to version 0.1 do not send this; nodes up to that version ignore it and send single lines.
-   */
-  framesInFlight: z.number().int().min(1).max(LOG_FRAMES_IN_FLIGHT_MAX).optional(),
-  /** Whether to send first how many lines exist. Only with `framesInFlight`. */
-  backlog: z.boolean().optional(),
-  /**
-   * Whether the client reads attributes. Only with `framesInFlight`. Nodes on an older release
-   * ignore it, and send none.
-   */
-  attributes: z.boolean().optional(),
+  /** How many frames may be unacknowledged. */
+  framesInFlight: z.number().int().min(1).max(LOG_FRAMES_IN_FLIGHT_MAX),
+  /** Whether to send first how many lines exist. */
+  backlog: z.boolean(),
 });
 
 /** The first frame of a log stream, sent by the client. Closing the connection ends the stream. */
 export type LogRequest = z.output<typeof requestSchema>;
 
 export function encodeLogRequest(request: LogRequest): Uint8Array {
-  return Buffer.from(JSON.stringify(request));
+  // Nodes of 0.30.0 send the attributes of lines only on request.
+  return Buffer.from(JSON.stringify({ ...request, attributes: true }));
 }
 
 /** @throws NodeError `protocol` */
@@ -43,11 +36,14 @@ export function decodeLogRequest(frame: Uint8Array): LogRequest {
 /*
  * The first byte of a frame is its kind:
  *
- *   1, 2  a line of stdout or stderr: milliseconds since 1970 (float64, big-endian), the text without line end
- *   3     the stream failed: the reason in UTF-8
- *   4     lines: for each line its kind, its time as above, the length of its text (uint32), its text
- *   5     the number of lines that exist (float64)
- *   6     only in a frame of kind 4, in the form of a line: the attributes of the following lines of that frame
+ *   3  the stream failed: the reason in UTF-8
+ *   4  lines: for each line its kind, milliseconds since 1970 (float64, big-endian), the length of its text (uint32), its text without line end
+ *   5  the number of lines that exist (float64)
+ *
+ * The kinds of a line are:
+ *
+ *   1, 2  stdout or stderr
+ *   6     the attributes of the following lines of that frame
  *
  * The client answers each frame of kind 4 with an empty frame when it has processed its lines.
  */
@@ -66,16 +62,7 @@ const TIMESTAMP_MS_MAX = 8.64e15;
 export const LOG_ACKNOWLEDGEMENT: Uint8Array = new Uint8Array(0);
 
 /** A frame that a client received. */
-export type LogMessage =
-  | { readonly lines: readonly LogLine[]; readonly isAcknowledged: boolean }
-  | { readonly backlog: number };
-
-export function encodeLogLine(line: LogLine): Uint8Array {
-  const frame = Buffer.allocUnsafe(LINE_HEADER_BYTES + line.text.length);
-  writeLineHeader(frame, 0, line);
-  frame.set(line.text, LINE_HEADER_BYTES);
-  return frame;
-}
+export type LogMessage = { readonly lines: readonly LogLine[] } | { readonly backlog: number };
 
 /**
  * The most bytes that a line takes in a frame with many lines. It includes the entry that ends its
@@ -105,7 +92,8 @@ export function encodeLogLines(lines: readonly LogLine[]): Uint8Array {
 
 /** Returns where the line ends. */
 function writeListed(frame: Buffer, at: number, line: LogLine): number {
-  writeLineHeader(frame, at, line);
+  frame[at] = line.stream === "stdout" ? KIND_STDOUT : KIND_STDERR;
+  frame.writeDoubleBE(line.timestampMs, at + 1);
   frame.writeUInt32BE(line.text.length, at + LINE_HEADER_BYTES);
   frame.set(line.text, at + LISTED_LINE_HEADER_BYTES);
   return at + LISTED_LINE_HEADER_BYTES + line.text.length;
@@ -133,17 +121,14 @@ export function decodeLogMessage(bytes: Uint8Array): LogMessage {
     case KIND_FAILED:
       throw new NodeError("unavailable", frame.subarray(1).toString("utf8"));
     case KIND_LINES:
-      return { lines: decodeLines(frame), isAcknowledged: true };
+      return { lines: decodeLines(frame) };
     case KIND_BACKLOG: {
       const backlog = frame.length === 9 ? frame.readDoubleBE(1) : -1;
       if (!Number.isSafeInteger(backlog) || backlog < 0) throw invalidFrame();
       return { backlog };
     }
-    default: {
-      const { stream, timestampMs } = readLineHeader(frame, 0);
-      const text = frame.subarray(LINE_HEADER_BYTES);
-      return { lines: [{ stream, timestampMs, text }], isAcknowledged: false };
-    }
+    default:
+      throw invalidFrame();
   }
 }
 
@@ -167,16 +152,9 @@ function decodeLines(frame: Buffer): readonly LogLine[] {
   return lines;
 }
 
-function writeLineHeader(frame: Buffer, at: number, line: LogLine): void {
-  frame[at] = line.stream === "stdout" ? KIND_STDOUT : KIND_STDERR;
-  frame.writeDoubleBE(line.timestampMs, at + 1);
-}
-
 function readLineHeader(frame: Buffer, at: number): Omit<LogLine, "text"> {
   const kind = frame[at];
-  if ((kind !== KIND_STDOUT && kind !== KIND_STDERR) || frame.length < at + LINE_HEADER_BYTES) {
-    throw invalidFrame();
-  }
+  if (kind !== KIND_STDOUT && kind !== KIND_STDERR) throw invalidFrame();
   const timestampMs = frame.readDoubleBE(at + 1);
   if (!(Math.abs(timestampMs) <= TIMESTAMP_MS_MAX)) {
     throw new NodeError("protocol", "another node sent a log line with an invalid time");

@@ -3,7 +3,6 @@ import { LOG_SEARCH_TEXT_BYTES_MAX, orTimeout } from "@waggle/swarm-state/intern
 import type { Connection } from "@waggle/transport";
 import * as z from "zod";
 import { type Clock, timeoutSignal } from "../../base/clock.ts";
-import { codeOf } from "../../base/errors.ts";
 import { dialNode } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
@@ -65,8 +64,7 @@ export function connectLogs(network: Pick<NodeNetwork, "dial" | "clock">, node: 
     dialNode(network, node, PROTOCOLS.logSearch.name, {
       signal: timeoutSignal(clock, LOG_SEARCH_DIAL_MS),
     }).catch((cause: unknown) => {
-      if (codeOf(cause) !== "refused") throw noAnswer(cause);
-      throw new TaskAccessError("unimplemented", "it runs an earlier release", { cause });
+      throw noAnswer(cause);
     });
   const errors = { lost: noAnswer, invalid: noAnswer };
   const connect = (signal: AbortSignal) => new StreamClient(PROTOCOL, { dial, signal, errors });

@@ -3,7 +3,7 @@ import type { Connection } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/errors.ts";
 import { LOG_REQUEST_TIMEOUT_MS, LOG_STREAMS_MAX } from "../limits.ts";
-import { BatchSender, createSingleLineSender } from "./line-sender.ts";
+import { BatchSender } from "./line-sender.ts";
 import {
   decodeLogRequest,
   encodeLogBacklog,
@@ -51,18 +51,13 @@ async function stream(connection: Connection, source: TaskLogSource, clock: Cloc
     if (first.done === true) return;
     const request = decodeLogRequest(first.value);
     const { framesInFlight, backlog } = request;
-    const isBatched = framesInFlight !== undefined;
-    const sender = isBatched
-      ? new BatchSender(connection, framesInFlight, clock)
-      : createSingleLineSender(connection);
+    const sender = new BatchSender(connection, framesInFlight, clock);
     const onBacklog = (lines: number): void => {
       connection.send(encodeLogBacklog(lines)).catch(() => undefined);
     };
-    const wantsBacklog = isBatched && backlog === true;
-    const options = { signal: abort.signal, ...(wantsBacklog ? { onBacklog } : {}) };
+    const options = { signal: abort.signal, ...(backlog && { onBacklog }) };
     for await (const line of source(request, options)) {
-      const isUnderstood = line.attributes === undefined || request.attributes === true;
-      const backpressure = sender.send(isUnderstood ? line : { ...line, attributes: undefined });
+      const backpressure = sender.send(line);
       if (backpressure !== undefined) await backpressure;
     }
     await sender.flush();

@@ -65,7 +65,7 @@ export async function serveDiagnosis(
 
 /**
  * Sends probes through a path, and asks the node at its end which of them have arrived. Rejects if
- * that node is slow, is not ready, or runs an earlier release.
+ * that node is slow, or is not ready.
  */
 export async function requestDiagnosis(
   network: NodeNetwork,

@@ -5,7 +5,7 @@ import { sleep, USAGE_POINTS_MAX } from "@waggle/swarm-state/internal";
 import { createServer } from "@waggle/swarm-state/calls";
 import * as z from "zod";
 import { type Clock, timeoutSignal } from "../../base/clock.ts";
-import { codeOf, NodeError } from "../../base/errors.ts";
+import { NodeError } from "../../base/errors.ts";
 import { dialNode } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
@@ -106,12 +106,6 @@ export function createUsageClient(clock: Clock): UsageClient {
   };
 }
 
-/**
- * Rethrows as a `NodeError`. A refused protocol or an unknown call means that the node runs an
- * earlier release.
- */
 function rethrow(cause: unknown): never {
-  const isOld = ["refused", "unimplemented"].includes(codeOf(cause));
-  const reason = isOld ? "it runs an earlier release" : "it does not answer";
-  throw new NodeError("unavailable", reason, { cause });
+  throw new NodeError("unavailable", "it does not answer", { cause });
 }

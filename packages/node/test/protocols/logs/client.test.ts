@@ -6,15 +6,21 @@ import {
   decodeLogRequest,
   encodeLogBacklog,
   encodeLogFailure,
-  encodeLogLine,
   encodeLogLines,
   type LogRequest,
 } from "../../../src/protocols/logs/messages.ts";
 import { createMemoryServer, frameReader, type MemoryServer } from "../../support/memory-pair.ts";
 
-const REQUEST: LogRequest = { taskId: "t".repeat(25), stdout: true, stderr: true, follow: true };
+const REQUEST: LogRequest = {
+  taskId: "t".repeat(25),
+  stdout: true,
+  stderr: true,
+  follow: true,
+  framesInFlight: 1,
+  backlog: false,
+};
 const line = (text: string): Uint8Array =>
-  encodeLogLine({ stream: "stdout", timestampMs: 5, text: Buffer.from(text) });
+  encodeLogLines([{ stream: "stdout", timestampMs: 5, text: Buffer.from(text) }]);
 
 async function collect(stream: AsyncIterable<readonly LogLine[]>): Promise<string[]> {
   const texts: string[] = [];
@@ -53,10 +59,13 @@ describe("readTaskLogs", () => {
       requests.push(request);
       await connection.send(line("one"));
       await connection.send(line("two"));
+      const acknowledgement = frameReader(connection);
+      await acknowledgement();
+      await acknowledgement();
       await connection.close();
     });
     expect(await collect(stream())).toEqual(["one", "two"]);
-    expect(requests).toEqual([{ ...REQUEST, framesInFlight: 1, backlog: false, attributes: true }]);
+    expect(requests).toEqual([REQUEST]);
     await accepted[0]!.closed;
   });
 

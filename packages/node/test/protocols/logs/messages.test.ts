@@ -6,13 +6,19 @@ import {
   decodeLogRequest,
   encodeLogBacklog,
   encodeLogFailure,
-  encodeLogLine,
   encodeLogLines,
   encodeLogRequest,
   type LogRequest,
 } from "../../../src/protocols/logs/messages.ts";
 
-const REQUEST: LogRequest = { taskId: "t".repeat(25), stdout: true, stderr: false, follow: true };
+const REQUEST: LogRequest = {
+  taskId: "t".repeat(25),
+  stdout: true,
+  stderr: false,
+  follow: true,
+  framesInFlight: 1,
+  backlog: false,
+};
 const LINE = { stream: "stdout", timestampMs: 5, text: Buffer.from("text") } as const;
 const protocolError = expect.objectContaining({ name: "NodeError", code: "protocol" }) as Error;
 
@@ -21,6 +27,10 @@ describe("a log request", () => {
     "is decoded as it was encoded",
     (request) => expect(decodeLogRequest(encodeLogRequest(request))).toEqual(request),
   );
+
+  it("asks a node of 0.30.0 for attributes", () => {
+    expect(Buffer.from(encodeLogRequest(REQUEST)).toString()).toContain('"attributes":true');
+  });
 
   it.each([
     ["invalid JSON", "logs"],
@@ -41,12 +51,8 @@ describe("a log line", () => {
         fc.uint8Array({ maxLength: 100 }),
         (stream, timestampMs, text) => {
           const line = { stream, timestampMs, text: Buffer.from(text) };
-          expect(decodeLogMessage(encodeLogLine(line))).toEqual({
-            lines: [line],
-            isAcknowledged: false,
-          });
           const lines = [line, { ...line, text: Buffer.alloc(0) }, line];
-          expect(decodeLogMessage(encodeLogLines(lines))).toEqual({ lines, isAcknowledged: true });
+          expect(decodeLogMessage(encodeLogLines(lines))).toEqual({ lines });
         },
       ),
     );
@@ -56,12 +62,12 @@ describe("a log line", () => {
     const tagged = { ...LINE, attributes: "tier=front" };
     const lines = [LINE, tagged, tagged, LINE, { ...LINE, attributes: "a=b" }];
     const frame = encodeLogLines(lines);
-    expect(decodeLogMessage(frame)).toEqual({ lines, isAcknowledged: true });
+    expect(decodeLogMessage(frame)).toEqual({ lines });
     expect(Buffer.from(frame).toString().match(/tier/g)).toHaveLength(1);
   });
 
   it("can be decoded from the middle of a larger buffer", () => {
-    const frame = encodeLogLine({ stream: "stderr", timestampMs: 7, text: Buffer.from("x") });
+    const frame = encodeLogLines([{ stream: "stderr", timestampMs: 7, text: Buffer.from("x") }]);
     const within = new Uint8Array(frame.length + 20).fill(9);
     within.set(frame, 11);
     const line = decodeLogMessage(within.subarray(11, 11 + frame.length));
@@ -78,8 +84,8 @@ describe("a log line", () => {
   it.each([
     ["nothing", Buffer.alloc(0)],
     ["an unknown kind", Buffer.alloc(20, 9)],
-    ["an incomplete header", Buffer.from([1, 0, 0])],
-    ["too long", Buffer.alloc(LOG_FRAME_BYTES_MAX + 1, 1)],
+    ["a line of an unknown kind", Buffer.from(encodeLogLines([LINE])).fill(9, 1, 2)],
+    ["too long", encodeLogLines([{ ...LINE, text: Buffer.alloc(LOG_FRAME_BYTES_MAX) }])],
     ["lines with an incomplete header", Buffer.from([4, 1, 0, 0])],
     ["lines with a text that is too short", encodeLogLines([LINE]).subarray(0, -1)],
     ["a negative number of lines", encodeLogBacklog(-1)],
@@ -103,5 +109,5 @@ describe("a log line", () => {
 });
 
 function timed(timestampMs: number): Uint8Array {
-  return encodeLogLine({ stream: "stdout", timestampMs, text: new Uint8Array(0) });
+  return encodeLogLines([{ stream: "stdout", timestampMs, text: new Uint8Array(0) }]);
 }

@@ -57,7 +57,7 @@ test("a node that freezes during a search is given up", async () => {
   await expect(search(() => Promise.resolve(client))).rejects.toThrow("it does not answer");
 });
 
-test("a node that refuses the protocol runs an earlier release", async () => {
-  const refused = Object.assign(new Error("unknown protocol"), { code: "refused" });
-  await expect(search(() => Promise.reject(refused))).rejects.toThrow("earlier release");
+test("a node that refuses the connection does not answer", async () => {
+  const refused = Object.assign(new Error("ECONNREFUSED"), { code: "refused" });
+  await expect(search(() => Promise.reject(refused))).rejects.toThrow("it does not answer");
 });

@@ -3,7 +3,6 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import {
   LOG_BATCH_BYTES,
   LOG_REQUEST_TIMEOUT_MS,
-  LOG_SINGLE_LINE_BYTES_MAX,
   LOG_STREAMS_MAX,
 } from "../../../src/protocols/limits.ts";
 import {
@@ -16,7 +15,14 @@ import { createLogServer, type TaskLogSource } from "../../../src/protocols/logs
 import { systemClock } from "../../../src/system/clock.ts";
 import { createMemoryPair, frameReader, settle } from "../../support/memory-pair.ts";
 
-const REQUEST: LogRequest = { taskId: "t".repeat(25), stdout: true, stderr: true, follow: false };
+const REQUEST: LogRequest = {
+  taskId: "t".repeat(25),
+  stdout: true,
+  stderr: true,
+  follow: false,
+  framesInFlight: 1,
+  backlog: false,
+};
 
 const line = (text: string, timestampMs = 1) =>
   ({ stream: "stdout", timestampMs, text: Buffer.from(text) }) as const;
@@ -59,16 +65,13 @@ describe("a log server", () => {
     vi.useRealTimers();
   });
 
-  it.each([
-    [true, "a=b"],
-    [undefined, undefined],
-  ])("sends attributes only to a client that reads them: %s", async (attributes, expected) => {
+  it("sends the attributes of a line", async () => {
     const server = createLogServer(systemClock, async function* () {
       yield await Promise.resolve({ ...line("one"), attributes: "a=b" });
     });
     const { near, accepted, read } = await open(server);
-    await near.send(encodeLogRequest({ ...REQUEST, framesInFlight: 1, attributes }));
-    expect(linesOf(await read()).map((each) => each.attributes)).toEqual([expected]);
+    await near.send(encodeLogRequest(REQUEST));
+    expect(linesOf(await read()).map((each) => each.attributes)).toEqual(["a=b"]);
     await near.send(LOG_ACKNOWLEDGEMENT);
     await accepted;
   });
@@ -81,8 +84,8 @@ describe("a log server", () => {
     });
     const { near, accepted, read } = await open(server);
     await near.send(encodeLogRequest(REQUEST));
-    expect(textsOf(await read())).toEqual(["one"]);
-    expect(textsOf(await read())).toEqual(["two"]);
+    expect(textsOf(await read())).toEqual(["one", "two"]);
+    await near.send(LOG_ACKNOWLEDGEMENT);
     expect(await read()).toBeUndefined();
     await accepted;
     expect(requests).toEqual([REQUEST]);
@@ -129,6 +132,7 @@ describe("a log server", () => {
     const served = await open(server);
     await served.near.send(encodeLogRequest(REQUEST));
     expect(textsOf(await served.read())).toEqual(["served"]);
+    await served.near.send(LOG_ACKNOWLEDGEMENT);
     for (const { near, accepted } of idle) {
       near.destroy();
       await accepted;
@@ -173,14 +177,5 @@ describe("a log server", () => {
     }
     expect(await read()).toBeUndefined();
     await accepted;
-  });
-
-  it("splits long lines for managers that read one line per frame", async () => {
-    const text = "x".repeat(LOG_SINGLE_LINE_BYTES_MAX) + "y";
-    const { near, read } = await open(createLogServer(systemClock, lines(text, "")));
-    await near.send(encodeLogRequest(REQUEST));
-    expect(textsOf(await read())).toEqual([text.slice(0, -1)]);
-    expect(textsOf(await read())).toEqual(["y"]);
-    expect(textsOf(await read())).toEqual([""]);
   });
 });

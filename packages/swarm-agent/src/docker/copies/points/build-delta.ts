@@ -38,9 +38,8 @@ export class OverwrittenBlocks {
       this.#leastSizes.set(write.file, Math.min(write.size, leastSize));
       return;
     }
-    const ranges = this.#ranges.get(write.file) ?? [];
+    const ranges = this.#ranges.getOrInsert(write.file, []);
     ranges.push([write.at / COPY_BLOCK_BYTES, blocksIn(write.at + write.data.length)]);
-    this.#ranges.set(write.file, ranges);
   }
 
   /** The number of a data file's blocks that are not cut off, not even in part. */
