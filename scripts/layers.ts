@@ -118,7 +118,8 @@ const engineApi: Layers = [
 const agent: Layers = [
   ["artifacts.ts", "clock.ts", "events.ts", "executor.ts", "limits.ts"],
   ["agent-interface.ts", "describe-node.ts", "errors.ts", "task-networks.ts"],
-  ["base", "migrations", "system"],
+  ["base", "system"],
+  "migrations",
   ["execution", "files", "ports"],
   ["bundles", "disks", "logs"],
   ["docker", "process", "isolation", "dependencies", "session"],

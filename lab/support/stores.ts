@@ -49,13 +49,13 @@ export async function takeCopy(
   const executor = createDockerExecutor({ nodeId: newId(), socketPath: to.engineSocket });
   const { copies, files } = (await executor.volumes!({ signal: AbortSignal.timeout(120_000) }))!;
   const stages = names.map((name) => ({ name, moveId: newId(), attempt: 1 }));
-  const { damage } = (await copies!.inspect(storeId)) ?? { damage: "it is empty" };
+  const { damage } = (await copies.inspect(storeId)) ?? { damage: "it is empty" };
   if (damage !== undefined) {
     throw new Error(`the store on ${store.host.name} has no whole copy: ${damage}`);
   }
-  await copies!.unpack(storeId, stages, () => undefined, { check: "all" });
-  for (const { moveId } of stages) await files!.swap(moveId, { replaces: true });
-  await copies!.remove(storeId);
+  await copies.unpack(storeId, stages, () => undefined, { check: "all" });
+  for (const { moveId } of stages) await files.swap(moveId, { replaces: true });
+  await copies.remove(storeId);
   await to.docker([
     "volume",
     "rm",

@@ -15,7 +15,7 @@ function interceptCleanUp({ tasks: { volumes } }: SimulatedHost, before: () => v
     };
   volumes.access = (...args): VolumeAccess => {
     const access = open(...args);
-    const [files, copies] = [access.files!, access.copies!];
+    const [files, copies] = [access.files, access.copies];
     return {
       ...access,
       discard: intercepted(access.discard.bind(access)),

@@ -184,9 +184,9 @@ async function typeInto(streams: CommandStreams, input: PassThrough, recording: 
   return lines;
 }
 
-const files = (r: Recording, methods: object) => remoteVolumes(r, methods).files!;
-const copies = (r: Recording, methods: object) => remoteVolumes(r, methods).copies!;
-const points = (r: Recording, methods: object) => remoteVolumes(r, methods).points!;
+const files = (r: Recording, methods: object) => remoteVolumes(r, methods).files;
+const copies = (r: Recording, methods: object) => remoteVolumes(r, methods).copies;
+const points = (r: Recording, methods: object) => remoteVolumes(r, methods).points;
 
 const CALLS: Record<string, (r: Recording) => unknown> = {
   "inspect a volume": (r) => {

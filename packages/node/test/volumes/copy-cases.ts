@@ -46,7 +46,7 @@ export const storeCases: VolumeCases = {
     expect(await copies.inspect(STORE)).toBeUndefined();
     expect(await points.history(STORE)).toBeUndefined();
     expect(await unpack(node, [DB_STAGE])).toBe("not-found");
-    expect(await outcomeOf(points.sendStore!(STORE))).toBe("not-found");
+    expect(await outcomeOf(points.sendStore(STORE))).toBe("not-found");
     const point = { storeId: STORE, pointId: "00000000", name: "db" };
     expect(await outcomeOf(points.read(point))).toBe("not-found");
     await points.check(STORE, ignoreProgress);
@@ -59,7 +59,7 @@ export const storeCases: VolumeCases = {
     expect(await outcomeOf(node.copy())).toBe("not-found");
     expect(await disk.reportedStores()).toEqual([STORE]);
     expect(await copies.inspect(STORE)).toBeUndefined();
-    expect(await outcomeOf(points.sendStore!(STORE))).toBe("not-found");
+    expect(await outcomeOf(points.sendStore(STORE))).toBe("not-found");
     await copies.remove(STORE);
     expect(await disk.reportedStores()).toEqual([]);
   },
@@ -169,14 +169,14 @@ export const storeCases: VolumeCases = {
     await disk.write("db", "one");
     await node.startTask("db");
     const copy = { storeId: STORE, moment: idOf("moment") };
-    const arrived = copies.advance!({ ...copy, until: "sent" });
+    const arrived = copies.advance({ ...copy, until: "sent" });
     const result = node.copy({ ...copy, mustPause: true });
     await arrived;
-    await copies.advance!({ ...copy, pass: "sent", until: "ready" });
+    await copies.advance({ ...copy, pass: "sent", until: "ready" });
     await disk.write("db", "before the pause");
-    await copies.advance!({ ...copy, pass: "ready", until: "paused" });
+    await copies.advance({ ...copy, pass: "ready", until: "paused" });
     expect(await pointsIn(node)).toEqual([]);
-    await copies.advance!({ ...copy, pass: "paused" });
+    await copies.advance({ ...copy, pass: "paused" });
     expect((await result).pauseMs).toBeGreaterThan(0);
     expect(await pointsIn(node)).toMatchObject([{ moment: copy.moment, bytes: 16 }]);
   },
@@ -247,15 +247,13 @@ export const pointCases: VolumeCases = {
       await node.copy({ keepMs: HOUR_MS });
     }
     const send = (data: AsyncIterable<Uint8Array>) =>
-      outcomeOf(
-        points.receiveStore!({ storeId: OTHER_STORE, names: ["db"] }, data, ignoreProgress),
-      );
-    expect(await send(interrupted(points.sendStore!(STORE)))).toBe("unavailable");
+      outcomeOf(points.receiveStore({ storeId: OTHER_STORE, names: ["db"] }, data, ignoreProgress));
+    expect(await send(interrupted(points.sendStore(STORE)))).toBe("unavailable");
     expect(await points.history(OTHER_STORE)).toBeUndefined();
     expect(await disk.reportedStores()).toEqual([OTHER_STORE, STORE]);
-    expect(await send(points.sendStore!(STORE))).toBe("ok");
+    expect(await send(points.sendStore(STORE))).toBe("ok");
     expect(await points.history(OTHER_STORE)).toEqual(await points.history(STORE));
-    expect(await send(points.sendStore!(STORE))).toBe("failed");
+    expect(await send(points.sendStore(STORE))).toBe("failed");
   },
 };
 
@@ -266,9 +264,9 @@ export const holdCases: VolumeCases = {
     const { points, files, disk } = node;
     await disk.write("db", disk.largeContent);
     await node.copy();
-    const hold = await points.holdCopy!(HOLD, ignoreProgress);
+    const hold = await points.holdCopy(HOLD, ignoreProgress);
     expect(await pointsIn(node)).toMatchObject([{ atMs: hold.atMs }]);
-    const pack = () => points.packHeld!({ ...HOLD, name: "db" }, ignoreProgress);
+    const pack = () => points.packHeld({ ...HOLD, name: "db" }, ignoreProgress);
     const stalled = pack()[Symbol.asyncIterator]();
     await stalled.next();
 
@@ -287,27 +285,27 @@ export const holdCases: VolumeCases = {
     await disk.write("db", "one");
     await node.copy();
     await disk.damage(STORE);
-    const hold = await points.holdCopy!(HOLD, ignoreProgress);
-    const pack = points.packHeld!({ ...HOLD, name: "db" }, ignoreProgress);
+    const hold = await points.holdCopy(HOLD, ignoreProgress);
+    const pack = points.packHeld({ ...HOLD, name: "db" }, ignoreProgress);
     expect(await outcomeOf(pack)).toBe("unavailable: damaged");
     await hold.release();
-    expect(await outcomeOf(points.holdCopy!(HOLD, ignoreProgress))).toBe("unavailable: damaged");
+    expect(await outcomeOf(points.holdCopy(HOLD, ignoreProgress))).toBe("unavailable: damaged");
   },
 
   async "a temporary copy and its stage last as long as their hold"(node) {
     const { points, copies, files, access, disk } = node;
     await disk.write("db", "one");
     const request = { storeId: STORE, moveIds: [MOVE] };
-    const tooLarge = points.holdTemporary!({ ...request, bytes: 1e15 }, ignoreProgress);
+    const tooLarge = points.holdTemporary({ ...request, bytes: 1e15 }, ignoreProgress);
     expect(await outcomeOf(tooLarge)).toBe("failed: disk-full");
-    expect((await points.space!())?.freeBytes).toBeGreaterThan(0);
+    expect((await points.space())?.freeBytes).toBeGreaterThan(0);
 
-    const hold = await points.holdTemporary!({ ...request, bytes: 3 }, ignoreProgress);
+    const hold = await points.holdTemporary({ ...request, bytes: 3 }, ignoreProgress);
     await node.copy({ isTemporary: true });
     await unpack(node, [DB_STAGE]);
     const later = vi.spyOn(Date, "now").mockReturnValue(Date.now() + 48 * HOUR_MS);
     await access.inspect("db").finally(() => later.mockRestore());
-    expect(await points.space!()).toBeUndefined();
+    expect(await points.space()).toBeUndefined();
     expect(await files.stateOf(MOVE)).toBe("complete");
     expect(await copies.inspect(STORE)).toBeDefined();
     await hold.release();

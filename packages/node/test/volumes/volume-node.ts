@@ -39,7 +39,7 @@ const signal = new AbortController().signal;
 
 export async function openVolumeNode(executor: Executor, disk: VolumeDisk, image: string) {
   const access = (await executor.volumes!({ signal }))!;
-  const [files, copies, points] = [access.files!, access.copies!, access.points!];
+  const [files, copies, points] = [access.files, access.copies, access.points];
   const controllers: Controller[] = [];
 
   /** Creates the container of a task whose volume was pinned to the node at `sinceMs`. */

@@ -48,7 +48,7 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
     run(folder, "touch", "old");
     const executor = await openExecutor(host);
     const access = (await executor.volumes!({ signal: never }))!;
-    const files = access.files!;
+    const files = access.files;
     const options = { moveId: id(name), attempt: 1, labels: {}, replaces: true };
     const digestOf = async (volume: string) => {
       let last = "";
@@ -229,7 +229,7 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
 
   test("a copy of a running task's volume replaces a volume that is set aside", async () => {
     const { executor, access, files, options, stage } = await start("kept");
-    const copies = access.copies!;
+    const copies = access.copies;
     const mounts = [{ type: "volume", source: "kept", target: "/data", readOnly: false }] as const;
     const script = "while :; do i=$((i+1)); echo $i >>/data/first; echo $i >>/data/second; done";
     const container = { image: await loadTestImage(host), command: ["sh", "-c", script], mounts };
@@ -275,7 +275,7 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
     const container = { image: await loadTestImage(host), command, mounts };
     const inTask = await (await startTask(executor, { container })).access!({ signal: never });
     const storeId = id("busy");
-    onTestFinished(() => access.copies!.remove(storeId));
+    onTestFinished(() => access.copies.remove(storeId));
     const request = {
       storeId,
       names: ["busy"],
@@ -285,7 +285,7 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
     };
     let copiesLeft = 10;
     const copy = async () => {
-      for (; copiesLeft > 0; copiesLeft--) await access.copies!.copyHere(request, () => undefined);
+      for (; copiesLeft > 0; copiesLeft--) await access.copies.copyHere(request, () => undefined);
     };
     const outputs = new Set<string>();
     const exec = async () => {
@@ -296,11 +296,11 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
   }, 180_000);
 
   test.each([0, 1, 2, 3])(
-    "the standby of an earlier release outlives a prune, also after a crash at step %i of its upgrade",
+    "a standby from before 0.12.0 outlives a prune, also after a crash at step %i of its upgrade",
     async (count) => {
       const name = `guarded${count}`;
       const { access } = await start(name);
-      const copies = access.copies!;
+      const copies = access.copies;
       const storeId = id(name);
       const request = {
         storeId,
@@ -338,7 +338,7 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
     },
   );
 
-  test("a stage can be filled, compared and read through the Engine, as earlier releases do", async () => {
+  test("a stage can be filled, compared and read through the Engine", async () => {
     const { access, files, options, stage } = await start("mixed");
     await files.stage("mixed", access.read("mixed"), options);
     const checksumsOf = (name: string) => Readable.from(access.checksums(name)).toArray();

@@ -122,7 +122,7 @@ test(
   },
 );
 
-test("a copy without `keep`, as by an earlier release, ends the points instead of spoiling them", async () => {
+test("a copy without `keep` ends the points instead of spoiling them", async () => {
   const { sh, store, copy, describe, all } = await withPoints();
   sh(patch("a/db", 2e6));
   await copy({ isRunning: false });

@@ -1,8 +1,7 @@
-import { rename } from "node:fs/promises";
 import { join } from "node:path";
 import { storeVolumeName } from "@waggle/swarm-state/internal";
 import { DISK_PROGRAM_TIMEOUT_MS } from "../../limits.ts";
-import { ignoreMissing, syncEntries } from "../../system/files.ts";
+import { protectStore } from "../../migrations/prunable-store.ts";
 import { runProgram } from "../../system/run-program.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { createVolume, type EngineVolume, inspectVolume } from "../engine/volumes.ts";
@@ -47,26 +46,17 @@ export class StoreVolumes {
     return (await this.find(storeId)) ?? this.#create(storeVolumeName(storeId), store);
   }
 
-  /**
-   * Migrates a standby volume of an earlier release to the current options and labels. The Engine
-   * can change neither, so the store is parked in a second volume while the first is recreated.
-   * Calling it again completes a migration that a crash interrupted.
-   */
-  async protect(storeId: string): Promise<void> {
-    const engine = this.#engine;
-    const name = storeVolumeName(storeId);
-    const spareName = `${name}-spare`;
-    const volume = await inspectVolume(engine, name);
-    const isStandby = volume?.labels.get(STORE_LABEL) === "standby";
-    if (isStandby && volume.isLocal) {
-      const spare = await this.#create(spareName, await describe(folderOf(volume)));
-      await moveStore(folderOf(volume), spare);
-      await removeVolume(engine, name);
-    }
-    const spare = await inspectVolume(engine, spareName);
-    if (spare === undefined) return;
-    await moveStore(folderOf(spare), await this.#create(name, await describe(folderOf(spare))));
-    await removeVolume(engine, spareName);
+  /** Migrates the volume of a standby copy from before 0.12.0. See {@link protectStore}. */
+  protect(storeId: string): Promise<void> {
+    const inspect = async (name: string) => {
+      const volume = await inspectVolume(this.#engine, name);
+      const isPrunable = volume?.labels.get(STORE_LABEL) === "standby" && volume.isLocal;
+      return volume && { folder: folderOf(volume), isPrunable };
+    };
+    const create = async (name: string, folder: string) =>
+      this.#create(name, await describe(folder));
+    const remove = (name: string) => removeVolume(this.#engine, name);
+    return protectStore({ inspect, create, remove }, storeVolumeName(storeId));
   }
 
   async remove(storeId: string): Promise<void> {
@@ -101,9 +91,4 @@ export function folderOf(volume: EngineVolume): string {
 async function describe(folder: string): Promise<Parameters<StoreVolumes["provide"]>[1]> {
   const { volumes = [] } = (await readSummary(join(folder, "manifest"))) ?? {};
   return { names: volumes.map(({ name }) => name), isTemporary: false };
-}
-
-async function moveStore(from: string, to: string): Promise<void> {
-  await rename(from, to).catch(ignoreMissing);
-  await syncEntries(join(to, ".."));
 }

@@ -161,7 +161,7 @@ test("data that are set aside are durable before their volume is deleted", async
   });
 });
 
-test("the store of an earlier release survives a fault while it gets a new volume", async () => {
+test("a store from before 0.12.0 survives a fault while it gets a new volume", async () => {
   const { root, engine, clear, rowsIn } = await setup();
   const name = storeVolumeName("store1");
   await failEachOperation({

@@ -97,7 +97,7 @@ test("an own certificate must fit its key and name", { tags: ["openssl"] }, asyn
   );
 });
 
-test("labels that an earlier release stored need a forced update, because the same spec replaces no task", async () => {
+test("labels that a release before 0.4.0 stored need a forced update, because the same spec replaces no task", async () => {
   const swarm = await startServing();
   const spec = routed("web", {});
   await swarm.deploy({ ...spec, labels: {} });
