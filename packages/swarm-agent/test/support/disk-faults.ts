@@ -63,6 +63,9 @@ export class FaultyDisk {
           const error = record(args);
           if (error !== undefined) throw error;
           const result = await real(...args);
+          const flushes = (args[2] as { flush?: boolean } | undefined)?.flush === true;
+          const syncError = flushes ? this.#record("fsync", [args[0]]) : undefined;
+          if (syncError !== undefined) throw syncError;
           if (name === "open") this.#interceptHandle(result as object, args[0]);
           return result;
         });
