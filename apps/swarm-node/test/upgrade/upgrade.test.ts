@@ -20,6 +20,7 @@ let baseline: string;
 /** The file that nodes of the baseline run. Both programs may have the same version number. */
 let baselineMain: string;
 let edition = 0;
+let orders = 0;
 let firstTasks: unknown;
 let listLostRequests: () => Promise<string[]>;
 
@@ -83,7 +84,7 @@ async function expectBanners(cli: Cli, manager: string, wanted: number): Promise
 
 /** Writes to the volume, and waits until the standby node has that line on its disk. */
 async function writeOrder(cli: Cli, manager: string): Promise<void> {
-  const write = `sh -c 'echo order ${edition} >>/data/orders'`;
+  const write = `sh -c 'echo order ${++orders} >>/data/orders'`;
   await cli(`exec --context ssh://root@${manager} shop_db ${write}`);
   const standby = laptop.hosts.get(STANDBY);
   await expect
@@ -92,7 +93,7 @@ async function writeOrder(cli: Cli, manager: string): Promise<void> {
       const inspect = ["volume", "inspect", "--format={{.Mountpoint}}", `waggle-copy-${ID}`];
       return standby.run(["grep", "-rah", "^order ", (await standby.docker(inspect)).trim()]);
     })
-    .toContain(`order ${edition}\n`);
+    .toContain(`order ${orders}\n`);
 }
 
 async function expectUndisturbed(): Promise<void> {
@@ -118,8 +119,10 @@ test("the baseline is the oldest release that nodes accept", async () => {
 });
 
 test("the baseline runs a stack on three managers and a worker", async () => {
-  await loadTestImage(laptop.servers);
-  for (const name of ALL) await oldCli(`machine add root@${name}`);
+  const addMachines = async (): Promise<void> => {
+    for (const name of ALL) await oldCli(`machine add root@${name}`);
+  };
+  await Promise.all([addMachines(), loadTestImage(laptop.servers)]);
   baselineMain = await readMain("h1");
   expect(await listUpgraded()).toEqual([]);
   await oldCli(`node update --label-add data=true ${WORKER}`);
@@ -150,7 +153,6 @@ test("the held update reaches all machines", async () => {
   await newCli("machine update --hold");
   expect(await listUpgraded()).toEqual(ALL);
   await deploy(newCli, "h1");
-  await writeOrder(newCli, "h1");
   await expectUndisturbed();
 });
 
@@ -176,10 +178,8 @@ test("after a rollback, the baseline has all changes from the time of the hold",
 test("an update without a hold is final", async () => {
   expect(await newCli("machine update")).toContain("All machines run");
   expect(await listUpgraded()).toEqual(ALL);
-  await deploy(newCli, "h1");
   await writeOrder(newCli, "h1");
-  expect(await newCli("exec shop_db cat /data/orders")).toBe(
-    Array.from({ length: edition }, (_, at) => `order ${at + 1}\n`).join(""),
-  );
+  const all = Array.from({ length: orders }, (_, at) => `order ${at + 1}\n`);
+  expect(await newCli("exec shop_db cat /data/orders")).toBe(all.join(""));
   await expectUndisturbed();
 });

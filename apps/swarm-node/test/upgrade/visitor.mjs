@@ -8,7 +8,7 @@ import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 
-const PAUSE_MS = 100;
+const PAUSE_MS = 200;
 const TIMEOUT_MS = 30_000;
 
 const failures = [];
