@@ -42,3 +42,11 @@ test("a swarm that release 0.1.0 stored continues with all kinds of objects", as
   const nodes = await client.nodes.list();
   expect(nodes.find(({ Spec }) => Spec.Role === "worker")?.Spec.Labels).toEqual({ zone: "b" });
 });
+
+test("its nodes change from the shared secret to certificates", async () => {
+  const { client } = swarm.nodes[0]!;
+  await waitUntil("the change to certificates", async () => {
+    const { CertificateUpgrade: stage } = await client.swarm.inspect();
+    return stage === "switching" || stage === "late-nodes" || undefined;
+  });
+});

@@ -1,6 +1,5 @@
 // @module-tag hosts
 // @module-tag docker
-import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LocalNode } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -10,7 +9,6 @@ import {
   eventually,
   identityOf,
   joinCommand,
-  kill,
   nodeColumn,
   start,
   swarmNode,
@@ -28,45 +26,26 @@ let nodes: LocalNode[];
 let oldJoin: string;
 beforeAll(async () => {
   swarm = await openStoredSwarm("59845c1", []);
-  nodes = ["n1", "n2", "n3", "n4"].map((name) => swarm.node(name, "--hold-upgrade"));
-  await start(...nodes);
+  nodes = ["n1", "n2", "n3", "n4"].map((name) => swarm.node(name));
+  await start(...nodes.slice(0, 3));
 });
 afterAll(() => swarm.close());
 
 const stage = async () => (await nodes[0]!.client.swarm.inspect()).CertificateUpgrade;
 
-async function restartWithoutHold(at: number): Promise<void> {
-  await kill(nodes[at]!);
-  nodes[at] = swarm.node(nodes[at]!.name);
-  await nodes[at].start();
-}
-
-test("--hold-upgrade keeps the data of release 59845c1 as that release reads it", async () => {
-  const [manager] = nodes as [LocalNode];
-  await eventually(() => nodeColumn(manager, "Status")).toBe("Ready Ready Ready Ready");
-  await docker(manager, "service scale --detach solo=2");
-  oldJoin = await joinCommand(manager, "worker");
-  expect(oldJoin).toContain("WGTKN-1-");
-  expect(await swarmNode(manager, "ca status")).toContain(
-    "when all managers run Waggle 0.1.0 or later",
-  );
-  await expect(docker(manager, "secret create key -", "text")).rejects.toThrow("newer release");
-  expect((await identityOf(manager)).manager).not.toHaveProperty("logKey");
-});
-
-test("updated managers get certificates, and wait for a worker that holds the upgrade", async () => {
-  for (const at of [0, 1, 2]) await restartWithoutHold(at);
+test("the managers of release 59845c1 get certificates, and wait for a worker that is off", async () => {
   const [manager] = nodes as [LocalNode];
   await eventually(() => nodeColumn(manager, "TLSStatus")).toBe("Ready Ready Ready Unknown");
-  await untilServing(manager, "mixed", 3);
+  await untilServing(manager, "mixed", 2);
   expect(await stage()).toBe("issuing");
-  expect(await swarmNode(manager, "ca status")).toMatch(/n4 +ready +none/);
+  oldJoin = await joinCommand(manager, "worker");
+  expect(oldJoin).toContain("WGTKN-1-");
+  expect(await swarmNode(manager, "ca status")).toMatch(/n4 +\w+ +none/);
   await expect(docker(manager, "node promote n4")).rejects.toThrow("still uses a shared secret");
-  expect(readFileSync(manager.logFile, "utf8")).toContain("This cannot be undone");
 });
 
 test("with the last node, the swarm changes to certificates while it serves", async () => {
-  await restartWithoutHold(3);
+  await nodes[3]!.start();
   await untilServing(nodes[0]!, "switching", 3);
   const tasks = await docker(nodes[0]!, "service ps --quiet switching");
   for (let round = 0; (await stage()) !== "late-nodes"; round += 1) {

@@ -18,10 +18,10 @@ interface RotateOptions {
 /** What each stage of the upgrade from a shared secret means for users. */
 const STAGES: Readonly<Record<string, string>> = {
   "shared-secret":
-    "Nodes use a shared secret. They get certificates when all managers run Waggle 0.1.0 or later without --hold-upgrade.",
+    "Nodes use a shared secret. They get certificates when the managers have a leader.",
   issuing:
     "Nodes use a shared secret. The swarm changes to certificates when each node has one, or is a worker that has been down" +
-    " for 10 minutes. That cannot be undone. Nodes without one need Waggle 0.1.0 or later, without --hold-upgrade.",
+    " for 10 minutes.",
   switching:
     "Nodes are changing to certificates. This takes 10 seconds, and longer with thousands of nodes.",
   "late-nodes":

@@ -142,7 +142,7 @@ async function checkOwnCertificates(
     return checkCertificates({ chain: credentials.chain, root: trust.root }, probes, Date.now());
   }
   const message = "none: this swarm still uses the shared secret of an earlier release";
-  return [warning(message, "update all managers, and start them without --hold-upgrade")];
+  return [warning(message, "start the managers and this node, then see swarm-node ca status")];
 }
 
 /** Compares this machine's clock with that of the manager that differs most. */
