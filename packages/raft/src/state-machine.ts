@@ -1,6 +1,6 @@
 import type { NodeId } from "@waggle/raft-core";
 
-/** The format of a state machine, or a release, that names none. */
+/** The format of a state machine that names none. */
 export const FIRST_FORMAT = 1;
 
 /** A committed proposal. */

@@ -1,6 +1,6 @@
 // Members agree on the id of their group by single-decree Paxos, with Raft's terms as ballots. The
 // election is the first phase, because each voter's report arrives before its vote. So the id needs
-// no entry in the log, which the snapshots of earlier releases would drop.
+// no entry in the log.
 import { randomUUID } from "node:crypto";
 import type { NodeId, RaftStatus } from "@waggle/raft-core";
 import { hasQuorum, membersOf } from "../replica/base/members.ts";

@@ -12,7 +12,7 @@ export interface HighWaterMark {
    */
   readonly index: number;
   readonly hasGroupId: boolean;
-  /** A recent committed entry of the member. Releases before 1.7 neither set nor keep it. */
+  /** A recent committed entry of the member. Absent in metadata from before 1.7. */
   readonly entry?: EntryChecksum | undefined;
 }
 

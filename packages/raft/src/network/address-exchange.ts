@@ -19,7 +19,7 @@ export const ADDRESS_PROTOCOL = "raft-addresses/1";
 interface AddressBookMessage {
   readonly from: NodeId;
   readonly to: number;
-  /** Absent in releases before 1.7, and if the sender cannot have a group id. */
+  /** Absent if the sender cannot have a group id. */
   readonly group?: GroupClaim | undefined;
   readonly addresses: readonly (readonly [id: number, address: Address])[];
 }
@@ -57,7 +57,7 @@ export class AddressExchange {
     const dial = (signal: AbortSignal): Promise<PeerConnection> =>
       this.#deps.dial(peer, address, { protocol: ADDRESS_PROTOCOL, signal });
     void this.#run(dial, async (connection) => {
-      // An earlier release tells no group, and believes the addresses of any.
+      // A member without metadata tells no group, and believes the addresses of any.
       const wasForeign = this.#addresses.wasForeign(peer, address);
       await this.#send(connection, peer, wasForeign ? [] : this.#addresses.toShare());
       const message = await this.#receive(connection);

@@ -119,7 +119,6 @@ export class ForwardLink {
     this.#connection = connection;
     stop.throwIfAborted();
     const frames = connection.frames[Symbol.asyncIterator]();
-    // A member of an earlier release closes the connection instead.
     const first = await firstFrame(connection, frames, this.#deps.options.clock);
     if (first.done === true || first.value[0] !== READY) throw malformed("expected a ready frame");
     this.#becomeReady();

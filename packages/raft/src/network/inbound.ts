@@ -47,7 +47,7 @@ export interface InboundDependencies {
 interface MessagePeer {
   readonly from: NodeId;
   readonly connection: PeerConnection;
-  /** Its latest report. An earlier release sends none. */
+  /** Its latest report. */
   report?: PeerReport | undefined;
   /** Whether its last frame was handled. */
   isAdmitted: boolean;
@@ -213,7 +213,7 @@ export class Inbound {
         this.#admit(caller, report);
         // Respond with this node's report on the same connection: this node may never dial the
         // peer, or may have a different address for its id.
-        if (caller.report !== undefined && !(wasAdmitted && caller.isAdmitted)) {
+        if (!(wasAdmitted && caller.isAdmitted)) {
           await connection.send(this.#deps.reports.current);
         }
         if (!caller.isAdmitted) continue;
@@ -231,11 +231,13 @@ export class Inbound {
   #admit(caller: MessagePeer, report: PeerReport | undefined): void {
     const { reports } = this.#deps;
     caller.report = report ?? caller.report;
-    if (report !== undefined || !caller.isAdmitted) {
-      caller.isAdmitted = reports.receive(caller.from, caller.report);
-    } else if (caller.report !== undefined) {
-      caller.isAdmitted = reports.admits(caller.from, caller.report);
+    if (caller.report === undefined) {
+      throw protocolError("the peer has sent no report. Upgrade it to @waggle/raft 2.0.0 first");
     }
+    caller.isAdmitted =
+      report !== undefined || !caller.isAdmitted
+        ? reports.receive(caller.from, caller.report)
+        : reports.admits(caller.from, caller.report);
   }
 
   // Notifies a peer if it is not a member. Its messages are still handled, because it may be a new

@@ -55,7 +55,7 @@ export async function dialPeer(
       controller.signal,
     );
     try {
-      const groupId = protocol === RAFT_PROTOCOL ? undefined : reports?.groupIdFor(peer);
+      const groupId = protocol === RAFT_PROTOCOL ? undefined : reports?.groupId;
       await connection.send(encodeHello({ from: options.id, to: peer, groupId }));
       controller.signal.throwIfAborted();
       return connection;

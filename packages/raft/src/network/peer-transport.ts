@@ -125,7 +125,7 @@ function createBookTransport(options: BookTransportOptions): PeerTransport {
   checkMethods("clock", clock, ["setTimer"]);
   checkType("addressFile", addressFile ?? "", "string");
   const file = addressFile === undefined ? undefined : new AddressFile(addressFile, book);
-  const dialled = new DialledConnections(clock);
+  const dialled = new DialledConnections();
   const addresses = new PeerAddresses(book, (peer) => {
     dialled.closeOutdated((dial) => dial.peer === peer && !isSame(dial.address, book.get(peer)));
     file?.save().catch((error: unknown) => {

@@ -10,8 +10,8 @@ import { type Hello, malformed } from "./frames.ts";
  *
  * The dialer of `raft/1` puts it before its first message, and before the next one after each
  * change. It travels as the context of a `read-index-response` of term 1. That term has no leader,
- * so no real message looks like this, and earlier releases ignore it. The listener answers the
- * first report, and each frame that it refuses, with its own report as a frame of plain JSON.
+ * so no real message looks like this. The listener answers the first report, and each frame that it
+ * refuses, with its own report as a frame of plain JSON.
  */
 export interface PeerReport {
   readonly term: number;
@@ -31,12 +31,10 @@ export interface PeerReport {
 export interface ReportExchange {
   /** This member's encoded report. It is the same object until the report changes. */
   readonly current: Uint8Array;
-  /** Takes a peer's new report, or its lack of one. Returns whether to handle its messages. */
-  receive(peer: NodeId, report: PeerReport | undefined): boolean;
+  /** Takes a peer's new report. Returns whether to handle its messages. */
+  receive(peer: NodeId, report: PeerReport): boolean;
   /** Checks an accepted report again, because this member may have got its group id since. */
   admits(peer: NodeId, report: PeerReport): boolean;
-  /** The id of this group, if there is one and the peer understands it in a hello frame. */
-  groupIdFor(peer: NodeId): string | undefined;
   readonly groupId: string | undefined;
 }
 

@@ -18,9 +18,9 @@ const at = (host: string) => ({ host, port: 7_000 });
 
 /**
  * Starts the groups `a` and `b` on one network. Each member is named like its first host: `a1`.
- * @param earlier - Members that tell no group with their addresses, like earlier releases.
+ * @param groupless - Members that tell no group with their addresses, like those without metadata.
  */
-async function startGroups(seed: number, earlier: readonly string[] = []) {
+async function startGroups(seed: number, groupless: readonly string[] = []) {
   const world = await createTestCluster({ seed, members: 0, stateMachine: () => new Register() });
   const { clock } = world;
   const random = () => world.random.next();
@@ -43,7 +43,7 @@ async function startGroups(seed: number, earlier: readonly string[] = []) {
     };
     const options = { listen: at(host), addresses: { ...book, set }, clock };
     const transport = createPeerTransport({ ...options, transport: network.transport(host) });
-    if (earlier.includes(name)) delete transport.setGroupId;
+    if (groupless.includes(name)) delete transport.setGroupId;
     const files = { directory: "/raft", segmentBytes: 16_384, idleMarkMs: 0, vfs };
     const node = await world.settle(
       createRaftNode({
@@ -83,22 +83,22 @@ async function startGroups(seed: number, earlier: readonly string[] = []) {
 
 describe.each([3, 4])("addresses beside another group: seed %i", (seed) => {
   it.each([[[]], [["b1", "b2", "b3"]], [["a3"]], [["a1", "b3"]]])(
-    "stay apart when a host changes its group; earlier releases: %j",
-    async (earlier: string[]) => {
-      const { world, start, stop, write, hostsOf, learned } = await startGroups(seed, earlier);
+    "stay apart when a host changes its group; members that tell no group: %j",
+    async (groupless: string[]) => {
+      const { world, start, stop, write, hostsOf, learned } = await startGroups(seed, groupless);
       for (const name of ["a3", "b3"]) await stop(name);
       await start("b3", { host: "a3" });
       await world.advance(10_000);
       await start("a3", { host: "a3-new" });
       await world.advance(10_000);
-      for (const name of ["a1", "a2", "a3"].filter((each) => !earlier.includes(each))) {
+      for (const name of ["a1", "a2", "a3"].filter((each) => !groupless.includes(each))) {
         await write(name);
         const own = [...learned].filter((entry) => entry.startsWith(name));
         expect(own.filter((entry) => entry.includes("at b"))).toEqual([]);
       }
       const inOtherGroup = [...learned].filter((entry) => entry.startsWith("b"));
-      if (!earlier.includes("a1")) expect(inOtherGroup.join()).not.toMatch(/at a[12]/);
-      if (earlier.length > 0) return;
+      if (!groupless.includes("a1")) expect(inOtherGroup.join()).not.toMatch(/at a[12]/);
+      if (groupless.length > 0) return;
       await write("b3");
       for (const name of ["a1", "a2", "a3"]) expect(hostsOf(name)).toBe("a1,a2,a3-new");
       for (const name of ["b1", "b2", "b3"]) expect(hostsOf(name)).toBe("a3,b1,b2");
@@ -143,7 +143,7 @@ describe.each([3, 4])("addresses beside another group: seed %i", (seed) => {
     expect(nodeOf("b4").status()).toMatchObject({ state: "running", groupId: undefined });
   });
 
-  it("follow a member of an earlier release that has moved", async () => {
+  it("follow a member that tells no group and has moved", async () => {
     const { world, start, stop, write, nodeOf, hostsOf } = await startGroups(seed, ["a3"]);
     await stop("a3");
     await start("a3", { host: "a3-new" });

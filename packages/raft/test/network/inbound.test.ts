@@ -6,16 +6,19 @@ import { createMemoryNetwork } from "@waggle/transport/memory";
 import { describe, expect, it } from "vitest";
 import { createPeerTransport, RAFT_PROTOCOL, SNAPSHOT_PROTOCOL } from "../../src/index.ts";
 import { decodeNonMemberNotice, encodeHello, encodeMessages } from "../../src/network/frames.ts";
+import { decodeReport } from "../../src/network/report.ts";
 import { encodeSnapshotDigest, encodeSnapshotOffer } from "../../src/network/snapshot-frames.ts";
 import { FOLLOWER_WRITES_MAX, INBOUND_CONNECTIONS_MAX } from "../../src/limits.ts";
 import { Cluster, hostOf } from "../cluster.ts";
 import { confStateOf } from "../conf-state.ts";
 import { createGatedStore, type Gates } from "../gated-store.ts";
 import { text } from "../register.ts";
+import { reportFrame } from "./report-frame.ts";
 
 const me = nodeId(9);
 const victim = nodeId(1);
 const hello = encodeHello({ from: me, to: victim });
+const report = reportFrame({ from: me, to: victim });
 const envelope = { from: me, to: victim, term: term(1) };
 const snapshot: Message & { readonly type: "snapshot" } = {
   ...envelope,
@@ -45,14 +48,23 @@ const attacks: readonly (readonly [string, string, readonly Uint8Array[]])[] = [
   ["an unknown protocol", "other/1", [hello]],
   ["no hello", RAFT_PROTOCOL, [new Uint8Array(100)]],
   ["a hello for another node", RAFT_PROTOCOL, [encodeHello({ from: me, to: nodeId(2) })]],
-  ["bytes that are no messages", RAFT_PROTOCOL, [hello, new Uint8Array(50).fill(255)]],
-  ["a message in another's name", RAFT_PROTOCOL, [hello, batch({ ...heartbeat, from: nodeId(2) })]],
-  ["a message for another node", RAFT_PROTOCOL, [hello, batch({ ...heartbeat, to: nodeId(2) })]],
-  ["a snapshot among the messages", RAFT_PROTOCOL, [hello, batch(snapshot)]],
+  ["messages without a report", RAFT_PROTOCOL, [hello, batch(heartbeat)]],
+  ["bytes that are no messages", RAFT_PROTOCOL, [hello, report, new Uint8Array(50).fill(255)]],
+  [
+    "a message in another's name",
+    RAFT_PROTOCOL,
+    [hello, report, batch({ ...heartbeat, from: nodeId(2) })],
+  ],
+  [
+    "a message for another node",
+    RAFT_PROTOCOL,
+    [hello, report, batch({ ...heartbeat, to: nodeId(2) })],
+  ],
+  ["a snapshot among the messages", RAFT_PROTOCOL, [hello, report, batch(snapshot)]],
   [
     "a response that no core sends",
     RAFT_PROTOCOL,
-    [hello, batch({ ...envelope, type: "heartbeat-response", context: new Uint8Array(3) })],
+    [hello, report, batch({ ...envelope, type: "heartbeat-response", context: new Uint8Array(3) })],
   ],
   ["a snapshot without an offer", SNAPSHOT_PROTOCOL, [hello, new Uint8Array(3)]],
   [
@@ -135,6 +147,7 @@ describe("an inbound connection", () => {
     void connection.closed.then(() => (closed = true));
     const read = { from: asker, to: node.id, term: term(0), type: "read-index" } as const;
     await connection.send(encodeHello({ from: me, to: node.id }));
+    await connection.send(reportFrame({ from: me, to: node.id }));
     await connection.send(batch({ ...read, context: new Uint8Array(16) }));
     await cluster.finish(node.read());
     expect(closed).toBe(false);
@@ -153,11 +166,12 @@ describe("an inbound connection", () => {
     const verdicts: number[] = [];
     const reading = (async () => {
       for await (const frame of connection.frames) {
-        verdicts.push(decodeNonMemberNotice(frame).index);
+        if (decodeReport(frame) === undefined) verdicts.push(decodeNonMemberNotice(frame).index);
       }
     })().catch(() => undefined);
     const probe = batch();
     await connection.send(hello);
+    await connection.send(report);
     for (let count = 0; count < 3; count += 1) await connection.send(probe);
     await cluster.breathe();
     const { commit } = node.status().core;
@@ -210,6 +224,7 @@ describe("an inbound connection", () => {
       { protocol: RAFT_PROTOCOL },
     );
     await connection.send(hello);
+    await connection.send(report);
     const empty = { type: "append", index: logIndex(1), logTerm: term(1), entries: [] } as const;
     // The term is new to it, and has to be written first.
     const frame = batch({ ...envelope, ...empty, term: term(50), commit: logIndex(1) });

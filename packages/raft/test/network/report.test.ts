@@ -1,4 +1,4 @@
-import { bootstrapState, createRaftCore, nodeId } from "@waggle/raft-core";
+import { nodeId } from "@waggle/raft-core";
 import { expect, it } from "vitest";
 import { EMPTY_RECORD, mergeMembers } from "../../src/identity/record.ts";
 import { encodeJson } from "../../src/internal/json.ts";
@@ -17,14 +17,8 @@ const report = {
   membersAt: { index: 5, term: 2 },
 };
 
-it("has no effect on the core, to which an earlier release passes it", () => {
-  const initial = bootstrapState([ends.from, ends.to]);
-  const core = createRaftCore({ id: ends.to, initial, random: () => 0 });
-  const before = core.status();
+it("travels in a message", () => {
   const message = wrapReport(ends, encodeJson(report));
-  core.step(message);
-  expect(core.status()).toEqual(before);
-  expect(core.ready().messages).toEqual([]);
   expect(unwrapReport(message)).toEqual(report);
 });
 

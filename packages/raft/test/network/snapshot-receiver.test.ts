@@ -15,6 +15,7 @@ import { randomOf } from "../random.ts";
 import { text } from "../register.ts";
 import { Registry } from "../telemetry/registry.ts";
 import { LoneSender, snapshotFrom } from "./lone-sender.ts";
+import { reportFrame } from "./report-frame.ts";
 
 const lines = Array.from({ length: 20_000 }, (_, at) => `line ${at}`);
 const data = text(JSON.stringify(lines));
@@ -194,6 +195,7 @@ describe("a member that receives a snapshot", () => {
     const context = new Uint8Array(0);
     const message = { ...envelope, type: "heartbeat", commit: logIndex(0), context } as const;
     await other.send(encodeHello(envelope));
+    await other.send(reportFrame(envelope));
     await other.send(encodeMessages([encodeMessage(message)]));
     await cluster.until(() => node.status().core.term === 91);
     await sender.send(digest);

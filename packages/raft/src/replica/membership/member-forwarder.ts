@@ -127,7 +127,6 @@ export class MemberForwarder {
         firstFrame(connection, frames, this.#replica.options.clock),
         stop,
       );
-      // A leader of an earlier release closes the connection.
       if (ready.done === true || stop.aborted) return notTaken(leader, undefined);
       attempt.isSent = true;
       return await orAborted(sendMemberRequest(connection, frames, request), stop);
@@ -141,7 +140,7 @@ function notTaken(leader: NodeId | undefined, cause: unknown): RaftNodeError {
   const message =
     leader === undefined
       ? "no leader was found for the change; check that most members run and reach each other"
-      : `the leader, node ${leader}, did not take the change. It may be busy, unreachable, or of a release without ${MEMBERS_PROTOCOL}; make the call there`;
+      : `the leader, node ${leader}, did not take the change. It may be busy or unreachable, or not accept ${MEMBERS_PROTOCOL}; make the call there`;
   return new RaftNodeError("not-leader", message, { leader, cause });
 }
 

@@ -16,8 +16,8 @@ export interface FormatReport {
   /** The sender's own format. */
   readonly supported: number;
   /**
-   * The last term whose leader was of a release without this report; 0 if none is known. Such a
-   * leader tells nobody of a rollback, so observations up to that term may be too high.
+   * The last term whose leader sent no such report, so that observations up to it may be too
+   * high; otherwise 0. It is only passed on from stored metadata, and members of 2.0.0 require it.
    */
   readonly unsharedTerm: number;
   readonly observations: readonly FormatObservation[];
@@ -30,15 +30,15 @@ export interface StoredFormats extends FormatReport {
 }
 
 /**
- * Reads a stored report. Returns undefined if the log has reached a later term: then a release that
- * stores no formats may have used it, and missed a rollback.
+ * Reads a stored report. Returns undefined if the log has reached a later term: then it may have been
+ * used without its metadata, or by a release before 1.7, which would have missed a rollback.
  */
 export function readStoredFormats(json: unknown, term: number): FormatReport | undefined {
   const isCurrent = hasCounters(json, "term") && Number(json["term"]) >= term;
   return isCurrent ? readFormatReport(json) : undefined;
 }
 
-/** Reads the report of a peer. Returns undefined if its release sends none. */
+/** Reads the report of a peer. Returns undefined if it is malformed. */
 export function readFormatReport(json: unknown): FormatReport | undefined {
   if (!hasCounters(json, "supported", "unsharedTerm")) return undefined;
   if (!Array.isArray(json["observations"])) return undefined;

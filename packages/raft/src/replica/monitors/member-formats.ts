@@ -24,7 +24,6 @@ export interface MemberFormatsDependencies {
   readonly confState: ConfState;
   readonly events: Pick<EventHub, "subscribe">;
   readonly identity: Pick<Identity, "trusts" | "noteFormats">;
-  readonly inbox: { isAlive(peer: NodeId): boolean };
   readonly reports: { push(): void };
 }
 
@@ -37,8 +36,6 @@ export class MemberFormats implements Monitor {
   readonly #supported: number;
   /** Includes peers whose addition is not yet known here. */
   readonly #observations = new Map<NodeId, FormatObservation>();
-  /** Peers whose release told no formats when they last connected. */
-  readonly #earlierPeers = new Set<NodeId>();
   /** New learners that have never connected, with the ticks left until a presumption. */
   readonly #awaited = new Map<NodeId, number>();
   #unsharedTerm: number;
@@ -84,24 +81,18 @@ export class MemberFormats implements Monitor {
     this.#awaited.set(id, this.#deps.options.electionTicks);
   }
 
-  /** Learns from a peer's new report, or from its lack of one. */
-  receive(peer: NodeId, report: PeerReport | undefined): void {
+  /** Learns from a peer's new report. */
+  receive(peer: NodeId, report: PeerReport): void {
     const { core, identity } = this.#deps;
-    const formats = readFormatReport(report?.formats);
-    if (formats === undefined) this.#earlierPeers.add(peer);
-    else this.#earlierPeers.delete(peer);
+    const formats = readFormatReport(report.formats);
+    if (formats === undefined) return;
     let term: number = core.status().term;
-    if (report !== undefined && identity.trusts(peer, report)) {
+    if (identity.trusts(peer, report)) {
       term = Math.max(term, report.term);
-      for (const observation of formats?.observations ?? []) this.#merge(observation);
-      this.#unsharedTerm = Math.max(this.#unsharedTerm, formats?.unsharedTerm ?? 0);
+      for (const observation of formats.observations) this.#merge(observation);
+      this.#unsharedTerm = Math.max(this.#unsharedTerm, formats.unsharedTerm);
     }
-    this.#observe(peer, formats?.supported ?? FIRST_FORMAT, term);
-  }
-
-  tick(): void {
-    this.#renewEarlierPeers();
-    this.#presumeLearners();
+    this.#observe(peer, formats.supported, term);
   }
 
   /** @throws RaftNodeError `unsupported-change` if a learner is too old for the state. */
@@ -122,19 +113,8 @@ export class MemberFormats implements Monitor {
     return term > this.#unsharedTerm || supported === FIRST_FORMAT ? supported : undefined;
   }
 
-  /** Renews the observations of earlier releases, which may send no reports at all. */
-  #renewEarlierPeers(): void {
-    if (this.#earlierPeers.size === 0) return;
-    const { id, leader, term } = this.#deps.core.status();
-    if (this.#earlierPeers.has(leader)) this.#unsharedTerm = Math.max(this.#unsharedTerm, term);
-    for (const peer of this.#earlierPeers) {
-      const isInContact = (leader === id || leader === peer) && this.#deps.inbox.isAlive(peer);
-      if (isInContact) this.#observe(peer, FIRST_FORMAT, term);
-    }
-  }
-
   // A wrong presumption costs no vote: a learner is promoted only after it was observed.
-  #presumeLearners(): void {
+  tick(): void {
     for (const [id, ticks] of this.#awaited) {
       if (ticks > 0) {
         this.#awaited.set(id, ticks - 1);
@@ -167,9 +147,7 @@ export class MemberFormats implements Monitor {
     if (this.#observations.size >= INBOUND_CONNECTIONS_MAX) {
       const members = membersOf(this.#deps.confState);
       for (const id of this.#observations.keys()) {
-        if (members.has(id)) continue;
-        this.#observations.delete(id);
-        this.#earlierPeers.delete(id);
+        if (!members.has(id)) this.#observations.delete(id);
       }
     }
     this.#observations.set(observation.id, observation);

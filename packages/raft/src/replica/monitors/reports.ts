@@ -2,7 +2,7 @@ import { logIndex, type NodeId, type RaftCore, term } from "@waggle/raft-core";
 import type { EventHub } from "../../events.ts";
 import type { Identity } from "../../identity/identity.ts";
 import { encodeJson } from "../../internal/json.ts";
-import { INBOUND_CONNECTIONS_MAX, REPORT_INTERVAL_MS } from "../../limits.ts";
+import { REPORT_INTERVAL_MS } from "../../limits.ts";
 import type { PeerLinks } from "../../network/links.ts";
 import type { PeerReport, ReportExchange } from "../../network/report.ts";
 import type { ResolvedOptions } from "../../options.ts";
@@ -31,8 +31,6 @@ export interface ReportsDependencies {
 export class Reports implements Monitor, ReportExchange {
   readonly #replica: ReportsDependencies;
   readonly #stateCheck: StateCheck;
-  /** Peers whose release sends reports. */
-  readonly #reporting = new Set<NodeId>();
   #current: Uint8Array = new Uint8Array(0);
   #builtAtMs = -Infinity;
   #isPushDue = false;
@@ -62,24 +60,12 @@ export class Reports implements Monitor, ReportExchange {
     });
   }
 
-  groupIdFor(peer: NodeId): string | undefined {
-    return this.#reporting.has(peer) ? this.groupId : undefined;
-  }
-
   admits(peer: NodeId, report: PeerReport): boolean {
     return this.#replica.identity.admits(peer, report);
   }
 
-  receive(peer: NodeId, report: PeerReport | undefined): boolean {
+  receive(peer: NodeId, report: PeerReport): boolean {
     const { formats, identity, state } = this.#replica;
-    if (report === undefined) {
-      this.#reporting.delete(peer);
-      this.#stateCheck.receive(peer, undefined);
-      if (state === "running") formats.receive(peer, undefined);
-      return true;
-    }
-    if (this.#reporting.size >= INBOUND_CONNECTIONS_MAX) this.#reporting.clear();
-    this.#reporting.add(peer);
     if (state !== "running" || !identity.receive(peer, report)) return false;
     this.#stateCheck.receive(peer, report.stateCheck);
     formats.receive(peer, report);

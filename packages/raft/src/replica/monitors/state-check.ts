@@ -83,7 +83,7 @@ export class StateCheck implements Monitor {
     this.#undecidedSinceMs = undefined;
     if (leadership.leader === undefined) return;
     const result = this.#reports.get(leadership.leader)?.result;
-    // A leader of an earlier release has no result. Then only a removal ends the alarm.
+    // Until the leader's report has a result, only a removal ends the alarm.
     this.#publish(result ?? compareStates(this.#status, new Map(), confState));
   }
 

@@ -173,7 +173,7 @@ export class Submissions {
     } else if (leader === NO_NODE) fail(submission, "timeout", "no leader was found in time");
     else {
       const message =
-        `the leader, node ${leader}, did not take the proposal in time. It may be unreachable, or run a release without` +
+        `the leader, node ${leader}, did not take the proposal in time. It may be unreachable, or not accept` +
         ` ${FORWARD_PROTOCOL}; then call propose on it. Nothing changed`;
       submission.settle(
         new RaftNodeError("timeout", message, { leader, cause: this.#linkFailure }),

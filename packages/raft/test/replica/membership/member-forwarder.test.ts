@@ -84,7 +84,7 @@ describe("a change of members on a follower", () => {
     expect(node.status().core.confState.learners).toEqual([4]);
   });
 
-  it("names a leader of an earlier release", async () => {
+  it("names a leader that closes the connection", async () => {
     const { leader, node, failureOf } = await start();
     const accept = leader.accept.bind(leader);
     vi.spyOn(leader, "accept").mockImplementation((connection) => {

@@ -1,6 +1,5 @@
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { nodeId, type RaftNode } from "../../../src/index.ts";
-import { MemberFormats } from "../../../src/replica/monitors/member-formats.ts";
 import { withSessions } from "../../../src/sessions/index.ts";
 import { Cluster, type MemberOptions } from "../../cluster.ts";
 import { Register } from "../../register.ts";
@@ -65,19 +64,6 @@ describe("the formats of members", () => {
     await untilAllShow(cluster, "2,2,2");
     await cluster.add(3, { core });
     await untilAllShow(cluster, "2,2,1");
-  });
-
-  it("are unknown under a leader that would not report a rollback", async () => {
-    await using cluster = await found([2], [2], [2]);
-    await cluster.finish(cluster.leader!.transferLeadership(nodeId(1)));
-    await cluster.stop(3);
-    await untilAllShow(cluster, "2,2,2");
-    const report = vi.spyOn(MemberFormats.prototype, "report").mockReturnValue(undefined as never);
-    await cluster.pass(500);
-    report.mockRestore();
-    await cluster.stop(1);
-    await cluster.add(1, release(2));
-    await untilAllShow(cluster, "2,2,?");
   });
 
   it("keep a node from voting until it supports the state", async () => {

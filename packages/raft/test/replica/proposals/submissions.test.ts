@@ -129,7 +129,7 @@ describe("submit", () => {
     await cluster.settle(follower.node.transferLeadership(other.id));
     const error = await failure(follower.node.submit(text("a")));
     expect(error).toMatchObject({ code: "timeout", outcome: "refused", leader: other.id });
-    expect(error.message).toContain("a release without raft-forward/1");
+    expect(error.message).toContain("not accept raft-forward/1");
     expect(other.stateMachine.lines).toEqual(["first"]);
   });
 

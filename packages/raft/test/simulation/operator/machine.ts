@@ -15,7 +15,7 @@ export class Machine {
   #life = 0;
   /** As in the programs of the manual, each start has the same options. */
   founders: readonly NodeId[] | undefined;
-  /** False for a store that keeps no identity, like those of earlier releases. */
+  /** False for a store that keeps no identity. */
   hasMetadata = true;
   release = 0;
   /** Whether the operator has given this machine a reason to fail. */
