@@ -108,7 +108,7 @@ test("a frozen relay is replaced, with the same port", async () => {
 test.each([
   ["only a pid", () => ""],
   ["the socket of a former relay", (text: string) => text.slice(text.indexOf("\n"))],
-])("a frozen relay of an earlier version is not killed by a file with %s", async (_, restOf) => {
+])("a frozen relay from before 0.1.0 is not killed by a file with %s", async (_, restOf) => {
   const directory = temporaryDirectory();
   const [pidFile, socket] = [join(directory, PID_FILE_NAME), join(directory, SOCKET_NAME)];
   const former = createServer().listen(socket);

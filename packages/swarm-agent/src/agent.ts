@@ -98,7 +98,7 @@ class NodeAgent implements Agent {
       directory: options.directory,
       files: options.recordFiles ?? nodeRecordFiles,
       bootId: options.bootId ?? readBootId,
-      isSilenceExpected: () => this.#policy.isRemoved || this.#session.isSilenceExpected(),
+      isSilenceExpected: () => this.#policy.isRemoved,
       clock,
       logger: this.#logger,
       emit: (event) => this.#emit(event),

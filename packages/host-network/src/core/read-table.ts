@@ -69,7 +69,7 @@ function isAddedByRule(resource: Resource): boolean {
 function elementOf(set: TableSet, listed: Value): Resource {
   const [key, value] = Array.isArray(listed) ? (listed as readonly Value[]) : [listed];
   const keyText = textOf(key ?? null);
-  // Earlier releases had a set of VXLAN ids instead of a map.
+  // A table from before 0.2.0 has a set of VXLAN ids instead of a map.
   const noValue = set.startsWith("vxlan_ids") ? keyText : "";
   return element(set, keyText, value === undefined ? noValue : textOf(value));
 }

@@ -55,8 +55,8 @@ export async function appendNames(
 
 export async function readNames(file: string): Promise<NameSettings & NetworkState> {
   const text = await readFile(file, "utf8");
-  // The last line is the end, or a change that did not fit on the disk. Earlier releases wrote one
-  // line.
+  // The last line is the end, or a change that did not fit on the disk. A file from before
+  // 0.24.0 has one line.
   const lastLineAt = text.lastIndexOf("\n");
   const content = JSON.parse(lastLineAt < 0 ? text : text.slice(0, lastLineAt) + END) as Content;
   if (content.version !== VERSION) throw new Error(`${file} has an unknown format`);

@@ -55,8 +55,8 @@ export class NamesSaver {
   }
 
   /**
-   * Stops until the next `saveSoon`. With `keep`, it first writes the file without a list of
-   * changes, which the fallback DNS server of an earlier release would ignore. Never rejects.
+   * Stops until the next `saveSoon`. With `keep`, it first writes the whole file, because
+   * queued appends are dropped. Never rejects.
    */
   async stop({ keep }: { readonly keep: boolean }): Promise<void> {
     this.#endPause();

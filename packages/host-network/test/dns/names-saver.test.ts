@@ -47,7 +47,7 @@ async function setup() {
     expect
       .poll(async () => (await readNames(file)).members, { interval: 2, timeout: 30_000 })
       .toEqual([...model.members.values()]);
-  /** The members that an earlier release reads. */
+  /** The members without the appended changes. */
   const firstMembers = async (): Promise<Member[]> =>
     (JSON.parse(await readFile(file, "utf8")) as { members: Member[] }).members;
   change({ put: [member("a"), member("b")] });

@@ -75,7 +75,7 @@ describe("a host whose networks another process takes over", { tags: ["hosts"] }
     expect(await client.call("finish", download)).toBe("the end");
   });
 
-  test("the table of an earlier release gets the new rules together with its content", async () => {
+  test("a table from before 0.2.0 gets the new rules together with its content", async () => {
     const host = lab.hosts[0]!;
     const lines = async (): Promise<string[]> =>
       (await host.run("nft -t list table ip waggle".split(" "))).split("\n").sort();

@@ -8,7 +8,7 @@ import type { PortsReport } from "./messages.ts";
 
 export interface HandOverOptions extends Pick<RelayOptions, "pauseConnections" | "logger"> {
   /**
-   * The old relay, which has given up its control socket. It may be of any earlier release, so it
+   * The old relay, which has given up its control socket. It may be of any release, so it
    * cannot pass on its sockets.
    */
   readonly outdated: ControlConnection;

@@ -11,7 +11,7 @@ import type {
 
 /**
  * Increases when these messages change. `hello`, `resign` and `ping` must stay as they are: a new
- * controller needs them to replace a relay of an earlier release.
+ * controller needs them to replace a running relay of any release.
  */
 const MESSAGES_VERSION = 5;
 
@@ -86,6 +86,6 @@ export interface Reply {
  */
 export type RelayMessage =
   | Reply
-  /** Relays of earlier versions send no report. */
+  /** A running relay from before 0.9.0 sends no report. */
   | { readonly type: "pong"; readonly report?: FailureReport }
   | { readonly type: "ports"; readonly ports: PortsReport };

@@ -10,8 +10,8 @@ export function writeRelayPid(directory: string): void {
 
 /**
  * The pid of the process that has opened the relay's socket. It is valid only while a connection to
- * that process is open. `undefined` if the file is about another socket: relays of earlier versions
- * leave it as it is.
+ * that process is open. `undefined` if the file is about another socket: a relay from before 0.1.0
+ * leaves it as it is.
  */
 export async function readRelayPid(directory: string): Promise<number | undefined> {
   try {

@@ -21,7 +21,7 @@ export interface FailureReport {
   readonly leftOut: Readonly<Record<string, number>>;
   /** Present if a process has closed or refused connections at its limit. */
   readonly isFull?: true;
-  /** Absent if there are none, and in earlier versions. */
+  /** Absent if there are none, and from a running relay from before 0.17.0. */
   readonly tallies?: readonly ResponseTally[];
 }
 

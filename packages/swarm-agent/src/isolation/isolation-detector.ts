@@ -36,10 +36,7 @@ export interface IsolationDetectorOptions {
   readonly files: RecordFiles;
   /** Empty if the system has none. */
   readonly bootId: () => Promise<string>;
-  /**
-   * Whether silence is normal: the manager is of an earlier release, or has refused this node
-   * permanently.
-   */
+  /** Whether silence is normal, because a manager has refused this node permanently. */
   readonly isSilenceExpected: () => boolean;
   readonly clock: AgentClock;
   readonly logger: AgentLogger;

@@ -59,7 +59,7 @@ const procTable: ProcessTable = {
 const psTable: ProcessTable = {
   isAlive: async (identity) =>
     (await psShows(identity, { PATH: process.env["PATH"], TZ: PS_TIME_ZONE })) ||
-    // Earlier releases wrote the local time.
+    // Records from before 0.2.0 have the local time.
     psShows(identity, process.env),
   parseIdentity: (line) => {
     const parsed = splitLine(line);

@@ -6,8 +6,7 @@ import { RESTART_ANNOUNCEMENT_MS_MAX } from "../limits.ts";
 
 /**
  * Sends the description of a restarting node, and waits until the leader has recorded the restart.
- * The announcement is a field of the description, which managers of earlier releases accept. They
- * do not confirm it.
+ * The announcement is a field of the description.
  */
 export async function announceRestart(
   agent: Pick<Agent, "subscribe" | "refreshDescription" | "retrySession">,

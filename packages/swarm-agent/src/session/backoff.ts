@@ -90,9 +90,9 @@ export class ReconnectPacer {
   }
 
   /**
-   * The shortest pause in a large swarm. It doubles with each slow failure, because managers of
-   * earlier releases turn nobody away. If attempts arrived faster than their handshakes complete,
-   * all would time out, and the overload would persist.
+   * The shortest pause in a large swarm. It doubles with each slow failure, because a manager can
+   * be too busy to turn nodes away. If attempts arrived faster than their handshakes complete, all
+   * would time out, and the overload would persist.
    */
   #largeSwarmGapMs(swarmSize: number, isSlow: boolean): number {
     if (swarmSize <= SMALL_SWARM_NODES_MAX) return 0;

@@ -30,9 +30,9 @@ interface HeartbeatMonitorOptions {
 }
 
 /**
- * Notices that the manager of a session sends no heartbeats. It may be stale, slow, or of an
- * earlier release, or the swarm has no quorum. So the session stays until another manager accepts
- * one, which it does only if it follows the log.
+ * Notices that the manager of a session sends no heartbeats. It may be stale or slow, or the swarm
+ * has no quorum. So the session stays until another manager accepts one, which it does only if it
+ * follows the log.
  */
 export class HeartbeatMonitor {
   readonly #options: HeartbeatMonitorOptions;

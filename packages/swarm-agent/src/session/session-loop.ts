@@ -100,7 +100,6 @@ export class SessionLoop {
   #pause = new AbortController();
   #hasFullAssignments = false;
   #hasTrust = false;
-  #hasHeartbeats = false;
   #describedAs = "";
   #descriptions: PeriodicWork | undefined;
   #running: Promise<void> | undefined;
@@ -133,16 +132,6 @@ export class SessionLoop {
   /** Closes a session with this manager, which is known to be dead, and connects to another one. */
   leaveManager(nodeId: string): void {
     if (this.#current?.manager.nodeId === nodeId) this.#current.abandon.abort();
-  }
-
-  /**
-   * Whether silence from the manager is currently normal. Managers of earlier releases send no
-   * heartbeats, and only acknowledge reports.
-   */
-  isSilenceExpected(): boolean {
-    return (
-      this.#hasFullAssignments && !this.#hasHeartbeats && this.#options.reporter.pending() === 0
-    );
   }
 
   /** Ends the pause before the next attempt to connect, because a manager can be reached again. */
@@ -273,8 +262,6 @@ export class SessionLoop {
     }
     this.#session = session;
     this.#describedAs = attempt.describedAs;
-    // Managers that send an index also send heartbeats.
-    this.#hasHeartbeats = accepted.index !== undefined;
     managers.succeeded();
     emit({ type: "session:opened", manager, sessionId: accepted.sessionId });
     this.#options.onContact?.();

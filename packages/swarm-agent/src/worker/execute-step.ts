@@ -64,8 +64,7 @@ export async function executeStep(
       await context.admit?.(task(), options);
       return start(await controller(), context, options);
     case "wait":
-      // Lets the executor record the task's disks, which an earlier release that started the task
-      // did not do.
+      // Lets the executor record the task's disks. A task from before 0.12.0 has no such record.
       missingDiskOf?.(current(), { signal }).catch((error: unknown) => {
         if (signal.aborted) return;
         const fields = { taskId: task().id, error: textOf(error) };

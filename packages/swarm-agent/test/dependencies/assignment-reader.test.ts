@@ -33,7 +33,7 @@ function start(...items: Dependency[]) {
   return { first, connect, passedOn };
 }
 
-test("the complete set of an earlier release reaches the node as changes", () => {
+test("a complete set reaches the node as changes", () => {
   const { connect, passedOn } = start(member("same"), member("changed"), member("gone"));
   const dependencies = [member("changed", { ready: false }), member("new")];
   connect().read(complete([member("same"), ...dependencies]));

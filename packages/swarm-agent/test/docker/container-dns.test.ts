@@ -44,7 +44,7 @@ test("a new container of `docker run` has its servers before it starts", async (
 test.for([
   ["that was connected later", ["10.20.0.9"], {}, ["10.20.0.9"]],
   ["of this release", ["10.20.0.251", "10.20.0.9"], { "waggle.dns": "10.20.0.9" }, ["10.20.0.9"]],
-  ["of an earlier release", ["10.20.0.251", "10.20.0.252", "192.0.2.53"], {}, ["192.0.2.53"]],
+  ["from before 0.2.0", ["10.20.0.251", "10.20.0.252", "192.0.2.53"], {}, ["192.0.2.53"]],
 ] as const)("finds the servers of --dns in a container %s", ([, Dns, Labels, expected]) => {
   const Networks = { front: { IPAddress: "10.20.0.7", IPPrefixLen: 24 } };
   const details = { Config: { Labels }, HostConfig: { Dns }, NetworkSettings: { Networks } };

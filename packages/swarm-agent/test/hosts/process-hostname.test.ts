@@ -12,7 +12,7 @@ describe("a process with a host name", { tags: ["hosts", "mount"] }, () => {
     expect(hostname()).toBe(before);
   });
 
-  test("stays healthy if it was started without namespaces, as earlier releases did", async () => {
+  test("stays healthy if it was started without namespaces, as before 0.2.0", async () => {
     const executor = await testExecutor();
     const durations = { intervalMs: 20, timeoutMs: 20_000, startPeriodMs: 0, startIntervalMs: 0 };
     const container = { command: ["sleep", "1000"] };

@@ -218,7 +218,7 @@ test("2,048 agents together dial less than 1,000 times a second", async () => {
   expect(((await dialsIn(10_000)) * 2_048) / 10).toBeLessThan(1_000);
 });
 
-test("agents whose dials time out back off until managers of earlier releases keep up", async () => {
+test("agents whose dials time out back off until the managers keep up", async () => {
   const { dialsIn } = await startOutage(2_048, "hang");
   await dialsIn(90_000);
   expect(((await dialsIn(460_000)) * 2_048) / 460).toBeLessThan(50);

@@ -12,8 +12,8 @@ import { type BroadcastQueue, retransmitLimit } from "./queue.ts";
 
 /**
  * Marker at the start of a packet whose updates need no gossip, because the sender notifies every
- * affected member. No probe uses this sequence number, so memberlist and earlier releases ignore
- * the marker and gossip the updates as usual.
+ * affected member. No probe uses this sequence number, so memberlist ignores the marker and
+ * gossips the updates as usual.
  */
 export const NO_GOSSIP = { type: "nack", sequence: 0 } as const;
 

@@ -36,7 +36,8 @@ export function ownServersOf(details: unknown, gateways: readonly string[]): rea
   }
   const servers = listAt(details, "HostConfig", "Dns").map(String);
   if (!gateways.includes(servers[0] ?? "")) return servers;
-  // The list begins with addresses of nodes. Earlier releases set no label.
+  // The list begins with addresses of nodes. The label is absent without `--dns`, and on containers
+  // from before 0.2.0.
   const subnets = new BlockList();
   for (const [, settings] of entriesAt(details, "NetworkSettings", "Networks")) {
     const address = textAt(settings, "IPAddress");

@@ -94,8 +94,8 @@ export function withVolumeOwner(task: Task): Task {
 }
 
 /**
- * The name for an anonymous volume, such as `shop_db.1.var-lib-redis-5f2c9a`. A volume that an
- * earlier release created keeps its name.
+ * The name for an anonymous volume, such as `shop_db.1.var-lib-redis-5f2c9a`. A volume from
+ * before 0.6.0 keeps its name.
  */
 function nameOf({ keptVolumes = [], status, service, slot }: Task, target: string): string {
   const known = [...keptVolumes, ...(status.volumes ?? [])].find((each) => each.target === target);

@@ -13,7 +13,7 @@ export interface LogSettings {
 /**
  * Reads the log driver of a task's spec. Of its options, `max-size` and `max-file` count. As in
  * Docker, a log takes at most their product, and `max-file` is 1 by default. The API refuses other
- * drivers and options, but services of earlier versions may have them.
+ * drivers and options, but services from before 0.1.0 may have them.
  */
 export function logSettings(driver: LogDriver | undefined): LogSettings {
   const { name = "", options = {} } = driver ?? {};

@@ -10,8 +10,8 @@ import { fillPrivateFolder, providePrivateFolder, removePrivateFolder } from "./
 
 /**
  * Arguments: the program `nsenter`, the task's folder, `needed` or `optional`, the command. The
- * task's shell keeps the namespace open. Earlier releases started a task without one if it had only
- * a host name.
+ * task's shell keeps the namespace open. A task from before 0.2.0 has none if it has only a host
+ * name.
  */
 const ENTER_SCRIPT = `read -r waggle_pid waggle_rest <"$2/shim" || exit 125
 waggle_nsenter=$1; waggle_need=$3; shift 3

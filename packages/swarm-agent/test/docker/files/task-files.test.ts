@@ -81,7 +81,7 @@ test.skipIf(!isLinux)("templates are filled in, with other files and the environ
 
 test.skipIf(!isLinux).each([
   ['é {{range 2}}{{config (print "b") | len}}{{end}}', "é 22"],
-  // Go refuses these, but earlier releases stored and ran them.
+  // Go refuses these, but releases before 0.2.0 stored and ran them.
   ['{"slot":{{{.Task.Slot}}}} {{config "b"}}', '{"slot":{3}} ü'],
   ["{{.Task.Slot}} a {{", "3 a {{"],
 ])("the template %s gives %s", async (data, expected) => {
