@@ -195,17 +195,8 @@ class Network<P> implements PacketSimulator<P> {
   }
 
   #link(from: string, to: string): Link {
-    let row = this.#links.get(from);
-    if (row === undefined) {
-      row = new Map();
-      this.#links.set(from, row);
-    }
-    let link = row.get(to);
-    if (link === undefined) {
-      link = { faults: undefined, cut: false, lastArrivalMs: 0 };
-      row.set(to, link);
-    }
-    return link;
+    const row = this.#links.getOrInsertComputed(from, () => new Map());
+    return row.getOrInsertComputed(to, () => ({ faults: undefined, cut: false, lastArrivalMs: 0 }));
   }
 }
 

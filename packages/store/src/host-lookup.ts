@@ -27,8 +27,9 @@ export function withHostLookup(
   }
 
   async function resolve(host: string): Promise<{ ip: string; lookupError?: unknown }> {
-    const fresh = running.get(host) ?? refresh(host).finally(() => running.delete(host));
-    running.set(host, fresh);
+    const fresh = running.getOrInsertComputed(host, () =>
+      refresh(host).finally(() => running.delete(host)),
+    );
     const last = lastResults.get(host);
     if (last === undefined) return { ip: await fresh };
     try {

@@ -27,9 +27,7 @@ export function targetOrdersOf(resources: Iterable<Resource>): TargetOrders {
     if (resource.kind !== "element" || !/_targets6?$/.test(resource.set)) continue;
     const [key, index] = resource.key.split(" . ");
     const id = `${resource.set} ${key}`;
-    const targets = orders.get(id) ?? [];
-    targets[Number(index)] = resource.value;
-    orders.set(id, targets);
+    orders.getOrInsert(id, [])[Number(index)] = resource.value;
   }
   return orders;
 }

@@ -53,9 +53,7 @@ export class ClaimOwners {
   }
 
   set({ networkId, value }: Claim, owner: Owner): void {
-    const owners = this.#byNetwork.get(networkId);
-    if (owners === undefined) this.#byNetwork.set(networkId, new Map([[value, owner]]));
-    else owners.set(value, owner);
+    this.#byNetwork.getOrInsertComputed(networkId, () => new Map()).set(value, owner);
   }
 
   delete({ networkId, value }: Claim): void {

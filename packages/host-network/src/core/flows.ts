@@ -82,8 +82,10 @@ export function* findStaleFlows(flows: readonly Flow[], context: FlowContext): S
   const serving = new Map<string, ReadonlySet<Member>>();
   const isServingFallback = (member: Member, serviceId: string): boolean => {
     if (member.standby !== true) return false;
-    const members = serving.get(serviceId) ?? new Set(servingMembers(context, serviceId));
-    serving.set(serviceId, members);
+    const members = serving.getOrInsertComputed(
+      serviceId,
+      () => new Set(servingMembers(context, serviceId)),
+    );
     return members.has(member);
   };
   const streams: Flow[] = [];

@@ -213,9 +213,7 @@ class PlanLines {
 }
 
 function append(sets: Map<TableSet, string[]>, set: TableSet, text: string): void {
-  const elements = sets.get(set);
-  if (elements === undefined) sets.set(set, [text]);
-  else elements.push(text);
+  sets.getOrInsert(set, []).push(text);
 }
 
 function bridgeLines({ name, mac, mtu }: OfKind<"bridge">, isThere: boolean): string[] {

@@ -112,8 +112,6 @@ export class ResourceSet {
   }
 
   #note(identity: string, before: Resource | undefined, after: Resource | undefined): void {
-    const change = this.#changes.get(identity);
-    if (change === undefined) this.#changes.set(identity, { before, after });
-    else change.after = after;
+    this.#changes.getOrInsert(identity, { before, after }).after = after;
   }
 }

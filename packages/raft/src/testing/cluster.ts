@@ -265,8 +265,7 @@ export class TestCluster<S extends StateMachine = StateMachine> implements Async
   #onEvent(id: NodeId, event: RaftNodeEvent): void {
     this.record(`member ${id}`, describe(event));
     if (event.type === "role" && event.role === "leader") {
-      const known = this.#leaders.get(event.term) ?? id;
-      this.#leaders.set(event.term, known);
+      const known = this.#leaders.getOrInsert(event.term, id);
       if (known !== id) {
         this.#violations.push(`members ${known} and ${id} both lead in term ${event.term}`);
       }

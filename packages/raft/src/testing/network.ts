@@ -176,8 +176,7 @@ export class TestNetwork {
   }
 
   #own(id: NodeId, end: PeerConnection): void {
-    const ends = this.#ends.get(id) ?? new Set();
-    this.#ends.set(id, ends.add(end));
+    const ends = this.#ends.getOrInsert(id, new Set()).add(end);
     void end.closed.then(() => ends.delete(end));
   }
 }

@@ -107,8 +107,7 @@ export class Pools {
   }
 
   #add(target: Target): void {
-    const pool = this.#pools.get(keyOf(target)) ?? { entries: [], next: 0 };
-    this.#pools.set(keyOf(target), pool);
+    const pool = this.#pools.getOrInsertComputed(keyOf(target), () => ({ entries: [], next: 0 }));
     this.#emptiedAtMs.delete(keyOf(target));
     const entry = { target, position: pool.entries.length, failedAtMs: -Infinity };
     pool.entries.push(entry);

@@ -129,9 +129,7 @@ export class Tunnels {
   }
 
   #of(peerId: string): PeerTunnels {
-    const tunnels = this.#byPeer.get(peerId) ?? { all: new Set(), idle: [] };
-    this.#byPeer.set(peerId, tunnels);
-    return tunnels;
+    return this.#byPeer.getOrInsertComputed(peerId, () => ({ all: new Set(), idle: [] }));
   }
 
   #keep(peerId: string, tunnel: Tunnel): void {

@@ -48,9 +48,7 @@ function partitionHistory<Input, Output>(
   const parts = new Map<string, Operation<Input, Output>[]>();
   for (const operation of history) {
     const name = model.partition?.(operation.input) ?? "";
-    const part = parts.get(name);
-    if (part === undefined) parts.set(name, [operation]);
-    else part.push(operation);
+    parts.getOrInsert(name, []).push(operation);
   }
   return parts;
 }

@@ -44,8 +44,7 @@ export class FileContentStore implements FileContents {
 
   async #arrival(key: string, signal: AbortSignal): Promise<void> {
     const arrived = new AbortController();
-    const waiting = this.#waiting.get(key) ?? new Set();
-    this.#waiting.set(key, waiting.add(arrived));
+    const waiting = this.#waiting.getOrInsert(key, new Set()).add(arrived);
     const release = forwardAbort(signal, arrived);
     try {
       await sleep(this.#clock, FILE_CONTENT_WAIT_MS, arrived.signal);

@@ -75,8 +75,7 @@ export function* logsToEvict(
       yield log;
       continue;
     }
-    const service = services.get(log.origin.service) ?? { cost: 0, logs: [] };
-    services.set(log.origin.service, service);
+    const service = services.getOrInsertComputed(log.origin.service, () => ({ cost: 0, logs: [] }));
     service.logs.push(log);
     service.cost += costOf(log);
     total += costOf(log);

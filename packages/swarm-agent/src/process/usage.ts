@@ -49,9 +49,7 @@ export function createSessionIndex(source: ProcessSource): (id: number) => Promi
     for (const pid of pids) {
       const id = (isSame(pid) ? before.get(pid) : undefined) ?? (await source.sessionOf(pid));
       sessionByPid.set(pid, id);
-      const members = pidsBySession.get(id);
-      if (members === undefined) pidsBySession.set(id, [pid]);
-      else members.push(pid);
+      pidsBySession.getOrInsert(id, []).push(pid);
     }
   };
 

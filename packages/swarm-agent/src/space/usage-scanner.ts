@@ -71,7 +71,7 @@ export class DiskUsageScanner {
       const path = await followLinks(use.path, mounts);
       const bytes = this.#results.get(at)?.get(key)?.bytes;
       uses.set(key, { kind, name, mountPoint: mountPointOf(path, mounts), bytes });
-      partsByKey.set(key, [...(partsByKey.get(key) ?? []), { ...use, path }]);
+      partsByKey.getOrInsert(key, []).push({ ...use, path });
     }
     this.#results.set(at, uses);
     const counts = [...uses].map(async ([key, use]) => {

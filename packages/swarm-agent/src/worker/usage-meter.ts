@@ -89,8 +89,7 @@ export class UsageMeter {
   }
 
   async #measure(taskId: string): Promise<Series> {
-    const series = this.#series.get(taskId) ?? { history: [] };
-    this.#series.set(taskId, series);
+    const series = this.#series.getOrInsertComputed(taskId, () => ({ history: [] }));
     if (monotonicMs(this.#options.clock) - (series.latest?.atMs ?? -Infinity) >= USAGE_FRESH_MS) {
       await (series.pending ??= this.#sample(taskId, series));
     }

@@ -16,7 +16,7 @@ export class FairQueue<T> {
 
   add(source: string, item: T): void {
     this.#sources.set(item, source);
-    this.#groups.set(source, (this.#groups.get(source) ?? new Set<T>()).add(item));
+    this.#groups.getOrInsert(source, new Set()).add(item);
   }
 
   delete(item: T): void {

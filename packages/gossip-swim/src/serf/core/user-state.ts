@@ -20,9 +20,7 @@ export interface UserState {
 export function encodeUserState(state: UserState): Uint8Array {
   const slots = new Map<number, UserEvent[]>();
   for (const event of state.events) {
-    const slot = slots.get(event.time);
-    if (slot === undefined) slots.set(event.time, [event]);
-    else slot.push(event);
+    slots.getOrInsert(event.time, []).push(event);
   }
   return encodeSerf(serfTypes.state, {
     EventLTime: state.eventTime,

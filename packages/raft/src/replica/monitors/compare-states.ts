@@ -90,9 +90,7 @@ function roundsOf(
   for (const id of members) {
     for (const { index, scheme, hash } of recent.get(id) ?? []) {
       const key = `${index} ${scheme}`;
-      const round = rounds.get(key) ?? { index, hashes: new Map<NodeId, string>() };
-      round.hashes.set(id, hash);
-      rounds.set(key, round);
+      rounds.getOrInsert(key, { index, hashes: new Map() }).hashes.set(id, hash);
     }
   }
   const shared = [...rounds.values()].filter(({ hashes }) => hashes.size > 1);

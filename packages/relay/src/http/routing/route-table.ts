@@ -125,8 +125,7 @@ function treesOf(routes: Iterable<Route>): Trees {
     insert(trees.strict, segments, route);
     if (route.htpasswd === undefined && route.allow === undefined) continue;
     insert(trees.guarded, canonicalSegments(path), route);
-    const inPool = trees.guardedInPool.get(route.pool) ?? newBranch();
-    trees.guardedInPool.set(route.pool, inPool);
+    const inPool = trees.guardedInPool.getOrInsertComputed(route.pool, () => newBranch());
     insert(inPool, segmentsSeenBy(route), route);
   }
   return trees;
@@ -139,8 +138,7 @@ function newBranch(): Branch {
 function insert(root: Branch, segments: readonly string[], route: Route): void {
   let branch = root;
   for (const segment of segments) {
-    const next = branch.below.get(segment) ?? newBranch();
-    branch.below.set(segment, next);
+    const next = branch.below.getOrInsertComputed(segment, () => newBranch());
     branch = next;
   }
   branch.routes.push(route);

@@ -213,9 +213,7 @@ export class Router {
   }
 
   #countersOf(id: string): RouteCounters {
-    let counters = this.#counters.get(id);
-    if (counters === undefined) this.#counters.set(id, (counters = new RouteCounters(id)));
-    return counters;
+    return this.#counters.getOrInsertComputed(id, () => new RouteCounters(id));
   }
 }
 

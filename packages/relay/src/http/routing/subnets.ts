@@ -5,9 +5,7 @@ const lists = new WeakMap<readonly string[], BlockList>();
 /** Whether the address is in one of the subnets, which must be valid. */
 export function isInSubnets(subnets: readonly string[], address: string): boolean {
   if (subnets.length === 0) return false;
-  let list = lists.get(subnets);
-  if (list === undefined) lists.set(subnets, (list = toSubnetList(subnets)));
-  return list.check(address, familyOf(address));
+  return lists.getOrInsertComputed(subnets, toSubnetList).check(address, familyOf(address));
 }
 
 /** @throws if a subnet is invalid. */

@@ -86,12 +86,11 @@ export class HeldRequests {
     const pool = this.#poolFor(waiter);
     if (pool === undefined && !this.#mayWait(waiter)) waiter.refuse(waiter.failure);
     else if (this.#bytes.take(routeId, waiter.client, bytesOf(waiter))) {
-      const queue = this.#queues.get(routeId) ?? {
+      const queue = this.#queues.getOrInsertComputed(routeId, () => ({
         waiting: new Set(),
         released: new Set(),
         releasedMax: RELEASED_AT_FIRST,
-      };
-      this.#queues.set(routeId, queue);
+      }));
       queue.waiting.add(waiter);
       counters.held++;
       if (pool !== undefined) this.#release(routeId, queue);

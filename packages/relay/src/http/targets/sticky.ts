@@ -64,13 +64,11 @@ function byAddress({ network }: Origin): Affinity {
 }
 
 function aliasOf(target: Target): Alias {
-  let alias = aliases.get(target);
-  if (alias === undefined) {
+  return aliases.getOrInsertComputed(target, () => {
     const [pool, id] = [digestOf(target.pool), digestOf(target.id)];
     const cookie = `waggle-${pool.toString("hex", 0, 4)}=${id.toString("hex", 0, 8)}`;
-    aliases.set(target, (alias = { cookie, seed: id.readInt32BE() }));
-  }
-  return alias;
+    return { cookie, seed: id.readInt32BE() };
+  });
 }
 
 function digestOf(text: string): Buffer {

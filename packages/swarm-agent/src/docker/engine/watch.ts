@@ -149,8 +149,7 @@ export class EngineWatch {
 
   /** Calls `listener` when a task's container may have changed. Returns an unsubscribe function. */
   follow(taskId: string, listener: (change: ContainerChange) => void): () => void {
-    const listeners = this.#followers.get(taskId) ?? new Set();
-    this.#followers.set(taskId, listeners.add(listener));
+    const listeners = this.#followers.getOrInsert(taskId, new Set()).add(listener);
     this.#runOrStop();
     return () => {
       listeners.delete(listener);

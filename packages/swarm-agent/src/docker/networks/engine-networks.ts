@@ -44,7 +44,7 @@ export class EngineNetworks {
   hold(taskId: string, networks: readonly TaskNetwork[]): Promise<void> {
     for (const { networkId } of networks) {
       const name = engineNetworkName(networkId);
-      this.#holders.set(name, (this.#holders.get(name) ?? new Set()).add(taskId));
+      this.#holders.getOrInsert(name, new Set()).add(taskId);
     }
     return this.#serialize(async () => {
       for (const network of networks) await this.#provide(network);
