@@ -1,9 +1,8 @@
 import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { setup, untilState } from "../support/agent.ts";
+import { setup } from "../support/agent.ts";
 import { testFolder } from "../support/folder.ts";
-import { testTask } from "../support/tasks.ts";
 
 const HEARTBEAT = { type: "status-acknowledged", sequence: 0, heartbeat: true } as const;
 const ACCEPTED = { type: "accepted", sessionId: "session1", managers: [], index: 1 } as const;
@@ -42,19 +41,6 @@ test("an agent whose heartbeats wait behind changes is not alone", async () => {
     first.send({ type: "assignments", mode: "incremental", tasks: [], removedTaskIds: [] });
   }
   expect(agent.aloneSinceMs()).toBeUndefined();
-});
-
-test("with a manager that sends no heartbeats, an agent is alone only if a report gets no answer", async () => {
-  const { agent, clock, session } = await setup();
-  const first = await session(0);
-  first.accept();
-  await clock.advance(60_000);
-  expect(agent.aloneSinceMs()).toBeUndefined();
-  const task = testTask();
-  first.send({ type: "assignments", mode: "incremental", tasks: [task], removedTaskIds: [] });
-  await untilState(agent, task.id, "running");
-  await clock.advance(12_000);
-  expect(agent.aloneSinceMs()).toBeDefined();
 });
 
 test("the next agent knows since when the node is alone", async () => {

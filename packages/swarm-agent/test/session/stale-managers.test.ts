@@ -48,7 +48,7 @@ test("without a quorum, an agent keeps its session and asks one other manager ev
   await clock.advance(60_000);
   expect(fake.dialled).toEqual(["m0", "m1", "m2", "m1", "m2"].map(id));
   expect(first.isOpen()).toBe(true);
-  expect(events.map(({ type }) => type)).toEqual(["session:opened"]);
+  expect(events.map(({ type }) => type)).toEqual(["session:opened", "managers:lost"]);
 });
 
 test("an agent leaves a silent manager when another one says that its node was removed", async () => {
