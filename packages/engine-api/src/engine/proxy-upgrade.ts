@@ -7,7 +7,6 @@ import type { LocalEngine } from "../ports.ts";
 import { requestHeaders } from "./headers.ts";
 import { proxyResponse } from "./proxy.ts";
 import { engineFailure, requestEngine } from "./request-engine.ts";
-import { readUpgradeBody } from "./upgrade-body.ts";
 
 /**
  * Forwards a request that upgrades its connection to a byte stream (`attach`, `exec`, builds).
@@ -42,7 +41,7 @@ export function proxyUpgrade(
       connect(client, socket);
       resolve({ type: "handled" });
     });
-    pipeline(readUpgradeBody(request, client), engineRequest).catch(fail);
+    pipeline(request.iterator({ destroyOnReturn: false }), engineRequest).catch(fail);
   });
 }
 

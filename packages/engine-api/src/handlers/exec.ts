@@ -3,11 +3,10 @@ import { type Task, taskName } from "@waggle/swarm-state";
 import { requireAccess } from "../access/access.ts";
 import { authorizeTaskAccess } from "../control/audit.ts";
 import { forwardToEngine } from "../engine/forward.ts";
-import { readUpgradeBody } from "../engine/upgrade-body.ts";
 import { EngineApiError } from "../errors.ts";
 import { type ExecInstance, ExecTable } from "../exec/exec-table.ts";
 import { runAttached, runDetached } from "../exec/run-exec.ts";
-import { collectJson, parseJson, readBytes, readJson } from "../http/body.ts";
+import { parseJson, readBytes, readJson } from "../http/body.ts";
 import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
 import { taskHandler } from "../lookups/tasks.ts";
 import { execStart, readExecCommand, readTerminalSize } from "../objects/exec.ts";
@@ -65,11 +64,8 @@ async function inspectTask({ ports }: Exchange, task: Task): Promise<Reply> {
 }
 
 async function start(exchange: Exchange, table: ExecTable, instance: ExecInstance): Promise<Reply> {
-  const { request, upgrade } = exchange;
-  const body = await (upgrade === undefined
-    ? readBytes(request)
-    : collectJson(readUpgradeBody(request, upgrade)));
-  const options = execStart.read(parseJson(request, body), "");
+  const { request } = exchange;
+  const options = execStart.read(parseJson(request, await readBytes(request)), "");
   if (instance.state !== "created") {
     throw new EngineApiError(409, `exec command ${instance.id} was already started`);
   }

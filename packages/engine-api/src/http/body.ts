@@ -57,21 +57,16 @@ export function limitRequestTime(request: IncomingMessage): void {
  * Reads a whole JSON body, without parsing it.
  * @throws EngineApiError 413 if it is too large, 400 if it is nested too deeply.
  */
-export function readBytes(request: IncomingMessage, limits?: BodyLimits): Promise<Buffer> {
-  limitRequestTime(request);
-  // Do not destroy the request: that would close the connection before the response is sent.
-  return collectJson(request.iterator({ destroyOnReturn: false }), limits);
-}
-
-/** Like {@link readBytes}, for a body from another source and without a time limit. */
-export async function collectJson(
-  body: AsyncIterable<unknown>,
+export async function readBytes(
+  request: IncomingMessage,
   limits: BodyLimits = DEFAULT_BODY_LIMITS,
 ): Promise<Buffer> {
+  limitRequestTime(request);
   const chunks: Buffer[] = [];
   const counter = new JsonCounter(limits.values);
   let length = 0;
-  for await (const chunk of body) {
+  // Do not destroy the request: that would close the connection before the response is sent.
+  for await (const chunk of request.iterator({ destroyOnReturn: false })) {
     const bytes = chunk as Buffer;
     length += bytes.length;
     if (length > limits.bytes) {

@@ -92,7 +92,7 @@ export function createListeners(
       };
       // Over TLS, an upgrade request can arrive before Node.js has detached the socket from the
       // previous response. Wait for that response to close.
-      const last = lastResponses.get(socket);
+      const last = lastResponses.get(request.socket);
       if (last === undefined || last.closed) start();
       else last.once("close", start);
     },

@@ -173,34 +173,62 @@ describe("upgraded connections", () => {
     return { socket, heard: () => text };
   }
 
-  test("bytes pass in both directions, also after the client has closed its side", async () => {
-    fake.upgrade = (asked, socket, posted) => {
-      expect(asked.headers).toMatchObject({ upgrade: "tcp", connection: "Upgrade" });
-      expect(posted).toBe(body);
-      socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\nhello ");
-      let heard = "";
-      socket.on("data", (chunk: Buffer) => (heard += chunk.toString()));
-      socket.on("end", () => socket.end(`you said ${heard}`));
+  /** If the body arrives after the head, Node passes the API a wrapper instead of the socket. */
+  async function sendRequest(socket: Socket, timing: string, after = ""): Promise<void> {
+    const text = `${head.join("\r\n")}\r\n\r\n${body}${after}`;
+    const cut = timing === "late" ? text.indexOf(body) + 1 : 0;
+    if (cut > 0) await new Promise((sent) => socket.write(text.slice(0, cut), sent));
+    await engine.call("GET", "/services");
+    socket.write(text.slice(cut));
+  }
+
+  test.each(["early", "late"])("a long input follows a body that is %s", async (timing) => {
+    const input = "x".repeat(2_000_000);
+    fake.upgrade = (_asked, socket, posted) => {
+      socket.write(`HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n${posted}`);
+      socket.pipe(socket);
     };
     const { socket, heard } = open();
-    socket.write(`${head.join("\r\n")}\r\n\r\n${body}`);
-    await expect.poll(heard).toMatch(/^HTTP\/1.1 101 UPGRADED\r\n[^]*\r\n\r\nhello $/);
-    socket.end("something");
+    await sendRequest(socket, timing, input);
+    socket.end();
     await once(socket, "close");
-    expect(heard()).toMatch(/hello you said something$/);
+    expect(heard().split("\r\n\r\n")[1]?.length).toBe(body.length + input.length);
   });
 
-  test("a refused upgrade gets a response, and the connection closes", async () => {
-    fake.upgrade = (_asked, socket) => {
-      socket.end("HTTP/1.1 404 Not Found\r\nContent-Length: 15\r\n\r\nNo such exec: x");
-    };
-    const { socket, heard } = open();
-    socket.write(`${head.join("\r\n")}\r\n\r\n${body}`);
-    await once(socket, "end");
-    socket.end();
-    expect(heard()).toMatch(/^HTTP\/1.1 404 Not Found\r\n[^]*\r\n\r\nNo such exec: x$/);
-    expect(heard()).toMatch(/connection: close/i);
-  });
+  test.each(["early", "late"])(
+    "bytes pass in both directions, also after the client has closed its side (%s body)",
+    async (timing) => {
+      fake.upgrade = (asked, socket, posted) => {
+        expect(asked.headers).toMatchObject({ upgrade: "tcp", connection: "Upgrade" });
+        expect(posted).toBe(body);
+        socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\nhello ");
+        let heard = "";
+        socket.on("data", (chunk: Buffer) => (heard += chunk.toString()));
+        socket.on("end", () => socket.end(`you said ${heard}`));
+      };
+      const { socket, heard } = open();
+      await sendRequest(socket, timing);
+      await expect.poll(heard).toMatch(/^HTTP\/1.1 101 UPGRADED\r\n[^]*\r\n\r\nhello $/);
+      socket.end("something");
+      await once(socket, "close");
+      expect(heard()).toMatch(/hello you said something$/);
+    },
+  );
+
+  test.each(["early", "late"])(
+    "a refused upgrade gets a response, and the connection closes (%s body)",
+    async (timing) => {
+      fake.upgrade = (_asked, socket) => {
+        socket.end("HTTP/1.1 404 Not Found\r\nContent-Length: 15\r\n\r\nNo such exec: x");
+      };
+      const { socket, heard } = open();
+      await sendRequest(socket, timing);
+      await once(socket, "end");
+      socket.end();
+      expect(heard()).toMatch(/^HTTP\/1.1 404 Not Found\r\n[^]*\r\n\r\nNo such exec: x$/);
+      expect(heard()).toMatch(/connection: close/i);
+    },
+  );
 
   test("a missing or unreachable Engine gives an error with the reason", async () => {
     for (const [path, status] of [

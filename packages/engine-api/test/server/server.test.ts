@@ -202,6 +202,15 @@ test("an upgrade waits for the answers before it on its connection", async () =>
   socket.destroy();
 });
 
+test("an upgrade whose body is still missing waits for the answers before it too", async () => {
+  const socket = connect(engine.socketPath);
+  const get = (path: string): string => `GET ${path} HTTP/1.1\r\nHost: x\r\n`;
+  const upgrade = "Connection: Upgrade\r\nUpgrade: tcp\r\nContent-Length: 2\r\n";
+  socket.write(`${get("/services")}\r\n${get("/services")}\r\n${get("/_ping")}${upgrade}\r\n`);
+  const heard = Buffer.concat(await socket.toArray()).toString();
+  expect(heard.match(/\[\]|OK$/g)).toEqual(["[]", "[]", "OK"]);
+});
+
 test("invalid HTTP closes only its own connection", async () => {
   const socket = connect(engine.socketPath);
   socket.end("\u0016\u0003\u0001 not http\r\n\r\n");

@@ -1,6 +1,5 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { readUpgradeBody } from "../../src/engine/upgrade-body.ts";
 
 /** A container engine that answers as a test says. */
 export interface FakeEngine {
@@ -32,7 +31,7 @@ export async function openFakeEngine(socketPath: string): Promise<FakeEngine> {
   };
   engine.server.on("upgrade", (request, socket: Duplex, head: Buffer) => {
     if (head.length > 0) socket.unshift(head);
-    void read(readUpgradeBody(request, socket)).then((body) => {
+    void read(request).then((body) => {
       engine.upgrade(request, socket, body);
     });
   });
