@@ -26,9 +26,6 @@ export function pageOfStack(name: string): string {
   return `#/stacks/${encodeURIComponent(name).replaceAll(/[.!~*'()]/g, escape)}`;
 }
 
-/** Pages of earlier releases that are now tabs of the page Nodes. */
-const UNDER_NODES = ["managers", "gossip"];
-
 /**
  * Updates the route from the URL fragment, and returns whether it contained a token. The token
  * moves to session storage, so that screenshots and copied URLs do not reveal it.
@@ -37,7 +34,6 @@ function readAddress(): boolean {
   const [first = "", ...parts] = location.hash.slice(1).split("/");
   const given = /^token=(\w+)$/.exec(first)?.[1];
   route.value = parts.filter((part) => /^[\w%-]+$/.test(part));
-  if (UNDER_NODES.includes(route.value[0] ?? "")) route.value = ["nodes", ...route.value];
   if (given === undefined) return false;
   sessionStorage.setItem(TOKEN_KEY, given);
   history.replaceState(null, "", `#/${route.value.join("/")}`);

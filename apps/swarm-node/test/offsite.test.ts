@@ -58,11 +58,6 @@ test("`set` takes only the key that the backups already have", async () => {
   expect(store.mock.lastCall?.[0].Key).toBe(key);
 });
 
-test("`set` creates no second key for a manager of an earlier release", async () => {
-  const { set } = await open({ ...STATUS, KeyFingerprint: undefined });
-  await expect(set()).rejects.toThrow("does not exist");
-});
-
 test("`update` changes only what its options name", async () => {
   const { update, credentialsFile, store } = await open();
   await update({ credentialsFile, excludeAdd: ["tmp"] });

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { Agent, type ClientRequest, type IncomingMessage, request } from "node:http";
 import { type Duplex, Readable, type Writable } from "node:stream";
 import { type Clock, systemClock } from "./clock.ts";
-import { inferLegacyRefusalReason } from "./earlier-releases.ts";
+import { inferDockerReason } from "./docker-reasons.ts";
 import {
   type Endpoint,
   type EndpointOptions,
@@ -11,6 +11,7 @@ import {
 } from "./endpoints/endpoint.ts";
 import { ClientError, invalidResponse, messageOf, parseJson } from "./errors.ts";
 import type { ClientOptions, Filters, Method, RequestOptions } from "./options.ts";
+import { requireRelease } from "./require-release.ts";
 import type { ClientErrorReason } from "./types/reasons.ts";
 
 const TIMEOUT_MS = 60_000;
@@ -148,6 +149,12 @@ export class Connection {
       const target = withQuery(path, options);
       const { response, body } = await this.#send(method, target, options, call.signal);
       body.once("close", release);
+      try {
+        requireRelease(method, path, response.headers);
+      } catch (error) {
+        body.destroy();
+        throw error;
+      }
       const chunks = readChunks(body, failure);
       const { statusCode: status = 0 } = response;
       if (status >= 400) throw parseErrorResponse(response, await readText(chunks));
@@ -325,7 +332,7 @@ function parseErrorResponse(
     // Some errors are plain text.
   }
   const sentReason = headers["waggle-reason"] as ClientErrorReason | undefined;
-  const reason = sentReason ?? inferLegacyRefusalReason(message);
+  const reason = sentReason ?? inferDockerReason(message);
   const code = reason === "out-of-sequence" ? "conflict" : "refused";
   return new ClientError(code, message, { status, reason });
 }

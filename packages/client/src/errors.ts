@@ -1,4 +1,3 @@
-import { inferLegacyRefusalReason } from "./earlier-releases.ts";
 import type { ClientErrorReason } from "./types/reasons.ts";
 
 /**
@@ -12,6 +11,7 @@ import type { ClientErrorReason } from "./types/reasons.ts";
  * | `interrupted` | the connection ended before the response was complete | maybe |
  * | `timeout` | the deadline passed | maybe |
  * | `invalid-answer` | the response is not in the format of the API | maybe |
+ * | `unsupported` | the node has a release before 0.30.0; update it | maybe |
  * | `stuck` | `services.wait`, `once`: tasks cannot run without a change | no |
  * | `paused` | `services.wait`: the update is paused, or the job has failed | no |
  * | `rolled-back` | `services.wait`: the update failed and was rolled back | no |
@@ -23,6 +23,7 @@ export type ClientErrorCode =
   | "interrupted"
   | "timeout"
   | "invalid-answer"
+  | "unsupported"
   | "stuck"
   | "paused"
   | "rolled-back";
@@ -49,8 +50,7 @@ export class ClientError extends Error {
     super(message, options);
     this.code = code;
     this.status = options.status ?? 0;
-    this.reason =
-      options.reason ?? (this.status === 0 ? undefined : inferLegacyRefusalReason(message));
+    this.reason = options.reason;
     Object.defineProperty(this, brand, { value: true });
   }
 }
@@ -67,7 +67,8 @@ export function hasReason(error: unknown, reason: ClientErrorReason): boolean {
 
 /** Whether an error may be transient, caused by an election or a manager restart. */
 export function isTransient(error: unknown): boolean {
-  return isClientError(error) && (error.code !== "refused" || error.status === 503);
+  if (!isClientError(error) || error.code === "unsupported") return false;
+  return error.code !== "refused" || error.status === 503;
 }
 
 export function messageOf(error: unknown): string {

@@ -42,7 +42,6 @@ export {
   writeContexts,
 } from "./contexts/store.ts";
 export { writeFileAtomically } from "./contexts/atomic-write.ts";
-export { inferLegacyServiceStatusReason, inferLegacySwarmErrorReason } from "./earlier-releases.ts";
 export { hasReason, messageOf } from "./errors.ts";
 export type { ForwardedStream } from "./forward/forwarded-stream.ts";
 export { Multiplexer } from "./forward/multiplexer.ts";
@@ -65,7 +64,12 @@ export {
   PROMOTABLE_LABEL,
   promotionCandidates,
 } from "./manager-count.ts";
-export { isUnsupportedRelease, OLDEST_RELEASE, UPGRADE_STEP } from "./oldest-release.ts";
+export {
+  isUnsupportedRelease,
+  OLDEST_LIBRARY,
+  OLDEST_RELEASE,
+  UPGRADE_STEP,
+} from "./oldest-release.ts";
 export { type OutageRetryPolicy, retryDuringOutage } from "./outage.ts";
 export { mapLimited } from "./map-limited.ts";
 export { type FirewalldZone, parseZones, sourceContains, zonesFor } from "./firewalld-zones.ts";

@@ -32,11 +32,7 @@ export function findProblem(
   tasks: readonly TaskJson[],
   waitedMs: number,
 ): ServiceProblem | undefined {
-  const replicas = new Map<string, TaskJson[]>();
-  for (const task of tasks) {
-    const replica = String(task.Slot ?? task.NodeID);
-    replicas.set(replica, [...(replicas.get(replica) ?? []), task]);
-  }
+  const replicas = Map.groupBy(tasks, (task) => task.Slot ?? task.NodeID);
   const found = [...replicas.values()].flatMap((ofReplica) => problemOf(ofReplica, waitedMs) ?? []);
   return (
     found.find(({ isStuck }) => isStuck) ?? found.find(({ isComplete }) => !isComplete) ?? found[0]

@@ -11,10 +11,7 @@ export type Time = Date | string;
 export interface LogOptions extends CallOptions {
   /** Whether to wait for new lines. */
   readonly follow?: boolean | undefined;
-  /**
-   * The number of most recent lines, across all tasks. With nodes of earlier releases, it may apply
-   * to each task. Default: all.
-   */
+  /** The number of most recent lines, across all tasks. Default: all. */
   readonly tail?: number | undefined;
   readonly since?: Time | undefined;
 }

@@ -64,11 +64,8 @@ export interface Swarm {
   recover(request?: RecoveryRequestJson, options?: CallOptions): Promise<RecoveryJson>;
   /** Downloads an encrypted backup. The timeout applies to each chunk. */
   backup(options?: BackupOptions): AsyncIterable<Uint8Array>;
-  /**
-   * Records that a backup was written completely. Managers on an older release respond with
-   * status 404. Optional for wrappers.
-   */
-  recordBackup?(
+  /** Records that a backup was written completely. */
+  recordBackup(
     options?: CallOptions & { readonly withVolumes?: boolean | undefined },
   ): Promise<void>;
   /** Makes this node, which is in no swarm, the only manager of the swarm in a backup. */

@@ -64,7 +64,7 @@ export interface VolumeSnapshotOptions extends CallOptions {
   readonly orStandby?: boolean | undefined;
   /**
    * If no node has space for a temporary copy, exports the standby copy of the volumes, provided
-   * that it is fresh. Managers of earlier releases respond with status 400.
+   * that it is fresh.
    */
   readonly orFreshStandby?: boolean | undefined;
   /** For one volume: exports the entry of its history with this `ID`. */
@@ -153,7 +153,7 @@ export interface Volumes {
   /**
    * Exports a consistent snapshot of volumes on one node. For each volume, it yields a record with
    * the name and then a tar archive. Volumes that no task has created yet are omitted. The timeout
-   * applies to each chunk. Managers on an older release respond with status 404.
+   * applies to each chunk.
    */
   exportTogether(
     names: readonly string[],
@@ -164,10 +164,7 @@ export interface Volumes {
    * its tasks still stop.
    */
   remove(name: string, options?: VolumeRemoveOptions): Promise<void>;
-  /**
-   * Queries the nodes for the recovery points of a volume, and for its other copies. Managers of
-   * earlier releases respond with status 404.
-   */
+  /** Queries the nodes for the recovery points of a volume, and for its other copies. */
   history(name: string, options?: CallOptions): Promise<VolumeHistoryJson>;
   /**
    * Starts restoring a volume from an entry in its history. With `into`, `point` can also be `now`.

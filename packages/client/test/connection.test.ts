@@ -107,7 +107,7 @@ describe("requests over a socket", () => {
     ["No such container: web.3", "no-such-container"],
     ["No such container: web.2: the task is not running", undefined],
     ["extraction point is not a directory", "not-a-directory"],
-  ])("finds the reason in the message of an earlier release: %s", async (message, reason) => {
+  ])("finds the reason in a message of Docker: %s", async (message, reason) => {
     const node = await setup(answering(500, JSON.stringify({ message })));
     await expect(node.request("GET", "/x")).rejects.toMatchObject({ message, reason });
   });

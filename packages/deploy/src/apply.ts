@@ -1,5 +1,6 @@
 import { userInfo } from "node:os";
 import {
+  type Client,
   type DeployRequestJson,
   isClientError,
   type RevisionJson,
@@ -8,7 +9,6 @@ import {
 } from "@waggle/client";
 import type { Environment } from "@waggle/client/internal";
 import { commitOrderWarning } from "./commit-order.ts";
-import type { DeployClient } from "./deploy-client.ts";
 import { type Deployment, createDeployment, repeatWhileDown } from "./deployment.ts";
 import { aborted, DeployError } from "./errors.ts";
 import { createWatch, followRevision } from "./follow.ts";
@@ -29,7 +29,7 @@ export interface DeployResult {
  * @throws DeployError; ClientError if a request fails.
  */
 export function rollBackStack(
-  client: DeployClient,
+  client: Client,
   stack: string,
   options: RollbackOptions = {},
 ): Promise<DeployResult> {
@@ -57,19 +57,12 @@ export async function applyToStack(
   },
 ): Promise<DeployResult> {
   const { stack, dryRun, emit, signal, env } = deployment;
-  const { force = false, detach = false, confirm, data } = options;
-  // Managers of earlier releases refuse the field.
+  const { force = false, detach = false, confirm, data, source } = options;
   const request = force ? { ...given, Force: true } : given;
   const planned = await planWhenIdle(deployment, request);
-  const skipsPoint = options.withoutPoint === true && planned.KeepsPoints === true;
+  const skipsPoint = options.withoutPoint === true;
   const plan = skipsPoint ? { ...planned, Point: undefined } : planned;
-  // Managers of earlier releases refuse this field too.
-  const source = plan.RecordsSource === true ? options.source : undefined;
   emit({ type: "planned", plan, revisionSource: plan.Restores?.Source ?? source });
-  if (options.message !== undefined && plan.RecordsSource !== true) {
-    const message = "the message is left out, because a manager has an earlier release";
-    emit({ type: "notice", subject: stack, message });
-  }
   const { folders, newPaths = [], execute } = await planFolders(deployment, plan, data);
   await warnOfCommitOrder(deployment, plan, source?.Commit, options.directory);
   if (dryRun) return { stack, plan };

@@ -1,19 +1,17 @@
 import {
+  type Client,
   ClientError,
   isClientError,
   type ContainerSpecJson,
   type ServiceJson,
   type StackSpecJson,
 } from "@waggle/client";
-import { isNotFound } from "@waggle/client/internal";
 import { formatNotice, type Project } from "@waggle/compose";
 import { translateProject, type Translation } from "@waggle/compose/stack";
-import type { DeployClient } from "./deploy-client.ts";
 import { applyToStack, type DeployResult } from "./apply.ts";
 import { isDigest } from "./artifacts/names.ts";
 import type { ShipOptions } from "./artifacts/ship-context.ts";
 import { type Deployment, createDeployment, readDeployed, repeatWhileDown } from "./deployment.ts";
-import { DeployError } from "./errors.ts";
 import { ImageDetails } from "./images/image-details.ts";
 import type { DeployOptions } from "./options.ts";
 import { readRevisionSource } from "./revision-source.ts";
@@ -30,7 +28,7 @@ import { VolumeSeeder, type TranslatedProject } from "./volumes/volume-seeder.ts
  *   fails.
  */
 export async function deployProject(
-  client: DeployClient,
+  client: Client,
   project: Project,
   options: DeployOptions = {},
 ): Promise<DeployResult> {
@@ -42,7 +40,6 @@ export async function deployProject(
   const translated = await translate(deployment, project);
   const spec = await shipProject(deployment, translated);
   const source = await reading;
-  await repeatWhileDown(deployment, () => requireSchedules(client, spec));
   const timeout = timeoutMs === undefined ? undefined : Math.round(timeoutMs * 1e6);
   const request = { Spec: spec, OnFailure: onFailure, Timeout: timeout };
   const data = new VolumeSeeder(deployment, translated);
@@ -66,7 +63,8 @@ function withSourceLocation(error: unknown, { locateRefusal }: Translation): unk
   if (!isClientError(error) || ![400, 409, 413].includes(error.status)) return error;
   const located = locateRefusal(error.message);
   if (located === undefined) return error;
-  return new ClientError(error.code, formatNotice(located), { status: error.status, cause: error });
+  const { code, status, reason } = error;
+  return new ClientError(code, formatNotice(located), { status, reason, cause: error });
 }
 
 /**
@@ -169,21 +167,4 @@ function withImageDetails(
 function bundlesOf({ Bundle, Mounts = [] }: ContainerSpecJson): string[] {
   const mounted = Mounts.filter(({ Type }) => Type === "bundle").map(({ Source }) => Source);
   return [Bundle, ...mounted].flatMap((digest) => digest ?? []).filter(isDigest);
-}
-
-/**
- * Throws if the stack has schedules and the manager does not support them. An earlier release would
- * ignore them, and run the jobs immediately.
- */
-export async function requireSchedules(
-  { jobs }: { readonly jobs: Pick<DeployClient["jobs"], "list"> },
-  { Services: services }: Pick<StackSpecJson, "Services">,
-): Promise<void> {
-  const job = services.find(({ Spec }) => Spec.Labels?.["waggle.schedule"] !== undefined);
-  if (job === undefined) return;
-  await jobs.list().catch((cause: unknown) => {
-    if (!isNotFound(cause)) throw cause;
-    const message = `${job.Spec.Name} has a schedule, which needs a newer release on every manager. Nothing was deployed. Update them and try again.`;
-    throw new DeployError("unsupported", message, { cause });
-  });
 }

@@ -1,4 +1,4 @@
-import { type ClientError, isClientError, type ServiceJson } from "@waggle/client";
+import type { Client, ClientError, ServiceJson } from "@waggle/client";
 import {
   type Environment,
   isOneOff,
@@ -8,14 +8,13 @@ import {
   listStackServices,
 } from "@waggle/client/internal";
 import type { DeployedResources } from "@waggle/compose/stack";
-import type { DeployClient } from "./deploy-client.ts";
 import type { DeployEvent } from "./events.ts";
 import { DEPLOY_OUTAGE_MS_MAX, DEPLOY_RETRY_MS } from "./limits.ts";
 import type { ApplyOptions } from "./options.ts";
 
 /** The shared context of all steps of one deployment. */
 export interface Deployment {
-  readonly client: DeployClient;
+  readonly client: Client;
   readonly stack: string;
   /** Builds and plans, but uploads and changes nothing. */
   readonly dryRun: boolean;
@@ -24,11 +23,7 @@ export interface Deployment {
   readonly emit: (event: DeployEvent) => void;
 }
 
-export function createDeployment(
-  client: DeployClient,
-  stack: string,
-  options: ApplyOptions,
-): Deployment {
+export function createDeployment(client: Client, stack: string, options: ApplyOptions): Deployment {
   const { env = process.env, signal = new AbortController().signal, dryRun = false } = options;
   return { client, stack, dryRun, env, signal, emit: (event) => options.onEvent?.(event) };
 }
@@ -66,10 +61,6 @@ interface Deployed extends DeployedResources {
  */
 export async function readDeployed({ client, stack }: Deployment): Promise<Deployed> {
   const services = (await listStackServices(client, stack)).filter((each) => !isOneOff(each));
-  const volumes = await client.volumes.list({ all: true }).catch((error: unknown) => {
-    // The first releases had no pinned volumes.
-    if (isClientError(error) && [404, 501].includes(error.status)) return [];
-    throw error;
-  });
+  const volumes = await client.volumes.list({ all: true });
   return { services: services.map(({ Spec }) => Spec), volumes, running: services };
 }

@@ -5,7 +5,6 @@
  * | --- | --- | --- |
  * | `source-failed` | an image or a folder could not be built, packed or uploaded | no |
  * | `fill-failed` | a folder could not be copied into its new volume | no |
- * | `unsupported` | the managers have a release that cannot run the project | no |
  * | `conflict` | another deployment has changed which folders are volumes | no |
  * | `declined` | `confirm` refused the plan | no |
  * | `aborted` | the signal was aborted; the managers complete a revision that was submitted | after the event `submitted` |
@@ -18,7 +17,6 @@
 export type DeployErrorCode =
   | "source-failed"
   | "fill-failed"
-  | "unsupported"
   | "conflict"
   | "declined"
   | "aborted"

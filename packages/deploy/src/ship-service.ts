@@ -1,7 +1,6 @@
-import type { ContainerSpecJson, StackSpecJson } from "@waggle/client";
+import type { Client, ContainerSpecJson, StackSpecJson } from "@waggle/client";
 import type { Project } from "@waggle/compose";
 import type { Source } from "@waggle/compose/stack";
-import type { DeployClient } from "./deploy-client.ts";
 import { shipProject, translate } from "./deploy-project.ts";
 import { type Deployment, createDeployment } from "./deployment.ts";
 import type { ApplyOptions } from "./options.ts";
@@ -17,7 +16,7 @@ import { VolumeSeeder, type TranslatedProject } from "./volumes/volume-seeder.ts
  *   fails.
  */
 export async function shipService(
-  client: DeployClient,
+  client: Client,
   project: Project,
   name: string,
   options: Pick<ApplyOptions, "onEvent" | "signal" | "env"> = {},

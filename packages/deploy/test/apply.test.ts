@@ -65,24 +65,19 @@ test("the code is lost if the stack cannot be read", async () => {
   expect(await apply()).toBe("lost");
 });
 
-test.each([
-  [undefined, undefined],
-  [true, { Message: "new" }],
-])("with RecordsSource %s in the plan, the request has the source %j", async (records, sent) => {
-  const { stacks, events } = setup({ Number: 2, State: "deployed" });
-  stacks.plan.mockResolvedValue({ Version: 1, Changes: [], Warnings: [], RecordsSource: records });
-  const onEvent: RollbackOptions["onEvent"] = ({ type }) => events.push(type);
-  const deployment = createDeployment({ stacks } as unknown as Client, "shop", { onEvent });
-  await applyToStack(deployment, {}, { message: "new", source: { Message: "new" } });
-  expect(events.includes("notice")).toBe(sent === undefined);
+test("the request has the source, and the plan does not", async () => {
+  const { stacks } = setup({ Number: 2, State: "deployed" });
+  const deployment = createDeployment({ stacks } as unknown as Client, "shop", {});
+  const Source = { Message: "new" };
+  await applyToStack(deployment, {}, { source: Source });
   expect(stacks.plan).toHaveBeenCalledWith("shop", {});
-  expect(stacks.deploy).toHaveBeenCalledWith("shop", expect.objectContaining({ Source: sent }));
+  expect(stacks.deploy).toHaveBeenCalledWith("shop", expect.objectContaining({ Source }));
 });
 
 test("a deployed commit that Git does not find is a warning before the question", async () => {
   const { stacks, events } = setup();
   const Present = { Source: { Commit: "a".repeat(40) } };
-  stacks.plan.mockResolvedValue({ Changes: [{}], Warnings: [], RecordsSource: true, Present });
+  stacks.plan.mockResolvedValue({ Changes: [{}], Warnings: [], Present });
   const onEvent: RollbackOptions["onEvent"] = ({ type }) => events.push(type);
   const deployment = createDeployment({ stacks } as unknown as Client, "shop", { onEvent });
   const options = { source: { Commit: "b".repeat(40) }, directory: "/", confirm: () => false };

@@ -143,7 +143,7 @@ test("an upload is repeated after a lost connection or leader, but not after a r
   upload.mockRejectedValueOnce(new ClientError("interrupted", "the connection ended"));
   const noLeader = "rpc error: code = Unavailable desc = the swarm has no leader";
   vi.spyOn(client.artifacts, "create").mockRejectedValueOnce(
-    new ClientError("refused", noLeader, { status: 503 }),
+    new ClientError("refused", noLeader, { status: 503, reason: "leader-unavailable" }),
   );
   expect(await layersOf(await ship())).toEqual([["a b/größe.txt", `${"long".repeat(50)}/x`]]);
 });
@@ -180,7 +180,7 @@ test.each(["running", "last"])(
   },
 );
 
-test("a manager of an earlier release gets whole layers", async () => {
+test("a manager that refuses its index gets whole layers", async () => {
   const { shipFolder, link, uploads } = await setup();
   link.knowsPacking = false;
   await shipFolder(await folderWith(FILES));

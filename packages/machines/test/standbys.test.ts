@@ -10,7 +10,7 @@ function swarmWith(State: string, Findings: object[] = []): Client {
     Node: { ID: "b", Hostname: "b", State: "active" },
   };
   const volume: PinnedVolumeJson = {
-    ...{ Name: "rows", Services: ["db"], FormerNodes: [] },
+    ...{ Name: "rows", Services: ["db"], FormerNodes: [], Copies: [] },
     Node: { ID: "a", Hostname: "a", State },
     Standby: { State: "fresh", Copy },
   };

@@ -34,7 +34,7 @@ test("a file has the same plain parts wherever it stands, and however its bytes 
 
 function pinned(Name: string, nodeId: string, Services: string[], Group?: string) {
   const Node = { ID: nodeId, Hostname: nodeId, State: "active" } as const;
-  return { Name, Node, Services, Group, FormerNodes: [] };
+  return { Name, Node, Services, Group, FormerNodes: [], Copies: [{ Node }] };
 }
 
 test("a backup reads the volumes of one group and node together, unless it takes one as it is", () => {

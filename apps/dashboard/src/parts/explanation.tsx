@@ -7,11 +7,8 @@ import { formatTime } from "../format.ts";
 import { LastOutput } from "../logs/last-output.tsx";
 import { ErrorText, Panel, WithCode } from "./basics.tsx";
 
-/**
- * Matches the advice to read a task's logs, which the page shows inline. Managers on an older
- * release suggest `docker`.
- */
-const READ_OUTPUT = /`(?:docker|swarm-node) service logs (\w{25})`/;
+/** Matches the advice to read a task's logs, which the page shows inline. */
+const READ_OUTPUT = /`swarm-node service logs (\w{25})`/;
 
 const EXPLAIN = {
   service: endpoints.explainService,

@@ -125,7 +125,7 @@ export class SnapshotReader {
       updatedAtMs: Date.parse(node.UpdatedAt),
       pid: this.#nodes.find(({ name }) => name === nameOf(node))?.pid,
       raft: raftById.get(node.ID) ?? undefined,
-      gossip: gossip.NotAlive?.[node.ID] ?? "alive",
+      gossip: gossip.NotAlive[node.ID] ?? "alive",
       isReplacementDelayed: this.#state.delayedNodeIds.includes(node.ID),
     }));
     return {

@@ -40,11 +40,11 @@ export class AddressProber {
   /** The probe targets for the first few nodes. */
   resolveTargets(nodes: readonly NodeJson[]): Promise<ProbeTarget[]> {
     return Promise.all(
-      nodes.slice(0, REACH_NODES_MAX).map((node) => {
-        const target = this.#targets.get(node.ID) ?? resolveProbeTarget(node, this.#env);
-        this.#targets.set(node.ID, target);
-        return target;
-      }),
+      nodes
+        .slice(0, REACH_NODES_MAX)
+        .map((node) =>
+          this.#targets.getOrInsertComputed(node.ID, () => resolveProbeTarget(node, this.#env)),
+        ),
     );
   }
 

@@ -24,7 +24,7 @@ export function sharedAdviceOf(changes: readonly StackChangeJson[]): SharedAdvic
   const names = new Map<string, string[]>();
   for (const { Name: name, Outage: outage } of changes) {
     const [, advice] = outage ? wordsOf(outage) : [];
-    if (advice !== undefined) names.set(advice, [...(names.get(advice) ?? []), name]);
+    if (advice !== undefined) names.getOrInsert(advice, []).push(name);
   }
   return new Map([...names].filter(([, services]) => services.length > 1));
 }

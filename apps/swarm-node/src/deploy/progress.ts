@@ -1,6 +1,5 @@
 import { dirname } from "node:path";
 import type { PinnedVolumeJson, StackServiceStatusJson } from "@waggle/client";
-import { inferLegacyServiceStatusReason } from "@waggle/client/internal";
 import { formatNotice } from "@waggle/compose";
 import type { FolderVolume } from "@waggle/compose/stack";
 import type { DeployEvent, VolumeFill } from "@waggle/deploy";
@@ -104,7 +103,7 @@ function renderImport({ Name, Move }: PinnedVolumeJson): string {
 function renderService({ Name, State, Message, Reason }: StackServiceStatusJson): string {
   // Print nothing for a service that is next in line, because the manager acts on it within
   // moments.
-  if ((Reason ?? inferLegacyServiceStatusReason(Message)) === "next") return "";
+  if (Reason === "next") return "";
   return renderLine(
     `  ${Name}`,
     State === "ready" ? State : rewordInitialStatus(useCliTerms(Message)),

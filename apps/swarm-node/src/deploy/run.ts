@@ -21,12 +21,7 @@ import { describeNewVolumes, describeRestoredData, describeSharedVolumes } from 
 import { withProgress } from "./live-progress.ts";
 import { createProgressPrinter } from "./progress.ts";
 import { reportAddresses } from "./report-addresses.ts";
-import {
-  readForDeployment,
-  renderOverrides,
-  requireSameVariables,
-  fetchStoredVariables,
-} from "./variables.ts";
+import { readForDeployment, renderOverrides, requireSameVariables } from "./variables.ts";
 
 /** The options that both commands have. */
 export interface ApplyFlags {
@@ -73,7 +68,7 @@ export async function runDeploy(
     confirm: async () => {
       const agrees = await confirmPlan(flags, io);
       const readAgain = (stack: string) =>
-        repeatWhileDown({ ...io, emit }, () => fetchStoredVariables(client, stack));
+        repeatWhileDown({ ...io, emit }, () => client.variables.values(stack));
       if (agrees) await requireSameVariables(project, readAgain);
       return agrees;
     },

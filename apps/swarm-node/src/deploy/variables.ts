@@ -1,7 +1,6 @@
 // How commands read a project with the variables that the swarm stores for its stack.
 import { relative } from "node:path";
 import type { Client } from "@waggle/client";
-import { ignoreNotFound } from "@waggle/client/internal";
 import {
   findProject,
   isComposeError,
@@ -24,14 +23,6 @@ export interface StoredProject extends Project {
 }
 
 /**
- * Fetches a stack's stored variables. A manager of an earlier release lacks the endpoint, and so
- * stores none.
- */
-export async function fetchStoredVariables(client: Client, stack: string): Promise<Values> {
-  return (await client.variables.values(stack).catch(ignoreNotFound)) ?? {};
-}
-
-/**
  * Loads a project with its stored variables. The stack name selects them, so it never depends on
  * them.
  * @throws ComposeError
@@ -51,7 +42,7 @@ export async function readProject(
  */
 export function readForDeployment(client: Client, options: LoadOptions): Promise<StoredProject> {
   return readProject(options, (stack) =>
-    fetchStoredVariables(client, stack).catch(async (error: unknown) => {
+    client.variables.values(stack).catch(async (error: unknown) => {
       throw await withComposeErrors(error, options);
     }),
   );

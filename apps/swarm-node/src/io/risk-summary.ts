@@ -1,5 +1,4 @@
 import type { Client } from "@waggle/client";
-import { hasReason } from "@waggle/client/internal";
 import type { CliIo } from "./cli-io.ts";
 import { counted, describeError, oneLine } from "./output.ts";
 
@@ -25,8 +24,7 @@ export async function printRiskSummary(
       `${stack} has ${counted(codes.length, "risk")}: ${oneLine(codes.join(", "))}. ${more}\n`,
     );
   } catch (error) {
-    // The managers of earlier releases compute no risks.
-    if (io.signal.aborted || hasReason(error, "unknown-route")) return;
+    if (io.signal.aborted) return;
     io.err(`The risks of ${stack} are unknown (${oneLine(describeError(error))}). ${more}\n`);
   }
 }

@@ -53,7 +53,6 @@ export async function setOffsite(
     AsIs: options.asIs,
     MaxPauseMs: options.maxPause,
   });
-  // A manager of an earlier release tells no fingerprint to compare.
   if (isKeyChanged) io.err("Warning: the key has changed. Keep the old one for the old backups.\n");
   io.out(`Backups are scheduled. To restore one, you need the key in ${options.keyFile}.\n`);
 }
@@ -69,9 +68,7 @@ export async function updateOffsite(
   const { Settings: current, KeyFingerprint: earlier } = status;
   if (!status.Configured) throw refusal(`${NOT_SET} Nothing changed. Use \`offsite set\`.`);
   if (current === undefined || earlier === undefined) {
-    throw refusal(
-      "this needs an administrator, and a manager of this release. Nothing changed. `offsite set` works with earlier releases.",
-    );
+    throw refusal("this needs an administrator. Nothing changed.");
   }
   const { credentialsFile, credentialsProfile, caFile, newKeyFile } = options;
   if (credentialsProfile !== undefined && credentialsFile === undefined) {

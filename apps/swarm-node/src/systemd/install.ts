@@ -60,7 +60,7 @@ export async function uninstallUnit(target: SystemdTarget): Promise<boolean> {
   const file = join(target.folder, UNIT);
   if ((await readUnit(file)) === undefined) return false;
   await systemctl(target, "disable", "--now", UNIT);
-  // Stopping the tasks' unit kills only its main process, not the tasks. Units of earlier releases
+  // Stopping the tasks' unit kills only its main process, not the tasks. A unit from before 0.2.0
   // did not start it.
   await systemctl(target, "stop", TASKS_UNIT).catch(() => undefined);
   await rm(file);

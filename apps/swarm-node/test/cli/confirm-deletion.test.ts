@@ -48,7 +48,10 @@ async function named(
 ): Promise<string[]> {
   let text = "";
   const client = {
-    volumes: { list: () => Promise.resolve(VOLUMES) },
+    volumes: {
+      list: () => Promise.resolve(VOLUMES),
+      history: () => Promise.resolve({ Entries: [], Warnings: [] }),
+    },
     nodes: { inspect: (ID: string) => Promise.resolve({ ID } as NodeJson) },
   };
   const confirm = answer === undefined ? undefined : () => Promise.resolve(answer);
@@ -106,8 +109,11 @@ test("a command that deletes nothing does not ask", async () => {
 test("node rm --force does not take a failed listing for a node without data", async () => {
   const failingWith = (status: number) => (asking: PromptContext) => {
     const list = () => Promise.reject(new ClientError("refused", "no listing", { status }));
-    return confirmNodeRemoval({ ...asking, client: { ...asking.client, volumes: { list } } }, "a");
+    return confirmNodeRemoval(
+      { ...asking, client: { ...asking.client, volumes: { ...asking.client.volumes, list } } },
+      "a",
+    );
   };
   await expect(named(failingWith(503), false)).rejects.toThrow("no listing");
-  expect(await named(failingWith(404), false)).toEqual([]);
+  await expect(named(failingWith(404), false)).rejects.toThrow("no listing");
 });

@@ -8,6 +8,7 @@ function finish(State: "missing" | "restored", availability: "active" | "pause",
     Node: { ID: "a", Hostname: "a", State: availability },
     Services: ["db"],
     FormerNodes: [],
+    Copies: [],
     Waiting: [{ Service: "db", State: "pending" }],
   };
   const service = { Spec: { Name: "db", Mode: { Replicated: { Replicas } } } } as ServiceJson;

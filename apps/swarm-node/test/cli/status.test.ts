@@ -1,4 +1,4 @@
-import { ClientError, type StatusJson } from "@waggle/client";
+import type { StatusJson } from "@waggle/client";
 import { expect, test } from "vitest";
 import { renderStatus } from "../../src/cli/commands/status.ts";
 import { printRiskSummary } from "../../src/io/risk-summary.ts";
@@ -65,11 +65,6 @@ test.each([
     "risks",
     { ...SAFE, Risks: [RISK, RISK] },
     "shop has 1 risk: no-standby. See `swarm-node status shop`.\n",
-  ],
-  [
-    "an earlier release",
-    new ClientError("refused", "page not found", { reason: "unknown-route" }),
-    "",
   ],
   [
     "a failure",

@@ -32,7 +32,7 @@ async function ask({
   entries = [],
 }: Case): Promise<string> {
   const volume = (Name: string, ID: string): PinnedVolumeJson => ({
-    ...{ Name, Services: [ID === "1" ? "db" : "web"], FormerNodes: [] },
+    ...{ Name, Services: [ID === "1" ? "db" : "web"], FormerNodes: [], Copies: [] },
     Node: { ID: "a", Hostname: "a", State: state },
     Standby: standby ?? { State: "late", Copy: { ...Copy, ID } },
   });
@@ -59,8 +59,12 @@ test("a failover first shows the copy, its other volumes, and the loss", async (
 test.each([
   [true, "waits until the lease of node a has run out"],
   [false, "may still be writing"],
-])("a failover of a volume with Armed: %s says that it %s", async (Armed, text) => {
-  const standby = { State: "late", Copy, AutoFailover: { MaxAgeMs: 300_000, Armed } };
+])("a failover of a volume with HasFence: %s says that it %s", async (HasFence, text) => {
+  const standby = {
+    State: "late",
+    Copy,
+    AutoFailover: { MaxAgeMs: 300_000, Armed: false, HasFence },
+  };
   expect(await ask({ yes: true, standby })).toContain(text);
 });
 

@@ -7,7 +7,7 @@ async function waitWith(waitingAt: (ms: number) => WaitingTaskJson[]): Promise<n
   let nowMs = 0;
   const list = () =>
     Promise.resolve([
-      { Name: "data", Services: ["db"], FormerNodes: [], Waiting: waitingAt(nowMs) },
+      { Name: "data", Services: ["db"], FormerNodes: [], Copies: [], Waiting: waitingAt(nowMs) },
     ]);
   const io = { err: () => undefined, signal: new AbortController().signal };
   const setTimer = (delayMs: number, run: () => void) => {
@@ -46,7 +46,7 @@ test("a move names the services of its volumes that do not run", async () => {
     service("off", 0, 0),
     service("setup", 1, 0),
   ];
-  const volume = { Name: "data", Services: ["db", "off", "setup"], FormerNodes: [] };
+  const volume = { Name: "data", Services: ["db", "off", "setup"], FormerNodes: [], Copies: [] };
   const client = {
     volumes: { list: () => Promise.resolve([volume]) },
     services: { list: () => Promise.resolve(all) },

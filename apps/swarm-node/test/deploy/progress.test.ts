@@ -26,7 +26,7 @@ test.each<[DeployEvent, string]>([
   [{ type: "fill-progress", fill, sentBytes: 1e6 }, "./rows: 1.0 MB of 3.0 MB\n"],
   [{ type: "service", service }, "  web: a b\n"],
   [{ type: "service", service: { ...service, State: "ready" } }, "  web: ready\n"],
-  [{ type: "service", service: { ...service, Message: "is next" } }, ""],
+  [{ type: "service", service: { ...service, Message: "is next", Reason: "next" } }, ""],
   [
     { type: "service", service: { ...service, Message: "0 of 2 tasks are running" } },
     "  web: starting\n",

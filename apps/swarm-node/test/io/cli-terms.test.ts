@@ -22,7 +22,9 @@ it.each([
 });
 
 it("explains the answer of an earlier release to a new command", () => {
-  expect(describeError(new ClientError("refused", "page not found", { status: 404 }))).toBe(
+  expect(
+    describeError(new ClientError("refused", "page not found", { reason: "unknown-route" })),
+  ).toBe(
     "this node has an earlier release, which lacks this command. Update it, or use another node.",
   );
 });

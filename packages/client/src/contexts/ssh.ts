@@ -9,6 +9,7 @@ import { isatty } from "node:tty";
 import { promisify } from "node:util";
 import { messageOf } from "../errors.ts";
 import { codeOf, type Environment, onAbort, quote } from "../helpers.ts";
+import { UPGRADE_STEP } from "../oldest-release.ts";
 import { type SshAddress, sshTarget } from "./addresses.ts";
 import { type SshProcess, SshTunnel } from "./ssh-tunnel.ts";
 import { configurationFolder } from "./store.ts";
@@ -280,7 +281,7 @@ export function explainExit(
     return failure(`swarm-node is not installed there. ${add} installs it.`, "not-installed");
   }
   if (stderrText.includes("unknown command 'dial-stdio'")) {
-    return failure(`its swarm-node is too old for contexts. ${add} updates it.`);
+    return failure(`its swarm-node is too old for contexts. ${UPGRADE_STEP}`);
   }
   // An error of the program can have several lines.
   const [, own = last] = /^swarm-node: (.*)/ms.exec(stderrText) ?? [];

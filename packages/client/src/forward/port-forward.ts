@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import type { Connection } from "../connection.ts";
 import { requestTo } from "../endpoints/endpoint.ts";
 import { endpoints } from "../endpoints/table.ts";
-import { ClientError, hasReason } from "../errors.ts";
+import { ClientError } from "../errors.ts";
 import type { CallOptions } from "../options.ts";
 import { CLIENT_WINDOW_FRAMES } from "./limits.ts";
 import { Multiplexer } from "./multiplexer.ts";
@@ -33,7 +33,7 @@ export async function forwardPort(
     query: { port },
     headers: { connection: "Upgrade", upgrade: "tcp" },
   });
-  const { response } = await http.open(...request).catch(explainEarlierRelease);
+  const { response } = await http.open(...request);
   const session = new Multiplexer(response.socket);
   const timeoutMs = options?.timeoutMs ?? http.timeoutMs;
   const late = `the task did not accept a connection within ${timeoutMs / 1_000} s`;
@@ -47,10 +47,4 @@ export async function forwardPort(
     },
     close: () => session.drain(),
   };
-}
-
-function explainEarlierRelease(cause: unknown): never {
-  if (!hasReason(cause, "unknown-route")) throw cause;
-  const message = "the manager has a release without port forwarding: update it";
-  throw new ClientError("refused", message, { status: 501, reason: "unknown-route", cause });
 }

@@ -1,6 +1,5 @@
 import { sleep } from "../clock.ts";
 import { type Connection, encodeFilters } from "../connection.ts";
-import { inferLegacyTaskErrorReason } from "../earlier-releases.ts";
 import { endpoints } from "../endpoints/table.ts";
 import { ClientError } from "../errors.ts";
 import { isNotFound } from "../helpers.ts";
@@ -83,9 +82,8 @@ export class OneOffJob {
       const mayStart = BEFORE_START.includes(State) && clock.now() - startMs < PENDING_MS_MAX;
       if (mayStart || WHILE_RUNNING.includes(State)) return undefined;
       if (State === "complete") return 0;
-      const reason = Reason ?? inferLegacyTaskErrorReason(Err);
-      if (reason === "non-zero-exit" && ContainerStatus) return ContainerStatus.ExitCode;
-      if (State === "rejected" || reason === "not-started") {
+      if (Reason === "non-zero-exit" && ContainerStatus) return ContainerStatus.ExitCode;
+      if (State === "rejected" || Reason === "not-started") {
         throw this.#error("refused", `could not start: ${Err}`);
       }
       throw this.#error("interrupted", `has no exit code: ${Err || `its task is ${State}`}`);

@@ -1,6 +1,6 @@
 import type { Connection } from "../connection.ts";
 import { endpoints } from "../endpoints/table.ts";
-import { ClientError, hasReason, isClientError, messageOf } from "../errors.ts";
+import { ClientError, isClientError, messageOf } from "../errors.ts";
 import type { Exec } from "../exec.ts";
 import type { Output } from "../frames.ts";
 import { isNotFound, onAbort } from "../helpers.ts";
@@ -40,9 +40,7 @@ export async function startOneOff(
   config: OneOffConfigJson,
   { onProgress, ...options }: OneOffOptions = {},
 ): Promise<OneOff> {
-  const created = await http
-    .call(endpoints.createOneOff, { ...options, body: config })
-    .catch(explainLegacyRelease);
+  const created = await http.call(endpoints.createOneOff, { ...options, body: config });
   const job = new OneOffJob(http, created);
   const { signal = new AbortController().signal } = options;
   onAbort(
@@ -107,11 +105,4 @@ async function* removingOnLoss(
     if (!keepsRunning) await job.remove(error);
     throw error;
   }
-}
-
-function explainLegacyRelease(cause: unknown): never {
-  if (!hasReason(cause, "unknown-route")) throw cause;
-  const message =
-    "one-off commands need a newer release on every manager. Nothing changed. Update them and try again.";
-  throw new ClientError("refused", message, { status: 501, cause });
 }

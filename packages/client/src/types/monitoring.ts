@@ -77,10 +77,8 @@ export interface GossipJson {
   /** 0 is healthy. It grows while this node's own probes fail. */
   readonly Health: number;
   readonly Members: Readonly<Record<"Alive" | "Suspect" | "Dead" | "Left", number>>;
-  /**
-   * The gossip state of each node that is not alive, by node id. Managers before 0.20.0 omit it.
-   */
-  readonly NotAlive?: Readonly<Record<string, "suspect" | "dead" | "left" | "unknown">>;
+  /** The gossip state of each node that is not alive, by node id. */
+  readonly NotAlive: Readonly<Record<string, "suspect" | "dead" | "left" | "unknown">>;
   /** Newest first. */
   readonly Suspicions: readonly {
     readonly Node: NodeNameJson;
@@ -111,7 +109,7 @@ export interface LoadJson {
     readonly MemoryTotalBytes: number;
     /**
      * Disk space for the node's data directory, or for the Docker Engine's if that has less free
-     * space. Absent from earlier releases, and while the disk does not respond.
+     * space. Absent while the disk does not respond.
      */
     readonly Disk?: { readonly FreeBytes: number; readonly TotalBytes: number } | undefined;
   }[];

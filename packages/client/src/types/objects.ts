@@ -116,14 +116,13 @@ export interface NodeJson extends MetaJson {
     }>;
     TLSInfo: TlsInfoJson;
     /**
-     * The node's release of Waggle. Not part of Docker's API. Absent if the manager that responds
-     * has an earlier release, or if the node has an earlier release and a Docker Engine.
+     * The node's release of Waggle. Not part of Docker's API. It can be absent if the node or the
+     * manager that responds has a release before 0.9.0.
      */
     WaggleVersion: string;
     /**
-     * Not part of Docker's API, and absent with managers of earlier releases. `Node` is the port
-     * for other nodes. `Routes` has those for HTTP and HTTPS, if the node serves routes, and
-     * `Users` those that a manager has open for users.
+     * Not part of Docker's API. `Node` is the port for other nodes. `Routes` has those for HTTP and
+     * HTTPS, if the node serves routes, and `Users` those that a manager has open for users.
      */
     WagglePorts: Readonly<{
       Node: number | undefined;

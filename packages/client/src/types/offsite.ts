@@ -56,7 +56,7 @@ export interface CheckedBackupJson {
   readonly Partial: boolean;
   /**
    * Names the key that opens it. This member and the following ones are only for administrators.
-   * It and `Volumes` are absent if an earlier release has made the backup.
+   * It and `Volumes` are absent for a backup from before 0.26.0.
    */
   readonly KeyFingerprint?: string | undefined;
   readonly Volumes?: readonly SavedVolumeJson[] | undefined;

@@ -53,10 +53,7 @@ export type DeployRequestJson = Optional<{
   /** `Version` of the plan. The request is refused if another revision was made since. */
   Version: number;
   Author: string;
-  /**
-   * Ignored in a rollback. Managers of earlier releases refuse it: send it only if the plan has
-   * `RecordsSource`.
-   */
+  /** Ignored in a rollback. */
   Source: RevisionSourceJson;
   /** Default: `rollback`. */
   OnFailure: "rollback" | "stop";
@@ -70,10 +67,7 @@ export type DeployRequestJson = Optional<{
   Force: boolean;
   /** Those `NewPaths` of the plan that the nodes create as empty folders. */
   NewPaths: readonly string[];
-  /**
-   * Skips the recovery point before the deployment. Managers of earlier releases refuse it: send it
-   * only if the plan has `KeepsPoints`.
-   */
+  /** Skips the recovery point before the deployment. */
   WithoutPoint: boolean;
   /** Rollbacks only: also restores the volumes to their latest state under that revision. */
   WithData: boolean;
@@ -100,7 +94,7 @@ export interface StackPlanJson {
   /** Empty if the stack is already in the desired state. */
   readonly Changes: readonly StackChangeJson[];
   readonly Warnings: readonly string[];
-  /** Each place in which the stack keeps data. Absent from earlier releases. */
+  /** Each place in which the stack keeps data. */
   readonly Data?: readonly StackDataJson[] | undefined;
   /** Host paths that services of a Compose project mount, and at which no node has files. */
   readonly NewPaths?: readonly string[] | undefined;
@@ -113,18 +107,10 @@ export interface StackPlanJson {
     | undefined;
   /** The revision that must end before the request is accepted. */
   readonly WaitsFor?: number | undefined;
-  /** The latest revision. Absent for a new stack, and from earlier releases. */
+  /** The latest revision. Absent for a new stack. */
   readonly Present?: RevisionJson | undefined;
-  /** The revision that a rollback restores. Absent from earlier releases. */
+  /** The revision that a rollback restores. */
   readonly Restores?: RevisionJson | undefined;
-  /** Whether all managers have a release that stores the `Source` of a request. */
-  readonly RecordsSource?: boolean | undefined;
-  /**
-   * Whether all managers have a release that keeps standby copies. Earlier ones ignore the labels.
-   */
-  readonly KeepsStandbys?: boolean | undefined;
-  /** Whether all managers have a release that keeps recovery points. */
-  readonly KeepsPoints?: boolean | undefined;
   /** The recovery point that is taken before any service changes. */
   readonly Point?: { readonly Name: string; readonly Volumes: readonly string[] } | undefined;
 }
@@ -169,10 +155,7 @@ export interface StackChangeJson {
   readonly Details: readonly string[];
   /** How many running tasks are replaced. */
   readonly Restarts: number;
-  /**
-   * Present if the service has no running task for a while. Managers on an older release do not
-   * report it.
-   */
+  /** Present if the service has no running task for a while. */
   readonly Outage?: StackOutageJson | undefined;
 }
 
@@ -202,7 +185,7 @@ export interface StackJson {
   readonly ID: string;
   readonly Name: string;
   readonly UpdatedAt: string;
-  /** When its first revision was submitted. Managers of earlier releases do not send it. */
+  /** When its first revision was submitted. */
   readonly CreatedAt?: string | undefined;
   readonly Revision: RevisionJson;
   /** The number of the last revision that was deployed completely. */

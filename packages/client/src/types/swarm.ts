@@ -54,10 +54,7 @@ export interface ClusterJson extends MetaJson {
 
 /** The response of `GET /swarm`. */
 export interface SwarmJson extends ClusterJson {
-  /**
-   * The state version that all managers understand. Not part of Docker's API, and absent from
-   * earlier releases.
-   */
+  /** The state version that all managers understand. Not part of Docker's API. */
   readonly StateVersion?: number | undefined;
   readonly JoinTokens: Readonly<{ Worker: string; Manager: string }>;
   /**

@@ -58,7 +58,7 @@ export interface VolumeStandbyJson {
         /** Why it is not armed, with advice. */
         readonly Reason?: string | undefined;
         /** Whether its node holds a lease, so that a failover can fence it. */
-        readonly HasFence?: boolean | undefined;
+        readonly HasFence: boolean;
         /** Whether its node is lost, and the leader is failing it over. */
         readonly InProgress?: boolean | undefined;
         /** Whether it came to its node by an automatic failover. */
@@ -190,26 +190,25 @@ export interface PinnedVolumeJson {
   /** Absent if the volume was released (unpinned from its node). */
   readonly Node?: VolumeNodeJson | undefined;
   /**
-   * When the volume was pinned to its node, or its data there was last replaced. Absent from
-   * earlier releases.
+   * When the volume was pinned to its node, or its data there was last replaced. Absent without
+   * `Node`.
    */
   readonly Since?: string | undefined;
   /** Names of the services that mount it. */
   readonly Services: readonly string[];
   /**
    * The same for all volumes that tasks use together. They move together, and are copied at one
-   * instant. It is the first of their names. Absent without `Node`, and from earlier releases.
+   * instant. It is the first of their names. Absent without `Node`.
    */
   readonly Group?: string | undefined;
   /**
-   * For a cluster member's volume: the volumes and paths of the other members. Absent from lists,
-   * and from earlier releases.
+   * For a cluster member's volume: the volumes and paths of the other members. Absent from lists.
    */
   readonly ClusterVolumes?: readonly string[] | undefined;
   /** Nodes that had it before. Each keeps its copy until a user removes it. */
   readonly FormerNodes: readonly VolumeNodeJson[];
-  /** All nodes that have it now, also `Node`. Absent from earlier releases. */
-  readonly Copies?: readonly VolumeCopyJson[] | undefined;
+  /** All nodes that have it now, also `Node`. */
+  readonly Copies: readonly VolumeCopyJson[];
   /**
    * The nodes that do not respond. Only in a list with `size`, while it is undecided after a
    * recovery which copy is authoritative.

@@ -111,7 +111,7 @@ export function linksOf({ services }: ComposeModel): Map<string, string[]> {
     .flatMap(({ links = [] }) => links)
     .sort()) {
     const [key = "", alias = key] = link.split(":");
-    found.set(key, [...(found.get(key) ?? []), alias]);
+    found.getOrInsert(key, []).push(alias);
   }
   return found;
 }

@@ -45,7 +45,7 @@ export function byName(settings: Settings): Map<string, Settings> {
   const groups = new Map<string, Map<string, Setting>>();
   for (const [key, setting] of settings) {
     const [name = "", ...rest] = key.split(".");
-    groups.set(name, (groups.get(name) ?? new Map<string, Setting>()).set(rest.join("."), setting));
+    groups.getOrInsert(name, new Map()).set(rest.join("."), setting);
   }
   return groups;
 }

@@ -82,7 +82,7 @@ test("a missing folder is refused if one of its services still has files of it",
   await expect(translate(project({ a: mounts }), {}, deployed)).rejects.toThrow("has its files");
 });
 
-test("a bundle of an earlier release, which wrote no label, wins over an unused volume", async () => {
+test("a bundle from before 0.6.0, which has no label, wins over an unused volume", async () => {
   const { services, volumes } = after(await translate(CONFIG), await translate(CONFIG, SETTINGS));
   const deployed = { services: services.map((spec) => ({ ...spec, Labels: {} })), volumes };
   expect(mountsOf(await translate(CONFIG, SETTINGS, deployed), "web")).toEqual(["/config files"]);

@@ -37,7 +37,7 @@ export interface LayerPacker {
 
 /**
  * Fetches the manager's chunk index of these images or bundles, and creates a packer that uses it.
- * Returns `undefined` if the manager refuses, as earlier releases do.
+ * Returns `undefined` if the manager refuses. The layers can then be sent whole.
  * @param except - Layers to leave out of the index, because the new artifact contains them
  *   unchanged.
  */

@@ -3,10 +3,9 @@ import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { finished } from "node:stream/promises";
-import { type ClientOptions, createClient, isClientError } from "@waggle/client";
+import { type Client, type ClientOptions, createClient, isClientError } from "@waggle/client";
 import type { Environment } from "@waggle/client/internal";
 import type { Source } from "@waggle/compose/stack";
-import type { DeployClient } from "../deploy-client.ts";
 import type { ShipContext } from "../artifacts/ship-context.ts";
 import type { Deployment } from "../deployment.ts";
 import { DOCKER_RESPONSE_TIMEOUT_MS, ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
@@ -15,7 +14,7 @@ import { duplexOf } from "./duplex.ts";
 
 /** A Docker Engine that can build and export images. */
 export interface Engine {
-  readonly api: DeployClient;
+  readonly api: Client;
   /** Such as `linux/amd64`. */
   readonly platform: string;
   /** Whether it may reach ports of this process on `127.0.0.1`. */
@@ -72,10 +71,7 @@ export async function findLocalEngine(env: Environment): Promise<Engine | undefi
 }
 
 /** The Engine at a socket, or behind the socket of a node. */
-async function probeEngine(
-  api: DeployClient,
-  mayShareLoopback = false,
-): Promise<Engine | undefined> {
+async function probeEngine(api: Client, mayShareLoopback = false): Promise<Engine | undefined> {
   const version = await api
     .version({ timeoutMs: DOCKER_RESPONSE_TIMEOUT_MS })
     .catch(() => undefined);
@@ -239,7 +235,7 @@ export function createBuilders({ client, env }: Deployment): Builders {
 }
 
 /** The platforms on which the nodes run containers, the most frequent first. */
-async function listNodePlatforms(client: DeployClient): Promise<readonly string[]> {
+async function listNodePlatforms(client: Client): Promise<readonly string[]> {
   const counts = new Map<string, number>();
   for (const { Description } of await client.nodes.list()) {
     const { OS = "", Architecture = "" } = Description.Platform ?? {};

@@ -98,8 +98,7 @@ async function chooseBuildTarget(
 /** Builds an image once in each Engine, and resolves to a name of it there. */
 function buildOnce(shipment: ImageShipContext, request: BuildRequest): Promise<string> {
   const key = `${request.node.source.name} ${request.engine.host}`;
-  const built = shipment.builds.get(key) ?? runBuild(shipment, request);
-  shipment.builds.set(key, built);
+  const built = shipment.builds.getOrInsertComputed(key, () => runBuild(shipment, request));
   return built;
 }
 

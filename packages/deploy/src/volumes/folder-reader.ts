@@ -1,5 +1,5 @@
+import type { Client } from "@waggle/client";
 import type { FolderVolume } from "@waggle/compose/stack";
-import type { DeployClient } from "../deploy-client.ts";
 import type { Deployment } from "../deployment.ts";
 import { findLocalEngine } from "../images/engines.ts";
 import {
@@ -26,7 +26,7 @@ export class FolderReader {
   readonly #deployment: Deployment;
   readonly #helperIds: string[] = [];
   readonly #closed = new AbortController();
-  #engine: Promise<DeployClient | undefined> | undefined;
+  #engine: Promise<Client | undefined> | undefined;
 
   /** @param project - The folder of the project. */
   constructor(project: string, deployment: Deployment) {
@@ -84,10 +84,7 @@ export class FolderReader {
     );
   }
 
-  async #packWithEngine(
-    engine: DeployClient,
-    folder: FolderVolume,
-  ): Promise<AsyncIterable<Uint8Array>> {
+  async #packWithEngine(engine: Client, folder: FolderVolume): Promise<AsyncIterable<Uint8Array>> {
     const { signal, emit } = this.#deployment;
     const message = "reading through the Docker Engine of this machine";
     emit({ type: "notice", subject: folder.shown, message });
@@ -110,7 +107,7 @@ export class FolderReader {
    * Returns the Engine only if it runs on this machine. A remote one would have other files under
    * the same path.
    */
-  #localEngine(): Promise<DeployClient | undefined> {
+  #localEngine(): Promise<Client | undefined> {
     return (this.#engine ??= findLocalEngine(this.#deployment.env).then((engine) => {
       if (engine?.isOnThisMachine === true) return engine.api;
       engine?.api.close();

@@ -2,9 +2,8 @@
 // that this user may not.
 import { realpath } from "node:fs/promises";
 import { Readable } from "node:stream";
-import { isClientError } from "@waggle/client";
+import { type Client, isClientError } from "@waggle/client";
 import type { FolderVolume } from "@waggle/compose/stack";
-import type { DeployClient } from "../deploy-client.ts";
 import { DOCKER_RESPONSE_TIMEOUT_MS } from "../limits.ts";
 
 const REQUEST_OPTIONS = { timeoutMs: DOCKER_RESPONSE_TIMEOUT_MS };
@@ -19,7 +18,7 @@ interface ListedContainer {
 
 /** The names of the running containers that can write to the folder. */
 export async function findWriters(
-  engine: DeployClient,
+  engine: Client,
   folder: string,
   project: string,
 ): Promise<string[]> {
@@ -64,7 +63,7 @@ function nameOf({ Names: [name = ""] }: ListedContainer): string {
 
 /** Creates a container that only mounts the folder, and is never started. Resolves to its id. */
 export async function createHelperContainer(
-  engine: DeployClient,
+  engine: Client,
   { path, file = "" }: FolderVolume,
 ): Promise<string> {
   const Mounts = [{ Type: "bind", Source: path, Target: `/folder/${file}`, ReadOnly: true }];
@@ -82,7 +81,7 @@ export async function createHelperContainer(
 
 /** Archives the folder that a helper container mounts. The archive has no extended attributes. */
 export function archiveFromHelper(
-  engine: DeployClient,
+  engine: Client,
   id: string,
   signal: AbortSignal,
 ): AsyncIterable<Uint8Array> {
@@ -93,7 +92,7 @@ export function archiveFromHelper(
 }
 
 /** Removes a helper container. Never rejects. */
-export async function removeHelperContainer(engine: DeployClient, id: string): Promise<void> {
+export async function removeHelperContainer(engine: Client, id: string): Promise<void> {
   await engine.request("DELETE", `/containers/${id}`, REQUEST_OPTIONS).catch(() => undefined);
 }
 

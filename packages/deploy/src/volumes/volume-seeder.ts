@@ -139,11 +139,7 @@ export class VolumeSeeder {
   }
 }
 
-/**
- * Whether the volume already contains data.
- *
- * @param place - The managers' report on the volume. Earlier releases send none.
- */
+/** Whether the volume already contains data. `place` is the managers' report on it. */
 function hasData({ isNew }: FolderVolume, place: StackDataJson | undefined): boolean {
   if (place === undefined) return !isNew;
   return !place.StartsEmpty || place.OtherNodes.length > 0;
@@ -175,11 +171,7 @@ function nodeFor(
     );
   }
   if (!isNew) return undefined;
-  const reason =
-    place === undefined
-      ? "the managers run an earlier release. Update them"
-      : "it has no pin, as for a global service, so each node has its own. Use a replicated service";
   throw new Error(
-    `${reason}, or write \`x-folders: { ${shown}: files }\` for a read-only copy${orEmpty}`,
+    `it has no pin, as for a global service, so each node has its own. Use a replicated service, or write \`x-folders: { ${shown}: files }\` for a read-only copy${orEmpty}`,
   );
 }

@@ -25,7 +25,7 @@ async function setup(files: Record<string, string> = { "data/rows": "old" }) {
   const volumes: Partial<Client["volumes"]> = {
     import: async (name, archive, options) => {
       imports.push({ name, options, entries: await list(await buffer(archive)) });
-      return { Name: name, Services: [], FormerNodes: [] };
+      return { Name: name, Services: [], FormerNodes: [], Copies: [] };
     },
     list: () => Promise.resolve([]),
     waitForMove: (begun) => Promise.resolve(begun),
@@ -132,7 +132,6 @@ test("a later change of the folder gets a notice, until a plan is carried out", 
 test.each([
   [{ Pinned: false, Node: undefined }, "as for a global service"],
   [{ Node: undefined }, "would get a node"],
-  [null, "an earlier release"],
 ])("files that cannot reach the volume stop the deployment: %j", async (place, reason) => {
   const { plan } = await setup();
   await expect(plan(place)).rejects.toThrow(new RegExp(`${reason}.*empty.*Nothing changed`));

@@ -28,9 +28,9 @@ export function addLogSearchHandlers(router: Router): void {
 }
 
 /**
- * Streams the matching log lines. Current tasks are read individually, which supports `follow` and
- * earlier releases, and each node adds its remaining logs. A text search without `follow` runs
- * entirely on the nodes, with one connection to each.
+ * Streams the matching log lines. Current tasks are read individually, which supports `follow`, and
+ * each node adds its remaining logs. A text search without `follow` runs entirely on the nodes,
+ * with one connection to each.
  */
 async function searchLogs({
   ports,

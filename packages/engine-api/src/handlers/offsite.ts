@@ -3,7 +3,7 @@ import { endpoints } from "@waggle/client/internal/endpoints";
 import type { OffsiteView } from "@waggle/swarm-manager";
 import type { CheckedBackup, OffsiteSettings } from "@waggle/swarm-state";
 import { requireControl } from "../control/control.ts";
-import { EngineApiError, unimplemented } from "../errors.ts";
+import { EngineApiError } from "../errors.ts";
 import { readJson } from "../http/body.ts";
 import { empty, json } from "../http/exchange.ts";
 import { strictBooleanParameter } from "../http/query.ts";
@@ -45,15 +45,11 @@ export function addOffsiteHandlers(router: Router): void {
   });
   router.serve(endpoints.updateOffsite, "admin", async ({ ports, request }) => {
     const settings = readSettings(await readJson(request));
-    const { isKeyChanged } = await requireControl(ports)
-      .updateOffsite({ settings })
-      .catch(explainOldLeader);
+    const { isKeyChanged } = await requireControl(ports).updateOffsite({ settings });
     return json({ KeyChanged: isKeyChanged });
   });
   router.serve(endpoints.confirmOffsite, "admin", async ({ ports, query }) => {
-    await requireControl(ports)
-      .confirmOffsite({ name: query.get("name") ?? "" })
-      .catch(explainOldLeader);
+    await requireControl(ports).confirmOffsite({ name: query.get("name") ?? "" });
     return empty();
   });
   router.serve(endpoints.runOffsite, "admin", async ({ ports, query }) => {
@@ -76,13 +72,6 @@ function readSettings(body: unknown): OffsiteSettings {
   const folder = { url: url.replace(/\/$/, ""), endpoint: endpoint.replace(/\/$/, "") };
   const bucket = { ...folder, region, caCertificate, accessKeyId, secretAccessKey };
   return { ...rest, bucket };
-}
-
-function explainOldLeader(error: unknown): never {
-  if (!(error instanceof Error && "code" in error && error.code === "unimplemented")) throw error;
-  throw unimplemented(
-    `the leader cannot do this (${error.message}). Nothing changed. If it has an earlier release, update all managers first.`,
-  );
 }
 
 function writeOffsite(view: OffsiteView | undefined): OffsiteJson {

@@ -177,9 +177,8 @@ export class LogMerge<T extends Pick<Task, "id"> = Task> {
   }
 
   /**
-   * Counts the backlog lines to skip. Nodes of earlier releases report no line count. Then nothing
-   * is skipped, and `tail` applies to each task separately. A task that has sent nothing counts
-   * as empty.
+   * Counts the backlog lines to skip. If the port `logs` reports no line count, nothing is skipped,
+   * and `tail` applies to each task separately. A task that has sent nothing counts as empty.
    */
   #countSurplus(): number {
     const { tail = Infinity } = this.#options;

@@ -29,7 +29,7 @@ export class SearchResultWriter implements LogOutput<Node> {
   readonly #timestamp = createTimestamps();
   #text = "";
 
-  /** @param reportsResumed - Earlier clients would take that entry for another failure. */
+  /** @param reportsResumed - Whether the client has asked for the entries `resumed`. */
   constructor(search: LogSearch, reportsResumed: boolean) {
     this.#reportsResumed = reportsResumed;
     this.#search = search;
@@ -47,7 +47,7 @@ export class SearchResultWriter implements LogOutput<Node> {
     const { text: wanted = "", untilMs = Infinity } = this.#search;
     const origin = source.kind === "task" ? logOriginOf(source) : line.origin;
     const text = Buffer.from(line.text.buffer, line.text.byteOffset, line.text.length).toString();
-    // Filter again here, because a node of an earlier release sends all lines of a task.
+    // Filter again here, because the port `logs` may send all lines of a task.
     if (origin === undefined || line.timestampMs >= untilMs || !text.includes(wanted)) return true;
     const { service, taskId } = origin;
     const replica = origin.replica === 0 ? undefined : origin.replica;

@@ -98,8 +98,8 @@ function writeDescription(description: NodeDescription): NodeJson["Description"]
 }
 
 /**
- * Earlier releases report their version only as that of the engine, and only without a Docker
- * Engine.
+ * A description from before 0.9.0 has the release only as the version of the engine, and only
+ * without a Docker Engine. It stays in the state until its node connects again.
  */
 function earlierVersion({ engine }: NodeDescription): string {
   return engine.executors.every((name) => name === "process") ? engine.version : "";

@@ -131,7 +131,7 @@ export function readSwarmSpec(json: unknown, before: ClusterSpec): ClusterSpec {
     taskHistoryLimit: historyLimit ?? DEFAULT_TASK_HISTORY_LIMIT,
     raftSnapshotIntervalEntries: raft.snapshotInterval ?? before.raftSnapshotIntervalEntries,
     raftTrailingEntries: raft.trailingEntries ?? before.raftTrailingEntries,
-    // Defaults are omitted, because managers of earlier releases do not know these fields.
+    // A field that has its default is not stored.
     ...(nodeCertificateMs === DEFAULT_NODE_CERTIFICATE_MS ? {} : { nodeCertificateMs }),
     ...(forceRotate === undefined ? {} : { forceRotate }),
     ...(autolock ? { autolock: true } : {}),

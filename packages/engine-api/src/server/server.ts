@@ -162,5 +162,7 @@ function createHeaderSetter(ports: EnginePorts): (response: ServerResponse) => v
     response.setHeader("Docker-Experimental", "false");
     response.setHeader("Ostype", osType);
     response.setHeader("Server", `Waggle/${version} (${osType})`);
+    // Tells Waggle's client that `version` need not be checked: it may be another program's.
+    response.setHeader("Waggle-Api", "1");
   };
 }

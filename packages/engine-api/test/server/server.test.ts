@@ -20,6 +20,7 @@ const pingHeaders = {
   "api-version": "1.50",
   "docker-experimental": "false",
   ostype: "linux",
+  "waggle-api": "1",
   "builder-version": "1",
   "cache-control": "no-cache, no-store, must-revalidate",
   pragma: "no-cache",

@@ -10,7 +10,7 @@ export async function recordBackup(
   say: (line: string) => void,
 ): Promise<void> {
   try {
-    await swarm.recordBackup?.(options);
+    await swarm.recordBackup(options);
   } catch (error) {
     say(`Warning: the backup is complete, but the swarm has not recorded it: ${messageOf(error)}`);
   }

@@ -1,4 +1,9 @@
-import { isUnsupportedRelease, OLDEST_RELEASE, UPGRADE_STEP } from "@waggle/client/internal";
+import {
+  isUnsupportedRelease,
+  OLDEST_LIBRARY,
+  OLDEST_RELEASE,
+  UPGRADE_STEP,
+} from "@waggle/client/internal";
 import type { NodeDescription } from "@waggle/swarm-state";
 
 /**
@@ -6,9 +11,6 @@ import type { NodeDescription } from "@waggle/swarm-state";
  * the program cannot tell that, because a program that embeds a node reports its own.
  */
 export const PEER_VERSION = 1;
-
-/** The version of `@waggle/node` in Waggle 0.30.0. The nodes that it embeds report it. */
-const OLDEST_LIBRARY = "0.27.0";
 
 /** A flag that all nodes announce, and the release that added it. */
 const FLAG = { name: "ingress-growth", release: "0.21.0" };

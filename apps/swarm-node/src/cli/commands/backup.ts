@@ -81,7 +81,7 @@ export function addBackupCommands(program: CliCommand, io: CliIo): void {
       const { restoreFromBackupFile } = await import("../../backup.ts");
       const restored = await restoreFromBackupFile(client, { ...options, file }, io);
       if (options.dryRun) return;
-      // Only a hint: an earlier release lacks the endpoint, and `explain` shows the pause too.
+      // Only a hint: the restore has succeeded, and `explain` shows the pause too.
       const offsite = await client.offsite.inspect().catch(() => undefined);
       if (offsite?.Problem === "paused") io.err(`${PAUSED}\n`);
       await untilRestoredServicesRun(client, restored, options, io).catch(

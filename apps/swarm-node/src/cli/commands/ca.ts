@@ -124,7 +124,7 @@ async function rotate(client: Client, io: CliIo, options: RotateOptions): Promis
   if (options.compromised) {
     io.out("If autolock is on, store the new key: `swarm-node unlock-key`.\n");
   }
-  // A manager of an earlier release has no such list.
+  // Only a hint: the rotation has succeeded.
   if (options.compromised && (await client.certificates.list().catch(() => [])).length > 0) {
     io.out(
       "Routes have a new root, and no ACME account: see `swarm-node certificate root` and `certificate authority set`.\n",

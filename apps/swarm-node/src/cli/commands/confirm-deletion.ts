@@ -1,10 +1,9 @@
 // Confirmation prompts that list the data a command would delete, with its size. They appear only
 // in a terminal.
 import type { Client, PinnedVolumeJson, VolumeCopyJson } from "@waggle/client";
-import { ignoreNotFound } from "@waggle/client/internal";
 import type { CliIo } from "../../io/cli-io.ts";
 import { counted, oneLine, renderLines, sizeText } from "../../io/output.ts";
-import { copiesOf, nodeText } from "./volume-table.ts";
+import { nodeText } from "./volume-table.ts";
 
 /** The help of `--yes`. */
 export const YES_OPTION_HELP = "do not prompt for confirmation";
@@ -12,7 +11,7 @@ export const YES_OPTION_HELP = "do not prompt for confirmation";
 /** The parts of a command that a confirmation prompt needs. */
 export interface PromptContext {
   readonly client: {
-    readonly volumes: Pick<Client["volumes"], "list"> & Partial<Pick<Client["volumes"], "history">>;
+    readonly volumes: Pick<Client["volumes"], "list" | "history">;
     readonly nodes: Pick<Client["nodes"], "inspect">;
   };
   readonly io: Pick<CliIo, "err" | "confirm">;
@@ -119,8 +118,7 @@ export async function confirmNodeRemoval(
 ): Promise<void> {
   if (!shouldPrompt(promptContext)) return;
   const { ID: nodeId } = await promptContext.client.nodes.inspect(node);
-  // Managers of earlier releases have no volumes.
-  const volumes = (await listVolumesWithSizes(promptContext).catch(ignoreNotFound)) ?? [];
+  const volumes = await listVolumesWithSizes(promptContext);
   const lines = volumes.flatMap((volume) => {
     if (volume.Node?.ID === nodeId) {
       return [
@@ -177,24 +175,13 @@ async function listVolumesWithSizes(
 
 /** The copy on one node, or all copies. */
 function copyLines(volume: PinnedVolumeJson, nodeId?: string): string[] {
-  return allCopiesOf(volume)
-    .filter(({ Node }) => nodeId === undefined || Node.ID === nodeId)
-    .map((copy) => lineOf(volume, copy));
+  return volume.Copies.filter(({ Node }) => nodeId === undefined || Node.ID === nodeId).map(
+    (copy) => lineOf(volume, copy),
+  );
 }
 
 function copyOn(volume: PinnedVolumeJson, nodeId: string): VolumeCopyJson | undefined {
-  return allCopiesOf(volume).find(({ Node }) => Node.ID === nodeId);
-}
-
-/**
- * Returns all copies of a volume. Managers of earlier releases send no `Copies`, so the volume's
- * current node is added.
- */
-function allCopiesOf(volume: PinnedVolumeJson): readonly VolumeCopyJson[] {
-  const { Node, Copies } = volume;
-  return Copies === undefined && Node !== undefined
-    ? [{ Node }, ...copiesOf(volume)]
-    : copiesOf(volume);
+  return volume.Copies.find(({ Node }) => Node.ID === nodeId);
 }
 
 function lineOf({ Name, Node: home }: PinnedVolumeJson, { Node, Bytes }: VolumeCopyJson): string {
@@ -239,7 +226,7 @@ async function storeLines(
     );
     const [first] = owners;
     if (first === undefined) continue;
-    const { Entries: entries = [] } = (await client.volumes.history?.(first.Name)) ?? {};
+    const { Entries: entries } = await client.volumes.history(first.Name);
     const points = entries.filter(({ Store }) => Store === store);
     const size = sizeText(points.reduce((sum, { OwnBytes = 0 }) => sum + OwnBytes, 0));
     const copied = owners.map(({ Name }) => Name).join(", ");

@@ -110,8 +110,12 @@ async function withAdvice(error: unknown, client: Client): Promise<unknown> {
   const advice = isManager
     ? "Name a service or a running task. `swarm-node service ls` lists the services."
     : "Tasks can be reached only through a manager.";
-  const { status } = error;
-  return new ClientError("refused", `${error.message}\n${advice}`, { status, cause: error });
+  const { status, reason } = error;
+  return new ClientError("refused", `${error.message}\n${advice}`, {
+    status,
+    reason,
+    cause: error,
+  });
 }
 
 async function copyStreams(exec: Exec, { tty, interactive }: ExecFlags): Promise<void> {

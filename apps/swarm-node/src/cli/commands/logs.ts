@@ -119,8 +119,8 @@ export async function printStackLogs(
   const sources = await list();
   const options = optionsFor(sources);
   if (sources.length === 0 || isSearch(options)) {
-    const result = await printSearch(client, { stack }, options, io);
-    if (sources.length === 0 && result !== "printed") {
+    const hasPrinted = await printSearch(client, { stack }, options, io);
+    if (sources.length === 0 && !hasPrinted) {
       throw (
         notFound ??
         new Error(
@@ -128,7 +128,7 @@ export async function printStackLogs(
         )
       );
     }
-    if (result !== "unsupported") return;
+    return;
   }
   await printAllLogs(client, { sources, list }, options, io);
 }

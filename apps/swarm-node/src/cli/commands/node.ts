@@ -1,10 +1,5 @@
 import type { Client, NodeJson, NodeSpecJson } from "@waggle/client";
-import {
-  ignoreNotFound,
-  managerCountWarning,
-  managerWarnings,
-  PROMOTABLE_LABEL,
-} from "@waggle/client/internal";
+import { managerCountWarning, managerWarnings, PROMOTABLE_LABEL } from "@waggle/client/internal";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
 import { oneLine } from "../../io/output.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
@@ -104,8 +99,7 @@ function withHostname(node: NodeJson): NodeJson {
 
 /** Removes a node. Without `force`, the managers refuse if it has pinned volumes, and list them. */
 async function removeNode(client: Client, name: string, force: boolean, io: CliIo): Promise<void> {
-  // Managers of earlier releases have no volumes.
-  const volumes = (await client.volumes.list().catch(ignoreNotFound)) ?? [];
+  const volumes = await client.volumes.list();
   const { ID: id, Spec: spec, Status: status } = await client.nodes.inspect(name);
   await client.nodes.remove(id, { force }).catch((error: unknown) => {
     if (spec.Role === "manager" && status.State === "down") {

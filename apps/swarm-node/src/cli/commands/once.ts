@@ -105,10 +105,9 @@ async function findService(
   } catch (error) {
     if (!isNotFound(error) || (await findProject(command, io)) === undefined) throw error;
   }
-  const { readProject, renderOverrides, fetchStoredVariables } =
-    await import("../../deploy/variables.ts");
+  const { readProject, renderOverrides } = await import("../../deploy/variables.ts");
   const options = { ...(await loadOptions(command, io)), service: key };
-  const project = await readProject(options, (stack) => fetchStoredVariables(client, stack));
+  const project = await readProject(options, (stack) => client.variables.values(stack));
   io.err(renderOverrides(project));
   if (!Object.hasOwn(project.model.services, key)) {
     throw new Error(

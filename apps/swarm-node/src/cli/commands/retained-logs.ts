@@ -1,7 +1,6 @@
 // Log searches by name, which include the retained logs of removed services and stacks.
 import type { Command } from "commander";
 import type { Client, LogSearchOptions, PrunedLogsJson } from "@waggle/client";
-import { hasReason } from "@waggle/client/internal";
 import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
 import { oneLine, sizeText } from "../../io/output.ts";
 import { givenStack, requireStack } from "../project.ts";
@@ -15,16 +14,13 @@ export function isSearch({ follow, grep, since, tail = "all" }: LogOptions): boo
   return !follow && (grep !== undefined || (since !== undefined && tail === "all"));
 }
 
-/**
- * Prints the results of a log search. `unsupported` means that the manager runs an earlier release,
- * and nothing was printed.
- */
-export async function printSearch(
+/** Prints the results of a log search. Resolves to whether there was a line. */
+export function printSearch(
   client: Client,
   selection: Pick<LogSearchOptions, "stack" | "names">,
   options: LogOptions,
   io: CliIo,
-): Promise<"printed" | "empty" | "unsupported"> {
+): Promise<boolean> {
   const { follow, since, grep } = options;
   const tail = options.tail === "all" ? undefined : options.tail;
   // As in Docker, `--tail` of a plain log counts before `--until`.
@@ -39,12 +35,7 @@ export async function printSearch(
     tail,
     signal: io.signal,
   };
-  try {
-    return (await printLogEntries(client.logs.search(search), options, io)) ? "printed" : "empty";
-  } catch (error) {
-    if (hasReason(error, "unknown-route")) return "unsupported";
-    throw error;
-  }
+  return printLogEntries(client.logs.search(search), options, io);
 }
 
 /**
@@ -60,7 +51,7 @@ export async function printRemoved(
   const project = await requireStack(command, io).catch(() => undefined);
   const names = project === undefined ? [name] : [name, `${project}_${name}`];
   const selection = { stack: givenStack(command), names };
-  return (await printSearch(client, selection, { ...options, follow: false }, io)) === "printed";
+  return printSearch(client, selection, { ...options, follow: false }, io);
 }
 
 /** `logs --prune` */
@@ -69,12 +60,7 @@ export async function pruneLogs(
   options: FormatOptions & { readonly node?: string },
   io: CliIo,
 ): Promise<void> {
-  const nodes = await client.logs.prune({ node: options.node }).catch((cause: unknown) => {
-    if (!hasReason(cause, "unknown-route")) throw cause;
-    throw new Error("this manager runs an earlier release: update it first. Nothing changed.", {
-      cause,
-    });
-  });
+  const nodes = await client.logs.prune({ node: options.node });
   const describe = ({ node, bytes, error }: PrunedLogsJson): string =>
     `${oneLine(`${node}: ${error ?? `deleted ${sizeText(bytes)}`}`)}\n`;
   print(nodes, () => nodes.map(describe).join(""), options, io);

@@ -43,14 +43,7 @@ export function addRouteCommands(program: CliCommand, io: CliIo): void {
           const ProxyProtocol = options.proxyProtocol ?? spec.TrustedProxies?.ProxyProtocol;
           return { ...spec, TrustedProxies: { Subnets, ProxyProtocol } };
         });
-        const stored = await readProxies(client);
-        // A manager of an earlier release ignores the field.
-        if (stored.Subnets?.length === 0) {
-          throw new Error(
-            "trusted proxies need a newer release on every manager. Nothing was changed.",
-          );
-        }
-        io.out(renderProxies(stored));
+        io.out(renderProxies(await readProxies(client)));
       },
     );
   proxies.subcommand("show", "show the trusted proxies").printAction(renderProxies, readProxies);

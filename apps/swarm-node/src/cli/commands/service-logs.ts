@@ -1,31 +1,13 @@
 import { type Command, InvalidArgumentError } from "commander";
-import type {
-  Client,
-  FoundLineJson,
-  LogLine,
-  LogOptions as ReadOptions,
-  ServiceJson,
-  TaskJson,
-} from "@waggle/client";
+import type { Client, LocalTaskJson, TaskJson } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
 import type { CliIo } from "../../io/cli-io.ts";
-import { oneLine, shortId } from "../../io/output.ts";
 import { readTime } from "../arguments.ts";
 import type { CliCommand } from "../context.ts";
 import { OBJECT_NAME } from "../objects.ts";
 import { isSearch, printRemoved, printSearch } from "./retained-logs.ts";
 import { type LogOptions, printLogEntries } from "./log-output.ts";
 import { type LocalTasks, fallBackToLocalTasks } from "./task-table.ts";
-
-/** The service, replica and node that a log line came from. */
-type LineOrigin = Pick<FoundLineJson, "service" | "replica" | "node">;
-
-interface Source {
-  /** The name to search for. Absent if only this node's own tasks can be read. */
-  readonly name?: string | undefined;
-  logs(options: ReadOptions): AsyncIterable<LogLine>;
-  findOrigin(line: LogLine): Promise<LineOrigin>;
-}
 
 /** `service logs` */
 export function addLogsCommand(service: CliCommand, io: CliIo): void {
@@ -73,39 +55,19 @@ export async function printLogs(
   options: LogOptions,
   io: CliIo,
 ): Promise<void> {
-  const source = await findSource(client, name, options).catch(async (error: unknown) =>
-    localSource(client, name, await fallBackToLocalTasks(client, error, [name], io)),
-  );
-  const result =
-    source.name === undefined
-      ? "unsupported"
-      : await printSearch(client, { names: [source.name] }, options, io);
-  if (result === "unsupported") {
-    await printLogEntries(readCurrentLogs(source, options, io), options, io);
+  let searched: string;
+  try {
+    searched = await findSearchName(client, name, options);
+  } catch (error) {
+    const local = await fallBackToLocalTasks(client, error, [name], io);
+    await printLogEntries(readLocalLogs(client, { ...local, name }, options, io), options, io);
+    return;
   }
-}
-
-/**
- * Reads the logs of current tasks through Docker's endpoints, which support neither removed tasks
- * nor search.
- */
-async function* readCurrentLogs(source: Source, options: LogOptions, { signal }: CliIo) {
-  const { follow, since, tail, grep = "" } = options;
-  const writers = new Map<string, LineOrigin>();
-  for await (const line of source.logs({
-    follow,
-    since,
-    tail: tail === "all" ? undefined : tail,
-    signal,
-  })) {
-    const writer = writers.get(line.taskId) ?? (await source.findOrigin(line));
-    writers.set(line.taskId, writer);
-    if (line.text.includes(grep)) yield { ...writer, ...line };
-  }
+  await printSearch(client, { names: [searched] }, options, io);
 }
 
 /** As with docker, a name is a service if there is one, and otherwise a task. */
-async function findSource(client: Client, name: string, wanted: LogOptions): Promise<Source> {
+async function findSearchName(client: Client, name: string, wanted: LogOptions): Promise<string> {
   const { services, tasks } = client;
   let task: TaskJson | undefined;
   const service = await services.inspect(name).catch(async (error: unknown) => {
@@ -113,36 +75,23 @@ async function findSource(client: Client, name: string, wanted: LogOptions): Pro
     if (task === undefined) throw error;
     return services.inspect(task.ServiceID);
   });
-  return {
-    name: task?.ID ?? (isSearch(wanted) ? service.Spec.Name : service.ID),
-    logs: (options) => (task ? tasks.logs(task.ID, options) : services.logs(service.ID, options)),
-    findOrigin: (line) => findLineOrigin(client, service, line),
-  };
+  return task?.ID ?? (isSearch(wanted) ? service.Spec.Name : service.ID);
 }
 
-function localSource({ tasks }: Client, name: string, { hostname }: LocalTasks): Source {
-  return {
-    logs: (options) => tasks.localLogs(name, options),
-    findOrigin: async ({ taskId }) => {
-      const [task] = await tasks.listLocal({ name: taskId });
-      return { service: task?.ServiceName ?? name, replica: task?.Slot, node: hostname };
-    },
-  };
-}
-
-/**
- * Looks up the origin of a log line. Tolerates a removed task or node, so that the line is still
- * printed.
- */
-async function findLineOrigin(
-  { tasks, nodes }: Client,
-  service: ServiceJson,
-  { taskId, nodeId }: { readonly taskId: string; readonly nodeId: string },
-): Promise<LineOrigin> {
-  const [task, node] = await Promise.all([
-    tasks.inspect(taskId).catch(() => undefined),
-    nodes.inspect(nodeId).catch(() => undefined),
-  ]);
-  const hostname = oneLine(node?.Description.Hostname ?? shortId(nodeId));
-  return { service: service.Spec.Name, replica: task?.Slot, node: hostname };
+/** Reads the logs of this node's own tasks, which needs no manager. */
+async function* readLocalLogs(
+  { tasks }: Client,
+  { name, hostname }: LocalTasks & { readonly name: string },
+  { follow, since, tail, grep = "" }: LogOptions,
+  { signal }: CliIo,
+) {
+  const writers = new Map<string, Promise<LocalTaskJson[]>>();
+  const options = { follow, since, tail: tail === "all" ? undefined : tail, signal };
+  for await (const line of tasks.localLogs(name, options)) {
+    const [task] = await writers.getOrInsertComputed(line.taskId, (id) =>
+      tasks.listLocal({ name: id }),
+    );
+    const origin = { service: task?.ServiceName ?? name, replica: task?.Slot, node: hostname };
+    if (line.text.includes(grep)) yield { ...origin, ...line };
+  }
 }

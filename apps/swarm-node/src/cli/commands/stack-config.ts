@@ -39,12 +39,11 @@ export async function readProjectAnywhere(
   stored: boolean,
 ): Promise<Project> {
   const { formatNotice } = await import("@waggle/compose");
-  const { readProject, renderOverrides, fetchStoredVariables } =
-    await import("../../deploy/variables.ts");
+  const { readProject, renderOverrides } = await import("../../deploy/variables.ts");
   const project = await readProject(await loadOptions(command, io), async (name) => {
     try {
       if (stored && hasSwarm(command.optsWithGlobals(), io)) {
-        return await withClient(command, io, (client) => fetchStoredVariables(client, name));
+        return await withClient(command, io, (client) => client.variables.values(name));
       }
     } catch (error) {
       if (io.signal.aborted) throw error;

@@ -304,13 +304,6 @@ function addUpdateCommand(program: CliCommand, io: CliIo): void {
           EncryptNetworks,
           ExpectBackup,
         }));
-        // An earlier release ignores the field. Its user would then rely on an alert that never
-        // comes.
-        if ((ExpectBackup ?? 0) > 0 && (await swarm.inspect()).Spec.ExpectBackup === undefined) {
-          throw new Error(
-            "this manager has an earlier release, so the swarm expects no backup. Update all managers first.",
-          );
-        }
       });
       io.out("Swarm updated.\n");
     });

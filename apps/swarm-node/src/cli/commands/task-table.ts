@@ -98,7 +98,7 @@ export async function fallBackToLocalTasks(
     const tasks = await client.tasks.listLocal({ name }).catch(() => Promise.reject(error));
     if (name !== undefined && tasks.length === 0) {
       const message = `this node has no task of ${name}, and cannot ask other nodes. ${error.message}`;
-      throw new ClientError(error.code, message, { status: error.status });
+      throw new ClientError(error.code, message, { status: error.status, reason: error.reason });
     }
     for (const task of tasks) found.set(task.ID, task);
   }

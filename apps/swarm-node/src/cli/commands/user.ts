@@ -1,6 +1,5 @@
 import { InvalidArgumentError, Option } from "commander";
 import type { Client, InvitationJson, UserJson, UserRightsJson, WhoAmIJson } from "@waggle/client";
-import { isNotFound } from "@waggle/client/internal";
 import { type CliIo, type FormatOptions, print } from "../../io/cli-io.ts";
 import { describeUser } from "../../io/describe.ts";
 import { ago, byName, counted, describeError, formatAge } from "../../io/output.ts";
@@ -114,13 +113,10 @@ async function mentionVariables(
         );
       }
     } catch (error) {
-      // The stack was granted, so only warn. Status 404 means a manager on an older release, which
-      // stores no variables.
-      if (!isNotFound(error)) {
-        io.err(
-          `${subject}, if it has any. See ${list}. This command could not list them: ${describeError(error)}\n`,
-        );
-      }
+      // The stack was granted, so only warn.
+      io.err(
+        `${subject}, if it has any. See ${list}. This command could not list them: ${describeError(error)}\n`,
+      );
     }
   }
 }

@@ -1,5 +1,4 @@
 import type { Client, PinnedVolumeJson, VolumeHistoryEntryJson } from "@waggle/client";
-import { ignoreNotFound } from "@waggle/client/internal";
 import { type CliIo, confirmStart } from "../../io/cli-io.ts";
 import { formatAge, renderLines } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
@@ -31,11 +30,10 @@ export function addFailoverCommand(volume: CliCommand, nameHelp: string, io: Cli
     .flag("-d, --detach", DETACH_OPTION_HELP)
     .clientAction(async (client, name: string, options: FailoverOptions) => {
       const store = await confirmFailover(client, { name, yes: options.yes }, io);
-      // Omit the parameter unless it is set, because managers of earlier releases reject it.
-      const allowDamage = options.allowDamage || undefined;
+      const { allowDamage, alone } = options;
       await followVolumeMove(
         client,
-        await client.volumes.failover(name, { store, allowDamage, alone: options.alone }),
+        await client.volumes.failover(name, { store, allowDamage, alone }),
         options,
         io,
       );
@@ -53,12 +51,11 @@ export async function confirmFailover(
 ): Promise<string | undefined> {
   const all = await volumes.list();
   const { Node: node, Standby: standby } = all.find(({ Name }) => Name === name) ?? {};
-  // Managers of earlier releases have no history.
-  const history = await volumes.history(name).catch(ignoreNotFound);
-  const copy = copyOf(name, all, history?.Entries ?? []);
+  const history = await volumes.history(name);
+  const copy = copyOf(name, all, history.Entries);
   if (copy === undefined) {
     const reason =
-      history?.Warnings[0] ?? standby?.Problem ?? "See `swarm-node volume ls` for other copies.";
+      history.Warnings[0] ?? standby?.Problem ?? "See `swarm-node volume ls` for other copies.";
     throw new Error(`volume ${name} has no standby copy. Nothing changed. ${reason}`);
   }
   const { Others: others, Time = "", AgeMs = 0 } = copy;
@@ -66,9 +63,7 @@ export async function confirmFailover(
   const services = [...new Set(group.flatMap(({ Services }) => Services))].join(", ");
   const [to, time] = [copy.Node.Hostname, Time.replace("T", " ").slice(0, 19)];
   const isElsewhere = node !== undefined && node.ID !== copy.Node.ID;
-  // Managers of earlier releases report a fence as `Armed`.
-  const { Armed = false, HasFence = Armed } = standby?.AutoFailover ?? {};
-  const hasFence = HasFence && copy.Store === undefined;
+  const hasFence = standby?.AutoFailover?.HasFence === true && copy.Store === undefined;
   const lines = [
     `The standby copy of ${name} is on node ${to}. It is from ${time} UTC, ${formatAge(AgeMs)} ago.`,
     others.length > 0 && `These volumes are in the same copy, and come too: ${others.join(", ")}.`,
@@ -77,7 +72,7 @@ export async function confirmFailover(
       (["down", "removed"].includes(node.State)
         ? lostNodeText(nodeText(node), hasFence)
         : `Warning: node ${node.Hostname} is not down. If it has the data, this loses no write: \`swarm-node volume move ${name} ${to}\`.`),
-    ...(copy.Store === undefined ? [] : (history?.Warnings ?? [])),
+    ...(copy.Store === undefined ? [] : history.Warnings),
   ];
   io.err(renderLines(lines.filter((line) => line !== false)));
   if (!yes) await confirmStart(io, "failover", "Start from this copy?");

@@ -48,7 +48,7 @@ export async function followVolumeMove(
   const places = [name, ...others].map((each) => `Volume ${each} is on node ${nodeText(node)}.\n`);
   io.out(describe?.(arrived) ?? places.join(""));
   // After a restore, the former node of a volume may never have had it.
-  const hadCopy = begun.Copies?.some(({ Node }) => Node.ID === begun.Node?.ID) ?? true;
+  const hadCopy = begun.Copies.some(({ Node }) => Node.ID === begun.Node?.ID);
   if (
     hadCopy &&
     begun.Node !== undefined &&

@@ -65,17 +65,12 @@ function formerNodesOf({ FormerNodes }: PinnedVolumeJson): VolumeNodeJson[] {
   return FormerNodes.filter(({ State }) => State !== "removed");
 }
 
-/** The copies of a volume. Managers of earlier releases know only its former nodes. */
-export function copiesOf(volume: PinnedVolumeJson): readonly VolumeCopyJson[] {
-  return volume.Copies ?? formerNodesOf(volume).map((Node) => ({ Node }));
-}
-
 function ownCopyOf(volume: PinnedVolumeJson): VolumeCopyJson | undefined {
-  return copiesOf(volume).find(({ Node }) => Node.ID === volume.Node?.ID);
+  return volume.Copies.find(({ Node }) => Node.ID === volume.Node?.ID);
 }
 
 function otherCopiesOf(volume: PinnedVolumeJson): VolumeCopyJson[] {
-  return copiesOf(volume).filter(({ Node }) => Node.ID !== volume.Node?.ID);
+  return volume.Copies.filter(({ Node }) => Node.ID !== volume.Node?.ID);
 }
 
 function changeAgeText(copy: VolumeCopyJson | undefined): string {
@@ -93,11 +88,9 @@ function copyWithAgeText(copy: VolumeCopyJson): string {
 
 /** `a 2027-01-15T08:01:30Z, b 2027-01-14T23:00:02Z` */
 function changeTimesText(volume: PinnedVolumeJson): string {
-  return copiesOf(volume)
-    .flatMap(({ Node, ChangedAt }) =>
-      ChangedAt === undefined ? [] : `${nodeText(Node)} ${ChangedAt.replace(/\.\d+/, "")}`,
-    )
-    .join(", ");
+  return volume.Copies.flatMap(({ Node, ChangedAt }) =>
+    ChangedAt === undefined ? [] : `${nodeText(Node)} ${ChangedAt.replace(/\.\d+/, "")}`,
+  ).join(", ");
 }
 
 /** Says which nodes have, or may have, newer data than the tasks get. */

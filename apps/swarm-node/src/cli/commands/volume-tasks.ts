@@ -74,7 +74,7 @@ export async function removeStackWithVolumes(
 
 /**
  * Whether the service creates this volume. Used where the volume's record names no stack:
- * for global services and earlier releases. An external volume has no label.
+ * for global services, and in data from before 0.6.0. An external volume has no label.
  */
 function createsVolume({ Spec }: ServiceJson, name: string): boolean {
   const stack = Spec.Labels[STACK_LABEL];

@@ -147,10 +147,7 @@ function inMode(usage: string, key: "replicas" | "maxConcurrent", help: string):
   return { usage, help, read };
 }
 
-/**
- * Makes `service update` also accept the `create` form of a flag, for compatibility with earlier
- * releases.
- */
+/** Makes `service update` also accept the `create` form of a flag. */
 function alsoInUpdate(flags: readonly Flag[]): Flag[] {
   const help = "same as the -add form of this option";
   const more = flags.filter(({ only }) => only === "create");

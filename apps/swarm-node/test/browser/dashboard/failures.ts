@@ -37,8 +37,7 @@ export const failureCases: Cases = (stage) => {
     await page.locator(".finding:last-of-type", { hasText: "suspected by" }).waitFor();
     await open("stacks/shop", "shop");
     await see("The requests through worker-1 (it is down) are unknown.");
-    // The address of earlier releases.
-    await open("gossip", "Nodes");
+    await open("nodes/gossip", "Nodes");
     await page
       .getByRole("row", { name: /worker-1 manager-\d/ })
       .first()
@@ -75,7 +74,7 @@ export const failureCases: Cases = (stage) => {
 
   test("when its manager is killed, the page continues at another one, and can change the swarm", async () => {
     const { swarm, page, web, managers, open, button, see, confirm } = stage();
-    await open("managers", "Nodes");
+    await open("nodes/managers", "Nodes");
     await swarm.kill(managers[0]!);
     await see(/live from manager-[23]/);
     await page.getByRole("row", { name: /manager-1 unreachable/ }).waitFor();

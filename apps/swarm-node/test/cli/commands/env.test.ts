@@ -1,7 +1,5 @@
 import { mkdir, rm, writeFile } from "node:fs/promises";
-import { ClientError, type Client } from "@waggle/client";
 import { describe, expect, test } from "vitest";
-import { fetchStoredVariables } from "../../../src/deploy/variables.ts";
 import { TIMEOUT_MS, useLocalNode } from "../local-node.ts";
 
 const { cli, pathOf } = useLocalNode();
@@ -68,14 +66,5 @@ describe("stored variables", { timeout: TIMEOUT_MS }, () => {
     await expect(cli(`env import -p many ${file}`)).rejects.toThrow(
       /at most 1000 variables.*Nothing changed/,
     );
-  });
-
-  test("are none on a manager of an earlier release, but not after another error", async () => {
-    const read = (status: number) => {
-      const values = () => Promise.reject(new ClientError("refused", "no", { status }));
-      return fetchStoredVariables({ variables: { values } } as unknown as Client, "shop");
-    };
-    expect(await read(404)).toEqual({});
-    await expect(read(503)).rejects.toThrow("no");
   });
 });

@@ -102,7 +102,7 @@ export class MountHistory {
       const spec = this.#specOf(service);
       const { Configs = [], Secrets = [], Mounts = [] } = spec?.TaskTemplate.ContainerSpec ?? {};
       if ([...Configs, ...Secrets].some(({ File }) => File.Name === target)) return true;
-      // Earlier releases wrote no label.
+      // The label is absent in services from before 0.6.0.
       if (spec?.Labels?.[FOLDERS_LABEL] !== undefined) return false;
       return Mounts.some(
         ({ Type, Target }) => Type === "bundle" && Target === escapeTemplate(target),

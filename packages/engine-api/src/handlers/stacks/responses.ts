@@ -64,6 +64,9 @@ export function writeRevision({ failure, source, ...deployment }: Deployment): R
   };
 }
 
+/** The CLI of 0.30.0 needs these fields in a plan. */
+const PLAN_FLAGS = { RecordsSource: true, KeepsStandbys: true, KeepsPoints: true };
+
 export function writeStackPlan({
   version,
   data,
@@ -77,6 +80,7 @@ export function writeStackPlan({
   point,
 }: StackPlan): StackPlanJson {
   return {
+    ...PLAN_FLAGS,
     Version: version,
     Changes: changes.map(({ kind, name, action, details, restarts, outage }) => ({
       Kind: kind,
@@ -111,10 +115,6 @@ export function writeStackPlan({
     WaitsFor: waitsFor,
     Present: present && writeRevision(present),
     Restores: restores && writeRevision(restores),
-    // The CLI of 0.30.0 reads these three.
-    RecordsSource: true,
-    KeepsStandbys: true,
-    KeepsPoints: true,
     Point: point && { Name: point.name, Volumes: point.volumes },
   };
 }

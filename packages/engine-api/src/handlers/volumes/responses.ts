@@ -25,7 +25,7 @@ export async function writeVolumes(
 ): Promise<PinnedVolumeJson[]> {
   const nodeOf = await createNodeWriter(control, new Set(views.flatMap(nodeIdsOf)));
   return views.map((view) => {
-    const { volume, services, group, clusterVolumes, copies, silentNodeIds } = view;
+    const { volume, services, group, clusterVolumes, copies = [], silentNodeIds } = view;
     const { standby, otherStores, isUnpinned, waiting = [] } = view;
     const { name, nodeId, sinceMs, isCreated, formerNodeIds = [], move } = volume;
     const { failure, owner, replica } = volume;
@@ -38,7 +38,7 @@ export async function writeVolumes(
       Group: group,
       ClusterVolumes: clusterVolumes,
       FormerNodes: formerNodeIds.map(nodeOf),
-      Copies: copies?.map((copy) => writeCopy(copy, nodeOf)),
+      Copies: copies.map((copy) => writeCopy(copy, nodeOf)),
       SilentNodes: silentNodeIds?.map(nodeOf),
       New: (nodeId !== "" && !isCreated) || undefined,
       Stack: owner === "" ? undefined : owner,

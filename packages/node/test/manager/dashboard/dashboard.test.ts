@@ -30,6 +30,7 @@ const MONITOR: MonitoringPort = {
     Self: nodeId(1),
     Health: 2,
     Members: { Alive: 1, Suspect: 0, Dead: 0, Left: 0 },
+    NotAlive: {},
     Suspicions: [],
   }),
 };
