@@ -86,7 +86,7 @@ export interface Agent {
    */
   taskAccess(taskId: string, options: StepOptions): Promise<TaskAccess>;
   /** Connects a client to a one-off command, as `TaskAccess.attach` describes. */
-  attachTask?(taskId: string, client: AttachedClient): CommandStreams;
+  attachTask(taskId: string, client: AttachedClient): CommandStreams;
   /**
    * Measures the CPU and memory of these tasks, and adds their last ten minutes. Leaves out unknown
    * tasks.
@@ -101,7 +101,7 @@ export interface Agent {
    * Measures the node's volumes and paths, and deletes volumes. Rejects with TaskAccessError
    * `unavailable` without a Docker Engine.
    */
-  dataAccess?(options: StepOptions): Promise<NodeDataAccess>;
+  dataAccess(options: StepOptions): Promise<NodeDataAccess>;
   /** Sends the node's description now if it changed. The agent also does this every 20 seconds. */
   refreshDescription(): void;
   /**

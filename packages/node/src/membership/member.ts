@@ -156,7 +156,7 @@ export class Member {
       network,
       seeds: () => this.#peers.seeds(knownPeers.addresses()),
       managerIds: () => this.identity.managers.map((manager) => manager.nodeId),
-      folders: () => [context.dataDirectory, this.#docker?.rootFolder?.() ?? ""].filter(Boolean),
+      folders: () => [context.dataDirectory, this.#docker?.rootFolder() ?? ""].filter(Boolean),
       meta: isResumed ? STARTING_NOTICE : undefined,
       platform,
       logger,

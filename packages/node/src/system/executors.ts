@@ -93,7 +93,7 @@ export const systemExecutors: ExecutorPort = {
     try {
       for (const taskId of (await docker.heldTaskIds?.()) ?? []) await docker.discard?.(taskId);
       await docker.removeUnused?.();
-      await docker.removeBundles?.();
+      await docker.removeBundles();
     } catch (error) {
       const reason = messageOf(error);
       context.logger.info("could not remove the containers of tasks, if any", { reason });

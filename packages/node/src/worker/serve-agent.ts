@@ -35,7 +35,7 @@ export function serveAgent(
 
   const taskAccess = (taskId: string, signal: AbortSignal) => agent.taskAccess(taskId, { signal });
   let access: Promise<AccessServer> | undefined;
-  const attachTask = agent.attachTask?.bind(agent);
+  const attachTask = agent.attachTask.bind(agent);
   for (const { name } of [PROTOCOLS.taskAccess, PROTOCOLS.oneOff]) {
     network.serve(name, (connection, peer) => {
       access ??= import("../protocols/task-access/server.ts").then(({ createAccessServer }) =>

@@ -42,6 +42,6 @@ export async function endAbandonedContainers(options: DockerExecutorOptions): Pr
     }
   }
   await executor.removeUnused?.();
-  await executor.removeBundles?.();
+  await executor.removeBundles();
   if (errors.length > 0) throw errors[0];
 }

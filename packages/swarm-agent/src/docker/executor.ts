@@ -52,12 +52,12 @@ export interface DockerExecutor extends Executor {
    * The folder in which the Engine keeps images, containers and volumes. `undefined` while that is
    * not known.
    */
-  rootFolder?(): string | undefined;
+  rootFolder(): string | undefined;
   /**
    * Deletes the bundles that are outside of `directory`, because the Engine does not see that. Call
    * it after the last task.
    */
-  removeBundles?(): Promise<void>;
+  removeBundles(): Promise<void>;
 }
 
 /**

@@ -37,7 +37,7 @@ test("bundles are in the Engine's own folder, until the node leaves", async () =
   const [source = ""] = sourcesOf(container().body);
   expect(source).toContain(root);
   expect(await readdir(source)).toEqual(["index.html"]);
-  await (executor as DockerExecutor).removeBundles!();
+  await (executor as DockerExecutor).removeBundles();
   expect(await readdir(root)).toEqual([]);
 });
 

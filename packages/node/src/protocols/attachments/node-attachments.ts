@@ -95,7 +95,7 @@ export class NodeAttachments implements AttachmentsPort {
   }
 
   async repair(): Promise<void> {
-    if (this.#own.size > 0) await (await this.#opened)?.repair?.();
+    if (this.#own.size > 0) await (await this.#opened)?.repair();
   }
 
   /** Disconnects the containers, because this node is no longer a member. Never rejects. */

@@ -81,11 +81,8 @@ export function serveData(
   logger: Logger,
   meter: Pick<DiskMeter, "report">,
 ): void {
-  const open = async (): Promise<NodeDataAccess> => {
-    const data = await agent.dataAccess?.({ signal: new AbortController().signal });
-    if (data === undefined) throw new TaskAccessError("unavailable", "it has no Docker Engine");
-    return data;
-  };
+  const open = (): Promise<NodeDataAccess> =>
+    agent.dataAccess({ signal: new AbortController().signal });
   const server = createServer(
     DATA_CALLS,
     {

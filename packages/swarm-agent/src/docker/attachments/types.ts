@@ -82,7 +82,7 @@ export interface ContainerAttachments {
    * Restores the networks of stopped containers after `docker network prune`. It needs no manager.
    * Never rejects.
    */
-  repair?(): Promise<void>;
+  repair(): Promise<void>;
   /**
    * Disconnects all containers that are not tasks from the swarm's networks. For a node that is no
    * longer a member.
