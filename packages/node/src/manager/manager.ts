@@ -22,6 +22,7 @@ import {
   defaultClusterSpec,
   type SwarmStore,
 } from "@waggle/swarm-state";
+import { runPeriodically } from "@waggle/swarm-state/internal";
 import { parseAddress } from "@waggle/transport";
 import type { NodeContext } from "../base/context.ts";
 import type { AuthorityClient } from "../protocols/certificates/calls.ts";
@@ -64,8 +65,8 @@ import { connectLeases } from "../protocols/leases/calls.ts";
 const APPLY_SLICE_MS = 5;
 
 /**
- * When a manager checks the releases of all others once. One that has just joined had no state to
- * check them with when it connected.
+ * How often a manager checks the releases of the others. A follower may never dial them, and one
+ * that has just joined had no state to check them with.
  */
 const RELEASE_CHECK_MS = 15_000;
 
@@ -194,9 +195,8 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
   const monitor = prepared.start(raft, manager);
   const parts = { raft, dialer, store, manager, monitor, releases };
   const service = serveManager({ ...options, ...parts, swarmSecret });
-  const cancelCheck = clock.setTimer(RELEASE_CHECK_MS, () => {
-    const others = peers.all().filter((peer) => peer.nodeId !== nodeId);
-    void Promise.allSettled(others.map(({ raftId }) => dialer.checkRelease(raftId)));
+  const checks = runPeriodically({ clock, logger }, "check the releases", RELEASE_CHECK_MS, () => {
+    void Promise.allSettled(peers.all().map(({ raftId }) => dialer.checkRelease(raftId)));
   });
   const artifacts = new ArtifactStore({ ...options, nodeId, store, control: manager.control });
   return {
@@ -218,7 +218,7 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
     hasQuorum: (timeoutMs) => hasQuorum(raft, timeoutMs),
     transferLeadership: () => transferLeadership(raft, logger),
     stop: async () => {
-      cancelCheck();
+      checks.stop();
       service.endCalls();
       await Promise.all([artifacts.stop(), manager.stop()]);
       monitor.close();

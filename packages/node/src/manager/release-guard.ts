@@ -13,7 +13,8 @@ import { overNewConnection, RemoteError, type RpcConnection } from "../peer/rpc/
 const JOINER_POLL_MS = 100;
 const JOINER_WAIT_MS = 5_000;
 
-const REFUSAL = describeUnsupported("The managers refuse this node, because it");
+/** Without a final period, as the other messages of a node's status. */
+const REFUSAL = describeUnsupported("its session is refused: the node").slice(0, -1);
 
 export interface ReleaseGuardOptions {
   readonly store: Pick<SwarmStore, "view" | "update">;
@@ -84,17 +85,22 @@ export class ReleaseGuard {
   async checkManager(nodeId: string, dial: () => Promise<RpcConnection>): Promise<void> {
     const { store, peers, conditions } = this.#options;
     if (await this.#isUnsupportedManager(nodeId, dial)) this.#avoided.add(nodeId);
-    else if (!this.#avoided.delete(nodeId)) return;
+    else this.#avoided.delete(nodeId);
     const names = peers.all().flatMap(({ nodeId: id, address }) => {
       const node = store.view().get("node", id);
       return this.#avoided.has(id) ? [node ? hostnameOf(node) : address] : [];
     });
     const message =
       describeUnsupported(
-        `This manager does not work with ${names.join(", ")}, which as far as it knows`,
-      ) + ` Install ${OLDEST_RELEASE} on this machine too, and finalize a held update.`;
+        `This manager does not work with ${names.join(", ")}. As far as it knows, each`,
+      ) + ` Install ${OLDEST_RELEASE} on this machine too. If an update is held, finalize it.`;
     conditions.set("releases", names.length === 0 ? [] : [{ kind: "release", message }]);
     if (this.#avoided.has(nodeId)) throw new NodeError("unavailable", message);
+  }
+
+  /** Whether the last check of this manager has found an unsupported release. */
+  avoids(nodeId: string): boolean {
+    return this.#avoided.has(nodeId);
   }
 
   async #isUnsupportedManager(

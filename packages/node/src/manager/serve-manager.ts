@@ -28,7 +28,7 @@ export interface ServeManagerOptions {
   readonly store: Pick<SwarmStore, "view" | "subscribe">;
   readonly manager: Manager;
   readonly monitor: Pick<ManagerMonitor, "raftReport">;
-  readonly releases: Pick<ReleaseGuard, "checkJoiner">;
+  readonly releases: Pick<ReleaseGuard, "checkJoiner" | "avoids">;
   /** The shared secret in the identity, while the swarm changes to certificates. */
   readonly swarmSecret: Uint8Array | undefined;
 }
@@ -59,10 +59,16 @@ export function serveManager(options: ServeManagerOptions): ManagerService {
     isThisMachine: (host) =>
       isUnspecified(network.address.host) && isLocalAddress(host, platform.network),
   });
-  const serveRaft: ConnectionHandler = (connection, peer) =>
+  const serveRaft: ConnectionHandler = (connection, peer) => {
+    // This manager would follow such a leader without ever answering it.
+    if (peer !== undefined && options.releases.avoids(peer.nodeId)) {
+      connection.destroy();
+      return;
+    }
     raft.accept(connection, (raftId) => {
       if (peer !== undefined) dialer.addSender(connection, { raftId, nodeId: peer.nodeId });
     });
+  };
   const endRaft = serveAll(network, {
     [PROTOCOLS.raft.name]: serveRaft,
     [PROTOCOLS.raftSnapshot.name]: serveRaft,

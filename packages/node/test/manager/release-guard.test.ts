@@ -1,4 +1,3 @@
-import { UPGRADE_STEP } from "@waggle/client/internal";
 import { clusterOf, type NodeDescription, type NodeStatus } from "@waggle/swarm-state";
 import { describe, expect, test } from "vitest";
 import { createConditions } from "../../src/base/conditions.ts";
@@ -46,10 +45,12 @@ function managerWith(answers: Readonly<Record<string, number>>) {
 describe("a session", () => {
   test("of an old node is refused each time, and logged and stored once", async () => {
     const { store, logger, hello } = await setup(descriptionWith("0.29.0"), "down");
-    expect(hello("0.29.0")).toContain(UPGRADE_STEP);
-    await expect.poll(() => store.view().get("node", ID)?.status.message).toContain(UPGRADE_STEP);
+    expect(hello("0.29.0")).toContain("to 0.30.0 first");
+    await expect
+      .poll(() => store.view().get("node", ID)?.status.message)
+      .toContain("to 0.30.0 first");
     const { index } = store.view();
-    expect(hello("0.29.0")).toContain(UPGRADE_STEP);
+    expect(hello("0.29.0")).toContain("to 0.30.0 first");
     await store.update(() => undefined);
     expect(store.view().index).toBe(index);
     expect(logger.texts).toHaveLength(1);
@@ -67,7 +68,7 @@ describe("a session", () => {
     const { guard, hello } = await setup(undefined);
     const checked = guard.checkJoiner(ID);
     hello("0.29.0");
-    await expect(checked).rejects.toThrow(UPGRADE_STEP);
+    await expect(checked).rejects.toThrow("to 0.30.0 first");
   });
 
   test("of 0.30.0 lets a manager join", async () => {
@@ -84,8 +85,9 @@ describe("another manager", () => {
     ["0.0.0", undefined, {}],
   ])("with %s is avoided until it runs this release", async (_, description, answers) => {
     const { guard, conditions, logger } = await setup(description);
-    await expect(guard.checkManager(ID, managerWith(answers))).rejects.toThrow(UPGRADE_STEP);
-    await expect(guard.checkManager(ID, managerWith(answers))).rejects.toThrow(UPGRADE_STEP);
+    await expect(guard.checkManager(ID, managerWith(answers))).rejects.toThrow("to 0.30.0 first");
+    await expect(guard.checkManager(ID, managerWith(answers))).rejects.toThrow("to 0.30.0 first");
+    expect(guard.avoids(ID)).toBe(true);
     expect(conditions.all()).toMatchObject([{ kind: "release" }]);
     expect(logger.texts).toHaveLength(1);
     await guard.checkManager(ID, managerWith({ getPeerVersion: 1 }));

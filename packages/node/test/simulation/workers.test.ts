@@ -1,5 +1,4 @@
 // Nodes that join, are drained, leave or are removed, and what becomes of their tasks.
-import { UPGRADE_STEP } from "@waggle/client/internal";
 import { decodeDispatcherMessage, encodeAgentMessage } from "@waggle/swarm-state";
 import { parseAddress } from "@waggle/transport";
 import { expect, test } from "vitest";
@@ -121,6 +120,6 @@ test("the session of an old release is refused with the upgrade step, but not as
   expect(decodeDispatcherMessage((await run.settle(frameReader(connection)()))!)).toEqual({
     type: "refused",
     fatal: false,
-    reason: expect.stringContaining(UPGRADE_STEP) as string,
+    reason: expect.stringContaining("to 0.30.0 first") as string,
   });
 });
