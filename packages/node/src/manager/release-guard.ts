@@ -111,6 +111,7 @@ export class ReleaseGuard {
     const view = store.view();
     const { description, manager } = view.get("node", nodeId) ?? {};
     const wasOld = description !== undefined && isUnsupportedNode(description);
+    // Absent in data from before 0.1.0, and on a manager that has no state yet.
     const { stateVersion = 1 } = manager ?? clusterOf(view) ?? {};
     if (!wasOld && stateVersion >= OLDEST_STATE_VERSION) return false;
     // The state is outdated if all managers were upgraded while they were stopped.

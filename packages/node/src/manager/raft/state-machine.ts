@@ -40,7 +40,7 @@ export function createStoreStateMachine(
     },
     snapshot: () => store.snapshot(),
     restore: (index, chunks) => store.restore(index, chunks),
-    stateHash: () => store.stateHash?.(),
+    stateHash: () => store.stateHash(),
     releasedBytes: () => releasedBytes,
   };
 }

@@ -127,7 +127,7 @@ describe("secrets of the swarm", () => {
     }
   });
 
-  it("only managers get the unlock key, and agents of earlier releases get no trust at all", async () => {
+  it("only managers get the unlock key, and agents without TLS get no trust at all", async () => {
     const swarm = await LocalSwarm.start();
     const [manager, worker, old] = [
       await swarm.join("manager"),
@@ -273,7 +273,7 @@ describe("the change from a shared secret", () => {
     expect(stageOf(swarm)).toBe("late-nodes");
   });
 
-  it("a worker that went back to the earlier release gets another certificate, also after the switch", async () => {
+  it("a worker that reports no certificate gets another one, also after the switch", async () => {
     const swarm = await LocalSwarm.start(secret);
     const worker = { type: "shared-secret", nodeId: await swarm.register() } as const;
     await swarm.issue(worker);
