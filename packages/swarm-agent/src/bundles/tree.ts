@@ -49,13 +49,9 @@ export class SafeTreeWriter {
 
   addFile(name: string, access: Owner, content: AsyncIterable<Uint8Array>): Promise<void> {
     return this.#add(name, async (path) => {
-      const file = await open(path, "wx");
-      try {
-        for await (const chunk of content) await file.writeFile(chunk);
-        await file.chmod((access.mode & 0o100) === 0 ? 0o444 : 0o555);
-      } finally {
-        await file.close();
-      }
+      await using file = await open(path, "wx");
+      for await (const chunk of content) await file.writeFile(chunk);
+      await file.chmod((access.mode & 0o100) === 0 ? 0o444 : 0o555);
       await keepPrivate(path, access);
     });
   }

@@ -29,9 +29,8 @@ export async function* copyLog(
  * truncate two records, which readers skip.
  */
 async function* copyFiles(files: readonly FileHandle[], { bytesMax, isLate }: CopyOptions) {
-  const parts = await Promise.all(
-    files.map(async (file) => ({ file, size: (await file.stat()).size })),
-  );
+  const parts = [];
+  for (const file of files) parts.push({ file, size: (await file.stat()).size });
   const total = parts.reduce((sum, { size }) => sum + size, 0);
   const half = Math.floor(bytesMax / 2);
   const buffer = Buffer.allocUnsafe(Math.min(total, SCAN_BYTES));

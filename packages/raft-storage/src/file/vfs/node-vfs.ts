@@ -137,12 +137,10 @@ function settle<T = void>(
 async function syncDirectory(directory: string): Promise<void> {
   // Windows neither needs nor supports syncing a directory.
   if (process.platform === "win32") return;
-  const handle = await open(directory, "r");
+  await using handle = await open(directory, "r");
   try {
     await handle.sync();
   } catch (error) {
     if (systemCode(error) !== "EINVAL") throw error;
-  } finally {
-    await handle.close();
   }
 }

@@ -30,8 +30,8 @@ export interface StoredFormats extends FormatReport {
 }
 
 /**
- * Reads a stored report. Returns undefined if the log has reached a later term: then it may have been
- * used without its metadata, or by a release before 1.7, which would have missed a rollback.
+ * Reads a stored report. Returns undefined if the log has reached a later term: then it may have
+ * been used without its metadata, or by a release before 1.7, which would have missed a rollback.
  */
 export function readStoredFormats(json: unknown, term: number): FormatReport | undefined {
   const isCurrent = hasCounters(json, "term") && Number(json["term"]) >= term;
