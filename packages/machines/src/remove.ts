@@ -81,9 +81,7 @@ export async function removeMachine(
     );
   }
   const leave = async (): Promise<void> => {
-    if (ssh && mustLeave) {
-      await withMachines([ssh], signal, ({ swarm }) => swarm.leave({ force: true }));
-    }
+    if (ssh && mustLeave) await withMachines([ssh], signal, leaveSwarm);
   };
   const urls = [ssh?.address.url, node && sshAddressOf(node)?.url];
   const withoutMachine = (all: string[]): string[] => all.filter((url) => !urls.includes(url));
@@ -161,6 +159,14 @@ const LOST = "If the machine returns, uninstall Waggle there: swarm-node machine
 const SHUT_OUT =
   "The firewalls keep it from learning of its removal. So first run `swarm-node leave --force` on it, which stops its tasks.";
 const NOT_INSTALLED = "`machine add` has installed nothing there, so nothing was uninstalled.";
+
+/** Makes the node leave its swarm. */
+export async function leaveSwarm(client: Client): Promise<void> {
+  await client.swarm.leave({ force: true }).catch(async (error: unknown) => {
+    // The client rejects each response of a node before 0.30.0, also if that node has left.
+    if ((await client.info()).Swarm.LocalNodeState !== "inactive") throw error;
+  });
+}
 
 async function listNodes(session: Session): Promise<NodeJson[]> {
   return withManagers(contextOfSession(session), session, ({ nodes }) => nodes.list());
