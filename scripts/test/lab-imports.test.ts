@@ -6,7 +6,13 @@ import { expect, test } from "vitest";
 import { labPathImports } from "../lab-imports.ts";
 
 const root = resolve(import.meta.dirname, "../..");
-const eslint = new ESLint({ cwd: root, overrideConfig: tseslint.configs.disableTypeChecked });
+const eslint = new ESLint({
+  cwd: root,
+  overrideConfig: [
+    tseslint.configs.disableTypeChecked,
+    { rules: { "waggle/file-handles": "off" } },
+  ],
+});
 
 test.each([
   ["bench/new.ts", "@waggle/client", true],
