@@ -105,7 +105,7 @@ async function rankSuspects(
   for (const name of names) if (!(await canBeCopied(client, name, signal))) broken.push(name);
   const sizes = new Map<string, number | undefined>();
   for (const { Name, Node, Copies } of await client.volumes.list({ size: true, signal })) {
-    sizes.set(Name, Copies?.find((copy) => copy.Node.ID === Node?.ID)?.Bytes);
+    sizes.set(Name, Copies.find((copy) => copy.Node.ID === Node?.ID)?.Bytes);
   }
   // A node gives no size if counting takes long.
   const sizeOf = (name: string): number => sizes.get(name) ?? Number.MAX_SAFE_INTEGER;

@@ -41,7 +41,7 @@ const OPERATIONS: Record<string, (shop: Bookshop) => Promise<unknown>> = {
     await move(shop, shop.home.nodeId!);
   },
   restore: async (shop) => shop.beginRestore({ point: (await shop.history())[0]!.id }),
-  failover: (shop) => shop.run.settle(shop.run.control.failoverVolume!({ name: DATA })),
+  failover: (shop) => shop.run.settle(shop.run.control.failoverVolume({ name: DATA })),
 };
 
 describe.each(["a failed call", "a new leader"])(

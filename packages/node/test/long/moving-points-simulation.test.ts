@@ -74,7 +74,7 @@ test.each(["failover", "move"])("points leave the volume's new node after a %s",
   await shop.mark("ruined");
   const request = { name: DATA, nodeId: standby.nodeId! };
   await run.settle(
-    kind === "move" ? run.control.moveVolume(request) : run.control.failoverVolume!({ name: DATA }),
+    kind === "move" ? run.control.moveVolume(request) : run.control.failoverVolume({ name: DATA }),
   );
   await untilEmpty(shop, standby);
   expect(await placesOf(shop, point)).toEqual([shop.standby.name]);

@@ -65,7 +65,7 @@ async function start() {
       ({ points: { space: () => Promise.resolve(spaceOf(node)) } }) as unknown as VolumeAccess,
   };
   const api = createControlApi(context);
-  await api.setOffsite!({ settings: SETTINGS });
+  await api.setOffsite({ settings: SETTINGS });
   startReconcilers([createSpaceWatch(context)!], context);
   const offsite = () => store.view().get("offsite", OFFSITE_ID)!;
   const change = (fields: Pick<Offsite, "settings"> | Pick<Offsite, "lateAtMs">) =>
@@ -85,7 +85,7 @@ test("a lack of space is an alert before the next backup, and ends by itself", a
   const text = /copy of rows on node b\. .*needed 56\.0 GB.* more than 44\.0 GB/;
   expect(messages[0]?.text).toMatch(text);
   expect(await swarm.explain("service", "db")).toMatch(text);
-  expect((await api.getOffsite!())?.details?.warnings).toEqual([expect.stringMatching(text)]);
+  expect((await api.getOffsite())?.details?.warnings).toEqual([expect.stringMatching(text)]);
 
   const { version } = offsite();
   disk.rows = 57 * GB;

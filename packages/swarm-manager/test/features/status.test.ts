@@ -57,7 +57,7 @@ async function start(services: Parameters<typeof stack>[0], managers = 3) {
       ...options,
     });
     return caller === undefined
-      ? api.getStatus!(selection, { seenVersion: 0 })
+      ? api.getStatus(selection, { seenVersion: 0 })
       : (api.readAs({ caller, method: "getStatus", request: selection }) as Promise<SwarmStatus>);
   };
   return { data, swarm, read };
@@ -220,7 +220,7 @@ describe("risks", () => {
 
   test("backups of the user's own job count once the swarm expects them", async () => {
     const { swarm, read } = await start([app("db", "1", [named("rows")])]);
-    await swarm.api.recordBackup!({ hasVolumes: true });
+    await swarm.api.recordBackup({ hasVolumes: true });
     expect((await read()).risks[0]?.advice).toContain("--expect-backup");
     await swarm.store.update((tx) => {
       const cluster = clusterOf(tx)!;

@@ -245,9 +245,9 @@ test("the volume of a removed node can come from a backup, if one has volumes", 
   await crash(swarm, "b");
   await swarm.api.removeNode({ id: idOf("b"), force: true });
   await swarm.pass();
-  await swarm.api.recordBackup!({ hasVolumes: false });
+  await swarm.api.recordBackup({ hasVolumes: false });
   expect(await swarm.explain("service", "db")).not.toContain("backup");
-  await swarm.api.recordBackup!({ hasVolumes: true });
+  await swarm.api.recordBackup({ hasVolumes: true });
   expect(await swarm.explain("service", "db")).toContain(
     "`swarm-node volume restore data --backup FILE --key-file KEY_FILE --node NODE`",
   );

@@ -39,7 +39,7 @@ async function withIngress(swarm: StagedSwarm, more: Partial<NetworkSpec> = {}) 
 }
 
 const start = async (more?: Partial<NetworkSpec>) => withIngress(await StagedSwarm.start(), more);
-const grow = (swarm: StagedSwarm, subnet = "") => swarm.api.growIngress!({ subnet });
+const grow = (swarm: StagedSwarm, subnet = "") => swarm.api.growIngress({ subnet });
 const subnetsOf = ({ store }: StagedSwarm) =>
   [...store.view().list("network")].map(({ subnet }) => subnet).sort();
 const running = (swarm: StagedSwarm) =>

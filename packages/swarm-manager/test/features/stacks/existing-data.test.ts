@@ -213,7 +213,7 @@ test("a task that has waited long for a move gets time for the scheduler when th
   await staged.pass(60_000);
   const [task] = staged.swarm.tasks("db").slice(-1);
   const { volume } = await api.getVolume("rows");
-  const fork = store.fork!({ now: () => staged.swarm.clock.now() });
+  const fork = store.fork({ now: () => staged.swarm.clock.now() });
   fork.update((tx) => {
     setNode(tx, volume, { nodeId: idOf("b"), isCreated: true });
   });
@@ -239,7 +239,7 @@ test("a plan separates the reasons why nodes cannot run a task", async () => {
 
 describe("removal", () => {
   const remove = (node?: string) =>
-    staged.swarm.api.removeVolume!({ name: "rows", nodeId: node && idOf(node) });
+    staged.swarm.api.removeVolume({ name: "rows", nodeId: node && idOf(node) });
   const holders = () => ["a", "b", "c"].filter((node) => data.placesOf(node).has("rows"));
 
   beforeEach(async () => {
