@@ -36,7 +36,7 @@ export class ReleaseGuard {
     this.#options = options;
   }
 
-  /** Returns why a node gets no session, if so. The leader also stores that in the node's status. */
+  /** Returns why a node gets no session, if so. The leader also stores that in its status. */
   checkSession({ nodeId, description }: SessionHello): string | undefined {
     const { store, logger } = this.#options;
     if (!isUnsupportedNode(description)) {
@@ -72,8 +72,9 @@ export class ReleaseGuard {
     for (let ms = 0; isOld() === undefined && ms < JOINER_WAIT_MS; ms += JOINER_POLL_MS) {
       await sleep(clock, JOINER_POLL_MS);
     }
-    if (isOld() === true)
+    if (isOld() === true) {
       throw new NodeError("invalid-argument", describeUnsupported("This machine"));
+    }
   }
 
   /**

@@ -19,7 +19,7 @@ async function setup(
 ) {
   const store = createLocalStore();
   const status = { state, message: "", address: "" };
-  await store.update((tx) => void tx.create({ ...nodeDraft(2, undefined), description, status }));
+  await store.update((tx) => tx.create({ ...nodeDraft(2, undefined), description, status }));
   const logger = createSilentLogger();
   const conditions = createConditions(logger);
   const peers = { all: () => [{ nodeId: ID, raftId: 2, address: "10.0.0.2:2377" }] };
