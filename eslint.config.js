@@ -225,9 +225,12 @@ export default defineConfig(
   },
   {
     files: ["{packages,apps}/*/src/**/*.{ts,tsx}"],
-    // The first files translate the texts of earlier releases, and the last one those of the Docker
-    // Engine.
-    ignores: ["**/earlier-releases.ts", "packages/swarm-agent/src/docker/engine/errors.ts"],
+    // The first file translates the texts of stored data, and the others those of Docker.
+    ignores: [
+      "packages/swarm-state/src/migrations/status-reasons.ts",
+      "packages/client/src/docker-reasons.ts",
+      "packages/swarm-agent/src/docker/engine/errors.ts",
+    ],
     rules: { "waggle/codes": "error" },
   },
   {

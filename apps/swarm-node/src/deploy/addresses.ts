@@ -150,7 +150,7 @@ async function describeRange(
   const responding = await prober.tryPort(probeTargets, port);
   const [shown = probeTargets[0]] = responding;
   const [first] = closed;
-  const result = await probeAddress(service, shown, range, responding, prober);
+  const result = await probeAddress(shown, { service, range }, responding, prober);
   const answers = `${verbOf(result)} at ${addressOf(shown, range)}`;
   const isAlike = responding.length === 0 || responding.length === open.length;
   const everywhere = `${isAlike ? "and" : "and is published"} on every other node`;
@@ -187,7 +187,12 @@ async function describeHostPorts(
   });
   const describe = async (range: PortRange): Promise<DescribedAddress> => {
     const responding = await prober.tryPort(probeTargets, range[0]);
-    const result = await probeAddress(spec.Name, probeTargets[0], range, responding, prober);
+    const result = await probeAddress(
+      probeTargets[0],
+      { service: spec.Name, range },
+      responding,
+      prober,
+    );
     const where = `${addressOf(probeTargets[0], range)} on ${node.Description.Hostname}`;
     return { ...result, text: `${verbOf(result)} at ${where}` };
   };
@@ -195,9 +200,8 @@ async function describeHostPorts(
 }
 
 async function probeAddress(
-  service: string,
   probeTarget: ProbeTarget | undefined,
-  range: PortRange,
+  { service, range }: { readonly service: string; readonly range: PortRange },
   responding: readonly ProbeTarget[],
   prober: AddressProber,
 ): Promise<Omit<AddressResult, "service">> {

@@ -129,7 +129,7 @@ it("docker's updates keep the fields that it does not know", { tags: ["docker"] 
   expect(await specOf("kept")).toEqual({ ...before, Mode: { Replicated: { Replicas: 2 } } });
 });
 
-describe("the options of earlier releases", () => {
+describe("the options of `create`", () => {
   it("add variables and labels in an update, replace constraints, and keep the rest", async () => {
     await cli(
       "service create -d --name old -e A=1 -e B=2 -l a=1 --constraint node.id==a -u me image",

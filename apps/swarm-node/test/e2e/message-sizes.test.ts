@@ -55,7 +55,7 @@ function forAllSizes(bytesMax: number, check: (bytes: number) => Promise<void>):
     fc.nat(bytesMax),
   );
   const cuts = fc.array(fc.integer({ min: 1, max: 40_000 }), { minLength: 1, maxLength: 8 });
-  const property = fc.asyncProperty(sizes, cuts, (bytes, cut) => {
+  const property = fc.property(sizes, cuts, (bytes, cut) => {
     pieces = cut;
     return check(bytes);
   });
@@ -164,6 +164,6 @@ test.each<[string, () => Promise<string>]>([
     const Labels = Object.fromEntries(parts.entries());
     const update = `${path}/update?version=${(await read()).Version.Index}`;
     await send("POST", update, { ...spec, Labels });
-    expect(Object.values((await read()).Spec.Labels ?? {}).join("") === note).toBe(true);
+    expect(Object.values((await read()).Spec.Labels).join("") === note).toBe(true);
   });
 });

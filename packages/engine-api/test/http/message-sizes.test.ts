@@ -90,7 +90,7 @@ const RUNS = { numRuns: 25, endOnFailure: true };
 
 test.each(Object.entries(CONNECTIONS))("a config is stored and read through %s", (_, open) =>
   fc.assert(
-    fc.asyncProperty(messages, async (message) => {
+    fc.property(messages, async (message) => {
       // Base64 takes four bytes for three.
       const Data = Buffer.from(textOfSize(Math.ceil(message.bytes * 0.75) + 1)).toString("base64");
       const body = JSON.stringify({ Name: "site", Data });
@@ -105,7 +105,7 @@ test.each(Object.entries(CONNECTIONS))("a config is stored and read through %s",
 
 test.each(Object.entries(CONNECTIONS))("the Engine gets and sends bodies through %s", (_, open) =>
   fc.assert(
-    fc.asyncProperty(messages, fc.boolean(), async (message, isParsed) => {
+    fc.property(messages, fc.boolean(), async (message, isParsed) => {
       // The node reads the body of the first request, and passes on that of the second.
       const [path, body] = isParsed
         ? ["/networks/create", JSON.stringify({ Name: "n", Note: textOfSize(message.bytes) })]

@@ -94,10 +94,7 @@ function changeTimesText(volume: PinnedVolumeJson): string {
 }
 
 /** Says which nodes have, or may have, newer data than the tasks get. */
-function newerDataText({
-  Copies: copies = [],
-  SilentNodes: silent = [],
-}: PinnedVolumeJson): string {
+function newerDataText({ Copies: copies, SilentNodes: silent = [] }: PinnedVolumeJson): string {
   const newer = copies
     .filter(({ MayBeNewer }) => MayBeNewer === true)
     .map(({ Node }) => nodeText(Node));

@@ -8,6 +8,7 @@ import {
   waitUntil,
 } from "@waggle/local-swarm/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { runInProcess } from "../command-in-process.ts";
 
 let swarm: TestSwarm;
 let docker: Docker;
@@ -48,6 +49,9 @@ test("the lines of tasks on two nodes are sorted by time, and the last ones are 
   const times = all.map((line) => line.split(" ")[0]!);
   expect(times).toEqual(times.toSorted());
   expect(await read("--tail", "7")).toEqual(all.slice(-7));
+  // A worker reads its own tasks without a manager.
+  const own = await runInProcess(swarm.workers[0]!, "service", "logs", "--grep= 20", "sorted");
+  expect(own).toMatch(/^(?:sorted\.(\d)\.\w+@worker-1 +\| \1 20\n)+$/);
 });
 
 test("a log that is followed continues after a restart of the task's node", async () => {
