@@ -65,6 +65,7 @@ const machines: Layers = [
   "session.ts",
   "install",
   "swarm",
+  "supported-releases.ts",
   ["firewall", "hold.ts", "rollout.ts"],
   ["add.ts", "list.ts", "remove.ts", "update.ts"],
   "rollback.ts",

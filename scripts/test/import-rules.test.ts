@@ -91,7 +91,7 @@ const eslint = new ESLint({
   cwd: root,
   overrideConfig: [
     tseslint.configs.disableTypeChecked,
-    { rules: { "waggle/volume-fields": "off" } },
+    { rules: { "waggle/file-handles": "off", "waggle/volume-fields": "off" } },
   ],
 });
 

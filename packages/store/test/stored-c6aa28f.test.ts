@@ -1,6 +1,6 @@
-// The folders of a group that 0.30.0 has left as in a crash. The third member was replaced once, and
-// the fourth was removed. The backup is one transaction older. The leases last seven days, but only
-// the time in which a group runs counts.
+// The folders of a group that 0.30.0 has left as in a crash. The third member was replaced once,
+// and the fourth was removed. The backup is one transaction older. The leases last seven days, but
+// only the time in which a group runs counts.
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { mkdtempDisposable } from "node:fs/promises";
@@ -84,7 +84,7 @@ async function expectState(store: Store<typeof kinds>, { objects, leases }: Stat
     })),
   );
   expect(found).toEqual(objects);
-  expect([...(await store.leases())]).toMatchObject(leases);
+  expect([...store.leases()]).toMatchObject(leases);
 }
 
 /** The unique index and the lock hold, and the leases take exactly their objects with them. */

@@ -102,8 +102,8 @@ export async function openStoredSwarm(
 }
 
 /**
- * Serves a copy of the fixture's bucket `hive` in the swarm's network, until the test ends. It stops
- * the nodes first, because a backup that is due would replace the stored ones.
+ * Serves a copy of the fixture's bucket `hive` in the swarm's network, until the test ends. It
+ * stops the nodes first, because a backup that is due would replace the stored ones.
  *
  * @param flags - Those of `rclone serve s3`.
  */

@@ -66,6 +66,6 @@ export function startVisitors(from: Host, servers: readonly Host[]): () => Promi
   const reports = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   return async () => {
     child.stdin.write("\n");
-    return JSON.parse((await reports.next()).value as string) as string[];
+    return JSON.parse((await reports.next()).value!) as string[];
   };
 }

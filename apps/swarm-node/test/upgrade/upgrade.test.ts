@@ -38,7 +38,7 @@ const api = () => createClient({ socketPath: join(dataOf("h1"), "docker.sock") }
 
 async function readMain(name: string): Promise<string> {
   const pid = await readFile(join(dataOf(name), "node.pid"), "utf8");
-  return (await readFile(`/proc/${pid}/cmdline`, "utf8")).match(/[^\0]+\/main\.js/)![0];
+  return /[^\0]+\/main\.js/.exec(await readFile(`/proc/${pid}/cmdline`, "utf8"))![0];
 }
 
 async function listUpgraded(): Promise<string[]> {

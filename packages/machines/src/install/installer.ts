@@ -54,7 +54,7 @@ export const UNPACK: string = [
   "process.exitCode = 1; fs.rmSync(partial, { recursive: true, force: true }); });",
 ].join(" ");
 
-/** Releases before 0.30.0 installed Node.js 24. Their machines need no newer one just to be removed. */
+/** Machines from before 0.30.0 have Node.js 24, and need no newer one just to be removed. */
 const OLDEST_FOR_UNINSTALL = "24.0.0";
 
 type Request = Omit<SetupRequest, "user" | "node">;

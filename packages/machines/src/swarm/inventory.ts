@@ -52,8 +52,8 @@ export function fetchNodeInfo(ssh: Ssh, { signal }: Session): Promise<InfoJson> 
 
 /**
  * Finds the machine of each node. It tries `given`, the machines of the context, and the node's
- * label. A node that joined by hand, or before 0.9.0, has no label, so it then tries the node's name
- * and address with the context's user. An address counts only if this node responds there.
+ * label. A node that joined by hand, or before 0.9.0, has no label, so it then tries the node's
+ * name and address with the context's user. An address counts only if this node responds there.
  */
 export async function findMembers(
   nodes: readonly NodeJson[],

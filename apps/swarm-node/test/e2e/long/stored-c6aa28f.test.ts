@@ -51,7 +51,7 @@ test("a swarm of c6aa28f has all its objects, and its workers return", async () 
   const { client } = manager;
   await expectObjects(manager);
   expect(await client.swarm.inspect()).toMatchObject(VALUES.swarm);
-  const { Backups = [] } = await client.offsite.inspect();
+  const { Backups } = await client.offsite.inspect();
   const backups = Object.fromEntries(Backups.map((backup) => [backup.Name, backup]));
   expect(backups).toMatchObject(VALUES.offsite.Backups);
   for (const [name, value] of Object.entries(VALUES.nodes)) {
