@@ -57,7 +57,7 @@ test("large labels of a service are neither read, logged nor kept once per task"
 });
 
 test("services that were read are not walked or encoded again in a revision, but count for its size", () => {
-  const fork = empty().fork!({ now: () => 1 });
+  const fork = empty().fork({ now: () => 1 });
   fork.update((tx) => tx.create(clusterDraft()));
   const { spec } = serviceDraft("s1", "web");
   const labels = Object.fromEntries(Array.from({ length: 100 }, (_, n) => [n, "x".repeat(1_000)]));

@@ -130,5 +130,5 @@ export function dispatchControlCall(
   params: unknown,
 ): Promise<unknown> {
   // The server refuses methods that `api` lacks.
-  return createServer(WRITE_METHODS, api as ControlApi, ControlError)(method, params);
+  return createServer(WRITE_METHODS, api, ControlError)(method, params);
 }

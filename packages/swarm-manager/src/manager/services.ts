@@ -78,7 +78,7 @@ export function createServices(
     leader: managerClient(CERTIFICATE_CALLS, (...call) => leader.call(...call)),
   });
   const handlers = {
-    ...(local as ControlApi),
+    ...local,
     ...service,
     ...certificates.handlers,
     getStateVersion: stateVersion,

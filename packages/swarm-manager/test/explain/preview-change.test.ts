@@ -188,7 +188,7 @@ describe("a preview", () => {
     const time = { nowMs: swarm.clock.now() };
     let rounds = 0;
     const options = {
-      fork: swarm.store.fork!({ now: () => time.nowMs }),
+      fork: swarm.store.fork({ now: () => time.nowMs }),
       time,
       newId: createIds(),
       membership: { canRemoveManager: () => true },

@@ -88,7 +88,7 @@ async function start(first = COMPLETE) {
   const leader = lead();
   const api = createControlApi(context);
   const wait = (minutes: number) => swarm.pass(minutes * MINUTE_MS, minutes * 12);
-  await api.setOffsite!({ settings: SETTINGS });
+  await api.setOffsite({ settings: SETTINGS });
   await wait(1);
   const stored = () => [...objects].map(numberOf);
   /** The next upload hangs until the returned function is called. */
@@ -97,7 +97,7 @@ async function start(first = COMPLETE) {
     upload.mockReturnValueOnce(promise);
     return () => resolve(COMPLETE);
   };
-  const status = async () => (await api.getOffsite!())!;
+  const status = async () => (await api.getOffsite())!;
   return {
     addVolume: (name: string) =>
       create(store, {
@@ -110,7 +110,7 @@ async function start(first = COMPLETE) {
       }),
     removeVolume: (name: string) => store.update((tx) => tx.delete("volume", volumeId(name))),
     keptFor: async () => Object.values((await status()).details!.keptFor!).flat(),
-    confirmOldest: async () => api.confirmOffsite!({ name: (await status()).backups[0]!.name }),
+    confirmOldest: async () => api.confirmOffsite({ name: (await status()).backups[0]!.name }),
     explain: () =>
       offsiteFindings({ view: store.view(), nowMs: clock.now(), pause: () => undefined }),
     clock,
@@ -217,13 +217,13 @@ test("new settings need a working bucket, cancel the attempt, and leave the old 
     keep: 1,
     bucket: { ...SETTINGS.bucket, url: "s3://new" },
   };
-  await expect(api.setOffsite!({ settings: { ...settings, keep: 0 } })).rejects.toThrow("from 1");
+  await expect(api.setOffsite({ settings: { ...settings, keep: 0 } })).rejects.toThrow("from 1");
   probe.mockRejectedValueOnce(new Error("refused."));
-  await expect(api.setOffsite!({ settings })).rejects.toThrow("The settings are unchanged.");
+  await expect(api.setOffsite({ settings })).rejects.toThrow("The settings are unchanged.");
   expect((await status()).details?.url).toBe("s3://bucket");
   const finish = hang();
   await wait(10);
-  expect(await api.setOffsite!({ settings })).toEqual({ isKeyChanged: true });
+  expect(await api.setOffsite({ settings })).toEqual({ isKeyChanged: true });
   expect(upload.mock.lastCall?.[0].signal.aborted).toBe(true);
   finish();
   await wait(1);
@@ -374,7 +374,7 @@ test("a backup may take days, but fails after a day without progress", async () 
   upload.mockImplementationOnce(
     ({ signal }) => new Promise((_, reject) => signal.addEventListener("abort", reject)),
   );
-  await api.runOffsite!({ resume: false });
+  await api.runOffsite({ resume: false });
   await clock.advance(20 * 60 * MINUTE_MS);
   upload.mock.lastCall![0].onProgress("uploading: 900000 MB");
   await clock.advance(24 * 60 * MINUTE_MS);
@@ -401,7 +401,7 @@ test("a bucket with versions gets a lifecycle rule for its prefix", async () => 
     Promise.resolve(onTraits?.({ keepsVersions: true, expiresVersions: false })),
   );
   const bucket = { ...SETTINGS.bucket, url: "s3://bucket/eu/prod" };
-  await api.setOffsite!({ settings: { ...SETTINGS, bucket } });
+  await api.setOffsite({ settings: { ...SETTINGS, bucket } });
   const [note = ""] = (await status()).details!.warnings!;
   expect(JSON.parse(note.slice(note.indexOf("{")))).toMatchObject({
     Rules: [{ Filter: { Prefix: "eu/prod/" }, NoncurrentVersionExpiration: {} }],
@@ -412,7 +412,7 @@ test("an update keeps the secrets that it leaves out, and makes a backup only fo
   const { api, wait, probe, upload, stored } = await start();
   const blank = { ...SETTINGS.bucket, accessKeyId: "", secretAccessKey: "" };
   const update = (change: Partial<OffsiteSettings>) =>
-    api.updateOffsite!({ settings: { ...SETTINGS, bucket: blank, key: "", ...change } });
+    api.updateOffsite({ settings: { ...SETTINGS, bucket: blank, key: "", ...change } });
   await update({ keep: 5 });
   expect(probe).toHaveBeenCalledOnce();
   const bucket = { ...SETTINGS.bucket, secretAccessKey: "new" };

@@ -5,7 +5,7 @@ import { numberAt, textAt } from "../../base/json.ts";
 import { textOf } from "../../errors.ts";
 import { createTaskPort, type PortSource } from "../../ports/task-port.ts";
 import { toTruncationError, readBody } from "../engine/connection.ts";
-import { EngineError } from "../engine/errors.ts";
+import { EngineError, isNotDirectory } from "../engine/errors.ts";
 import { type ContainerContext, execInContainer } from "./exec.ts";
 
 const CODES: ReadonlyMap<number, TaskAccessErrorCode> = new Map([
@@ -70,7 +70,6 @@ function statOf(response: IncomingMessage): PathStat {
 
 function rethrow(cause: unknown): never {
   const code = cause instanceof EngineError ? CODES.get(cause.status) : undefined;
-  const message = textOf(cause);
-  const reason = message.includes("not a directory") ? "not-a-directory" : undefined;
-  throw new TaskAccessError(code ?? "failed", message, { cause, reason });
+  const reason = isNotDirectory(cause) ? "not-a-directory" : undefined;
+  throw new TaskAccessError(code ?? "failed", textOf(cause), { cause, reason });
 }

@@ -34,6 +34,10 @@ export function isRefusal(error: unknown, status: number, message: RegExp): bool
   return error.status === status || (error.status === 500 && message.test(error.message));
 }
 
+export function isNotDirectory(error: unknown): boolean {
+  return error instanceof EngineError && error.message.includes("not a directory");
+}
+
 export function isDiskFull(error: unknown): boolean {
   return error instanceof Error && error.message.includes("no space left on device");
 }

@@ -86,7 +86,7 @@ function uploadToCheck(
 ): UncheckedBackup | undefined {
   const upload = uncheckedOf(offsite).at(-1);
   if (upload === undefined || numberOf(upload) !== offsite.attempts) return undefined;
-  if (offsite.isRequested || context.offsite.check === undefined) return undefined;
+  if (offsite.isRequested) return undefined;
   const isOutdated = nowMs >= nextScheduledMs(context, offsite, upload.atMs);
   return offsite.failure !== undefined && isOutdated ? undefined : upload;
 }

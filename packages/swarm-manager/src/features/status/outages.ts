@@ -38,8 +38,9 @@ export async function findOutages(
   for (const service of scope.services) {
     await pause();
     const task = service.jobStatus === undefined ? confinedTaskOf(view, service) : undefined;
-    if (task !== undefined)
+    if (task !== undefined) {
       confined.getOrInsertComputed(task.nodeId, () => []).push({ service, task });
+    }
   }
   const outages: Outage[] = [];
   for (const [nodeId, here] of confined) {

@@ -89,6 +89,6 @@ test("long lists leave forks for explanations, and are also read if no fork is f
   await expect(api.explain({ kind: "node", id: idOf("n2") })).resolves.toBeDefined();
   for (const list of await Promise.all(lists)) expect(list).toHaveLength(ids.length);
 
-  for (let at = 0; at < FORKS_MAX; at++) store.fork!({ now: () => 1 });
+  for (let at = 0; at < FORKS_MAX; at++) store.fork({ now: () => 1 });
   expect(await api.listTasks()).toHaveLength(ids.length);
 });

@@ -48,7 +48,7 @@ export async function startAlertedSwarm(nodes?: string[]) {
     context,
   );
   const api = createControlApi(context);
-  await api.setAlerts!({ urls: { webhook: WEBHOOK } });
+  await api.setAlerts({ urls: { webhook: WEBHOOK } });
   await swarm.pass();
   // Virtual time must not pass while the code of the alerts is loaded.
   await Promise.all(loading);

@@ -173,7 +173,7 @@ describe("what is posted", () => {
     await swarm.deploy(spec(1));
     await wait(10);
     const reads: string[] = [];
-    const fork = swarm.store.fork!.bind(swarm.store);
+    const fork = swarm.store.fork.bind(swarm.store);
     vi.spyOn(swarm.store, "fork").mockImplementation((options) => {
       const forked = fork(options);
       const view = forked.view();
@@ -264,7 +264,7 @@ describe("the receiver", () => {
 
   it("gets no sign of life while the leader cannot store a message", async () => {
     const { swarm, api, wait, receiver } = await startAlertedSwarm();
-    await api.setAlerts!({ urls: { heartbeat: "https://monitor.example" } });
+    await api.setAlerts({ urls: { heartbeat: "https://monitor.example" } });
     await swarm.connect("b", DISK);
     await wait(50);
     const update = vi.spyOn(swarm.store, "update").mockRejectedValue(new Error("no room"));
@@ -283,12 +283,12 @@ describe("the URLs", () => {
     const { swarm, api, wait, posted } = await startAlertedSwarm();
     await swarm.connect("b", DISK);
     await wait(70);
-    await api.setAlerts!({ urls: { heartbeat: "http://u:SECRET@monitor.example:81/SECRET" } });
+    await api.setAlerts({ urls: { heartbeat: "http://u:SECRET@monitor.example:81/SECRET" } });
     await wait(70);
-    await api.setAlerts!({ urls: { webhook: `${WEBHOOK}2` } });
+    await api.setAlerts({ urls: { webhook: `${WEBHOOK}2` } });
     await wait(70);
     expect(posted()).toEqual(["+node b", "+node b"]);
-    expect(await api.getAlerts!()).toMatchObject({
+    expect(await api.getAlerts()).toMatchObject({
       webhook: "https://chat.example",
       heartbeat: "http://monitor.example:81",
     });
@@ -303,7 +303,7 @@ describe("the URLs", () => {
     `http://a/${"SECRET".repeat(999)}`,
   ])("refuses invalid URL %#, and does not quote it", async (webhook) => {
     const { api } = await StagedSwarm.start();
-    expect(await refused(api.setAlerts!({ urls: { webhook } }))).toMatch(
+    expect(await refused(api.setAlerts({ urls: { webhook } }))).toMatch(
       /^invalid-argument: (?!.*SECRET)/,
     );
   });
@@ -321,9 +321,9 @@ describe("the URLs", () => {
 
   it("reports a redirect as the failure of a test", async () => {
     const { api, receiver } = await startAlertedSwarm();
-    expect(await api.testAlerts!(SWARM)).toEqual({ webhook: 200 });
+    expect(await api.testAlerts(SWARM)).toEqual({ webhook: 200 });
     receiver.answer = () => 302;
-    expect(await refused(api.testAlerts!(SWARM))).toMatch(/webhook failed: .* 302\. Set the URL/);
+    expect(await refused(api.testAlerts(SWARM))).toMatch(/webhook failed: .* 302\. Set the URL/);
   });
 
   it.each([

@@ -86,7 +86,7 @@ test("a replica without a node hides no crashes, and outlasts them", async () =>
   expect(posted()).toEqual(["+service web", "+service web"]);
   swarm.behaviour = exiting(() => 0);
   await wait(440);
-  expect((await api.getAlerts!()).open).toMatchObject([{ cause: "no-suitable-node" }]);
+  expect((await api.getAlerts()).open).toMatchObject([{ cause: "no-suitable-node" }]);
 });
 
 test("a failed deployment hides no further one", async () => {

@@ -44,7 +44,7 @@ export async function createWorld({ hasAuthority = true } = {}) {
   const newLeader = (): void => {
     stopLeader();
     const steady = createSteadyClock(systemClock);
-    steady.advanceTo(store.latestMs!);
+    steady.advanceTo(store.latestMs);
     store.startLeading({ now: () => steady.now() });
     const context = { ...shared, clock: steady };
     reconciler = startReconcilers([createHttpsReconciler(context)!], context);

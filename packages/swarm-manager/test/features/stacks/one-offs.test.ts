@@ -28,7 +28,7 @@ test.each([
         { secrets: [file("key", migration)] },
       );
     const once = async () =>
-      (await run.swarm.api.createOneOff!({ service: "migrate", command })).spec.task.container;
+      (await run.swarm.api.createOneOff({ service: "migrate", command })).spec.task.container;
     await run.deploy(shop("1", "1"));
     const good = run.service("migrate")!.spec.task.container;
     expect(await run.deploy(shop(version, "crash"))).toEqual(ROLLED_BACK);

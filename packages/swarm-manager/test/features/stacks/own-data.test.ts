@@ -95,14 +95,14 @@ describe("a VOLUME of the image", () => {
     await staged.deploy(stack([redis("1", more)]));
     const { api } = staged.swarm;
     expect(await api.listVolumes({ all: true })).toMatchObject([{ services: ["db"] }]);
-    await expect(api.removeVolume!({ name })).rejects.toThrow("is mounted by db. Nothing changed");
+    await expect(api.removeVolume({ name })).rejects.toThrow("is mounted by db. Nothing changed");
   });
 
   test("of a replica that scaling down has removed can be deleted", async () => {
     await staged.deploy(stack([redis("1", replicas(2))]));
     await data.put("db.2.data", { b: 1 });
     await staged.deploy(stack([redis("1")]));
-    await staged.swarm.api.removeVolume!({ name: "db.2.data" });
+    await staged.swarm.api.removeVolume({ name: "db.2.data" });
     expect(data.placesOf("b").size).toBe(0);
   });
 

@@ -9,10 +9,9 @@ function requestOf(values: Record<string, string>, remove: string[] = [], stack 
 
 async function setup() {
   const { api, store } = (await StagedStack.start()).swarm;
-  const update = (...args: Parameters<typeof requestOf>) =>
-    api.updateVariables!(requestOf(...args));
+  const update = (...args: Parameters<typeof requestOf>) => api.updateVariables(requestOf(...args));
   const read = async (stack = "shop") =>
-    (await api.listVariables!(stack)).map(({ name, value }) => `${name}=${value}`);
+    (await api.listVariables(stack)).map(({ name, value }) => `${name}=${value}`);
   return { api, store, update, read };
 }
 

@@ -45,7 +45,7 @@ async function updated(task: Partial<TaskSpec>, rest: Partial<ServiceSpec> = {},
 describe("an automatic rollback", () => {
   it("creates no task if an update by a user is written first", async () => {
     const { swarm, service, running } = await updated({}, {}, 2);
-    const fork = swarm.store.fork!({ now: () => swarm.clock.now() });
+    const fork = swarm.store.fork({ now: () => swarm.clock.now() });
     const crashed = running().find(({ specVersion }) => specVersion === 2)!;
     const { id } = service();
     fork.update((tx) => {

@@ -38,6 +38,8 @@ export function deserializeError(
 
 /** Finds the reason in a message that a node has passed on from its system or its Docker Engine. */
 function inferSystemReason(message: string): TaskAccessErrorReason | undefined {
+  // eslint-disable-next-line waggle/codes -- This is a text of the system.
   if (/no space left/i.test(message)) return "disk-full";
+  // eslint-disable-next-line waggle/codes -- This is a text of the Engine.
   return message.includes("not a directory") ? "not-a-directory" : undefined;
 }

@@ -13,7 +13,7 @@ export class ManagersTooOldError extends StoreError {
   }
 }
 
-/** Whether `error` is a {@link ManagersTooOldError}. Works across several copies of this package. */
+/** Whether `error` is a {@link ManagersTooOldError}. Works across copies of this package. */
 export function isManagersTooOldError(error: unknown): error is ManagersTooOldError {
   return isStoreError(error) && "newContent" in error;
 }
