@@ -62,11 +62,11 @@ test("followers get the user of an entry, and an action has an entry and a time 
   const leader = open(50);
   const action = { name: "exec", attributes: { task: "web.1" } };
   await leader.store.update((tx) => {
-    tx.attribute?.("ada");
+    tx.attribute("ada");
     tx.create(nodeDraft("n1"));
   });
-  await leader.store.update((tx) => tx.attribute?.("ada"));
-  await leader.store.update((tx) => tx.attribute?.("bob", action));
+  await leader.store.update((tx) => tx.attribute("ada"));
+  await leader.store.update((tx) => tx.attribute("bob", action));
   const follower = open(9_000);
   for (const [at, data] of leader.log.entries()) follower.store.apply(at + 1, data);
   expect(follower.events).toEqual(leader.events);

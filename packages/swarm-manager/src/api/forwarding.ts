@@ -45,21 +45,15 @@ export interface ForwardingOptions {
 /**
  * Creates the control API that works on every manager: reads run here, writes on the leader. Calls
  * that fail with `no-leader` or `unavailable` are retried until `retryForMs` is over.
- * `unknown-outcome` is not retried, since the change may have happened. The result has the methods
- * that `options.local` has.
+ * `unknown-outcome` is not retried, since the change may have happened.
  */
-export function createForwardingControlApi(
-  options: ForwardingOptions & { readonly local: ControlApi },
-): ControlApi;
-export function createForwardingControlApi(options: ForwardingOptions): ControlApi;
 export function createForwardingControlApi(options: ForwardingOptions): ControlApi {
   const local = options.local as unknown as Methods;
-  const isOffered = (name: string): boolean => local[name] !== undefined;
   const api: Record<string, Methods[string]> = {};
-  for (const name of Object.keys(READ_METHODS).filter(isOffered)) {
+  for (const name of Object.keys(READ_METHODS)) {
     api[name] = (...args) => retryIfNotApplied(options, () => call(local, name, args));
   }
-  for (const name of CONTROL_WRITES.filter(isOffered)) {
+  for (const name of CONTROL_WRITES) {
     api[name] = (request) =>
       retryIfNotApplied(options, (deadlineMs) => {
         if (options.isLeader()) return call(local, name, [request]);
@@ -129,6 +123,5 @@ export function dispatchControlCall(
   method: string,
   params: unknown,
 ): Promise<unknown> {
-  // The server refuses methods that `api` lacks.
   return createServer(WRITE_METHODS, api, ControlError)(method, params);
 }

@@ -53,7 +53,7 @@ export function createLeadership(options: LeadershipOptions): Leadership {
   return {
     begin: () => {
       if (reconcilers !== undefined) return;
-      clock.advanceTo(store.latestMs ?? -Infinity);
+      clock.advanceTo(store.latestMs);
       store.startLeading({ now: () => clock.now() });
       monitor.start();
       planners.start();

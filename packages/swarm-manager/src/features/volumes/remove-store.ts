@@ -24,11 +24,7 @@ export async function removeStore(
   );
   try {
     await withDeadline(clock, REMOVAL_MS_MAX, async (signal) => {
-      const { copies } = openVolumes(node, signal);
-      if (copies === undefined) {
-        throw new TaskAccessError("failed", "it cannot reach its Docker Engine");
-      }
-      await copies.remove(storeId);
+      await openVolumes(node, signal).copies.remove(storeId);
     });
   } catch (cause) {
     if (!(cause instanceof TaskAccessError)) throw cause;

@@ -22,10 +22,6 @@ export async function runFailover(
     ({ nodeId }) => attempt.view.get("node", nodeId)?.status.state === "ready",
   );
   const { files, copies, points } = attempt.open(toNodeId);
-  if (files === undefined || copies === undefined) {
-    const message = `node ${attempt.nameOf(toNodeId)} cannot reach its Docker Engine`;
-    throw new TaskAccessError("unavailable", message);
-  }
 
   const copied = volumes.filter(isCopied);
   const states = new Map<MovingVolume, string | undefined>();
@@ -39,7 +35,7 @@ export async function runFailover(
       .catch((error: unknown) => {
         throw withAdviceOnDamage(error, first.name);
       });
-    if (hasReadySource) requireChosenCopy(await points?.history(failover.storeId), failover);
+    if (hasReadySource) requireChosenCopy(await points.history(failover.storeId), failover);
   }
 
   await attempt.stopTasks();
