@@ -16,6 +16,7 @@ import { OBJECT_KINDS } from "../../../swarm-state/src/swarm/objects/object.ts";
 import { swarmIndexing } from "../../../swarm-state/src/swarm/store/tables/tables.ts";
 import { TablesView } from "../../../swarm-state/src/swarm/store/view.ts";
 import type { ChangedIds, Plan, Planner } from "../../src/planner/planner.ts";
+import { hasReturned } from "../../src/planner/returned-tasks.ts";
 
 export const taskSpec: TaskSpec = defaultTaskSpec({
   image: "process",
@@ -231,10 +232,17 @@ export class FakeState extends TablesView {
    */
   run(planner: Planner, changed?: ChangedIds, twin: Planner = planner): Plan {
     const plan = planner.plan(this, this.nowMs, changed);
+    // The orchestrator first decides on a returned task, and plans its replica in the next run.
+    const settled = plan.changes.filter(({ object }) => {
+      const before = this.get("task", object.id);
+      return before !== undefined && hasReturned(this, before);
+    });
     this.apply(plan);
-    const again = twin.plan(this, this.nowMs);
-    if (again.changes.length > 0) {
-      throw new RangeError(`${planner.name} repeats itself: ${JSON.stringify(again.changes[0])}`);
+    const repeated = twin
+      .plan(this, this.nowMs)
+      .changes.find((change) => !settled.some(({ group }) => group === change.group));
+    if (repeated !== undefined) {
+      throw new RangeError(`${planner.name} repeats itself: ${JSON.stringify(repeated)}`);
     }
     return plan;
   }
